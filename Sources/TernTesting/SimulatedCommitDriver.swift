@@ -42,6 +42,7 @@ final class SimulatedCommitDriver: CommitDriver, @unchecked Sendable {
 
   /// Waiting calls run it every millisecond.
   func wake() {}
+  func review(at time: Int64) {}
   func proceed(resuming resumptions: [UnsafeContinuation<Void, Never>], hasEntries: Bool) { for next in resumptions { next.resume() } }
 
   func soon(_ body: @escaping @Sendable (NodeCore) -> Void) { if let carrier { body(carrier.core) } }

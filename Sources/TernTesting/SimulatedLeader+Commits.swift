@@ -16,7 +16,7 @@ extension SimulatedLeader: CommitHost {
 
   package nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async {
     cluster.turn.withLock { driver.submit(request, of: call) }
-    while !driver.withQueue({ $0.isRunning(call) }) {
+    while !cluster.turn.withLock({ driver.withQueue { $0.start(call) } }) {
       await Task.yield()
       cluster.turn.withLock {
         if Task.isCancelled { driver.withQueue { $0.cancel(call) } }
@@ -34,7 +34,7 @@ extension SimulatedLeader: CommitHost {
     let driver: any CommitDriver = try commitDriver
     let call: CommitCall = try driver.begin(write.options)
     defer { driver.end(call) }
-    func isRunning() -> Bool { driver.withQueue { $0.isRunning(call) } }
+    func isRunning() -> Bool { driver.withQueue { $0.start(call) } }
     while let request: CommitRequest = try write.attempt(call) {
       driver.submit(request, of: call)
       while !isRunning() { cluster.stepQueues(until: isRunning) }

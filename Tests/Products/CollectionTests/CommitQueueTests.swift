@@ -46,6 +46,7 @@ private struct Stamp: CustomCommand {
         await Task.yield()
       }
     }
+    defer { busy.cancel() }
     var counts: [Int] = []
     for _ in 0..<4 {
       var count = 0
@@ -146,6 +147,49 @@ private struct Stamp: CustomCommand {
     #expect((4...5).contains(runs.max() ?? 0), "\(runs)")
   }
 
+  @Test func `a cancelled transaction ends the pause of all other writers`() async throws {
+    let trio = try await Trio()
+    let engine = try #require(trio.cluster.leadingNode?.core?.engine)
+    let doomed = Task {
+      try await trio.runs(
+        beside: { _ = try await $0.commit(CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), $0.commitOptions)) },
+        { db in
+          if engine.pause.isOn(.turn) { withUnsafeCurrentTask { $0?.cancel() } }
+          try db.increment("count")
+        })
+    }
+    await #expect(throws: CancellationError.self) { try await doomed.value }
+    try await trio.leader.leader(within: .milliseconds(120)).set("other", 1)
+  }
+
+  @Test(arguments: [3, 5]) func `without a quorum for an election timeout, no write is applied`(size: Int) async throws {
+    let cluster = SimulatedCluster(seed: 1, instances: size)
+    cluster.register(Bump.self)
+    try await cluster.collection(Tally.self).insert(Tally(id: 1))
+    let all = cluster.instances.filter(\.isLeader) + cluster.instances.filter { !$0.isLeader }
+    let engine = try #require(cluster.leadingNode?.core?.engine)
+    for lost in all[(size / 2)...] { try cluster.crash(lost.name) }
+    cluster.advance(by: .seconds(2))
+    cluster.commandLimit = .milliseconds(300)
+    let changes = engine.dirty
+    let writes: [@MainActor (SimulatedInstance) async throws -> Void] = [
+      { try await $0.transaction { try $0.set("a", 1) } },
+      { try await $0.collection(Tally.self).update(1) { $0.count += 1 } },
+      { try await $0.collection(Tally.self).insert { Tally(id: $0) } },
+      { try await $0.leader().increment("n") },
+      { try await $0.leader(durability: .async).increment("n") },
+      { try $0.leader().run(Bump()) },
+    ]
+    for instance in all[..<(size / 2)] {
+      for (number, write) in writes.enumerated() {
+        let text = await failure { try await write(instance) }
+        #expect(text.hasPrefix("unavailable"), "write \(number) on \(instance.name): \(text)")
+      }
+    }
+    #expect(await failure { try all[0].set("a", value: "1") }.hasPrefix("unavailable"))
+    #expect(engine.dirty == changes)
+  }
+
   @Test func `updates of one record on all instances share their commits`() async throws {
     let trio = try await Trio()
     let start = trio.cluster.elapsed
@@ -172,6 +216,7 @@ private struct Stamp: CustomCommand {
     let call = queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil))
     queue.submit(.line("k"), of: call)
     for verdict in [Verdict.conflict("k", time: nil), .applied([])] {
+      _ = queue.start(call)
       queue.submit(.send(KeyChange(key: "k", action: .set("b"), condition: .equal("a")).entry), of: call)
       _ = queue.takeDepartures()
       queue.readReceipts(logEnd: 100) { _, _ in [verdict] }
@@ -218,6 +263,7 @@ private struct Stamp: CustomCommand {
     let call = queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil))
     queue.submit(.line("k"), of: call)
     for run in 1...4 {
+      _ = queue.start(call)
       queue.submit(.send(KeyChange(key: "k", action: .set("b"), condition: .equal("a")).entry), of: call)
       #expect(queue.hasFullBatch == (run > 1), "others wait for a rerun, so it leaves at once")
       let answer = Flight.Answer.verdicts([.wait("k", value: 1)], HistoryPosition(replid: "", offset: 100))

@@ -34,6 +34,12 @@ package final class CommitEntry {
 
   init(_ work: Work) { self.work = work }
 
+  /// An entry without commands or conditions. Like any that is applied, it ends the turn and the pause of its claim.
+  convenience init(returningTurnOf name: Int) {
+    self.init(.commands([]))
+    claim.name = name
+  }
+
   var commands: [UInt8] {
     switch work {
     case .commands(let bytes), .effects(let bytes): bytes
@@ -41,6 +47,8 @@ package final class CommitEntry {
     }
   }
 
+  var isEmpty: Bool { if case .commands(let bytes) = work { bytes.isEmpty && localWork == nil } else { false } }
+  var isTurn: Bool { if case .turn = work { true } else { false } }
   var asksForIDs: Bool { if case .ids = work { true } else { false } }
 }
 

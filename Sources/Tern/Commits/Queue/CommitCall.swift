@@ -42,6 +42,8 @@ package enum CommitRequest {
 /// One awaited write, from its first attempt to its result. Its task uses it while it is running, and the queue at all other times.
 package final class CommitCall: @unchecked Sendable {
   enum Stage {
+    /// It needs another attempt, and its task has not got a thread yet.
+    case woken
     case running
     case inLine
     /// Its entry waits for a batch.
@@ -83,7 +85,7 @@ package final class CommitCall: @unchecked Sendable {
 
   let number: Int
   let options: CommitOptions
-  /// Steady milliseconds. `resumed` is the start of the present attempt.
+  /// Steady milliseconds. `resumed` is the wake-up of its task, and then the start of the attempt.
   @exclusivity(unchecked) var times: (began: Int64, resumed: Int64, deadline: Int64)
   @exclusivity(unchecked) var isCancelled: Bool = false
   @exclusivity(unchecked) var stage: Stage = .running
@@ -102,7 +104,7 @@ package final class CommitCall: @unchecked Sendable {
   @exclusivity(unchecked) var pendingValue: Bytes??
   /// As of the start of the present attempt.
   @exclusivity(unchecked) var leader: LeaderView
-  @exclusivity(unchecked) var continuation: UnsafeContinuation<Void, Never>?
+  @exclusivity(unchecked) var task: CallTask = CallTask()
 
   init(number: Int, _ options: CommitOptions, _ leader: LeaderView, now: Int64) {
     self.number = number
@@ -111,7 +113,11 @@ package final class CommitCall: @unchecked Sendable {
     times = (now, now, now + max(1, options.limit.wholeNanoseconds / 1_000_000))
   }
 
-  var isRunning: Bool { if case .running = stage { true } else { false } }
+  var isWoken: Bool { if case .woken = stage { true } else { false } }
+  /// Its task has something to do.
+  var isRunning: Bool { if case .running = stage { true } else { isWoken } }
+  /// It makes no further attempt.
+  var isOver: Bool { if case .ended = stage { true } else { outcome.isFinal } }
   var isSent: Bool { if case .sent = stage { true } else { false } }
   var reruns: Int { counts.conflicts + counts.earlyRuns }
   var claimName: Int { line?.stableHash ?? number }

@@ -15,6 +15,8 @@ package protocol CommitDriver: AnyObject, Sendable {
 
   /// Calls `CommitPump.run` soon. The caller may hold the node's lock.
   func wake()
+  /// Calls `CommitPump.run` at this time, or earlier.
+  func review(at time: Int64)
   /// Resumes tasks, and sends the entries that have become ready.
   func proceed(resuming resumptions: [UnsafeContinuation<Void, Never>], hasEntries: Bool)
   /// Runs `body` under the node's lock, now or later.
@@ -59,15 +61,18 @@ extension CommitDriver {
   package func update<Value>(_ body: (inout CommitQueue) -> Value) -> Value {
     var resumptions: [UnsafeContinuation<Void, Never>] = []
     var hasEntries: Bool = false
+    var reviewTime: Int64 = .max
     let value: Value = withQueue { queue in
       let before: Int = queue.ready.count
       defer {
         swap(&resumptions, &queue.resumptions)
         hasEntries = queue.ready.count > before
+        reviewTime = queue.turns.reviewTime
       }
       return body(&queue)
     }
     if hasEntries || !resumptions.isEmpty { proceed(resuming: resumptions, hasEntries: hasEntries) }
+    if reviewTime < .max { review(at: reviewTime) }
     return value
   }
 

@@ -39,8 +39,11 @@ package struct CommitPump {
         $1 < core.engine.databaseCount ? core.engine.database($1).valueHash($0) : nil
       }
       queue.endPauses(logEnd: core.engine.log.endOffset)
+      let returnedTurns: Flight.Departure? = queue.reviewTurns()
       let mayLeave: Bool = allowsScripts || !queue.ready.contains { $0.entry?.forwarded?.runsScripts == true }
-      return (mayLeave && (!expectsMore || queue.hasFullBatch) ? queue.takeDepartures(holds) : [], queue.leader)
+      var departures: [Flight.Departure] = mayLeave && (!expectsMore || queue.hasFullBatch) ? queue.takeDepartures(holds) : []
+      if let returnedTurns { departures.insert(returnedTurns, at: 0) }
+      return (departures, queue.leader)
     }
     for departure in departures {
       switch obstacle.map(NodeCore.LeaderPlace.unknown) ?? leader.place {

@@ -34,7 +34,7 @@ extension CommitQueue {
       }
     }
     let inquiries: Int = due.count
-    holdsTurn = false
+    turns.isAwaited = false
     while !ready.isEmpty {
       for call in exchange(&ready, with: []) {
         guard case .ready = call.stage, let entry: CommitEntry = call.entry else { continue }
@@ -75,6 +75,7 @@ extension CommitQueue {
     }
     entry.claim.milliseconds = Int(Self.turnMargin + 3 * (entry.buildTime + roundTrip)) << min(max(0, call.counts.conflicts - 2), 4)
     call.stage = .sent
+    if !entry.asksForIDs { turns.use(for: call) }
     flight.calls.append(call)
     flight.byteCount += entry.commands.count
     if !entry.commands.isEmpty || entry.localWork != nil { flight.hasEffects = true }
@@ -114,6 +115,7 @@ extension CommitQueue {
       flight.receipt = receipts.take(isSingle: false, database: flight.kind.database, holds)
     }
     flights.append(flight)
+    turns.use(for: call)
     leaveLine(call)
     return departure(of: flight, holds)
   }
@@ -134,9 +136,9 @@ extension CommitQueue {
     guard flight.doubt == nil else { return }
     flight.hasEffects = hasWritten && flight.hasEffects
     for (index, verdict) in zip(flight.calls.indices, verdicts) {
-      guard let call: CommitCall = flight.calls[index], call.isSent else { continue }
+      guard let call: CommitCall = flight.calls[index] else { continue }
       if verdict.isFinal {
-        leaveLine(call)
+        if call.isSent { leaveLine(call) }
       } else {
         flight.calls[index] = nil
         take(verdict, for: call, at: nil, logEnd: logEnd)
@@ -153,7 +155,7 @@ extension CommitQueue {
       if flight.kind.durability != .async, verdicts.isEmpty || verdicts.contains(where: \.isFinal) {
         flight.receipt?.replacesEarlier = true
       }
-      for case (let call?, let verdict) in zip(flight.calls, verdicts) where call.isSent {
+      for case (let call?, let verdict) in zip(flight.calls, verdicts) {
         take(verdict, for: call, at: position, logEnd: position?.offset ?? .max)
       }
       if flight.receipt != nil, verdicts.reduce(0, { $0 + $1.replyByteCount }) > Self.keptReplyBytesMax { return erase(flight) }
@@ -179,6 +181,7 @@ extension CommitQueue {
 
   /// The node that was judging or carrying the batches has ended.
   package mutating func loseFlights(_ reason: String) {
+    turns.removeAll()
     for flight in flights where flight.inquiryTime == nil {
       // A copy goes on, so that a late answer finds no calls.
       let copy = Flight(flight.kind)
@@ -233,10 +236,14 @@ extension CommitQueue {
   }
 
   private mutating func refuse(_ call: CommitCall, _ error: TernError) {
-    if error.passes(for: call.options) { retry(call, after: error.message) } else { fail(call, error) }
+    // A leader without a quorum says this to all its connections.
+    let lacksQuorum: Bool = error.serverCode == "NOREPLICAS" && leader.hasQuorum && !leader.isHere && !error.isOutcomeUnknown
+    if lacksQuorum || error.passes(for: call.options) { retry(call, after: error.message) } else { fail(call, error) }
   }
 
   private mutating func take(_ verdict: Verdict, for call: CommitCall, at position: HistoryPosition?, logEnd: Int64) {
+    turns.note(verdict, of: call, now: now)
+    guard call.isSent else { return }
     switch verdict {
     case .applied: catchUp(call, with: .verdict(verdict), at: position)
     case .failed(let error):

@@ -1,73 +1,73 @@
-/// The calls of one instance that compete for a key. Side by side, all but one would have a conflict.
-///
-/// They run one after the other. An update builds on the value that the one before it will write, and such a *group* leaves in one batch.
-/// Each entry has its old value as a condition, so a broken chain only causes conflicts.
-final class KeyLine {
-  static let groupMax: Int = 64
-
-  /// The call that is building its entry.
-  @exclusivity(unchecked) fileprivate var holder: CommitCall?
-  @exclusivity(unchecked) fileprivate var waiting: ArraySlice<CommitCall> = []
-  @exclusivity(unchecked) fileprivate var group: [CommitCall] = []
-  @exclusivity(unchecked) fileprivate var isGroupSent: Bool = false
-  @exclusivity(unchecked) fileprivate var pendingValue: Bytes??
-  /// Members of the group that need another attempt. They go first.
-  @exclusivity(unchecked) fileprivate var retries: [CommitCall] = []
-  /// The group waits for another instance's turn, and the key had this hash at this offset of the log.
-  @exclusivity(unchecked) fileprivate var awaited: (value: Int64, offset: Int64)?
-
-  fileprivate init(holder: CommitCall) { self.holder = holder }
-
-  /// Returns false if the group must ask the leader for its turn instead.
-  func awaitChange(of value: Int64?, from offset: Int64) -> Bool {
-    awaited = group.allSatisfy { $0.claimLevel != .everything } ? value.map { ($0, offset) } : nil
-    return awaited != nil
-  }
-
-  fileprivate func takes(_ call: CommitCall) -> Bool {
-    guard let last: CommitCall = group.last else { return true }
-    return last.chains && call.chains && group.count < Self.groupMax && last.options.database == call.options.database
-      && last.options.durability == call.options.durability
-  }
-}
-
+/// Moves calls through their `KeyLine`.
 extension CommitQueue {
+  /// Bounds the tasks that are woken at a time. Otherwise thousands of them would make the next one late.
+  private static let wakeupsMax: Int = 256
+
   /// Spares most updates the request `line`. Returns false if other calls compete for the key.
   mutating func openLine(_ key: Bytes, for call: CommitCall) -> Bool {
     guard lines[key] == nil, !isClosed else { return false }
     call.line = key
     call.chains = true
-    lines[key] = KeyLine(holder: call)
+    lines[key] = KeyLine(key, holder: call)
     return true
   }
 
-  /// Returns false if the call has no line, or holds it now.
+  /// Returns false if the call has no line.
   mutating func joinLine(_ call: CommitCall) -> Bool {
     guard let key: Bytes = call.line else { return false }
-    guard let line: KeyLine = lines[key] else {
-      lines[key] = KeyLine(holder: call)
-      call.pendingValue = nil
-      return false
-    }
-    guard line.holder !== call else { return false }
+    let known: KeyLine? = lines[key]
+    let line: KeyLine = known ?? KeyLine(key, holder: nil)
+    if known == nil { lines[key] = line }
     call.stage = .inLine
-    if let index: Int = line.group.firstIndex(where: { $0 === call }) {
-      line.retries.append(line.group.remove(at: index))
+    if line.holder === call {
+      line.holder = nil
+      line.ahead.insert(call, at: line.ahead.startIndex)
+    } else if let index: Int = line.group.firstIndex(where: { $0 === call }) {
+      line.retry(memberAt: index)
     } else {
       if call.reruns == 0 { call.note(.unavailable("earlier writes of the same key have not ended")) }
       line.waiting.append(call)
     }
-    advance(line, key)
+    advance(line)
     return true
   }
 
-  /// Adds the call's entry to the group. Returns false if the call holds no line.
+  /// The woken task of the call has arrived. It takes the line, waits again, or has missed its deadline.
+  mutating func enterLine(_ call: CommitCall) {
+    guard let key: Bytes = call.line, let line: KeyLine = lines[key] else { return }
+    if line.invited === call {
+      line.invited = nil
+      line.dueTime = nil
+      if call.task.isLate { wakeWaiting(in: line) }
+    } else {
+      line.expectedCount -= 1
+    }
+    guard !call.task.isLate || mayRetry(call, after: 0) else { return advance(line) }
+    if line.takes(call), mayOvertake(line.invited) {
+      line.holder = call
+      line.isHolderStale = false
+      call.pendingValue = line.pendingValue
+    } else {
+      call.stage = .inLine
+      line.ahead.append(call)
+      stayOnThread(call)
+      advance(line)
+    }
+  }
+
+  /// Adds the call's entry to the chain. Returns false if the call holds no line.
   mutating func passLine(from call: CommitCall) -> Bool {
     guard let key: Bytes = call.line, let line: KeyLine = lines[key], line.holder === call else { return false }
     line.holder = nil
-    line.group.append(call)
-    if let entry: CommitEntry = call.entry, case .some = entry.newValue { line.pendingValue = entry.newValue }
-    advance(line, key)
+    if line.isHolderStale {
+      call.stage = .inLine
+      line.retries.append(call)
+    } else {
+      line.built.append(call)
+      if let entry: CommitEntry = call.entry, case .some = entry.newValue { line.pendingValue = entry.newValue }
+    }
+    if call.task.isLate, line.expectedCount > 0 { expectTasks(in: line, like: call) }
+    advance(line)
     return true
   }
 
@@ -93,33 +93,77 @@ extension CommitQueue {
       line.holder = nil
     } else if let index: Int = line.group.firstIndex(where: { $0 === call }) {
       line.group.remove(at: index)
+    } else if case .ready = call.stage, let index: Int = line.built.firstIndex(where: { $0 === call }) {
+      line.built.remove(at: index)
     } else {
       return
     }
-    advance(line, key)
+    advance(line)
   }
 
-  private mutating func advance(_ line: KeyLine, _ key: Bytes) {
-    guard line.holder == nil, !line.isGroupSent || line.group.isEmpty else { return }
-    if line.group.isEmpty {
-      line.isGroupSent = false
-      line.pendingValue = nil
-      if !line.retries.isEmpty { line.waiting = exchange(&line.retries, with: []) + line.waiting }
-    }
-    while let next: CommitCall = line.waiting.first {
-      guard case .inLine = next.stage else {
-        line.waiting.removeFirst()
+  /// Lets the lines go on without their late tasks.
+  mutating func reviewLines() {
+    for line in lines.values.filter({ $0.dueTime != nil }).sorted(by: { $0.key.array.lexicographicallyPrecedes($1.key.array) }) {
+      if let time: Int64 = line.dueTime, now < time {
+        turns.review(by: time)
         continue
       }
-      guard line.takes(next) else { break }
-      line.holder = line.waiting.removeFirst()
-      next.pendingValue = line.pendingValue
-      return run(next)
+      line.dueTime = nil
+      if line.invited.take() != nil {
+        line.expectedCount += 1
+        wakeWaiting(in: line)
+      }
+      advance(line)
     }
-    guard !line.group.isEmpty else { return lines[key] = nil }
-    line.isGroupSent = true
+  }
+
+  private mutating func wakeWaiting(in line: KeyLine) {
+    for _ in 0..<Self.wakeupsMax {
+      guard let next: CommitCall = line.takeNext(if: { [now] in !$0.task.isStaying(at: now) }) else { return }
+      line.expectedCount += 1
+      wake(next)
+    }
+  }
+
+  /// A closure cannot share its turn, so another call would use it up.
+  private func mayOvertake(_ invited: CommitCall?) -> Bool {
+    guard let invited else { return true }
+    return !invited.task.isStarving(at: now) && (invited.chains || !turns.isGranted(to: invited))
+  }
+
+  /// A line with a turn waits longer, since a call that misses it has another conflict.
+  private mutating func expectTasks(in line: KeyLine, like call: CommitCall) {
+    let time: Int64 = now + (turns.isGranted(to: call) ? turnTimeout / 2 : CallTask.lateMilliseconds)
+    line.dueTime = time
+    turns.review(by: time)
+  }
+
+  private mutating func advance(_ line: KeyLine) {
+    guard line.holder == nil else { return }
+    if line.group.isEmpty {
+      if line.built.isEmpty { line.pendingValue = nil }
+      if !line.retries.isEmpty { line.ahead = exchange(&line.retries, with: []) + line.ahead }
+    }
+    if line.invited == nil, let next: CommitCall = line.takeNext(if: { line.takes($0) }) {
+      line.invited = next
+      expectTasks(in: line, like: next)
+      wake(next)
+    }
+    guard line.group.isEmpty else { return }
+    guard let first: CommitCall = line.built.first else {
+      if line.invited == nil, line.expectedCount == 0 { lines[line.key] = nil }
+      return
+    }
+    // The leader ends a turn after one group, so that group includes the late tasks that are just arriving.
+    let expectsMore: Bool = line.invited != nil || line.expectedCount > 0 && line.dueTime != nil && turns.isGranted(to: first)
+    guard line.built.count >= KeyLine.groupMax || !expectsMore else { return }
+    swap(&line.group, &line.built)
+    if line.group.count > KeyLine.groupMax {
+      line.built += line.group[KeyLine.groupMax...]
+      line.group.removeLast(line.built.count)
+    }
     ready += line.group
     line.awaited = nil
-    if line.group[0].reruns > 0 { holdsTurn = true }
+    if first.reruns > 0 { turns.isAwaited = true }
   }
 }

@@ -12,7 +12,8 @@ internal import TernNode
 /// ```
 ///
 /// A call's task builds an entry while it is running. Ready entries leave together as a `Flight`. The deadline and cancellation end
-/// every stage. Lists may still hold calls that have ended, so each use checks the stage.
+/// every stage. Before each further attempt, a call is `woken` until its task calls `start`. No other call waits long for that.
+/// Lists may still hold calls that have ended, so each use checks the stage.
 package struct CommitQueue {
   /// Between attempts that found no leader. One that hands over is replaced within a few milliseconds; a failover takes seconds.
   private static let pauses: [Int64] = [2, 5, 10, 20, 50, 100]
@@ -27,11 +28,9 @@ package struct CommitQueue {
   private(set) var calls: CallTable = CallTable()
   var lines: [Bytes: KeyLine] = [:]
   var ready: [CommitCall] = []
-  /// Other instances may be waiting for one of the ready entries.
-  var holdsTurn: Bool = false
+  var turns: HeldTurns = HeldTurns()
   private(set) var paused: [CommitCall] = []
-  /// They go on one at a time. Together, all but one would find the node's lock taken again.
-  private var awaitingLock: ArraySlice<CommitCall> = []
+  private var awaitingLock: LockWaiters = LockWaiters()
   var catchingUp: [CommitCall] = []
   var flights: [Flight] = []
   var receipts: ReceiptPool
@@ -49,16 +48,15 @@ package struct CommitQueue {
   init(name: String) { receipts = ReceiptPool(name: name) }
 
   var sender: Int { receipts.sender }
-  package var isIdle: Bool { calls.count == 0 }
-  var awaitsAnswers: Bool { !catchingUp.isEmpty || flights.contains { !$0.waitingCalls.isEmpty } }
+  package var isIdle: Bool { calls.count == 0 && turns.isEmpty }
+  var awaitsAnswers: Bool { !turns.isEmpty || !catchingUp.isEmpty || flights.contains { !$0.waitingCalls.isEmpty } }
   var awaitsLog: Bool { !catchingUp.isEmpty || !paused.isEmpty || flights.contains(where: \.awaitsReceipt) }
   /// The ready entries should leave at once, so that the node works while further tasks build theirs. If all calls left together,
   /// the tasks and the node would only take turns.
-  var hasFullBatch: Bool { holdsTurn || ready.count >= min(64, max(16, calls.count / 2)) }
+  var hasFullBatch: Bool { turns.isAwaited || ready.count >= min(64, max(16, calls.count / 2)) }
   var hasLockWaiters: Bool { !awaitingLock.isEmpty }
   /// A task has something to do.
   package var hasRunningCalls: Bool { calls.all.contains { $0.isRunning } }
-  package func isRunning(_ call: CommitCall) -> Bool { call.isRunning }
 
   // MARK: events of a call's task
 
@@ -67,6 +65,18 @@ package struct CommitQueue {
     let call: CommitCall = calls.add { [leader, now] in CommitCall(number: $0, options, leader, now: now) }
     earliestDeadline = min(earliestDeadline, call.times.deadline)
     return call
+  }
+
+  /// The task has a thread. Returns whether its call is running; otherwise the task waits again.
+  package mutating func start(_ call: CommitCall) -> Bool {
+    while call.isWoken {
+      call.task.arrive(wokenAt: call.times.resumed, now: now)
+      call.stage = .running
+      call.times.resumed = now
+      call.leader = leader
+      enterLine(call)
+    }
+    return call.isRunning
   }
 
   mutating func end(_ call: CommitCall) {
@@ -87,11 +97,12 @@ package struct CommitQueue {
     case .send(let entry):
       entry.claim = Claim(name: call.claimName, level: call.claimLevel)
       entry.buildTime = now - call.times.resumed
-      if case .turn = entry.work { entry.claim.level = .keys }
+      if entry.isTurn { entry.claim.level = .keys }
       call.entry = entry
       call.stage = .ready
       if entry.asksForIDs || !passLine(from: call) { ready.append(call) }
       if !entry.asksForIDs { passLock() }
+      if call.task.isLate { stayForTurn(call) }
     case .line(let key):
       call.line = key
       call.chains = true
@@ -109,7 +120,7 @@ package struct CommitQueue {
     guard !call.isCancelled, call.options.cancellation != .isIgnored else { return }
     call.isCancelled = true
     switch call.stage {
-    case .running, .ended: break
+    case .woken, .running, .ended: break
     case .inLine, .ready, .paused: fail(call, call.failure)
     case .sent, .catchingUp:
       guard call.options.cancellation == .endsCall else { return }
@@ -123,14 +134,14 @@ package struct CommitQueue {
   /// Lets its task go on, when it is its turn.
   mutating func resume(_ call: CommitCall) {
     if call.outcome.isFinal { leaveLine(call) } else if joinLine(call) { return }
-    run(call)
+    wake(call)
   }
 
-  mutating func run(_ call: CommitCall) {
-    call.stage = .running
+  mutating func wake(_ call: CommitCall) {
+    call.stage = call.outcome.isFinal ? .running : .woken
     call.times.resumed = now
     call.leader = leader
-    if let continuation: UnsafeContinuation<Void, Never> = call.continuation.take() { resumptions.append(continuation) }
+    if let continuation: UnsafeContinuation<Void, Never> = call.task.continuation.take() { resumptions.append(continuation) }
   }
 
   mutating func fail(_ call: CommitCall, _ error: any Error) {
@@ -166,14 +177,10 @@ package struct CommitQueue {
   // MARK: events of the node
 
   /// The node's lock was free a moment ago.
-  private mutating func passLock() {
-    while let call: CommitCall = awaitingLock.popFirst() {
-      if case .paused = call.stage { return resume(call) }
-    }
-  }
+  private mutating func passLock() { if let call: CommitCall = awaitingLock.takeNext() { resume(call) } }
 
   mutating func endPauses(logEnd: Int64) {
-    passLock()
+    for _ in 0..<awaitingLock.wakeupCount(at: now) { passLock() }
     for call in exchange(&paused, with: []) {
       guard case .paused(let time, let offset) = call.stage else { continue }
       if now < time, logEnd <= offset {
@@ -187,12 +194,12 @@ package struct CommitQueue {
     }
   }
 
-  /// When a pause ends, or an inquiry is due.
+  /// When a pause ends, or an inquiry or a review is due.
   var nextTime: Int64? {
     guard awaitingLock.isEmpty else { return now + 1 }
     var next: Int64? = flights.lazy.compactMap(\.inquiryTime).min()
     for call in paused { if case .paused(let time, _) = call.stage { next = min(next ?? time, time) } }
-    return next
+    return turns.reviewTime < next ?? .max ? turns.reviewTime : next
   }
 
   /// The calls whose data this instance has. Pass them to `release` when the log has reached the kernel.
@@ -216,7 +223,7 @@ package struct CommitQueue {
   }
 
   /// When to call `expire` again.
-  var nextExpiry: Int64? { isIdle ? nil : max(earliestDeadline, now + Self.expiryInterval) }
+  var nextExpiry: Int64? { calls.count == 0 ? nil : max(earliestDeadline, now + Self.expiryInterval) }
 
   /// Ends the calls whose deadline has passed. The driver calls the results, which end requests that are under way.
   package mutating func expire() -> [@Sendable () -> Void] {
@@ -242,7 +249,7 @@ package struct CommitQueue {
 
   private mutating func expire(_ call: CommitCall) {
     switch call.stage {
-    case .running, .sent, .ended: break
+    case .woken, .running, .sent, .ended: break
     case .catchingUp where call.outcome.isFinal:
       if case .failed = call.outcome { return resume(call) }
       if call.options.cancellation == .endsUnsentCall { return resume(call) }
@@ -258,7 +265,7 @@ package struct CommitQueue {
     earliestDeadline = now
     for call in calls.all {
       switch call.stage {
-      case .sent, .catchingUp, .running: call.times.deadline = min(call.times.deadline, now + delay)
+      case .sent, .catchingUp, .woken, .running: call.times.deadline = min(call.times.deadline, now + delay)
       case .inLine, .ready, .paused, .ended: call.times.deadline = now
       }
     }

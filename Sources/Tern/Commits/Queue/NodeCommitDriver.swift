@@ -93,11 +93,28 @@ final class NodeCommitDriver: CommitDriver {
 
   /// Returns when the call is running again.
   nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall) async {
+    var isRunning: Bool = send(request, of: call)
+    repeat {
+      if !isRunning, !stay(for: call) {
+        await withTaskCancellationHandler {
+          await withUnsafeContinuation { suspend(call, $0) }
+        } onCancel: {
+          cancel(call)
+        }
+      }
+      isRunning = false
+    } while call.isWoken && !update({ $0.start(call) })
+  }
+
+  /// Returns whether the task can go on at once.
+  private func send(_ request: CommitRequest, of call: CommitCall) -> Bool {
     var resumptions: [UnsafeContinuation<Void, Never>] = []
+    var reviewTime: Int64 = .max
     let (isRunning, sending): (Bool, Sending) = withQueue { queue in
       let hasLockWaiters: Bool = queue.hasLockWaiters
       queue.submit(request, of: call)
       swap(&resumptions, &queue.resumptions)
+      reviewTime = queue.turns.reviewTime
       if case .commit = request, queue.leader.hasQuorum {
         let isFull: Bool = closureCount.wrappingAdd(1, ordering: .relaxed).newValue >= Self.closuresMax
         return (call.isRunning, isFull || queue.calls.count == 1 ? .now : hasLockWaiters ? .later : .gathered)
@@ -108,10 +125,11 @@ final class NodeCommitDriver: CommitDriver {
       return (call.isRunning, (queue.calls.count > 1 || gatherer.isGathering) && !queue.hasFullBatch ? .gathered : .now)
     }
     for next in resumptions { next.resume() }
+    review(at: reviewTime)
     switch sending {
     case .inline where host.reserveLock():
       pump(isOnMainLoop: false)
-      if withQueue({ $0.isRunning(call) }) { return }
+      return state.locked { call.isRunning }
     case .inline, .now: wake()
     case .gathered:
       gatherer.noteCaller()
@@ -119,24 +137,37 @@ final class NodeCommitDriver: CommitDriver {
     case .later: break
     case .nothing: if !isRunning { host.logAdvanced() }
     }
-    guard !isRunning else { return }
-    await withTaskCancellationHandler {
-      await withUnsafeContinuation { suspend(call, $0) }
-    } onCancel: {
-      let deadline: Int64 = update { queue in
-        queue.cancel(call)
-        return call.times.deadline
-      }
-      alarm.set(for: deadline, expire)
-      // Such a write may wait for its result, which need not take until the next regular sync.
-      if call.options.durability == .disk { host.requestSync() }
+    return isRunning
+  }
+
+  /// Blocks the thread if the queue asks for that: see `CallTask`. Returns whether the task can go on.
+  private func stay(for call: CommitCall) -> Bool {
+    let stayEnd: Int64 = state.locked { call.task.stayEnd }
+    guard stayEnd > .min else { return false }
+    // Virtual time stands still meanwhile.
+    let end: Int64 = HostClock.system.monotonicNanoseconds() + max(0, stayEnd - now) * 1_000_000
+    while HostClock.system.monotonicNanoseconds() < end, !Task.isCancelled {
+      HostThread.sleep(microseconds: 20)
+      if state.locked({ call.isRunning }) { return true }
     }
+    state.locked { call.task.stayEnd = .min }
+    return false
+  }
+
+  private func cancel(_ call: CommitCall) {
+    let deadline: Int64 = update { queue in
+      queue.cancel(call)
+      return call.times.deadline
+    }
+    alarm.set(for: deadline, expire)
+    // Such a write may wait for its result, which need not take until the next regular sync.
+    if call.options.durability == .disk { host.requestSync() }
   }
 
   private func suspend(_ call: CommitCall, _ continuation: UnsafeContinuation<Void, Never>) {
     let deadline: Int64? = state.locked {
       guard !call.isRunning else { return nil }
-      call.continuation = continuation
+      call.task.continuation = continuation
       return call.times.deadline
     }
     if let deadline { alarm.set(for: deadline, expire) } else { continuation.resume() }
@@ -208,6 +239,9 @@ final class NodeCommitDriver: CommitDriver {
       wake()
     }
   }
+
+  /// The run that an earlier timer causes sets the next one.
+  func review(at time: Int64) { if time < timerTime.load(ordering: .sequentiallyConsistent) { wake(at: time) } }
 
   private func wake(at time: Int64) {
     let delay: Int64 = time - now

@@ -91,7 +91,7 @@ final class Referee {
   }
 
   private func judge(_ entry: CommitEntry, as name: Turns.Name, _ commands: NestedCommands, in db: borrowing Writer) throws -> Verdict {
-    if let pauser: Turns.Name = turns.pauser?.name, pauser != name { return .wait("") }
+    if let pauser: Turns.Name = turns.pauser?.name, pauser != name, !entry.isEmpty { return .wait("") }
     if case .ids(let requests) = entry.work {
       var ids: [Int] = []
       for request in requests {

@@ -1,0 +1,83 @@
+/// The places that the leader's `Turns` may keep for this instance, and the timer for all that waits for a task.
+struct HeldTurns {
+  /// It lasts from a verdict until the next entry of its claim leaves.
+  fileprivate struct Place {
+    let call: CommitCall
+    /// No other claim goes first.
+    let isGranted: Bool
+    /// When it was last seen not to wait for a task.
+    var usedAt: Int64
+  }
+
+  /// By the names of their claims.
+  fileprivate var places: [Int: Place] = [:]
+  fileprivate var stays: StayBudget = StayBudget()
+  fileprivate(set) var reviewTime: Int64 = .max
+  /// Other instances may be waiting for one of the ready entries.
+  var isAwaited: Bool = false
+
+  var isEmpty: Bool { places.isEmpty }
+
+  func isGranted(to call: CommitCall) -> Bool { !isEmpty && places[call.claimName]?.isGranted == true }
+
+  mutating func review(by time: Int64) { reviewTime = min(reviewTime, time) }
+
+  /// The call may have ended while its entry was under way.
+  mutating func note(_ verdict: Verdict, of call: CommitCall, now: Int64) {
+    guard !verdict.isFinal, call.line != nil || call.entry?.claim.level == .keys else { return }
+    switch verdict {
+    case .conflict, .staleIDs: places[call.claimName] = Place(call: call, isGranted: true, usedAt: now)
+    case .wait: places[call.claimName] = Place(call: call, isGranted: false, usedAt: now)
+    case .applied, .failed, .ids, .unchecked: return
+    }
+    review(by: now + CallTask.lateMilliseconds)
+  }
+
+  /// The leader's next verdict ends the place, or renews it.
+  mutating func use(for call: CommitCall) { if !isEmpty { places[call.claimName] = nil } }
+
+  mutating func removeAll() { places = [:] }
+}
+
+/// Keeps others from waiting for a call that has ended, or whose task does not run.
+extension CommitQueue {
+  private static let returnMillisecondsMax: Int64 = 5000
+
+  /// How long a turn waits for a woken task. The leader's own limit is longer, and is for an instance that has failed.
+  var turnTimeout: Int64 { 50 + min(2 * roundTrip, 150) }
+
+  mutating func stayOnThread(_ call: CommitCall) { call.task.stayEnd = min(turns.stays.admit(call.task, now: now), call.times.deadline) }
+
+  /// Call this after its entry is submitted. A task that was too late for its turn would also miss the next.
+  mutating func stayForTurn(_ call: CommitCall) {
+    guard call.task.delay >= turnTimeout, call.reruns > 0 || call.entry?.isTurn == true, !turns.isGranted(to: call) else { return }
+    stayOnThread(call)
+    turns.isAwaited = true
+  }
+
+  /// Passes over late tasks. Returns the batch that gives unused turns back, if there are any.
+  mutating func reviewTurns() -> Flight.Departure? {
+    guard now >= turns.reviewTime else { return nil }
+    turns.reviewTime = .max
+    reviewLines()
+    var unused: [Int] = []
+    for (name, place) in turns.places {
+      let line: KeyLine? = place.call.line.flatMap { lines[$0] }
+      if line == nil, place.call.isOver {
+        unused.append(name)
+      } else if !(line?.isStalled ?? place.call.isWoken) {
+        turns.places[name]?.usedAt = now
+      } else if now - place.usedAt >= turnTimeout {
+        unused.append(name)
+      }
+    }
+    for name in unused { turns.places[name] = nil }
+    if !turns.isEmpty { turns.review(by: now + CallTask.lateMilliseconds) }
+    guard !unused.isEmpty, leader.dialect == .batches else { return nil }
+    // No call waits for this flight, and it is not repeated.
+    return Flight.Departure(
+      flight: Flight(Flight.Kind(database: 0, durability: nil, asksForIDs: false)),
+      batch: CommitBatch(sender: sender, entries: unused.sorted().map(CommitEntry.init(returningTurnOf:))), wantsToken: false,
+      times: (began: now - Self.returnMillisecondsMax, deadline: now + Self.returnMillisecondsMax))
+  }
+}

@@ -1,0 +1,146 @@
+import TernNode
+import Testing
+
+@testable import Tern
+
+/// A queue whose tasks get a thread only when the test says so. All calls update one key.
+private final class Bench {
+  var queue = CommitQueue(name: "test")
+
+  func begin() -> CommitCall { queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil)) }
+
+  func join() -> CommitCall {
+    let call = begin()
+    queue.submit(.line("k"), of: call)
+    return call
+  }
+
+  func start(_ call: CommitCall) -> Bool { queue.start(call) }
+
+  /// Returns whether the call has got the line, and has appended a byte to the value.
+  @discardableResult func run(_ call: CommitCall) -> Bool {
+    guard start(call) else { return false }
+    build(call)
+    return true
+  }
+
+  func build(_ call: CommitCall) {
+    let old: Bytes = (call.pendingValue ?? nil) ?? ""
+    queue.submit(.send(KeyChange(key: "k", action: .set(Bytes(old.array + [1])), condition: .equal(old)).entry), of: call)
+  }
+
+  /// Returns the number of turns that are given back.
+  @discardableResult func pass(_ milliseconds: Int) -> Int {
+    (0..<milliseconds).reduce(0) { count, _ in
+      queue.now += 1
+      guard queue.nextTime ?? .max <= queue.now else { return count }
+      queue.endPauses(logEnd: 0)
+      return count + (queue.reviewTurns()?.batch.entries.count ?? 0)
+    }
+  }
+
+  /// Returns the lengths of the values that were sent.
+  @discardableResult func answer(_ verdict: Verdict, after event: () -> Void = {}) -> [Int] {
+    let departures = queue.takeDepartures()
+    event()
+    for sent in departures { queue.receive(.verdicts(sent.batch.entries.map { _ in verdict }, nil), for: sent.flight) }
+    queue.release(queue.takeCaughtUp { _ in true })
+    return departures.flatMap(\.batch.entries).compactMap { $0.newValue??.count }
+  }
+}
+
+@Suite struct LateTaskTests {
+  private let bench = Bench()
+  private let conflict = Verdict.conflict("k", time: nil)
+
+  @Test func `prompt tasks are woken one at a time, and share a batch`() {
+    let calls = (0..<5).map { _ in bench.join() }
+    for call in calls {
+      #expect(calls.filter(\.isWoken).count == 1 && bench.run(call))
+      bench.pass(1)
+    }
+    #expect(bench.answer(.applied([])) == [1, 2, 3, 4, 5] && bench.queue.lines.isEmpty)
+  }
+
+  @Test func `a task that does not run holds up neither earlier nor later updates`() {
+    let (first, stuck, last) = (bench.join(), bench.join(), bench.join())
+    bench.run(first)
+    bench.pass(2)
+    #expect(bench.answer(.applied([])) == [1])
+    #expect(bench.run(last) && bench.answer(.applied([])) == [1])
+    bench.pass(1000)
+    #expect(bench.run(stuck) && bench.answer(.applied([])) == [1] && bench.queue.lines.isEmpty)
+  }
+
+  @Test func `updates wait only once for a busy pool`() {
+    let calls = (0..<600).map { _ in bench.join() }
+    bench.pass(200)
+    #expect(calls.allSatisfy { $0.isWoken } && calls.allSatisfy { bench.run($0) })
+    let groups = (0..<11).map { _ in bench.answer(.applied([])) }
+    #expect(Array(groups.joined()) == Array(1...600) && groups.allSatisfy { $0.count <= KeyLine.groupMax })
+  }
+
+  @Test func `entries that build on a conflict are not sent`() {
+    let calls = (0..<3).map { _ in bench.join() }
+    bench.pass(10)
+    #expect(bench.run(calls[0]) && bench.run(calls[1]) && bench.start(calls[2]))
+    #expect(bench.answer(conflict) == [1])
+    bench.build(calls[2])
+    #expect(calls.allSatisfy { bench.run($0) } && bench.answer(.applied([])) == [1, 2, 3])
+  }
+
+  @Test func `a holder that has waited for the node loses the line if its task is late`() {
+    let (holder, other) = (bench.join(), bench.join())
+    #expect(bench.start(holder))
+    bench.queue.submit(.lock, of: holder)
+    bench.pass(3)
+    #expect(bench.run(other))
+  }
+
+  @Test func `a task that arrives after its deadline sends nothing`() {
+    let call = bench.join()
+    bench.queue.now = 6000
+    #expect(bench.start(call) && bench.queue.lines.isEmpty)
+    #expect(#expect(throws: TernError.self) { try call.check() }?.code == .unavailable)
+  }
+
+  @Test func `late tasks do not keep the node's lock from those behind them`() {
+    let calls = (0..<2000).map { _ in bench.begin() }
+    for call in calls { bench.queue.submit(.lock, of: call) }
+    bench.pass(150)
+    #expect(calls.allSatisfy { $0.isWoken })
+  }
+
+  @Test func `a late task loses its turn, and keeps its thread until it has the next`() {
+    let call = bench.join()
+    bench.run(call)
+    bench.answer(conflict)
+    #expect(bench.pass(40) == 0 && bench.pass(160) == 1)
+    #expect(bench.run(call) && call.task.isStaying(at: bench.queue.now))
+    bench.answer(conflict)
+    #expect(bench.start(call) && bench.pass(500) == 0, "a slow closure keeps its turn")
+    bench.build(call)
+    #expect(!call.task.isStaying(at: bench.queue.now))
+    bench.answer(.applied([]))
+    #expect(bench.pass(100) == 0 && bench.queue.nextTime == nil)
+  }
+
+  @Test func `late tasks block their threads for at most half of the time`() {
+    var (budget, task) = (StayBudget(), CallTask())
+    task.arrive(wokenAt: 0, now: 1000)
+    let ends = [1000, 1100, 1250, 1300].map { budget.admit(task, now: $0) }
+    #expect(ends == [1250, 1250, 1250, 1350])
+  }
+
+  @Test(arguments: [false, true]) func `a call that ends before its verdict gives its turn back`(isCancelled: Bool) {
+    let call = bench.join()
+    bench.run(call)
+    bench.answer(conflict) {
+      if isCancelled { bench.queue.cancel(call) }
+      bench.queue.now += isCancelled ? 10 : 5000
+      _ = bench.queue.expire()
+      bench.queue.end(call)
+    }
+    #expect(bench.pass(2) == 1 && bench.queue.isIdle)
+  }
+}
