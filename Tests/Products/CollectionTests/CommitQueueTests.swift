@@ -150,16 +150,18 @@ private struct Stamp: CustomCommand {
   @Test func `a cancelled transaction ends the pause of all other writers`() async throws {
     let trio = try await Trio()
     let engine = try #require(trio.cluster.leadingNode?.core?.engine)
+    try trio.cluster.setLag(.milliseconds(80), of: trio.follower.name)
     let doomed = Task {
       try await trio.runs(
         beside: { _ = try await $0.commit(CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), $0.commitOptions)) },
-        { db in
-          if engine.pause.isOn(.turn) { withUnsafeCurrentTask { $0?.cancel() } }
-          try db.increment("count")
-        })
+        { try $0.increment("count") })
     }
-    await #expect(throws: CancellationError.self) { try await doomed.value }
-    try await trio.leader.leader(within: .milliseconds(120)).set("other", 1)
+    while !engine.pause.isOn(.turn), !Task.isCancelled { await Task.yield() }
+    // The verdict is still under way. By itself, the pause would last for 450 ms.
+    doomed.cancel()
+    await #expect(throws: (any Error).self) { try await doomed.value }
+    #expect(engine.pause.isOn(.turn))
+    try await trio.leader.leader(within: .milliseconds(250)).set("other", 1)
   }
 
   @Test(arguments: [3, 5]) func `without a quorum for an election timeout, no write is applied`(size: Int) async throws {

@@ -32,8 +32,9 @@ private final class Bench {
   /// Returns the number of turns that are given back.
   @discardableResult func pass(_ milliseconds: Int) -> Int {
     (0..<milliseconds).reduce(0) { count, _ in
+      let due = queue.nextTime ?? .max
       queue.now += 1
-      guard queue.nextTime ?? .max <= queue.now else { return count }
+      guard due <= queue.now else { return count }
       queue.endPauses(logEnd: 0)
       return count + (queue.reviewTurns()?.batch.entries.count ?? 0)
     }

@@ -112,19 +112,22 @@ private struct Desk {
     #expect(await failure { _ = try desk.follower.read { $0.count } }.hasPrefix("notRunning"))
   }
 
-  @Test func `a leader that is cut off learns from its successor that its transaction was lost`() async throws {
+  @Test @MainActor func `a leader that is cut off learns from its successor that its transaction was lost`() async throws {
     let desk = try await Desk()
     try desk.cluster.isolate(desk.leader.name)
     #expect(
       await failure { _ = try await desk.leader.transaction(within: .milliseconds(50)) { try $0.increment("n") } }.hasPrefix(
         "outcomeUnknown"))
     var runs = 0
-    let value = try await desk.follower.transaction { try $0.increment("m") }
-    try await desk.leader.transaction { db in
-      runs += 1
-      desk.cluster.heal()
-      try db.increment("m")
+    let lost = Task {
+      try await desk.leader.transaction { db in
+        runs += 1
+        try db.increment("m")
+      }
     }
+    let value = try await desk.follower.transaction { try $0.increment("m") }
+    desk.cluster.heal()
+    try await lost.value
     #expect(try value == 1 && runs > 1 && desk.leader.read { [try $0.get("n", as: Int.self), try $0.get("m", as: Int.self)] } == [nil, 2])
   }
 

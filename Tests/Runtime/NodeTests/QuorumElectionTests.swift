@@ -129,9 +129,10 @@ import Testing
     let cluster = try QuorumCommitTests.led()
     cluster.isolated = [0]
     #expect(cluster.ask(0, cluster.connect(0), "INCR", "n") == "")
-    cluster.pass(5500)
+    cluster.pass(1000)
     let late = cluster.connect(0)
     #expect(cluster.ask(0, late, "INCR", "n") == "")
+    cluster.pass(4500)
     _ = cluster.command(0, "TERN", "FENCE", "2")
     #expect(cluster.output(0, late).hasPrefix("-UNCERTAIN "))
     let info = cluster.command(0, "INFO", "replication")

@@ -172,6 +172,7 @@ extension CommitQueue {
       if lose(flight, reason) { return }
     case (.lost(let reason), nil), (.notTaken(let reason), nil): repeatAll(of: flight, after: reason)
     case (.failed(let error), nil):
+      if error.mayPass { roundTrip = now - flight.sentAt }
       for call in flight.waitingCalls { refuse(call, error) }
     case (.misunderstood, nil):
       for call in flight.waitingCalls { pause(call, for: 0) }

@@ -34,7 +34,7 @@ package struct CommitQueue {
   var catchingUp: [CommitCall] = []
   var flights: [Flight] = []
   var receipts: ReceiptPool
-  /// The duration of the last flight that got verdicts.
+  /// The duration of the last flight that got verdicts or a temporary refusal.
   var roundTrip: Int64 = 0
   /// No call has an earlier deadline.
   private var earliestDeadline: Int64 = .max
@@ -110,7 +110,8 @@ package struct CommitQueue {
     case .lock:
       guard mayRetry(call, after: 0) else { return }
       call.stage = .paused(until: .max, offset: .max)
-      awaitingLock.append(call)
+      if call.task.delay >= turnTimeout { stayOnThread(call) }
+      awaitingLock.add(call, at: now)
     case .pause(let reason): retry(call, after: reason)
     case .commit: break
     }
