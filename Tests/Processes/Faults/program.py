@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks that a cluster keeps its promises while its program computes, blocks, traps and is replaced.
 
-  Tests/Processes/Faults/program.py --worker TERN_WORKER [--seed 1] [--faults compute,block,trap,replace,scale,visit]
+  Tests/Processes/Faults/program.py --worker TERN_WORKER [--seed 1] [--faults compute,block,trap,replace,linger,scale,visit]
 
 Three instances of Tests/Processes/Worker share a lock, a queue and one record. They have no volumes, and a supervisor restarts those that
 crash. The seed orders the faults, and chooses their instances. Exits with 1 if a promise is broken, and keeps the logs then.
@@ -147,6 +147,18 @@ def replace(service: Service, rng: random.Random) -> None:
     require(failures() == before, "a write has no answer after a stop in good order")
 
 
+def linger(service: Service, rng: random.Random) -> None:
+    leader = service.current.pop(service.leader())
+    leader.order("linger")
+    service.wait_for(lambda: leader.events("lingering"), "the instance takes no orders")
+    leader.process.terminate()
+    service.wait_for(lambda: service.primary() in service.current, "a leader with a slow service does not hand over", STOP_SECONDS)
+    require(leader.process.poll() is None, "the node has ended before the other services")
+    service.signal("node", leader.host, signal.SIGKILL)
+    service.await_updates()
+    service.start_one("node", leader.host)
+
+
 def scale(service: Service, rng: random.Random) -> None:
     hosts = rng.sample(service.nodes, 2)
     for group in rng.choice([[hosts], [hosts[:1], hosts[1:]]]):
@@ -184,7 +196,7 @@ def audit(service: Service) -> str:
 
 
 def main() -> None:
-    faults = {fault.__name__: fault for fault in (compute, block, trap, replace, scale, visit)}
+    faults = {fault.__name__: fault for fault in (compute, block, trap, replace, linger, scale, visit)}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--worker", type=os.path.abspath, required=True)
     parser.add_argument("--seed", type=int, default=1)

@@ -11,7 +11,8 @@ import UnixSignals
 //
 //   < compute    enqueues a job that takes the lock and keeps every thread of its instance's pool busy
 //   < block      runs a transaction that blocks, beside a thread that computes
-//   < release    ends both
+//   < linger     makes this service hang in its shutdown
+//   < release    ends these three
 //   < trap       enqueues a job that traps
 //   < dead       lists the dead letters
 //
@@ -71,11 +72,16 @@ final class Instance: Service {
         tell("enqueued \(name)")
       }
     }
+    while isHeld.load(ordering: .relaxed), !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
   }
 
   func obey(_ order: String) {
     // The pool may be occupied, so this needs no task.
     if order == "release" { return isHeld.store(false, ordering: .relaxed) }
+    if order == "linger" {
+      isHeld.store(true, ordering: .relaxed)
+      return tell("lingering")
+    }
     Task {
       await reporting(order) {
         switch order {
