@@ -22,6 +22,8 @@ package final class OwnThreads: TaskExecutor {
   }
 
   package static let shared: OwnThreads = OwnThreads()
+  /// For the further attempts of writes whose tasks are late. They run closures of the program, which must not use up `shared`.
+  static let lateCalls: OwnThreads = OwnThreads()
   private static let threadsMax: Int = 16
 
   private let state: Mutex<State> = Mutex(State())

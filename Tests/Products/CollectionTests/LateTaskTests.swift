@@ -1,3 +1,4 @@
+import Foundation
 import TernNode
 import Testing
 
@@ -112,25 +113,56 @@ private final class Bench {
     #expect(calls.allSatisfy { $0.isWoken })
   }
 
-  @Test func `a late task loses its turn, and keeps its thread until it has the next`() {
+  @Test func `a late task loses its turn, and moves to other threads for the next`() {
     let call = bench.join()
+    call.task.canMove = true
     bench.run(call)
     bench.answer(conflict)
-    #expect(bench.pass(40) == 0 && bench.pass(160) == 1)
-    #expect(bench.run(call) && call.task.isStaying(at: bench.queue.now))
+    var moves: Bool { call.task.shouldMove(wokenAt: call.times.resumed, now: bench.queue.now) }
+    #expect(bench.pass(40) == 0 && !moves)
+    #expect(bench.pass(160) == 1 && moves)
+    #expect(bench.run(call))
     bench.answer(conflict)
     #expect(bench.start(call) && bench.pass(500) == 0, "a slow closure keeps its turn")
     bench.build(call)
-    #expect(!call.task.isStaying(at: bench.queue.now))
     bench.answer(.applied([]))
     #expect(bench.pass(100) == 0 && bench.queue.nextTime == nil)
   }
 
-  @Test func `late tasks block their threads for at most half of the time`() {
-    var (budget, task) = (StayBudget(), CallTask())
-    task.arrive(wokenAt: 0, now: 1000)
-    let ends = [1000, 1100, 1250, 1300].map { budget.admit(task, now: $0) }
-    #expect(ends == [1250, 1250, 1250, 1350])
+  @Test func `a task that was overtaken once goes first next time`() {
+    let (slow, quick, third) = (bench.join(), bench.join(), bench.join())
+    bench.pass(5)
+    #expect(bench.start(quick) && !bench.start(slow))
+    bench.build(quick)
+    bench.pass(5)
+    #expect(!bench.start(third) && bench.run(slow))
+  }
+
+  @Test @MainActor func `a call that has moved to other threads stays on its actor`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    let (isLocked, mayUnlock) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
+    func block(until signal: DispatchSemaphore) { signal.wait() }
+    Thread.detachNewThread {
+      try? node.write { _ in
+        isLocked.signal()
+        mayUnlock.wait()
+      }
+    }
+    block(until: isLocked)
+    // Occupies the actor from the moment when the call waits for the lock, until it is late.
+    Task {
+      while !node.commands.commits.withQueue({ $0.hasLockWaiters }) { await Task.yield() }
+      mayUnlock.signal()
+      while !node.commands.commits.withQueue({ $0.hasRunningCalls }) { usleep(1000) }
+      usleep(80_000)
+    }
+    let hasMoved = try await node.transaction(within: .seconds(60)) { _ in
+      MainActor.preconditionIsolated()
+      return withUnsafeCurrentTask { $0?.unownedTaskExecutor != nil }
+    }
+    MainActor.preconditionIsolated()
+    #expect(hasMoved)
   }
 
   @Test(arguments: [false, true]) func `a call that ends before its verdict gives its turn back`(isCancelled: Bool) {

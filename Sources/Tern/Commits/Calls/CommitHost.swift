@@ -29,14 +29,35 @@ extension CommitHost {
   {
     let driver: any CommitDriver = try commitDriver
     let call: CommitCall = try driver.begin(options)
-    defer { driver.end(call) }
+    var hasMoved: Bool = false
+    defer { if !hasMoved { driver.end(call) } }
+    call.task.canMove = true
     while true {
-      do { try call.check() } catch let error as TernError where error.isOutcomeUnknown {
-        driver.state.openOutcomes.add()
-        throw error
-      }
+      try driver.check(call)
       guard let request: CommitRequest = try attempt(call, driver) else { return }
       await perform(request, of: call, on: driver)
+      hasMoved = call.isWoken
+      if hasMoved { return try await commitOutsidePool(call, driver, on: #isolation, attempt) }
+    }
+  }
+
+  /// The rest of that loop for a late task. The call holds no line while the task moves, and keeps its actor.
+  @inline(never)
+  private func commitOutsidePool(
+    _ call: CommitCall, _ driver: any CommitDriver, on caller: isolated (any Actor)?,
+    _ attempt: (CommitCall, any CommitDriver) throws -> CommitRequest?
+  ) async throws {
+    try await withTaskExecutorPreference(OwnThreads.lateCalls) {
+      // The closure runs on the actor that it captures.
+      _ = caller
+      // Before the task waits for the pool again, since an attempt that throws still holds its line.
+      defer { driver.end(call) }
+      await (driver as? NodeCommitDriver)?.perform(nil, of: call)
+      while true {
+        try driver.check(call)
+        guard let request: CommitRequest = try attempt(call, driver) else { return }
+        await perform(request, of: call, on: driver)
+      }
     }
   }
 }
@@ -50,6 +71,14 @@ extension CommitDriver {
     var options: CommitOptions = options
     if WriteTokens.current != nil { options.wantsToken = true }
     return withQueue { $0.begin(options) }
+  }
+
+  @inline(__always)
+  fileprivate func check(_ call: CommitCall) throws {
+    do { try call.check() } catch let error as TernError where error.isOutcomeUnknown {
+      state.openOutcomes.add()
+      throw error
+    }
   }
 
   package func submit(_ request: CommitRequest, of call: CommitCall) { withQueue { $0.submit(request, of: call) } }

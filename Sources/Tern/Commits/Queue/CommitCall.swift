@@ -118,6 +118,7 @@ package final class CommitCall: @unchecked Sendable {
   var isRunning: Bool { if case .running = stage { true } else { isWoken } }
   /// It makes no further attempt.
   var isOver: Bool { if case .ended = stage { true } else { outcome.isFinal } }
+  var isInLine: Bool { if case .inLine = stage { true } else { false } }
   var isSent: Bool { if case .sent = stage { true } else { false } }
   var reruns: Int { counts.conflicts + counts.earlyRuns }
   var claimName: Int { line?.stableHash ?? number }

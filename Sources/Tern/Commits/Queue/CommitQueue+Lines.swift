@@ -50,7 +50,7 @@ extension CommitQueue {
     } else {
       call.stage = .inLine
       line.ahead.append(call)
-      stayOnThread(call)
+      call.task.wasOvertaken = true
       advance(line)
     }
   }
@@ -119,7 +119,7 @@ extension CommitQueue {
 
   private mutating func wakeWaiting(in line: KeyLine) {
     for _ in 0..<Self.wakeupsMax {
-      guard let next: CommitCall = line.takeNext(if: { [now] in !$0.task.isStaying(at: now) }) else { return }
+      guard let next: CommitCall = line.takeNext(if: { _ in true }) else { return }
       line.expectedCount += 1
       wake(next)
     }
@@ -128,12 +128,13 @@ extension CommitQueue {
   /// A closure cannot share its turn, so another call would use it up.
   private func mayOvertake(_ invited: CommitCall?) -> Bool {
     guard let invited else { return true }
-    return !invited.task.isStarving(at: now) && (invited.chains || !turns.isGranted(to: invited))
+    return !invited.task.wasOvertaken && (invited.chains || !turns.isGranted(to: invited))
   }
 
   /// A line with a turn waits longer, since a call that misses it has another conflict.
   private mutating func expectTasks(in line: KeyLine, like call: CommitCall) {
-    let time: Int64 = now + (turns.isGranted(to: call) ? turnTimeout / 2 : CallTask.lateMilliseconds)
+    let time: Int64 =
+      now + (turns.isGranted(to: call) || call.isInLine && call.task.wasOvertaken ? turnTimeout / 2 : CallTask.lateMilliseconds)
     line.dueTime = time
     turns.review(by: time)
   }

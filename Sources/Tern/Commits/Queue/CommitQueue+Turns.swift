@@ -11,7 +11,6 @@ struct HeldTurns {
 
   /// By the names of their claims.
   fileprivate var places: [Int: Place] = [:]
-  fileprivate var stays: StayBudget = StayBudget()
   fileprivate(set) var reviewTime: Int64 = .max
   /// Other instances may be waiting for one of the ready entries.
   var isAwaited: Bool = false
@@ -45,15 +44,6 @@ extension CommitQueue {
 
   /// How long a turn waits for a woken task. The leader's own limit is longer, and is for an instance that has failed.
   var turnTimeout: Int64 { 50 + min(2 * roundTrip, 150) }
-
-  mutating func stayOnThread(_ call: CommitCall) { call.task.stayEnd = min(turns.stays.admit(call.task, now: now), call.times.deadline) }
-
-  /// Call this after its entry is submitted. A task that was too late for its turn would also miss the next.
-  mutating func stayForTurn(_ call: CommitCall) {
-    guard call.task.delay >= turnTimeout, call.reruns > 0 || call.entry?.isTurn == true, !turns.isGranted(to: call) else { return }
-    stayOnThread(call)
-    turns.isAwaited = true
-  }
 
   /// Passes over late tasks. Returns the batch that gives unused turns back, if there are any.
   mutating func reviewTurns() -> Flight.Departure? {

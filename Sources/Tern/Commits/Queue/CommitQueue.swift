@@ -102,7 +102,6 @@ package struct CommitQueue {
       call.stage = .ready
       if entry.asksForIDs || !passLine(from: call) { ready.append(call) }
       if !entry.asksForIDs { passLock() }
-      if call.task.isLate { stayForTurn(call) }
     case .line(let key):
       call.line = key
       call.chains = true
@@ -110,8 +109,7 @@ package struct CommitQueue {
     case .lock:
       guard mayRetry(call, after: 0) else { return }
       call.stage = .paused(until: .max, offset: .max)
-      if call.task.delay >= turnTimeout { stayOnThread(call) }
-      awaitingLock.add(call, at: now)
+      awaitingLock.add(call)
     case .pause(let reason): retry(call, after: reason)
     case .commit: break
     }

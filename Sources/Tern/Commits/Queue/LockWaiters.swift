@@ -6,10 +6,7 @@ struct LockWaiters {
 
   var isEmpty: Bool { calls.isEmpty }
 
-  /// A task that keeps its thread goes first, since the others may need that thread.
-  mutating func add(_ call: CommitCall, at now: Int64) {
-    if call.task.isStaying(at: now) { calls.insert(call, at: calls.startIndex) } else { calls.append(call) }
-  }
+  mutating func add(_ call: CommitCall) { calls.append(call) }
 
   mutating func takeNext() -> CommitCall? {
     while let call: CommitCall = calls.popFirst() {

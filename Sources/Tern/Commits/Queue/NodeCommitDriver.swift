@@ -96,11 +96,13 @@ final class NodeCommitDriver: CommitDriver {
     return isReserved
   }
 
-  /// Returns when the call is running again.
-  nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall) async {
-    var isRunning: Bool = send(request, of: call)
+  /// Returns when the call is running again, or is woken and its task should move.
+  ///
+  /// - Parameter request: nil after that move
+  nonisolated(nonsending) func perform(_ request: CommitRequest?, of call: CommitCall) async {
+    var isRunning: Bool = request.map { send($0, of: call) } ?? true
     repeat {
-      if !isRunning, !stay(for: call) {
+      if !isRunning {
         await withTaskCancellationHandler {
           await withUnsafeContinuation { suspend(call, $0) }
         } onCancel: {
@@ -108,7 +110,7 @@ final class NodeCommitDriver: CommitDriver {
         }
       }
       isRunning = false
-    } while call.isWoken && !update({ $0.start(call) })
+    } while call.isWoken && !update({ Self.shouldMove(call, now: $0.now) || $0.start(call) })
   }
 
   /// Returns whether the task can go on at once.
@@ -145,18 +147,9 @@ final class NodeCommitDriver: CommitDriver {
     return isRunning
   }
 
-  /// Blocks the thread if the queue asks for that: see `CallTask`. Returns whether the task can go on.
-  private func stay(for call: CommitCall) -> Bool {
-    let stayEnd: Int64 = state.locked { call.task.stayEnd }
-    guard stayEnd > .min else { return false }
-    // Virtual time stands still meanwhile.
-    let end: Int64 = HostClock.system.monotonicNanoseconds() + max(0, stayEnd - now) * 1_000_000
-    while HostClock.system.monotonicNanoseconds() < end, !Task.isCancelled {
-      HostThread.sleep(microseconds: 20)
-      if state.locked({ call.isRunning }) { return true }
-    }
-    state.locked { call.task.stayEnd = .min }
-    return false
+  /// A task stays on an executor that it has chosen.
+  private static func shouldMove(_ call: CommitCall, now: Int64) -> Bool {
+    call.task.shouldMove(wokenAt: call.times.resumed, now: now) && withUnsafeCurrentTask { $0?.unownedTaskExecutor == nil }
   }
 
   private func cancel(_ call: CommitCall) {
