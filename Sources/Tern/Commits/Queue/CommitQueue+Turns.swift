@@ -33,6 +33,11 @@ struct HeldTurns {
     review(by: now + CallTask.lateMilliseconds)
   }
 
+  /// Its last entry may have got no verdict, as after a cancellation, so the leader may keep a place that is not known here.
+  mutating func noteFailure(of call: CommitCall, now: Int64) {
+    if call.isSent || call.reruns > 0, places[call.claimName] == nil { note(.wait(""), of: call, now: now) }
+  }
+
   /// The leader's next verdict ends the place, or renews it.
   mutating func use(for call: CommitCall) { if !isEmpty { places[call.claimName] = nil } }
 

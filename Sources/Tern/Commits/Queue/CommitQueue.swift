@@ -146,6 +146,7 @@ package struct CommitQueue {
   }
 
   mutating func fail(_ call: CommitCall, _ error: any Error) {
+    if !isClosed { turns.noteFailure(of: call, now: now) }
     call.outcome = .failed(error)
     resume(call)
   }
