@@ -95,7 +95,7 @@ class Service(lab.Cluster):
 
     def await_updates(self, without: str = "", seconds: float = 90) -> None:
         goals = {run: len(run.events("ended update ok")) + 20 for run in self.current.values() if run.host != without}
-        self.wait_for(lambda: all(len(run.events("ended update ok")) >= goal for run, goal in goals.items()), "updates have stopped", seconds)
+        self.wait_for(lambda: all(len(run.events("ended update ok")) >= goal for run, goal in goals.items()), "no more updates", seconds)
 
 
 def compute(service: Service, rng: random.Random) -> None:
@@ -131,7 +131,7 @@ def trap(service: Service, rng: random.Random) -> None:
     service.current[rng.choice(service.nodes)].order("trap")
     service.wait_for(is_dead, "the job that traps does not become a dead letter", 150)
     require(set(service.events("letter")) == {"trap"}, "an innocent job is a dead letter")
-    require(any("dead letter" in line and "Chore" in line for run in service.runs for line in run.log().splitlines()), "no log names the job")
+    require(any("dead letter" in line and "Chore" in line for run in service.runs for line in run.log().splitlines()), "no log names it")
 
 
 def replace(service: Service, rng: random.Random) -> None:
