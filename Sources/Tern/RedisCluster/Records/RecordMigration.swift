@@ -21,8 +21,7 @@ struct RecordMigration {
     do { return try await run(as: own) } catch {
       // Otherwise all processes would wait for the lease. A cancelled task cannot send anything.
       let lease: (key: [UInt8], token: ClaimToken) = (placement.layoutKey, ClaimToken(Array(own.utf8)))
-      let release: Task<Void, Never> = OwnThreads.start { [cluster] in await cluster.release([lease]) }
-      if !Task.isCancelled { await release.value }
+      if Task.isCancelled { OwnThreads.start { [cluster] in await cluster.release([lease]) } } else { await cluster.release([lease]) }
       throw error
     }
   }
