@@ -91,7 +91,9 @@ package struct Coordinator: Sendable {
 
   /// false while a voter is of an earlier release, or has left the epochs (rule 11). The sentinels decide then.
   package var membersElect: Bool {
-    guard state.role != .mixed, !present.contains(where: { $0.status.state.role == .mixed }) else { return false }
+    guard state.role != .mixed, !present.contains(where: { $0.status.state.role == .mixed && $0.status.instance.votes }) else {
+      return false
+    }
     return discovers || !table.links.contains { $0.trouble?.isStranger == true && state.voters.contains($0.memberName) }
   }
 

@@ -29,6 +29,20 @@ import Testing
     #expect(Terminal(world, to: world.nodes[6]).pipeline("GET k", "SET k w") == ["v", "OK"] && world.ledger.violations == [])
   }
 
+  @Test func `a newcomer that has never met the absent voter can leave again`() throws {
+    let world: World = .discovering(3)
+    let (leader, others) = try world.settle()
+    stop(others, in: world)
+    for host in [5, 6] {
+      world.run(for: 3000)
+      world.restart(host)
+      world.run(for: 4000)
+      #expect(Terminal(world, to: leader)("SET k v") == "OK")
+      stop([world.nodes[host]], in: world)
+    }
+    #expect(world.ledger.violations == [])
+  }
+
   @Test(arguments: [0, 1], [0, 3000] as [Int64])
   func `the last voter to stop restarts with either of the others`(other: Int, pause: Int64) throws {
     let world: World = .discovering(3)

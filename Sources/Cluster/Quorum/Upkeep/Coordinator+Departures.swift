@@ -18,8 +18,10 @@ extension Coordinator {
 
   /// The voters that stay are one short of a quorum, and the others may lose their files. Without persistence, see `isStranded`.
   private var isDwindling: Bool {
-    let leaving: [MemberState] = state.voters.compactMap { place(of: $0)?.status?.state }.filter(\.isLeaving)
-    return settings.instance.keepsData && state.voters.count > 1 && state.voters.count - leaving.count == state.voters.count / 2
+    // A voter without a status has left before this instance came, or a newcomer has its address.
+    let known: [MemberState] = state.voters.compactMap { place(of: $0)?.status?.state }
+    let leaving: [MemberState] = known.filter(\.isLeaving)
+    return settings.instance.keepsData && state.voters.count > 1 && known.count - leaving.count == state.voters.count / 2
       && (state.voters.count.isMultiple(of: 2) || !leaving.allSatisfy(\.hasReturned))
   }
 
@@ -80,6 +82,12 @@ extension Coordinator {
     return leading.isChangingVoters || leading.state.report.membership != state.report.membership
   }
 
+  /// The whole cluster stops, and the leader needs this voter to commit its last writes.
+  private var awaitsLeader: Bool {
+    guard state.role == .follower, state.isWorking, let leading, leading.state.isLeaving else { return false }
+    return !state.voters.contains { $0 != state.name && status(of: $0).map(isFit) == true }
+  }
+
   /// This instance leads, and another voter answers that may be able to take over soon.
   package var expectsSuccessor: Bool {
     state.role == .leader && state.voters.contains { $0 != state.name && status(of: $0).map(isFit) == true }
@@ -90,7 +98,7 @@ extension Coordinator {
     guard membersElect else { return false }
     if own.campaign != nil || state.role == .leader && !successors.isEmpty { return true }
     guard discovers, state.voters.contains(state.name) else { return false }
-    if owesNotice || awaitsVacancy || voterToRestore != nil { return true }
+    if owesNotice || awaitsLeader || awaitsVacancy || voterToRestore != nil { return true }
     // A member that ends while it stores an epoch cannot record its clean end.
     if state.stored < max(state.promise, candidacy.preparedEpoch), state.defect == nil { return true }
     // Between two leaders, as when the leader was asked to stop at the same time, the next one will move the seat.

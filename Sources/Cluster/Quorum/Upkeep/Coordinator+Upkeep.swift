@@ -94,7 +94,7 @@ extension Coordinator {
         name: name, zone: latest?.instance.zone ?? "",
         isSound: isClose && votes && other?.report.isTrusted == true && other?.isStopping == false,
         isUnwanted: isOverdue || !votes || other?.isLeaving == true, isLeader: name == state.name,
-        hasGivenNotice: latest?.state.isLeaving == true)
+        hasGivenNotice: latest?.state.isLeaving != false)
     }
     let isUrgent: Bool = own.isOrphaned || state.voters.contains { status(of: $0)?.state.isLeaving == true }
     let standbys: [SeatPlan.Seat] = spares.compactMap { peer in

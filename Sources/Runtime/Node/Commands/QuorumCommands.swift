@@ -146,6 +146,7 @@ enum QuorumCommands {
   static func replicaOf(_ call: Call) throws(CommandError) {
     if call.is(1, "NO"), call.is(2, "ONE") {
       guard call.node.isReplica else { return call.reply.ok() }
+      guard call.node.configuration.membership.votes else { throw CommandError("ERR this instance has tern-votes no, so it never leads") }
       return try enqueue(call, .replicaOfNobody, isTransactional: true)
     }
     let port = try call.integer(2, in: 0...65535, or: CommandError("ERR Invalid master port"))
