@@ -196,7 +196,7 @@ final class WorkerRun<Work: Job>: Sendable {
     let task: Int = state.attempts.add(ticket, at: now)
     state.tasks[task] = Task {
       var result = JobResult(ticket, .returned)
-      if self.state.withLock({ !$0.machine.isLost(at: self.now) && $0.attempts.start(task, at: self.now) }) {
+      if self.state.withLock({ !$0.machine.isEnding && !$0.machine.isLost(at: self.now) && $0.attempts.start(task, at: self.now) }) {
         result = await worker.attempt(job.payload, ticket, log) { self.state.withLock { $0.attempts.interruption(of: task) } }
       }
       self.state.withLock { state in
