@@ -168,15 +168,20 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] { value
     #expect(await subscription.take(2) == [.missed(count: nil)] + events([4]))
   }
 
-  @Test func `a former leader refuses a forwarded message, which only its own subscribers would get`() async throws {
+  @Test func `a forwarded message passes a former leader, where only its own subscribers would get it`() async throws {
     let (first, second): (Node, Node) = (try primary(), try primary())
     defer { for node in [first, second] { node.stop() } }
     let replica: Node = try replica(of: first)
     defer { replica.stop() }
     try await replica.publish(1, to: numbers)
     try TestClient(port: try #require(first.port)).expectOK("REPLICAOF", "127.0.0.1", "\(try #require(second.port))")
-    let error: TernError? = await failure { try await replica.leader(within: .milliseconds(200)).publish(2, to: numbers) }
-    #expect(error?.code == .unavailable || error?.code == .outcomeUnknown)
+    let subscription = try await second.subscribe(to: numbers)
+    // The first attempt may meet the connection that the former leader is closing.
+    if let error = await failure({ try await replica.publish(2, to: numbers) }) {
+      #expect(error.code == .outcomeUnknown)
+      try await replica.publish(2, to: numbers)
+    }
+    #expect(await subscription.take(1) == events([2]))
   }
 
   // MARK: a cluster
