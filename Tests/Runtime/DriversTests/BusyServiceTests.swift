@@ -54,7 +54,8 @@ import Testing
 
   /// The event loop is busy with the first script while the others are sent, so it reads them together.
   @Test func `requests that were read together with an endless script are answered`() throws {
-    let server = try TestHost("busy-reply-threshold 500")
+    // If the first script reached the threshold, the second would get BUSY instead of running. Under a sanitizer it takes half a second.
+    let server = try TestHost("busy-reply-threshold 3000")
     let (first, caller) = (try TestClient(port: server.port), try TestClient(port: server.port))
     let others = try (0..<8).map { _ in try TestClient(port: server.port) }
     for client in [first, caller] + others { #expect(try client.command("PING").text == "PONG") }
