@@ -200,6 +200,7 @@ class MovingInstances(Instances):
         before = self.made()
         fourth = cluster.grow([key for member in cluster.members for key in member.client("KEYS", "{~*}tern:ids:order")[:2]])
         time.sleep(seconds)
+        wait_until(lambda: self.made() > before and fourth.client.info("commandstats").get("cmdstat_evalsha"), 60)
         shares = [len(member.client("KEYS", "{~*}order:*")) for member in cluster.members]
         print("orders by shard: %s" % shares, flush=True)
         if 0 in shares or self.made() <= before or not fourth.client.info("commandstats").get("cmdstat_evalsha"):

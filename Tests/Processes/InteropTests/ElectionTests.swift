@@ -300,12 +300,17 @@ import Testing
       let n = try await trio.leader()
       let leader = try #require(trio[n])
       let holds = [try await Hold(try #require(trio[(n + 1) % 3])), try await Hold(try #require(trio[(n + 2) % 3]))]
+      let (applied, signal) = AsyncStream<Void>.makeStream()
       let task = Task {
-        await outcomes.note("held-\(i)") {
-          try await leader.write(durability: .quorum) { db in _ = try db.rpush(Self.key, elements: ["held-\(i)"]) }
+        defer { signal.finish() }
+        return await outcomes.note("held-\(i)") {
+          try await leader.write(durability: .quorum) { db in
+            _ = try db.rpush(Self.key, elements: ["held-\(i)"])
+            signal.finish()
+          }
         }
       }
-      try await Task.sleep(for: .milliseconds(30))
+      for await _ in applied {}
       task.cancel()
       for hold in holds { hold.release() }
       _ = await task.value
