@@ -11,7 +11,8 @@ SOURCE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../Sour
 PLACES = {
     "open": r"phase\.store\(\.open", "close": r"phase\.store\(reopens", "mark": r"usedSlots\.bitwiseOr\(",
     "marks": r"var used: .*usedSlots\.load\(", "take": r"let \(isTaken, owner\) = .*compareExchange\(",
-    "check": r"_slowPath\(control\.pointee\.phase\.load\(", "wait": r"while slot\.pointee\.load\(", "leave": r"func end\(\) .*store\(",
+    "check": r"_slowPath\(control\.pointee\.phase\.load\(",
+    "wait": r"var attempts: Int = 0\s+while slot\.pointee\.load\(", "leave": r"func end\(\) .*store\(",
 }
 CLOSED, OPEN, CLOSING = range(3)
 # An access that reads waits until it finds `expects`, if that is given: the other outcome is another path, or a harmless retry.
@@ -75,8 +76,10 @@ def main():
     # CoreLock's mutex is that of POSIX.
     orderings = {"lock": "acquiring", "unlock": "releasing"}
     for place, pattern in PLACES.items():
-        match = re.search(pattern + r".*?ordering: \.(\w+)", text)
-        orderings[place] = match[1] if match else sys.exit("error: SharedReads.swift no longer has the access '%s'" % place)
+        matches = re.findall(pattern + r".*?ordering: \.(\w+)", text)
+        if len(matches) != 1:
+            sys.exit("error: %d accesses in SharedReads.swift match '%s' instead of one" % (len(matches), place))
+        orderings[place] = matches[0]
     if not holds(orderings):
         sys.exit("error: with these orderings, a reader can be inside while the lock's holder writes: %s" % orderings)
     needed = [place for place in orderings if not holds({**orderings, place: "relaxed"})]
