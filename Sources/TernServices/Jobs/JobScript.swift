@@ -96,7 +96,13 @@ private let syncing: String = """
     call('ZADD', delayed, text(now + pause), id)
   end
 
-  local suspected, givenUp = {}, {}
+  local suspected, givenUp, hasPaused = {}, {}, 0
+  local function suspectAllSlots(deathsMax)
+    local deaths = math.min(tonumber(call('HGET', suspects, 'all') or '') or 0, deathsMax - 1) + 1
+    call('HSET', suspects, 'all', text(deaths))
+    if deaths == deathsMax and call('EXISTS', paused) == 0 then hasPaused = call('HSET', paused, 'deaths', text(deaths)) end
+  end
+
   local function takeAway(attempts, first, longest, isRecurring)
     local other, beat, lease = word(), number(), number()
     local lastBeat, lastLease = markOf(other)
@@ -104,7 +110,7 @@ private let syncing: String = """
     for _, id in ipairs(assigned(other)) do
       local notes, attempt = notesOf(id), tonumber(call('HGET', running(other), id))
       notes.attempts = attempt
-      if isRecurring then call('HSET', suspects, 'all', '') end
+      if isRecurring then suspectAllSlots(\(SyncJobs.deathsMax)) end
       if attempt >= attempts or call('HGET', suspects, id) == other then
         givenUp[#givenUp + 1] = id
         call('HDEL', suspects, id)
@@ -218,7 +224,7 @@ private let syncing: String = """
     for _, name in ipairs(asks and call('HKEYS', workers) or {}) do
       if name ~= worker then others[#others + 1] = {name, markOf(name)} end
     end
-    return {0, jobs, others, isListed and 1 or 0, hasSuspect and 1 or 0, ended, suspected, givenUp}
+    return {0, jobs, others, isListed and 1 or 0, hasSuspect and 1 or 0, ended, suspected, givenUp, hasPaused}
   end
 
   """
@@ -333,6 +339,7 @@ extension SyncJobs: ScriptedCommand {
     func ids(_ place: Int) -> [Int] { reply[place].elements?.compactMap(\.integer) ?? [] }
     answer.news = News(
       isListed: reply[3].integer == 1, hasSuspect: reply[4].integer == 1, cancelled: ids(5).sorted(), suspected: ids(6), givenUp: ids(7))
+    if reply[8].integer == 1 { answer.news?.hasPaused = true }
     for job in reply[1].elements ?? [] {
       let isSuspect: Bool? = job[3].integer == 1 ? true : nil
       answer.jobs.append(

@@ -80,6 +80,8 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
 
   /// Larger batches would block the node for too long.
   static let batchMax = 1000
+  /// A recurring task is paused when this many workers in a row have died in its slots.
+  static let deathsMax: Int = 3
 
   package init(queue: Bytes, worker: Bytes, lease: Int) {
     self.queue = queue
@@ -108,6 +110,8 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     var suspected: [Int] = []
     /// The jobs of abandoned workers that became dead letters.
     var givenUp: [Int] = []
+    /// This request has paused the recurring task.
+    var hasPaused: Bool?
   }
 
   package var keys: [Bytes] { JobKeys(queue).all }
@@ -218,8 +222,7 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     for (id, attempt) in try db.assigned(running) {
       var notes = try db.notes(of: id, keys)
       notes.attempts = attempt
-      // The next slot runs the same code.
-      if keys.isRecurring { try db.hset(keys.suspects, field: JobKeys.everyJob, value: "") }
+      if keys.isRecurring { try suspectAllSlots(db, keys, &news) }
       if try attempt >= retries.attempts || db.hget(keys.suspects, field: id, as: Bytes.self) == other {
         news.givenUp.append(id)
         try db.hdel(keys.suspects, fields: [id])
@@ -234,6 +237,17 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     }
     db.delete(running)
     try db.hdel(keys.workers, fields: [other])
+  }
+
+  /// The next slot of a recurring task runs the same code.
+  private func suspectAllSlots(_ db: borrowing Writer, _ keys: JobKeys, _ news: inout News) throws {
+    let earlier: Int = try db.hget(keys.suspects, field: JobKeys.everyJob, as: Bytes.self)?.as(Int.self) ?? 0
+    let deaths: Int = min(earlier, Self.deathsMax - 1) + 1
+    try db.hset(keys.suspects, field: JobKeys.everyJob, value: deaths)
+    guard deaths == Self.deathsMax, !db.exists(keys.paused) else { return }
+    // A hash, since a worker on a Redis Cluster may lack the right to SET.
+    try db.hset(keys.paused, field: "deaths", value: deaths)
+    news.hasPaused = true
   }
 
   /// Adds either ordinary jobs or one suspect. Returns whether a suspect is left.

@@ -42,6 +42,9 @@ final class WorkerLog: Sendable {
       alert("a worker died with the jobs \(news.suspected); they run one at a time, while the cluster can lose an instance")
     }
     for id in news.givenUp { alert("job \(id) is a dead letter, as its process ended while it was running") }
+    if news.hasPaused == true {
+      alert("the task is paused, as \(SyncJobs.deathsMax) instances in a row died while they ran it. Call its resume(), or send JOBS.RESUME")
+    }
   }
 
   /// Once a minute, since a deploy may bring thousands of unreadable jobs.

@@ -86,6 +86,24 @@ extension Services {
     #expect(try await services.run(request).jobs.map(\.id) == [3, 4])
   }
 
+  @Test func `the third death in a row pauses a recurring task`() async throws {
+    let node = try VirtualClock().startNode()
+    defer { node.stop() }
+    let services = Services(node)
+    let task = services.recurring("a", .every(.seconds(1))) { _, _ in }
+    for _ in 0..<4 { _ = try await services.run(AddJob(queue: "schedule:a", job: "{}")) }
+    try await services.takeJobs(of: "schedule:a", count: 1)
+    var slots: [[Int]] = []
+    for round in 1...5 {
+      if round == 4 { try await task.resume() }
+      var request = try await heir(of: "schedule:a", services)
+      (request.worker, request.takesSuspect) = (Bytes(round), true)
+      slots.append(try await services.run(request).jobs.map(\.id))
+    }
+    #expect(slots == [[1], [2], [], [3], []])
+    #expect(try await task.isPaused())
+  }
+
   /// A request that gives up all other workers, and asks for jobs.
   private func heir(of queue: Bytes, _ services: Services) async throws -> SyncJobs {
     var request = SyncJobs(queue: queue, worker: "heir", lease: 500)
