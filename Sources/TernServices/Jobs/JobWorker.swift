@@ -80,16 +80,17 @@ public struct JobWorker<Work: Job>: Service {
     do { try await handler(work, JobContext(ticket: ticket, services: services)) } catch { failure = error }
     let reason: AttemptWatch.Interruption? = interruption()
     if reason == .cancelled { return JobResult(ticket, .returned) }
-    // Also if the handler has returned: it may have left its work unfinished.
+    // A cancelled handler may return with its work unfinished.
     if reason == .timeLimit, let timeLimit {
       return failed(ticket, "it exceeded its time limit of \(timeLimit)", isPermanent: failure is PermanentFailure)
     }
+    if reason == .shutdown { failure = failure ?? CancellationError() }
     guard let failure else {
       queue.figures.done.add()
       queue.figures.time.note(services.clock.uptime - began)
       return JobResult(ticket, .done)
     }
-    if Task.isCancelled, queue.retries.returnsCancelledAttempts { return JobResult(ticket, .returned) }
+    if reason == .shutdown || Task.isCancelled, queue.retries.returnsCancelledAttempts { return JobResult(ticket, .returned) }
     // The job is already complete, or belongs to another worker.
     if (failure as? TernError)?.serverCode == "JOBLOST" { return JobResult(ticket, .done) }
     return failed(ticket, "\(failure)", isPermanent: failure is PermanentFailure)

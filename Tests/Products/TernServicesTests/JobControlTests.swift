@@ -135,6 +135,23 @@ import VirtualClock
     try await task.value
   }
 
+  @Test func `a handler that swallows the cancellation of a shutdown does not finish its job`() async throws {
+    let node = try clock.startNode()
+    defer { node.stop() }
+    let queue = Services(node).jobs(Render.self)
+    try await queue.enqueue(Render())
+    let hasStarted = Shared(false)
+    let worker = queue.worker { _, _ in
+      hasStarted.change { $0 = true }
+      try? await clock.sleep(for: .seconds(3600))
+    }
+    let task = Task { try await worker.run() }
+    try await clock.wait(for: "the start") { hasStarted.value }
+    task.cancel()
+    try await task.value
+    #expect(try await queue.counts() == JobCounts(waiting: 1))
+  }
+
   @Test func `a job that gets no thread goes back once, and its time limit has not begun`() {
     var watch = AttemptWatch(lease: .seconds(15), timeLimit: .seconds(1))
     let ticket = JobTicket(queue: "q", id: 1, attempt: 1, worker: "ada")
