@@ -6,22 +6,24 @@ final class PoolProbe: Sendable {
   static let limit: Duration = .seconds(600)
 
   private let clock: TaskClock
-  /// That of the task that holds the lease.
+  /// The priority of the task that holds the lease.
   private let priority: TaskPriority = Task.currentPriority
   /// The start of the trial task that has not run yet.
   private let waitsSince: Mutex<Duration?> = Mutex(nil)
 
   init(_ clock: TaskClock) { self.clock = clock }
 
-  /// Whether a task has been waiting for a thread for `limit`. Ask regularly, since asking starts that task.
-  var isStuck: Bool {
+  var isStuck: Bool { delay >= Self.limit }
+
+  /// How long a trial task has been waiting for a thread. Ask regularly, since asking starts that task.
+  var delay: Duration {
     let now: Duration = clock.uptime
     let since: Duration? = waitsSince.withLock { since in
       defer { since = since ?? now }
       return since
     }
-    if let since { return now - since >= Self.limit }
+    if let since { return now - since }
     Task.detached(priority: priority) { self.waitsSince.withLock { $0 = nil } }
-    return false
+    return .zero
   }
 }

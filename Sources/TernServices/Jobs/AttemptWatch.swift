@@ -25,6 +25,9 @@ package struct AttemptWatch: Sendable {
     var interruption: Interruption?
   }
 
+  /// The longest wait for a cancelled task, in leases. Such tasks may themselves occupy the whole pool.
+  private static let leasesMax: Int = 8
+
   private let lease: Duration
   private let timeLimit: Duration?
   /// By the number of the task. A job that was given back may come again with the same ticket.
@@ -32,6 +35,8 @@ package struct AttemptWatch: Sendable {
   private var lastTask: Int = 0
   /// Jobs are given back once between two starts. Otherwise a pool that is always slow would never run one.
   private var mayGiveBack: Bool = true
+  /// When the pool was last seen without a free thread. A cancelled task needs one in order to end.
+  private var poolBusyAt: Duration?
 
   package init(lease: Duration, timeLimit: Duration?) {
     self.lease = lease
@@ -39,7 +44,8 @@ package struct AttemptWatch: Sendable {
   }
 
   package var isEmpty: Bool { attempts.isEmpty }
-  /// False while the task of a job that is no longer this worker's has not ended.
+  var hasInterruptions: Bool { attempts.values.contains { $0.interruption != nil } }
+  /// False until the tasks of all lost and returned jobs have ended.
   package var takesJobs: Bool { !attempts.values.contains { $0.interruption == .leaseLost || $0.interruption == .noThread } }
 
   /// Returns the number of the job's task.
@@ -70,13 +76,16 @@ package struct AttemptWatch: Sendable {
     return tasks
   }
 
-  package mutating func review(at now: Duration) -> [Order] {
+  /// - Parameter poolDelay: how long a new task has been waiting for a thread
+  package mutating func review(at now: Duration, poolDelay: Duration = .zero) -> [Order] {
+    if poolDelay >= lease / 5 { poolBusyAt = now }
     var orders: [Order] = []
     let givesBack: Bool = mayGiveBack
     for (task, attempt) in attempts.sorted(by: { $0.key < $1.key }) {
       let age: Duration = now - attempt.since
       if let reason: Interruption = attempt.interruption {
         guard age >= lease, reason != .shutdown, reason != .noThread else { continue }
+        if let poolBusyAt, now - poolBusyAt < lease, age < lease * Self.leasesMax { continue }
         attempts[task] = nil
         orders.append(.abandon(attempt.ticket, reason))
       } else if attempt.hasStarted, let timeLimit, age >= timeLimit {

@@ -35,6 +35,7 @@ final class WorkerRun<Work: Job>: Sendable {
   /// Wakes the task that holds the lock of suspects.
   private let turnBell: Bell = Bell()
   private let log: WorkerLog
+  private let pool: PoolProbe
   private var services: Services { worker.queue.services }
   private var now: Duration { services.clock.uptime }
 
@@ -43,6 +44,7 @@ final class WorkerRun<Work: Job>: Sendable {
     self.bell = bell
     self.worker = worker
     log = WorkerLog(worker.queue.services, queue: worker.queue.name)
+    pool = PoolProbe(worker.queue.services.clock)
     let attempts = AttemptWatch(lease: worker.settings.lease, timeLimit: worker.timeLimit)
     state = Mutex(State(machine: WorkerMachine(worker.settings, worker: Names.unique()), attempts: attempts))
   }
@@ -101,14 +103,13 @@ final class WorkerRun<Work: Job>: Sendable {
 
   /// How many jobs this run may take from its lane. It leaves one that has been empty for a second.
   private func turn(in place: LanePlace, busyAt: inout Duration) -> Int {
-    let (running, isEnding, hasTurn): (Int, Bool, Bool) = state.withLock {
-      ($0.machine.running.count, $0.machine.isEnding, !$0.machine.turn.isIdle)
-    }
-    if isEnding { place.board.leaves(place.lane) }
+    let machine: WorkerMachine = state.withLock { $0.machine }
+    let running: Int = machine.running.count
+    if machine.isEnding { place.board.leaves(place.lane) }
     let turn: (room: Int, isWaiting: Bool, abandoned: [OtherWorker]) = place.board.turn(of: place.lane, running: running)
     if !turn.abandoned.isEmpty { state.withLock { $0.machine.report(abandoned: turn.abandoned) } }
-    if running > 0 || hasTurn || turn.room > 0 || turn.isWaiting || !turn.abandoned.isEmpty { busyAt = now }
-    if !isEnding, now > busyAt + .seconds(1) { end(within: .seconds(1)) }
+    if running > 0 || !machine.turn.isIdle || turn.room > 0 || turn.isWaiting || !turn.abandoned.isEmpty { busyAt = now }
+    if !machine.isEnding, now > busyAt + .seconds(1) { end(within: .seconds(1)) }
     return turn.room
   }
 
@@ -220,7 +221,7 @@ final class WorkerRun<Work: Job>: Sendable {
     giveUp { $0.machine.isLost(at: now) }
     let orders: [AttemptWatch.Order] = state.withLock { state in
       defer { scheduleSupervision(&state) }
-      return state.attempts.review(at: now)
+      return state.attempts.review(at: now, poolDelay: state.attempts.hasInterruptions ? pool.delay : .zero)
     }
     for order in orders {
       switch order {

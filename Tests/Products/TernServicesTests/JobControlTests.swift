@@ -164,6 +164,18 @@ import VirtualClock
     #expect(watch.review(at: .seconds(21)) == [.cancel(task: second)])
   }
 
+  @Test(arguments: [(0, 16), (30, 45), (999, 121)])
+  func `a cancelled job is not given up while it may be waiting for a thread`(busyUntil: Int, givenUpAt: Int) {
+    var watch = AttemptWatch(lease: .seconds(15), timeLimit: .seconds(1))
+    let ticket = JobTicket(queue: "q", id: 1, attempt: 1, worker: "ada")
+    let task = watch.add(ticket, at: .zero)
+    _ = watch.start(task, at: .zero)
+    let second = (1...200).first {
+      watch.review(at: .seconds($0), poolDelay: .seconds($0 <= busyUntil ? $0 : 0)) == [.abandon(ticket, .timeLimit)]
+    }
+    #expect(second == givenUpAt)
+  }
+
   @Test func `a worker leaves out the last argument while an older release leads`() throws {
     var machine = WorkerMachine(.init(queue: "q"), worker: "ada")
     machine.refusedByOlderLeader()
