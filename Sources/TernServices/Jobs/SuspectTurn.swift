@@ -8,6 +8,8 @@ package import Tern
 /// failure, so its next holder knows whether the cluster can lose another instance.
 package struct SuspectTurn: Sendable {
   package static let lock: Bytes = "tern:suspect"
+  /// For leading tasks, while a long job holds the first.
+  static let secondLock: Bytes = "tern:suspect:task"
   /// After this time, the view of the cluster that led to the turn is too old.
   private static let validity: Duration = .seconds(3)
 

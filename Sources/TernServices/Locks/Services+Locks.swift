@@ -51,12 +51,21 @@ extension Services {
   }
 
   /// Admits code that is suspected of crashing its process: one suspect at a time in the cluster, until the result is released.
+  /// A suspect job keeps its turn until it ends, which may take hours. Once it has survived two trial periods, a second lock takes over.
   ///
   /// - Returns: nil while the cluster needs this instance
   /// - Throws: `locked` during the trial of another suspect
   func beginTrial() async throws -> HeldLock? {
     guard await expendability() != .needed else { return nil }
-    let held: HeldLock = try await take(SuspectTurn.lock, .seconds(10), .zero)
+    let held: HeldLock
+    do {
+      held = try await take(SuspectTurn.lock, .seconds(10), .zero)
+    } catch let error as TernError where error.code == .locked {
+      guard let turn: LockRecord = try await holder(of: SuspectTurn.lock) else { throw error }
+      let interval: Duration = Duration.milliseconds(turn.lease).clampedAsLease / HeldLock.renewalsPerLease
+      guard Double(turn.beat) >= Suspicion.trial * 2 / interval else { throw error }
+      held = try await take(SuspectTurn.secondLock, .seconds(10), .zero)
+    }
     if await expendability() != .needed { return held }
     await held.release()
     return nil

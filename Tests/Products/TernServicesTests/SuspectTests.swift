@@ -104,6 +104,23 @@ extension Services {
     #expect(try await task.isPaused())
   }
 
+  @Test func `a leading task waits only for the start of a long suspect job`() async throws {
+    let clock = VirtualClock()
+    let node = try clock.startNode()
+    defer { node.stop() }
+    let services = Services(node)
+    _ = try await services.run(TakeLock(lock: "feed", owner: "dead", lease: 500))
+    let runs = Shared(0)
+    try await services.withLock(SuspectTurn.lock) { _ in
+      let task = Task { try await services.leading("feed") { _ in runs.change { $0 += 1 } }.run() }
+      try await clock.sleep(for: .seconds(15))
+      #expect(runs.value == 0)
+      try await clock.wait(for: "the task") { runs.value > 0 }
+      task.cancel()
+      try await task.value
+    }
+  }
+
   /// A request that gives up all other workers, and asks for jobs.
   private func heir(of queue: Bytes, _ services: Services) async throws -> SyncJobs {
     var request = SyncJobs(queue: queue, worker: "heir", lease: 500)
