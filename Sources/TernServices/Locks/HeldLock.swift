@@ -54,7 +54,8 @@ final class HeldLock: Sendable {
         // After the deadline, another may have taken the lock although the body ended in time.
         let released: Task<Bool, Never> = OwnThreads.start { await release() || self.timeLeft <= .zero }
         body.detach()
-        guard await released.value, wasValid, let outcome else {
+        // The release of a lost lock may wait long for a quorum, and changes nothing for the caller.
+        guard wasValid, let outcome, await released.value else {
           services.figures.locksLost.add()
           throw TernError(.lockLost, "the lock '\(fence.lock)' was lost before its task ended")
         }
