@@ -106,7 +106,7 @@ private final class Bench {
     #expect(#expect(throws: TernError.self) { try call.check() }?.code == .unavailable)
   }
 
-  @Test func `late tasks do not keep the node's lock from those behind them`() {
+  @Test func `late tasks do not keep the node's lock from later ones`() {
     let calls = (0..<2000).map { _ in bench.begin() }
     for call in calls { bench.queue.submit(.lock, of: call) }
     bench.pass(150)

@@ -42,7 +42,7 @@ final class LeaderLinks: @unchecked Sendable {
     -> ServerLink?
   {
     guard !isClosed else { return nil }
-    let target = Target(address: chain.leader(behind: address), kind: kind, database: database)
+    let target = Target(address: chain.leader(of: address), kind: kind, database: database)
     let now: Int64 = host.clock.monotonicNanoseconds()
     if needsNewGeneration(for: links[target], now: now) {
       generation += 1
@@ -56,7 +56,7 @@ final class LeaderLinks: @unchecked Sendable {
     return link
   }
 
-  /// A request for this primary has failed. The caller's next attempt may find a leader behind it.
+  /// A request for this primary has failed. The caller's next attempt may find the leader that it follows.
   func doubt(_ primary: ServerAddress, _ host: NodeHost) { if !isClosed { chain.search(from: primary, host) } }
 
   private func needsNewGeneration(for link: ServerLink?, now: Int64) -> Bool {
@@ -122,7 +122,7 @@ final class LeaderLinks: @unchecked Sendable {
     var leader: ServerAddress?
     if case .at(let name, let port) = place {
       let primary = ServerAddress(host: name, port: port)
-      leader = chain.leader(behind: primary)
+      leader = chain.leader(of: primary)
       if leader != primary, (Array(links.values) + leaving.map(\.link)).contains(where: \.isAwaited) { doubt(primary, host) }
     } else {
       chain.close()

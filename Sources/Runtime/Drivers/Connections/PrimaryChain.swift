@@ -13,7 +13,7 @@ final class PrimaryChain: @unchecked Sendable {
   private var links: [ServerAddress: ServerLink] = [:]
   private var isSearching: Bool = false
 
-  func leader(behind primary: ServerAddress) -> ServerAddress { found.flatMap { $0.primary == primary ? $0.leader : nil } ?? primary }
+  func leader(of primary: ServerAddress) -> ServerAddress { found.flatMap { $0.primary == primary ? $0.leader : nil } ?? primary }
 
   /// Whether the request may have gone to a server that does not lead.
   static func isDoubtful(_ outcome: Result<[RESPValue], LeaderLinkFailure>) -> Bool {

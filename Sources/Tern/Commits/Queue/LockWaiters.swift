@@ -17,7 +17,7 @@ struct LockWaiters {
     return nil
   }
 
-  /// How many to wake when the lock is free. Late tasks do not pass it on, and one that could run may be behind thousands of them.
+  /// How many to wake when the lock is free. Late tasks do not pass it on, and one that could run may come after thousands of them.
   func wakeupCount(at now: Int64) -> Int {
     guard let probe, probe.isWoken, now - probe.times.resumed >= CallTask.lateMilliseconds else { return 1 }
     return 1 + calls.count / 16
