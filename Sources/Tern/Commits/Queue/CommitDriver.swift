@@ -67,7 +67,7 @@ extension CommitDriver {
       defer {
         swap(&resumptions, &queue.resumptions)
         hasEntries = queue.ready.count > before
-        reviewTime = queue.turns.reviewTime
+        reviewTime = queue.turns.timerTime
       }
       return body(&queue)
     }

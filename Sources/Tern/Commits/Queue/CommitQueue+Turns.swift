@@ -9,6 +9,8 @@ struct HeldTurns {
     var usedAt: Int64
   }
 
+  private static let timerSlack: Int64 = 10
+
   /// By the names of their claims.
   fileprivate var places: [Int: Place] = [:]
   fileprivate(set) var reviewTime: Int64 = .max
@@ -16,6 +18,8 @@ struct HeldTurns {
   var isAwaited: Bool = false
 
   var isEmpty: Bool { places.isEmpty }
+  /// A busy node reviews in time without a timer, and an exact one would wake it for nothing at each conflict.
+  var timerTime: Int64 { reviewTime == .max ? .max : reviewTime + Self.timerSlack }
 
   func isGranted(to call: CommitCall) -> Bool { !isEmpty && places[call.claimName]?.isGranted == true }
 

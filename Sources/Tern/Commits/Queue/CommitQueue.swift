@@ -199,7 +199,7 @@ package struct CommitQueue {
     guard awaitingLock.isEmpty else { return now + 1 }
     var next: Int64? = flights.lazy.compactMap(\.inquiryTime).min()
     for call in paused { if case .paused(let time, _) = call.stage { next = min(next ?? time, time) } }
-    return turns.reviewTime < next ?? .max ? turns.reviewTime : next
+    return turns.timerTime < next ?? .max ? turns.timerTime : next
   }
 
   /// The calls whose data this instance has. Pass them to `release` when the log has reached the kernel.

@@ -121,7 +121,7 @@ final class NodeCommitDriver: CommitDriver {
       let hasLockWaiters: Bool = queue.hasLockWaiters
       queue.submit(request, of: call)
       swap(&resumptions, &queue.resumptions)
-      reviewTime = queue.turns.reviewTime
+      reviewTime = queue.turns.timerTime
       if case .commit = request, queue.leader.hasQuorum {
         let isFull: Bool = closureCount.wrappingAdd(1, ordering: .relaxed).newValue >= Self.closuresMax
         return (call.isRunning, isFull || queue.calls.count == 1 ? .now : hasLockWaiters ? .later : .gathered)
