@@ -262,7 +262,8 @@ extension Database {
     let total = ListReader(position.entry).count
     let kept = Self.listRange(start, stop, total)
     let removed = total - (kept?.count ?? 0)
-    if removed > 0, effects.isRecording {
+    // As in Redis, there is an event even if nothing is removed. Followers publish theirs from the log.
+    if removed > 0 || hot.pointee.notifies && effects.marksEvents, effects.isRecording {
       effects.begin(index, 4, "LTRIM")
       effects.argument(key)
       effects.argument(start)

@@ -271,6 +271,8 @@ enum Conversations {
       SADD s a b c
       SPOP s
       SPOP s 5
+      RPUSH l a
+      LTRIM l 0 -1
       """,
     """
     CONFIG GET port
