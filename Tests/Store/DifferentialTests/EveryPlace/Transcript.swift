@@ -67,6 +67,8 @@ struct Transcript {
   private mutating func joinsBacklog(_ step: Step) -> Bool {
     let mayWait = step.name.contains(/^(b.*(pop|move)|xread)/)
     guard ReplyRule.of(step) == .exact, !mayWait, step.name != "multi" else { return false }
+    // The step after SPOP removes what chance has left, before another client reads it.
+    guard entries.last?.step.name != "spop" else { return false }
     let (client, count) = backlog ?? (step.client, 0)
     guard client == step.client, count < 3 else { return false }
     backlog = (client, count + 1)
