@@ -47,6 +47,8 @@ enum PendingCall {
 final class FirstOutcome<Outcome: Sendable>: Sendable {
   private let state: Mutex<(outcome: Outcome?, continuation: CheckedContinuation<Outcome, Never>?)> = Mutex((nil, nil))
 
+  var isPending: Bool { state.withLock { $0.outcome == nil } }
+
   func resume(_ continuation: CheckedContinuation<Outcome, Never>) {
     let outcome: Outcome? = state.withLock { state in
       if state.outcome == nil { state.continuation = continuation }

@@ -51,12 +51,12 @@ final class Successor: Sendable {
   ///   - wasOpen: what the caller has seen. If that has changed, another task has just asked.
   func review(_ leader: Leader, wasOpen: Bool = false) async throws {
     // Renewals of leases may wait for this turn.
-    try await withTaskExecutorPreference(OwnThreads.shared) { try await reviewInTurn(leader, wasOpen: wasOpen) }
+    try await withTaskExecutorPreference(OwnThreads.shared) {
+      try await turns.exclusively(0, within: leader.limit, on: leader.node.clock) { try await reviewInTurn(leader, wasOpen: wasOpen) }
+    }
   }
 
   private func reviewInTurn(_ leader: Leader, wasOpen: Bool) async throws {
-    try await turns.begin(0, within: leader.limit, on: leader.node.clock)
-    defer { turns.end(0) }
     guard wasOpen == (cluster != nil) else { return }
     do {
       try await leader.run(.exists(keys: [""]))

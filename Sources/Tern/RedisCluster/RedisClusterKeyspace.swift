@@ -158,6 +158,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
 
   private static func pause(for duration: Duration, or signal: FirstOutcome<Void>, _ client: ServerClient) async throws {
     if duration > .zero {
+      TurnHolder.current?.stayActive(until: signal)
       client.schedule(inMilliseconds: (duration.wholeNanoseconds + 999_999) / 1_000_000) { signal.finish(()) }
       await withTaskCancellationHandler {
         await withCheckedContinuation { signal.resume($0) }
@@ -174,7 +175,10 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   func refresh() async -> Result<SlotMap, ServerFailure> { await Self.refresh(client) }
 
   private static func refresh(_ client: ServerClient) async -> Result<SlotMap, ServerFailure> {
-    await withCheckedContinuation { continuation in client.refresh { continuation.resume(returning: $0) } }
+    let map: FirstOutcome<Result<SlotMap, ServerFailure>> = FirstOutcome()
+    TurnHolder.current?.stayActive(until: map)
+    client.refresh { map.finish($0) }
+    return await withCheckedContinuation { map.resume($0) }
   }
 
   /// Runs one command.

@@ -1,49 +1,115 @@
 internal import Synchronization
+internal import TernSharding
 
 /// Lets the program's commands on one slot run one after the other in this process. Side by side, each would change the keys of the others,
 /// and all but one would have to begin again.
+///
+/// Tasks leave the program's pool before they wait here. A transaction is also correct without its turn, so it loses the turn if its task is
+/// late. All waiters are then woken, and line up again as they arrive.
 final class SlotTurns: Sendable {
-  /// Learns whether it has got the turn.
-  private typealias Waiter = FirstOutcome<Bool>
+  /// The outcome is false if it was withdrawn.
+  private typealias Waiter = (holder: TurnHolder, wake: FirstOutcome<Bool>)
 
-  /// Those that wait, by slot. A slot is here while one has its turn.
-  private let waiting: Mutex<[Int: [Waiter]]> = Mutex([:])
+  private struct Line {
+    var holder: TurnHolder
+    var waiting: [Waiter] = []
+  }
+
+  private struct State {
+    /// A slot is here while a call has its turn.
+    var lines: [Int: Line] = [:]
+    /// The slots whose next check is scheduled.
+    var watched: Set<Int> = []
+
+    mutating func take(_ slot: Int, for holder: TurnHolder) -> Bool {
+      if lines[slot] == nil { lines[slot] = Line(holder: holder) }
+      return lines[slot]?.holder === holder
+    }
+  }
+
+  private let state: Mutex<State> = Mutex(State())
+
+  /// A task stays on an executor that it has chosen.
+  static var isTaskInPool: Bool { withUnsafeCurrentTask { $0?.unownedTaskExecutor == nil } }
+
+  /// Runs `body` outside the pool, in a turn that it cannot lose.
+  ///
+  /// - Throws: also as `begin`
+  func exclusively<Value: Sendable>(
+    _ slot: Int, within limit: Duration = .longest, on clock: TaskClock = .system, _ body: @Sendable () async throws -> Value
+  ) async throws -> Value {
+    try await withTaskExecutorPreference(Self.isTaskInPool ? OwnThreads.lateCalls : nil) {
+      let holder = TurnHolder()
+      try await begin(slot, for: holder, within: limit, on: clock, watchedBy: nil)
+      defer { end(slot, for: holder) }
+      return try await body()
+    }
+  }
+
+  /// Returns whether the turn was free. If so, `end` must follow.
+  func take(_ slot: Int, for holder: TurnHolder) -> Bool { state.withLock { $0.take(slot, for: holder) } }
+
+  func isHeld(_ slot: Int, by holder: TurnHolder) -> Bool { state.withLock { $0.lines[slot]?.holder === holder } }
 
   /// Returns when it is the caller's turn. `end` must follow.
   ///
+  /// - Parameter client: its timers look for a late holder
   /// - Throws: `CancellationError`; `unavailable` after `limit`
-  nonisolated(nonsending) func begin(_ slot: Int, within limit: Duration, on clock: TaskClock = .system) async throws {
-    let waiter = Waiter()
-    let isFree: Bool = waiting.withLock { waiting in
-      guard waiting[slot]?.append(waiter) == nil else { return false }
-      waiting[slot] = []
-      return true
-    }
-    guard !isFree else { return }
-    let timer: TaskClock.Timer = clock.schedule(after: limit) { OwnThreads.shared.run { self.withdraw(waiter, from: slot) } }
-    defer { timer.cancel() }
-    let hasTurn: Bool = await withTaskCancellationHandler {
-      await withCheckedContinuation { waiter.resume($0) }
-    } onCancel: {
-      withdraw(waiter, from: slot)
-    }
-    guard !hasTurn else { return }
-    try Task.checkCancellation()
+  nonisolated(nonsending) func begin(
+    _ slot: Int, for holder: TurnHolder, within limit: Duration, on clock: TaskClock = .system, watchedBy client: ServerClient?
+  ) async throws {
+    let deadline: ContinuousClock.Instant = clock.after(limit)
+    repeat {
+      let wake: FirstOutcome<Bool> = FirstOutcome()
+      let isFree: Bool = state.withLock { state in
+        if state.take(slot, for: holder) { return true }
+        state.lines[slot]?.waiting.append((holder, wake))
+        return false
+      }
+      guard !isFree else { return }
+      if let client { watch(slot, client) }
+      let timer: TaskClock.Timer = clock.schedule(after: deadline - clock.now) { OwnThreads.shared.run { self.withdraw(wake, from: slot) } }
+      defer { timer.cancel() }
+      let isWoken: Bool = await withTaskCancellationHandler {
+        await withCheckedContinuation { wake.resume($0) }
+      } onCancel: {
+        withdraw(wake, from: slot)
+      }
+      if isHeld(slot, by: holder) { return }
+      try Task.checkCancellation()
+      guard isWoken else { break }
+    } while clock.now < deadline
     throw TernError(.unavailable, "earlier calls of this process did not end in time, and nothing was applied")
   }
 
-  private func withdraw(_ waiter: Waiter, from slot: Int) {
-    waiting.withLock { waiting in waiting[slot]?.firstIndex { $0 === waiter }.flatMap { waiting[slot]?.remove(at: $0) } }?.finish(false)
+  private func withdraw(_ wake: FirstOutcome<Bool>, from slot: Int) {
+    state.withLock { state in state.lines[slot]?.waiting.removeAll { $0.wake === wake } }
+    wake.finish(false)
   }
 
-  func end(_ slot: Int) {
-    let next: Waiter? = waiting.withLock { waiting in
-      guard waiting[slot]?.isEmpty == false else {
-        waiting[slot] = nil
+  private func watch(_ slot: Int, _ client: ServerClient) {
+    guard state.withLock({ $0.lines[slot]?.waiting.isEmpty == false && $0.watched.insert(slot).inserted }) else { return }
+    client.schedule(inMilliseconds: TurnHolder.checkMilliseconds) { [self, weak client] in
+      let ended: Line? = state.withLock { state in
+        state.watched.remove(slot)
+        return state.lines[slot]?.holder.checkIsLate() == true ? state.lines.removeValue(forKey: slot) : nil
+      }
+      for waiter in ended?.waiting ?? [] { waiter.wake.finish(true) }
+      if let client { watch(slot, client) }
+    }
+  }
+
+  /// Does nothing if the holder has lost the turn.
+  func end(_ slot: Int, for holder: TurnHolder) {
+    let next: Waiter? = state.withLock { state in
+      guard state.lines[slot]?.holder === holder, var line: Line = state.lines.removeValue(forKey: slot), !line.waiting.isEmpty else {
         return nil
       }
-      return waiting[slot]?.removeFirst()
+      let next: Waiter = line.waiting.removeFirst()
+      line.holder = next.holder
+      state.lines[slot] = line
+      return next
     }
-    next?.finish(true)
+    next?.wake.finish(true)
   }
 }

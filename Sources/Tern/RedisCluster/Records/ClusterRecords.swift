@@ -211,8 +211,12 @@ extension RedisClusterKeyspace {
     let placement: RecordPlacement = RecordPlacement(schema, isRedisCluster: isRedisCluster)
     let id: ObjectIdentifier = ObjectIdentifier(schema)
     if let facts = collections.withLock({ $0[id] }) { return ClusterRecords(cluster: self, placement: placement, facts: facts) }
-    try await turns.begin(-1, within: .longest)
-    defer { turns.end(-1) }
+    return try await turns.exclusively(-1) { try await openRecords(placement) }
+  }
+
+  private func openRecords(_ placement: RecordPlacement) async throws -> ClusterRecords {
+    let schema: any PlacedSchema = placement.schema
+    let id: ObjectIdentifier = ObjectIdentifier(schema)
     if let facts = collections.withLock({ $0[id] }) { return ClusterRecords(cluster: self, placement: placement, facts: facts) }
     if let named: any NamedSchema = schema as? any NamedSchema { declare(named) }
     let isNew: Bool = try await RecordMigration(cluster: self, placement: placement).run()

@@ -18,9 +18,9 @@ struct IndexRecovery {
   /// Leaves out the buckets whose slots move, so the caller must look at its bucket again.
   ///
   /// - Parameter wanted: the caller's bucket. If another task has sealed it meanwhile, nothing is searched.
-  func run(for wanted: Int?) async throws {
-    try await cluster.turns.begin(Self.turn, within: .longest)
-    defer { cluster.turns.end(Self.turn) }
+  func run(for wanted: Int?) async throws { try await cluster.turns.exclusively(Self.turn) { try await runInTurn(for: wanted) } }
+
+  private func runInTurn(for wanted: Int?) async throws {
     let mark: [UInt8] = Array(String(cluster.random(), radix: 36).utf8)
     if let wanted, try await !prepare(wanted, mark) { return }
     let all: [Int] = Array(placement.buckets)

@@ -11,6 +11,9 @@ internal import TernSharding
 struct ClusterTransaction {
   private typealias Place = SlotCommit.Place
 
+  /// The task has to wait for its turn. In a busy pool, each of its steps would then delay those behind it.
+  private struct MustLeavePool: Error {}
+
   private let cluster: RedisClusterKeyspace
   private let end: Duration
   private var copies: SlotCopies = SlotCopies()
@@ -20,7 +23,9 @@ struct ClusterTransaction {
   private var last: (run: RunRecord, difference: SlotAttempt.Difference)?
   /// The server's time in the last reply.
   private var now: Int64?
+  /// The slot whose turn it has taken, and may have lost since.
   private var turn: Int?
+  private let holder: TurnHolder = TurnHolder()
   private var conflicts: Int = 0
 
   static nonisolated(nonsending) func perform<Value>(
@@ -31,25 +36,42 @@ struct ClusterTransaction {
   }
 
   /// - Parameter lost: the first commit of this call whose reply was lost
-  private static nonisolated(nonsending) func perform<Value>(
-    on cluster: RedisClusterKeyspace, within limit: Duration?, after lost: inout LostOnceCommit?, _ body: (borrowing Writer) throws -> Value
+  private static func perform<Value>(
+    on cluster: RedisClusterKeyspace, within limit: Duration?, after lost: inout LostOnceCommit?,
+    caller: isolated (any Actor)? = #isolation, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
     var transaction: ClusterTransaction = ClusterTransaction(cluster: cluster, end: cluster.deadline(after: limit))
-    defer { transaction.turn.map(cluster.turns.end) }
+    return try await TurnHolder.$current.withValue(transaction.holder) {
+      // A closure runs on the actor that it captures.
+      _ = caller
+      do { return try await transaction.run(after: &lost, body) } catch is MustLeavePool {}
+      return try await withTaskExecutorPreference(OwnThreads.lateCalls) {
+        _ = caller
+        return try await transaction.run(after: &lost, body)
+      }
+    }
+  }
+
+  private nonisolated(nonsending) mutating func run<Value>(after lost: inout LostOnceCommit?, _ body: (borrowing Writer) throws -> Value)
+    async throws -> Value
+  {
+    defer { if let turn { cluster.turns.end(turn, for: holder) } }
     let trustsCounts: Bool = await cluster.eviction.policy(of: cluster) == .keepsKeys
     while true {
       try Task.checkCancellation()
-      let now: Int64 = if let now = transaction.now { now } else { try await cluster.serverTime(until: transaction.end) }
+      let now: Int64 = if let now = self.now { now } else { try await cluster.serverTime(until: end) }
       let uptime: Duration = cluster.uptime
-      try lost?.check(transaction.copies, serverTime: now, uptime: uptime, mayEvict: !trustsCounts)
-      let coverage = CopyCoverage(transaction.copies, referring: cluster.referringSchemas, trustsCounts: trustsCounts)
-      let run: ClosureRunner.Run<Value> = try cluster.runner.run(coverage, now: now, isRedisCluster: cluster.isRedisCluster, body)
+      try lost?.check(copies, serverTime: now, uptime: uptime, mayEvict: !trustsCounts)
+      let coverage = CopyCoverage(copies, referring: cluster.referringSchemas, trustsCounts: trustsCounts)
+      let run: ClosureRunner.Run<Value> = try holder.whileActive {
+        try cluster.runner.run(coverage, now: now, isRedisCluster: cluster.isRedisCluster, body)
+      }
       let isComplete: Bool
-      do { isComplete = try await transaction.complete(run.record) } catch let error as TernError {
+      do { isComplete = try await complete(run.record) } catch let error as TernError {
         if error.isOutcomeUnknown, lost == nil { lost = LostOnceCommit(run.record, serverTime: now, uptime: uptime) }
         // The time limit ends some request, but that server is not at fault.
-        let isTooLong: Bool = error.code == .unavailable && cluster.uptime >= transaction.end && transaction.readAhead.isLong
-        throw isTooLong ? transaction.timeout : error
+        let isTooLong: Bool = error.code == .unavailable && cluster.uptime >= end && readAhead.isLong
+        throw isTooLong ? timeout : error
       }
       if isComplete { return try run.result.get() }
     }
@@ -100,7 +122,10 @@ struct ClusterTransaction {
     let isQuestion: Bool = run.coverage.isIncomplete || hasUnreadRecord || readAhead.wantsCollections
     let attempt: SlotAttempt = try SlotAttempt(run, copies, locations, isQuestion: isQuestion, on: cluster)
     if turn == nil, let slot: Int = attempt.slot {
-      try await cluster.turns.begin(slot, within: end - cluster.uptime)
+      if !cluster.turns.take(slot, for: holder) {
+        if SlotTurns.isTaskInPool { throw MustLeavePool() }
+        try await cluster.turns.begin(slot, for: holder, within: end - cluster.uptime, watchedBy: cluster.client)
+      }
       turn = slot
     }
     if adoptGuesses(for: attempt, of: run) { return false }
@@ -234,6 +259,7 @@ struct ClusterTransaction {
     var request: SlotAttempt = attempt
     if attempt.commit.isQuestion { readAhead.extend(&request, of: run, locations) }
     var isConflict: Bool = false
+    let hasTurn: Bool = turn.map { cluster.turns.isHeld($0, by: holder) } ?? false
     switch try await RecordCommit.perform(request.commit, on: cluster, until: end) {
     case .applied:
       for (key, records) in unindexed { try? await records.note(key) }
@@ -258,6 +284,8 @@ struct ClusterTransaction {
       copies.replace(by: states(in: reading, for: request, of: run), ranges: reading.ranges, buckets: reading.buckets, isFresh: true)
       now = reading.time
     }
+    // A late task tries one commit before it lines up again, since its copies would be stale by its next turn.
+    if isConflict, !hasTurn { turn = nil }
     conflicts += isConflict ? 1 : 0
     guard cluster.uptime < end else { throw timeout }
     // Other processes compete for the keys, and some of them come later.
