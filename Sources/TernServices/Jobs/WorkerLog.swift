@@ -43,7 +43,8 @@ final class WorkerLog: Sendable {
     }
     for id in news.givenUp { alert("job \(id) is a dead letter, as its process ended while it was running") }
     if news.hasPaused == true {
-      alert("the task is paused, as \(SyncJobs.deathsMax) instances in a row died while they ran it. Call its resume(), or send JOBS.RESUME")
+      alert(
+        "the task is paused, as \(SyncJobs.deathsMax) instances in a row died while they ran it. Call its resume(), or send JOBS.RESUME")
     }
   }
 
