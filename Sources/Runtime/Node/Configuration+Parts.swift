@@ -79,6 +79,7 @@ extension Configuration {
     instance.sentinelPort = cluster.map { $0.own.port + $0.portDistance } ?? 0
     (instance.size, instance.priority) = (discovers ? membership.size : 0, replicaPriority)
     instance.votes = membership.votes
+    instance.keepsSeat = membership.keepsSeat
     instance.keepsData = keepsData
     instance.copiesMin = minReplicasMaxLag > 0 ? minReplicasToWrite + 1 : 1
     var settings: CoordinatorSettings = CoordinatorSettings(instance)

@@ -171,6 +171,7 @@ extension Directive {
     .special("tern-join", \.membership.join, [.immutable, .multipleArguments]),
     .integer("tern-size", \.membership.size, 1...29),
     .bool("tern-votes", \.membership.votes, .immutable),
+    .bool("tern-keep-seat", \.membership.keepsSeat, .immutable),
     .integer("tern-replace-after", \.membership.replaceAfter, positive32),
     .choice("tern-elections", \.membership.electors, .immutable),
     .integer("tern-election-timeout", \.membership.electionTimeout, natural32),

@@ -9,6 +9,7 @@ package struct MembershipSettings: Equatable, Sendable {
   package var join: JoinList = JoinList()
   package var size: Int = 3
   package var votes: Bool = true
+  package var keepsSeat: Bool = false
   package var replaceAfter: Int = 10_000
   package var electors: Electors = .auto
   /// Zero: see `Configuration.electionTimeout`.

@@ -63,6 +63,7 @@ enum DirectiveDocument {
     "tern-elections": ("Whether the members or the sentinels elect the leader", "Upgrading"),
     "tern-forward": ("Followers pass their clients' writes on to the leader", "AnyNode"),
     "tern-join": ("Names or addresses by which the instances find each other", "Clusters"),
+    "tern-keep-seat": ("When most voters stop, the cluster waits for their directories", "Deploying"),
     "tern-lease": ("Milliseconds that followers wait for a silent leader before voting", "Durability"),
     "tern-member": ("The `host:port` at which the other members reach this one", "Deploying"),
     "tern-members": ("A fixed list of all members, instead of `tern-join`", "Upgrading"),

@@ -17,7 +17,7 @@ import Testing
     (status.state.defect, status.state.refusesWrites) = ("is out of memory", true)
     status.instance.keepsData = false
     status.instance.copiesMin = 3
-    status.state.hasReturned = true
+    status.instance.keepsSeat = true
     status.isChangingVoters = true
     status.outlook.commands = "SHOP.A SHOP.B"
     status.outlook.settings = "maxmemory=100 users=#ab"

@@ -5,7 +5,7 @@ import Testing
 
 @testable import TernSimulation
 
-/// Most voters get SIGTERM. `OperationsTrial` has the random orders, and voters that return behind a partition.
+/// Most voters get SIGTERM. `OperationsTrial` has the random orders, and voters that return while cut off from the leader.
 @Suite struct DepartureTests {
   private func stop(_ nodes: [SimulatedNode], in world: World) {
     for node in nodes {
@@ -54,13 +54,30 @@ import Testing
     #expect(world.run(for: 5000) { $0.workingLeader != nil })
   }
 
-  @Test func `voters that stop together, or have returned with their files before, keep their seats`() throws {
+  @Test func `voters that have once restarted in place are replaced by empty instances`() throws {
+    let world: World = .discovering(3)
+    for node in try world.settle().others {
+      stop([node], in: world)
+      world.restart(node.host)
+      try world.settle()
+    }
+    let (leader, others) = try world.settle()
+    #expect(Terminal(world, to: leader)("SET k v") == "OK")
+    stop(others, in: world)
+    world.run(for: 3000)
+    for host in [5, 6] { world.restart(host) }
+    try world.settle()
+    #expect(Terminal(world, to: world.nodes[6]).pipeline("GET k", "SET k w") == ["v", "OK"] && world.ledger.violations == [])
+  }
+
+  @Test func `voters that stop together, or have tern-keep-seat, keep their seats`() throws {
     let world: World = .discovering(3)
     try world.settle()
     let members = world.presentLeader?.members
     for node in world.nodes[0...2] { world.stop(node) }
     #expect(world.run(for: 5000) { !$0.nodes.contains(where: \.isUp) })
     #expect(world.nodes[0...2].allSatisfy { $0.storedPromise?.cleanEnd != nil }, "\(world.transcript.suffix(60).joined(separator: "\n"))")
+    for node in world.nodes { node.configuration.membership.keepsSeat = true }
     for host in 0...2 { world.restart(host) }
     let (leader, others) = try world.settle()
     stop(others + [leader], in: world)

@@ -9,7 +9,7 @@ extension PeerStatus {
       ("learner", state.isLearner), ("working", state.isWorking), ("impaired", state.isImpaired), ("leaving", state.isLeaving),
       ("stopping", state.isStopping), ("orphaned", isOrphaned), ("preparing", campaign?.isPreparing == true),
       ("refusing", state.refusesWrites), ("volatile", !instance.keepsData), ("exceeding", outlook.exceedsLimit),
-      ("pressed", outlook.hasSavePressure), ("nonvoting", !instance.votes), ("returned", state.hasReturned), ("changing", isChangingVoters),
+      ("pressed", outlook.hasSavePressure), ("nonvoting", !instance.votes), ("keeping", instance.keepsSeat), ("changing", isChangingVoters),
       ("mirroring", outlook.hasMirror), ("unsharded", outlook.isTargetUnsharded), ("bare", outlook.lacksProgram),
     ]
     var words: [String] = [
@@ -83,7 +83,7 @@ extension PeerStatus {
     state.isImpaired = flags.contains("impaired")
     state.isLeaving = flags.contains("leaving")
     state.isStopping = flags.contains("stopping")
-    state.hasReturned = flags.contains("returned")
+    instance.keepsSeat = flags.contains("keeping")
     isOrphaned = flags.contains("orphaned")
     isChangingVoters = flags.contains("changing")
     instance.votes = !flags.contains("nonvoting")

@@ -14,6 +14,8 @@ package struct Instance: Hashable, Sendable {
   package var size: Int = 0
   /// `tern-votes`
   package var votes: Bool = true
+  /// `tern-keep-seat`
+  package var keepsSeat: Bool = false
   /// `replica-priority`
   package var priority: Int = 100
   /// Without persistence, the cluster does not wait for instances that are gone.
@@ -52,8 +54,6 @@ package struct MemberState: Hashable, Sendable {
   package var isLeaving: Bool = false
   /// It no longer votes.
   package var isStopping: Bool = false
-  /// This run began with the files of an orderly stop, so its directory outlives its processes.
-  package var hasReturned: Bool = false
 
   package init(name: MemberName, report: FenceAnswer) {
     self.name = name

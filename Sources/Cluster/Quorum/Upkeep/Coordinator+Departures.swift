@@ -9,6 +9,9 @@ import TernWire
 /// Alone, `a` could not commit a fourth voter. So `b` stays until the seat of `c` is removed. A write still needs two copies, but `a` and
 /// any newcomer are a majority of the next three. To take the last words of `b` and `c` as their votes instead would not be safe: they
 /// might return with their files, and elect each other.
+///
+/// So either `a` can go on with newcomers, or `b` with `c`, but never both. No instance can tell whether its directory will outlive it, so
+/// the latter needs `tern-keep-seat`.
 extension Coordinator {
   /// If the whole cluster stops, the leader is asked within this time, too, and the seats stay as they are.
   private static let vacancyDelayMilliseconds: Int64 = 500
@@ -19,10 +22,10 @@ extension Coordinator {
   /// The voters that stay are one short of a quorum, and the others may lose their files. Without persistence, see `isStranded`.
   private var isDwindling: Bool {
     // A voter without a status has left before this instance came, or a newcomer has its address.
-    let known: [MemberState] = state.voters.compactMap { place(of: $0)?.status?.state }
-    let leaving: [MemberState] = known.filter(\.isLeaving)
+    let known: [PeerStatus] = state.voters.compactMap { place(of: $0)?.status }
+    let leaving: [PeerStatus] = known.filter(\.state.isLeaving)
     return settings.instance.keepsData && state.voters.count > 1 && known.count - leaving.count == state.voters.count / 2
-      && (state.voters.count.isMultiple(of: 2) || !leaving.allSatisfy(\.hasReturned))
+      && (state.voters.count.isMultiple(of: 2) || !leaving.allSatisfy(\.instance.keepsSeat))
   }
 
   // MARK: the leader

@@ -56,7 +56,6 @@ struct MemberObserver {
     state.epoch = machine.epoch
     state.promise = machine.promise.epoch
     state.stored = machine.storedEpoch
-    state.hasReturned = quorum.loaded.hasEndedCleanly
     state.isLearner = machine.promise.isLearner
     switch machine.role {
     // REPLICAOF may have named a server without epochs.

@@ -37,7 +37,6 @@ extension QuorumNode {
       position: .init(historyEpoch: loaded.epoch, offset: engine.log.endOffset), membership: loaded.membership,
       plants: plants)
     self.machine = machine
-    loaded.hasEndedCleanly = stored?.cleanEnd != nil
     let doubt: String = stored == nil ? "this node is new" : "this node has not caught up yet, or may have lost acknowledged writes"
     let trust: String = machine.isTrusted ? "trusted" : "not trusted: \(doubt)"
     let members: QuorumMembership = machine.membership

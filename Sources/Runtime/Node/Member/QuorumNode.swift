@@ -34,7 +34,6 @@ package final class QuorumNode: NodePart {
     var isPositionKnown = false
     /// How far the files once went.
     var sealed: QuorumPosition?
-    var hasEndedCleanly: Bool = false
   }
 
   package internal(set) var refusals = Refusals()
