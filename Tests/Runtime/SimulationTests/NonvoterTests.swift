@@ -66,6 +66,64 @@ import Testing
     #expect(world.voters.count == 3 && world.voters.allSatisfy { $0?.remembers == true })
   }
 
+  /// Leaves the data only on the worker, which discovery does not list.
+  private func loseVoters() throws {
+    world.discovery = { _ in [0, 1, 2] }
+    start(0, 1, 2, 4)
+    try world.settle()
+    #expect(Terminal(world, to: worker).pipeline("SET k v", "GET k") == ["OK", "v"])
+    for node in world.nodes[0...2] {
+      world.stop(node)
+      #expect(world.run(for: 3000) { _ in !node.isUp })
+      node.wipe()
+    }
+  }
+
+  private func diagnosis(on host: Int) -> String { world.nodes[host].core?.status.diagnosis.joined(separator: "\n") ?? "" }
+
+  @Test func `empty voters wait for the data of an unlisted non-voter, and get them by the doctor's advice`() throws {
+    try loseVoters()
+    start(0, 1, 2)
+    world.run(for: 5000)
+    try #require(diagnosis(on: 0).hasPrefix("DOWN") && diagnosis(on: 0).contains("\(worker.address):6379 has the data"))
+    #expect(world.nodes[0].core?.status.unreadiness != nil)
+    for host in [2, 4] { world.stop(world.nodes[host]) }
+    world.run(for: 3000)
+    world.moveVolume(of: worker, to: world.nodes[2])
+    start(2)
+    world.run(for: 2000)
+    #expect(diagnosis(on: 2).contains("TERN RECOVER"))
+    _ = Terminal(world, to: world.nodes[2])("TERN RECOVER FORCE")
+    world.run(for: 5000)
+    #expect(diagnosis(on: 0).hasPrefix("SAFE") && Terminal(world, to: world.nodes[0])("GET k") == "v")
+  }
+
+  @Test func `the doctor names an unlisted non-voter that was away at the new founding, until it stops`() throws {
+    try loseVoters()
+    world.crash(4)
+    start(0, 1, 2)
+    world.run(for: 5000)
+    start(4)
+    world.run(for: 1000)
+    #expect(diagnosis(on: 0).contains("may have the last copy"))
+    for _ in 0..<220 {
+      world.run(for: 50)
+      try #require(diagnosis(on: 0).hasPrefix("AT RISK"))
+    }
+    world.crash(4)
+    world.run(for: 3000)
+    #expect(diagnosis(on: 0).hasPrefix("SAFE"))
+  }
+
+  @Test func `a non-voter that has lost its cluster does not hold up another that reuses one address`() throws {
+    try loseVoters()
+    world.discovery = { $0.host == 4 ? [0, 1, 2] : [2, 3, 5] }
+    world.nodes[5].configuration.membership.votes = true
+    start(2, 3, 5)
+    world.run(for: 5000)
+    #expect(diagnosis(on: 2).hasPrefix("SAFE"))
+  }
+
   @Test func `the only configured voter is indispensable`() throws {
     let small: World = .discovering(2) { $0.size = 1 }
     let (leader, others) = try small.settle(voters: 1)

@@ -59,7 +59,13 @@ extension Coordinator {
   mutating func refusal(of status: PeerStatus, from address: ServerAddress, isReturning: Bool) -> String? {
     guard discovers, state.isBlank, !status.state.isBlank, !mayJoin(status), table.discovered?.contains(address) != true else { return nil }
     guard table.isSettled else { return "LOADING this instance is looking for its cluster" }
-    if !isReturning { founding.existing = "the cluster at \(address) expects this instance, but tern-join does not lead there" }
+    if table.isSought(by: status) {
+      founding.existing =
+        "\(address) has the data of an earlier cluster, but tern-join does not lead there. To keep them, start a voter with its "
+        + "directory at an address of tern-join, and ask its doctor. To do without them, stop it"
+    } else if !isReturning {
+      founding.existing = "the cluster at \(address) expects this instance, but tern-join does not lead there"
+    }
     return "ERR this instance is new, and its tern-join does not lead to your cluster"
   }
 

@@ -82,7 +82,8 @@ extension Coordinator {
     guard status.run != own.run else { return nil }
     table.take(status)
     let isKnown: Bool = table.links.contains { $0.status?.run == status.run && $0.trouble == nil }
-    guard !isKnown else { return nil }
+    // The link to an instance that has lost its cluster is kept for the doctor.
+    guard !isKnown || table.isSought(by: status) && difference(from: status) != nil else { return nil }
     table.name(address, now: now)
     // It has just started, or the network has healed.
     for at in table.links.indices where table.links[at].address == address && table.links[at].trouble?.isStranger != true {
@@ -178,6 +179,7 @@ extension Coordinator {
   /// Sends the status where it is due, and tells the sentinel of changes.
   mutating func publish() {
     own.sightings = present.map { Sighting(name: $0.name, run: $0.status.run, address: $0.address) }
+    own.sought = state.isBlank || state.isWorking ? [] : Array((table.discovered ?? []).prefix(PeerStatus.soughtMax))
     let news: PeerStatus = own.news
     let isNews: Bool = news != published.status
     published.status = news

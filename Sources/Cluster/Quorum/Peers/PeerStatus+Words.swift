@@ -3,6 +3,7 @@ import TernWire
 /// The form of a status on the wire.
 extension PeerStatus {
   static let wordsMax: Int = 34 + PeerTable.linksMax
+  static let soughtMax: Int = 32
 
   var words: [String] {
     let flags: [(String, Bool)] = [
@@ -32,6 +33,7 @@ extension PeerStatus {
     if let vote { words += ["vote=\(vote.epoch)", "candidate=\(vote.candidate)"] }
     if let answer = vote?.answer { words.append("answer=\(answer.text)") }
     if !barred.isEmpty { words.append("barred=" + barred.joined(separator: ",")) }
+    if !sought.isEmpty { words.append("seeks=" + sought.map(\.description).joined(separator: ",")) }
     return words + sightings.map { "sees=\($0.name) \($0.run) \($0.address)" }
   }
 
@@ -105,6 +107,7 @@ extension PeerStatus {
       lockout = Lockout(runs: Array(parts[0].parts(",").prefix(PeerTable.linksMax)), reason: printable(parts[1].utf8, count: 200))
     }
     barred = Array((fields["barred"]?.parts(",") ?? []).prefix(PeerTable.linksMax))
+    sought = (fields["seeks"]?.parts(",") ?? []).prefix(Self.soughtMax).compactMap { ServerAddress($0) }
     if let epoch = number("campaign") {
       let founders: [MemberName] = MemberNames.list(text("founders") ?? "")
       guard Set(founders).count == founders.count else { return nil }

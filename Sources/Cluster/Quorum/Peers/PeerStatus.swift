@@ -150,6 +150,8 @@ struct PeerStatus: Hashable, Sendable {
   /// Runs that an operator has removed. They do not become voters again by themselves.
   var barred: [String] = []
   var sightings: [Sighting] = []
+  /// While it has data but no leader: the first addresses that its discovery names.
+  var sought: [ServerAddress] = []
   var outlook: Outlook = Outlook()
   var lockout: Lockout?
 
@@ -158,6 +160,7 @@ struct PeerStatus: Hashable, Sendable {
     var news: PeerStatus = self
     news.sequence = 0
     news.uptime = 0
+    news.sought = []
     news.state.report.keys = 0
     news.state.silence = 0
     if !isOrphaned { news.state.report.position.offset = 0 }

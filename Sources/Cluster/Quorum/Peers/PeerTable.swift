@@ -130,6 +130,10 @@ struct PeerTable: Sendable {
   /// A connection was just lost. The next attempts tell whether its process has ended.
   func isRetrying(now: Int64) -> Bool { links.contains { $0.connection == nil && $0.retryAt <= now + 20 } }
 
+  /// Whether an instance looks for its cluster mostly at the addresses that discovery names here. One address among several proves
+  /// nothing, since it may have been reused.
+  func isSought(by status: PeerStatus) -> Bool { status.sought.count { discovered?.contains($0) == true } * 2 > status.sought.count }
+
   mutating func name(_ address: ServerAddress, now: Int64) {
     if let at = links.firstIndex(where: { $0.address == address }) { return links[at].namedAt = now }
     if links.count < Self.linksMax { links.append(PeerLink(address: address, namedAt: now)) }

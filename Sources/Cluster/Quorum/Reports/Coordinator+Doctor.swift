@@ -23,7 +23,7 @@ extension Coordinator {
       if let other, isUp, member.votes, member.problem == nil { sound.append(other) }
     }
     let (connected, cuts): (Int, [String]) = largestGroup(among: sound)
-    let rivals: [String] = rivals
+    let rivals: [String] = rivals + strays
     if let leading, leading.state.isWorking {
       let margin: Int = mayElectUnfitLeader ? 0 : max(0, connected - copiesNeeded)
       report.margin = margin
@@ -81,6 +81,17 @@ extension Coordinator {
       }
       guard isAlive(link), let status = link.status, status.instance.group == settings.instance.group else { return nil }
       return difference(from: status).map { "\(link.address) \($0). Check tern-join." }
+    }
+  }
+
+  /// Instances that discovery does not name, and that look for another cluster at this one's addresses. They were away at its founding.
+  private var strays: [String] {
+    table.links.compactMap { link in
+      guard !state.isBlank, isAlive(link), table.discovered?.contains(link.address) == false, let status = link.status,
+        table.isSought(by: status), let difference: String = difference(from: status)
+      else { return nil }
+      return "\(link.address) \(difference), and looks for it at these addresses. It may have the last copy: "
+        + "stop it and keep its directory. With an empty directory, it joins this cluster."
     }
   }
 
