@@ -25,6 +25,15 @@ import Testing
     #expect(isSaid, "\(diagnosis)", sourceLocation: place)
   }
 
+  @Test func `no doctor says DOWN once a new leader commits`() {
+    world.crash(leader.host)
+    #expect(world.run(for: 5000) { $0.workingLeader != nil })
+    for _ in 0..<50 {
+      world.run(for: 5)
+      #expect(!world.nodes.contains { $0.core?.status.diagnosis.first?.hasPrefix("DOWN") == true })
+    }
+  }
+
   @Test(arguments: [
     ("CONFIG SET masterauth typo", "without any password", "CONFIG SET masteruser default"),
     ("CONFIG SET min-replicas-to-write 2", "has min-replicas-to-write 2", "CONFIG SET min-replicas-to-write 1"),

@@ -35,6 +35,9 @@ extension Coordinator {
       let tolerance: Int = report.hazard == nil ? margin : 0
       report.verdict =
         leading.state.refusesWrites ? .down("the leader \(leading.state.defect ?? "refuses them")") : .up(tolerance: tolerance)
+    } else if let leading, !leading.isOrphaned, sound.count + 1 >= leading.state.report.membership.copies {
+      // The first commit of a new leader can overtake its status.
+      report.verdict = .unknown("a majority follows a leader that has not reported a commit yet")
     } else {
       report.verdict = isCertainlyLeaderless ? .leaderless(wait ?? "no leader has a majority") : .unknown(wait ?? "it reaches no leader")
     }
