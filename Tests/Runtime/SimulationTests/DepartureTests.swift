@@ -43,6 +43,25 @@ import Testing
     #expect(world.ledger.violations == [])
   }
 
+  @Test(arguments: [1, 60, 120] as [Int64])
+  func `the last two voters stop together, and leave the cluster to a stand-by`(latency: Int64) throws {
+    let world: World = .discovering(3) { $0.replaceAfter = 60_000 }
+    let (leader, others) = try world.settle()
+    stop([others[0]], in: world)
+    others[0].wipe()
+    world.restart(others[0].host)
+    world.run(for: 2000)
+    let usual = world.faults.latency
+    world.faults.latency = latency...latency
+    for node in [others[1], leader] { world.stop(node) }
+    #expect(world.run(for: 15_000) { _ in !leader.isUp && !others[1].isUp })
+    world.faults.latency = usual
+    for host in [5, 6] { world.restart(host) }
+    world.run(for: 1000)
+    #expect(world.run(for: 5000) { $0.workingLeader != nil }, "\(world.transcript.suffix(60).joined(separator: "\n"))")
+    #expect(world.ledger.violations == [])
+  }
+
   @Test(arguments: [0, 1], [0, 3000] as [Int64])
   func `the last voter to stop restarts with either of the others`(other: Int, pause: Int64) throws {
     let world: World = .discovering(3)

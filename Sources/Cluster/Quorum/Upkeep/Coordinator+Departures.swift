@@ -15,7 +15,7 @@ import TernWire
 extension Coordinator {
   /// If the whole cluster stops, the leader is asked within this time, too, and the seats stay as they are.
   private static let vacancyDelayMilliseconds: Int64 = 500
-  /// A leader of an earlier release removes no seat.
+  /// A leader of an earlier release removes no seat. Slow links add to this, since two handovers may come first.
   private static let vacancyMillisecondsMax: Int64 = 5000
   private static let noticeMillisecondsMax: Int64 = 300
 
@@ -78,7 +78,7 @@ extension Coordinator {
 
   /// The leader needs this voter to commit the removal of a seat.
   private var awaitsVacancy: Bool {
-    guard isDwindling, now - (leavingSince ?? now) < Self.vacancyMillisecondsMax,
+    guard isDwindling, now - (leavingSince ?? now) < Self.vacancyMillisecondsMax + 20 * roundTrip,
       objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil
     else { return false }
     guard state.voters.count.isMultiple(of: 2), let leading else { return true }
@@ -105,9 +105,9 @@ extension Coordinator {
     // A member that ends while it stores an epoch cannot record its clean end.
     if state.stored < max(state.promise, candidacy.preparedEpoch), state.defect == nil { return true }
     // Between two leaders, as when the leader was asked to stop at the same time, the next one will move the seat.
-    guard leader != nil || objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil else {
-      return false
-    }
+    // No election could succeed while a new voter catches up, but its leader must stay.
+    let isLed: Bool = leader != nil || state.role == .leader && !own.isOrphaned
+    guard isLed || objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil else { return false }
     let count: Int = state.voters.count
     let others: Int = state.voters.count { $0 != state.name && status(of: $0).map(isFit) == true }
     return !spares.isEmpty || others > 0 && (count > size || others * 2 > count && count.isMultiple(of: 2))
