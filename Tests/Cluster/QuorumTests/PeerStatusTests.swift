@@ -17,7 +17,7 @@ import Testing
     (status.state.defect, status.state.refusesWrites) = ("is out of memory", true)
     status.instance.keepsData = false
     status.instance.copiesMin = 3
-    status.state.hasReturned = true
+    status.instance.keepsSeat = true
     status.isChangingVoters = true
     status.outlook.commands = "SHOP.A SHOP.B"
     status.outlook.settings = "maxmemory=100 users=#ab"
@@ -25,6 +25,7 @@ import Testing
     status.outlook.caution = "uses much memory"
     status.lockout = Lockout(runs: ["own", "other"], reason: "WRONGPASS invalid password")
     status.sightings = [Sighting(name: "a", run: "other", address: ServerAddress(host: "fe80::1", port: 7))]
+    status.sought = [ServerAddress(host: "10.0.0.2", port: 7), ServerAddress(host: "fe80::2", port: 7)]
     return status
   }
 

@@ -5,7 +5,7 @@ import Testing
 
 @testable import TernSimulation
 
-/// Most voters get SIGTERM. `OperationsTrial` has the random orders, and voters that return behind a partition.
+/// Most voters get SIGTERM. `OperationsTrial` has the random orders, and voters that return while cut off from the leader.
 @Suite struct DepartureTests {
   private func stop(_ nodes: [SimulatedNode], in world: World) {
     for node in nodes {
@@ -43,6 +43,25 @@ import Testing
     #expect(world.ledger.violations == [])
   }
 
+  @Test(arguments: [1, 60, 120] as [Int64])
+  func `the last two voters stop together, and leave the cluster to a stand-by`(latency: Int64) throws {
+    let world: World = .discovering(3) { $0.replaceAfter = 60_000 }
+    let (leader, others) = try world.settle()
+    stop([others[0]], in: world)
+    others[0].wipe()
+    world.restart(others[0].host)
+    world.run(for: 2000)
+    let usual = world.faults.latency
+    world.faults.latency = latency...latency
+    for node in [others[1], leader] { world.stop(node) }
+    #expect(world.run(for: 15_000) { _ in !leader.isUp && !others[1].isUp })
+    world.faults.latency = usual
+    for host in [5, 6] { world.restart(host) }
+    world.run(for: 1000)
+    #expect(world.run(for: 5000) { $0.workingLeader != nil }, "\(world.transcript.suffix(60).joined(separator: "\n"))")
+    #expect(world.ledger.violations == [])
+  }
+
   @Test(arguments: [0, 1], [0, 3000] as [Int64])
   func `the last voter to stop restarts with either of the others`(other: Int, pause: Int64) throws {
     let world: World = .discovering(3)
@@ -54,13 +73,30 @@ import Testing
     #expect(world.run(for: 5000) { $0.workingLeader != nil })
   }
 
-  @Test func `voters that stop together, or have returned with their files before, keep their seats`() throws {
+  @Test func `voters that have once restarted in place are replaced by empty instances`() throws {
+    let world: World = .discovering(3)
+    for node in try world.settle().others {
+      stop([node], in: world)
+      world.restart(node.host)
+      try world.settle()
+    }
+    let (leader, others) = try world.settle()
+    #expect(Terminal(world, to: leader)("SET k v") == "OK")
+    stop(others, in: world)
+    world.run(for: 3000)
+    for host in [5, 6] { world.restart(host) }
+    try world.settle()
+    #expect(Terminal(world, to: world.nodes[6]).pipeline("GET k", "SET k w") == ["v", "OK"] && world.ledger.violations == [])
+  }
+
+  @Test func `voters that stop together, or have tern-keep-seat, keep their seats`() throws {
     let world: World = .discovering(3)
     try world.settle()
     let members = world.presentLeader?.members
     for node in world.nodes[0...2] { world.stop(node) }
     #expect(world.run(for: 5000) { !$0.nodes.contains(where: \.isUp) })
     #expect(world.nodes[0...2].allSatisfy { $0.storedPromise?.cleanEnd != nil }, "\(world.transcript.suffix(60).joined(separator: "\n"))")
+    for node in world.nodes { node.configuration.membership.keepsSeat = true }
     for host in 0...2 { world.restart(host) }
     let (leader, others) = try world.settle()
     stop(others + [leader], in: world)

@@ -3,13 +3,14 @@ import TernWire
 /// The form of a status on the wire.
 extension PeerStatus {
   static let wordsMax: Int = 34 + PeerTable.linksMax
+  static let soughtMax: Int = 32
 
   var words: [String] {
     let flags: [(String, Bool)] = [
       ("learner", state.isLearner), ("working", state.isWorking), ("impaired", state.isImpaired), ("leaving", state.isLeaving),
       ("stopping", state.isStopping), ("orphaned", isOrphaned), ("preparing", campaign?.isPreparing == true),
       ("refusing", state.refusesWrites), ("volatile", !instance.keepsData), ("exceeding", outlook.exceedsLimit),
-      ("pressed", outlook.hasSavePressure), ("nonvoting", !instance.votes), ("returned", state.hasReturned), ("changing", isChangingVoters),
+      ("pressed", outlook.hasSavePressure), ("nonvoting", !instance.votes), ("keeping", instance.keepsSeat), ("changing", isChangingVoters),
       ("mirroring", outlook.hasMirror), ("unsharded", outlook.isTargetUnsharded), ("bare", outlook.lacksProgram),
     ]
     var words: [String] = [
@@ -32,6 +33,7 @@ extension PeerStatus {
     if let vote { words += ["vote=\(vote.epoch)", "candidate=\(vote.candidate)"] }
     if let answer = vote?.answer { words.append("answer=\(answer.text)") }
     if !barred.isEmpty { words.append("barred=" + barred.joined(separator: ",")) }
+    if !sought.isEmpty { words.append("seeks=" + sought.map(\.description).joined(separator: ",")) }
     return words + sightings.map { "sees=\($0.name) \($0.run) \($0.address)" }
   }
 
@@ -83,7 +85,7 @@ extension PeerStatus {
     state.isImpaired = flags.contains("impaired")
     state.isLeaving = flags.contains("leaving")
     state.isStopping = flags.contains("stopping")
-    state.hasReturned = flags.contains("returned")
+    instance.keepsSeat = flags.contains("keeping")
     isOrphaned = flags.contains("orphaned")
     isChangingVoters = flags.contains("changing")
     instance.votes = !flags.contains("nonvoting")
@@ -105,6 +107,7 @@ extension PeerStatus {
       lockout = Lockout(runs: Array(parts[0].parts(",").prefix(PeerTable.linksMax)), reason: printable(parts[1].utf8, count: 200))
     }
     barred = Array((fields["barred"]?.parts(",") ?? []).prefix(PeerTable.linksMax))
+    sought = (fields["seeks"]?.parts(",") ?? []).prefix(Self.soughtMax).compactMap { ServerAddress($0) }
     if let epoch = number("campaign") {
       let founders: [MemberName] = MemberNames.list(text("founders") ?? "")
       guard Set(founders).count == founders.count else { return nil }
