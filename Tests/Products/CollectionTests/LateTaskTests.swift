@@ -33,7 +33,8 @@ private final class Bench {
   /// Returns the number of turns that are given back.
   @discardableResult func pass(_ milliseconds: Int) -> Int {
     (0..<milliseconds).reduce(0) { count, _ in
-      let due = queue.nextTime ?? .max
+      // As on a busy node, which runs the queue before its timer.
+      let due = queue.nextTime.map { min($0, queue.turns.reviewTime) } ?? .max
       queue.now += 1
       guard due <= queue.now else { return count }
       queue.endPauses(logEnd: 0)
