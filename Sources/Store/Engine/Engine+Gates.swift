@@ -133,7 +133,7 @@ extension Engine {
 
   /// Whether the finished operation needs no further work: it had no effects, and nothing observes it.
   package var isHostOperationOver: Bool {
-    !effects.isPending && !hot.pointee.hasReadyKeys && !gates.contains(.paused) && !hasOutboxes
+    !effects.isPending && !hot.pointee.hasReadyKeys && !hot.pointee.hasRecordedChanges && !gates.contains(.paused) && !hasOutboxes
   }
 
   /// The error for writes while `gates` contains `diskError`.

@@ -37,7 +37,7 @@ package final class Engine {
     private(set) var isObservedByClients = false
     private mutating func observe() {
       isObservedByClients = watchers > 0 || keyWaits > 0 || notifies || trackers > 0
-      isObserved = isObservedByClients || followedKeys != 0
+      isObserved = isObservedByClients || followedKeys != 0 || recordsChanges
     }
     /// When the heap exceeds this, keys are evicted; see `MemoryUse`.
     var heapBytesMax = Int.max
@@ -64,6 +64,9 @@ package final class Engine {
     var random: RandomSource
     /// The `DerivedData.bit` of each followed prefix.
     var followedKeys: UInt64 = 0 { didSet { observe() } }
+    /// See `ChangeRecorder`.
+    var recordsChanges: Bool = false { didSet { observe() } }
+    var hasRecordedChanges: Bool = false
   }
 
   /// Conditions that force commands to take the slow path, for all sessions.

@@ -25,6 +25,7 @@ extension Database {
   /// Counts a change that has no event, and breaks the watches of its key.
   package func changedQuietly(_ key: KeyView) {
     hot.pointee.dirty &+= 1
+    engine.derived.changes.note(key)
     if hot.pointee.watchers > 0 { engine.watches.breakAll(of: key, in: index) }
   }
 }

@@ -21,6 +21,7 @@ extension Database {
       stream = Stream.create(table.heap)
       table.insertCollection(key, CollectionValue(.stream, .tree, stream.root), access: accessClock)
       added(key)
+      engine.derived.changes.note(key)
       if hot.pointee.watchers > 0 { engine.watches.breakAll(of: key, in: index) }
     }
     stream.addGroup(name, lastID: id, entriesRead: entriesRead)

@@ -40,6 +40,8 @@ extension Database {
   /// The stream at `position` for writing. Afterwards, the position is invalid.
   @inline(__always)
   func writableStream(_ key: KeyView, at position: KeyTable.Position) -> Stream {
+    // Groups and consumers change without a signal.
+    if hot.pointee.recordsChanges { engine.derived.changes.note(key) }
     let stream = Stream(table.heap, position.entry.valueBlock).writable()
     table.setCollection(key, at: position, .tree, stream.root, access: hot.pointee.accessClock)
     return stream

@@ -146,6 +146,7 @@ package struct Database {
     if hot.pointee.followedKeys & (key.count > 1 ? DerivedData.bit(key.bytes) : 1) != 0, index == 0 {
       engine.derived.follow(key, after: kind, event)
     }
+    if hot.pointee.recordsChanges { engine.derived.changes.note(key) }
     if hot.pointee.isObservedByClients { engine.tellObservers(kind, event, key, in: index) }
   }
 

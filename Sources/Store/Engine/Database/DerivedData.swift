@@ -62,6 +62,9 @@ package struct DerivedPlace {
 
   package var checks: RecordChecks { database.engine.derived.checks }
 
+  /// nil while nobody needs them.
+  package var changes: ChangeRecorder? { database.hot.pointee.recordsChanges ? database.engine.derived.changes : nil }
+
   /// The follower has left work for `build`.
   package func requestBuilding() { database.engine.derived.isIncomplete = true }
 
@@ -92,9 +95,13 @@ package final class DerivedData {
   package private(set) var generation: Int = 0
   let writes: IndexedWrites = IndexedWrites()
   package let checks: RecordChecks = RecordChecks()
+  package let changes: ChangeRecorder
   package var keeper: (any MemoryKeeper)?
 
-  init(_ databases: Databases) { self.databases = databases }
+  init(_ databases: Databases) {
+    self.databases = databases
+    changes = ChangeRecorder(databases.hot)
+  }
 
   deinit { for root in roots { root.deallocate() } }
 
@@ -105,6 +112,7 @@ package final class DerivedData {
   /// A rollback removes the follower again.
   package func add(_ follower: any KeyFollower) {
     adopt(State(followers: followers + [follower], roots: state.roots + [nil]))
+    if follower.isStored { changes.noteAll() }
     beginBuilding()
   }
 
@@ -113,6 +121,7 @@ package final class DerivedData {
   /// - Parameter number: the position in `followers`
   package func replace(at number: Int, by follower: any KeyFollower) {
     followers[number] = follower
+    changes.noteAll()
     adopt(state)
     beginBuilding()
   }
@@ -123,6 +132,8 @@ package final class DerivedData {
     let follower: any KeyFollower = state.followers.remove(at: number)
     if let root: ValueBlock = state.roots.remove(at: number) { databases.tables[0].heap.discard(root, of: follower.valueType) }
     adopt(state)
+    changes.noteAll()
+    changes.onIndexChange?()
   }
 
   /// Also for the engine of a snapshot, which only reads the values.
@@ -180,6 +191,9 @@ package final class DerivedData {
   package func build(steps: Int) -> Bool {
     guard needsBuilding else { return false }
     isIncomplete = false
+    // A step copies the root if a snapshot has it.
+    let before: State = state
+    defer { if !hasRoots(of: before) { changes.onIndexChange?() } }
     DeepStack.run {
       for i in followers.indices where (0..<steps).allSatisfy({ _ in followers[i].build(at: place(of: i)) }) { isIncomplete = true }
     }
@@ -192,6 +206,7 @@ package final class DerivedData {
   func restart(stored: [any KeyFollower]? = nil) {
     guard !followers.isEmpty || stored?.isEmpty == false else { return }
     generation += 1
+    changes.noteAll()
     discardValues()
     let all: [any KeyFollower] = stored.map { followers.filter { !$0.isStored } + $0 } ?? followers
     adopt(State(followers: all, roots: all.map { _ in nil }))
@@ -200,6 +215,7 @@ package final class DerivedData {
   }
 
   private func beginBuilding() {
+    changes.onIndexChange?()
     isIncomplete = true
     build(steps: Self.promptSteps)
   }
@@ -236,6 +252,14 @@ package final class DerivedData {
     }
     beginBuilding()
     if startsAgain || isIncomplete { generation += 1 }
+  }
+
+  func hasRoots(of state: State) -> Bool { roots.elementsEqual(state.roots) { $0.pointee == $1 } }
+
+  /// As `adopt`, and cheap if only the roots differ.
+  func show(_ state: State) {
+    guard followers.elementsEqual(state.followers, by: { $0 === $1 }) else { return adopt(state) }
+    for (slot, root) in zip(roots, state.roots) { slot.pointee = root }
   }
 
   var state: State { State(followers: followers, roots: roots.map(\.pointee)) }

@@ -10,6 +10,7 @@ struct HostTransaction {
     var dirty: Int64
     var expired: Int64
     var effects: Effects.Mark
+    var changes: ChangeRecorder.Mark
     var flushedCount: Int
     var expiryPosition: (database: Int, position: UInt64)
   }
@@ -129,6 +130,7 @@ extension Engine {
   private func beginChanges() {
     hostTransaction.restorable = HostTransaction.Restorable(
       dirty: hot.pointee.dirty, expired: hot.pointee.expired, effects: effects.mark,
+      changes: hot.pointee.hasRecordedChanges ? derived.changes.mark : ChangeRecorder.Mark(),
       flushedCount: reclaimer.mark, expiryPosition: expiry.cursor)
     hot.pointee.keepsNotices = true
   }
@@ -207,6 +209,7 @@ extension Engine {
     hot.pointee.dirty = before.dirty
     hot.pointee.expired = before.expired
     effects.rewind(to: before.effects)
+    derived.changes.rewind(to: before.changes)
     reclaimer.mark = before.flushedCount
     expiry.cursor = before.expiryPosition
     if let libraries = hostTransaction.libraries {

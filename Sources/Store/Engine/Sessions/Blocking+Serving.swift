@@ -46,6 +46,7 @@ extension Engine {
 
   /// Call this after whole databases were emptied, exchanged or replaced.
   func noteChanges(inDatabases databases: Set<Int>, areRemovals: Bool = false) {
+    derived.changes.noteAll()
     guard hot.pointee.keyWaits > 0, !areRemovals || blocking.removalQueues > 0 else { return }
     if hot.pointee.keepsNotices { return keep(.wholeDatabases(databases, areRemovals: areRemovals)) }
     for queue in blocking.queues(inDatabases: databases) {
