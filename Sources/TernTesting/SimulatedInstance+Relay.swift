@@ -28,25 +28,13 @@ extension SimulatedInstance {
     return outcome ?? .failure(.lost("\(name) has ended"))
   }
 
-  /// A published snapshot, if the node has one that is fresh enough. Time passes while a follower asks its leader.
-  func snapshot(_ freshness: SnapshotBoard.Freshness) -> (snapshot: RecordSnapshot?, timeLeft: Duration?) {
+  /// The present data, if they are published.
+  var localSnapshot: RecordSnapshot? {
     cluster.turn.withLock {
-      guard !cluster.isInClosure, cluster.slotCheck == .off, let node: SimulatedNode = try? cluster.running(name), let core = node.core
-      else { return (nil, nil) }
-      let world: World = cluster.world
-      let end: Int64 = world.now + cluster.commandLimit.wholeMilliseconds
-      let board: SnapshotBoard = core.program.snapshots.board
-      var answer: PublishedSnapshot??
-      switch board.find(freshness, at: core.steadyTime) {
-      case .needsLock: return (nil, nil)
-      case .found(let published): answer = published
-      case .needsLeader:
-        world.perform(in: node) { core, _ in core.relay?.askForSnapshot { answer = $0 } }
-        while answer == nil, node.core === core, world.now < end { world.run(for: 1) }
-      }
-      let timeLeft: Duration = .milliseconds(end - world.now)
-      guard let published: PublishedSnapshot = answer ?? nil, node.core === core else { return (nil, timeLeft) }
-      return (world.perform(in: node) { RecordSnapshot(published, on: board, now: $1, isLocal: freshness == .local) }, timeLeft)
+      guard !cluster.isInClosure, cluster.slotCheck == .off, let node: SimulatedNode = try? cluster.running(name),
+        let board: SnapshotBoard = node.core?.program.snapshots.board, case .found(let basis) = board.find(.local, at: 0)
+      else { return nil }
+      return cluster.world.perform(in: node) { RecordSnapshot(basis.snapshot, on: board, now: $1, isLocal: true) }
     }
   }
 

@@ -92,13 +92,20 @@ public struct SimulatedInstance: KeyspaceTransacting {
     line: UInt = #line, _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
     try cluster.turn.withLock {
-      let limit: Duration = limit ?? cluster.commandLimit
-      let end: Int64 = cluster.world.now + limit.wholeMilliseconds
-      repeat {
-        if let value: Value = try fresh(consistency, until: end, { try read($0, database, "\(fileID):\(line)", body) }) { return value }
-        cluster.world.run(for: 10)
-      } while cluster.world.now < end
-      throw TernError(.stale, "the data of this node did not become recent enough within \(limit)")
+      if cluster.isInClosure { throw SimulatedCluster.reentrant }
+      try cluster.countRead()
+      let target = ReadTarget(database: database, site: CallSite(fileID, line))
+      let began: Int64 = cluster.world.now
+      // A real call would end with its process. This one goes on after a restart.
+      while true {
+        let node: SimulatedNode = try cluster.running(name)
+        let reads: SimulatedReads = try .of(node, in: cluster)
+        let commits: CommitState? = cluster.deployments.queues.last { $0.instance === node && !$0.hasEnded }?.state
+        let start: Int64 = reads.steadyTime - (cluster.world.now - began)
+        var call = ReadCall(consistency, within: limit ?? cluster.commandLimit, target, reads.context, commits, now: start)
+        var value: Value?
+        if try reads.finish(&call, on: self, { value = .some(try body($0)) }), let value { return value }
+      }
     }
   }
 
@@ -147,44 +154,6 @@ public struct SimulatedInstance: KeyspaceTransacting {
       try cluster.checkingSlots(site) { try body(try Writer(core.engine, database, coder: coder, watch: $0)) }
     } after: {
       after($0, $1)
-    }
-  }
-
-  // MARK: waiting for the leader's data
-
-  /// One attempt at a read; nil if another is worthwhile.
-  private func fresh<Value>(_ consistency: ReadConsistency, until end: Int64, _ read: (SimulatedCluster.Wait) throws -> Value) throws
-    -> Value?
-  {
-    let node: SimulatedNode = try cluster.running(name)
-    if case .after(let token) = consistency, !reaches(token, until: end) {
-      // With a quorum, the leader has every acknowledged write, so it can stand in for a token of an unknown history.
-      return node.core?.offersQuorum == true ? try fresh(.leader, until: end, read) : nil
-    }
-    guard let request: ProgramCall.Request = consistency.firstRequest else { return try read(.nothing) }
-    guard try isRelayed else {
-      let sender: SimulatedLeader = leader(within: .milliseconds(end - cluster.world.now))
-      do {
-        return reaches(try sender.runWithPosition(.command("EXISTS", "")).token, until: end) ? try read(.usual) : nil
-      } catch let error as TernError where error.code == .unavailable || error.code == .outcomeUnknown {
-        return nil
-      }
-    }
-    guard case .success = try relay(request, until: end), let position: HistoryPosition = node.core?.position else { return nil }
-    let value: Value = try read(.nothing)
-    if consistency == .leader, case .failure = try relay(.commit(position), until: end) { return nil }
-    return value
-  }
-
-  /// Lets time pass until this instance has the token's data, or is beyond its offset in another history.
-  @discardableResult
-  func reaches(_ token: ConsistencyToken, until end: Int64) -> Bool {
-    cluster.turn.withLock {
-      guard let node: SimulatedNode = try? cluster.running(name) else { return false }
-      func hasIt() -> Bool { node.core?.includes(token.position) ?? false }
-      func isOver() -> Bool { hasIt() || node.core.map { $0.position.offset > token.position.offset } ?? true }
-      if !isOver() { _ = cluster.world.run(for: max(0, end - cluster.world.now)) { _ in isOver() } }
-      return hasIt()
     }
   }
 }

@@ -11,7 +11,7 @@ extension SimulatedLeader: CommitHost {
   var timeLimit: Duration { limit ?? cluster.commandLimit }
   package var commitOptions: CommitOptions { CommitOptions(database: database, limit: timeLimit, durability: durability) }
   package var checksSlots: Bool { cluster.slotCheck != .off }
-  package var newestSnapshot: RecordSnapshot? { sender.flatMap { SimulatedInstance(cluster: cluster, name: $0).snapshot(.local).snapshot } }
+  package var newestSnapshot: RecordSnapshot? { sender.flatMap { SimulatedInstance(cluster: cluster, name: $0).localSnapshot } }
   package var commitDriver: any CommitDriver { get throws { try cluster.commitDriver(of: instance) } }
 
   package nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async {

@@ -32,34 +32,37 @@ struct SimulatedRecordHost: RecordHost {
     if let name { try cluster.read(on: name, body) } else { try cluster.readOnLeader(.nothing, nil, 0, #fileID, #line, body) }
   }
 
-  func read<Value: Sendable>(_ consistency: ReadConsistency, within limit: Duration?, _ body: @Sendable (borrowing Reader) throws -> Value)
-    throws -> Value
+  nonisolated(nonsending) func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value)
+    async throws -> Value
   {
-    guard let name else { return try cluster.read(consistency, body) }
-    return try SimulatedInstance(cluster: cluster, name: name).read(consistency, within: limit, body)
+    try readNow(consistency, body)
   }
 
-  nonisolated(nonsending) func readWhenUnlocked<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value { try read(body) }
+  private func readNow<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value) throws -> Value {
+    if let instance { try instance.read(consistency, body) } else { try cluster.read(consistency, body) }
+  }
+
+  var reads: any ReadHost {
+    get throws {
+      try cluster.turn.withLock {
+        guard let node: SimulatedNode = try name.map(cluster.running) ?? cluster.leadingNode else {
+          throw TernError(.unavailable, "there is no leader")
+        }
+        return try SimulatedReads.of(node, in: cluster)
+      }
+    }
+  }
+
+  nonisolated(nonsending) func whenUnlocked<Value>(_ body: () throws -> Value) async throws -> Value { try body() }
 
   func string(at key: Bytes) throws -> Bytes? { try read { try $0.get(key, as: Bytes.self) } }
 
   private var instance: SimulatedInstance? { name.map { SimulatedInstance(cluster: cluster, name: $0) } }
 
-  var localSnapshot: RecordSnapshot? { instance?.snapshot(.local).snapshot }
-
-  nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, timeLeft: inout Duration?) async -> RecordSnapshot? {
-    guard let instance, let found = consistency.freshness.map(instance.snapshot) else { return nil }
-    timeLeft = found.timeLeft
-    return found.snapshot
-  }
-
-  var takesSnapshots: Bool { false }
-  func snapshot(of engine: Engine) -> Tern.Snapshot? { nil }
+  var localSnapshot: RecordSnapshot? { instance?.localSnapshot }
 
   func wait(for signal: WakeSignal?, round: Int) async throws -> Bool {
     if round < Self.rounds { cluster.advance(by: .milliseconds(10)) } else { try await Task.sleep(for: .milliseconds(5)) }
     return true
   }
-
-  func underLock(_ body: @escaping @Sendable () -> Void) { cluster.turn.withLock(body) }
 }

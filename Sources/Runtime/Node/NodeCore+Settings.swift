@@ -106,6 +106,7 @@ extension NodeCore {
     let isSlowlogFine = configuration.slowlogLogSlowerThan >= 0 && configuration.slowlogLogSlowerThan < 1000
     set(.timed, isSlowlogFine || configuration.latencyMonitorThreshold > 0)
     if gates != engine.gates { engine.gates = gates }
+    if !SnapshotSource(engine).allowsReads { program.snapshots.withdraw() }
     snapshotEvents.standingChanged()
   }
 

@@ -102,7 +102,7 @@ extension NodeCore {
     trimLog()
     reviewSafeStart()
     updateGates()
-    if quorum != nil { snapshotEvents.tick() }
+    snapshotEvents.tick()
     housekeeping.closeIdleClients(after: configuration.timeout, besides: replicas, now: now)
     if quorum != nil { housekeeping.limitWrites(to: process.memory) }
     housekeeping.measure(process, configuration, now: now)

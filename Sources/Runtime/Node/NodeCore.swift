@@ -219,7 +219,7 @@ package final class NodeCore {
   /// Handles bytes from several clients, with one input for each.
   package func receive(_ inputs: UnsafeMutableBufferPointer<Engine.Input>, now: Int64) {
     setTime(now)
-    if quorum != nil { snapshotEvents.willRunCommands() }
+    if quorum != nil || SnapshotSource(engine).recordsChanges { snapshotEvents.willRunCommands() }
     engine.execute(inputs, now: now)
     engine.statistics.inputBytes &+= Int64(engine.consumedBytes)
     afterCommands()
@@ -259,6 +259,7 @@ package final class NodeCore {
   @inline(__always)
   func afterCommands() {
     if engine.log.endOffset != downstream.logEnd { logGrew() }
+    if SnapshotSource(engine).recordsChanges { snapshotEvents.eventEnded() }
   }
 
   func logGrew() {
@@ -276,7 +277,7 @@ package final class NodeCore {
 
   func afterEvent() {
     engine.endUnit()
-    if engine.log.endOffset != downstream.logEnd { logGrew() }
+    afterCommands()
     if quorum != nil { holdReads() }
     if holding.isOn { holdOutput(nil) }
     if quorum != nil { handleQuorumRequests() }

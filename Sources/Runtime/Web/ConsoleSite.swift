@@ -118,7 +118,7 @@ extension NodeHost {
   fileprivate var unreadiness: String? {
     withCore { core in
       if core.loading != nil { return "loading" }
-      if !core.process.isDedicated, !isServing.load(ordering: .relaxed) { return "not running" }
+      if !core.process.isDedicated, !isServing { return "not running" }
       if core.syncs.divergence != nil { return "diverged from the primary" }
       if core.isReplica, !core.isConnectedToPrimary { return "not connected to the primary" }
       return core.status.unreadiness(isStrict: false).map { _ in "not ready" }

@@ -147,7 +147,7 @@ extension Node {
     let end = clock.after(leaderTimeout)
     var start = start
     var unknownSince: ContinuousClock.Instant?
-    while host.isServing.load(ordering: .relaxed) {
+    while host.isServing {
       try Task.checkCancellation()
       let signal = WakeSignal()
       let core = host.enterCore()
@@ -187,7 +187,7 @@ extension Node {
   private func presentName(of place: LogPosition, until end: ContinuousClock.Instant) async throws -> String? {
     let sight: LeaderSight
     do {
-      sight = try await look(until: end)
+      sight = try await LeaderSight(askingFrom: self, within: end - clock.now)
     } catch let error as TernError
       where error.code == .unavailable || error.code == .notRunning || error.code == .loading || NotLeading.isSaid(by: error.message)
     {
@@ -263,7 +263,7 @@ final class ChangeReader: Sendable {
     defer { state.withLock { $0.isReading = false } }
     guard let feed = try await begunFeed() else { return nil }
     while true {
-      guard node.host.isServing.load(ordering: .relaxed) else { return nil }
+      guard node.host.isServing else { return nil }
       guard !node.host.isInUse(by: HostThread.current) else { throw Node.reentrant }
       node.closures.obstacles.noteChangeFeed()
       // A command longer than a chunk is read in few steps.
@@ -301,7 +301,7 @@ final class ChangeReader: Sendable {
     } catch {
       throw TernError(.storage, "offset \(offset) cannot be read from the append only file: \(error)")
     }
-    guard node.host.isServing.load(ordering: .relaxed) else { return }
+    guard node.host.isServing else { return }
     guard let bytes else { throw fail(Self.tooSlow) }
     // The file lags behind the log for a moment.
     guard !bytes.isEmpty else { return try await node.clock.sleep(for: .milliseconds(5)) }

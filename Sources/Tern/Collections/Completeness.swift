@@ -34,7 +34,17 @@ extension IndexView {
 extension Engine {
   /// For a read that has found nothing: throws if that is because the node has no data yet.
   func checkFirstSync() throws(TernError) {
-    guard (delegate as? NodeCore)?.status.awaitsFirstSync == true else { return }
-    throw TernError(line: "LOADING this instance has not received its cluster's records yet")
+    if (delegate as? NodeCore)?.status.awaitsFirstSync == true { throw .awaitsFirstSync }
   }
+}
+
+extension Reader {
+  borrowing func checkFirstSync() throws(TernError) {
+    guard let trace else { return try database.engine.checkFirstSync() }
+    if trace.snapshot?.published.pause?.awaitsFirstSync == true { throw .awaitsFirstSync }
+  }
+}
+
+extension TernError {
+  fileprivate static let awaitsFirstSync: TernError = TernError(line: "LOADING this instance has not received its cluster's records yet")
 }

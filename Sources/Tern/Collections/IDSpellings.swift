@@ -87,6 +87,7 @@ struct IDSpellings: Hashable, Sendable {
     guard let watch: KeyWatch = db.slotWatch else { return find(in: db) }
     guard let coverage: CopyCoverage = watch.coverage else {
       watch.dependencies += keys
+      for key in keys { key.withKeyspaceBytes { watch.trace?.note($0) } }
       return find(in: try Reader(db.database.engine, 0, coder: db.coder))
     }
     if let known: Bytes = coverage.copies.spellings[self] { return known }

@@ -44,7 +44,7 @@ package struct RecordAccess<Value: Record>: Sendable {
     db.direct.watch?.note(obstacle: "a Redis Cluster cannot search '\(layout.name)' by words or vectors")
     let view: IndexView = try schema.indexes(in: db)
     // The caller also reads indexes of its own, which have no ranges.
-    view.reads?.note(view.set, tree: nil, .all)
+    view.noteAllDocuments()
     return view
   }
 

@@ -93,7 +93,7 @@ extension RecordCollection {
     var count: Int = 0
     repeat {
       try Task.checkCancellation()
-      let found: FoundRows = try await find(everything, 200, after: cursor, .leader)
+      let found: FoundRows = try await withStore { try await $0.latestRows(of: everything, 200, after: cursor) }
       let page: RecordPage<Value> = try everything.page(200, of: found)
       for (record, row) in zip(page, found.rows) {
         let stored: Bytes = Bytes(row.json)

@@ -132,59 +132,32 @@ public struct RecordCollection<Value: Record>: Sendable {
   @_documentation(visibility: internal)
   public func get(_ ids: [Value.ID], fileID: StaticString = #fileID, line: UInt = #line) throws -> [Value?] {
     noteLocalRead(fileID, line)
-    if let records: [Value?] = try localData.localSnapshot?.records(ids, schema) { return records }
-    let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
-    let values: [Bytes?] = try localData.read { db in
+    return try localData.read { db in
       db.exemptCall(of: schema, isSynchronous: true)
-      return try db.strings(locating: keys, schema)
+      return try db.records(ids, schema)
     }
-    return try decode(values, keys)
   }
 
   /// The record, as fresh as asked for. A Redis Cluster is always asked.
   ///
   /// - Throws: as above; ``TernError/Code/stale``.
   public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
-    var timeLeft: Duration?
-    var found: RecordSnapshot?
-    if usesSnapshots, let reads: SnapshotReads = state.snapshots, let freshness = consistency.freshness {
-      // The steps of `snapshot`, whose asynchronous calls would be a sixth of this read.
-      var needsLeader: Bool = false
-      found = reads.ready(freshness, needsLeader: &needsLeader)
-      if needsLeader { found = await reads.confirmedByLeader(timeLeft: &timeLeft) }
-    } else {
-      found = await snapshot(consistency, &timeLeft)
-    }
-    if let stored: RecordSnapshot.Stored = try found.take()?.find(id, schema) { return try stored.record(id, schema) }
-    return try await get([schema.key(id)], consistency, within: timeLeft)[0]
+    if let stored: RecordSnapshot.Stored = try settled(consistency)?.find(id, schema) { return try stored.record(id, schema) }
+    return try await withStore { try await $0.records([id], consistency) }[0]
   }
 
   /// The records, as fresh as asked for. On a Redis Cluster each is read at its own moment.
   ///
   /// - Throws: as above.
   public func get(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?] {
-    var timeLeft: Duration?
-    if let records: [Value?] = try await snapshot(consistency, &timeLeft)?.records(ids, schema) { return records }
-    return try await get(ids.map(schema.key), consistency, within: timeLeft)
+    try await withStore { try await $0.records(ids, consistency) }
   }
 
+  /// See `NodeReads.settled`. The asynchronous calls of a whole read would be a third of a `get`.
   @inline(__always)
-  private var usesSnapshots: Bool { state.database == 0 && state.refusal == nil && schema.isUsable && state.successor?.cluster == nil }
-
-  /// nil if the read must take the lock, or go to a Redis Cluster.
-  @inline(__always)
-  nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, _ timeLeft: inout Duration?) async -> RecordSnapshot? {
-    guard usesSnapshots else { return nil }
-    return await state.instance?.snapshot(consistency, timeLeft: &timeLeft)
-  }
-
-  private func get(_ keys: [RecordSchema<Value>.Key], _ consistency: ReadConsistency, within limit: Duration?) async throws -> [Value?] {
-    let values: [Bytes?] = try await withStore { try await $0.values(at: keys, consistency, within: limit) }
-    return try decode(values, keys)
-  }
-
-  private func decode(_ values: [Bytes?], _ keys: [RecordSchema<Value>.Key]) throws -> [Value?] {
-    try zip(values, keys).map { value, key in try value.map { try schema.decode($0.array, id: key.id) } }
+  func settled(_ consistency: ReadConsistency) -> RecordSnapshot? {
+    guard state.database == 0, state.refusal == nil, schema.isUsable, state.successor?.cluster == nil else { return nil }
+    return state.reads?.settled(consistency)
   }
 
   private var localData: any RecordHost {
@@ -295,7 +268,7 @@ private final class CollectionState: Sendable {
   let instance: (any RecordHost)?
   let queue: QueueHandle?
   let successor: Successor?
-  let snapshots: SnapshotReads?
+  let reads: NodeReads?
   let obstacles: ObstacleNotes?
   let database: Int
   /// The instance is past its first sync.
@@ -308,7 +281,7 @@ private final class CollectionState: Sendable {
     self.backend = backend
     instance = backend.host?.recordHost
     successor = if case .node(let leader, _) = backend { leader.node.successor } else { nil }
-    snapshots = if case .node(let leader, _) = backend { leader.node.reads.snapshots } else { nil }
+    reads = if case .node(let leader, _) = backend { leader.node.reads } else { nil }
     obstacles = if case .node(let leader, _) = backend { leader.node.closures.obstacles } else { nil }
     database = backend.host?.commitOptions.database ?? 0
     queue = backend.host.map(QueueHandle.init)

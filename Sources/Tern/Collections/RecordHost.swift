@@ -11,37 +11,56 @@ package protocol RecordHost: Sendable {
 
   /// The instance's own data.
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value
-  func read<Value: Sendable>(_ consistency: ReadConsistency, within limit: Duration?, _ body: @Sendable (borrowing Reader) throws -> Value)
+  nonisolated(nonsending) func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value)
     async throws -> Value
-  /// As the first, but the task is suspended while the node is busy.
-  nonisolated(nonsending) func readWhenUnlocked<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value
   func string(at key: Bytes) throws -> Bytes?
-
-  /// The instance's present data; nil if the read must take the lock.
+  /// The instance's present data, if they are published.
   var localSnapshot: RecordSnapshot? { get }
-  /// The same for data that are fresh enough.
-  ///
-  /// - Parameter timeLeft: after a wait, gets the limit for a read under the lock
-  nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, timeLeft: inout Duration?) async -> RecordSnapshot?
 
-  /// Whether long queries move to a snapshot. If so, `snapshot` takes one within `read`.
-  var takesSnapshots: Bool { get }
-  func snapshot(of engine: Engine) -> Snapshot?
+  /// In a simulation, it changes when the instance restarts or another one leads.
+  var reads: any ReadHost { get throws }
+  /// Runs `body`, which takes the node's lock once. The task is suspended while the node is busy.
+  nonisolated(nonsending) func whenUnlocked<Value>(_ body: () throws -> Value) async throws -> Value
 
   /// Returns when the signal is set, or earlier. Without one, it returns after a moment.
   ///
   /// - Parameter round: how often the caller has waited for the same thing before
   /// - Returns: false if the instance has stopped
   func wait(for signal: WakeSignal?, round: Int) async throws -> Bool
-  /// Runs `body` under the lock, now or later.
-  func underLock(_ body: @escaping @Sendable () -> Void)
 }
 
 extension RecordHost {
-  package func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: @Sendable (borrowing Reader) throws -> Value) async throws
-    -> Value
+  /// Enough for some thousand keys.
+  private static var buildStepsMax: Int { 32 }
+
+  nonisolated(nonsending) func withNode<Value>(_ body: (NodeCore) throws -> Value) async throws -> Value {
+    try await whenUnlocked { try reads.withNode { core, _ in try body(core) } }
+  }
+
+  /// A local read that needs indexes. If they are nearly complete, this thread builds the rest.
+  package func query<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value {
+    do { return try read(body) } catch let error as TernError where error.serverCode == NotLeading.indexing {}
+    for _ in 0..<Self.buildStepsMax { guard try reads.withNode({ core, _ in core.engine.derived.build(steps: 1) }) else { break } }
+    do { return try read(body) } catch let error as TernError where error.serverCode == NotLeading.indexing {
+      throw TernError(line: "\(error.message); a query with a ReadConsistency waits for them")
+    }
+  }
+
+  /// A read that waits for its indexes, however long their build takes.
+  package nonisolated(nonsending) func query<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value)
+    async throws -> Value
   {
-    try await read(consistency, within: nil, body)
+    while true {
+      let found: Value? = try await read(consistency) { db in
+        do { return .some(try body(db)) } catch let error as TernError where error.serverCode == NotLeading.indexing { return nil }
+      }
+      if let found { return found }
+      // Without asking the leader for each step.
+      for _ in 0..<Self.buildStepsMax {
+        guard try await withNode({ $0.engine.derived.build(steps: 1) }) else { break }
+        _ = try await wait(for: nil, round: 0)
+      }
+    }
   }
 }
 
@@ -56,48 +75,32 @@ struct NodeRecordHost: RecordHost {
 
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value { try node.read(body) }
 
-  func read<Value: Sendable>(_ consistency: ReadConsistency, within limit: Duration?, _ body: @Sendable (borrowing Reader) throws -> Value)
+  nonisolated(nonsending) func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value)
     async throws -> Value
   {
-    let mark: Int = openOutcomes.mark
-    let value: Value = try await node.read(
-      consistency, limit: node.leaderTimeout, timeLeft: limit, database: 0, at: CallSite(#fileID, #line), body)
-    if consistency == .leader { openOutcomes.close(upTo: mark) }
-    return value
+    try await node.read(consistency, body)
   }
 
-  private var openOutcomes: OpenOutcomes { node.commands.commits.state.openOutcomes }
+  var reads: any ReadHost { node.reads }
 
-  nonisolated(nonsending) func readWhenUnlocked<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value {
-    try await node.whenUnlocked { try node.read(body) }
-  }
+  nonisolated(nonsending) func whenUnlocked<Value>(_ body: () throws -> Value) async throws -> Value { try await node.whenUnlocked(body) }
 
   func string(at key: Bytes) throws -> Bytes? {
     // A mirror's notes would show `get` as a call of the program.
-    node.closures.obstacles.isOn ? try node.read { try $0.get(key, as: Bytes.self) } : try node.get(key, as: Bytes.self)
+    node.closures.obstacles.isOn ? try node.peek { try $0.get(key, as: Bytes.self) } : try node.get(key, as: Bytes.self)
   }
 
   var leads: Bool { (try? node.enterCoreTyped(refuses: false) { $0.leaderPlace == .here }) ?? false }
 
-  var localSnapshot: RecordSnapshot? { node.reads.snapshots?.local }
-
-  nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, timeLeft: inout Duration?) async -> RecordSnapshot? {
-    guard let freshness: SnapshotBoard.Freshness = consistency.freshness else { return nil }
-    return await node.reads.snapshots?.snapshot(freshness, timeLeft: &timeLeft)
-  }
-
-  var takesSnapshots: Bool { true }
-  func snapshot(of engine: Engine) -> Snapshot? { Snapshot(node, engine.takeSnapshot(), engine.snapshotContext) }
+  var localSnapshot: RecordSnapshot? { node.reads.settled(.local) }
 
   func wait(for signal: WakeSignal?, round: Int) async throws -> Bool {
     guard !node.ending.ended.isFinished else { return false }
-    if let signal, node.host.isServing.load(ordering: .relaxed) {
+    if let signal, node.host.isServing {
       await node.movement(signal)
     } else {
       try await node.clock.sleep(for: .milliseconds(min(1 + round, 20)))
     }
     return true
   }
-
-  func underLock(_ body: @escaping @Sendable () -> Void) { node.host.soon { _ in body() } }
 }

@@ -4,7 +4,7 @@ internal import TernIndex
 /// The records that belong to one of another collection: see ``RecordSelecting/page(_:after:including:)``.
 public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Sendable {
   /// It only holds key paths and queries.
-  fileprivate let read: (Value, borrowing Reader) throws -> Related
+  let read: (Value, borrowing Reader) throws -> Related
   /// For a store that cannot read all at one moment.
   let fetch: (Value, any KeyspaceLeading) async throws -> Related
 
@@ -69,7 +69,7 @@ public struct RelatedPage<Value: Record, Related: Sendable>: RandomAccessCollect
 }
 
 extension RecordSelecting {
-  /// Up to `size` records of this instance's data with their related ones, all at one moment. It reads a snapshot.
+  /// Up to `size` records of this instance's data with their related ones, all at one moment.
   ///
   /// - Throws: as ``RecordSelection/page(_:after:)``, for both collections.
   @_disfavoredOverload
@@ -84,11 +84,10 @@ extension RecordSelecting {
   ) throws -> RelatedPage<Value, Related> {
     let selection: RecordSelection<Value> = self.where(.all)
     selection.collection.noteLocalRead(fileID, line)
-    let host: any RecordHost = try selection.collection.host
-    return try host.read { db in
+    return try selection.collection.host.query { db in
       db.exemptCall(of: selection.collection.schema, isSynchronous: true)
-      return try selection.prepare(size, cursor, relation, in: db, host)
-    }()
+      return try db.page(selection.query, size: size, after: cursor, including: relation)
+    }
   }
 
   /// The same, as fresh as asked for. It waits for indexes that are being built. On a Redis Cluster, the related records are read after
@@ -100,43 +99,5 @@ extension RecordSelecting {
     return try await selection.collection.withStore {
       try await $0.page(of: selection.query, size, after: cursor, including: relation, consistency)
     }
-  }
-}
-
-extension RecordSelection {
-  func pageOnNode<Related>(
-    _ size: Int, _ cursor: RecordCursor?, _ relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
-  ) async throws -> RelatedPage<Value, Related> {
-    let host: any RecordHost = try collection.host
-    while true {
-      do {
-        return try await host.read(consistency) { db in
-          db.exemptCall(of: collection.schema)
-          return try prepare(size, cursor, relation, in: db, host)
-        }()
-      } catch let error as TernError where error.serverCode == NotLeading.indexing {
-        while try await host.readWhenUnlocked({ $0.database.engine.derived.build(steps: 1) }) {
-          _ = try await host.wait(for: nil, round: 0)
-        }
-      }
-    }
-  }
-
-  /// Returns the work that is left for after the lock.
-  fileprivate func prepare<Related>(
-    _ size: Int, _ cursor: RecordCursor?, _ relation: RecordRelation<Value, Related>, in db: borrowing Reader, _ host: any RecordHost
-  ) throws -> @Sendable () throws -> RelatedPage<Value, Related> {
-    @Sendable func read(_ db: borrowing Reader) throws -> RelatedPage<Value, Related> {
-      let page: RecordPage<Value> = try db.page(query, size: size, after: cursor)
-      var related: [Related] = []
-      for record in page { related.append(try relation.read(record, db)) }
-      return RelatedPage(page: page, related: related)
-    }
-    // A snapshot cannot tell missing records from data that have not arrived.
-    if try collection.schema.indexes(in: db).isEmpty == false, let snapshot: Snapshot = host.snapshot(of: db.database.engine) {
-      return { try snapshot.read(read) }
-    }
-    let page: RelatedPage<Value, Related> = try read(db)
-    return { page }
   }
 }

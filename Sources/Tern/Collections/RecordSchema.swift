@@ -302,7 +302,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
   func indexes(in db: borrowing Reader) throws(TernError) -> IndexView {
     if let problem { throw problem }
     guard var view: IndexView = IndexView(db.database.engine, where: { $0.schema === self }) else { throw noIndexes }
-    if view.isEmpty { try db.database.engine.checkFirstSync() }
+    if view.isEmpty { try db.checkFirstSync() }
+    view.notes = db.trace?.notes
     view.reads = db.direct.watch?.ranges
     return view
   }

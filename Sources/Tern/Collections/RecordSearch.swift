@@ -247,15 +247,15 @@ final class RecordSearch<Value: Record>: Sendable {
     return rows.map { FoundRows(rows: $0, unreadableCount: view.unreadableCount) }
   }
 
-  /// nil if the query must take the lock.
-  func page(_ size: Int, after cursor: RecordCursor?, in snapshot: RecordSnapshot?) throws -> RecordPage<Value>? {
-    try snapshot?.search(schema) { view, budget in
-      try pageInPlace(size, after: cursor, in: view) ?? find(size, after: cursor, budget: &budget, in: view).map { try page(size, of: $0) }
-    }
+  func page(_ size: Int, after cursor: RecordCursor?, in view: IndexView) throws(TernError) -> RecordPage<Value>? {
+    if let page: RecordPage<Value> = try pageInPlace(size, after: cursor, in: view) { return page }
+    var budget: Int = .max
+    guard let found: FoundRows = try find(size, after: cursor, budget: &budget, in: view) else { return nil }
+    return try page(size, of: found, notes: view.notes)
   }
 
   /// Decodes the records where they are stored, without rows. nil unless one range of an index has exactly the result, in its order.
-  private func pageInPlace(_ size: Int, after cursor: RecordCursor?, in view: IndexView) throws(TernError) -> RecordPage<Value>? {
+  func pageInPlace(_ size: Int, after cursor: RecordCursor?, in view: IndexView) throws(TernError) -> RecordPage<Value>? {
     let start: (limit: Int, after: [UInt8]?) = try start(size, after: cursor)
     guard witness(of: cursor) == nil, var source: Plan.Source = Planner(schema.layout).onlySource(filters, order: shape.sortFields) else {
       return nil
@@ -290,10 +290,11 @@ final class RecordSearch<Value: Record>: Sendable {
     return RecordPage(records: records, next: hasMore ? next : nil, unreadableCount: view.unreadableCount)
   }
 
-  func page(_ size: Int, of found: FoundRows) throws(TernError) -> RecordPage<Value> {
+  /// - Parameter notes: may end the decoding early
+  func page(_ size: Int, of found: FoundRows, notes: QueryNotes? = nil) throws(TernError) -> RecordPage<Value> {
     var records: [Value] = []
     records.reserveCapacity(min(size, found.rows.count))
-    for row in found.rows.prefix(size) { records.append(try record(in: row)) }
+    for row in found.rows.prefix(size) where notes?.proceeds(after: 1) != false { records.append(try record(in: row)) }
     let next: RecordCursor? =
       found.rows.count > size
       ? found.rows[size - 1].sortKey.withUnsafeBytes { makeCursor($0, idLength: found.rows[size - 1].id.count) } : nil

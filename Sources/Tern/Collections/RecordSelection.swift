@@ -46,8 +46,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   > {
     collection.noteLocalRead(fileID, line)
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    if let page: RecordPage<Value> = try search.page(size, after: cursor, in: collection.localSnapshot) { return page }
-    return try search.page(size, of: try collection.searchUnderLock { try search.find(size, after: cursor, budget: &$1, in: $0) })
+    return try collection.search { view, _ in try search.page(size, after: cursor, in: view) }
   }
 
   /// Up to `size` records, as fresh as asked for.
@@ -55,10 +54,13 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// - Throws: as ``page(_:after:)``; ``TernError/Code/stale``.
   public func page(_ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency) async throws -> RecordPage<Value> {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    var timeLeft: Duration?
-    let snapshot: RecordSnapshot? = await collection.snapshot(consistency, &timeLeft)
-    if let page: RecordPage<Value> = try search.page(size, after: cursor, in: consume snapshot) { return page }
-    return try search.page(size, of: try await collection.find(search, size, after: cursor, consistency, within: timeLeft))
+    if size <= RecordSearch<Value>.lockedBudget,
+      let page: RecordPage<Value> = try collection.settled(consistency)?.search(
+        collection.schema, { try search.pageInPlace(size, after: cursor, in: $0) })
+    {
+      return page
+    }
+    return try await collection.withStore { try await $0.page(of: search, size, after: cursor, consistency) }
   }
 
   /// All matching records of this instance's data.

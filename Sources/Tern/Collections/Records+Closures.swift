@@ -1,15 +1,29 @@
 internal import TernEngine
 internal import TernIndex
+internal import TernNode
 internal import TernSharding
 
 /// Records within a closure or a snapshot. Queries need a collection that this node has declared (``KeyspaceTransacting/collection(_:)``),
-/// and throw ``TernError/Code/loading`` while its indexes are being built. In a closure they hold the lock for as long as they take.
+/// and throw ``TernError/Code/loading`` while its indexes are being built.
 extension Reader {
   /// The record with this id; nil if there is none. O(1).
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/noSuchDatabase`` outside of database 0.
-  public borrowing func get<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Value? {
-    let schema: RecordSchema<Value> = try schema()
+  public borrowing func get<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Value? { try record(id, try schema()) }
+
+  borrowing func records<Value>(_ ids: [Value.ID], _ schema: RecordSchema<Value>) throws -> [Value?] {
+    var records: [Value?] = []
+    for id in ids { records.append(try record(id, schema)) }
+    return records
+  }
+
+  private borrowing func record<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws -> Value? {
+    if let trace, slotWatch == nil, trace.snapshot?.published.pause == nil,
+      let stored: RecordSnapshot.Stored = try trace.snapshot?.find(id, schema, trace)
+    {
+      try trace.proceed(after: 1)
+      return try stored.record(id, schema)
+    }
     let key: RecordSchema<Value>.Key = try key(id, schema)
     return try strings([key], schema)[0].map { try schema.decode($0.array, id: key.id) }
   }
@@ -21,7 +35,7 @@ extension Reader {
   public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
     let query: RecordSearch<Value> = try RecordSearch(query, try schema())
     try cover(query, .page(size: size, after: cursor))
-    return try query.page(size, of: try search(query.schema) { try query.find(size, after: cursor, budget: &$1, in: $0) })
+    return try search(query.schema) { view, _ in try query.page(size, after: cursor, in: view) }
   }
 
   /// All matching records.
@@ -73,11 +87,6 @@ extension Reader {
     return key
   }
 
-  /// As `strings`, for keys that have the caller's spelling.
-  borrowing func strings<Value>(locating keys: [RecordSchema<Value>.Key], _ schema: RecordSchema<Value>) throws -> [Bytes?] {
-    try strings(schema.layout.ids == .text ? keys.map { try schema.locate($0, in: self) } : keys, schema)
-  }
-
   borrowing func strings<Value>(_ keys: [RecordSchema<Value>.Key], _ schema: RecordSchema<Value>) throws -> [Bytes?] {
     var values: [Bytes?] = []
     for key in keys {
@@ -85,7 +94,7 @@ extension Reader {
     }
     if values.contains(nil) {
       direct.watch?.singleReadCount += 1
-      try database.engine.checkFirstSync()
+      try checkFirstSync()
     }
     return values
   }
@@ -93,7 +102,9 @@ extension Reader {
   /// Runs a search without a limit.
   borrowing func search<Value, Result>(_ schema: RecordSchema<Value>, _ search: (IndexView, inout Int) throws -> Result?) throws -> Result {
     var budget: Int = .max
-    return try Node.result(try search(try schema.indexes(in: self).complete(), &budget))
+    let result: Result? = try search(try schema.indexes(in: self).complete(), &budget)
+    try trace?.proceed(after: 8)
+    return try Node.result(result)
   }
 }
 

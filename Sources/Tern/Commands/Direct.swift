@@ -143,7 +143,7 @@ struct DirectAccess {
   private func require(_ key: UnsafeRawBufferPointer) throws(TernError) { if watching != nil { try askWatch(key) } }
 
   @inline(never)
-  private func askWatch(_ key: UnsafeRawBufferPointer) throws(TernError) { try watch?.require(Bytes(Array(key))) }
+  private func askWatch(_ key: UnsafeRawBufferPointer) throws(TernError) { try watch?.require(key) }
 
   /// For a key whose former value no longer shows.
   @inline(__always)

@@ -88,5 +88,8 @@ package final class DefaultNameProbe: @unchecked Sendable {
 
 extension Reader {
   /// nil in a snapshot, and in a simulation, where several versions of a program meet on one node.
-  package var types: TypeRegistry? { (database.engine.delegate as? NodeCore)?.program.types as? TypeRegistry }
+  package var types: TypeRegistry? {
+    if let trace { return trace.context.types }
+    return (database.engine.delegate as? NodeCore)?.program.types as? TypeRegistry
+  }
 }

@@ -28,9 +28,9 @@ extension Leader {
 
   private func read(_ batch: ForwardedBatch) async throws -> ForwardedBatch.Outcome {
     let end: ContinuousClock.Instant = node.clock.after(limit)
-    if database == 0, durability == nil, !batch.wantsToken,
-      let replies = await node.reads.commands.replies(to: batch.commands, on: node, within: limit)
-    {
+    let table: CommandTable = node.host.commandTable
+    let readsKeys: Bool = batch.commands.allSatisfy { command in command.withViews { SnapshotViewer.isSameOnAllMembers($0, in: table) } }
+    if readsKeys, !batch.wantsToken, let replies: [Result<Reply, TernError>] = try await readHere({ batch.commands.replies(in: $0) }) {
       return ForwardedBatch.Outcome(replies: replies, token: nil)
     }
     let open: OpenOutcomes = node.commands.commits.state.openOutcomes
@@ -42,11 +42,25 @@ extension Leader {
       return try await there(batch, route, until: end)
     }
     // Only the reply to a read of data waits for the leader's whole log.
-    if !open.isEmpty, durability == nil, case .success? = outcome.replies.first, SnapshotCommands.keys(of: batch.commands, on: node) != nil
-    {
-      open.close(upTo: mark)
-    }
+    if readsKeys, durability == nil, case .success? = outcome.replies.first { open.close(upTo: mark) }
     return outcome
+  }
+
+  /// A linearizable read of this instance's data. Returns nil if the caller should ask the leader, since this instance is not up to date, or
+  /// the leader must see each command.
+  package nonisolated(nonsending) func readHere<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value? {
+    guard durability == nil, !node.closures.watchesKeys, !node.isStarting, node.reads.context.board.servesCommands else { return nil }
+    var value: Value?
+    var call: ReadCall = node.reads.begin(.leader, within: limit, ReadTarget(database: database))
+    call.mayDecline = true
+    do {
+      if try !node.reads.finishAtOnce(&call, { value = try body($0) }) {
+        try await node.reads.finish(&call, on: node) { value = try body($0) }
+      }
+    } catch let error as TernError where error.code == .stale || error.code == .moved {
+      return nil
+    }
+    return call.hasDeclined ? nil : value
   }
 
   /// Tries `here` or `there`, depending on who leads, until one of them is done or the time is over.
@@ -86,8 +100,8 @@ extension Leader {
 
   private func here(_ batch: ForwardedBatch, until end: ContinuousClock.Instant) async throws -> LeaderAttempt<ForwardedBatch.Outcome> {
     do {
-      let outcome: ForwardedBatch.Outcome = try await node.readDurably(durability, until: end, nil) { core in
-        let replies: [Result<Reply, TernError>] = try run(batch, in: core.engine)
+      let outcome: ForwardedBatch.Outcome = try await node.readDurably(durability, until: end) { core, now in
+        let replies: [Result<Reply, TernError>] = try core.transact(writes: false, isUndoable: false, now: now) { try run(batch, in: $0) }
         return ForwardedBatch.Outcome(replies: replies, token: batch.wantsToken ? ConsistencyToken(core.notePosition()) : nil)
       }
       if !batch.isTransaction, case .failure(let error)? = outcome.replies.first, error.serverCode == NotLeading.indexing {
@@ -128,5 +142,15 @@ extension Leader {
         batch, isRelayed: route.isRelayed, database: database, durability: durability, withinMilliseconds: left)
       return try forwarding.verdict(on: await PendingCall.forward(forwarding.commands, route, from: node, withinMilliseconds: left))
     }
+  }
+}
+
+extension [KeyspaceRequest] {
+  fileprivate func replies(in db: borrowing Reader) -> [Result<Reply, TernError>] {
+    var replies: [Result<Reply, TernError>] = []
+    for request in self {
+      do { replies.append(.success(try db.execute(request))) } catch { replies.append(.failure(error)) }
+    }
+    return replies
   }
 }

@@ -21,8 +21,10 @@ extension Leader {
         guard leads else { return try await leader.reply(to: request) }
         // Most queries are brief, and a snapshot would make the next writes copy memory.
         guard isLong else { return try await leader.reply(to: request.word("TIMEOUT").word("1")) }
-        let snapshot: Snapshot? = try await node.read(.leader, within: left) { host.snapshot(of: $0.database.engine) }
-        return try Node.result(snapshot).read(database: database) { try $0.execute(request) }
+        // The loop waits for an index, so that the caller gets that error at the limit.
+        return try await node.read(.leader, within: left, database: database) { db -> Result<Reply, TernError> in
+          do throws(TernError) { return .success(try db.execute(request)) } catch { return .failure(error) }
+        }.get()
       } catch let error as TernError {
         let isBuilding: Bool = error.code == .loading && error.serverCode == "TRYAGAIN"
         let needsSnapshot: Bool = !isLong && leads && error.message == "Timeout limit was reached"

@@ -47,6 +47,7 @@ enum PendingCall {
 final class FirstOutcome<Outcome: Sendable>: Sendable {
   private let state: Mutex<(outcome: Outcome?, continuation: CheckedContinuation<Outcome, Never>?)> = Mutex((nil, nil))
 
+  var outcome: Outcome? { state.withLock { $0.outcome } }
   var isPending: Bool { state.withLock { $0.outcome == nil } }
 
   func resume(_ continuation: CheckedContinuation<Outcome, Never>) {

@@ -47,7 +47,7 @@ final class ProgramLog: LogSink {
   }
 
   private func watch(_ host: NodeHost, _ former: ClusterNarrator) {
-    guard host.isServing.load(ordering: .relaxed) else { return }
+    guard host.isServing else { return }
     var narrator: ClusterNarrator = former
     let failure: String? = linkFailure.withLock { $0 }
     let situation: ClusterNarrator.Situation = host.withCore { Self.situation(of: $0, linkFailure: failure) }

@@ -170,7 +170,7 @@ extension Node {
   @discardableResult
   public func mirror(to addresses: [String], user: String? = nil, password: String? = nil) async throws -> Mirror {
     try await awaitStart()
-    guard host.isServing.load(ordering: .relaxed) else { throw Self.notRunning }
+    guard host.isServing else { throw Self.notRunning }
     let targets = addresses.joined(separator: " ")
     do throws(Malformed) {
       guard try !ServerAddress.list(targets).isEmpty else { throw Malformed("there is no address") }

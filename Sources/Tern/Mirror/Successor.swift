@@ -34,7 +34,7 @@ final class Successor: Sendable {
   func attach(to node: Node) {
     node.host.withCore { core in
       core.program.onSwitch = { [self] engine in
-        for case let set as IndexSet in engine.derived.followers { set.watches.noteAll() }
+        engine.derived.changes.noteAll()
         OwnThreads.shared.run { self.watchForSubscriptions() }
       }
     }

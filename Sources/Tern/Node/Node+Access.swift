@@ -9,7 +9,7 @@ extension Node {
   @inline(__always)
   func check(_ thread: UInt) throws(TernError) {
     if host.isInUse(by: thread) { throw Self.reentrant }
-    if !host.isServing.load(ordering: .relaxed) { throw Self.notRunning }
+    if !host.isServing { throw Self.notRunning }
   }
 
   static let reentrant = TernError(
@@ -169,13 +169,15 @@ extension Node {
   /// `read` without its type.
   @usableFromInline
   func enterReading(_ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Reader) throws -> Void) throws {
-    let site = CallSite(fileID, line)
-    try enter(writes: false, isUndoable: false, at: site) { engine in
-      try checkingOwnData("read", site) { watch in
-        let reader = try Reader(engine, database, coder: coder, watch: watch)
-        try body(reader)
-      }
-    }
+    try check(HostThread.current)
+    var target = ReadTarget(database: database, site: CallSite(fileID, line))
+    target.isAwaited = false
+    try reads.readNow(target, body)
+  }
+
+  /// For Tern's own polls of a few keys. A snapshot for each would make all writes copy memory.
+  package func peek<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value {
+    try enter(writes: false, isUndoable: false) { try body(try Reader($0, 0, coder: coder)) }
   }
 
   /// `write` without its type.
@@ -185,7 +187,7 @@ extension Node {
   ) throws {
     let site = CallSite(fileID, line)
     try enter(writes: true, isUndoable: isUndoable || closures.slotCheck == .refuse, at: site) { engine in
-      try checkingOwnData("write", site) { watch in
+      try closures.checkingOwnData("write", site) { watch in
         let writer = try Writer(engine, database, coder: coder, watch: watch)
         try body(writer)
       }
@@ -272,7 +274,8 @@ extension Node {
 extension Reader: KeyspaceReading {
   /// Runs a command of this database.
   public borrowing func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    try request.run(database.engine, database: database.index, mayWrite: false, watch: direct.watch, inClosure: true)
+    if let trace { return try trace.execute(request, database: database.index, direct.watch) }
+    return try request.run(database.engine, database: database.index, mayWrite: false, watch: direct.watch, inClosure: true)
   }
 }
 

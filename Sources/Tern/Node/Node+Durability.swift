@@ -78,12 +78,15 @@ extension Node {
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
-    try await readDurably(durability, until: nil, CallSite(fileID, line)) { core in
-      try checkingOwnData("read", CallSite(fileID, line)) { watch in
-        let reader = try Reader(core.engine, database, coder: coder, watch: watch)
-        return try body(reader)
-      }
+    let snapshot: PublishedSnapshot = try await readDurably(durability, until: nil) { core, _ in core.snapshotEvents.takePresent().snapshot
     }
+    var value: Value?
+    var target = ReadTarget(database: database, site: CallSite(fileID, line))
+    target.isAwaited = false
+    if let error: any Error = reads.context.evaluate(snapshot, target, ReadNeeds(), on: reads, { value = try body($0) }).error {
+      throw error
+    }
+    return try Node.result(value)
   }
 
   /// Runs `body` under the lock, on the caller's thread. Returns when everything that it has read is as durable as required.
@@ -92,25 +95,19 @@ extension Node {
   ///   - durability: nil: as for a client that does not ask.
   ///   - end: nil: the quorum has `tern-quorum-timeout`.
   nonisolated(nonsending) func readDurably<Value>(
-    _ durability: Durability?, until end: ContinuousClock.Instant?, _ site: CallSite?, _ body: (NodeCore) throws -> Value
+    _ durability: Durability?, until end: ContinuousClock.Instant?, _ body: (NodeCore, _ now: Int64) throws -> Value
   ) async throws -> Value {
     let outcome: FirstOutcome<WriteOutcome?> = FirstOutcome()
     let value: Value = try await whenUnlocked(until: end) {
       try check(HostThread.current)
-      var held: Int64 = 0
-      defer { if let site { closures.note(held, site) } }
-      let now: Int64 = host.clock.wallMilliseconds()
-      return try host.withCore { core in
+      return try reads.withNode { core, now in
         let waitsForQuorum: Bool = durability == .quorum || durability != .async && core.offersQuorum
         if waitsForQuorum, let refusal = core.quorumRefusal {
           throw refusal.code == "NOLEADER" ? TernError(.refused, refusal.line) : Self.noQuorum
         }
-        host.holder.store(HostThread.current, ordering: .relaxed)
-        defer { host.holder.store(0, ordering: .relaxed) }
         do {
-          let value: Value = try closures.timed(&held) {
-            try core.transact(writes: false, isUndoable: false, now: now) { _ in try body(core) }
-          }
+          if let refusal: CommandError = core.hostRefusal(writes: false, now: now) { throw refusal }
+          let value: Value = try body(core, now)
           let limit: Int64 = end.map { now + max(0, ($0 - clock.now).wholeMilliseconds) } ?? .max
           if waitsForQuorum { core.awaitDurability(until: limit) { outcome.finish($0) } } else { outcome.finish(.durable) }
           return value

@@ -19,7 +19,8 @@ extension Node {
   /// - Parameters:
   ///   - keys: the keys that the decision depends on, in `database`. A key that was removed or has expired counts as changed.
   ///   - attempts: how often to try before giving up.
-  ///   - compute: may be called several times, so it must have no side effects.
+  ///   - compute: may be called several times, so it must have no side effects. Its error ends the call only if the watched keys were
+  ///     up to date.
   ///   - body: as in ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``. An error undoes the write and ends the call.
   /// - Throws: ``TernError/Code/conflict`` if all attempts failed, and nothing was written; as `transaction`.
   public nonisolated(nonsending) func optimistic<Key: KeyspaceBytes, Plan, Value>(
@@ -39,7 +40,19 @@ extension Node {
       }
       let watch: HostWatch = start.watch
       defer { host.soon { $0.engine.watches.end(watch) } }
-      let plan = try await compute(start.snapshot)
+      let plan: Plan
+      do { plan = try await compute(start.snapshot) } catch {
+        guard !Task.isCancelled else { throw error }
+        // The error counts if the keys are still the same when this instance has caught up, and that state is committed.
+        var call: ReadCall = reads.begin(.leader, within: nil, ReadTarget(database: database))
+        call.requireWholeLog()
+        try await reads.finish(&call, on: self) { db in
+          db.direct.watch?.isExempt = true
+          for name in names { _ = db.exists(Bytes(name)) }
+        }
+        guard try await whenUnlocked({ try reads.withNode { core, _ in core.engine.watches.isBroken(watch) } }) else { throw error }
+        continue
+      }
       try Task.checkCancellation()
       let outcome: Value? = try await transaction(database: database, fileID: fileID, line: line) { db in
         // The watch covers the time until this attempt, and the leader's validation the rest.

@@ -43,7 +43,7 @@ public final class Node: Service, Sendable {
   let unwaited: UnwaitedWrites?
   let waiters = Waiters()
   let successor: Successor = Successor()
-  let reads: ReadState
+  let reads: NodeReads
   /// Converts values of the program's own types to bytes: ``Configuration/coder``.
   public let coder: any ValueCoder
   let leaderTimeout: Duration
@@ -84,8 +84,7 @@ public final class Node: Service, Sendable {
     host.effects.peers.finder = configuration.cluster?.discovery?.finder
     ending = NodeEnding(host: host, ended: ended, waiters: waiters)
     commands = CommandRegistry(host: host, coder: coder, closures: closures)
-    let publishes: Bool = settings.ternDurability == .quorum && configuration.slotCheck == .off
-    reads = ReadState(snapshots: publishes ? SnapshotReads(host, commands.commits, limit: configuration.leaderTimeout) : nil)
+    reads = NodeReads(host, commands, closures, limit: configuration.leaderTimeout)
     let retained = Int64(max(0, configuration.changeLogBytes))
     closures.obstacles.setAnnouncer { [host] in host.soon { MirrorObstacles($0).announce() } }
     host.withCore { core in
@@ -96,7 +95,7 @@ public final class Node: Service, Sendable {
       _ = try? core.engine.register(CommitCommand.definition(for: commands))
     }
     _ = waiters.add { [commits = commands.commits] _ in commits.close() }
-    _ = waiters.add { [snapshots = reads.snapshots] _ in snapshots?.close() }
+    _ = waiters.add { [questions = reads.questions] _ in questions.close() }
     successor.attach(to: self)
   }
 
@@ -104,7 +103,7 @@ public final class Node: Service, Sendable {
     // A node that was never stopped would otherwise leave its threads and descriptors behind, and lose its last writes.
     stopMetrics()
     closures.stopWatching()
-    guard case .running = phase.withLock({ $0 }), host.isServing.load(ordering: .relaxed) else { return host.stopElsewhere() }
+    guard case .running = phase.withLock({ $0 }), host.isServing else { return host.stopElsewhere() }
     host.elsewhere { [ending] in ending.stopAtOnce() }
   }
 
@@ -154,7 +153,7 @@ public final class Node: Service, Sendable {
     // If it was stopped while it was loading, later writes would not be kept.
     let isStarted = phase.withLock { phase in
       guard case .running = phase else { return false }
-      host.isServing.store(true, ordering: .releasing)
+      host.gate.setServing(true)
       return true
     }
     guard isStarted else { throw TernError(.notRunning, "the node was stopped while it was starting") }
@@ -166,7 +165,7 @@ public final class Node: Service, Sendable {
 
   /// `start` has not been called yet, or the data are still being loaded.
   var isStarting: Bool {
-    guard !host.isServing.load(ordering: .relaxed) else { return false }
+    guard !host.isServing else { return false }
     return phase.withLock { $0 != .stopped }
   }
 
@@ -203,7 +202,7 @@ public final class Node: Service, Sendable {
   private func abandon() {
     phase.withLock { phase in
       phase = .stopped
-      host.isServing.store(false, ordering: .releasing)
+      host.gate.setServing(false)
     }
     waiters.endAll(in: host)
     ending.ended.finish()
@@ -234,7 +233,7 @@ public final class Node: Service, Sendable {
     }
     let before = phase.withLock { phase in
       defer { phase = .stopped }
-      host.isServing.store(false, ordering: .releasing)
+      host.gate.setServing(false)
       return phase
     }
     // Do this first: clients are served while replicas catch up, and a waiter that has been cancelled must not take what they push.
@@ -291,7 +290,7 @@ public final class Node: Service, Sendable {
 
   // MARK: data
 
-  /// Reads one consistent state, on this thread. O(1) plus the time of `body`.
+  /// Reads one consistent state, on this thread. O(1) plus the time of `body`. It uses a snapshot, and so delays no writer.
   ///
   /// - Throws: errors of `body`; ``TernError/Code/loading``, ``TernError/Code/noSuchDatabase``, ``TernError/Code/notRunning``,
   ///   ``TernError/Code/reentrant``.

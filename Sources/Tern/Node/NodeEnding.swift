@@ -37,7 +37,7 @@ final class NodeEnding: Sendable {
 
   /// As `Node.stop`, without waiting for replicas. Blocks.
   func stopAtOnce() {
-    host.isServing.store(false, ordering: .releasing)
+    host.gate.setServing(false)
     waiters.endAll(in: host)
     if !ended.isFinished { request(now: true) }
     ended.wait()

@@ -72,7 +72,7 @@ extension Node {
         task = Task { [host] in
           let dimensions = label.map { [("node", $0)] } ?? []
           while !Task.isCancelled {
-            guard host.isServing.load(ordering: .relaxed) else { return }
+            guard host.isServing else { return }
             guard host.reserveLock() else {
               try? await Task.sleep(for: .milliseconds(10))
               continue

@@ -9,6 +9,8 @@ package final class WakeSignal: Sendable {
   }
   private let state = Mutex(State.idle)
 
+  package var isSet: Bool { state.withLock { if case .set = $0 { true } else { false } } }
+
   func set() {
     let continuation = state.withLock { state -> CheckedContinuation<Void, Never>? in
       defer { state = .set }

@@ -5,7 +5,7 @@ internal import TernSharding
 /// Notes the keys that a closure reads or writes. It must outlive the closure.
 package final class KeyWatch {
   enum Purpose {
-    /// For a transaction on a follower.
+    /// For a transaction on a follower, or a read of a snapshot.
     case footprint
     case slotCheck
     /// The closure runs on copies of a Redis Cluster's keys.
@@ -38,6 +38,8 @@ package final class KeyWatch {
   var ids: RehearsedIDs?
   /// Set while the closure runs on copies.
   private(set) var coverage: CopyCoverage?
+  /// Set during a read of a snapshot. It keeps the keys, unless slots are checked.
+  @exclusivity(unchecked) var trace: ReadTrace?
 
   package init() { purpose = .footprint }
 
@@ -79,7 +81,16 @@ package final class KeyWatch {
     records[key].map { RecordPlacement($0.schema, isRedisCluster: isRedisCluster).isIndexed(key.array) } ?? false
   }
 
-  func note(_ key: UnsafeRawBufferPointer) { note(Bytes(Array(key))) }
+  func note(_ key: UnsafeRawBufferPointer) {
+    trace?.note(key)
+    if trace == nil || purpose != .footprint { note(Bytes(Array(key))) }
+  }
+
+  func require(_ key: UnsafeRawBufferPointer) throws(TernError) {
+    try trace?.proceed(after: 1)
+    trace?.note(key)
+    if trace == nil || purpose != .footprint { try require(Bytes(Array(key))) }
+  }
 
   private func note(_ key: Bytes) { if known.insert(key).inserted { keys.append(key) } }
 

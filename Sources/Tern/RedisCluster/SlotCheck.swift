@@ -87,14 +87,6 @@ extension KeyspaceRequest {
 }
 
 extension Node {
-  /// For a closure on this node's own data, which fails after a switch whatever its keys are. Most programs do not check, and should not
-  /// pay for it.
-  @inline(__always)
-  func checkingOwnData<Value>(_ call: StaticString, _ site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
-    if closures.obstacles.isOn { closures.obstacles.noteOwnData(call, at: site) }
-    return closures.slotCheck == .off ? try body(nil) : try closures.watching(.closure(site), notes: false, body)
-  }
-
   /// For commands that another node runs, and those that wait.
   func checkSlots(_ commands: [KeyspaceRequest]) throws(TernError) {
     try closures.slotCheck.check(commands, in: host.commandTable, warn: { closures.tell($0) })
@@ -105,6 +97,14 @@ extension ClosureWatch {
   /// Someone wants to know the keys of closures.
   @inline(__always)
   var watchesKeys: Bool { slotCheck != .off || obstacles.isOn }
+
+  /// For a closure on this node's own data, which fails after a switch whatever its keys are. Most programs do not check, and should not
+  /// pay for it.
+  @inline(__always)
+  func checkingOwnData<Value>(_ call: StaticString, _ site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+    if obstacles.isOn { obstacles.noteOwnData(call, at: site) }
+    return slotCheck == .off ? try body(nil) : try watching(.closure(site), notes: false, body)
+  }
 
   /// For work that goes to the target after a switch.
   @inline(__always)

@@ -3,7 +3,7 @@ package struct CallSite: Sendable, CustomStringConvertible {
   package let file: StaticString
   package let line: UInt
 
-  init(_ file: StaticString, _ line: UInt) {
+  package init(_ file: StaticString, _ line: UInt) {
     self.file = file
     self.line = line
   }

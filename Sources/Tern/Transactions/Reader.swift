@@ -46,6 +46,9 @@ public struct Reader: ~Copyable {
   public borrowing func withBytes<Result>(
     at key: some KeyspaceBytes, _ body: (UnsafeRawBufferPointer) -> Result
   ) throws(TernError) -> Result? {
+    // In a transaction, `body` may overwrite the key.
+    countLoan(1)
+    defer { countLoan(-1) }
     var result: Result?
     let direct = self.direct
     _ = try key.withKeyspaceBytes { (name) throws(TernError) in
@@ -56,6 +59,9 @@ public struct Reader: ~Copyable {
     }
     return result
   }
+
+  @usableFromInline
+  func countLoan(_ change: Int) { database.countLoan(change) }
 
   /// The value of a field of the hash at `key`, or nil. O(1).
   @inlinable

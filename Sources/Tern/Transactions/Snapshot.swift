@@ -35,7 +35,7 @@ public final class Snapshot: Sendable {
   }
 
   deinit {
-    if let view { node.reads.views.giveBack(view.table) }
+    if let view { node.reads.context.views.giveBack(view.table) }
     node.host.releaseSoon(source)
   }
 
@@ -67,7 +67,8 @@ public final class Snapshot: Sendable {
   private func viewUnderLock() -> Engine {
     if let view { return view }
     let made = Engine(
-      viewing: source, context, table: node.reads.views.take(node.host.modules), monotonicNanoseconds: HostClock.system.monotonicReader)
+      viewing: source, context, table: node.reads.context.views.take(node.host.modules),
+      monotonicNanoseconds: HostClock.system.monotonicReader)
     view = made
     return made
   }

@@ -11,7 +11,9 @@ package import TernEngine
 ///
 /// Every command is a method, by valkey-swift's names (``KeyspaceReading``, ``KeyspaceWriting``). The methods below are the fastest.
 public struct Writer: ~Copyable {
-  @usableFromInline package let reader: Reader
+  /// The same database for a function that also serves reads and observers: `try feed(of: user, in: db.reader)`. It sees what the closure has
+  /// written so far, and the transaction depends on what it reads.
+  public let reader: Reader
   /// The node's: ``Node/Configuration/coder``.
   public var coder: any ValueCoder { reader.coder }
   var database: TernEngine.Database { reader.database }
@@ -28,9 +30,6 @@ public struct Writer: ~Copyable {
     database.willChange(key)
     return reader.direct
   }
-
-  @usableFromInline
-  func countLoan(_ change: Int) { database.countLoan(change) }
 
   /// See ``Reader/now``.
   public var now: Date { reader.now }
@@ -52,9 +51,7 @@ public struct Writer: ~Copyable {
   public borrowing func withBytes<Result>(
     at key: some KeyspaceBytes, _ body: (UnsafeRawBufferPointer) -> Result
   ) throws(TernError) -> Result? {
-    countLoan(1)
-    defer { countLoan(-1) }
-    return try reader.withBytes(at: key, body)
+    try reader.withBytes(at: key, body)
   }
 
   /// See ``Reader/hget(_:field:as:)``.

@@ -120,7 +120,7 @@ extension Node {
 }
 
 extension Reader {
-  /// See ``Node/get(_:)``. Decoding happens under the lock: keep values small, or read ``Bytes`` and decode after the closure.
+  /// See ``Node/get(_:)``.
   public borrowing func get<Value: Decodable>(_ key: Key<Value>) throws(TernError) -> Value? {
     let bytes: Bytes? = try get(key, as: Bytes.self)
     guard let bytes else { return nil }

@@ -1,4 +1,5 @@
 public import Tern
+internal import TernQueryLanguage
 
 /// A search by words or by a vector, for the closures of `read` and `write`, snapshots and custom commands:
 /// `db.best(10, of: Article.search("tern"))`. Elsewhere, begin with the collection's `search` or `nearest`.
@@ -77,12 +78,15 @@ public struct SearchHits<Value: SearchableRecord>: RandomAccessCollection, Senda
 }
 
 extension Reader {
-  /// The best records of a search. In a closure of the node, it holds the lock for as long as it takes.
+  /// The best records of a search.
   ///
   /// - Throws: `invalidQuery`; `noIndex` if this node has not declared the collection; `loading` while its indexes are being built.
   public borrowing func best<Value>(_ count: Int, of query: SearchQuery<Value>, skipping offset: Int = 0) throws -> SearchHits<Value> {
     let search: RankedSearch<Value> = try RankedSearch(query, count: count, offset: offset)
-    return try search.hits(try search.find(in: self))
+    let isInterrupted: () -> Bool = interruption
+    let found: RankedSearch<Value>.Found = try search.find(in: self, WorkLimit { _ in isInterrupted() })
+    try checkInterruption()
+    return try search.hits(found)
   }
 }
 

@@ -16,11 +16,24 @@ package struct UseSession: AssumingCommand {
   /// Sessions live slightly longer than required, so that not every use needs a write.
   static func rest(_ lifetime: Int) -> Duration { .milliseconds(lifetime + lifetime / 16 + 1) }
 
+  enum Finding {
+    case final(Bytes?)
+    case needsRenewal(Bytes)
+  }
+
+  func look(in db: borrowing Reader) throws -> Finding {
+    guard let value: Bytes = try db.get(key, as: Bytes.self) else { return .final(nil) }
+    if case .limited(let left)? = db.lifetime(of: key), left >= .milliseconds(lifetime) { return .final(value) }
+    return .needsRenewal(value)
+  }
+
   package func run(_ db: borrowing Writer) throws -> Bytes? {
-    guard let value = try db.get(key, as: Bytes.self) else { return nil }
-    if case .limited(let left)? = db.lifetime(of: key), left >= .milliseconds(lifetime) { return value }
-    db.expire(key, in: Self.rest(lifetime))
-    return value
+    switch try look(in: db.reader) {
+    case .final(let value): return value
+    case .needsRenewal(let value):
+      db.expire(key, in: Self.rest(lifetime))
+      return value
+    }
   }
 }
 

@@ -24,7 +24,7 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
     return id
   }
 
-  /// Returns the session with this id, and renews its lifetime; `nil` if there is none. Reads from the leader, so that a user who has just
+  /// Returns the session with this id, and renews its lifetime; `nil` if there is none. The read is linearizable, so that a user who has just
   /// signed in is known everywhere.
   ///
   /// It also returns `nil` if this version of the program cannot read the session, and logs why. The session stays, for other instances.
@@ -62,7 +62,9 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
   }
 
   /// The session's bytes. It renews the lifetime.
-  package func stored(_ id: String) async throws -> Bytes? { try await services.run(UseSession(key: key(id), lifetime: milliseconds)) }
+  package func stored(_ id: String) async throws -> Bytes? {
+    try await services.store.use(UseSession(key: key(id), lifetime: milliseconds))
+  }
 
   /// An error would lock the user out of every route until the session ends, also out of the one that signs in.
   package func readable(_ stored: Bytes) -> Value? {

@@ -41,6 +41,8 @@ struct ClusterServiceStore: ServiceStore {
 
   nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws -> KeyChanges? { nil }
 
+  nonisolated(nonsending) func use(_ session: UseSession) async throws -> Bytes? { try await run(session, within: nil, durability: nil) }
+
   nonisolated(nonsending) func expendability() async throws -> Expendability { .expendable }
 
   /// The servers report the lanes that get jobs.

@@ -27,7 +27,12 @@ struct NodeServiceStore: ServiceStore {
   nonisolated(nonsending) func string(at key: Bytes) async throws -> Bytes? { try await read { try $0.get(key, as: Bytes.self) } }
 
   nonisolated(nonsending) func entry(for key: Bytes, tags: [String], inCache name: Bytes) async throws -> (CacheEntry?, Int64) {
-    try await read { db in (try db.cacheEntry(CacheKeys(name), key), db.unixMilliseconds) }
+    try await store.read(.local) { db in (try db.cacheEntry(CacheKeys(name), key), db.unixMilliseconds) }
+  }
+
+  nonisolated(nonsending) func use(_ session: UseSession) async throws -> Bytes? {
+    if case .final(let value)? = try await node?.leader.readHere({ try session.look(in: $0) }) { return value }
+    return try await run(session, within: nil, durability: nil)
   }
 
   nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueSight {
@@ -46,7 +51,7 @@ struct NodeServiceStore: ServiceStore {
 
   nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout LaneChanges) async throws -> [LaneSight] {
     changes.topics = nil
-    // One read for each lane, as `slotCheck` demands.
+    // One read for each lane, as a simulation's `slotCheck` demands.
     var sights: [LaneSight] = []
     for lane in isRound ? Array(lanes.indices) : try await changes.next(of: lanes, in: self) {
       let (sight, workers): (QueueSight, [Bytes: Bytes]) = try await read { db in
@@ -58,10 +63,10 @@ struct NodeServiceStore: ServiceStore {
     return sights
   }
 
-  /// The task is suspended while the node is busy.
+  /// For polls. The task is suspended while the node is busy.
   private nonisolated(nonsending) func read<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value {
     guard let node else { return try store.read(database: 0, fileID: #fileID, line: #line, body) }
-    return try await node.whenUnlocked { try node.read(body) }
+    return try await node.whenUnlocked { try node.peek(body) }
   }
 
   private static func leader(of store: some KeyspaceTransacting, _ limit: Duration?, _ durability: Node.Durability?) -> any KeyspaceLeading

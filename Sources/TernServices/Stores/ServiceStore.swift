@@ -17,6 +17,7 @@ protocol ServiceStore: LockStore {
   nonisolated(nonsending) func string(at key: Bytes) async throws -> Bytes?
   /// - Returns: also the store's time, in milliseconds since 1970
   nonisolated(nonsending) func entry(for key: Bytes, tags: [String], inCache name: Bytes) async throws -> (CacheEntry?, Int64)
+  nonisolated(nonsending) func use(_ session: UseSession) async throws -> Bytes?
   nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueSight
   /// Returns nil if the keys must be polled.
   nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws -> KeyChanges?

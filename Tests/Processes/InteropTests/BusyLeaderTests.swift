@@ -62,7 +62,7 @@ import Testing
     for node in trio.all {
       try await waitUntil("snapshots") {
         _ = try await node.leader.get("k", as: String.self)
-        return node.reads.snapshots?.local != nil
+        return node.reads.settled(.local) != nil
       }
     }
     try await leader.leader.set("other", "commits the first snapshots")

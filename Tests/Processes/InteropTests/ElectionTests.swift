@@ -229,7 +229,7 @@ import Testing
         Thread {
           var isHeld = false
           do {
-            try node.read { _ in
+            try node.peek { _ in
               isHeld = true
               continuation.resume()
               gate.wait()

@@ -30,17 +30,22 @@ import Testing
     let node: Node = try runningNode()
     defer { node.stop() }
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
-    let watches: [RangeWatch] = (0..<200).map { _ in RangeWatch() }
+    let (all, watches) = (FootprintWatches(), (0..<200).map { _ in FootprintWatch() })
+    node.host.withCore { $0.program.snapshots.changes.observer = all.note }
     try node.read { db in
       let view: IndexView = try tickets.schema.indexes(in: db)
       for (i, watch) in watches.enumerated() {
         let query: RecordQuery<Ticket> = Ticket.where(i % 2 == 0 ? \.owner == "\(i)" : .within(\.id, i * 10..<i * 10 + 25))
-        view.set.watches.set(watch, try RecordSearch(query, tickets.schema).plan(limit: .max, in: view).sources)
+        let ranges = RangeReads()
+        for source in try RecordSearch(query, tickets.schema).plan(limit: .max, in: view).sources { ranges.note(view.set, source) }
+        var footprint = ReadFootprint()
+        footprint.ranges = ranges.all
+        all.set(watch, footprint)
         _ = watch.takeChanges()
       }
-      for i in 100..<150 { view.set.watches.remove(watches[i]) }
+      for i in 100..<150 { all.remove(watches[i]) }
     }
-    func woken() throws -> [Int] { try node.read { _ in watches.indices.filter { watches[$0].takeChanges()?.count != 0 } } }
+    func woken() throws -> [Int] { try node.peek { _ in watches.indices.filter { watches[$0].takeChanges()?.count != 0 } } }
     try await tickets.insert(Ticket(id: 72, owner: "40"))
     #expect(try woken() == [5, 7, 40])
     try await tickets.insert(Ticket(id: 1200, owner: "120"))
@@ -53,7 +58,7 @@ import Testing
     let node: Node = try runningNode()
     defer { node.stop() }
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
-    func isWatched() throws -> Bool { try node.read { try !tickets.schema.indexes(in: $0).set.watches.isEmpty } }
+    func isWatched() throws -> Bool { try node.peek { _ in !node.reads.context.watches.isEmpty } }
     func observe() -> Task<Void, any Error> { Task { for try await _ in tickets.where(.all).observe() {} } }
     let cancelled: Task<Void, any Error> = observe()
     try await waitUntil("a watch", isWatched)

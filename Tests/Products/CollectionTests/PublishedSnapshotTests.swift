@@ -142,7 +142,7 @@ private struct Publishing {
     let (leader, other) = (try #require(trio[first]), (first + 1) % 3)
     let follower = try #require(trio[other])
     try await memos[other].insert(Memo(id: 1))
-    try await trio.clock.wait(for: "snapshots") { memos.count { $0.localSnapshot != nil } == 3 }
+    try await trio.clock.wait(for: "snapshots") { memos.count { $0.settled(.local) != nil } == 3 }
     let hasty = follower.leader(durability: .async).collection(Memo.self)
     for number in 0..<30 {
       let memo = Memo(id: 1, text: "\(number)")
@@ -160,7 +160,7 @@ private struct Publishing {
 
     let (taken, release) = (AsyncStream<Void>.makeStream(), EndSignal())
     Thread.detachNewThread {
-      try? follower.read { _ in
+      try? follower.peek { _ in
         taken.continuation.finish()
         release.wait()
       }

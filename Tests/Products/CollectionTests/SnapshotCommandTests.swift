@@ -1,3 +1,4 @@
+import TernDrivers
 import TernEngine
 import TernNode
 import TestSupport
@@ -11,7 +12,10 @@ import VirtualClock
 
   /// nil unless a snapshot serves it.
   private func reply(to line: String, on node: Node) async -> Result<Reply, TernError>? {
-    await node.reads.commands.replies(to: [request(line)], on: node, within: .seconds(5))?.first
+    guard request(line).withViews({ SnapshotViewer.isSameOnAllMembers($0, in: node.host.commandTable) }) else { return nil }
+    do { return try await node.leader.readHere { .success(try $0.execute(request(line))) } } catch {
+      return (error as? TernError).map { .failure($0) }
+    }
   }
 
   @Test func `commands on a snapshot get the replies of the leader, or are left to it`() async throws {
@@ -48,7 +52,7 @@ import VirtualClock
     #expect(try await leader.leader.get("text", as: String.self) == "abc")
     #expect(leader.commands.commits.state.openOutcomes.isEmpty)
 
-    let data = try #require(leader.reads.snapshots?.local)
+    let data = try #require(leader.reads.settled(.local))
     for (time, isOver) in [(data.now, false), (4_000_000_000_001, true)] {
       #expect(Array("text".utf8).withUnsafeBytes { SnapshotViewer.hasExpired($0, in: data.published.data, at: time) } == isOver)
     }

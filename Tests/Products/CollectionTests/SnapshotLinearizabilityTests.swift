@@ -61,8 +61,8 @@ private final class Journal {
     guard let written else { return }
     if isAwaited {
       core.awaitDurability { [weak self] in if $0 == .durable { self?.observe(written) } }
-    } else if case .found(let snapshot) = core.program.snapshots.board.find(.linearizable, at: core.steadyTime),
-      text(in: snapshot) != written
+    } else if case .found(let basis) = core.program.snapshots.board.find(.linearizable, at: core.steadyTime),
+      text(in: basis.snapshot) != written
     {
       violations.append("the leader misses its own write")
     }
@@ -73,17 +73,23 @@ private final class Journal {
     let least = known.utf8.count
     switch core.program.snapshots.board.find(.linearizable, at: core.steadyTime) {
     case .needsLock: break
-    case .found(let snapshot):
+    case .found(let basis):
       counts.onLeader += 1
-      if snapshot !== core.program.snapshots.board.newest { counts.besideWrites += 1 }
-      observe(text(in: snapshot), atLeast: least)
+      if basis.snapshot !== core.program.snapshots.board.newest { counts.besideWrites += 1 }
+      observe(basis, core.program.snapshots.changes.log, atLeast: least)
     case .needsLeader:
-      core.relay?.askForSnapshot { [weak self] snapshot in
-        guard let self, let snapshot else { return }
+      core.relay?.askForSnapshot { [weak self, log = core.program.snapshots.changes.log] basis in
+        guard let self, let basis else { return }
         counts.onFollowers += 1
-        observe(text(in: snapshot), atLeast: least)
+        observe(basis, log, atLeast: least)
       }
     }
+  }
+
+  /// Leaves out the reads that would wait for a commit: `EveryReadTests` has those.
+  func observe(_ basis: ReadBasis, _ log: ChangeLog, atLeast least: Int) {
+    if case .since(let mark) = basis.uncommitted, !log.changes(from: mark, to: basis.snapshot.mark).isEmpty { return }
+    if basis.uncommitted != .unknown { observe(text(in: basis.snapshot), atLeast: least) }
   }
 
   func work(milliseconds: Int64) {

@@ -59,9 +59,9 @@ struct CollectingHandler: LogHandler {
       }
     }
     let lines = collected.all.filter { $0.contains("held the node") }
-    #expect(lines.count == 6)
+    #expect(lines.count == 4, "reads do not hold the node")
     #expect(lines.allSatisfy { $0.hasPrefix("warning") && $0.contains("TernTests/MisuseTests.swift:") && $0.contains("tern.closure.site") })
-    for line in [first, first + 1, first + 2, first + 4] {
+    for line in [first, first + 1, first + 4] {
       #expect(
         lines.count { $0.contains("MisuseTests.swift:\(line),") || $0.contains("MisuseTests.swift:\(line)]") } == 1, "\(line): \(lines)")
     }

@@ -45,7 +45,7 @@ import Testing
   private static func readKeyspace(locking: Bool) throws {
     let server = try TestHost()
     let host = server.host
-    host.isServing.store(true, ordering: .relaxed)
+    host.gate.setServing(true)
     let key = Array("key".utf8)
     nonisolated(unsafe) let database = try #require(host.beginOperation(writes: false, isTimed: false))
     _ = host.endOperation()

@@ -73,7 +73,7 @@ import Testing
   @Test(arguments: [3, 80]) func `readers see whole and current values, and each read is counted`(threads: Int) throws {
     let server = try TestHost()
     let host: NodeHost = server.host
-    host.isServing.store(true, ordering: .relaxed)
+    host.gate.setServing(true)
     try Self.write(0, to: host)
     let tally = Tally()
     let readers = DispatchGroup()
@@ -102,7 +102,7 @@ import Testing
   @Test func `a rare write opens the keyspace again, and a series of writes does not`() throws {
     let server: TestHost = try TestHost()
     let host: NodeHost = server.host
-    host.isServing.store(true, ordering: .relaxed)
+    host.gate.setServing(true)
     // A tick would close it.
     host.mainLoop.executeAndWait { host.effects.ticker.stop() }
     for _ in 0..<20_000 { Self.read(Self.keys[0], from: host) }
@@ -116,7 +116,7 @@ import Testing
 
   @Test func `reads that alternate with writes seldom open the keyspace`() throws {
     let server = try TestHost()
-    server.host.isServing.store(true, ordering: .relaxed)
+    server.host.gate.setServing(true)
     var shared: Int = 0
     for _ in 0..<1000 {
       try Self.write(1, to: server.host)

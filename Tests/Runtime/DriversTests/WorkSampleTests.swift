@@ -50,7 +50,7 @@ import Testing
     let (host, entered, release, left) = (
       server.host, DispatchSemaphore(value: 0), DispatchSemaphore(value: 0), DispatchSemaphore(value: 0)
     )
-    host.isServing.store(true, ordering: .relaxed)
+    host.gate.setServing(true)
     Thread.detachNewThread {
       Self.occupy(host, as: occupant) {
         host.soon { _ in }

@@ -10,7 +10,9 @@ package import TernNode
 extension NodeHost {
   /// Whether the thread is within a call of the node, so that it would wait for itself if it took the lock. Only a thread itself may ask.
   @inline(__always)
-  package func isInUse(by thread: UInt) -> Bool { holder.load(ordering: .relaxed) == thread || lock.sharedReads.includes(thread) }
+  package func isInUse(by thread: UInt) -> Bool {
+    holder.load(ordering: .relaxed) == thread || lock.sharedReads.includes(thread) || gate.isReading(thread)
+  }
 
   /// Takes the lock. The caller must not block, and must call `exitCore` on the same thread.
   package func enterCore() -> NodeCore {
@@ -71,7 +73,7 @@ extension NodeHost {
   /// - Parameter isTimed: whether the operation sets or returns an expiry
   package func beginOperation(writes: Bool, isTimed: Bool) -> Database? {
     let thread = HostThread.current
-    guard !isInUse(by: thread), isServing.load(ordering: .relaxed) else { return nil }
+    guard !isInUse(by: thread), isServing else { return nil }
     lock.lockForProgram(on: thread, reopens: true)
     return beginLocked(writes: writes, isTimed: isTimed, thread: thread)
   }
@@ -127,7 +129,7 @@ extension NodeHost {
   ///
   /// - Parameter type: see `SharedKeyspace.find`
   package func beginRead(_ key: UnsafeRawBufferPointer, _ type: ValueType?) -> Read? {
-    guard isServing.load(ordering: .relaxed) else { return nil }
+    guard gate.admitsCaller else { return nil }
     let thread: UInt = HostThread.current
     if !lock.sharedReads.isOpen, !lock.sharedReads.isPaused || !lock.sharedReads.awaitReopening() {
       guard !isInUse(by: thread) else { return nil }

@@ -68,7 +68,8 @@ package final class NodeHost: @unchecked Sendable {
   package let companions: Companions
 
   /// Whether the embedding program may use the data; read without the lock.
-  package let isServing = Atomic(false)
+  package var isServing: Bool { @inline(__always) get { gate.isServing.load(ordering: .relaxed) } }
+  package let gate: ProgramGate = ProgramGate()
 
   /// The main loop will carry out the effects soon. Guarded by the lock.
   @exclusivity(unchecked) var isDrainScheduled = false

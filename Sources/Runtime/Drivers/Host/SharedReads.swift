@@ -131,7 +131,7 @@ struct SharedReads {
 
   /// The first slot that a thread tries. Threads are numbered by the addresses of their stacks, which Fibonacci hashing spreads evenly.
   @inline(__always)
-  private static func home(of thread: UInt) -> Int { Int(truncatingIfNeeded: (UInt64(thread) &* 0x9e37_79b9_7f4a_7c15) &>> 58) }
+  static func home(of thread: UInt) -> Int { Int(truncatingIfNeeded: (UInt64(thread) &* 0x9e37_79b9_7f4a_7c15) &>> 58) }
 
   /// Looks up a key. Returns nil if the caller has to take the lock.
   ///

@@ -16,6 +16,8 @@ package struct EmbeddingProgram {
   package var describeCollections: ((Engine) -> [CollectionStatus])?
   /// The `TypeRegistry` of the module Tern; nil in a server and in a simulation.
   package var types: AnyObject?
+  /// The driver of its reads, in a simulation.
+  package var reads: AnyObject?
   /// nil in a server of its own.
   package var obstacles: (any ObstacleSource)?
   /// Called after a mirror has sent the clients to its target.
@@ -40,6 +42,7 @@ package struct EmbeddingProgram {
   /// - Parameter offset: it is the same up to here
   func logWasReplaced(after offset: Int64 = -1) {
     snapshots.withdraw()
+    snapshots.changes.logWasReplaced()
     feeds.breakAll(after: offset)
     subscriptions.interrupt()
   }

@@ -65,7 +65,7 @@ extension NodeCore {
         return CommandError("MISCONF The disk takes less than is written: \(lag) bytes wait for the append only file")
       }
     }
-    if quorum != nil { snapshotEvents.willRunCommands() }
+    if quorum != nil || SnapshotSource(engine).recordsChanges { snapshotEvents.willRunCommands() }
     guard let refusal = engine.hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory) else { return nil }
     return quorum?.explain(refusal) ?? refusal
   }
@@ -84,7 +84,10 @@ extension NodeCore {
   /// Completes an operation that the engine began for the embedding program, if it has further effects.
   package func endHostOperation() {
     now = engine.now
-    if quorum == nil { afterEvent() } else { afterUnawaitedEvent() }
+    guard quorum == nil else { return afterUnawaitedEvent() }
+    // A snapshot would cost many times as much as such an operation.
+    if SnapshotSource(engine).recordsChanges, program.snapshots.isPublishing { program.snapshots.pause() }
+    afterEvent()
   }
 
   /// Runs a command for a session without a connection.

@@ -41,6 +41,7 @@ extension NodeCore {
     }
     engine.commitHostTransaction()
     engine.relocate(to: relocation)
+    snapshotEvents.standingChanged()
     if relocation != nil { program.onSwitch?(engine) }
     engine.endPause(.handover)
     afterEvent()

@@ -9,6 +9,7 @@ extension NodeCore {
     loading = LoadingState(startedAt: now, totalBytes: totalBytes)
     syncs.rejoining.checkpoints.removeLoaded(engine)
     engine.gates.insert(.loading)
+    program.snapshots.withdraw()
     // Logged commands must see keys that have expired since, and the log also contains their DEL.
     engine.settings.lazyExpireEnabled = false
   }

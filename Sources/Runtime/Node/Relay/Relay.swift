@@ -108,7 +108,7 @@ package final class Relay: NodePart {
 
   /// The driver must take the node's effects afterwards.
   package func begin(_ call: ProgramCall) { follower.begin(call) }
-  /// Likewise. `completion` gets a linearizable snapshot, or nil if the read must take the lock.
+  /// Likewise. `completion` gets a snapshot for a linearizable read, or nil if none is published.
   package func askForSnapshot(_ completion: @escaping SnapshotPublisher.Completion) { follower.askForSnapshot(completion) }
   package func giveUp(_ call: ProgramCall, _ reason: String) { follower.giveUp(call, reason) }
 

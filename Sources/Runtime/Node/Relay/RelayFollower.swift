@@ -65,7 +65,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   var current: RelayLink? { links.last.flatMap { $0.phase == .retired ? nil : $0 } }
   /// The log is known to be committed up to here.
   var committed: Int64 { max(confirmed, member.quorum?.following.knownCommit ?? -1) }
-  private var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset ?? .min > committed || snapshots.awaitsCommit }
+  private var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset ?? .min > committed }
   private var holdsMessages: Bool { !holding.queue.isEmpty && !member.leads && !member.isMixed }
   var isBusy: Bool {
     !links.isEmpty || !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || awaitsCommit || member.isConnectedToPrimary

@@ -129,6 +129,7 @@ extension NodeCore {
     }
     loading = LoadingState(startedAt: now, totalBytes: upstream.transferProgress?.totalBytes ?? 0)
     engine.gates.insert(.loading)
+    program.snapshots.withdraw()
   }
 
   /// The sync has succeeded or failed.

@@ -1,27 +1,6 @@
 internal import Synchronization
 package import TernEngine
-
-/// A snapshot that any thread may read while it has this object.
-package final class PublishedSnapshot: Sendable {
-  /// Snapshots that have lost their last reader. Only the holder of the node's lock can release them.
-  final class Returns: Sendable {
-    let snapshots: Mutex<[Snapshot]> = Mutex([])
-    /// Keeps the heap alive for a reader that outlasts its node.
-    private nonisolated(unsafe) let engine: Engine
-
-    init(_ engine: Engine) { self.engine = engine }
-  }
-
-  package let data: Snapshot
-  private let returns: Returns
-
-  init(_ data: Snapshot, _ returns: Returns) {
-    self.data = data
-    self.returns = returns
-  }
-
-  deinit { returns.snapshots.withLock { [data] in $0.append(data) } }
-}
+internal import TernReplication
 
 /// Where the program's threads find the snapshots of a `SnapshotPublisher`, without the node's lock. Times are `NodeCore.steadyTime`.
 package final class SnapshotBoard: Sendable {
@@ -33,7 +12,7 @@ package final class SnapshotBoard: Sendable {
   }
 
   package enum Lookup: Sendable {
-    case found(PublishedSnapshot)
+    case found(ReadBasis)
     /// `Relay.askForSnapshot` provides one.
     case needsLeader
     case needsLock
@@ -43,7 +22,7 @@ package final class SnapshotBoard: Sendable {
   enum Confirmation {
     case none
     /// It leads, and no other member can until this time.
-    case lease(PublishedSnapshot, until: Int64)
+    case lease(ReadBasis, until: Int64)
     /// It follows, and has everything that was acknowledged before this time.
     case leader(freshAt: Int64?)
   }
@@ -60,6 +39,7 @@ package final class SnapshotBoard: Sendable {
 
   private struct State {
     var newest: PublishedSnapshot?
+    var end: PublishedSnapshot.Place?
     var confirmation: Confirmation = .none
     var usage: Usage = Usage()
   }
@@ -68,6 +48,7 @@ package final class SnapshotBoard: Sendable {
 
   package let busyLease: BusyLease = BusyLease()
   private let allowsCommands: Atomic<Bool> = Atomic(true)
+  private let wantsAccesses: Atomic<Bool> = Atomic(false)
   private let state: Mutex<State> = Mutex(State())
   private let clockOffset: Atomic<Int64> = Atomic(0)
   private let hits: Atomic<Int64> = Atomic(0)
@@ -79,17 +60,31 @@ package final class SnapshotBoard: Sendable {
   package func find(_ freshness: Freshness, at time: Int64) -> Lookup {
     state.withLock { state in
       state.usage.isWanted = true
+      guard state.usage.chores.count < Self.choresMax else { return .needsLock }
       let lookup: Lookup =
         switch (freshness, state.confirmation) {
-        case (.local, _): state.newest.map(Lookup.found) ?? .needsLock
-        case (_, .lease(let committed, let end)) where time < end || time < busyLease.end: .found(committed)
-        case (.behind(let age), .leader(let freshAt?)) where time - freshAt < age: state.newest.map(Lookup.found) ?? .needsLock
+        case (.local, _): state.newest.map { .found(ReadBasis(snapshot: $0)) } ?? .needsLock
+        case (_, .lease(let basis, let end)) where time < end || time < busyLease.end: .found(basis)
+        case (.behind(let age), .leader(let freshAt?)) where time - freshAt < age:
+          state.newest.map { .found(ReadBasis(snapshot: $0)) } ?? .needsLock
         case (_, .leader): .needsLeader
         case (_, .lease), (_, .none): .needsLock
         }
-      if case .needsLock = lookup { return lookup }
-      state.usage.reads &+= 1
+      if case .found = lookup { state.usage.reads &+= 1 }
       return lookup
+    }
+  }
+
+  /// The present data, if they are known to include a position.
+  package func find(including position: HistoryPosition) -> Lookup {
+    let history: ReplicationID? = ReplicationID(position.replid)
+    return state.withLock { state in
+      state.usage.isWanted = true
+      guard let newest: PublishedSnapshot = state.newest, let end: PublishedSnapshot.Place = state.end, end.history == history,
+        end.offset >= position.offset, state.usage.chores.count < Self.choresMax
+      else { return .needsLock }
+      state.usage.reads &+= 1
+      return .found(ReadBasis(snapshot: newest))
     }
   }
 
@@ -102,26 +97,27 @@ package final class SnapshotBoard: Sendable {
   /// `SnapshotSource.allowsCommands`
   package var servesCommands: Bool { allowsCommands.load(ordering: .relaxed) }
 
+  /// `SnapshotSource.countsAccesses`
+  package var countsAccesses: Bool { wantsAccesses.load(ordering: .relaxed) }
+
+  /// For reads that got their snapshot from a question.
+  package func count(reads: Int) { state.withLock { $0.usage.reads &+= Int64(reads) } }
+
   package func count(hits found: Int64 = 0, misses missed: Int64 = 0) {
     if found > 0 { hits.wrappingAdd(found, ordering: .relaxed) }
     if missed > 0 { misses.wrappingAdd(missed, ordering: .relaxed) }
   }
 
-  /// Runs `chore` under the lock soon. Returns false if too many are waiting.
-  package func add(_ chore: @escaping Chore) -> Bool {
-    state.withLock { state in
-      guard state.usage.chores.count < Self.choresMax else { return false }
-      state.usage.chores.append(chore)
-      return true
-    }
-  }
+  /// Runs `chore` under the lock soon. While too many are waiting, lookups send their readers to the lock.
+  package func add(_ chore: @escaping Chore) { state.withLock { $0.usage.chores.append(chore) } }
 
   // MARK: the publisher
 
-  func post(newest: PublishedSnapshot?, _ confirmation: Confirmation, clockOffset offset: Int64) {
+  func post(newest: PublishedSnapshot?, upTo end: PublishedSnapshot.Place?, _ confirmation: Confirmation, clockOffset offset: Int64) {
     clockOffset.store(offset, ordering: .relaxed)
     state.withLock { state in
       state.newest = newest
+      state.end = end
       state.confirmation = confirmation
     }
   }
@@ -132,6 +128,8 @@ package final class SnapshotBoard: Sendable {
     SnapshotSource(engine).count(
       reads: usage.reads, hits: hits.exchange(0, ordering: .relaxed), misses: misses.exchange(0, ordering: .relaxed))
     allowsCommands.store(SnapshotSource(engine).allowsCommands, ordering: .relaxed)
+    wantsAccesses.store(SnapshotSource(engine).countsAccesses, ordering: .relaxed)
+    clockOffset.store(engine.leaderClockOffset, ordering: .relaxed)
     for chore in usage.chores { chore(engine) }
     return usage.isWanted
   }

@@ -2,12 +2,20 @@ internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// Tells the `SnapshotPublisher` of a member what has happened to its node.
+/// Tells the `SnapshotPublisher` what has happened to its node.
 package struct SnapshotEvents {
   unowned(unsafe) let node: NodeCore
 
   private var publisher: SnapshotPublisher { node.program.snapshots }
-  private var isServing: Bool { node.offersQuorum && (node.leads || node.isConnectedToPrimary) && SnapshotSource(node.engine).allowsReads }
+
+  private var isServing: Bool {
+    (node.offersQuorum ? node.leads || node.isConnectedToPrimary : !node.status.awaitsFirstSync) && SnapshotSource(node.engine).allowsReads
+  }
+
+  private var moment: SnapshotPublisher.Moment {
+    let end = PublishedSnapshot.Place(history: node.history.replid, offset: node.engine.log.endOffset)
+    return SnapshotPublisher.Moment(end: end, isServing: isServing, hasQuorum: node.offersQuorum)
+  }
 
   /// Leader: the end of all writes that have returned, with or without their commit.
   private func requiredOffset(committed: Int64) -> Int64 {
@@ -15,15 +23,51 @@ package struct SnapshotEvents {
   }
 
   func logGrew() {
-    publisher.capture(isServing: isServing, renews: false)
+    publisher.capture(moment, renews: false)
     standingChanged()
   }
 
+  /// For a node without a quorum, which may have no log that could grow.
+  @inline(never)
+  func eventEnded() {
+    guard !node.offersQuorum else { return }
+    if publisher.isIdle, SnapshotSource(node.engine).isAtRest { return publisher.changes.seal(awaitsCommit: false) }
+    logGrew()
+    // Replaced values would otherwise count against the memory limit of the next write.
+    if publisher.isPublishing { publisher.releaseReturned() }
+  }
+
+  /// The present data, for a read that the board could not serve. No transaction may be open.
+  package func takePresent() -> ReadBasis {
+    resumePublishing()
+    let pause = PublishedSnapshot.Pause(
+      awaitsFirstSync: node.status.awaitsFirstSync, announcesMisses: SnapshotSource(node.engine).announcesMisses)
+    let snapshot: PublishedSnapshot = publisher.present(moment, pause)
+    node.engine.programCalls &+= 1
+    guard node.offersQuorum else { return ReadBasis(snapshot: snapshot) }
+    return publisher.basis(of: snapshot, committed: (node.leads ? node.quorum?.committed : node.relay?.follower.committed) ?? -1)
+  }
+
+  package func resumePublishing() {
+    publisher.noteRead(moment)
+    logGrew()
+  }
+
+  /// No other member can lead at this moment.
+  package var holdsLease: Bool { node.leads && !node.lacksLease(node.steadyTime) }
+
   /// Precedes work that may take long. A read since the last event ends a pause now, so that the next ones do not wait for that work.
-  func willRunCommands() { if !publisher.isPublishing { logGrew() } }
+  /// Without a quorum, those commands also see the counters of all earlier reads.
+  func willRunCommands() {
+    if !publisher.isPublishing {
+      logGrew()
+    } else if node.quorum == nil, publisher.board.settle(in: node.engine) {
+      publisher.noteRead(moment)
+    }
+  }
 
   func tick() {
-    publisher.capture(isServing: isServing, renews: true)
+    publisher.capture(moment, renews: true)
     standingChanged()
   }
 
@@ -31,7 +75,9 @@ package struct SnapshotEvents {
   func standingChanged() {
     if node.quorum != nil { publisher.board.busyLease.post(leadership) }
     guard publisher.isPublishing else { return }
-    guard isServing, let quorum: QuorumNode = node.quorum, let follower: RelayFollower<NodeCore> = quorum.relay?.follower else {
+    guard isServing else { return publisher.withdraw() }
+    guard node.offersQuorum else { return publisher.publish(as: .withoutQuorum(isPrimary: !node.isReplica)) }
+    guard let quorum: QuorumNode = node.quorum, let follower: RelayFollower<NodeCore> = quorum.relay?.follower else {
       return publisher.withdraw()
     }
     guard node.leads else { return publisher.publish(as: .follower(committed: follower.committed, canAsk: follower.canAskForSnapshot)) }

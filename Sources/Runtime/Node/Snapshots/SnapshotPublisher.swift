@@ -1,7 +1,8 @@
 internal import Synchronization
 internal import TernEngine
+internal import TernReplication
 
-/// Publishes a member's data for reads without the lock (rule 15).
+/// Publishes a node's data for reads without the lock (rule 15).
 ///
 /// It takes a snapshot whenever the log has grown by a change, and keeps those from the commit offset on:
 ///
@@ -11,17 +12,26 @@ internal import TernEngine
 ///                           ▲ committed        and B linearizable ones
 /// ```
 ///
-/// Whatever any client has seen is committed. So a version is linearizable if it is committed, and includes the leader's commit offset of
-/// some moment during the read.
+/// Whatever any client has seen is committed. So a linearizable read needs the leader's commit offset of some moment during the read, and the
+/// writes that were answered before their commit. It gets the oldest version with all that, and the list of its uncommitted changes.
+/// Without a quorum, there is only the newest version.
 ///
-/// Writes must copy what a snapshot holds. So publishing pauses while nobody reads, and after a long value was copied. Reads take the
-/// lock then.
+/// Writes must copy what a snapshot holds. So publishing pauses while nobody reads, and after a long value was copied. A read then takes the
+/// lock for a moment, to get a snapshot.
 package final class SnapshotPublisher: NodePart {
   /// The member's place in its quorum. Offsets are those of the log.
   enum Standing {
     /// - Parameter required: a linearizable read must include the log up to here
     case leader(committed: Int64, required: Int64, leaseEnd: Int64)
     case follower(committed: Int64, canAsk: Bool)
+    case withoutQuorum(isPrimary: Bool)
+  }
+
+  /// The facts about the node that a snapshot needs.
+  struct Moment {
+    let end: PublishedSnapshot.Place
+    let isServing: Bool
+    let hasQuorum: Bool
   }
 
   /// Rules that the simulator breaks on purpose.
@@ -29,13 +39,12 @@ package final class SnapshotPublisher: NodePart {
     case publishesEarly, ignoresLease, readsBehindLeader, ignoresUnawaitedWrites, grantsAnyLease
   }
 
-  package typealias Completion = (PublishedSnapshot?) -> Void
+  package typealias Completion = (ReadBasis?) -> Void
 
   private struct Version {
     var snapshot: PublishedSnapshot
-    /// The data were the same at all offsets from `start` to `end`.
-    let start: Int64
-    var end: Int64
+    /// The data were the same from the snapshot's start to here.
+    var end: PublishedSnapshot.Place
   }
 
   private struct Question {
@@ -49,10 +58,15 @@ package final class SnapshotPublisher: NodePart {
   private static let versionsMax: Int = 256
   /// Publishing pauses after this many snapshots without a read.
   private static let unreadMax: Int = 256
+  /// Without a quorum, each write has its own snapshot, and costs little else.
+  private static let unreadWeightWithoutQuorum: Int = 16
+  /// A member goes on recording changes for this long after a read, so that a rare read does not wait for other writes either.
+  static let recordingMilliseconds: Int64 = 60_000
   /// Copies of this size pause publishing for a second, which keeps them below a thousandth of the time.
   private static let copiedBytesPerSecond: Int = 1 << 20
 
   package let board: SnapshotBoard = SnapshotBoard()
+  package let changes: RecentChanges
   package var plant: Plant?
   private let returns: PublishedSnapshot.Returns
   /// The oldest first; empty during a pause.
@@ -72,10 +86,14 @@ package final class SnapshotPublisher: NodePart {
 
   override init(_ engine: Engine, _ effects: EffectList) {
     returns = PublishedSnapshot.Returns(engine)
+    changes = RecentChanges(engine, effects)
     super.init(engine, effects)
+    engine.derived.changes.onIndexChange = { [weak self] in self?.withdraw() }
   }
 
   package var isPublishing: Bool { !versions.isEmpty }
+  /// It has paused for lack of reads, and has no snapshot to free.
+  var isIdle: Bool { unreadCount >= Self.unreadMax && liveCount == 0 }
 
   func plants(_ wanted: Plant) -> Bool {
     #if TERN_PLANTED_BUGS
@@ -90,47 +108,74 @@ package final class SnapshotPublisher: NodePart {
   /// Call this when the log has grown, before any of the new part is committed. `publish` must follow.
   ///
   /// - Parameter renews: replaces a snapshot of the same data, which holds memory that was freed after it was taken
-  func capture(isServing: Bool, renews: Bool) {
+  func capture(_ moment: Moment, renews: Bool) {
     let source = SnapshotSource(engine)
     guard source.isAtRest else { return withdraw() }
-    if board.settle(in: engine) { unreadCount = 0 }
-    guard unreadCount < Self.unreadMax || liveCount > 0 else { return }
+    changes.seal(awaitsCommit: moment.hasQuorum)
+    if board.settle(in: engine) { noteRead(moment) }
+    guard unreadCount < Self.unreadMax || liveCount > 0 else { return changes.stopIfUnwanted() }
     pauseAfterLongCopies(source)
-    if isServing, unreadCount < Self.unreadMax, steadyTime >= pauseEnd {
-      addVersion(source, renews: renews)
+    if moment.isServing, unreadCount < Self.unreadMax, steadyTime >= pauseEnd {
+      changes.record(until: .min)
+      addVersion(source, moment, renews: renews)
     } else {
       withdraw()
+      changes.stopIfUnwanted()
     }
+    releaseReturned()
+  }
+
+  /// Ends a pause for lack of reads, at the next `capture`.
+  func noteRead(_ moment: Moment) {
+    unreadCount = 0
+    if moment.hasQuorum { changes.record(until: steadyTime + Self.recordingMilliseconds) }
+  }
+
+  /// Pauses until the next read that needs a snapshot.
+  func pause() {
+    _ = board.settle(in: engine)
+    unreadCount = Self.unreadMax
+  }
+
+  /// Frees the snapshots that have lost their last reader. No transaction may be open.
+  package func releaseReturned() {
     for snapshot in returns.snapshots.withLock({ exchange(&$0, with: []) }) {
       engine.release(snapshot)
       liveCount -= 1
     }
-    source.reclaim()
-    longValueBytes = source.longValueBytes
+    SnapshotSource(engine).reclaim()
+    longValueBytes = SnapshotSource(engine).longValueBytes
+  }
+
+  /// The present data. `capture` must precede.
+  func present(_ moment: Moment, _ pause: PublishedSnapshot.Pause) -> PublishedSnapshot {
+    if changes.observer != nil { changes.record(until: .min) }
+    return versions.last?.snapshot ?? takeSnapshot(at: moment.end, during: pause)
   }
 
   /// A short write, such as SETBIT or APPEND, copies the whole string after each snapshot.
   private func pauseAfterLongCopies(_ source: SnapshotSource) {
-    guard let end: Int64 = versions.last?.end else { return }
+    guard let end: Int64 = versions.last?.end.offset else { return }
     let copied: Int = source.longValueBytes - longValueBytes - 2 * Int(engine.log.endOffset - end)
     if copied > Self.copiedBytesPerSecond / 2 { pauseEnd = steadyTime + Int64(1000 * copied / Self.copiedBytesPerSecond) }
   }
 
-  private func addVersion(_ source: SnapshotSource, renews: Bool) {
-    let end: Int64 = engine.log.endOffset
-    if let last: Int = versions.indices.last, source.isCurrent(versions[last].snapshot.data) {
-      versions[last].end = end
-      if renews, engine.retiredBytes > 0 { versions[last].snapshot = takeSnapshot() }
+  private func addVersion(_ source: SnapshotSource, _ moment: Moment, renews: Bool) {
+    if let last: Int = versions.indices.last, case let known = versions[last].snapshot, known.mark == changes.end,
+      known.start.history == moment.end.history, source.isCurrent(known.data)
+    {
+      versions[last].end = moment.end
+      if renews, engine.retiredBytes > 0 { versions[last].snapshot = takeSnapshot(at: known.start) }
       return
     }
     if versions.count == Self.versionsMax { versions.removeLast() }
-    versions.append(Version(snapshot: takeSnapshot(), start: end, end: end))
-    unreadCount += 1
+    versions.append(Version(snapshot: takeSnapshot(at: moment.end), end: moment.end))
+    unreadCount += moment.hasQuorum ? 1 : Self.unreadWeightWithoutQuorum
   }
 
-  private func takeSnapshot() -> PublishedSnapshot {
+  private func takeSnapshot(at start: PublishedSnapshot.Place, during pause: PublishedSnapshot.Pause? = nil) -> PublishedSnapshot {
     liveCount += 1
-    return PublishedSnapshot(engine.takeSnapshot(), returns)
+    return PublishedSnapshot(engine.takeSnapshot(), at: start, changes.end, during: pause, returns)
   }
 
   // MARK: publishing
@@ -140,29 +185,44 @@ package final class SnapshotPublisher: NodePart {
     switch standing {
     case .leader(let committed, let required, let leaseEnd):
       let end: Int64 = plants(.ignoresLease) ? .max : leaseEnd
-      post(advance(to: committed).flatMap { $0.end >= required ? .lease($0.snapshot, until: end) : nil } ?? .none)
+      advance(to: committed)
+      post(basis(including: required, committed: committed).map { .lease($0, until: end) } ?? .none)
     case .follower(let committed, let canAsk):
-      let version: Version? = advance(to: committed)
-      var served: [Question] = []
-      while let version, let required: Int64 = questions.first?.required, required <= version.end || plants(.readsBehindLeader) {
-        served.append(questions.removeFirst())
+      advance(to: committed)
+      var served: [(question: Question, basis: ReadBasis)] = []
+      while let required: Int64 = questions.first?.required,
+        let basis: ReadBasis = basis(including: plants(.readsBehindLeader) ? 0 : required, committed: committed)
+      {
+        served.append((questions.removeFirst(), basis))
       }
-      freshAt = served.last?.askedAt ?? freshAt
+      freshAt = served.last?.question.askedAt ?? freshAt
       post(canAsk ? .leader(freshAt: freshAt) : .none)
-      for question in served { question.completion(version?.snapshot) }
+      for (question, basis) in served { question.completion(basis) }
+    case .withoutQuorum(let isPrimary):
+      advance(to: .max)
+      post(versions.last.flatMap { isPrimary ? .lease(ReadBasis(snapshot: $0.snapshot), until: .max) : nil } ?? .none)
     }
   }
 
-  /// Drops the versions before the newest committed one, and returns that one.
-  private func advance(to offset: Int64) -> Version? {
+  /// Drops the versions before the newest committed one.
+  private func advance(to offset: Int64) {
     let committed: Int64 = plants(.publishesEarly) ? .max : offset
-    let count: Int = versions.firstIndex { $0.start > committed } ?? versions.count
+    let count: Int = versions.firstIndex { $0.snapshot.start.offset > committed } ?? versions.count
     if count > 1 { versions.removeFirst(count - 1) }
-    return count > 0 ? versions[0] : nil
+  }
+
+  private func basis(including required: Int64, committed: Int64) -> ReadBasis? {
+    versions.first { $0.end.offset >= required }.map { basis(of: $0.snapshot, committed: committed) }
+  }
+
+  func basis(of snapshot: PublishedSnapshot, committed: Int64) -> ReadBasis {
+    let mark: ChangeLog.Mark? = changes.mark(committedUpTo: committed)
+    guard snapshot.start.offset > committed, !plants(.publishesEarly) else { return ReadBasis(snapshot: snapshot) }
+    return ReadBasis(snapshot: snapshot, uncommitted: mark.map { .since($0) } ?? .unknown)
   }
 
   private func post(_ confirmation: SnapshotBoard.Confirmation) {
-    board.post(newest: versions.last?.snapshot, confirmation, clockOffset: engine.leaderClockOffset)
+    board.post(newest: versions.last?.snapshot, upTo: versions.last?.end, confirmation, clockOffset: engine.leaderClockOffset)
   }
 
   /// Sends all reads to the lock until the next `capture`. It leaves the heap alone, so it may be called within a transaction.
@@ -176,8 +236,6 @@ package final class SnapshotPublisher: NodePart {
 
   // MARK: a follower's questions
 
-  /// A version has all that a question needs, but also more, which is not known to be committed.
-  var awaitsCommit: Bool { questions.first?.required ?? .max <= versions.last?.end ?? .min }
   /// When the oldest question without a snapshot was asked.
   var waitingSince: Int64? { questions.first?.askedAt }
 

@@ -9,7 +9,6 @@ package import TernEngine
 package final class IndexSet: KeyFollower, @unchecked Sendable {
   package let schema: any DocumentSchema
   package let layout: DocumentLayout
-  package let watches: RangeWatches
   let reader: DocumentReader
   /// Apart, so that many bad keys do not silence the other kind.
   private let keyWarnings: Warnings = Warnings()
@@ -28,7 +27,6 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     self.schema = schema
     layout = schema.layout
     reader = DocumentReader(schema)
-    watches = RangeWatches(trees: IndexRoot.firstIndex + layout.indexes.count)
   }
 
   /// Begins to index the documents, unless the engine does that already.
@@ -45,12 +43,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
 
   package var keepsKeys: Bool { !layout.isEvictable }
 
-  package func keysWereReplaced() {
-    hasBeenReady = false
-    watches.noteAll()
-  }
-
-  package func keysWereRestored() { watches.noteAll() }
+  package func keysWereReplaced() { hasBeenReady = false }
 
   package func unreadiness(at place: DerivedPlace) -> String? {
     guard !hasBeenReady else { return nil }
@@ -68,7 +61,6 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     IndexBuild(set: self, root: root, place: place).step(batchBytes: batchBytes)
     buildLog.noteStep(of: layout.name, root, at: place)
     guard case .complete = root.phase else { return true }
-    watches.noteAll()
     return false
   }
 
@@ -94,9 +86,9 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     let old: RawPostings = reader.storedPostings(of: id, in: IndexRoot(block))
     let isSame: Bool = old.bytes.compare(new.bytes) == 0
     if !isSame { replace(old, by: new, id: id, at: place) }
-    guard !watches.isEmpty else { return }
-    watches.note(id, Postings(old))
-    if !isSame { watches.note(id, Postings(new)) }
+    guard let changes: ChangeRecorder = place.changes else { return }
+    changes.note(entries: old.bytes, of: ObjectIdentifier(self))
+    if !isSame { changes.note(entries: new.bytes, of: ObjectIdentifier(self)) }
   }
 
   /// The entries that a key should have. Also updates the lists of rejected keys.
@@ -109,7 +101,6 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
       if let entry, refuses(entry, error, at: place) { return RawPostings() }
       let consequence: String = error.isForeign ? "leave it out" : "fail"
       keyWarnings.log("'\(printable(layout.key(of: id)))' \(error.reason). Queries of '\(layout.name)' \(consequence).", at: place)
-      if !error.isForeign { watches.noteAll() }
       noteRejection(of: id, in: error.isForeign ? IndexRoot.foreign : IndexRoot.unreadable, at: place)
       return RawPostings()
     }
@@ -119,6 +110,9 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   private func noteRejection(of id: RawBytes, in wanted: Int?, at place: DerivedPlace) {
     guard let root: IndexRoot = editableRoot(place) else { return }
     for tree in IndexRoot.foreign...IndexRoot.unreadable {
+      // Every query reports these counts, or fails because of them.
+      let count: Int = root.trees[tree].count
+      defer { if root.trees[tree].count != count { place.changes?.noteAll() } }
       Postings.Posting(tree: tree, values: id.first(0), hasNull: false).withKey(id) { key in
         if tree == wanted { root.trees[tree].insert(key, place.heap) } else { root.trees[tree].remove(key, place.heap) }
       }

@@ -23,8 +23,10 @@ extension IndexView {
     withUnsafePointer(to: self) { [set] view in
       _ = tree(source.tree).walk(source.range, isDescending: source.isDescending) { key in
         pending.add(key, of: set)
-        if pending.isFull { last = view.pointee.visit(&pending, body) }
-        return last == nil
+        guard pending.isFull else { return true }
+        let count: Int = pending.count
+        last = view.pointee.visit(&pending, body)
+        return last == nil && view.pointee.notes?.proceeds(after: count) != false
       }
     }
     if last == nil { last = visit(&pending, body) }

@@ -7,19 +7,13 @@ package struct IndexView {
   private let origin: Origin
   /// Hears of the ranges that queries and checks read.
   package var reads: RangeReads?
-  /// Set for a published snapshot.
-  package private(set) var notes: Notes?
+  /// Set for a read of a snapshot.
+  package var notes: QueryNotes?
 
   private enum Origin {
     /// The engine of a snapshot has no log.
     case engine(DerivedPlace, hasLog: Bool)
     case snapshot(KeyReader, root: ValueBlock?)
-  }
-
-  /// What a query of a published snapshot has met.
-  package final class Notes {
-    @exclusivity(unchecked) package fileprivate(set) var hasMetExpired: Bool = false
-    @exclusivity(unchecked) package fileprivate(set) var warning: String?
   }
 
   init(_ set: IndexSet, _ place: DerivedPlace, isSnapshot: Bool = false) {
@@ -38,7 +32,7 @@ package struct IndexView {
       keys.now = now
       self.set = set
       origin = .snapshot(keys, root: derived.roots[number])
-      notes = Notes()
+      notes = QueryNotes()
       return
     }
     return nil
@@ -60,7 +54,7 @@ package struct IndexView {
 
   func isLive(_ entry: Entry) -> Bool {
     guard entry.hasExpiry, entry.isExpired(at: keys.now) else { return true }
-    notes?.hasMetExpired = true
+    notes?.noteExpired(entry.keyBytes)
     return false
   }
 
@@ -82,7 +76,7 @@ package struct IndexView {
 
   /// Logs something about a query, once.
   package func warn(_ text: String) {
-    if case .engine(let place, true) = origin { set.queryWarnings.log(text, at: place) } else { notes?.warning = text }
+    if case .engine(let place, true) = origin { set.queryWarnings.log(text, at: place) } else { notes?.warn(text, about: set) }
   }
 
   /// The number of keys whose values are not documents, or cannot be read.
@@ -209,6 +203,16 @@ package struct IndexView {
 
   // MARK: queries
 
+  /// For a reader whose result depends on all documents.
+  package func noteAllDocuments() {
+    reads?.note(set, tree: nil, .all)
+    guard let notes, tree(IndexRoot.expiries).count > 0 else { return }
+    tree(IndexRoot.expiries).walk(ByteRange(lower: [], upper: Self.bound(after: keys.now))) { key in
+      set.layout.key(of: key.id(inTree: IndexRoot.expiries)).withUnsafeBytes(notes.noteExpired)
+      return notes.expired.count < QueryNotes.expiredMax
+    }
+  }
+
   /// The number of documents that a plan finds, from the trees' counts; nil if the plan needs their values for that.
   ///
   /// - Parameter budget: reduced by one for each expired document, which has to be subtracted
@@ -227,12 +231,11 @@ package struct IndexView {
       }
       if isCounted {
         count -= 1
-        notes?.hasMetExpired = true
+        if let notes { set.layout.key(of: id).withUnsafeBytes(notes.noteExpired) }
       }
       budget -= 1
       return budget >= 0
     }
     return count
   }
-
 }

@@ -1,6 +1,6 @@
 internal import TernEngine
 
-/// The parts of the indexes that a transaction has read.
+/// The parts of the indexes that a transaction or a read has used.
 package final class RangeReads {
   package struct Read: Hashable {
     package let set: IndexSet
@@ -18,6 +18,8 @@ package final class RangeReads {
   private var known: Set<Read> = []
 
   package init() {}
+
+  package func note(_ set: IndexSet, _ source: Plan.Source) { note(set, tree: source.tree, source.range) }
 
   package func note(_ set: IndexSet, tree: Int?, _ range: ByteRange) {
     let read: Read = Read(set: set, tree: tree, range: range)

@@ -1,48 +1,20 @@
-/// Collects the ids of documents that change within the sources of a plan, before or after the change. Used under the node's lock.
-package final class RangeWatch: @unchecked Sendable {
-  /// Beyond this, running the query again is as cheap. It also bounds the memory for an owner that never looks.
-  private static let idBytesMax: Int = 4096
-
-  fileprivate var nodes: [RangeWatches.Node] = []
-  /// nil: anything may have changed.
-  private var ids: ByteStrings?
-  /// Called once, under the lock, at the next change.
-  package var wake: (@Sendable () -> Void)?
-
-  package init() {}
-
-  /// The ids since the last call, some of them twice; nil if anything may have changed, as at first.
-  package func takeChanges() -> ByteStrings? {
-    defer { ids = ByteStrings() }
-    return ids
-  }
-
-  fileprivate func note(_ id: RawBytes?) {
-    if let id, let size: Int = ids?.bytes.count, size < Self.idBytesMax { ids?.append(id) } else { ids = nil }
-    wake.take()?()
-  }
-}
-
-/// The watches of an `IndexSet`: an interval tree for each index, so that a change costs O(log n) for n watches that it does not concern.
+/// The watched ranges of an `IndexSet`: an interval tree for each index, so that a change costs O(log n) for n ranges that it does not touch.
 /// The trees are treaps by lower bound, in which each node knows the greatest upper bound below it.
-package final class RangeWatches {
-  fileprivate final class Node {
+final class RangeWatches {
+  /// Counting references would be most of the cost of a search.
+  typealias Node = UnsafeMutablePointer<Interval>
+
+  struct Interval {
     let tree: Int
-    let range: ByteRange
+    /// Both bounds are in one allocation.
+    let lower: RawBytes
+    let upper: RawBytes
     /// Orders equal bounds.
     let serial: UInt64
-    let watch: Unmanaged<RangeWatch>
-    @exclusivity(unchecked) var upperMax: [UInt8]
-    @exclusivity(unchecked) var left: Node?
-    @exclusivity(unchecked) var right: Node?
-
-    init(_ source: Plan.Source, serial: UInt64, _ watch: RangeWatch) {
-      tree = source.tree
-      range = source.range
-      self.serial = serial
-      self.watch = .passUnretained(watch)
-      upperMax = source.range.upper
-    }
+    let watch: Unmanaged<FootprintWatch>
+    var upperMax: RawBytes
+    var left: Node?
+    var right: Node?
 
     /// A hash of the serial number.
     var priority: UInt64 {
@@ -50,93 +22,84 @@ package final class RangeWatches {
       return (mixed ^ mixed >> 32) &* 0xD6E8_FEB8_6659_FD93
     }
 
-    func precedes(_ other: Node) -> Bool {
-      range.lower == other.range.lower ? serial < other.serial : range.lower.precedes(other.range.lower)
-    }
-
-    func updated() -> Node {
-      upperMax = range.upper
-      if let left, upperMax.precedes(left.upperMax) { upperMax = left.upperMax }
-      if let right, upperMax.precedes(right.upperMax) { upperMax = right.upperMax }
-      return self
-    }
+    func precedes(_ other: Interval) -> Bool { (lower.compare(other.lower), serial) < (0, other.serial) }
   }
 
   @exclusivity(unchecked) private var roots: [Node?]
-  /// Owns the watches.
-  @exclusivity(unchecked) private var watches: [ObjectIdentifier: RangeWatch] = [:]
   private var serial: UInt64 = 0
 
   init(trees: Int) { roots = Array(repeating: nil, count: trees) }
 
-  package var isEmpty: Bool { watches.isEmpty }
+  deinit { for tree in roots.indices { while let root: Node = roots[tree] { remove(root) } } }
 
-  /// Adds the watch, or replaces its ranges.
-  package func set(_ watch: RangeWatch, _ sources: [Plan.Source]) {
-    remove(watch)
-    watches[ObjectIdentifier(watch)] = watch
-    for source in sources {
-      serial += 1
-      let node: Node = Node(source, serial: serial, watch)
-      let (before, after): (Node?, Node?) = Self.split(roots[node.tree], at: node)
-      roots[node.tree] = Self.join(Self.join(before, node), after)
-      watch.nodes.append(node)
-    }
+  /// The caller keeps the watch alive until it has removed the node.
+  func insert(_ range: ByteRange, inTree tree: Int, for watch: FootprintWatch) -> Node {
+    serial += 1
+    let bounds: UnsafeMutableRawBufferPointer = .allocate(byteCount: range.lower.count + range.upper.count, alignment: 1)
+    bounds.copyBytes(from: range.lower + range.upper)
+    let lower = RawBytes(start: bounds.baseAddress, count: range.lower.count)
+    let upper = RawBytes(rebasing: bounds[lower.count...])
+    let node: Node = .allocate(capacity: 1)
+    node.initialize(to: Interval(tree: tree, lower: lower, upper: upper, serial: serial, watch: .passUnretained(watch), upperMax: upper))
+    let (before, after): (Node?, Node?) = Self.split(roots[tree], at: node)
+    roots[tree] = Self.join(Self.join(before, node), after)
+    return node
   }
 
-  package func remove(_ watch: RangeWatch) {
-    for node in watch.nodes {
-      let (before, after): (Node?, Node?) = Self.split(roots[node.tree], at: node)
-      roots[node.tree] = Self.join(before, after)
-    }
-    watch.nodes = []
-    watches[ObjectIdentifier(watch)] = nil
+  func remove(_ node: Node) {
+    let (before, after): (Node?, Node?) = Self.split(roots[node.pointee.tree], at: node)
+    roots[node.pointee.tree] = Self.join(before, after)
+    node.pointee.lower.deallocate()
+    node.deallocate()
   }
 
   /// A document with these postings has changed.
-  func note(_ id: RawBytes, _ postings: Postings) {
-    guard !postings.bytes.isEmpty else { return }
-    Self.note(id, at: id, below: roots[IndexRoot.documents])
-    postings.forEach { posting in
-      if let root: Node = roots[posting.tree] { posting.withKey(id) { Self.note(id, at: $0, below: root) } }
-    }
+  func note(_ postings: RawPostings) {
+    let id: RawBytes = postings.bytes.id(inTree: IndexRoot.documents)
+    postings.forEachKey { tree, key in Self.note(id, at: key, below: roots[tree]) }
   }
-
-  package func noteAll() { for watch in watches.values { watch.note(nil) } }
 
   private static func note(_ id: RawBytes, at key: RawBytes, below root: Node?) {
     var next: Node? = root
-    while let node: Node = next, key.compare(node.upperMax) < 0 {
-      guard key.compare(node.range.lower) >= 0 else {
-        next = node.left
+    while let node: Node = next {
+      guard key.compare(node.pointee.lower) >= 0 else {
+        next = node.pointee.left
         continue
       }
-      note(id, at: key, below: node.left)
-      if key.compare(node.range.upper) < 0 { node.watch.takeUnretainedValue().note(id) }
-      next = node.right
+      if let left: Node = node.pointee.left, key.compare(left.pointee.upperMax) < 0 { note(id, at: key, below: left) }
+      if key.compare(node.pointee.upper) < 0 { node.pointee.watch.takeUnretainedValue().note(id) }
+      next = node.pointee.right
     }
+  }
+
+  private static func updated(_ node: Node) -> Node {
+    var greatest: RawBytes = node.pointee.upper
+    if let bound: RawBytes = node.pointee.left?.pointee.upperMax, greatest.compare(bound) < 0 { greatest = bound }
+    if let bound: RawBytes = node.pointee.right?.pointee.upperMax, greatest.compare(bound) < 0 { greatest = bound }
+    node.pointee.upperMax = greatest
+    return node
   }
 
   /// The nodes before `cut`, and those after it. `cut` itself is left out.
   private static func split(_ root: Node?, at cut: Node) -> (Node?, Node?) {
     guard let root else { return (nil, nil) }
-    guard root !== cut else { return (root.left, root.right) }
+    guard root != cut else { return (root.pointee.left, root.pointee.right) }
     let other: Node?
-    if root.precedes(cut) {
-      (root.right, other) = split(root.right, at: cut)
-      return (root.updated(), other)
+    if root.pointee.precedes(cut.pointee) {
+      (root.pointee.right, other) = split(root.pointee.right, at: cut)
+      return (updated(root), other)
     }
-    (other, root.left) = split(root.left, at: cut)
-    return (other, root.updated())
+    (other, root.pointee.left) = split(root.pointee.left, at: cut)
+    return (other, updated(root))
   }
 
   private static func join(_ before: Node?, _ after: Node?) -> Node? {
     guard let before, let after else { return before ?? after }
-    if before.priority > after.priority {
-      before.right = join(before.right, after)
-      return before.updated()
+    if before.pointee.priority > after.pointee.priority {
+      before.pointee.right = join(before.pointee.right, after)
+      return updated(before)
     }
-    after.left = join(before, after.left)
-    return after.updated()
+    after.pointee.left = join(before, after.pointee.left)
+    return updated(after)
   }
 }

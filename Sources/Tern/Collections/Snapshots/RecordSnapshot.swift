@@ -2,11 +2,11 @@ internal import TernEngine
 internal import TernIndex
 package import TernNode
 
-/// One read of a member's published snapshot. It decodes records in place, on the caller's thread.
+/// Decodes the records of a snapshot in place, on the caller's thread.
 ///
-/// The methods return nil if the read must take the node's lock after all. That is so when a read that is not local meets an expired record: a write that is not
-/// in the snapshot may have prolonged its lifetime in time.
-package struct RecordSnapshot {
+/// The methods return nil if they need a `ReadCall` and its `Reader`. That is so when a read that is not local meets an expired record: a write
+/// that is not in the snapshot may have prolonged its lifetime in time.
+package struct RecordSnapshot: Sendable {
   let published: PublishedSnapshot
   private let board: SnapshotBoard
   /// The time by which records expire.
@@ -41,10 +41,11 @@ package struct RecordSnapshot {
     }
   }
 
-  /// A key of database 0. Integers and other types need the lock.
+  /// A key of database 0. Integers and other types need a `Reader`.
   func find(_ name: Bytes) -> Stored? { name.array.withUnsafeBytes { find($0, indexID: nil) } }
 
-  private func find(_ name: RawBytes, indexID: [UInt8]?) -> Stored? {
+  private func find(_ name: RawBytes, indexID: [UInt8]?, _ trace: ReadTrace? = nil) -> Stored? {
+    trace?.note(name)
     var bytes: RawBytes?
     if let entry: Entry = published.data.reader(of: 0).entry(name), !isLocal || !entry.isExpired(at: now) {
       guard case .bytes(let string)? = entry.string, !entry.isExpired(at: now) else { return nil }
@@ -54,52 +55,31 @@ package struct RecordSnapshot {
     return Stored(bytes: bytes, owner: published, indexID: indexID)
   }
 
-  func find<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws(TernError) -> Stored? {
+  func find<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>, _ trace: ReadTrace? = nil) throws(TernError) -> Stored? {
     if let number: Int = RecordSchema<Value>.integer(id), schema.isUsable, !schema.layout.isEvictable {
-      return find(schema.layout.prefix, number)
+      return find(schema.layout.prefix, number, trace)
     }
     let key: RecordSchema<Value>.Key = try schema.key(id)
-    if schema.layout.isEvictable, !board.add({ [name = key.name.array] in SnapshotSource($0).noteAccess(to: name) }) { return nil }
-    let stored: Stored? = key.name.array.withUnsafeBytes { find($0, indexID: key.id) }
+    if schema.layout.isEvictable, trace == nil || !board.countsAccesses {
+      board.add { [name = key.name.array] in SnapshotSource($0).noteAccess(to: name) }
+    }
+    let stored: Stored? = key.name.array.withUnsafeBytes { find($0, indexID: key.id, trace) }
     return stored?.bytes == nil && schema.spellings(of: key) != nil ? nil : stored
   }
 
   /// The arrays of a `RecordSchema.Key` would be a tenth of the read.
-  private func find(_ prefix: [UInt8], _ number: Int) -> Stored? {
+  private func find(_ prefix: [UInt8], _ number: Int, _ trace: ReadTrace?) -> Stored? {
     withUnsafeTemporaryAllocation(byteCount: prefix.count + 24, alignment: 8) { room in
       guard let start: UnsafeMutableRawPointer = room.baseAddress else { return nil }
       prefix.withUnsafeBytes(room.copyMemory)
-      return find(RawBytes(start: start, count: prefix.count + Decimal.write(Int64(number), to: start + prefix.count)), indexID: nil)
+      return find(RawBytes(start: start, count: prefix.count + Decimal.write(Int64(number), to: start + prefix.count)), indexID: nil, trace)
     }
   }
 
-  func records<Value>(_ ids: [Value.ID], _ schema: RecordSchema<Value>) throws -> [Value?]? {
-    var records: [Value?] = []
-    for id in ids {
-      guard let stored: Stored = try find(id, schema) else { return nil }
-      records.append(try stored.record(id, schema))
-    }
-    return records
-  }
-
-  func search<Result>(_ schema: any DocumentSchema, _ search: (IndexView, _ budget: inout Int) throws -> Result?) throws -> Result? {
+  func search<Result>(_ schema: any DocumentSchema, _ search: (IndexView) throws -> Result?) throws -> Result? {
     defer { withExtendedLifetime(published) {} }
     guard let view = IndexView(published.data, schema: schema, now: now), view.progress == nil else { return nil }
-    var budget: Int = .max
-    let result: Result? = try search(view, &budget)
-    if let text: String = view.notes?.warning { _ = board.add { IndexView($0) { $0.schema === schema }?.warn(text) } }
-    return !isLocal && view.notes?.hasMetExpired == true ? nil : result
-  }
-}
-
-extension ReadConsistency {
-  /// nil if no published snapshot serves it.
-  package var freshness: SnapshotBoard.Freshness? {
-    switch self {
-    case .local: .local
-    case .atMost(let age): .behind(age.wholeNanoseconds / 1_000_000)
-    case .leader: .linearizable
-    case .after: nil
-    }
+    let result: Result? = try search(view)
+    return !isLocal && view.notes?.expired.isEmpty == false ? nil : result
   }
 }

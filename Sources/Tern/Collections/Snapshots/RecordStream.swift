@@ -1,8 +1,9 @@
 internal import TernEngine
+internal import TernIndex
 
 /// The records of a query in its order, as they were when the loop asked for the first one. See <doc:Recipes#Export-records>.
 ///
-/// Each loop reads its own ``Snapshot`` in small pages, so it delays nobody, and later writes, expiry and failovers do not affect it. Until
+/// Each loop reads its own snapshot in small pages, so it delays nobody, and later writes, expiry and failovers do not affect it. Until
 /// the loop ends, the node keeps the old version of everything that is overwritten. Unless an index has the query's condition and order,
 /// the loop may also hold the ids and sorted values of all matches.
 public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
@@ -47,25 +48,19 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
     let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
     selection.collection.obstacles?.note("a loop over a query", of: Value.collectionName, advice: "use page(_:after:_:)")
     return try await selection.collection.backend.onNode(otherwise: .noCommonMoment) { _ in
-      guard let snapshot: Snapshot = try await snapshot() else {
+      guard let snapshot: RecordSnapshot = try await snapshot() else {
         return AsyncIterator(state: .ended, page: try await selection.all(consistency)[...])
       }
       return AsyncIterator(state: .reading(try SnapshotPager(search, snapshot)))
     }
   }
 
-  /// Waits for complete indexes. nil in a simulation, which has no snapshots.
-  private func snapshot() async throws -> Snapshot? {
-    let collection: RecordCollection<Value> = selection.collection
-    let host: any RecordHost = try collection.host
-    while true {
-      let snapshot: Snapshot? = try await host.read(consistency) { db in
-        db.direct.watch?.note(obstacle: TernError.noCommonMoment.message)
-        guard try collection.indexes(in: db) != nil else { return nil }
-        return host.snapshot(of: db.database.engine)
-      }
-      if snapshot != nil || !host.takesSnapshots { return snapshot }
-      _ = try await collection.search(consistency) { _, _ in true }
+  /// nil for a simulated cluster as a whole, which reads its leader's engine.
+  private func snapshot() async throws -> RecordSnapshot? {
+    try await selection.collection.host.query(consistency) { db in
+      db.direct.watch?.note(obstacle: TernError.noCommonMoment.message)
+      try selection.collection.schema.indexes(in: db).complete().noteAllDocuments()
+      return db.trace?.snapshot
     }
   }
 }

@@ -15,21 +15,23 @@ struct SnapshotPager<Value: Record>: Sendable {
   private static var mergedSourcesMax: Int { 8 }
 
   private let search: RecordSearch<Value>
-  private let snapshot: Snapshot
+  private let snapshot: RecordSnapshot
   private var position: Position
   /// Follows the size of the records.
   private var pageRecords: Int = 16
 
-  init(_ search: RecordSearch<Value>, _ snapshot: Snapshot) throws {
+  init(_ search: RecordSearch<Value>, _ snapshot: RecordSnapshot) throws {
     self.search = search
     self.snapshot = snapshot
-    position = try snapshot.read { db in try db.search(search.schema) { view, _ in Self.start(of: search, in: view) } }
+    position = try Node.result(try snapshot.search(search.schema) { Self.start(of: search, in: $0) })
+    try Task.checkCancellation()
   }
 
   private static func start(of search: RecordSearch<Value>, in view: IndexView) -> Position {
     let plan: Plan = search.plan(limit: pageRecordsMax, in: view)
     if plan.isOrdered, plan.sources.count <= (plan.isExact ? mergedSourcesMax : 1) { return .index(plan, after: nil) }
     var rows: [RecordRow] = []
+    view.notes?.shouldStop = { Task.isCancelled }
     for source in search.plan(limit: .max, isOrdered: false, in: view).sources {
       search.walk(source, batch: .max, in: view) { hit in
         if let row: RecordRow = search.row(id: hit.id, json: hit.value) {
@@ -44,7 +46,7 @@ struct SnapshotPager<Value: Record>: Sendable {
 
   /// Empty after the last record.
   mutating func nextPage() throws -> [Value] {
-    let rows: [RecordRow] = try snapshot.read { db in try db.search(search.schema) { try nextRows(in: $0, budget: &$1) } }
+    let rows: [RecordRow] = try Node.result(try snapshot.search(search.schema, nextRows))
     switch position {
     case .index(let plan, let after): position = .index(plan, after: rows.last?.sortKey ?? after)
     case .sorted(let rest): position = .sorted(rest.dropFirst(rows.count))
@@ -54,7 +56,8 @@ struct SnapshotPager<Value: Record>: Sendable {
     return try rows.map(search.record)
   }
 
-  private func nextRows(in view: IndexView, budget: inout Int) throws -> [RecordRow]? {
+  private func nextRows(in view: IndexView) throws -> [RecordRow]? {
+    var budget: Int = .max
     let rows: [RecordRow]? =
       switch position {
       case .index(let plan, let after): search.rows(plan, limit: pageRecords, after: after, budget: &budget, in: view)

@@ -22,19 +22,25 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
 
   // MARK: reads
 
-  nonisolated(nonsending) func values(at keys: [RecordSchema<Value>.Key], _ consistency: ReadConsistency, within limit: Duration?)
-    async throws -> [Bytes?]
-  {
-    try await collection.host.read(consistency, within: limit) { [schema] db in
+  nonisolated(nonsending) func records(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?] {
+    try await collection.host.read(consistency) { db in
       db.exemptCall(of: schema)
-      return try db.strings(locating: keys, schema)
+      return try db.records(ids, schema)
     }
   }
 
-  nonisolated(nonsending) func find(
-    _ search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?, _ consistency: ReadConsistency, within limit: Duration?
-  ) async throws -> FoundRows {
-    try await collection.searchUnderLock(consistency, within: limit) { try search.find(size, after: cursor, budget: &$1, in: $0) }
+  nonisolated(nonsending) func page(
+    of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?, _ consistency: ReadConsistency
+  )
+    async throws -> RecordPage<Value>
+  {
+    try await collection.search(consistency) { view, _ in try search.page(size, after: cursor, in: view) }
+  }
+
+  nonisolated(nonsending) func latestRows(of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?) async throws
+    -> FoundRows
+  {
+    try await collection.search(.leader) { try search.find(size, after: cursor, budget: &$1, in: $0) }
   }
 
   nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int {
@@ -51,7 +57,10 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     of query: RecordQuery<Value>, _ size: Int, after cursor: RecordCursor?, including relation: RecordRelation<Value, Related>,
     _ consistency: ReadConsistency
   ) async throws -> RelatedPage<Value, Related> {
-    try await RecordSelection(collection: collection, query: query).pageOnNode(size, cursor, relation, consistency)
+    try await collection.host.query(consistency) { db in
+      db.exemptCall(of: schema)
+      return try db.page(query, size: size, after: cursor, including: relation)
+    }
   }
 
   nonisolated(nonsending) func nextUpdate(of observer: QueryObserver<Value>) async throws -> LiveQuery<Value>.Update? {
@@ -143,10 +152,8 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   nonisolated(nonsending) func finalVersion() async throws -> Int { try await schema.versions.final(on: leader) }
 
   nonisolated(nonsending) func obstacle(toVersion version: Int) async throws -> String? {
-    try await collection.host.read(.leader) { [name = schema.layout.name] db in
-      guard let core = db.database.engine.delegate as? NodeCore else { throw Node.notRunning }
-      return core.status.obstacle(toVersion: version, of: name)
-    }
+    try await collection.host.read(.leader) { _ in }
+    return try await collection.host.withNode { $0.status.obstacle(toVersion: version, of: schema.layout.name) }
   }
 
   nonisolated(nonsending) func raiseFinalVersion(to version: Int) async throws {

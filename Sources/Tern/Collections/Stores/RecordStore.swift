@@ -8,12 +8,14 @@ protocol RecordStore<Value> {
 
   // MARK: reads
 
-  /// - Parameter limit: what is left of the time limit; nil for all of it
-  nonisolated(nonsending) func values(at keys: [RecordSchema<Value>.Key], _ consistency: ReadConsistency, within limit: Duration?)
-    async throws -> [Bytes?]
-  nonisolated(nonsending) func find(
-    _ search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?, _ consistency: ReadConsistency, within limit: Duration?
-  ) async throws -> FoundRows
+  nonisolated(nonsending) func records(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?]
+  nonisolated(nonsending) func page(
+    of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?, _ consistency: ReadConsistency
+  )
+    async throws -> RecordPage<Value>
+  /// A page with the stored JSON.
+  nonisolated(nonsending) func latestRows(of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?) async throws
+    -> FoundRows
   nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int
   nonisolated(nonsending) func aggregate<Result>(_ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency) async throws
     -> Result

@@ -60,7 +60,7 @@ extension RecordVersions {
 
   private nonisolated(nonsending) func localFinal(of leader: any NodeLeading) async -> Int {
     guard let snapshot: RecordSnapshot = leader.newestSnapshot else {
-      return (try? await leader.recordHost.readWhenUnlocked { final(in: $0.database.engine) }) ?? 1
+      return (try? await leader.recordHost.withNode { final(in: $0.engine) }) ?? 1
     }
     defer { withExtendedLifetime(snapshot) {} }
     return Self.final(in: key.array.withUnsafeBytes { snapshot.published.data.reader(of: 0).entry($0) })

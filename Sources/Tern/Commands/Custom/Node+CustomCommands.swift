@@ -14,7 +14,7 @@ extension Node {
     host.withCore { core in _ = try? core.engine.register(OnceRecord.definition(for: self.commands)) }
     for command in commands {
       types.warn(command.nearMisses)
-      guard let problem = self.commands.add(command), host.isServing.load(ordering: .relaxed) else { continue }
+      guard let problem = self.commands.add(command), host.isServing else { continue }
       closures.logger?.error("\(problem.message)")
     }
   }

@@ -6,7 +6,7 @@ internal import TernNode
 extension Leader: CommitHost {
   package var commitOptions: CommitOptions { CommitOptions(database: database, limit: limit, durability: durability) }
   package var checksSlots: Bool { node.closures.watchesKeys }
-  package var newestSnapshot: RecordSnapshot? { node.reads.snapshots?.newest }
+  package var newestSnapshot: RecordSnapshot? { node.reads.newest }
 
   package var commitDriver: any CommitDriver {
     get throws {
@@ -17,7 +17,7 @@ extension Leader: CommitHost {
 
   package nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async {
     await node.withForwardSpan(of: call, request) { await node.commands.commits.perform(request, of: call) }
-    if !node.host.isServing.load(ordering: .relaxed) { node.explainTimeout(of: call) }
+    if !node.host.isServing { node.explainTimeout(of: call) }
   }
 
   package func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?) throws
@@ -56,13 +56,13 @@ extension Node {
     var waiting: CommitCall?
     defer { if let waiting { commands.commits.end(waiting) } }
     // In the first two cases, `body` throws.
-    while host.isServing.load(ordering: .relaxed), !host.isInUse(by: HostThread.current), !host.reserveLock() {
+    while host.isServing, !host.isInUse(by: HostThread.current), !host.reserveLock() {
       let call: CommitCall =
         try waiting ?? commands.commits.begin(CommitOptions(database: 0, limit: end.map { $0 - clock.now } ?? .longest, durability: nil))
       waiting = call
       await commands.commits.perform(.lock, of: call)
       do {
-        if host.isServing.load(ordering: .relaxed) { try call.check() }
+        if host.isServing { try call.check() }
       } catch let error as TernError where error.code == .unavailable {
         throw TernError(.unavailable, "this node was busy until the time limit, as with a long transaction or script")
       }

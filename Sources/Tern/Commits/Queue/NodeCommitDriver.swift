@@ -208,7 +208,7 @@ final class NodeCommitDriver: CommitDriver {
     let time: Int64 = host.clock.wallMilliseconds()
     let core: NodeCore = host.enterCore()
     // A closed queue still asks for the receipts of lost answers.
-    let obstacle: String? = host.isServing.load(ordering: .relaxed) || withQueue({ $0.isClosed }) ? nil : "this node is not running yet"
+    let obstacle: String? = host.isServing || withQueue({ $0.isClosed }) ? nil : "this node is not running yet"
     let done: [CommitCall] = CommitPump(self, core, time: time).run(unless: obstacle, allowsScripts: isOnMainLoop, expectsMore: expectsMore)
     // A quorum has stored the writes. Otherwise they must reach the kernel, so that they survive a crash of the process.
     let offset: Int64 = core.offersQuorum || done.isEmpty ? .min : core.answeredOffset

@@ -18,19 +18,27 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
 
   // MARK: reads
 
-  nonisolated(nonsending) func values(at keys: [RecordSchema<Value>.Key], _ consistency: ReadConsistency, within limit: Duration?)
-    async throws -> [Bytes?]
-  {
-    try await keys.concurrentMap { key in
+  nonisolated(nonsending) func records(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?] {
+    let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
+    let values: [Bytes?] = try await keys.concurrentMap { key in
       do { return try await records.find(locate(key).name.array, until: cluster.deadline()).map { Bytes($0.value) } } catch {
         throw RecordSchema<Value>.named(error, key)
       }
     }
+    return try zip(values, keys).map { value, key in try value.map { try schema.decode($0.array, id: key.id) } }
   }
 
-  nonisolated(nonsending) func find(
-    _ search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?, _ consistency: ReadConsistency, within limit: Duration?
-  ) async throws -> FoundRows {
+  nonisolated(nonsending) func page(
+    of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?, _ consistency: ReadConsistency
+  )
+    async throws -> RecordPage<Value>
+  {
+    try search.page(size, of: try await ClusterSearch(search, records).find(size, after: cursor))
+  }
+
+  nonisolated(nonsending) func latestRows(of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?) async throws
+    -> FoundRows
+  {
     try await ClusterSearch(search, records).find(size, after: cursor)
   }
 

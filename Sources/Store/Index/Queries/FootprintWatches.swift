@@ -1,0 +1,87 @@
+package import TernEngine
+
+/// Hears of the changes that touch a footprint. Used under the node's lock.
+package final class FootprintWatch: @unchecked Sendable {
+  /// Beyond this, running a query again is as cheap. It also bounds the memory for an owner that never looks.
+  private static let idBytesMax: Int = 4096
+
+  package fileprivate(set) var footprint: ReadFootprint = ReadFootprint()
+  /// One for each of the footprint's ranges.
+  fileprivate var nodes: [RangeWatches.Node] = []
+  private var ids: ByteStrings?
+  /// Called once, under the lock, at the next change.
+  package var wake: (@Sendable () -> Void)?
+
+  package init() {}
+
+  /// The ids of the documents that have changed since the last call, some of them twice. nil if anything else may have, as at first.
+  package func takeChanges() -> ByteStrings? {
+    defer { ids = ByteStrings() }
+    return ids
+  }
+
+  package func note(_ id: UnsafeRawBufferPointer?) {
+    if let id, let size: Int = ids?.bytes.count, size < Self.idBytesMax { ids?.append(id) } else { ids = nil }
+    wake.take()?()
+  }
+}
+
+/// The watches of one node. A change visits only those that it touches. Used under the node's lock.
+package final class FootprintWatches {
+  private typealias Group = [ObjectIdentifier: FootprintWatch]
+
+  @exclusivity(unchecked) private var all: Group = [:]
+  @exclusivity(unchecked) private var unbounded: Group = [:]
+  @exclusivity(unchecked) private var byKey: [UInt64: Group] = [:]
+  /// One for each `IndexSet`.
+  @exclusivity(unchecked) private var sets: [(owner: Int, ranges: RangeWatches)] = []
+
+  package init() {}
+
+  package var isEmpty: Bool { all.isEmpty }
+
+  /// Adds the watch, or replaces its footprint.
+  package func set(_ watch: FootprintWatch, _ footprint: ReadFootprint) {
+    remove(watch)
+    let id = ObjectIdentifier(watch)
+    all[id] = watch
+    if footprint.isUnbounded { unbounded[id] = watch }
+    for key in footprint.keys { byKey[key, default: [:]][id] = watch }
+    watch.footprint = footprint
+    watch.nodes = footprint.ranges.map { ranges(of: $0).insert($0.range, inTree: $0.watchedTree, for: watch) }
+  }
+
+  package func remove(_ watch: FootprintWatch) {
+    let id = ObjectIdentifier(watch)
+    guard all.removeValue(forKey: id) != nil else { return }
+    unbounded[id] = nil
+    for key in watch.footprint.keys {
+      byKey[key]?[id] = nil
+      if byKey[key]?.isEmpty == true { byKey[key] = nil }
+    }
+    for (read, node) in zip(watch.footprint.ranges, watch.nodes) { ranges(of: read).remove(node) }
+    watch.footprint = ReadFootprint()
+    watch.nodes = []
+  }
+
+  private func ranges(of read: RangeReads.Read) -> RangeWatches {
+    if let known: RangeWatches = sets.first(where: { $0.owner == read.owner })?.ranges { return known }
+    let made = RangeWatches(trees: IndexRoot.firstIndex + read.set.layout.indexes.count)
+    sets.append((read.owner, made))
+    return made
+  }
+
+  package func note(_ changes: ChangeSet) {
+    if changes.isUnbounded { return noteAll() }
+    if !unbounded.isEmpty { for watch in unbounded.values { watch.note(nil) } }
+    for key in changes.keys {
+      guard let group: Group = byKey[key] else { continue }
+      for watch in group.values { watch.note(nil) }
+    }
+    changes.forEachEntry { owner, bytes in
+      for set in sets where set.owner == owner { set.ranges.note(RawPostings(bytes: bytes)) }
+    }
+  }
+
+  package func noteAll() { for watch in all.values { watch.note(nil) } }
+}

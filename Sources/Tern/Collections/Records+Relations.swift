@@ -1,0 +1,49 @@
+internal import TernEngine
+internal import TernIndex
+
+/// The rest of a collection's queries, within a closure.
+extension Reader {
+  /// The records with these ids in their order, and nil for each that does not exist.
+  ///
+  /// - Throws: as ``get(_:id:)``.
+  public borrowing func get<Value: Record>(_ type: Value.Type, ids: [Value.ID]) throws -> [Value?] { try records(ids, try schema()) }
+
+  /// Up to `size` records, each with those that belong to it.
+  ///
+  /// - Throws: as ``page(_:size:after:)``, for both collections.
+  public borrowing func page<Value, Related>(
+    _ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>
+  ) throws -> RelatedPage<Value, Related> {
+    let page: RecordPage<Value> = try page(query, size: size, after: cursor)
+    var related: [Related] = []
+    for record in page { related.append(try relation.read(record, self)) }
+    return RelatedPage(page: page, related: related)
+  }
+
+  /// See ``RecordSelection/explain(limit:)``.
+  ///
+  /// - Throws: as ``page(_:size:after:)``; ``TernError/Code/noIndex`` on a Redis Cluster.
+  public borrowing func explain<Value>(_ query: RecordQuery<Value>, limit: Int? = nil) throws -> RecordQueryPlan {
+    let query: RecordSearch<Value> = try RecordSearch(query, try schema())
+    direct.watch?.note(obstacle: "a Redis Cluster cannot explain a query")
+    guard direct.watch?.purpose != .copies else { throw query.schema.noIndexes }
+    return try search(query.schema) { view, _ in query.explain(limit: limit ?? .max, in: view) }
+  }
+}
+
+extension Writer {
+  /// See ``Reader/get(_:ids:)``.
+  public borrowing func get<Value: Record>(_ type: Value.Type, ids: [Value.ID]) throws -> [Value?] { try reader.get(type, ids: ids) }
+
+  /// See ``Reader/page(_:size:after:including:)``.
+  public borrowing func page<Value, Related>(
+    _ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>
+  ) throws -> RelatedPage<Value, Related> {
+    try reader.page(query, size: size, after: cursor, including: relation)
+  }
+
+  /// See ``Reader/explain(_:limit:)``.
+  public borrowing func explain<Value>(_ query: RecordQuery<Value>, limit: Int? = nil) throws -> RecordQueryPlan {
+    try reader.explain(query, limit: limit)
+  }
+}

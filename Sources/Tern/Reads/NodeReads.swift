@@ -1,0 +1,129 @@
+internal import Synchronization
+internal import TernDrivers
+internal import TernEngine
+internal import TernNode
+
+/// Drives the reads of a `Node`.
+final class NodeReads: ReadHost {
+  let context: ReadContext
+  let questions: SnapshotQuestions
+  private let host: NodeHost
+  private let closures: ClosureWatch
+  private let commits: CommitState
+  private let defaultLimit: Duration
+
+  init(_ host: NodeHost, _ commands: CommandRegistry, _ closures: ClosureWatch, limit: Duration) {
+    self.host = host
+    self.closures = closures
+    commits = commands.commits.state
+    defaultLimit = limit
+    questions = SnapshotQuestions(host, commands.commits.gatherer)
+    context = host.withCore { ReadContext($0, modules: host.modules, coder: commands.commits.coder, types: commands.types) }
+  }
+
+  var steadyTime: Int64 { host.clock.monotonicNanoseconds() / 1_000_000 }
+  var wallTime: Int64 { host.clock.wallMilliseconds() }
+  private var admitsCaller: Bool { host.isServing && !host.isInUse(by: HostThread.current) }
+
+  func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws {
+    let slot: Int? = host.gate.beginReading(HostThread.current)
+    defer { host.gate.endReading(slot) }
+    try closures.checkingOwnData("read", site, body)
+  }
+
+  func withNode<Value>(_ body: (NodeCore, Int64) throws -> Value) throws -> Value {
+    guard host.isServing else { throw Node.notRunning }
+    let now: Int64 = wallTime
+    return try host.withCore { core in
+      // The build of an index decodes records, with code of the program.
+      host.holder.store(HostThread.current, ordering: .relaxed)
+      defer { host.holder.store(0, ordering: .relaxed) }
+      return try body(core, now)
+    }
+  }
+
+  func underLock(_ body: @escaping @Sendable (NodeCore) -> Void) {
+    guard admitsCaller, host.reserveLock() else { return host.soon(body) }
+    host.withCore(body)
+    host.endReservation()
+  }
+
+  // MARK: calls
+
+  func begin(_ consistency: ReadConsistency, within limit: Duration?, _ target: ReadTarget) -> ReadCall {
+    let usual: Duration? = if case .local = consistency { nil } else { defaultLimit }
+    return ReadCall(consistency, within: limit ?? usual, target, context, commits, now: steadyTime)
+  }
+
+  /// A local read, which blocks its thread if it needs the lock.
+  func readNow(_ target: ReadTarget, _ body: (borrowing Reader) throws -> Void) throws {
+    var call = ReadCall(.local, within: nil, target, context, nil, now: 0)
+    while true {
+      switch try call.next(at: 0) {
+      case .run: try call.run(on: self, body)
+      case .done: return
+      default: try withNode { try call.visit($0, now: $1) }
+      }
+    }
+  }
+
+  /// Takes the steps that need no wait, without the cost of an asynchronous call. Returns false if `finish` must follow.
+  func finishAtOnce(_ call: inout ReadCall, _ body: (borrowing Reader) throws -> Void) throws -> Bool {
+    guard admitsCaller, !Task.isCancelled, try call.nextIfReady(at: steadyTime) != nil else { return false }
+    try call.run(on: self, body)
+    return try call.nextIfReady(at: 0) != nil
+  }
+
+  nonisolated(nonsending) func finish(_ call: inout ReadCall, on node: Node, _ body: (borrowing Reader) throws -> Void) async throws {
+    while node.isStarting {
+      do { try await node.awaitStart(until: end(of: call)) } catch {
+        try call.failed(error)
+        if case .done = try call.next(at: steadyTime) { return }
+      }
+    }
+    while true {
+      if !call.isLocal { try Task.checkCancellation() }
+      try node.check(HostThread.current)
+      switch try call.next(at: steadyTime) {
+      case .done: return
+      case .run: try call.run(on: self, body)
+      case .askForSnapshot: call.take(await questions.ask(until: call.deadline))
+      case .relay(let request): call.take(await PendingCall.relay(request, from: node, withinMilliseconds: timeLeft(of: call)))
+      case .wait(let signal): await node.movement(signal)
+      case .pause: try await node.clock.sleep(for: .milliseconds(ReadCall.pauseMilliseconds))
+      case .visit:
+        do { try await node.whenUnlocked(until: end(of: call)) { try withNode { try call.visit($0, now: $1) } } } catch {
+          try call.failed(error)
+        }
+      case .askPrimary:
+        do { call.take(try await LeaderSight(askingFrom: node, within: .milliseconds(timeLeft(of: call)))) } catch {
+          try call.failed(error)
+        }
+      }
+    }
+  }
+
+  private func timeLeft(of call: ReadCall) -> Int64 { max(1, call.deadline - steadyTime) }
+
+  private func end(of call: ReadCall) -> ContinuousClock.Instant? {
+    call.deadline == .max ? nil : TaskClock(host.clock).after(.milliseconds(timeLeft(of: call)))
+  }
+
+  // MARK: the shortest reads
+
+  /// For a write, which is no reason to go on publishing.
+  var newest: RecordSnapshot? {
+    guard admitsCaller, closures.slotCheck == .off else { return nil }
+    return context.board.newest.map { RecordSnapshot($0, on: context.board, now: wallTime, isLocal: false) }
+  }
+
+  /// The snapshot that a `ReadCall` would use, if it would neither wait nor need a footprint.
+  @inline(__always)
+  func settled(_ consistency: ReadConsistency) -> RecordSnapshot? {
+    let isLocal: Bool = if case .local = consistency { true } else { false }
+    guard admitsCaller, closures.slotCheck == .off, isLocal || !Task.isCancelled && commits.openOutcomes.isEmpty,
+      case .found(let basis) = context.board.find(for: consistency, at: isLocal ? 0 : steadyTime), case .nothing = basis.uncommitted
+    else { return nil }
+    return RecordSnapshot(basis.snapshot, on: context.board, now: wallTime, isLocal: isLocal)
+  }
+}

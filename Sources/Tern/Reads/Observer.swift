@@ -1,0 +1,131 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernNode
+
+/// The state of one consumer of a live result. Writers only mark its watch; all other work is the consumer's.
+///
+/// ```
+/// idle ── a change touches the footprint ──▶ run on the snapshot at P ──▶ watch the new footprint ── P is committed ──▶ deliver ──▶ idle
+///                                                  ▲──────────── a failover has undone P ────┘
+/// ```
+///
+/// One task uses it at a time, as its iterator cannot be shared.
+final class Observer: @unchecked Sendable {
+  /// - Parameter changed: the ids of the records that have changed since the last delivery; nil if anything else may have
+  typealias Body = (borrowing Reader, _ changed: ByteStrings?) throws -> Void
+
+  private struct Run {
+    let mark: ChangeLog.Mark
+    let position: HistoryPosition
+    var report: ReadReport
+  }
+
+  private enum Step {
+    case run(PublishedSnapshot, HistoryPosition, changed: ByteStrings?)
+    case deliver((any Error)?)
+    /// Without the signal: for a moment.
+    case wait(WakeSignal?)
+  }
+
+  private let target: ReadTarget
+  let watch: FootprintWatch = FootprintWatch()
+  /// The node that has the watch.
+  private var reads: (any ReadHost)?
+  /// The changes that were taken from the watch have not led to a delivery.
+  private var isOutdated: Bool = true
+
+  init(_ target: ReadTarget = ReadTarget()) { self.target = target }
+
+  deinit { leave() }
+
+  private func leave() {
+    guard let reads: any ReadHost = reads.take() else { return }
+    reads.underLock { [watch, context = reads.context] core in
+      context.watches.remove(watch)
+      if context.watches.isEmpty { core.program.snapshots.changes.observer = nil }
+    }
+  }
+
+  /// Returns when `body` has a new result that no failover can undo; false if the node has stopped.
+  nonisolated(nonsending) func next(on host: any RecordHost, _ body: Body) async throws -> Bool {
+    var run: Run?
+    var round: Int = 0
+    while true {
+      try Task.checkCancellation()
+      let step: Step
+      do { step = try await host.whenUnlocked { try visit(try host.reads, &run) } } catch let error as TernError where Self.passes(error) {
+        step = .wait(nil)
+      }
+      switch step {
+      case .run(let snapshot, let position, let changed):
+        let reads: any ReadHost = try Node.result(reads)
+        let report: ReadReport = reads.context.evaluate(snapshot, target, ReadNeeds(footprint: true), on: reads) { try body($0, changed) }
+        run = Run(mark: snapshot.mark, position: position, report: report)
+      case .deliver(let error):
+        if let error { throw error }
+        isOutdated = false
+        return true
+      case .wait(let signal):
+        guard try await host.wait(for: signal, round: round) else { return false }
+        round += 1
+      }
+    }
+  }
+
+  /// The node starts, loads, or has lost its primary.
+  private static func passes(_ error: TernError) -> Bool { [.notRunning, .loading, .refused, .unavailable].contains(error.code) }
+
+  private func visit(_ present: any ReadHost, _ run: inout Run?) throws -> Step {
+    let isNew: Bool = present !== reads
+    if isNew {
+      leave()
+      run = nil
+      isOutdated = true
+    }
+    return try present.withNode { core, now in
+      if isNew {
+        reads = present
+        present.context.watches.set(watch, ReadFootprint())
+        core.program.snapshots.changes.observer = present.context.watches.note
+      }
+      if let refusal: CommandError = core.hostRefusal(writes: false, now: now) { throw TernError(refusal) }
+      return conclude(&run, core, present.context) ?? begin(core)
+    }
+  }
+
+  // MARK: under the node's lock
+
+  private func begin(_ core: NodeCore) -> Step {
+    let ids: ByteStrings? = watch.takeChanges()
+    guard isOutdated || ids?.count != 0 else {
+      let signal = WakeSignal()
+      watch.wake = { signal.set() }
+      return .wait(signal)
+    }
+    defer { isOutdated = true }
+    return .run(core.snapshotEvents.takePresent().snapshot, core.position, changed: isOutdated ? nil : ids)
+  }
+
+  /// Returns nil if there is no run, or a failover has undone it.
+  private func conclude(_ pending: inout Run?, _ core: NodeCore, _ context: ReadContext) -> Step? {
+    guard var run: Run = pending.take() else { return nil }
+    core.program.snapshots.releaseReturned()
+    if (run.report.error as? TernError)?.code == .loading {
+      core.engine.derived.build(steps: 1)
+      return .wait(nil)
+    }
+    if let footprint: ReadFootprint = run.report.footprint.take(), footprint != watch.footprint {
+      context.watches.set(watch, footprint)
+      // The watch has compared the changes since the snapshot with the former footprint.
+      _ = watch.takeChanges()
+      let missed: ChangeSet = context.changes.changes(from: run.mark, to: core.program.snapshots.changes.end)
+      if footprint.isTouched(by: missed), !ReadPlants.has(.watchesLate) { watch.note(nil) }
+    }
+    guard let isCommitted: Bool = core.hasCommitted(run.position) else { return nil }
+    if isCommitted || ReadPlants.has(.deliversEarly) { return .deliver(run.report.error) }
+    pending = run
+    let signal = WakeSignal()
+    core.program.positions.awaitMovement { signal.set() }
+    return .wait(signal)
+  }
+}

@@ -1,0 +1,348 @@
+internal import Synchronization
+internal import TernEngine
+internal import TernIndex
+package import TernNode
+
+/// One read: a state machine without I/O that decides which snapshot it may use, and when its result counts (rule 15). Times are steady
+/// milliseconds.
+///
+/// ```
+/// lookup ───────────────────────────────▶ running ───────────────▶ done
+///   └─▶ resuming ─▶ catchingUp ─▶ caughtUp ─┘ ├─▶ confirming ───────┘
+///                       ▲──── expired keys ───┘
+/// ```
+///
+/// Most reads take the upper line. One that finds no published snapshot waits until its node is up to date, and takes one under the lock.
+///
+/// A snapshot may have uncommitted changes. If none of them touches the footprint, the result is also that of the committed data. Otherwise
+/// the read waits for their commit. So the closure runs once, unless a failover undoes what it has seen. Its error counts as a result.
+package struct ReadCall {
+  /// The driver's next task.
+  package enum Step {
+    /// Call `run`.
+    case run
+    /// Call `visit` under the node's lock.
+    case visit
+    /// Pass the result of `Relay.askForSnapshot` to `take`.
+    case askForSnapshot
+    /// Pass the outcome to `take`.
+    case relay(ProgramCall.Request)
+    /// Pass a new `LeaderSight` to `take`.
+    case askPrimary
+    /// Until the signal or the deadline.
+    case wait(WakeSignal)
+    /// For `pauseMilliseconds`.
+    case pause
+    case done
+  }
+
+  private enum Phase {
+    case lookup(hasResumed: Bool)
+    /// Publishing may have paused for lack of reads.
+    case resuming
+    /// The node may lack writes that were acknowledged before the read.
+    case catchingUp
+    case reaching(LeaderSight)
+    case caughtUp
+    case running(ReadBasis)
+    case confirming
+    case done
+  }
+
+  /// The reasons why the result of a run may not count.
+  private struct Doubts {
+    /// A later write may have prolonged the lifetimes of these keys in time.
+    var expired: [[UInt8]] = []
+    var snapshot: PublishedSnapshot?
+    /// The result depends on the commit of this position.
+    var position: HistoryPosition?
+  }
+
+  package static let pauseMilliseconds: Int64 = 10
+
+  private let context: ReadContext
+  private let target: ReadTarget
+  private var consistency: ReadConsistency
+  private let limit: Duration
+  package let deadline: Int64
+  /// Set if earlier writes of this instance have unknown outcomes, which the read must settle.
+  private let unsettled: (outcomes: OpenOutcomes, mark: Int)?
+  private var phase: Phase
+  /// Precedes the phase.
+  private var pending: Step?
+  /// The leader's wait for its quorum.
+  private var confirmation: FirstOutcome<WriteOutcome>?
+  private var doubts: Doubts?
+  /// The snapshot has all that the leader's log had at some moment during the read.
+  private var hasWholeLog: Bool = false
+  private var thrown: (any Error)?
+  private var obstacle: String?
+  /// The caller has another way to the leader, and takes it instead of a wait for this node.
+  var mayDecline: Bool = false
+  private(set) var hasDeclined: Bool = false
+
+  /// - Parameter limit: nil for none
+  package init(
+    _ consistency: ReadConsistency, within limit: Duration?, _ target: ReadTarget, _ context: ReadContext, _ commits: CommitState?,
+    now: Int64
+  ) {
+    self.context = context
+    self.target = target
+    self.consistency = consistency
+    self.limit = limit ?? .longest
+    deadline = limit.map { now + $0.wholeNanoseconds / 1_000_000 } ?? .max
+    if case .leader = consistency, let open: OpenOutcomes = commits?.openOutcomes, !open.isEmpty {
+      unsettled = (open, open.mark)
+    } else {
+      unsettled = nil
+    }
+    phase = unsettled == nil ? .lookup(hasResumed: false) : .catchingUp
+  }
+
+  package var isLocal: Bool { if case .local = consistency { true } else { false } }
+  private var isLinearizable: Bool { if case .leader = consistency { true } else { false } }
+
+  /// The read also includes the writes that are under way. Call this before the first step.
+  mutating func requireWholeLog() { phase = .catchingUp }
+
+  /// - Throws: the closure's error, when it counts; `stale`
+  package mutating func next(at now: Int64) throws -> Step {
+    if pending == nil, case .uncertain(let line)? = confirmation.take().map({ $0.outcome ?? .uncertain("no quorum has answered") }) {
+      restart(because: line)
+    }
+    if pending == nil, case .lookup(let hasResumed) = phase {
+      switch context.board.find(for: consistency, at: now) {
+      case .found(let basis): phase = .running(basis)
+      case .needsLeader: return .askForSnapshot
+      case .needsLock: phase = hasResumed ? .catchingUp : .resuming
+      }
+    }
+    if mayDecline, doubts == nil, case .catchingUp = phase {
+      hasDeclined = true
+      return .done
+    }
+    if let step: Step = pending.take() {
+      guard now < deadline else { throw staleness }
+      return step
+    }
+    switch phase {
+    case .running: return .run
+    case .done: return try finish()
+    case .lookup, .resuming, .catchingUp, .reaching, .caughtUp, .confirming: return .visit
+    }
+  }
+
+  /// As `next`, but only takes a step that needs no wait.
+  mutating func nextIfReady(at now: Int64) throws -> Step? {
+    guard pending == nil, case .lookup = phase else {
+      guard pending == nil, case .done = phase else { return nil }
+      return try finish()
+    }
+    let step: Step = try next(at: now)
+    if case .askForSnapshot = step { pending = step }
+    if case .run = step { return step } else { return nil }
+  }
+
+  private func finish() throws -> Step {
+    if let unsettled { unsettled.outcomes.close(upTo: unsettled.mark) }
+    if let thrown { throw thrown }
+    return .done
+  }
+
+  private var staleness: TernError {
+    let reason: String = obstacle ?? "the data of this node are not recent enough"
+    return TernError(.stale, "the data of this node did not become recent enough within \(limit): \(reason)")
+  }
+
+  private mutating func restart(because reason: String, pauses: Bool = true) {
+    obstacle = reason
+    doubts = nil
+    thrown = nil
+    hasWholeLog = false
+    phase = .catchingUp
+    pending = pauses ? .pause : nil
+  }
+
+  /// A step has failed. Throws the error again unless it is temporary.
+  package mutating func failed(_ error: any Error) throws {
+    guard !isLocal, let known = error as? TernError,
+      known.code == .unavailable || known.code == .loading || NotLeading.isSaid(by: known.message)
+    else { throw error }
+    restart(because: known.message)
+  }
+
+  // MARK: the closure
+
+  /// - Throws: `CancellationError` or `stale` if the closure was interrupted
+  package mutating func run(on host: some ReadHost, _ body: (borrowing Reader) throws -> Void) throws {
+    if try evaluate(on: host, body) { host.underLock { $0.program.snapshots.releaseReturned() } }
+  }
+
+  /// Returns whether the snapshot should be freed at once, since the next write would copy a long value otherwise.
+  private mutating func evaluate(on host: some ReadHost, _ body: (borrowing Reader) throws -> Void) throws -> Bool {
+    guard case .running(let basis) = exchange(&phase, with: .done) else { return false }
+    let uncommitted: ReadBasis.Uncommitted = isLinearizable ? basis.uncommitted : .nothing
+    var needs = ReadNeeds(deadline: deadline)
+    if case .since = uncommitted { needs.footprint = true }
+    switch consistency {
+    case .leader, .atMost: needs.expiredKeys = !hasWholeLog
+    case .local, .after: break
+    }
+    let report: ReadReport = context.evaluate(basis.snapshot, target, needs, on: host, body)
+    if report.isInterrupted {
+      try Task.checkCancellation()
+      throw TernError(.stale, "the read did not end within \(limit)")
+    }
+    thrown = report.error
+    if !isLocal, let error = thrown as? TernError, error.code == .loading {
+      restart(because: error.message)
+    } else if case let isTouched = touches(uncommitted, in: basis.snapshot, report.footprint), isTouched || !report.expired.isEmpty {
+      let expired: [[UInt8]] = report.expired
+      doubts = Doubts(
+        expired: expired, snapshot: expired.isEmpty ? nil : basis.snapshot, position: isTouched ? basis.snapshot.position : nil)
+      phase = expired.isEmpty ? .confirming : .catchingUp
+    }
+    return basis.snapshot.pause != nil
+  }
+
+  private func touches(_ uncommitted: ReadBasis.Uncommitted, in snapshot: PublishedSnapshot, _ footprint: ReadFootprint?) -> Bool {
+    switch uncommitted {
+    case .nothing: false
+    case .unknown: true
+    case _ where thrown != nil && ReadPlants.has(.trustsErrors): false
+    case .since(let mark): unsettled != nil || footprint?.isTouched(by: context.changes.changes(from: mark, to: snapshot.mark)) != false
+    }
+  }
+
+  // MARK: answers
+
+  package mutating func take(_ basis: ReadBasis?) { phase = basis.map(Phase.running) ?? .catchingUp }
+
+  package mutating func take(_ outcome: ProgramCall.Outcome) {
+    if case .failure(let failure) = outcome { restart(because: failure.reason) }
+  }
+
+  package mutating func take(_ sight: LeaderSight) {
+    context.leaderSight.withLock { known in if known?.askedAt ?? .min <= sight.askedAt { known = sight } }
+    guard case .confirming = phase, let position: HistoryPosition = doubts?.position else { return phase = .reaching(sight) }
+    guard sight.position.replid == position.replid, sight.position.offset >= position.offset else { return restart(because: Self.undone) }
+    phase = .done
+  }
+
+  private static let undone: String = "no leader has confirmed the data that were read"
+
+  // MARK: under the node's lock
+
+  /// - Parameter now: milliseconds since 1970
+  package mutating func visit(_ core: NodeCore, now: Int64) throws {
+    if let refusal: CommandError = core.hostRefusal(writes: false, now: now) { throw TernError(refusal) }
+    if case .resuming = phase {
+      core.snapshotEvents.resumePublishing()
+      // A single node needs no second lookup, before which another write could pause it again.
+      guard isLocal || !core.offersQuorum && core.leaderPlace == .here && core.program.snapshots.isPublishing else {
+        return phase = .lookup(hasResumed: true)
+      }
+      phase = .catchingUp
+    }
+    if case .catchingUp = phase { try catchUp(core, now: now) }
+    if case .reaching(let sight) = phase { reach(sight, core) }
+    if pending == nil, case .caughtUp = phase { try proceed(core, now: now) }
+    if case .confirming = phase { confirm(core, now: now) }
+  }
+
+  private mutating func catchUp(_ core: NodeCore, now: Int64) throws {
+    let leads: Bool = core.leaderPlace == .here
+    var age: Int64 = 0
+    switch consistency {
+    case .local: return phase = .caughtUp
+    case .after(let token):
+      if core.includes(token.position) { return phase = .caughtUp }
+      guard core.offersQuorum, leads || core.engine.log.endOffset >= token.position.offset else {
+        guard leads else { return awaitMovement(of: core) }
+        throw TernError(.stale, "the token belongs to another history than this node's data: a failover may have lost its write")
+      }
+      // The history's name is no longer known here. Writes that a quorum acknowledged are in every later history.
+      consistency = .leader
+    case .atMost(let behind): age = behind.wholeNanoseconds / 1_000_000
+    case .leader: break
+    }
+    if leads {
+      phase = .caughtUp
+      if core.offersQuorum, !core.snapshotEvents.holdsLease { awaitQuorum(of: core, now: now) }
+    } else if core.relay?.carriesProgram == true {
+      phase = .caughtUp
+      pending = .relay(.catchUp(behind: age))
+    } else if let sight: LeaderSight = context.leaderSight.withLock({ $0 }), core.steadyTime - sight.askedAt < age {
+      phase = .reaching(sight)
+    } else {
+      pending = .askPrimary
+    }
+  }
+
+  /// The target stays the same, or the node would never catch up with a busy leader.
+  private mutating func reach(_ sight: LeaderSight, _ core: NodeCore) {
+    if core.includes(sight.position) { return phase = .caughtUp }
+    awaitMovement(of: core)
+    guard core.position.replid != sight.position.replid else { return }
+    // The sight may belong to an abandoned history.
+    context.leaderSight.withLock { known in if known == sight { known = nil } }
+    phase = .catchingUp
+  }
+
+  /// The node is up to date.
+  private mutating func proceed(_ core: NodeCore, now: Int64) throws {
+    if let doubts, try !hasRevivedKeys(doubts, core, now: now) { return phase = .confirming }
+    doubts = nil
+    hasWholeLog = true
+    phase = .running(core.snapshotEvents.takePresent())
+  }
+
+  /// A leader also removes the expired keys here.
+  private func hasRevivedKeys(_ doubts: Doubts, _ core: NodeCore, now: Int64) throws -> Bool {
+    guard doubts.expired.count < QueryNotes.expiredMax, let seen: KeyReader = doubts.snapshot?.data.reader(of: target.database) else {
+      return true
+    }
+    return try core.transact(writes: false, isUndoable: false, awaitsQuorum: true, now: now) { engine in
+      let database: TernEngine.Database = engine.database(target.database)
+      return doubts.expired.contains { name in
+        name.withUnsafeBytes { key in database.peek(database.key(key)).map { $0 != seen.entry(key) } ?? false }
+      }
+    }
+  }
+
+  private mutating func confirm(_ core: NodeCore, now: Int64) {
+    guard let position: HistoryPosition = doubts?.position else { return phase = .done }
+    guard core.offersQuorum, let isCommitted: Bool = core.hasCommitted(position) else {
+      return restart(because: Self.undone, pauses: false)
+    }
+    if isCommitted {
+      phase = .done
+    } else if core.leaderPlace == .here {
+      phase = .done
+      awaitQuorum(of: core, now: now)
+    } else if core.relay?.carriesProgram == true {
+      phase = .done
+      pending = .relay(.commit(position))
+    } else {
+      pending = .askPrimary
+    }
+  }
+
+  private mutating func awaitQuorum(of core: NodeCore, now: Int64) {
+    if let refusal: CommandError = core.quorumRefusal { return restart(because: refusal.line) }
+    let outcome = FirstOutcome<WriteOutcome>()
+    let signal = WakeSignal()
+    core.awaitDurability(until: now + min(max(0, deadline - core.steadyTime), .max / 2)) { result in
+      outcome.finish(result)
+      signal.set()
+    }
+    confirmation = outcome
+    pending = .wait(signal)
+  }
+
+  private mutating func awaitMovement(of core: NodeCore) {
+    let signal = WakeSignal()
+    core.program.positions.awaitMovement { signal.set() }
+    pending = .wait(signal)
+  }
+}

@@ -1,0 +1,72 @@
+internal import Synchronization
+internal import TernEngine
+internal import TernIndex
+package import TernNode
+
+/// The notes that a run of a closure must take.
+struct ReadNeeds {
+  /// Steady milliseconds.
+  var deadline: Int64 = .max
+  var footprint: Bool = false
+  var expiredKeys: Bool = false
+}
+
+/// The outcome of a run, apart from its value.
+struct ReadReport {
+  var error: (any Error)?
+  var footprint: ReadFootprint?
+  var expired: [[UInt8]] = []
+  var isInterrupted: Bool = false
+}
+
+/// What the reads of one node share. It runs their closures on snapshots, on any thread and without the node's lock.
+package final class ReadContext: Sendable {
+  private static let idleMax: Int = 64
+
+  package let board: SnapshotBoard
+  let changes: ChangeLog
+  let views: SnapshotViews = SnapshotViews()
+  let modules: NodeModules
+  /// nil in a simulation.
+  let types: TypeRegistry?
+  let leaderSight: Mutex<LeaderSight?> = Mutex(nil)
+  let clock: @Sendable () -> Int64
+  /// Used under the node's lock.
+  nonisolated(unsafe) let watches: FootprintWatches = FootprintWatches()
+  private let coder: any ValueCoder
+  private let idle: Mutex<[ReadTrace]> = Mutex([])
+
+  /// Call this under the node's lock.
+  package init(_ core: NodeCore, modules: NodeModules, coder: any ValueCoder, types: TypeRegistry?) {
+    board = core.program.snapshots.board
+    changes = core.program.snapshots.changes.log
+    clock = core.engine.monotonicNanoseconds
+    self.modules = modules
+    self.coder = coder
+    self.types = types
+  }
+
+  func evaluate(
+    _ snapshot: PublishedSnapshot, _ target: ReadTarget, _ needs: ReadNeeds, on host: some ReadHost,
+    _ body: (borrowing Reader) throws -> Void
+  ) -> ReadReport {
+    let trace: ReadTrace = idle.withLock { $0.popLast() } ?? ReadTrace(like: snapshot.data, self)
+    trace.begin(RecordSnapshot(snapshot, on: board, now: host.wallTime, isLocal: true), target, needs, on: host)
+    var thrown: (any Error)?
+    do {
+      try host.runClosure(at: target.site) { checked in
+        try body(try Reader(trace.viewer.engine, target.database, coder: coder, watch: trace.attach(checked)))
+      }
+    } catch {
+      thrown = error
+    }
+    var report: ReadReport = trace.end()
+    report.error = thrown
+    if trace.viewer.isReusable {
+      idle.withLock { if $0.count < Self.idleMax { $0.append(trace) } }
+    } else {
+      views.giveBack(trace.viewer.table)
+    }
+    return report
+  }
+}

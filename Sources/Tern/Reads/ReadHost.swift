@@ -1,0 +1,30 @@
+package import TernNode
+
+/// A node as its reads need it: that of a `Node`, or of a simulated instance.
+package protocol ReadHost: AnyObject, Sendable {
+  var context: ReadContext { get }
+  /// `NodeCore.steadyTime`
+  var steadyTime: Int64 { get }
+  /// Milliseconds since 1970.
+  var wallTime: Int64 { get }
+
+  /// Runs the program's closure, which must not call the node. `body` gets a watch if slots are checked.
+  func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws
+  /// Runs `body` under the node's lock, and blocks until it has that. It also works within `runClosure`.
+  func withNode<Value>(_ body: (NodeCore, _ now: Int64) throws -> Value) throws -> Value
+  /// Runs `body` under the lock, now or later.
+  func underLock(_ body: @escaping @Sendable (NodeCore) -> Void)
+}
+
+/// What the caller of a read has chosen.
+package struct ReadTarget: Sendable {
+  let database: Int
+  let site: CallSite
+  /// The cancellation of its task interrupts it.
+  var isAwaited: Bool = true
+
+  package init(database: Int = 0, site: CallSite = CallSite("Tern/", 0)) {
+    self.database = database
+    self.site = site
+  }
+}

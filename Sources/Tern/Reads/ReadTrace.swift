@@ -1,0 +1,122 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernNode
+
+/// Accompanies one run of a closure on a snapshot, and notes what it reads. It is used again for later runs, by one thread at a time.
+final class ReadTrace: @unchecked Sendable {
+  private static let namesMax: Int = 1024
+
+  let viewer: SnapshotViewer
+  let notes: QueryNotes = QueryNotes()
+  /// It owns the idle traces, and outlives each run.
+  unowned(unsafe) let context: ReadContext
+  private let ownWatch: KeyWatch = KeyWatch()
+  // These are nil between runs.
+  @exclusivity(unchecked) private(set) var snapshot: RecordSnapshot?
+  @exclusivity(unchecked) private(set) var host: (any ReadHost)?
+  @exclusivity(unchecked) private var watch: KeyWatch?
+  @exclusivity(unchecked) private var footprint: ReadFootprint?
+  /// The first keys, if eviction or keyspace events must hear of them.
+  @exclusivity(unchecked) private var names: [[UInt8]]?
+  /// A second engine, with the node's settings and scripts.
+  @exclusivity(unchecked) var configured: Engine?
+  @exclusivity(unchecked) private var target: ReadTarget = ReadTarget()
+  @exclusivity(unchecked) private var needs: ReadNeeds = ReadNeeds()
+
+  init(like snapshot: TernEngine.Snapshot, _ context: ReadContext) {
+    self.context = context
+    // The node's hash is random, and repeatable in a simulation.
+    let seed: UInt64 = withUnsafeBytes(of: context.clock(), snapshot.reader(of: 0).hash.of)
+    viewer = SnapshotViewer(
+      like: snapshot, table: context.views.take(context.modules), random: SplitMix64(seed: seed), monotonicNanoseconds: context.clock)
+    notes.shouldStop = { [unowned self] in target.isAwaited && (Task.isCancelled || host?.steadyTime ?? 0 > needs.deadline) }
+  }
+
+  /// Whether the keys of a command must be found.
+  var wantsKeys: Bool {
+    guard footprint == nil, names == nil, watch === ownWatch else { return true }
+    guard needs.expiredKeys, let tree: KeyTree = snapshot?.published.data.databases[target.database] else { return false }
+    return tree.expiryCount > 0 || snapshot?.published.data.holdsFieldExpiries == true
+  }
+
+  func begin(_ snapshot: RecordSnapshot, _ target: ReadTarget, _ needs: ReadNeeds, on host: any ReadHost) {
+    viewer.show(snapshot.published.data, at: snapshot.now)
+    if needs.footprint { footprint = ReadFootprint() }
+    if context.board.countsAccesses || snapshot.published.pause?.announcesMisses == true { names = [] }
+    self.snapshot = snapshot
+    self.target = target
+    self.needs = needs
+    self.host = host
+  }
+
+  /// Returns the watch for the closure's reader.
+  ///
+  /// - Parameter checked: that of a slot check
+  func attach(_ checked: KeyWatch?) -> KeyWatch {
+    let used: KeyWatch = checked ?? ownWatch
+    used.trace = self
+    if needs.footprint {
+      used.ranges = RangeReads()
+      used.hasUnnamedKeys = false
+    }
+    watch = used
+    return used
+  }
+
+  func note(_ key: UnsafeRawBufferPointer) {
+    guard let published: PublishedSnapshot = snapshot?.published, let now: Int64 = snapshot?.now else { return }
+    footprint?.keys.insert(published.data.reader(of: 0).hash.of(key))
+    if names?.count ?? .max < Self.namesMax { names?.append(Array(key)) }
+    if needs.expiredKeys, SnapshotViewer.hasExpired(key, in: published.data, database: target.database, at: now) { notes.noteExpired(key) }
+  }
+
+  /// Counts some work. The read's caller gets another error than the closure.
+  func proceed(after steps: Int) throws(TernError) {
+    guard notes.proceeds(after: steps) else { throw TernError(.stale, "the read was cancelled, or has reached its time limit") }
+  }
+
+  func end() -> ReadReport {
+    var report = ReadReport(
+      footprint: footprint.take(), expired: needs.expiredKeys ? notes.expired : [], isInterrupted: notes.isInterrupted)
+    if needs.footprint, let watch {
+      report.footprint?.ranges = watch.ranges.take()?.all ?? []
+      report.footprint?.isUnbounded = watch.hasUnnamedKeys
+      if ReadPlants.has(.footprintLacksKeys) { report.footprint?.keys = [] }
+      if ReadPlants.has(.footprintLacksRanges) { report.footprint?.ranges = [] }
+    }
+    let counts: (hits: Int64, misses: Int64) = viewer.takeCounts()
+    context.board.count(hits: counts.hits, misses: counts.misses)
+    if let names: [[UInt8]] = names.take(), !names.isEmpty { reportAccesses(to: names) }
+    for (set, text) in notes.warnings { host?.underLock { core in IndexView(core.engine) { $0 === set }?.warn(text) } }
+    if let engine: Engine = configured.take() { context.views.giveBack(engine.table) }
+    notes.reset()
+    watch.take()?.trace = nil
+    snapshot = nil
+    host = nil
+    return report
+  }
+
+  private func reportAccesses(to names: [[UInt8]]) {
+    let database: Int = target.database
+    context.board.add { engine in for name in names { SnapshotSource(engine).noteAccess(to: name, in: database) } }
+    guard let snapshot, snapshot.published.pause?.announcesMisses == true else { return }
+    let keys: KeyReader = snapshot.published.data.reader(of: database)
+    let missed: [[UInt8]] = names.filter { $0.withUnsafeBytes(keys.entry)?.isExpired(at: snapshot.now) != false }
+    host?.underLock { core in
+      try? core.perform(writes: false, now: core.engine.now) { engine in
+        for name in missed { SnapshotSource(engine).announceMiss(of: name, in: database) }
+      }
+    }
+  }
+}
+
+extension Reader {
+  /// nil under the node's lock, and in a `Snapshot`.
+  var trace: ReadTrace? { direct.watch?.trace }
+
+  /// Tells long work of other modules whether the read was cancelled, or has reached its time limit.
+  package var interruption: () -> Bool { { [notes = trace?.notes] in notes?.proceeds(after: 64) == false } }
+
+  /// Throws if a result may be incomplete for that reason.
+  package borrowing func checkInterruption() throws(TernError) { try trace?.proceed(after: 0) }
+}

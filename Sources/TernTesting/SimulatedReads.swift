@@ -1,0 +1,84 @@
+internal import Foundation
+internal import Tern
+internal import TernEngine
+internal import TernNode
+internal import TernSimulation
+
+/// Drives the reads of one run of a simulated node, with the same `ReadCall` as a real one. Virtual time passes while they wait.
+final class SimulatedReads: ReadHost, @unchecked Sendable {
+  let context: ReadContext
+  // The core owns this object, and an observer may outlive all three.
+  private weak var cluster: SimulatedCluster?
+  private weak var node: SimulatedNode?
+  private weak var core: NodeCore?
+  private let name: String
+
+  /// The caller has the cluster's turn.
+  static func of(_ node: SimulatedNode, in cluster: SimulatedCluster) throws -> SimulatedReads {
+    guard let core: NodeCore = node.core else { throw TernError(.notRunning, "\(node.name) is down") }
+    let reads: SimulatedReads = core.program.reads as? SimulatedReads ?? SimulatedReads(cluster, node, core)
+    core.program.reads = reads
+    return reads
+  }
+
+  private init(_ cluster: SimulatedCluster, _ node: SimulatedNode, _ core: NodeCore) {
+    self.cluster = cluster
+    self.node = node
+    self.core = core
+    name = node.name
+    context = ReadContext(core, modules: cluster.world.modules(node), coder: cluster.coder, types: nil)
+  }
+
+  var isCurrent: Bool { core != nil && node?.core === core }
+  var steadyTime: Int64 { cluster?.turn.withLock { core?.steadyTime } ?? 0 }
+  var wallTime: Int64 { (try? withNode { $1 }) ?? 0 }
+  private var notRunning: TernError { TernError(.notRunning, "\(name) is down or suspended") }
+
+  func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws {
+    guard let cluster else { throw notRunning }
+    try cluster.turn.withLock { try cluster.running("\(site)") { try cluster.checkingSlots("\(site)", body) } }
+  }
+
+  func withNode<Value>(_ body: (NodeCore, Int64) throws -> Value) throws -> Value {
+    guard let cluster else { throw notRunning }
+    return try cluster.turn.withLock {
+      guard let node, isCurrent, let value: Value = try cluster.world.perform(in: node, body) else { throw notRunning }
+      return value
+    }
+  }
+
+  func underLock(_ body: @escaping @Sendable (NodeCore) -> Void) { cluster?.turn.withLock { if let core { body(core) } } }
+
+  /// Returns false if the node has ended meanwhile. The caller has the cluster's turn.
+  func finish(_ call: inout ReadCall, on instance: SimulatedInstance, _ body: (borrowing Reader) throws -> Void) throws -> Bool {
+    let world: World = instance.cluster.world
+    while isCurrent {
+      _ = try instance.cluster.running(name)
+      let end: Int64 = world.now + min(max(1, call.deadline - steadyTime), .max / 2)
+      func wait(until isDone: () -> Bool) { while !isDone(), isCurrent, world.now < end { world.run(for: 1) } }
+      switch try call.next(at: steadyTime) {
+      case .done: return true
+      case .run: try call.run(on: self, body)
+      case .visit: do { try withNode { try call.visit($0, now: $1) } } catch { try call.failed(error) }
+      case .relay(let request): call.take(try instance.relay(request, until: end))
+      case .wait(let signal): wait { signal.isSet }
+      case .pause: world.run(for: ReadCall.pauseMilliseconds)
+      case .askForSnapshot:
+        var answer: ReadBasis??
+        try withNode { core, _ in core.relay?.askForSnapshot { answer = .some($0) } }
+        wait { answer != nil }
+        call.take(answer ?? nil)
+      case .askPrimary:
+        let askedAt: Int64 = steadyTime
+        do {
+          let token: ConsistencyToken = try instance.leader(within: .milliseconds(end - world.now)).runWithPosition(.command("EXISTS", ""))
+            .token
+          call.take(LeaderSight(token.position, askedAt: askedAt))
+        } catch {
+          try call.failed(error)
+        }
+      }
+    }
+    return false
+  }
+}
