@@ -1,0 +1,173 @@
+import TernEngine
+import TernNode
+import TernSimulation
+import TernWire
+import TestSupport
+import Testing
+
+@testable import Tern
+@testable import TernTesting
+
+/// Each write gives it a higher version, and moves it to the other shelf.
+private struct Register: Record {
+  var id: Int, name: Int, version: Int = 0, shelf: Int = 0
+  /// All versions so far.
+  var history: [Int] = [0]
+  static let indexes = [index(\.name, \.shelf), index(\.name, \.version)]
+}
+
+private struct Answer: Error { let version: Int? }
+
+/// Reads three registers in every public way, beside writes that are under way or will be undone. The reads are linearizable if no version is
+/// below one that was returned earlier, and all are in the final histories.
+private final class Registers: @unchecked Sendable {
+  static let ways = 15
+  let cluster: SimulatedCluster
+  var random: SplitMix64
+  var violations: [String] = []
+  var seen: [Set<Int>] = [[0], [0], [0]]
+  var answeredWays: Set<Int> = []
+  private var version = 0
+
+  init(seed: UInt64) async throws {
+    cluster = SimulatedCluster(seed: seed, instances: 3)
+    random = SplitMix64(seed: seed)
+    for name in cluster.nodeNames { try cluster.setLag(.milliseconds(draw(6)), of: name) }
+    for id in 0..<3 { try await cluster.collection(Register.self).insert(Register(id: id, name: id)) }
+    cluster.commandLimit = .milliseconds(300)
+  }
+
+  func draw(_ count: Int) -> Int { .random(in: 0..<count, using: &random) }
+
+  /// Returns the new version at once.
+  @discardableResult
+  func write(_ id: Int, isAwaited: Bool) -> Int? {
+    guard let leader = cluster.leadingNode else { return nil }
+    version += 1
+    return try? cluster.world.perform(in: leader) { [version] core, now in
+      if let refusal = core.quorumRefusal { throw refusal }
+      try core.transact(writes: true, isUndoable: true, awaitsQuorum: isAwaited, now: now) { engine in
+        let db = try Writer(engine, 0, coder: cluster.coder)
+        try db.update(Register.self, id: id) {
+          $0 = Register(id: id, name: id, version: version, shelf: 1 - $0.shelf, history: $0.history + [version])
+        }
+        try db.hset("copy:\(id)", field: "version", value: version)
+      }
+      if isAwaited { core.awaitDurability { [weak self] in if $0 == .durable { self?.seen[id].insert(version) } } }
+      return version
+    }
+  }
+
+  private static func version(_ id: Int, way: Int, in db: borrowing Reader) throws -> Int? {
+    switch way {
+    case 0: return try db.get(Register.self, id: id)?.version
+    case 1: return try db.hget("copy:\(id)", field: "version") ?? 0
+    case 2: return try db.hgetall("copy:\(id)")["version"]?.as(Int.self) ?? 0
+    case 3: return try db.command("EVAL_RO", "return redis.call('HGET', 'copy:\(id)', 'version')", 0).bytes?.as(Int.self) ?? 0
+    case 4: return try db.maximum(\.version, of: Register.where(\.name == id))
+    default:
+      if let found = try db.first(Register.where(\.name == id && \.shelf == 0)) { return found.version }
+      return try db.first(Register.where(\.name == id && \.shelf == 1))?.version
+    }
+  }
+
+  private func version(_ id: Int, way: Int, on instance: SimulatedInstance) async throws -> Int? {
+    let all = instance.collection(Register.self)
+    let one = all.where(\.name == id)
+    switch way {
+    case 0..<6: return try await instance.read(.leader) { try Self.version(id, way: way, in: $0) }
+    case 6, 7: return try await instance.read(.leader) { throw Answer(version: try Self.version(id, way: draw(6), in: $0)) }
+    case 8: return try await all.get(id, .leader)?.version
+    case 9: return try await all.get([id, 9], .leader)[0]?.version
+    case 10: return try await one.first(.leader)?.version
+    case 11: return try await one.sum(\.version, .leader)
+    case 12: return try await one.page(1, including: .one(Register.self, by: \.id), .leader).first?.related?.version
+    case 13: return try await one.stream(.leader).first { _ in true }?.version
+    default: return try instance.leader().run(.command("HGET", "copy:\(id)", "version")).bytes?.as(Int.self) ?? 0
+    }
+  }
+
+  func read(_ id: Int, on instance: SimulatedInstance, atLeast written: Int? = nil) async {
+    let (way, least) = (draw(Self.ways), written ?? seen[id].max() ?? 0)
+    let found: Int?
+    do { found = try await version(id, way: way, on: instance) } catch let answer as Answer { found = answer.version } catch { return }
+    answeredWays.insert(way)
+    seen[id].insert(found ?? -1)
+    if found ?? -1 < least { violations.append("way \(way) on \(instance.name) has \(found ?? -1) after \(least)") }
+  }
+
+  /// Follows a register until it has a version. Gives up after some virtual seconds.
+  ///
+  /// - Parameter act: runs within the closure's first run, and returns that version
+  func observe(_ id: Int, on instance: SimulatedInstance, _ act: @escaping @Sendable () -> Int?) async -> Bool {
+    let way = draw(6)
+    nonisolated(unsafe) var wanted: Int?
+    return await Task {
+      nonisolated(unsafe) var task = withUnsafeCurrentTask { $0 }
+      defer { task = nil }
+      cluster.world.after(1500) { _ in task?.cancel() }
+      let versions = instance.observe { db in
+        wanted = wanted ?? act() ?? 0
+        return try Self.version(id, way: way, in: db) ?? -1
+      }
+      do {
+        for try await version in versions {
+          seen[id].insert(version)
+          if version >= wanted ?? 0 { return true }
+        }
+      } catch {}
+      return false
+    }.value
+  }
+
+  func run() async throws {
+    for round in 0..<8 {
+      for _ in 0..<12 {
+        write(draw(3), isAwaited: true)
+        let id = draw(3)
+        let unawaited = draw(2) == 0 ? write(id, isAwaited: false) : nil
+        await read(draw(3), on: cluster.instances[draw(3)])
+        await read(id, on: cluster.instances[draw(3)], atLeast: unawaited)
+      }
+      let id = draw(3)
+      if await !observe(id, on: cluster.instances[draw(3)], { self.write(id, isAwaited: true) }) {
+        violations.append("an observer missed a write")
+      }
+      let leader = try #require(cluster.instances.first { $0.isLeader })
+      try cluster.isolate(leader.name)
+      write(id, isAwaited: false)
+      await read((id + 1) % 3, on: leader)
+      await read(id, on: leader)
+      _ = await observe(id, on: leader) { 0 }
+      if round % 3 == 0 { try cluster.crash(leader.name) }
+      for _ in 0..<3 {
+        cluster.advance(by: .milliseconds(500))
+        await read(draw(3), on: cluster.instances[draw(3)])
+      }
+      cluster.endFaults()
+      #expect(cluster.run(for: .seconds(20), untilSettled: true))
+      for register in try await cluster.collection(Register.self).all(.leader) {
+        for version in seen[register.id].subtracting(register.history) { violations.append("version \(version) was undone") }
+      }
+      if !violations.isEmpty { return }
+    }
+  }
+}
+
+@Suite(CheckingInvariants(), .timeLimit(.minutes(10))) struct EveryReadTests {
+  @Test(arguments: testSeeds(1...2)) func `every way to read is linearizable, and observers miss nothing`(seed: UInt64) async throws {
+    let registers = try await Registers(seed: seed)
+    try await registers.run()
+    #expect(registers.violations == [] && registers.answeredWays.count == Registers.ways, "\(registers.violations)")
+  }
+
+  @Test(.enabled(if: TransactionPlants.areCompiledIn), arguments: ReadPlants.Plant.allCases)
+  func `the test finds a planted bug`(plant: ReadPlants.Plant) async throws {
+    for seed: UInt64 in 1...10 {
+      let registers = try await Registers(seed: seed)
+      try await ReadPlants.$planted.withValue(plant) { try await registers.run() }
+      if !registers.violations.isEmpty { return }
+    }
+    Issue.record("\(plant) was not found")
+  }
+}

@@ -1,0 +1,76 @@
+import TernDrivers
+import TernIndex
+import TestSupport
+import Testing
+
+@testable import Tern
+
+@Suite(.timeLimit(.minutes(3))) struct LiveResultTests {
+  private struct Undo: Error {}
+
+  /// Whether `change` makes an observer run its closure again.
+  private func wakes(_ node: Node, _ read: @escaping @Sendable (borrowing Reader) throws -> Void, _ change: () throws -> Void) async throws
+    -> Bool
+  {
+    let observer = Observer()
+    _ = try await observer.next(on: NodeRecordHost(node: node)) { db, _ in try read(db) }
+    try change()
+    return node.host.withCore { _ in observer.watch.takeChanges()?.count != 0 }
+  }
+
+  @Test func `only a change of what it has read wakes it`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    _ = node.collection(Ticket.self)
+    try node.fill(tickets: 40)
+    _ = try node.command("XGROUP", "CREATE", "events", "group", 0, "MKSTREAM")
+    _ = try node.command("XADD", "events", "*", "a", 1)
+    let page: @Sendable (borrowing Reader) throws -> Void = { db in
+      _ = try db.page(Ticket.where(\.id > 0).order(by: \.id, .descending), size: 2)
+      _ = try db.count(of: Ticket.where(\.owner == "bob"))
+      _ = (db.exists("flag"), try db.command("XPENDING", "events", "group"))
+    }
+    func update(_ id: Int, owner: String = "eve") throws { try node.write { try $0.update(Ticket.self, id: id) { $0.owner = owner } } }
+    func undo() {
+      try? node.write { db in
+        try db.set("flag", 1)
+        throw Undo()
+      }
+    }
+    let others: [() throws -> Void] = [{ try update(1) }, { try node.set("other", 1) }, undo]
+    for (number, change) in others.enumerated() {
+      #expect(try await !wakes(node, page, change), "\(number)")
+    }
+    #expect(try await wakes(node, { _ = $0.count }, { try node.set("another", 1) }))
+    let changes: [() throws -> Void] = [
+      { try update(39) }, { try update(10) }, { try update(2, owner: "bob") }, { try node.set("flag", 1) },
+      { _ = try node.command("XREADGROUP", "GROUP", "group", "ada", "STREAMS", "events", ">") }, { _ = try node.command("FLUSHALL") },
+    ]
+    for (number, change) in changes.enumerated() { #expect(try await wakes(node, page, change), "\(number)") }
+  }
+
+  @Test func `a slow consumer skips, nil is a result, and the footprint follows the data`() async throws {
+    let node = try runningNode()
+    var values = node.observe { db in try db.get(try db.get("pointer") ?? "a", as: Int.self) }.makeAsyncIterator()
+    #expect(try await values.next() == .some(nil))
+    for number in 1...3 { try node.set("a", number) }
+    #expect(try await values.next() == 3)
+    try node.set("pointer", "b")
+    #expect(try await values.next() == .some(nil))
+    try node.set("b", "text")
+    #expect(await failure { _ = try await values.next() }.hasPrefix("notConvertible"))
+    node.stop()
+    #expect(try await values.next() == nil)
+  }
+
+  @Test func `equal results can be left out`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    let tens = node.observe { db in
+      let number = try db.get("n") ?? 0
+      Task { try node.set("n", number + 1) }
+      return number / 10
+    }
+    #expect(try await tens.removingDuplicates().prefix(3).reduce([]) { $0 + [$1] } == [0, 1, 2])
+  }
+}

@@ -1,0 +1,141 @@
+import Foundation
+import TernDrivers
+import TernTesting
+import TestSupport
+import Testing
+import VirtualClock
+
+@testable import Tern
+
+@Suite(.timeLimit(.minutes(3))) struct ReadClosureTests {
+  private struct Refused: Error {}
+
+  /// Runs `work` on another thread, and waits for it.
+  private func elsewhere(_ work: @escaping @Sendable () throws -> Void) {
+    let end = EndSignal()
+    Thread.detachNewThread {
+      try? work()
+      end.set()
+    }
+    end.wait()
+  }
+
+  @Test func `a closure keeps its moment and stops no writer, and the next one sees the write`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    for number in 1...6 {
+      func look(_ db: borrowing Reader) throws -> Int {
+        elsewhere { if number % 3 == 0 { try node.set("n", number) } else { try node.write { try $0.set("n", number) } } }
+        return try db.get("n") ?? 0
+      }
+      let seen = if number % 2 == 0 { try node.read(look) } else { try await node.read(.leader, look) }
+      #expect(seen == number - 1)
+    }
+  }
+
+  @Test func `a single node reads beside a transaction`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    try node.read { _ in }
+    nonisolated(unsafe) var seen: Bool?
+    try await node.transaction { db in
+      try db.set("half", 1)
+      elsewhere { seen = try node.read { $0.exists("half") } }
+    }
+    #expect(seen == false)
+  }
+
+  @Test func `a closure has other databases, scripts and commands about the server`() throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    try node.read { _ in }
+    try node.write(database: 3) { try $0.set("k", "v") }
+    let hash = try #require(try node.command("SCRIPT", "LOAD", "return redis.call('GET', 'k')").string)
+    let replies = try node.read(database: 3) { db in
+      [try db.command("EVALSHA_RO", hash, 0), try db.command("INFO", "keyspace")].map(\.string)
+    }
+    #expect(replies[0] == "v" && replies[1]?.contains("db3:keys=1") == true)
+  }
+
+  @Test func `a long scan ends at a cancellation and at its limit, even if the closure ignores the error`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    let tickets = node.collection(Ticket.self)
+    try node.fill(tickets: 1000)
+    let cancelled = Task {
+      withUnsafeCurrentTask { $0?.cancel() }
+      return try await tickets.where(\.cost > 0).count(.local)
+    }
+    await #expect(throws: CancellationError.self) { try await cancelled.value }
+    let late = await failure {
+      try await node.read(.local, within: .milliseconds(1)) { db in
+        while let count = try? db.count(of: Ticket.where(\.cost > 0)) { #expect(count == 1000) }
+      }
+    }
+    #expect(late.hasPrefix("stale") || late.hasPrefix("unavailable"))
+  }
+
+  @Test func `only an uncommitted change of its own data delays a read, which runs once`() throws {
+    let cluster = SimulatedCluster(seed: 1, instances: 3)
+    let leader = try #require(cluster.instances.first { $0.isLeader })
+    _ = leader.collection(Ticket.self)
+    try leader.read(.leader) { _ in }
+    for name in cluster.nodeNames where name != leader.name { try cluster.setLag(.milliseconds(30), of: name) }
+    try leader.write { try $0.insert(Ticket(id: 1, owner: "bob")) }
+    var runs = 0
+    for (owner, count) in [("ada", 0), ("bob", 1)] {
+      let began = cluster.elapsed
+      let found = try leader.read(.leader) { db in
+        runs += 1
+        return try db.count(of: Ticket.where(\.owner == owner))
+      }
+      #expect(found == count && (cluster.elapsed > began) == (count > 0))
+    }
+    #expect(runs == 2)
+  }
+
+  @Test func `a simulated instance waits for its write with an unknown outcome`() async throws {
+    let cluster = SimulatedCluster(seed: 1, instances: 3)
+    let leader = try #require(cluster.instances.first { $0.isLeader })
+    let tickets = leader.collection(Ticket.self)
+    _ = try await tickets.get(1, .leader)
+    for name in cluster.nodeNames where name != leader.name { try cluster.setLag(.milliseconds(30), of: name) }
+    let outcome = await failure { try await leader.transaction(within: .milliseconds(5)) { try $0.insert(Ticket(id: 1)) } }
+    #expect(outcome.hasPrefix("outcomeUnknown"))
+    #expect(try await tickets.get(1, .leader) != nil)
+  }
+
+  @Test func `an error of optimistic counts only if its keys were up to date`() async throws {
+    let trio = try await VirtualTrio()
+    let number = try await trio.leader()
+    let (leader, follower) = (try #require(trio[number]), try #require(trio[(number + 1) % 3]))
+    var runs = 0
+    await #expect(throws: Refused.self) {
+      try await follower.optimistic(watching: ["stock"]) { _ in
+        runs += 1
+        if runs == 1 { try await leader.leader.set("stock", 5) }
+        throw Refused()
+      } write: { (_, _: Void) in
+      }
+    }
+    #expect(runs == 2)
+    await trio.stopAll()
+  }
+
+  @Test func `one function serves a read and a transaction`() async throws {
+    func peers(in db: borrowing Reader) throws -> [Int] {
+      try db.page(Ticket.where(.all), size: 9, including: .many { Ticket.where(\.owner == $0.owner) }).map(\.related.count)
+    }
+    let node = try runningNode()
+    defer { node.stop() }
+    try await node.collection(Ticket.self).insert(Ticket(id: 1))
+    #expect(try node.read(peers) == [1])
+    let found = try await node.transaction { db in
+      try db.insert(Ticket(id: 2))
+      return (
+        try peers(in: db.reader), try db.get(Ticket.self, ids: [2, 3]).map { $0?.id }, try db.explain(Ticket.where(\.cost > 0)).scans
+      )
+    }
+    #expect(found == ([2, 2], [2, nil], true))
+  }
+}
