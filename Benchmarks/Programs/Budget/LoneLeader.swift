@@ -6,7 +6,7 @@ final class LoneLeader: Sendable {
   static let ids: ClosedRange<Int> = 1...1000
 
   let tickets: RecordCollection<Ticket>
-  private let node: Node
+  let node: Node
   private let folder: URL = FileManager.default.temporaryDirectory.appending(path: "tern-budget-\(UUID())")
 
   init() {

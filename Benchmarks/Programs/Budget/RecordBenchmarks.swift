@@ -34,11 +34,20 @@ enum RecordBenchmarks {
   static let all: [MicroBenchmark] = [
     decoding("records: decode", Ticket(id: 1234)),
     decoding("records: decode dates, an enum, an array and Unicode", Order()),
-    reading("records: linearizable get") { tickets, id in try await tickets.get(id, .leader)?.id ?? 0 },
-    reading("records: linearizable page of ten") { tickets, _ in
-      try await tickets.where(\.owner == "user-7").order(by: \.opened, .descending).page(10, .leader).count
+    reading("records: linearizable get") { leader, id in try await leader.tickets.get(id, .leader)?.id ?? 0 },
+    reading("records: linearizable closure with one get") { leader, id in
+      try await leader.node.read(.leader) { try $0.get(Ticket.self, id: id) }?.id ?? 0
     },
-    MicroBenchmark("records: set under an index, with the same entries") {
+    reading("records: linearizable page of ten") { leader, _ in
+      try await leader.tickets.where(\.owner == "user-7").order(by: \.opened, .descending).page(10, .leader).count
+    },
+    setting("records: set under an index, with the same entries", observers: 0),
+    setting("records: the same beside 10 thousand observers", observers: 10_000),
+  ]
+
+  /// - Parameter observers: of other ranges of the same index
+  private static func setting(_ name: String, observers count: Int) -> MicroBenchmark {
+    MicroBenchmark(name) {
       guard let running = try? RunningNode([], [], []), (try? running.node.collection(Ticket.self).count()) == 0 else {
         return MicroRun(run: { 0 })
       }
@@ -47,10 +56,20 @@ enum RecordBenchmarks {
         ("ticket:\($0)", (try? RecordJSON.encode(Ticket(id: $0))) ?? [])
       }
       func setAll() -> Int { records.count { (try? running.node.set($0.key, $0.json)) != nil } }
+      nonisolated(unsafe) var observers: [LiveResult<Int>.AsyncIterator] = []
+      _ = CallingThread.run { [node = running.node] in
+        for number in 0..<count {
+          var counts: LiveResult<Int>.AsyncIterator = node.observe { try $0.count(of: Ticket.where(\.owner == "user-\(number)x")) }
+            .makeAsyncIterator()
+          _ = try await counts.next()
+          observers.append(counts)
+        }
+        return count
+      }
       _ = setAll()
-      return MicroRun(run: setAll)
-    },
-  ]
+      return MicroRun { withExtendedLifetime(observers) { setAll() } }
+    }
+  }
 
   private static func decoding<Value: Codable & Sendable>(_ name: String, _ value: Value) -> MicroBenchmark {
     MicroBenchmark(name) {
@@ -60,14 +79,14 @@ enum RecordBenchmarks {
   }
 
   private static func reading(
-    _ name: String, _ read: @escaping @Sendable (RecordCollection<Ticket>, _ id: Int) async throws -> Int
+    _ name: String, _ read: @escaping @Sendable (LoneLeader, _ id: Int) async throws -> Int
   ) -> MicroBenchmark {
     MicroBenchmark(name) {
       let leader = LoneLeader()
       return MicroRun {
         CallingThread.run {
           var sum: Int = 0
-          for id in LoneLeader.ids { sum &+= try await read(leader.tickets, id) }
+          for id in LoneLeader.ids { sum &+= try await read(leader, id) }
           return sum
         }
       }
