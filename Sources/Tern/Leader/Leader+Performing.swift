@@ -29,7 +29,7 @@ extension Leader {
   private func read(_ batch: ForwardedBatch) async throws -> ForwardedBatch.Outcome {
     let end: ContinuousClock.Instant = node.clock.after(limit)
     let table: CommandTable = node.host.commandTable
-    let readsKeys: Bool = batch.commands.allSatisfy { command in command.withViews { SnapshotViewer.isSameOnAllMembers($0, in: table) } }
+    let readsKeys: Bool = batch.commands.allSatisfy { $0.isSameOnAllMembers(table) }
     if readsKeys, !batch.wantsToken, let replies: [Result<Reply, TernError>] = try await readHere({ batch.commands.replies(in: $0) }) {
       return ForwardedBatch.Outcome(replies: replies, token: nil)
     }
@@ -142,6 +142,13 @@ extension Leader {
         batch, isRelayed: route.isRelayed, database: database, durability: durability, withinMilliseconds: left)
       return try forwarding.verdict(on: await PendingCall.forward(forwarding.commands, route, from: node, withinMilliseconds: left))
     }
+  }
+}
+
+extension KeyspaceRequest {
+  fileprivate func isSameOnAllMembers(_ table: CommandTable) -> Bool {
+    withViews { SnapshotViewer.isSameOnAllMembers($0, in: table) } || ["KEYS", "SORT_RO"].contains(name)
+      || (name.hasPrefix("JSON.") || name.hasPrefix("BF.")) && !keys(in: table).0.isEmpty
   }
 }
 

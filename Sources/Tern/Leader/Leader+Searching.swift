@@ -11,26 +11,26 @@ extension Leader {
   func search(_ request: KeyspaceRequest) async throws -> Reply {
     let end: ContinuousClock.Instant = node.clock.after(limit)
     let host: NodeRecordHost = NodeRecordHost(node: node)
-    // FT.TAGVALS has no option to limit its time.
-    var isLong: Bool = request.name == "FT.TAGVALS"
+    // Only the node's own engine makes cursors expire, so it gets the first attempt.
+    var usesSnapshot: Bool =
+      request.name != "FT.AGGREGATE" || !request.words.contains { String(decoding: $0, as: UTF8.self).uppercased() == "WITHCURSOR" }
     while true {
       let leads: Bool = try await node.whenUnlocked(until: end) { host.leads }
       do throws(any Error) {
         let left: Duration = end - node.clock.now
         let leader: Leader = node.leader(database: database, within: left, durability: durability)
         guard leads else { return try await leader.reply(to: request) }
-        // Most queries are brief, and a snapshot would make the next writes copy memory.
-        guard isLong else { return try await leader.reply(to: request.word("TIMEOUT").word("1")) }
+        guard usesSnapshot else { return try await leader.reply(to: request.word("TIMEOUT").word("1")) }
         // The loop waits for an index, so that the caller gets that error at the limit.
         return try await node.read(.leader, within: left, database: database) { db -> Result<Reply, TernError> in
           do throws(TernError) { return .success(try db.execute(request)) } catch { return .failure(error) }
         }.get()
       } catch let error as TernError {
         let isBuilding: Bool = error.code == .loading && error.serverCode == "TRYAGAIN"
-        let needsSnapshot: Bool = !isLong && leads && error.message == "Timeout limit was reached"
+        let needsSnapshot: Bool = !usesSnapshot && leads && error.message == "Timeout limit was reached"
         guard isBuilding || needsSnapshot, node.clock.now + .milliseconds(20) < end else { throw error }
         if isBuilding { try await node.clock.sleep(for: .milliseconds(10)) }
-        isLong = true
+        usesSnapshot = true
       }
     }
   }
