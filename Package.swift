@@ -153,7 +153,9 @@ let testTargets: [Target] = [
       + "Logging TestSupport TernServices TernSimulation"
   ),
   tests("Products/TernServicesTests", "Tern TernServices TernTesting ServiceTrials VirtualClock Logging ServiceLifecycle TestSupport"),
-  tests("Products/TernHummingbirdTests", "TernHummingbird TernTesting Tern TernServices RouterClient HTTPTypes Hummingbird"),
+  tests(
+    "Products/TernHummingbirdTests",
+    "TernHummingbird TernTesting Tern TernServices TernIndex TestSupport RouterClient HTTPTypes Hummingbird NIOCore ServiceLifecycle"),
   tests(
     "Products/TernConsoleTests",
     "TernConsole Tern TernDrivers TernEngine TernNode TernQuorum TernServices TernWeb "

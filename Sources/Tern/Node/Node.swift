@@ -20,8 +20,8 @@ internal import TernTLS
 /// node.stop()
 /// ```
 ///
-/// All methods may be called from any thread. ``read(database:fileID:line:_:)`` and ``write(database:fileID:line:_:)-q74t`` run on the caller's
-/// thread under the node's lock, which connections need too: keep closures short. Calling a method of the same node inside a closure throws
+/// All methods may be called from any thread, and closures run on the caller's. ``write(database:fileID:line:_:)-q74t`` holds the node's lock,
+/// which connections need too: keep its closure short. Calling a method of the same node inside a closure throws
 /// ``TernError/Code/reentrant``. Calling another node works, but two threads that nest two nodes in opposite orders deadlock.
 ///
 /// The node's own `get`, `withBytes`, `exists`, `hget`, `zscore` and `contains` run in parallel, as long as writes and requests of clients
