@@ -45,6 +45,10 @@ import Testing
     }
   }
 
+  private func watch(_ node: Node, render: (Int) -> Void) async throws {
+    for try await open in node.observe({ db in try db.count(of: Ticket.where(\.state == .open)) }) { render(open) }
+  }
+
   @Test func `the article on collections works`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
