@@ -6,6 +6,7 @@ internal import TernReplication
 final class Holding: NodePart {
   private let replicas: ReplicaConnections
   let failedTransactions: FailedTransactions
+  let plainReads: PlainReads
   /// Replies that depend on log bytes after this offset are held. `.max` unless `appendfsync always` or a quorum is used.
   @exclusivity(unchecked) var releasedOffset: Int64 = .max
   /// The end of the latest write that was answered before its commit.
@@ -24,6 +25,7 @@ final class Holding: NodePart {
   init(_ replicas: ReplicaConnections) {
     self.replicas = replicas
     failedTransactions = FailedTransactions(replicas.engine, replicas.effects)
+    plainReads = PlainReads(replicas.engine, replicas.effects)
     super.init(replicas.engine, replicas.effects)
   }
 
@@ -56,6 +58,17 @@ final class Holding: NodePart {
   }
 
   // MARK: holding
+
+  /// Precedes `holdOutput` on a leader with a lease. Reads that have seen no uncommitted change then only wait for earlier replies.
+  func exemptReads(_ inputs: UnsafeMutableBufferPointer<Engine.Input>, _ changes: RecentChanges) {
+    var woken: Set<Int64>?
+    for input in inputs where input.session.hasOnlyRead && input.session.hasTouchedData && !input.session.isAsynchronous {
+      guard plainReads.isCommitted(input, upTo: releasedOffset, changes) else { continue }
+      // The output of such a session may begin with the reply to an earlier input, such as XREAD BLOCK.
+      if woken == nil { woken = Set(engine.sessions.touched.lazy.filter(\.hasTouchedData).map(\.id)) }
+      if woken?.contains(input.session.id) == false { input.session.forgetCommands() }
+    }
+  }
 
   /// Holds output that depends on a part of the log that is not durable yet. Returns whether a reply waits for an entry that is still to be
   /// written.

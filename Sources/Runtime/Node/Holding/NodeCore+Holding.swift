@@ -32,6 +32,8 @@ extension NodeCore {
     let skipsReads: Bool = quorum?.plants.has(.answersReadsAtOnce) ?? false
     let unawaitedEnd: Int64 = holding.unawaitedEnd
     defer { if holding.unawaitedEnd != unawaitedEnd { snapshotEvents.standingChanged() } }
+    // A new leader's `releasedOffset` precedes all changes until its marker is committed.
+    if let inputs, leads, dataEnd > holding.releasedOffset, !lacksLease(clock) { holding.exemptReads(inputs, program.snapshots.changes) }
     if holding.holdOutput(inputs, written: dataEnd, lacksLease: lacksLease(clock), skipsReads: skipsReads, clock) { askForBarrier(clock) }
   }
 

@@ -5,7 +5,7 @@ package import TernEngine
 ///     REPLCONF TERN-FROM run number                      ◀─ +OK scripts digest: see `Origin` and `ScriptSharing`
 ///     REPLCONF TERN-RELAY                                ◀─ +OK programs
 ///     REPLCONF TERN-READ                                 ◀─ [position, epoch, end of the data, end of the log, time] or [noPosition]
-///     REPLCONF TERN-COMMITTED                            ◀─ [committed, epoch, commit offset, required offset, time], or [committed]
+///     REPLCONF TERN-COMMITTED                            ◀─ [committed, epoch, commit offset, required offset, time, end of the data]
 ///     REPLCONF TERN-RUN client database flags user address bytes…
 ///                                                        ◀─ [output, client, database, bytes] …, [retry, client] or [lost, client]
 ///     REPLCONF TERN-POSITION                             ◀─ [history, offset]: within the bytes of a program's TERN-RUN
@@ -47,7 +47,7 @@ package final class Relay: NodePart {
     case superseded
     /// A program's call has not run, for the reason that follows.
     case refused
-    /// It has no further fields if the leader lacks its lease.
+    /// It has no further fields if the leader lacks its lease. Earlier releases omit the end of the data.
     case committed
     /// A `ScriptChange`.
     case script

@@ -12,13 +12,18 @@ extension RelayFollower {
   }
 
   /// - Parameter number: reads a field of the frame
-  func takeCommitReport(isEmpty: Bool, _ number: (Int) throws(RESPReplyParser.Malformed) -> Int64, _ link: RelayLink)
+  func takeCommitReport(fieldCount: Int, _ number: (Int) throws(RESPReplyParser.Malformed) -> Int64, _ link: RelayLink)
     throws(RESPReplyParser.Malformed)
   {
     guard link.phase == .ready else { return }
     var required: Int64?
-    if !isEmpty, follows(epoch: UInt64(try number(1)), link) { required = try number(3) }
-    guard let askedAt: Int64 = snapshots.takeAnswer(required: required), required != nil else { return }
+    var end: (offset: Int64, time: Int64)?
+    if fieldCount > 1, follows(epoch: UInt64(try number(1)), link) {
+      required = try number(3)
+      if fieldCount > 5 { end = (try number(5), try number(4)) } else { link.questions.leaderNamesDataEnd = false }
+    }
+    let askedAt: Int64? = snapshots.takeAnswer(required: required) ?? takePlainAnswer(dataEnd: end, link)
+    guard let askedAt, required != nil else { return }
     takeLeaderTime(try number(4), askedAt: askedAt)
     confirm(upTo: try number(2))
   }

@@ -65,7 +65,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   var current: RelayLink? { links.last.flatMap { $0.phase == .retired ? nil : $0 } }
   /// The log is known to be committed up to here.
   var committed: Int64 { max(confirmed, member.quorum?.following.knownCommit ?? -1) }
-  private var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset ?? .min > committed }
+  var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset ?? .min > committed }
   private var holdsMessages: Bool { !holding.queue.isEmpty && !member.leads && !member.isMixed }
   var isBusy: Bool {
     !links.isEmpty || !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || awaitsCommit || member.isConnectedToPrimary
@@ -112,9 +112,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     if let link = current {
       while let batch = link.catchingUp.first, batch.offset <= engine.log.endOffset || plants(.readsBehindLeader) {
         link.catchingUp.removeFirst()
-        program.freshAt = batch.askedAt
-        for session in batch.readers { replay(session, with: .confirmed) }
-        counts.reads += batch.readers.count
+        program.freshAt = max(program.freshAt ?? .min, batch.askedAt)
+        for session in batch.readers { runReads(of: session, since: batch.leaderTime, link) }
       }
     }
     var sessions: [Session] = waiting
@@ -207,25 +206,12 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   // MARK: reads
 
-  /// One question is open at a time. All reads that arrive meanwhile share the next.
-  private func askPosition(_ link: RelayLink) {
-    guard link.question == nil, member.isConnectedToPrimary else { return }
-    let readers: [Session] = waiting.filter { $0.deferral?.kind == .read }
-    guard !readers.isEmpty || awaitsCommit else { return }
-    waiting.removeAll { $0.deferral?.kind == .read }
-    link.question = (readers, steadyTime)
-    link.output += RESPCommand.encode("REPLCONF", "TERN-READ")
-  }
-
-  /// - Parameters:
-  ///   - dataEnd: the log is committed up to here
-  ///   - logEnd: and has only beats from there to here
-  private func takePosition(epoch: UInt64, dataEnd: Int64, logEnd: Int64, _ link: RelayLink) {
-    guard let question = link.question else { return }
-    link.question = nil
-    guard follows(epoch: epoch, link) else { return waiting += question.readers }
-    confirm(upTo: logEnd)
-    if !question.readers.isEmpty { link.catchingUp.append((dataEnd, question.readers, question.at)) }
+  private func runReads(of session: Session, since leaderTime: Int64?, _ link: RelayLink) {
+    if let leaderTime, meetsExpiry(session, since: leaderTime) { return awaitPosition([session], on: link) }
+    counts.reads += 1
+    let isFinal: Bool = avoidsUncommitted(session)
+    replay(session, with: .confirmed)
+    if isFinal, !session.gates.contains(.blocked) { session.deferral?.stretches.removeAll(keepingCapacity: true) }
   }
 
   func follows(epoch: UInt64, _ link: RelayLink) -> Bool {
@@ -278,7 +264,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     let timeout: Int64 = timeout(at: clock)
     if let link = current,
       !member.isConnectedToPrimary && !member.isSyncing || link.stream != member.streamLink
-        || clock - min(link.question?.at ?? clock, snapshots.waitingSince ?? clock) > timeout
+        || clock - min(link.questions.waitingSince ?? clock, snapshots.waitingSince ?? clock) > timeout
     {
       retire(link)
     }
@@ -309,8 +295,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     opensAt = (urgent: clock + 10, idle: clock + (link.phase == .ready ? 10 : 1000))
     link.phase = .retired
     confirmed = -1
-    waiting += (link.question?.readers ?? []) + link.catchingUp.flatMap(\.readers)
-    (link.question, link.catchingUp) = (nil, [])
+    waiting += link.questions.readers + link.catchingUp.flatMap(\.readers)
+    link.questions = ReadQuestions()
+    link.catchingUp = []
     snapshots.failQuestions()
     for id in link.clients.keys { if let session = engine.sessions[id] { loseWatches(of: session) } }
     subscribers.end(committed: committed)
@@ -322,7 +309,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   }
 
   func flush() {
-    if let link = current, link.phase == .ready { askPosition(link) }
+    if let link = current, link.phase == .ready { askQuestions(on: link) }
     // A retired link still reports clients that have gone.
     for link in links where !link.output.isEmpty {
       effects.append(.peer(.send(link: .relay(link.id), link.output)))
@@ -400,9 +387,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     if kind != .superseded, kind != .retry, kind != .script { link.silence = RelayLink.Silence() }
     switch kind {
     case .position:
-      if fields.count > 4, let question = link.question { takeLeaderTime(try number(4), askedAt: question.at) }
+      if fields.count > 4, let question = link.questions.position { takeLeaderTime(try number(4), askedAt: question.at) }
       takePosition(epoch: UInt64(try number(1)), dataEnd: try number(2), logEnd: try number(3), link)
-    case .committed: try takeCommitReport(isEmpty: fields.count == 1, number, link)
+    case .committed: try takeCommitReport(fieldCount: fields.count, number, link)
     case .pong:
       guard link.phase == .ready else { return }
       takeLeaderTime(try number(3), askedAt: try number(2))

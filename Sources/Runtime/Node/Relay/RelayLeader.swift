@@ -6,6 +6,7 @@ protocol LeaderContext: AnyObject {
   var now: Int64 { get }
   var leads: Bool { get }
   var position: HistoryPosition { get }
+  var dataEnd: Int64 { get }
   var isStopping: Bool { get }
   var diskRefusal: CommandError? { get }
   var program: EmbeddingProgram { get }
@@ -89,7 +90,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
         member.confirmPosition { [unowned self, time = member.now] position, isCommitted in
           send(isCommitted ? .position : .noPosition, position + [time], to: carrier)
         }
-      case .committed: send(.committed, member.snapshotEvents.commitReport.map { $0 + [member.now] } ?? [], to: carrier)
+      case .committed: send(.committed, member.snapshotEvents.commitReport.map { $0 + [member.now, member.dataEnd] } ?? [], to: carrier)
       case .end(let client):
         requests.removeAll { if case .run(let run) = $0.request { run.client == client && $0.carrier === carrier } else { false } }
         carrier.users[client] = nil

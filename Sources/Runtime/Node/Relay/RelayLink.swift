@@ -85,10 +85,9 @@ final class RelayLink {
   var silence: Silence = Silence()
   var parser: RESPReplyParser = RESPReplyParser(limits: .trusted)
   var output: [UInt8] = []
-  /// The readers for which the position was asked, and when; nil if no question is open.
-  var question: (readers: [Session], at: Int64)?
-  /// Readers that wait until the log has reached the position.
-  var catchingUp: [(offset: Int64, readers: [Session], askedAt: Int64)] = []
+  var questions: ReadQuestions = ReadQuestions()
+  /// Readers that wait until the log has reached the position. Only `PlainReads` have the time at which the leader named it.
+  var catchingUp: [(offset: Int64, readers: [Session], askedAt: Int64, leaderTime: Int64?)] = []
   var runs: [Int64: Run] = [:]
   /// The clients for which the leader keeps a session, with the `User.limits` that it knows.
   var clients: [Int64: [UInt8]] = [:]

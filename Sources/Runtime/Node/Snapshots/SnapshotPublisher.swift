@@ -240,11 +240,16 @@ package final class SnapshotPublisher: NodePart {
   var waitingSince: Int64? { questions.first?.askedAt }
 
   func expectAnswer(_ completion: @escaping Completion) {
-    counts.asked += 1
-    questions.append(Question(number: counts.asked, askedAt: steadyTime, completion: completion))
+    questions.append(Question(number: countQuestion(), askedAt: steadyTime, completion: completion))
   }
 
-  /// The relay's answer to the next question. Returns when that was asked; nil if a `BusyLease` has served it. `publish` must follow.
+  /// Returns the number of a new question. Those for clients' reads count too, although they need no snapshot.
+  func countQuestion() -> Int64 {
+    counts.asked += 1
+    return counts.asked
+  }
+
+  /// The relay's answer to the next question. Returns when that was asked; nil if no read of a snapshot awaits it. `publish` must follow.
   ///
   /// - Parameter required: nil if the leader cannot tell
   func takeAnswer(required: Int64?) -> Int64? {

@@ -70,6 +70,7 @@ final class SharedUsers: NodePart {
 
   private func apply(_ changes: [UserChange], caller: Session?) {
     engine.dirty += 1
+    node.program.snapshots.changes.usersChanged()
     guard !changes.contains(.revertAll) else { return replaceTable(by: UserTable(changes)) }
     table.apply(changes)
     overrides.apply(table, to: changes.compactMap(\.name), skipsSteps: false, caller: caller)
@@ -134,7 +135,7 @@ extension SharedUsers: UserAuthority {
     guard let link: RelayLink = node.relay?.follower.current, link.phase == .ready, node.isConnectedToPrimary,
       !engine.gates.contains(.paused)
     else { return false }
-    let waited: Int64 = (link.catchingUp.first?.askedAt ?? link.question?.at).map { steadyTime - $0 } ?? 0
+    let waited: Int64 = (link.catchingUp.first?.askedAt ?? link.questions.waitingSince).map { steadyTime - $0 } ?? 0
     return max(waited, Int64(link.silence.ticks) * Relay.tickMilliseconds) < Self.silenceMillisecondsMax
   }
 
