@@ -12,6 +12,13 @@ package final class KeyWatch {
     case copies
   }
 
+  /// The data on which the closure runs.
+  private enum Source {
+    case engine
+    case snapshot(ReadTrace)
+    case copies(CopyCoverage)
+  }
+
   let purpose: Purpose
   /// The keys that were used as records, unless the purpose is a footprint. A partitioned one has no bucket while it is absent.
   private(set) var records: [Bytes: (schema: any PlacedSchema, bucket: Int?)] = [:]
@@ -36,10 +43,14 @@ package final class KeyWatch {
   var ranges: RangeReads?
   /// Set during a rehearsal for a leader that takes batches.
   var ids: RehearsedIDs?
-  /// Set while the closure runs on copies.
-  private(set) var coverage: CopyCoverage?
-  /// Set during a read of a snapshot. It keeps the keys, unless slots are checked.
-  @exclusivity(unchecked) var trace: ReadTrace?
+  @exclusivity(unchecked) private var source: Source = .engine
+
+  var coverage: CopyCoverage? { if case .copies(let coverage) = source { coverage } else { nil } }
+  /// It keeps the keys, unless slots are checked.
+  var trace: ReadTrace? {
+    get { if case .snapshot(let trace) = source { trace } else { nil } }
+    set { source = newValue.map(Source.snapshot) ?? .engine }
+  }
 
   package init() { purpose = .footprint }
 
@@ -47,7 +58,7 @@ package final class KeyWatch {
 
   init(_ coverage: CopyCoverage) {
     purpose = .copies
-    self.coverage = coverage
+    source = .copies(coverage)
   }
 
   func note(obstacle: @autoclosure () -> String, isAboutSlots: Bool = false) {
