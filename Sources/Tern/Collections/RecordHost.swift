@@ -73,12 +73,12 @@ struct NodeRecordHost: RecordHost {
     node.host.withCore { declare($0.engine) }
   }
 
-  func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value { try node.read(body) }
+  func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value { try node.read(line: 0, body) }
 
   nonisolated(nonsending) func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value)
     async throws -> Value
   {
-    try await node.read(consistency, body)
+    try await node.read(consistency, line: 0, body)
   }
 
   var reads: any ReadHost { node.reads }

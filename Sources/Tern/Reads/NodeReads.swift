@@ -26,7 +26,8 @@ final class NodeReads: ReadHost {
   private var admitsCaller: Bool { host.isServing && !host.isInUse(by: HostThread.current) }
 
   func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws {
-    let slot: Int? = host.gate.beginReading(HostThread.current)
+    // The conditions of a collection's own queries may call the node.
+    let slot: Int? = site.line == 0 ? nil : host.gate.beginReading(HostThread.current)
     defer { host.gate.endReading(slot) }
     try closures.checkingOwnData("read", site, body)
   }

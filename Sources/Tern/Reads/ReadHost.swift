@@ -23,6 +23,7 @@ package struct ReadTarget: Sendable {
   /// The cancellation of its task interrupts it.
   var isAwaited: Bool = true
 
+  /// - Parameter site: has line 0 for a closure of Tern's own
   package init(database: Int = 0, site: CallSite = CallSite("Tern/", 0)) {
     self.database = database
     self.site = site
