@@ -1,4 +1,6 @@
 internal import TernEngine
+internal import TernQuorum
+internal import TernReplication
 
 /// Asks the leader which snapshot the program may read. Unlike TERN-READ, that does not wait for the writes that are under way.
 extension RelayFollower {
@@ -8,6 +10,7 @@ extension RelayFollower {
   func askForSnapshot(_ completion: @escaping SnapshotPublisher.Completion) {
     guard canAskForSnapshot, snapshots.isPublishing, let link: RelayLink = current else { return completion(nil) }
     snapshots.expectAnswer(completion)
+    counts.reads += 1
     effects.append(.peer(.send(link: .relay(link.id), Relay.commitQuestion)))
   }
 
@@ -19,7 +22,7 @@ extension RelayFollower {
     var required: Int64?
     var end: (offset: Int64, time: Int64)?
     if fieldCount > 1, follows(epoch: UInt64(try number(1)), link) {
-      required = try number(3)
+      required = plants(.readsBehindLeader) ? 0 : try number(3)
       if fieldCount > 5 { end = (try number(5), try number(4)) } else { link.questions.leaderNamesDataEnd = false }
     }
     let askedAt: Int64? = snapshots.takeAnswer(required: required) ?? takePlainAnswer(dataEnd: end, link)

@@ -53,7 +53,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private var confirmed: Int64 = -1
   /// Messages for the embedding program wait until the log is committed up to here.
   var awaitedOffset: Int64?
-  private(set) var counts: (reads: Int, forwards: Int) = (0, 0)
+  var counts: (reads: Int, forwards: Int) = (0, 0)
 
   init(_ member: Member, _ holding: Holding) {
     (self.member, self.holding) = (member, holding)
