@@ -130,6 +130,7 @@ extension Node {
       }
       return (place, snapshot ? (core.engine.takeSnapshot(), core.engine.snapshotContext) : nil)
     }
+    if position == nil { commands.commits.state.openOutcomes.add() }
     let taken = opened.1.map { Snapshot(self, $0.0, $0.1) }
     let reader = ChangeReader(
       self, feed: opened.0.feed, start: opened.0.start, skip: position?.skipped ?? 0, pattern: pattern == "*" ? nil : pattern.array,

@@ -88,6 +88,7 @@ extension Leader: MessageSource {
     try Task.checkCancellation()
     if try await node.whenUnlocked({ node.host.withCore { $0.engine.relocation != nil } }) { try await node.successor.review(staying) }
     try await node.whenUnlocked { try node.enterCoreTyped(refuses: false) { core in core.program.subscriptions.add(inbox) } }
+    node.commands.commits.state.openOutcomes.add()
     let waiter: Int? = node.waiters.addBlocked { core in
       // The main loop may not have passed on the last messages yet.
       core.deliverMessages()

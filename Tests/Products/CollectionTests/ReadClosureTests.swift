@@ -1,5 +1,7 @@
 import Foundation
 import TernDrivers
+import TernEngine
+import TernNode
 import TernTesting
 import TestSupport
 import Testing
@@ -137,5 +139,22 @@ import VirtualClock
       )
     }
     #expect(found == ([2, 2], [2, nil], true))
+  }
+
+  @Test func `a read after the start of a feed shows the writes that the feed lacks`() async throws {
+    let trio = try await VirtualTrio()
+    let number = try await trio.leader()
+    let leader = try #require(trio[number])
+    try await leader.read(.leader) { _ in }
+    // Paused followers acknowledge nothing.
+    for node in trio.all where node !== leader {
+      node.host.withCore { $0.engine.startPause(.client, until: $0.now + 100, allCommands: false) }
+    }
+    let write = Task { try await leader.leader.set("k", 1) }
+    while try leader.read({ !$0.exists("k") }) { await Task.yield() }
+    _ = try leader.changes()
+    #expect(try await leader.read(.leader) { $0.exists("k") })
+    _ = try await write.value
+    await trio.stopAll()
   }
 }
