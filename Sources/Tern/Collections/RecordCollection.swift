@@ -143,7 +143,22 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// - Throws: as above; ``TernError/Code/stale``.
   public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
     if let stored: RecordSnapshot.Stored = try settled(consistency)?.find(id, schema) { return try stored.record(id, schema) }
-    return try await withStore { try await $0.records([id], consistency) }[0]
+    return try await read(id, consistency)
+  }
+
+  /// Apart, since the sizes of its values would be looked up for each call of `get`.
+  @inline(never)
+  private nonisolated(nonsending) func read(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
+    // A follower's usual way. The store would add five asynchronous calls.
+    if case .node(let leader, _) = backend, try unswitchedQueue != nil {
+      do {
+        return try await leader.node.read(consistency, line: 0) { db in
+          db.exemptCall(of: schema)
+          return try db.record(id, schema)
+        }
+      } catch let error as TernError where error.isRedirection {}
+    }
+    return try await get([id], consistency)[0]
   }
 
   /// The records, as fresh as asked for. On a Redis Cluster each is read at its own moment.

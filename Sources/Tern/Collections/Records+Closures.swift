@@ -17,9 +17,9 @@ extension Reader {
     return records
   }
 
-  private borrowing func record<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws -> Value? {
-    if let trace, slotWatch == nil, trace.snapshot?.published.pause == nil,
-      let stored: RecordSnapshot.Stored = try trace.snapshot?.find(id, schema, trace)
+  borrowing func record<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws -> Value? {
+    if let trace, slotWatch == nil, let snapshot: RecordSnapshot = trace.snapshot, snapshot.published.pause == nil,
+      let stored: RecordSnapshot.Stored = try snapshot.find(id, schema, trace)
     {
       try trace.proceed(after: 1)
       return try stored.record(id, schema)
@@ -76,7 +76,12 @@ extension Reader {
 
   borrowing func schema<Value>() throws(TernError) -> RecordSchema<Value> {
     guard database.index == 0 else { throw .collectionOutsideDatabase0 }
+    let type = ObjectIdentifier(Value.self)
+    if let known: AnyObject = trace?.schemas.first(where: { $0.type == type })?.schema {
+      return unsafeDowncast(known, to: RecordSchema<Value>.self)
+    }
     try types?.claim(Value.collectionName, as: .collection, for: Value.self)
+    trace?.schemas.append((type, RecordSchema<Value>.shared))
     return .shared
   }
 

@@ -15,7 +15,8 @@ final class Observer: @unchecked Sendable {
   typealias Body = (borrowing Reader, _ changed: ByteStrings?) throws -> Void
 
   private struct Run {
-    let mark: ChangeLog.Mark
+    /// Until the footprint is watched. The node logs its changes while it has a snapshot.
+    var snapshot: PublishedSnapshot?
     let position: HistoryPosition
     var report: ReadReport
   }
@@ -60,7 +61,7 @@ final class Observer: @unchecked Sendable {
       case .run(let snapshot, let position, let changed):
         let reads: any ReadHost = try Node.result(reads)
         let report: ReadReport = reads.context.evaluate(snapshot, target, ReadNeeds(footprint: true), on: reads) { try body($0, changed) }
-        run = Run(mark: snapshot.mark, position: position, report: report)
+        run = Run(snapshot: snapshot, position: position, report: report)
       case .deliver(let error):
         if let error { throw error }
         isOutdated = false
@@ -109,16 +110,17 @@ final class Observer: @unchecked Sendable {
   /// Returns nil if there is no run, or a failover has undone it.
   private func conclude(_ pending: inout Run?, _ core: NodeCore, _ context: ReadContext) -> Step? {
     guard var run: Run = pending.take() else { return nil }
+    let mark: ChangeLog.Mark? = run.snapshot.take()?.mark
     core.program.snapshots.releaseReturned()
     if (run.report.error as? TernError)?.code == .loading {
       core.engine.derived.build(steps: 1)
       return .wait(nil)
     }
-    if let footprint: ReadFootprint = run.report.footprint.take(), footprint != watch.footprint {
+    if let mark, let footprint: ReadFootprint = run.report.footprint.take(), footprint != watch.footprint {
       context.watches.set(watch, footprint)
       // The watch has compared the changes since the snapshot with the former footprint.
       _ = watch.takeChanges()
-      let missed: ChangeSet = context.changes.changes(from: run.mark, to: core.program.snapshots.changes.end)
+      let missed: ChangeSet = context.changes.changes(from: mark, to: core.program.snapshots.changes.end)
       if footprint.isTouched(by: missed), !ReadPlants.has(.watchesLate) { watch.note(nil) }
     }
     guard let isCommitted: Bool = core.hasCommitted(run.position) else { return nil }

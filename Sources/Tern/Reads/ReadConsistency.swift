@@ -43,10 +43,22 @@ extension Node {
     _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
-    var value: Value?
+    // An optional of a generic type would take a sixth of a short read.
+    let room: UnsafeMutablePointer<Value> = .allocate(capacity: 1)
+    var isFilled: Bool = false
+    defer {
+      if isFilled { room.deinitialize(count: 1) }
+      room.deallocate()
+    }
+    func run(_ db: borrowing Reader) throws {
+      if exchange(&isFilled, with: false) { room.deinitialize(count: 1) }
+      room.initialize(to: try body(db))
+      isFilled = true
+    }
     var call: ReadCall = reads.begin(consistency, within: limit, ReadTarget(database: database, site: CallSite(fileID, line)))
-    if try !reads.finishAtOnce(&call, { value = try body($0) }) { try await reads.finish(&call, on: self) { value = try body($0) } }
-    return try Node.result(value)
+    if try !reads.finishAtOnce(&call, run) { try await reads.finish(&call, on: self, run) }
+    guard exchange(&isFilled, with: false) else { throw Self.notRunning }
+    return room.move()
   }
 
   /// Returns when the signal is set, the node stops or the task is cancelled.

@@ -22,6 +22,9 @@ final class ReadTrace: @unchecked Sendable {
   @exclusivity(unchecked) var configured: Engine?
   @exclusivity(unchecked) private var target: ReadTarget = ReadTarget()
   @exclusivity(unchecked) private var needs: ReadNeeds = ReadNeeds()
+  @exclusivity(unchecked) private var notesKeys: Bool = false
+  /// The record types that the node has accepted. Looking them up again would make the threads share two locks.
+  @exclusivity(unchecked) var schemas: [(type: ObjectIdentifier, schema: AnyObject)] = []
 
   init(like snapshot: TernEngine.Snapshot, _ context: ReadContext) {
     self.context = context
@@ -33,16 +36,13 @@ final class ReadTrace: @unchecked Sendable {
   }
 
   /// Whether the keys of a command must be found.
-  var wantsKeys: Bool {
-    guard footprint == nil, names == nil, watch === ownWatch else { return true }
-    guard needs.expiredKeys, let tree: KeyTree = snapshot?.published.data.databases[target.database] else { return false }
-    return tree.expiryCount > 0 || snapshot?.published.data.holdsFieldExpiries == true
-  }
+  var wantsKeys: Bool { notesKeys || watch !== ownWatch }
 
   func begin(_ snapshot: RecordSnapshot, _ target: ReadTarget, _ needs: ReadNeeds, on host: any ReadHost) {
     viewer.show(snapshot.published.data, at: snapshot.now)
     if needs.footprint { footprint = ReadFootprint() }
     if context.board.countsAccesses || snapshot.published.pause?.announcesMisses == true { names = [] }
+    notesKeys = needs.footprint || names != nil || needs.expiredKeys && snapshot.published.hasExpiries
     self.snapshot = snapshot
     self.target = target
     self.needs = needs
@@ -64,7 +64,7 @@ final class ReadTrace: @unchecked Sendable {
   }
 
   func note(_ key: UnsafeRawBufferPointer) {
-    guard let published: PublishedSnapshot = snapshot?.published, let now: Int64 = snapshot?.now else { return }
+    guard notesKeys, let published: PublishedSnapshot = snapshot?.published, let now: Int64 = snapshot?.now else { return }
     footprint?.keys.insert(published.data.reader(of: 0).hash.of(key))
     if names?.count ?? .max < Self.namesMax { names?.append(Array(key)) }
     if needs.expiredKeys, SnapshotViewer.hasExpired(key, in: published.data, database: target.database, at: now) { notes.noteExpired(key) }

@@ -31,12 +31,15 @@ package final class PublishedSnapshot: Sendable {
   package let mark: ChangeLog.Mark
   /// Set if it was taken for one read, while publishing was paused.
   package let pause: Pause?
+  /// Some key or field has a lifetime.
+  package let hasExpiries: Bool
   /// The first place at which the log had these data.
   let start: Place
   private let returns: Returns
 
   init(_ data: Snapshot, at start: Place, _ mark: ChangeLog.Mark, during pause: Pause?, _ returns: Returns) {
     self.data = data
+    hasExpiries = data.databases.contains { $0.expiryCount > 0 } || data.holdsFieldExpiries
     self.start = start
     self.mark = mark
     self.pause = pause

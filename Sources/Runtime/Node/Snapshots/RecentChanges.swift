@@ -56,6 +56,14 @@ package final class RecentChanges: NodePart {
     boundaries.append((engine.log.endOffset, end))
   }
 
+  /// In place of `seal`, without a quorum and without a snapshot. Then nobody has a mark of the log.
+  func passToObserver() {
+    let recorder: ChangeRecorder = engine.derived.changes
+    if !recorder.pending.isEmpty { observer?(recorder.pending) }
+    recorder.removeAll()
+    keys = nil
+  }
+
   /// Earlier offsets mean nothing in the new log.
   func logWasReplaced() {
     boundaries = []

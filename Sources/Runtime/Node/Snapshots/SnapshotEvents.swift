@@ -31,7 +31,7 @@ package struct SnapshotEvents {
   @inline(never)
   func eventEnded() {
     guard !node.offersQuorum else { return }
-    if publisher.isIdle, SnapshotSource(node.engine).isAtRest { return publisher.changes.seal(awaitsCommit: false) }
+    if publisher.isIdle, SnapshotSource(node.engine).isAtRest { return publisher.changes.passToObserver() }
     logGrew()
     // Replaced values would otherwise count against the memory limit of the next write.
     if publisher.isPublishing { publisher.releaseReturned() }
