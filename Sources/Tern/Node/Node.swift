@@ -222,7 +222,7 @@ public final class Node: Service, Sendable {
 
   /// Stops the node as SHUTDOWN does: gives replicas time to catch up (`shutdown-timeout`), saves according to the persistence settings,
   /// and closes everything. Blocks until that is done. Inside a closure of the node it returns at once, and the node stops after the
-  /// closure. A second call waits as well.
+  /// closure. A second call waits as well. Without ``prepareToStop()``, the cluster expects this directory back, as with `tern-keep-seat yes`.
   ///
   /// Writes that were already sent get their answer, or throw ``TernError/Code/outcomeUnknown`` if no leader gives it within four seconds.
   /// All other calls throw ``TernError/Code/notRunning``.
@@ -244,6 +244,7 @@ public final class Node: Service, Sendable {
     case .idle: ending.ended.finish()
     case .running where !ending.ended.isFinished:
       commands.commits.drain()
+      if !ending.notice.isGiven { host.withoutLongScripts { Leaving($0).keepSeat() } }
       ending.request(now: false)
     case .running, .stopped: break
     }
@@ -274,7 +275,10 @@ public final class Node: Service, Sendable {
       await withGracefulShutdownHandler {
         await ending.ended.value
       } onGracefulShutdown: { [self] in
-        host.elsewhere { [self] in stop() }
+        host.elsewhere { [self] in
+          prepareToStop()
+          stop()
+        }
       }
     } onCancel: { [self] in
       ending.isRequested.store(true, ordering: .relaxed)

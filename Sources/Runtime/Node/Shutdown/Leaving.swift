@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 
 /// The time between the notice of a stop and the shutdown. The program's other services still need the node, and the process may be killed
 /// before they end. So the node gives away its duties now, and goes on serving.
@@ -17,6 +18,9 @@ package struct Leaving {
     node.coordination?.nextStep = .min
     node.afterEvent()
   }
+
+  /// For a stop without a notice. No platform is removing the instance, so its directory stays (rule 18).
+  package func keepSeat() { node.coordination?.coordinator.settings.instance.keepsSeat = true }
 
   /// Where the members elect, the coordinator moves the leadership and the seat.
   func tick() {
