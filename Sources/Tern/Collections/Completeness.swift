@@ -41,7 +41,9 @@ extension Engine {
 extension Reader {
   borrowing func checkFirstSync() throws(TernError) {
     guard let trace else { return try database.engine.checkFirstSync() }
-    if trace.snapshot?.published.pause?.awaitsFirstSync == true { throw .awaitsFirstSync }
+    guard trace.snapshot?.published.pause?.awaitsFirstSync == true else { return }
+    noteIncompleteData()
+    throw .awaitsFirstSync
   }
 }
 

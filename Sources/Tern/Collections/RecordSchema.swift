@@ -301,7 +301,12 @@ final class RecordSchema<Value: Record>: NamedSchema {
   /// The indexes in a closure's engine, which may be incomplete.
   func indexes(in db: borrowing Reader) throws(TernError) -> IndexView {
     if let problem { throw problem }
-    guard var view: IndexView = IndexView(db.database.engine, where: { $0.schema === self }) else { throw noIndexes }
+    guard var view: IndexView = IndexView(db.database.engine, where: { $0.schema === self }) else {
+      // The program may declare the collection later.
+      if db.trace != nil { db.direct.watch?.hasUnnamedKeys = true }
+      throw noIndexes
+    }
+    if view.progress != nil { db.noteIncompleteData() }
     if view.isEmpty { try db.checkFirstSync() }
     view.notes = db.trace?.notes
     view.reads = db.direct.watch?.ranges

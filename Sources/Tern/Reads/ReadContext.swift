@@ -17,6 +17,7 @@ struct ReadReport {
   var footprint: ReadFootprint?
   var expired: [[UInt8]] = []
   var isInterrupted: Bool = false
+  var isPremature: Bool = false
 }
 
 /// What the reads of one node share. It runs their closures on snapshots, on any thread and without the node's lock.

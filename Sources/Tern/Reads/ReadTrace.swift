@@ -23,6 +23,8 @@ final class ReadTrace: @unchecked Sendable {
   @exclusivity(unchecked) private var target: ReadTarget = ReadTarget()
   @exclusivity(unchecked) private var needs: ReadNeeds = ReadNeeds()
   @exclusivity(unchecked) private var notesKeys: Bool = false
+  /// The closure has met an incomplete index or missing data, whatever it has done with the error.
+  @exclusivity(unchecked) var isPremature: Bool = false
   /// The record types that the node has accepted. Looking them up again would make the threads share two locks.
   @exclusivity(unchecked) var schemas: [(type: ObjectIdentifier, schema: AnyObject)] = []
 
@@ -78,6 +80,7 @@ final class ReadTrace: @unchecked Sendable {
   func end() -> ReadReport {
     var report = ReadReport(
       footprint: footprint.take(), expired: needs.expiredKeys ? notes.expired : [], isInterrupted: notes.isInterrupted)
+    report.isPremature = exchange(&isPremature, with: false)
     if needs.footprint, let watch {
       report.footprint?.ranges = watch.ranges.take()?.all ?? []
       report.footprint?.isUnbounded = watch.hasUnnamedKeys
@@ -119,4 +122,7 @@ extension Reader {
 
   /// Throws if a result may be incomplete for that reason.
   package borrowing func checkInterruption() throws(TernError) { try trace?.proceed(after: 0) }
+
+  /// An observer must try again, even if its closure catches the error.
+  package borrowing func noteIncompleteData() { trace?.isPremature = true }
 }

@@ -1,5 +1,6 @@
 import TernDrivers
 import TernIndex
+import TernTesting
 import TestSupport
 import Testing
 
@@ -72,5 +73,13 @@ import Testing
       return number / 10
     }
     #expect(try await tens.removingDuplicates().prefix(3).reduce([]) { $0 + [$1] } == [0, 1, 2])
+  }
+
+  @Test func `it waits for an index even if its closure ignores the error`() async throws {
+    let cluster = SimulatedCluster(seed: 1, instances: 3)
+    try await cluster.transaction { db in for id in 1...3000 { try db.insert(Ticket(id: id)) } }
+    _ = cluster.collection(Ticket.self)
+    let counts = cluster.observe { (try? $0.count(of: Ticket.where(.all))) ?? -1 }
+    #expect(try await counts.first { _ in true } == 3000)
   }
 }
