@@ -5,7 +5,7 @@ internal import TernNode
 extension ReadTrace {
   private enum Place {
     case viewer
-    /// The snapshot, with the node's settings and scripts.
+    /// It needs the node's settings, scripts or the variables of its libraries.
     case configured
     /// The command is about the node's present state, or is refused there with the usual error.
     case node
@@ -20,14 +20,16 @@ extension ReadTrace {
     try proceed(after: 8)
     let watch: KeyWatch? = wantsKeys ? watch : nil
     do {
-      return try route(request) { try request.run($0, database: database, mayWrite: false, watch: watch, inClosure: true) }
+      let place: Place = place(of: request)
+      if place == .configured, let reply: Reply = try runOnNodeIfUnchanged(request, database: database, watch) { return reply }
+      return try route(request, to: place) { try request.run($0, database: database, mayWrite: false, watch: watch, inClosure: true) }
     } catch {
       throw error as? TernError ?? (error as? CommandError).map { TernError($0) } ?? TernError(.other, "\(error)")
     }
   }
 
-  private func route(_ request: KeyspaceRequest, _ run: (Engine) throws -> Reply) throws -> Reply {
-    switch place(of: request) {
+  private func route(_ request: KeyspaceRequest, to place: Place, _ run: (Engine) throws -> Reply) throws -> Reply {
+    switch place {
     case .viewer:
       // Only the node can complete a search index.
       do { return try run(viewer.engine) } catch let error as TernError where error.serverCode == "TRYAGAIN" && request.isSearch {}
@@ -35,6 +37,27 @@ extension ReadTrace {
     case .node: break
     }
     return try Node.result(host).withNode { core, now in try core.transact(writes: false, isUndoable: false, now: now, run) }
+  }
+
+  /// Returns nil if the command has read a key that has changed since the snapshot. A change copies the entry.
+  private func runOnNodeIfUnchanged(_ request: KeyspaceRequest, database: Int, _ watch: KeyWatch?) throws -> Reply? {
+    let data: TernEngine.Snapshot = try Node.result(snapshot).published.data
+    let used = KeyWatch(.slotCheck)
+    let outcome: Result<Reply, any Error>? = try Node.result(host).withNode { core, now in
+      try core.transact(writes: false, isUndoable: false, now: now) { engine in
+        let outcome = Result<Reply, any Error> {
+          try request.run(engine, database: database, mayWrite: false, watch: used, inClosure: true)
+        }
+        // A script can select any database.
+        func isUnchanged(_ key: Bytes) -> Bool {
+          data.databases.indices.allSatisfy { engine.database($0).peek(key) == key.array.withUnsafeBytes(data.reader(of: $0).entry) }
+        }
+        return SnapshotSource(engine).isCurrent(data) || !used.hasUnnamedKeys && used.keys.allSatisfy(isUnchanged) ? outcome : nil
+      }
+    }
+    for key in used.keys { key.array.withUnsafeBytes { watch?.note($0) } }
+    if used.hasUnnamedKeys { watch?.noteAllKeys() }
+    return try outcome?.get()
   }
 
   private func place(of request: KeyspaceRequest) -> Place {

@@ -157,4 +157,15 @@ import VirtualClock
     _ = try await write.value
     await trio.stopAll()
   }
+
+  @Test func `a script keeps the moment of its closure, and stays in the cache of the node`() throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    try node.set("k", "old")
+    let reply = try node.read { db in
+      elsewhere { try node.set("k", "new") }
+      return try db.command("EVAL_RO", "return redis.call('GET', 'k')", 0)
+    }
+    #expect(try reply.string == "old" && node.command("INFO", "memory").string?.contains("number_of_cached_scripts:1") == true)
+  }
 }
