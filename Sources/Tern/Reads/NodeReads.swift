@@ -112,7 +112,7 @@ final class NodeReads: ReadHost {
 
   // MARK: the shortest reads
 
-  /// For a write, which is no reason to go on publishing.
+  /// For a write, which does not keep the publisher active.
   var newest: RecordSnapshot? {
     guard admitsCaller, closures.slotCheck == .off else { return nil }
     return context.board.newest.map { RecordSnapshot($0, on: context.board, now: wallTime, isLocal: false) }

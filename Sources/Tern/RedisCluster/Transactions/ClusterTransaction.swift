@@ -11,7 +11,7 @@ internal import TernSharding
 struct ClusterTransaction {
   private typealias Place = SlotCommit.Place
 
-  /// The task has to wait for its turn. In a busy pool, each of its steps would then delay those behind it.
+  /// The task has to wait for its turn. In a busy pool, each of its steps would then delay the later transactions.
   private struct MustLeavePool: Error {}
 
   private let cluster: RedisClusterKeyspace
