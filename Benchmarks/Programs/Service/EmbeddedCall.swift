@@ -5,7 +5,7 @@ import TernServices
 enum EmbeddedCall: String {
   case closure, session, limiter, miss
 
-  func measure<Item: IndexedTicket>(_ run: Run, of type: Item.Type, node: Node, services: Services) async throws -> Answer {
+  func measure<Item: IndexedTicket>(_ run: TimedRun, of type: Item.Type, node: Node, services: Services) async throws -> Answer {
     let body: @Sendable (_ random: Int) async throws -> Void
     switch self {
     case .closure:
@@ -21,7 +21,7 @@ enum EmbeddedCall: String {
       let cache = services.cache("wallets", of: Wallet.self, lifetime: .seconds(600))
       body = { random in _ = try await cache.value(for: "\(random)") { Wallet(id: random) } }
     }
-    let call: Run.Call = { random in
+    let call: TimedRun.Call = { random in
       try await body(.random(in: 0..<1 << 48, using: &random))
       return false
     }

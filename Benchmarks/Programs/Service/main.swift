@@ -25,7 +25,7 @@ func serveEmbedded<Item: IndexedTicket>(_ type: Item.Type, file: String?) throws
   try serve { _, isLinearizable in
     isLinearizable ? linearizable : local
   } ownOrders: { order, tally in
-    if let run = Run(order, tally: tally), let call = EmbeddedCall(rawValue: run.name) {
+    if let run = TimedRun(order, tally: tally), let call = EmbeddedCall(rawValue: run.name) {
       return try await call.measure(run, of: Item.self, node: node, services: services)
     }
     let store = CheckedStore(store: linearizable, tally: tally, isLinearizable: true)

@@ -17,7 +17,7 @@ struct Answer: Encodable {
   var gets: [Int: Int] = [:], updates: [Int: Int] = [:], batches: Int = 0
   var error: String?
 
-  mutating func add(_ timings: Run.Timings) {
+  mutating func add(_ timings: TimedRun.Timings) {
     operations += timings.operationCount
     for time in timings.all { all[Self.bucket(of: time), default: 0] += 1 }
     for time in timings.hottestUpdates { hottest[Self.bucket(of: time), default: 0] += 1 }
@@ -53,7 +53,9 @@ func answer<Store: TicketStore>(_ order: [Substring], tally: Tally, store: Store
   case ["load"]: try await load(store(0, true))
   case ["audit"]: try await checked(task: 0, isLinearizable: true).audit()
   default:
-    guard let run = Run(order, tally: tally), let mix = Mix(rawValue: run.name) else { throw Failure(reason: "the order is not valid") }
+    guard let run = TimedRun(order, tally: tally), let mix = Mix(rawValue: run.name) else {
+      throw Failure(reason: "the order is not valid")
+    }
     return try await run.measure { task in
       let own: CheckedStore<Store> = checked(task: task, isLinearizable: run.isLinearizable)
       return { try await mix.call(on: own, using: &$0) }

@@ -1,5 +1,5 @@
 /// One measurement on one instance, from the order `NAME TASKS SECONDS LINEARIZABLE [PACE]`. Half a second of warm-up precedes it.
-struct Run: Sendable {
+struct TimedRun: Sendable {
   /// Returns whether it has updated the hottest record.
   typealias Call = @Sendable (inout Mix.Generator) async throws -> Bool
 

@@ -1,1 +1,0 @@
-../../Programs/Service/Shared/Run.swift

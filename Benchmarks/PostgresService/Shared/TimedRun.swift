@@ -1,0 +1,1 @@
+../../Programs/Service/Shared/TimedRun.swift
