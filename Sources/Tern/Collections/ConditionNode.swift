@@ -4,6 +4,10 @@ internal import TernIndex
 enum ConditionNode: Sendable {
   /// One of the field's values is in the ranges.
   case field(RecordField, ValueRanges)
+  /// It becomes a `field` before the query runs: see `resolved(in:)`.
+  case subquery(RecordField, SubquerySource)
+  /// Only around the nodes that `negated` cannot turn into others.
+  indirect case not(ConditionNode)
   case all([ConditionNode])
   case any([ConditionNode])
   /// `name` is for the log. The closure gets the address of a record.
@@ -39,11 +43,12 @@ enum ConditionNode: Sendable {
     case .field(let field, let ranges) where !field.isArray: .field(field, ranges.complement)
     case .all(let parts): .joining(parts.map(\.negated), all: false)
     case .any(let parts): .joining(parts.map(\.negated), all: true)
-    case .field, .test: .test(name: "not \(shape)") { !holds(at: $0) }
+    case .not(let node): node
+    case .field, .subquery, .test: .not(self)
     }
   }
 
-  /// `Value` must be the type of the `RecordCondition`.
+  /// `Value` must be the type of the `RecordCondition`, and its subqueries must be resolved.
   func holds<Value: Record>(for record: Value) -> Bool { withUnsafePointer(to: record) { holds(at: $0) } }
 
   private func holds(at record: UnsafeRawPointer) -> Bool {
@@ -54,6 +59,8 @@ enum ConditionNode: Sendable {
       return encoder.values.intersects(ranges)
     case .all(let parts): return parts.allSatisfy { $0.holds(at: record) }
     case .any(let parts): return parts.contains { $0.holds(at: record) }
+    case .not(let node): return !node.holds(at: record)
+    case .subquery: return false
     case .test(_, let test): return test(record)
     }
   }
@@ -66,14 +73,15 @@ enum ConditionNode: Sendable {
     case .any(let parts):
       let lists: [[[UInt8]]] = parts.compactMap { $0.values(of: wanted) }
       return lists.count == parts.count ? Array(lists.joined()) : nil
-    case .test: return nil
+    case .subquery, .not, .test: return nil
     }
   }
 
   /// The fields without the values, which are users' data: `owner and (state or tags)`.
   var shape: String {
     switch self {
-    case .field(let field, _): field.name
+    case .field(let field, _), .subquery(let field, _): field.name
+    case .not(let node): "not " + node.shape
     case .all(let parts): parts.map(\.shape).joined(separator: " and ")
     case .any(let parts): "(" + parts.map(\.shape).joined(separator: " or ") + ")"
     case .test(let name, _): name

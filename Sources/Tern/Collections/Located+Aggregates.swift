@@ -24,7 +24,7 @@ extension RecordSelecting {
   public func count<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line) throws
     -> [Field: Int]
   {
-    try aggregate(fileID, line) { try $0.counts(by: field) }
+    try aggregate(fileID, line) { try $0.counts(by: Column(field)) }
   }
 
   @_documentation(visibility: internal)
@@ -53,11 +53,12 @@ extension RecordSelecting {
     try aggregate(fileID, line) { try $0.extreme(field, .descending) } ?? nil
   }
 
-  private func aggregate<Result>(
+  func aggregate<Result>(
     _ fileID: StaticString, _ line: UInt, _ make: (RecordQuery<Value>) throws -> RecordAggregate<Value, Result>
   ) throws -> Result {
     let selection: RecordSelection<Value> = self.where(.all)
     selection.collection.noteLocalRead(fileID, line)
-    return try selection.collection.search(try make(selection.query).search)
+    let aggregate: RecordAggregate<Value, Result> = try make(selection.query)
+    return try selection.collection.run(aggregate.query, aggregate.search)
   }
 }

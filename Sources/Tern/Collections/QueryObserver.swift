@@ -46,7 +46,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
 
   nonisolated(nonsending) func next(in records: ClusterRecords) async throws -> LiveQuery<Value>.Update? {
     var observer: ClusterObserver<Value> =
-      remote.take().flatMap { $0.cluster === records.cluster ? $0 : nil } ?? ClusterObserver(search, limit: limit, records)
+      try remote.take().flatMap { $0.cluster === records.cluster ? $0 : nil } ?? ClusterObserver(search, limit: limit, records)
     defer { remote = observer }
     self.observer = Observer()
     while true {
@@ -57,38 +57,29 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
   nonisolated(nonsending) func next(on host: any RecordHost) async throws -> LiveQuery<Value>.Update? {
     remote = nil
     var result: Evaluation = ([], nil)
-    while try await observer.next(
-      on: host, { db, ids in result = try db.search(search.schema) { view, _ in try evaluate(after: ids, in: view) } })
-    {
+    while try await observer.next(on: host, { result = try evaluate(after: $1, in: $0) }) {
       if let update: Update = try deliver(result.rows, changed: result.changed) { return update }
     }
     return nil
   }
 
-  private func evaluate(after ids: ByteStrings?, in watched: IndexView) throws -> Evaluation {
-    var view: IndexView = watched
-    view.reads = nil
-    let plan: Plan = search.plan(limit: limit, in: view)
-    let result: Evaluation
-    // If a record leaves a full result, only the index knows which one follows.
-    if let changed: Set<[UInt8]> = ids.map({ ids in Set((0..<ids.count).map { ids[$0] }) }),
-      shown?.count != limit || !changed.contains(where: { shownByID[$0] != nil })
-    {
-      result = apply(changed, in: view)
-    } else {
-      result = (try rows(of: plan, in: view), nil)
+  private func evaluate(after ids: ByteStrings?, in db: borrowing Reader) throws -> Evaluation {
+    db.exemptCall(of: search.schema)
+    return try db.run(search, needing: .all) { resolved, view in
+      let run = SearchRun(resolved, in: view)
+      // If a record leaves a full result, only the index knows which one follows. A subquery can change any row.
+      guard !search.hasSubqueries, let changed: Set<[UInt8]> = ids.map({ ids in Set((0..<ids.count).map { ids[$0] }) }),
+        shown?.count != limit || !changed.contains(where: { shownByID[$0] != nil })
+      else { return (try rows(of: run), nil) }
+      let result: Evaluation = apply(changed, in: view)
+      run.query.noteFootprint(through: result.rows.count == limit ? result.rows.last?.sortKey : nil)
+      try search.checkResult(in: view)
+      return result
     }
-    // Records after the last of a full result do not matter.
-    let last: Row? = result.rows.count == limit ? result.rows.last : nil
-    for source in plan.sources { watched.reads?.note(view.set, last.map { source.part(.through, $0.sortKey) } ?? source) }
-    try search.checkResult(in: view)
-    return result
   }
 
-  private func rows(of plan: Plan, in view: IndexView) throws -> [Row] {
-    search.review(plan, limit: limit, in: view)
-    var budget: Int = .max
-    return try Node.result(search.rows(plan, limit: limit, after: nil, budget: &budget, in: view)).map { row in
+  private func rows(of run: SearchRun<Value>) throws -> [Row] {
+    try run.rows(limit: limit).map { row in
       if let known: Row = shownByID[row.id], known.json == row.json { return known }
       return Row(sortKey: row.sortKey, id: row.id, json: row.json, decoded: Row.Decoded(try search.record(in: row)))
     }

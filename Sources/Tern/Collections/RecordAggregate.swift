@@ -1,19 +1,43 @@
 internal import TernIndex
 
-/// A result that is computed from one field of a query's records.
+/// A result that is computed from a query's records.
 @_documentation(visibility: internal)
 public struct RecordAggregate<Value: Record, Result: Sendable>: Sendable {
   let query: RecordSearch<Value>
   let rows: RowsNeeded
-  let search: RecordCollection<Value>.Search<Result>
+  let search: RecordCollection<Value>.Run<Result>
   /// The same on a Redis Cluster.
-  let gather: @Sendable (ClusterRecords) async throws -> Result
+  let gather: @Sendable (ClusterSearch<Value>) async throws -> Result
 }
 
-/// A key path, which is immutable.
-private struct Path<Value, Field>: @unchecked Sendable { let path: KeyPath<Value, Field> }
-
 extension RecordQuery {
+  var unordered: RecordQuery { RecordQuery(condition: condition, skipsUnreadable: skipsUnreadable) }
+
+  /// Folds the matches into a state.
+  ///
+  /// - Parameter fromIndexes: returns false if the records must be decoded, and passed to `fromRecord`
+  private func folded<State: Sendable, Result>(
+    into start: State, fromIndexes: @escaping @Sendable (inout State, SearchRun<Value>) throws -> Bool,
+    fromRecord: @escaping @Sendable (inout State, Value) -> Void, finish: @escaping @Sendable (State) throws -> Result
+  ) throws(TernError) -> RecordAggregate<Value, Result> {
+    RecordAggregate(query: try RecordSearch(unordered, .shared), rows: .all) { search, view in
+      let run = SearchRun(search, in: view)
+      var state: State = start
+      if try !fromIndexes(&state, run) { try run.forEachRecord { fromRecord(&state, $1) } }
+      return try finish(state)
+    } gather: { search in
+      var state: State = start
+      try await search.forEach { fromRecord(&state, $0) }
+      return try finish(state)
+    }
+  }
+
+  private func withoutNil<Field: Indexable>(in field: KeyPath<Value, Field>) -> RecordQuery {
+    (Optional<Any>.none as? Field).map { self.where(field != $0) } ?? self
+  }
+
+  // MARK: sums
+
   func sum<Field: Summable>(_ field: KeyPath<Value, Field>) throws(TernError) -> RecordAggregate<Value, Field.Sum> {
     try total(field) { sum, _ in sum }
   }
@@ -26,68 +50,54 @@ extension RecordQuery {
   private func total<Field: Summable, Result>(
     _ field: KeyPath<Value, Field>, _ finish: @escaping @Sendable (Field.Sum, Int) -> Result
   ) throws(TernError) -> RecordAggregate<Value, Result> {
-    let search: RecordSearch<Value> = try search(by: field, .ascending, skipsNil: true)
-    let field: Path<Value, Field> = Path(path: field)
-    @Sendable func result(_ sum: Field.Sum?, _ count: Int) throws(TernError) -> Result {
-      finish(try Self.checked(sum, of: field.path), count)
+    let column = Column(field)
+    return try withoutNil(in: field).folded(into: Total<Field>()) { total, run in
+      try run.forEachRun(of: column) { total.add($0, times: $1) }
+    } fromRecord: { total, record in
+      for value in column.elements(record) { total.add(value) }
+    } finish: {
+      finish(try $0.sum(of: column), $0.count)
     }
-    return RecordAggregate(query: search, rows: .all) { view, budget in
-      var (sum, count): (Field.Sum?, Int) = (.zero, 0)
-      let isComplete: Bool = try search.forEachValue(of: field.path, budget: &budget, in: view) { value in
-        sum = sum.flatMap(value.added)
-        count += 1
-      }
-      return isComplete ? .some(try result(sum, count)) : .none
-    } gather: { records in
-      var (sum, count): (Field.Sum?, Int) = (.zero, 0)
-      try await ClusterSearch(search, records).forEach { record in
-        sum = sum.flatMap(record[keyPath: field.path].added)
-        count += 1
-      }
-      return try result(sum, count)
-    }
-  }
-
-  private static func checked<Field: Summable>(_ sum: Field.Sum?, of field: KeyPath<Value, Field>) throws(TernError) -> Field.Sum {
-    if let sum { return sum }
-    throw TernError(.notConvertible, "the sum of '\(RecordField(field).name)' in '\(Value.collectionName)' is out of range")
   }
 
   func sums<Field: Summable, Group: Indexable & Hashable>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>
   ) throws(TernError) -> RecordAggregate<Value, [Group: Field.Sum]> {
-    let search: RecordSearch<Value> = try RecordSearch(unordered, .shared)
-    let field: Path<Value, Field> = Path(path: field)
-    let group: Path<Value, Group> = Path(path: group)
-    // A sum is nil after an overflow.
-    @Sendable func add(_ record: Value, to sums: inout [Group: Field.Sum?]) {
-      let key: Group = record[keyPath: group.path]
-      sums.updateValue(sums[key, default: .zero].flatMap(record[keyPath: field.path].added), forKey: key)
-    }
-    return RecordAggregate(query: search, rows: .all) { view, budget in
-      var sums: [Group: Field.Sum?] = [:]
-      let isComplete: Bool = try search.forEachRecord(budget: &budget, in: view) { record in
-        add(record, to: &sums)
-        return true
-      }
-      return isComplete ? try sums.mapValues { try Self.checked($0, of: field.path) } : nil
-    } gather: { records in
-      var sums: [Group: Field.Sum?] = [:]
-      try await ClusterSearch(search, records).forEach { add($0, to: &sums) }
-      return try sums.mapValues { try Self.checked($0, of: field.path) }
+    let column = Column(field)
+    let group = Column(group)
+    return try folded(into: [Group: Total<Field>]()) { totals, run in
+      try run.forEachPair(of: group, column) { totals[$0, default: Total()].add($1) }
+    } fromRecord: { totals, record in
+      for (key, value) in zip(group.elements(record), column.elements(record)) { totals[key, default: Total()].add(value) }
+    } finish: {
+      try $0.mapValues { try $0.sum(of: column) }
     }
   }
 
-  func counts<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>) throws(TernError) -> RecordAggregate<Value, [Field: Int]> {
-    let search: RecordSearch<Value> = try search(by: field, .ascending, skipsNil: false)
-    let field: Path<Value, Field> = Path(path: field)
-    return RecordAggregate(query: search, rows: .all) { view, budget in
-      var counts: [Field: Int] = [:]
-      return try search.forEachValue(of: field.path, budget: &budget, in: view) { counts[$0, default: 0] += 1 } ? counts : nil
-    } gather: { records in
-      var counts: [Field: Int] = [:]
-      try await ClusterSearch(search, records).forEach { counts[$0[keyPath: field.path], default: 0] += 1 }
-      return counts
+  // MARK: groups
+
+  func counts<Element: Hashable>(by column: Column<Value, Element>) throws(TernError) -> RecordAggregate<Value, [Element: Int]> {
+    try groups(of: column) { $0 }
+  }
+
+  func distinct<Element: Hashable>(_ column: Column<Value, Element>) throws(TernError) -> RecordAggregate<Value, [Element]> {
+    try groups(of: column) { counts in
+      let elements: [Element] = Array(counts.keys)
+      let encodings: [[UInt8]] = elements.map { $0.indexEncoding }
+      try RawOrder.check([\Element.self])
+      return encodings.indices.sorted { encodings[$0].precedes(encodings[$1]) }.map { elements[$0] }
+    }
+  }
+
+  private func groups<Element: Hashable, Result>(
+    of column: Column<Value, Element>, finish: @escaping @Sendable ([Element: Int]) throws -> Result
+  ) throws(TernError) -> RecordAggregate<Value, Result> {
+    try folded(into: [Element: Int]()) { counts, run in
+      try run.forEachGroup(of: column) { counts[$0, default: 0] += $1 }
+    } fromRecord: { counts, record in
+      for element in Set(column.elements(record)) { counts[element, default: 0] += 1 }
+    } finish: {
+      try finish($0)
     }
   }
 
@@ -95,54 +105,33 @@ extension RecordQuery {
   func extreme<Field: Indexable>(
     _ field: KeyPath<Value, Field>, _ direction: RecordOrder
   ) throws(TernError) -> RecordAggregate<Value, Field?> {
-    let search: RecordSearch<Value> = try search(by: field, direction, skipsNil: true)
-    let field: Path<Value, Field> = Path(path: field)
-    return RecordAggregate(query: search, rows: .page(size: 1, after: nil)) { view, budget in
-      guard let found: FoundRows = try search.find(1, after: nil, budget: &budget, in: view) else { return nil }
-      return .some(try search.page(1, of: found).first?[keyPath: field.path])
-    } gather: { records in
-      try search.page(1, of: try await ClusterSearch(search, records).find(1, after: nil)).first?[keyPath: field.path]
+    let search: RecordSearch<Value> = try RecordSearch(withoutNil(in: field).unordered.order(by: field, direction), .shared)
+    let column = Column(field)
+    return RecordAggregate(query: search, rows: .page(size: 1, after: nil)) {
+      try $0.page(1, after: nil, in: $1).flatMap(column.elements).first
+    } gather: {
+      try search.page(1, of: try await $0.find(1, after: nil)).flatMap(column.elements).first
     }
-  }
-
-  /// The same records in the order of the field, so that an index with that field is preferred.
-  private func search<Field: Indexable>(
-    by field: KeyPath<Value, Field>, _ direction: RecordOrder, skipsNil: Bool
-  ) throws(TernError) -> RecordSearch<Value> {
-    var query: RecordQuery = unordered.order(by: field, direction)
-    if skipsNil, let null: Field = Optional<Any>.none as? Field { query = query.where(field != null) }
-    return try RecordSearch(query, .shared)
   }
 }
 
-extension RecordSearch {
-  /// Visits a field of each matching record, in no order. The search must be ordered by that field alone. If an index has that order, only
-  /// one record is decoded for each different value.
-  ///
-  /// - Returns: false if the budget is not enough
-  fileprivate func forEachValue<Field: Indexable>(
-    of field: KeyPath<Value, Field>, budget: inout Int, in view: IndexView, _ body: (Field) -> Void
-  ) throws(TernError) -> Bool {
-    let plan: Plan = plan(limit: .max, in: view)
-    review(plan, limit: .max, in: view)
-    let hasRuns: Bool = plan.isExact && schema.position(of: RecordField(field)) != SortField.id
-    var run: (bytes: [UInt8], value: Field)?
-    var seen: Set<[UInt8]> = []
-    for source in plan.sources where budget >= 0 {
-      walk(source, batch: .max, in: view) { hit in
-        budget -= 1 + hit.value.count >> 10
-        guard budget >= 0, !plan.mayRepeat || seen.insert(Array(hit.id)).inserted else { return budget >= 0 }
-        let bytes: Slice<RawBytes>? = hasRuns ? hit.sortKey?.dropLast(hit.id.count) : nil
-        if let run, let bytes, bytes.elementsEqual(run.bytes) {
-          body(run.value)
-        } else if let record: Value = match(hit.value) {
-          run = bytes.map { (Array($0), record[keyPath: field]) }
-          body(record[keyPath: field])
-        }
-        return true
-      }
+private struct Total<Field: Summable>: Sendable {
+  /// nil after an overflow.
+  private var sum: Field.Sum? = .zero
+  private(set) var count: Int = 0
+
+  mutating func add(_ value: Field, times: Int = 1) {
+    count += times
+    // Only integers give the same result by multiplication.
+    if times > 8, let old: Int = sum as? Int, let one: Int = value.added(to: .zero) as? Int {
+      sum = Int(exactly: Int128(old) + Int128(one) * Int128(times)) as? Field.Sum
+    } else {
+      for _ in 0..<times { sum = sum.flatMap(value.added) }
     }
-    try checkResult(in: view, isOrdered: false)
-    return budget >= 0
+  }
+
+  func sum<Value: Record>(of column: Column<Value, Field>) throws(TernError) -> Field.Sum {
+    if let sum { return sum }
+    throw TernError(.notConvertible, "the sum of '\(column.field.name)' in '\(Value.collectionName)' is out of range")
   }
 }

@@ -3,20 +3,35 @@ internal import TernIndex
 
 /// Runs searches of the indexes as reads. They never see an incomplete index.
 extension RecordCollection {
-  /// Returns nil if it needs more than the budget.
-  typealias Search<Result> = @Sendable (IndexView, _ budget: inout Int) throws -> Result?
+  /// Gets a search whose subqueries are resolved.
+  typealias Run<Result> = @Sendable (RecordSearch<Value>, IndexView) throws -> Result
 
-  /// Searches this instance's data.
-  ///
-  /// - Parameter isDiagnostic: the program does not need it on a Redis Cluster
-  func search<Result: Sendable>(isDiagnostic: Bool = false, _ search: Search<Result>) throws -> Result {
+  /// Runs a query on this instance's data.
+  func run<Result>(_ search: RecordSearch<Value>, _ body: Run<Result>) throws -> Result {
     try host.query { db in
-      db.exemptCall(of: schema, isSynchronous: !isDiagnostic)
-      return try db.search(schema, search)
+      db.exemptCall(of: schema, isSynchronous: true)
+      return try db.run(search, needing: .all, body)
     }
   }
 
-  nonisolated(nonsending) func search<Result: Sendable>(_ consistency: ReadConsistency, _ search: Search<Result>) async throws -> Result {
-    try await host.query(consistency) { try $0.search(schema, search) }
+  nonisolated(nonsending) func run<Result: Sendable>(_ search: RecordSearch<Value>, _ consistency: ReadConsistency, _ body: Run<Result>)
+    async throws -> Result
+  {
+    try await host.query(consistency) { db in
+      db.exemptCall(of: schema)
+      return try db.run(search, needing: .all, body)
+    }
+  }
+
+  /// A local read that the program does not need on a Redis Cluster.
+  func diagnose<Result>(_ body: (borrowing Reader) throws -> Result) throws -> Result {
+    try host.query { db in
+      db.exemptCall(of: schema)
+      return try body(db)
+    }
+  }
+
+  nonisolated(nonsending) func search(_ consistency: ReadConsistency, _ body: (IndexView) throws -> Void) async throws {
+    try await host.query(consistency) { try $0.search(schema, body) }
   }
 }

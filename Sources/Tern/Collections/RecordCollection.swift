@@ -263,7 +263,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// - Throws: as ``RecordSelection/count()``.
   public func problems() throws -> [TernError] {
     obstacles?.note("problems()", of: schema.layout.name, advice: "remove the call")
-    return try search(isDiagnostic: true) { [schema] view, budget in budget == .max ? try schema.problems(in: view).map(\.error) : nil }
+    return try diagnose { try $0.search(schema) { try schema.problems(in: $0).map(\.error) } }
   }
 }
 

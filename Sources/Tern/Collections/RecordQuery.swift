@@ -92,24 +92,3 @@ public struct RecordCursor: Hashable, Sendable, Codable, LosslessStringConvertib
     try container.encode(description)
   }
 }
-
-/// How a query finds its records: ``RecordSelection/explain(limit:)``.
-public struct RecordQueryPlan: Hashable, Sendable, CustomStringConvertible {
-  /// The indexes that it reads, as `(owner, opened)`. `(id)` is the one that every collection has.
-  public let indexes: [String]
-  /// The number of entries in the ranges of these indexes. It reads fewer if it has a limit, and does not sort.
-  public let entries: Int
-  /// No index narrows the search, so it may read every record.
-  public let scans: Bool
-  /// It decodes records to check a part of the condition.
-  public let filters: Bool
-  /// No index has its order, so it reads all entries in the ranges, even for one page.
-  public let sorts: Bool
-
-  /// `searches (state), 120 entries, then filters and sorts`
-  public var description: String {
-    let steps: [String] = (filters ? ["filters"] : []) + (sorts ? ["sorts"] : [])
-    return "\(scans ? "scans" : "searches") \(indexes.isEmpty ? "nothing" : indexes.joined(separator: " and ")), \(entries) entries"
-      + (steps.isEmpty ? "" : ", then " + steps.joined(separator: " and "))
-  }
-}

@@ -144,7 +144,7 @@ extension RecordSchema {
       query.skipsUnreadable = skipsUnreadable
       let search: RecordSearch<Value> = try RecordSearch(query, self)
       try db.cover(search, referringTo: target)
-      let rows: FoundRows = try db.search(self) { try search.find(.max, after: nil, budget: &$1, in: $0) }
+      let rows: FoundRows = try db.search(self) { try search.find(.max, after: nil, in: $0) }
       for record in try search.page(.max, of: rows).records {
         guard let key: Bytes = try reference.key(record), try reference.leads(from: key, to: target, in: db) else { continue }
         let id: Value.ID = record.id

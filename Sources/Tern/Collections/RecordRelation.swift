@@ -42,6 +42,26 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
     }
   }
 
+  /// The number of a query's results for each record: `.count { Comment.where(\.article == $0.id) }`.
+  public static func count<Target: Record>(_ query: @escaping @Sendable (Value) -> RecordQuery<Target>) -> RecordRelation
+  where Related == Int {
+    RecordRelation {
+      try $1.count(of: query($0))
+    } fetch: {
+      try await RecordSelection(collection: $1.collection(Target.self), query: query($0)).count(.leader)
+    }
+  }
+
+  /// Whether a query has a result, for each record: `.exists { Like.where(\.user == me && \.article == $0.id) }`.
+  public static func exists<Target: Record>(_ query: @escaping @Sendable (Value) -> RecordQuery<Target>) -> RecordRelation
+  where Related == Bool {
+    RecordRelation {
+      try $1.exists(query($0))
+    } fetch: {
+      try await RecordSelection(collection: $1.collection(Target.self), query: query($0).unordered).first(.leader) != nil
+    }
+  }
+
   /// Two relations at once.
   public static func both<First, Second>(_ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>) -> RecordRelation
   where Related == (First, Second) {
@@ -49,6 +69,29 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
       (try first.read($0, $1), try second.read($0, $1))
     } fetch: {
       (try await first.fetch($0, $1), try await second.fetch($0, $1))
+    }
+  }
+
+  /// Three relations at once.
+  public static func all<First, Second, Third>(
+    _ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>, _ third: RecordRelation<Value, Third>
+  ) -> RecordRelation where Related == (First, Second, Third) {
+    RecordRelation {
+      try (first.read($0, $1), second.read($0, $1), third.read($0, $1))
+    } fetch: {
+      try await (first.fetch($0, $1), second.fetch($0, $1), third.fetch($0, $1))
+    }
+  }
+
+  /// Four relations at once.
+  public static func all<First, Second, Third, Fourth>(
+    _ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>, _ third: RecordRelation<Value, Third>,
+    _ fourth: RecordRelation<Value, Fourth>
+  ) -> RecordRelation where Related == (First, Second, Third, Fourth) {
+    RecordRelation {
+      try (first.read($0, $1), second.read($0, $1), third.read($0, $1), fourth.read($0, $1))
+    } fetch: {
+      try await (first.fetch($0, $1), second.fetch($0, $1), third.fetch($0, $1), fourth.fetch($0, $1))
     }
   }
 }
@@ -96,8 +139,15 @@ extension RecordSelecting {
     _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
   ) async throws -> RelatedPage<Value, Related> {
     let selection: RecordSelection<Value> = self.where(.all)
-    return try await selection.collection.withStore {
-      try await $0.page(of: selection.query, size, after: cursor, including: relation, consistency)
+    let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
+    let wanted = RecordAggregate(query: search, rows: .page(size: size, after: cursor)) {
+      try $0.page(size, after: cursor, in: $1)
+    } gather: {
+      try search.page(size, of: try await $0.find(size, after: cursor))
     }
+    let found: (page: RecordPage<Value>, related: [Related]) = try await selection.collection.withStore {
+      try await $0.page(wanted, including: relation, consistency)
+    }
+    return RelatedPage(page: found.page, related: found.related)
   }
 }

@@ -82,7 +82,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
     let identities: [FieldIdentity] = fields.map(FieldIdentity.of)
     layout = DocumentLayout(
       name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format,
-      fields: zip(identities, fields).map { DocumentLayout.Field($0.name, isArray: $1.isArray) }, indexes: indexes,
+      fields: zip(identities, fields).map { DocumentLayout.Field($0.name, isArray: $1.isArray, format: $1.valueFormat) }, indexes: indexes,
       isEvictable: Value.isEvictable)
     computedTrees = indexes.indices.filter { indexes[$0].fields.contains { identities[$0].isDerived } }.map(DocumentLayout.tree)
     let types: [String] = identities.map { $0.stored.entries + $0.code }

@@ -3,22 +3,24 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
-/// Runs a query on the indexes of one moment.
+/// A query as the planner needs it, with its cursors. A `SearchRun` answers it on the indexes of one moment.
 ///
-/// The methods take a budget, which is the number of records that they may read. They return nil if it is not enough. The caller then
-/// repeats the search on a snapshot, without the lock.
+/// A budget is the number of records that a method may read under the lock. It returns nil if that is not enough, and RECORDS then repeats
+/// the search on a snapshot.
 final class RecordSearch<Value: Record>: Sendable {
   /// About a millisecond of decoding.
   static var lockedBudget: Int { 500 }
 
   let schema: RecordSchema<Value>
-  private let filters: [Filter]
-  private let shape: QueryShape
+  let filters: [Filter]
+  let shape: QueryShape
   // The parts of the query. To copy the whole would look up its type.
-  private let condition: ConditionNode
+  let condition: ConditionNode
   nonisolated(unsafe) private let compared: [AnyKeyPath]
   private let steps: [QueryShape.Step]
   let skipsUnreadable: Bool
+  /// Only the result of `resolved(in:)` can run.
+  let hasSubqueries: Bool
   /// Set once the search has met one: see StaleEntries.swift.
   let staleEntry: Mutex<TernError?> = Mutex(nil)
 
@@ -33,6 +35,27 @@ final class RecordSearch<Value: Record>: Sendable {
     skipsUnreadable = query.skipsUnreadable
     filters = Self.filters(condition, schema)
     shape = schema.shapes.shape(filters, steps, schema)
+    hasSubqueries = !condition.subqueries.isEmpty
+  }
+
+  /// It keeps the shape, so that cursors stay valid while the values of subqueries change.
+  init(_ search: RecordSearch, _ resolved: ConditionNode) {
+    schema = search.schema
+    condition = resolved
+    compared = search.compared
+    steps = search.steps
+    skipsUnreadable = search.skipsUnreadable
+    filters = Self.filters(resolved, schema)
+    shape = search.shape
+    hasSubqueries = false
+  }
+
+  /// The same search with the present values of its subqueries.
+  func resolved(in db: borrowing Reader) throws -> RecordSearch {
+    guard hasSubqueries else { return self }
+    // In a closure of the program, each query is checked by itself.
+    if db.direct.watch?.isExempt == true { db.direct.watch?.note(obstacle: TernError.noSubqueries(of: schema.layout.name).message) }
+    return RecordSearch(self, try condition.resolved(in: db))
   }
 
   private static func filters(_ condition: ConditionNode, _ schema: RecordSchema<Value>) -> [Filter] {
@@ -48,7 +71,10 @@ final class RecordSearch<Value: Record>: Sendable {
       let isComposedID: Bool = position == SortField.id && schema.layout.ids == .text && ranges.mayHaveUnicode
       return position == SortField.unindexed || isComposedID ? .opaque : .field(position, ranges)
     case .any(let branches): return .either(branches.map { filters($0, schema) })
-    case .all, .test: return .opaque
+    case .not(let node):
+      guard case .field(let position, let ranges) = filter(node, schema) else { return .opaque }
+      return .lacks(position, ranges)
+    case .all, .subquery, .test: return .opaque
     }
   }
 
@@ -60,7 +86,8 @@ final class RecordSearch<Value: Record>: Sendable {
 
   /// Throws if the index has turned out to disagree with the program's type.
   func checkEntries(isOrdered: Bool = true) throws(TernError) {
-    if !schema.computedTrees.isEmpty, let error: TernError = staleEntry.withLock({ $0 }) { throw error }
+    if hasSubqueries { throw .noSubqueries(of: schema.layout.name) }
+    if let error: TernError = staleEntry.withLock({ $0 }) { throw error }
     try RawOrder.check(isOrdered ? compared + steps.map(\.field.path) : compared)
   }
 
@@ -80,25 +107,18 @@ final class RecordSearch<Value: Record>: Sendable {
   }
 
   /// Logs a plan whose cost grows with the collection, and not with the result.
-  func review(_ plan: Plan, limit: Int, in view: IndexView) {
-    let sortsMany: Bool = !plan.isOrdered && limit < Self.lockedBudget && plan.entryCount(in: view) > Self.lockedBudget
-    guard plan.scans && (limit < .max || !plan.isExact) || sortsMany else { return }
+  func review(_ plan: IndexQuery, limit: Int, in view: IndexView) {
+    let sortsMany: Bool = plan.ordered.isEmpty && limit < Self.lockedBudget && plan.narrowest.count > Self.lockedBudget
+    guard plan.scans && (limit < .max || !plan.narrowest.plan.isExact) || sortsMany else { return }
     let by: String = shape.order.compactMap { $0?.name }.joined(separator: ", ")
     view.warn(
       "A query of '\(schema.layout.name)'" + (filters.isEmpty ? "" : " on \(condition.shape)") + (by.isEmpty ? "" : " ordered by \(by)")
         + (plan.scans ? " scans the collection" : " sorts all its matches for each page") + ": add an index to \(Value.self).indexes.")
   }
 
-  func explain(limit: Int, in view: IndexView) -> RecordQueryPlan {
-    let plan: Plan = plan(limit: limit, in: view)
-    return RecordQueryPlan(
-      indexes: plan.indexNames(schema.layout), entries: plan.entryCount(in: view), scans: plan.scans, filters: !plan.isExact,
-      sorts: !plan.isOrdered)
-  }
-
   // MARK: rows
 
-  private func sortKey(of record: Value, id: RawBytes) -> [UInt8] {
+  func sortKey(of record: Value, id: RawBytes) -> [UInt8] {
     var key: [UInt8] = []
     var encoder: IndexEncoder = IndexEncoder()
     for (field, sortField) in zip(shape.order, shape.sortFields) {
@@ -122,62 +142,30 @@ final class RecordSearch<Value: Record>: Sendable {
     return RecordRow(sortKey: sortKey(of: record, id: id), id: Array(id), json: Array(json), decoded: RecordRow.Decoded(record))
   }
 
-  /// The first `limit` rows after a sort key.
-  func rows(_ plan: Plan, limit: Int, after: [UInt8]?, budget: inout Int, in view: IndexView) -> [RecordRow]? {
+  /// Reads the JSON of the matches, and checks the result.
+  func rows(of matches: ArraySlice<SortedMatch>, _ reader: Candidate) throws(TernError) -> [RecordRow] {
+    let trees: [Int] = computedTrees()
     var rows: [RecordRow] = []
-    rows.reserveCapacity(min(limit, 64))
-    var needsSorting: Bool = plan.sources.count > 1 || !plan.isOrdered
-    for source in plan.sources {
-      var wanted: Int = source.isOrdered ? limit : .max
-      // All entries with the beginning of a cut one have to be read, as any of them may be the next.
-      var lastCut: [UInt8]?
-      walk(after.map { source.part(.after, $0) } ?? source, batch: plan.isExact ? wanted : .max, in: view) { hit in
-        guard wanted > 0 || hit.cut.map(Array.init) == lastCut else { return false }
-        lastCut = hit.cut.map(Array.init)
-        if lastCut != nil { needsSorting = true }
-        budget -= 1 + hit.value.count >> 10
-        guard budget >= 0 else { return false }
-        if plan.isExact, let key: RawBytes = hit.sortKey {
-          let sortKey: [UInt8] = source.isDescending ? key.map(~) : Array(key)
-          guard after?.precedes(sortKey) ?? true else { return true }
-          rows.append(RecordRow(sortKey: sortKey, id: Array(hit.id), json: Array(hit.value)))
-        } else {
-          guard let row: RecordRow = row(id: hit.id, json: hit.value), after?.precedes(row.sortKey) ?? true else { return true }
+    rows.reserveCapacity(matches.count)
+    for match in matches {
+      match.id.withUnsafeBytes { id in
+        reader.withDocument(of: id) { json in
+          var row = RecordRow(sortKey: match.sortKey, id: match.id, json: Array(json), decoded: match.decoded)
+          if row.decoded == nil, !trees.isEmpty {
+            row.decoded = record(id: id, json: json, verifying: trees, of: reader.view).map(RecordRow.Decoded.init)
+          }
           rows.append(row)
         }
-        if rows.count / 2 - 32 > limit { rows.sort(keeping: limit) }
-        wanted -= 1
-        return wanted > 0 || lastCut != nil
       }
-      guard budget >= 0 else { return nil }
     }
-    if needsSorting { rows.sort(keeping: limit) }
+    try checkResult(in: reader.view)
     return rows
   }
 
   func count(budget: inout Int, in view: IndexView) throws(TernError) -> Int? {
-    let count: Int? = uncheckedCount(budget: &budget, in: view)
-    try checkResult(in: view)
-    return count
-  }
-
-  private func uncheckedCount(budget: inout Int, in view: IndexView) -> Int? {
-    let plan: Plan = plan(limit: .max, isOrdered: false, in: view)
-    review(plan, limit: .max, in: view)
-    if let count: Int = view.count(plan, budget: &budget) {
-      verifySamples(of: plan, in: view)
-      return budget >= 0 ? count : nil
-    }
-    var count: Int = 0
-    var seen: Set<[UInt8]> = []
-    for source in plan.sources where budget >= 0 {
-      walk(source, batch: .max, in: view) { hit in
-        budget -= 1 + hit.value.count >> 10
-        let holds: Bool = plan.isExact || match(hit.value) != nil
-        if holds, !plan.mayRepeat || seen.insert(Array(hit.id)).inserted { count += 1 }
-        return budget >= 0
-      }
-    }
+    let run = SearchRun(self, budget: budget, in: view)
+    let count: Int = try run.count()
+    budget = run.query.meter.budget
     return budget >= 0 ? count : nil
   }
 
@@ -240,18 +228,19 @@ final class RecordSearch<Value: Record>: Sendable {
   func find(_ size: Int, after cursor: RecordCursor?, budget: inout Int, in view: IndexView) throws(TernError) -> FoundRows? {
     let (limit, after): (Int, [UInt8]?) = try start(size, after: cursor)
     if let id: [UInt8] = witness(of: cursor) { try check(cursor, witness: id, json: id.withUnsafeBytes(view.value)) }
-    let plan: Plan = plan(limit: limit, in: view)
-    review(plan, limit: limit, in: view)
-    let rows: [RecordRow]? = rows(plan, limit: limit, after: after, budget: &budget, in: view)
-    try checkResult(in: view)
-    return rows.map { FoundRows(rows: $0, unreadableCount: view.unreadableCount) }
+    let run = SearchRun(self, after: after, budget: budget, in: view)
+    let rows: [RecordRow] = try run.rows(limit: limit)
+    budget = run.query.meter.budget
+    return budget >= 0 ? FoundRows(rows: rows, unreadableCount: view.unreadableCount) : nil
   }
 
-  func page(_ size: Int, after cursor: RecordCursor?, in view: IndexView) throws(TernError) -> RecordPage<Value>? {
-    if let page: RecordPage<Value> = try pageInPlace(size, after: cursor, in: view) { return page }
+  func find(_ size: Int, after cursor: RecordCursor?, in view: IndexView) throws -> FoundRows {
     var budget: Int = .max
-    guard let found: FoundRows = try find(size, after: cursor, budget: &budget, in: view) else { return nil }
-    return try page(size, of: found, notes: view.notes)
+    return try Node.result(try find(size, after: cursor, budget: &budget, in: view))
+  }
+
+  func page(_ size: Int, after cursor: RecordCursor?, in view: IndexView) throws -> RecordPage<Value> {
+    try pageInPlace(size, after: cursor, in: view) ?? page(size, of: try find(size, after: cursor, in: view), notes: view.notes)
   }
 
   /// Decodes the records where they are stored, without rows. nil unless one range of an index has exactly the result, in its order.

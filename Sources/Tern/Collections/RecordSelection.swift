@@ -2,8 +2,8 @@ internal import TernIndex
 
 /// A query of a ``RecordCollection``. Nothing is read until one of its methods asks for a result.
 ///
-/// A query that reads more than a few hundred records continues on a snapshot, so that it delays nobody else. It never gets a partial
-/// answer. While the node builds the indexes, a query with a ``ReadConsistency`` waits, and one without may throw ``TernError/Code/loading``.
+/// A query reads a snapshot, so it delays nobody else. It never gets a partial answer. While the node builds the indexes, a query
+/// with a ``ReadConsistency`` waits, and one without may throw ``TernError/Code/loading``.
 public struct RecordSelection<Value: Record>: Sendable {
   let collection: RecordCollection<Value>
   /// The same for a closure or a snapshot.
@@ -46,7 +46,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   > {
     collection.noteLocalRead(fileID, line)
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try collection.search { view, _ in try search.page(size, after: cursor, in: view) }
+    return try collection.run(search) { try $0.page(size, after: cursor, in: $1) }
   }
 
   /// Up to `size` records, as fresh as asked for.
@@ -103,7 +103,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   public func count(fileID: StaticString = #fileID, line: UInt = #line) throws -> Int {
     collection.noteLocalRead(fileID, line)
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try collection.search { try search.count(budget: &$1, in: $0) }
+    return try collection.run(search) { try SearchRun($0, in: $1).count() }
   }
 
   /// The number of matching records, as fresh as asked for.
@@ -155,7 +155,16 @@ public struct RecordSelection<Value: Record>: Sendable {
   public func explain(limit: Int? = nil) throws -> RecordQueryPlan {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
     collection.obstacles?.note("explain()", of: Value.collectionName, advice: "remove the call")
-    return try collection.search(isDiagnostic: true) { view, _ in search.explain(limit: limit ?? .max, in: view) }
+    return try collection.diagnose { try search.explain(limit: limit ?? .max, in: $0) }
+  }
+
+  /// How a sum, a count by group or `distinct` would find the values of a field now.
+  ///
+  /// - Throws: as ``page(_:after:)``.
+  public func explain(selecting field: KeyPath<Value, some IndexField>) throws -> RecordQueryPlan {
+    let search: RecordSearch<Value> = try RecordSearch(query.unordered, collection.schema)
+    collection.obstacles?.note("explain()", of: Value.collectionName, advice: "remove the call")
+    return try collection.diagnose { try search.explain(limit: .max, selecting: RecordField(field), in: $0) }
   }
 
   /// The result, and again whenever it has changed: see ``LiveQuery``.

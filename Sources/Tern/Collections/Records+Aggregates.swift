@@ -11,7 +11,8 @@ extension RecordCollection: RecordSelecting {}
 extension RecordSelection: RecordSelecting {}
 
 extension RecordSelecting {
-  /// The sum of a field in this instance's data; 0 without records. O(n) for n matching records.
+  /// The sum of a field in this instance's data; 0 without records. It decodes no record if this field and those of the condition are
+  /// indexed.
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if it is out of range; as ``RecordSelection/page(_:after:)``.
   @_disfavoredOverload
@@ -45,7 +46,7 @@ extension RecordSelecting {
     try await aggregate(consistency) { try $0.average(field) }
   }
 
-  /// The number of records for each value of a field. O(n) for n matching records.
+  /// The number of records for each value of a field. O(log n) for each value if an index has the condition's fields, followed by this one.
   ///
   /// - Throws: as ``RecordSelection/page(_:after:)``.
   @_disfavoredOverload
@@ -57,7 +58,7 @@ extension RecordSelecting {
   public func count<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> [Field:
     Int]
   {
-    try await aggregate(consistency) { try $0.counts(by: field) }
+    try await aggregate(consistency) { try $0.counts(by: Column(field)) }
   }
 
   /// The least value of a field; nil without records. It costs as much as the first record in that order.
@@ -100,7 +101,7 @@ extension RecordSelecting {
     try await aggregate(consistency) { try $0.extreme(field, .descending) } ?? nil
   }
 
-  private func aggregate<Result>(
+  func aggregate<Result>(
     _ consistency: ReadConsistency, _ make: (RecordQuery<Value>) throws -> RecordAggregate<Value, Result>
   ) async throws -> Result {
     let selection: RecordSelection<Value> = self.where(.all)
@@ -120,9 +121,8 @@ extension Reader: RecordAggregating {
   /// Computes it in this database.
   @_documentation(visibility: internal)
   public borrowing func aggregate<Value, Result>(_ aggregate: RecordAggregate<Value, Result>) throws -> Result {
-    let schema: RecordSchema<Value> = try schema()
-    try cover(aggregate.query, aggregate.rows)
-    return try search(schema, aggregate.search)
+    let _: RecordSchema<Value> = try schema()
+    return try run(aggregate.query, needing: aggregate.rows, aggregate.search)
   }
 }
 
@@ -158,7 +158,7 @@ extension RecordAggregating where Self: ~Copyable {
   public borrowing func count<Value, Field: Indexable & Hashable>(by field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws
     -> [Field: Int]
   {
-    try aggregate(try query.counts(by: field))
+    try aggregate(try query.counts(by: Column(field)))
   }
 
   /// The least value of a field; nil without records.

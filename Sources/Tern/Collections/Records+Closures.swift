@@ -33,9 +33,7 @@ extension Reader {
   /// - Throws: ``TernError/Code/invalidQuery``, ``TernError/Code/noIndex``, ``TernError/Code/loading``; as there for a record that
   ///   cannot be read.
   public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
-    let query: RecordSearch<Value> = try RecordSearch(query, try schema())
-    try cover(query, .page(size: size, after: cursor))
-    return try search(query.schema) { view, _ in try query.page(size, after: cursor, in: view) }
+    try run(try RecordSearch(query, try schema()), needing: .page(size: size, after: cursor)) { try $0.page(size, after: cursor, in: $1) }
   }
 
   /// All matching records.
@@ -52,9 +50,9 @@ extension Reader {
   ///
   /// - Throws: as ``page(_:size:after:)``.
   public borrowing func count<Value>(of query: RecordQuery<Value>) throws -> Int {
-    let query: RecordSearch<Value> = try RecordSearch(query, try schema())
+    let query: RecordSearch<Value> = try RecordSearch(query, try schema()).resolved(in: self)
     let uncopied: Int = try cover(query, .count)
-    let count: Int = try search(query.schema) { try query.count(budget: &$1, in: $0) }
+    let count: Int = try search(query.schema) { try SearchRun(query, in: $0).count() }
     return count &+ uncopied
   }
 
@@ -62,16 +60,7 @@ extension Reader {
   ///
   /// - Throws: as ``page(_:size:after:)``.
   public borrowing func exists<Value>(_ query: RecordQuery<Value>) throws -> Bool {
-    let query: RecordSearch<Value> = try RecordSearch(query.unordered, try schema())
-    try cover(query, .page(size: 1, after: nil))
-    return try search(query.schema) { view, budget in
-      var isFound: Bool = false
-      _ = try query.forEachRecord(budget: &budget, in: view) { _ in
-        isFound = true
-        return false
-      }
-      return isFound
-    }
+    try run(try RecordSearch(query.unordered, try schema()), needing: .page(size: 1, after: nil)) { try SearchRun($0, in: $1).exists() }
   }
 
   borrowing func schema<Value>() throws(TernError) -> RecordSchema<Value> {
@@ -104,12 +93,23 @@ extension Reader {
     return values
   }
 
-  /// Runs a search without a limit.
-  borrowing func search<Value, Result>(_ schema: RecordSchema<Value>, _ search: (IndexView, inout Int) throws -> Result?) throws -> Result {
-    var budget: Int = .max
-    let result: Result? = try search(try schema.indexes(in: self).complete(), &budget)
+  /// Runs a search after its subqueries.
+  ///
+  /// - Parameter rows: the copies that it needs on a Redis Cluster
+  @inline(__always)
+  borrowing func run<Value, Result>(
+    _ search: RecordSearch<Value>, needing rows: RowsNeeded, _ body: (RecordSearch<Value>, IndexView) throws -> Result
+  ) throws -> Result {
+    let resolved: RecordSearch<Value> = try search.resolved(in: self)
+    try cover(resolved, rows)
+    return try self.search(search.schema) { try body(resolved, $0) }
+  }
+
+  /// Throws if the read was interrupted, which leaves the result incomplete.
+  borrowing func search<Value, Result>(_ schema: RecordSchema<Value>, _ search: (IndexView) throws -> Result) throws -> Result {
+    let result: Result = try search(try schema.indexes(in: self).complete())
     try trace?.proceed(after: 8)
-    return try Node.result(result)
+    return result
   }
 }
 

@@ -15,9 +15,13 @@ extension Reader {
     _ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>
   ) throws -> RelatedPage<Value, Related> {
     let page: RecordPage<Value> = try page(query, size: size, after: cursor)
+    return RelatedPage(page: page, related: try related(to: page, by: relation))
+  }
+
+  borrowing func related<Value, Related>(to page: some Collection<Value>, by relation: RecordRelation<Value, Related>) throws -> [Related] {
     var related: [Related] = []
     for record in page { related.append(try relation.read(record, self)) }
-    return RelatedPage(page: page, related: related)
+    return related
   }
 
   /// See ``RecordSelection/explain(limit:)``.
@@ -27,7 +31,7 @@ extension Reader {
     let query: RecordSearch<Value> = try RecordSearch(query, try schema())
     direct.watch?.note(obstacle: "a Redis Cluster cannot explain a query")
     guard direct.watch?.purpose != .copies else { throw query.schema.noIndexes }
-    return try search(query.schema) { view, _ in query.explain(limit: limit ?? .max, in: view) }
+    return try query.explain(limit: limit ?? .max, in: self)
   }
 }
 

@@ -47,17 +47,35 @@ extension RecordSearch {
     }
   }
 
-  func verifySamples(of plan: Plan, in view: IndexView) {
-    for var source in plan.sources.prefix(Self.sampleCount) where schema.computedTrees.contains(source.tree) {
+  /// The trees with a computed field that the condition, the order or the caller uses.
+  func computedTrees(with others: [Int] = []) -> [Int] {
+    guard !schema.computedTrees.isEmpty else { return [] }
+    let used: [Int] = filters.flatMap(\.fields) + shape.sortFields.map(\.field) + others
+    let derived: [Int] = used.filter { $0 >= 0 && FieldIdentity.of(schema.fields[$0]).isDerived }
+    return schema.computedTrees.filter {
+      schema.layout.indexes[$0 - DocumentLayout.tree(ofIndex: 0)].fields.contains(where: derived.contains)
+    }
+  }
+
+  func verifySamples(of plan: Plan, inTrees trees: [Int], of watched: IndexView) {
+    var view: IndexView = watched
+    view.reads = nil
+    for var source in plan.sources.prefix(Self.sampleCount) where !trees.isEmpty {
       for isDescending in [false, true] {
         source.isDescending = isDescending
         var left: Int = Self.sampleCount
-        walk(source, batch: left, in: view) { _ in
+        view.walk(source, batch: left) { hit in
           left -= 1
-          return left > 0
+          return record(id: hit.id, json: hit.value, verifying: trees, of: view) != nil && left > 0
         }
       }
     }
+  }
+
+  /// nil if its entries are stale, and `checkResult` then throws.
+  func record(id: RawBytes, json: RawBytes, verifying trees: [Int], of view: IndexView) -> Value? {
+    guard let record: Value = try? RecordJSON.decode(Value.self, from: json) else { return nil }
+    return trees.allSatisfy { verify(record, id: id, inTree: $0, of: view) } ? record : nil
   }
 
   /// Returns false if the record's entries are stale.
@@ -65,5 +83,12 @@ extension RecordSearch {
     guard let error: TernError = schema.staleEntry(of: record, id: id, inTrees: [tree], of: view) else { return true }
     staleEntry.withLock { $0 = error }
     return false
+  }
+
+  /// The record lacks a value that an index has for one of its fields.
+  func noteStale(_ id: RawBytes, field: Int) {
+    guard let index: Int = schema.layout.indexes.firstIndex(where: { $0.fields.contains(field) }) else { return }
+    let error: TernError = schema.staleIndex(inTree: DocumentLayout.tree(ofIndex: index), key: schema.layout.key(of: id))
+    staleEntry.withLock { $0 = error }
   }
 }

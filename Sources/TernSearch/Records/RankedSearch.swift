@@ -71,8 +71,9 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
       throw TernError(line: "\(NotLeading.indexing) the indexes of '\(records.layout.name)' are being built")
     }
     if !skipsUnreadable { try records.checkReadable(ordered) }
+    let condition: RecordCondition<Value>? = if let condition { try records.resolved(condition, in: db) } else { nil }
     do {
-      let hits: Hits = try hits(ordered, reader, limit)
+      let hits: Hits = try hits(meeting: condition, ordered, reader, limit)
       let scores: [Double] = hasText ? try hits.scores() : []
       let order: [Int] = hits.nearest == nil ? try hits.best(page.upperBound, scores) : Array(hits.slots.indices)
       var rows: [RankedRow] = []
@@ -88,7 +89,9 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
   }
 
   /// The ordered indexes answer the condition, unless it is cheaper to decode the few records that have the words.
-  private func hits(_ ordered: IndexView, _ reader: IndexReader, _ limit: WorkLimit) throws -> Hits {
+  private func hits(meeting condition: RecordCondition<Value>?, _ ordered: IndexView, _ reader: IndexReader, _ limit: WorkLimit) throws
+    -> Hits
+  {
     var (query, options): (Query, QueryOptions) = (query, QueryOptions())
     (options.scorer, options.prefixMin) = (.standardBM25, 1)
     query.nearest?.limit = .count(min(page.upperBound, max(1, reader.count)))

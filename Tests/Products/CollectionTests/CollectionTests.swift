@@ -165,7 +165,8 @@ private struct Close: CustomCommand {
     try node.fill(tickets: 700)
     func plan(_ selection: RecordSelection<Ticket>) throws -> String { try selection.explain(limit: 20).description }
     #expect(try plan(tickets.where(\.owner == "bob").order(by: \.opened, .descending)) == "searches (owner, opened), 70 entries")
-    #expect(try plan(tickets.where(\.state == .open && \.owner == "bob")) == "searches (owner, opened), 70 entries, then filters")
+    #expect(
+      try plan(tickets.where(\.state == .open && \.owner == "bob")) == "searches (owner, opened), 70 entries, then intersects with state")
     #expect(try plan(tickets.where(\.owner == "bob").order(by: \.cost)) == "searches (owner, opened), 70 entries, then sorts")
     #expect(
       try plan(tickets.where(\.owner == "bob" || .contains(\.tags, "a"))).hasPrefix("searches (owner, opened) and (tags), 70 entries"))

@@ -39,8 +39,11 @@ package struct DocumentLayout: Sendable {
     package let name: String
     /// It has any number of values. Each gets an index entry.
     package let isArray: Bool
+    /// nil for a type of the program, which may have any encoding.
+    let format: ValueFormat?
 
-    package init(_ name: String, isArray: Bool) {
+    package init(_ name: String, isArray: Bool, format: ValueFormat? = nil) {
+      self.format = format
       self.name = name
       self.isArray = isArray
     }

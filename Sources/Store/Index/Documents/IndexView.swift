@@ -207,35 +207,13 @@ package struct IndexView {
   package func noteAllDocuments() {
     reads?.note(set, tree: nil, .all)
     guard let notes, tree(IndexRoot.expiries).count > 0 else { return }
-    tree(IndexRoot.expiries).walk(ByteRange(lower: [], upper: Self.bound(after: keys.now))) { key in
+    tree(IndexRoot.expiries).walk(expiredRange) { key in
       set.layout.key(of: key.id(inTree: IndexRoot.expiries)).withUnsafeBytes(notes.noteExpired)
       return notes.expired.count < QueryNotes.expiredMax
     }
   }
 
-  /// The number of documents that a plan finds, from the trees' counts; nil if the plan needs their values for that.
-  ///
-  /// - Parameter budget: reduced by one for each expired document, which has to be subtracted
-  package func count(_ plan: Plan, budget: inout Int) -> Int? {
-    guard plan.isExact, !plan.mayRepeat else { return nil }
-    if let reads { for source in plan.sources { reads.note(set, tree: source.tree, source.range) } }
-    var count: Int = plan.sources.reduce(0) { $0 + tree($1.tree).count(in: $1.range) }
-    guard tree(IndexRoot.expiries).count > 0 else { return count }
-    tree(IndexRoot.expiries).walk(ByteRange(lower: [], upper: Self.bound(after: keys.now))) { key in
-      let id: RawBytes = key.id(inTree: IndexRoot.expiries)
-      var isCounted: Bool = plan.sources.contains { $0.tree == IndexRoot.documents && $0.range.contains(id) }
-      postings(of: id).forEach { posting in
-        posting.withKey(id) { key in
-          if plan.sources.contains(where: { $0.tree == posting.tree && $0.range.contains(key) }) { isCounted = true }
-        }
-      }
-      if isCounted {
-        count -= 1
-        if let notes { set.layout.key(of: id).withUnsafeBytes(notes.noteExpired) }
-      }
-      budget -= 1
-      return budget >= 0
-    }
-    return count
-  }
+  /// The entries of the documents that have expired, in the tree of expiries.
+  var expiredRange: ByteRange { ByteRange(lower: [], upper: Self.bound(after: keys.now)) }
+  var expiredCount: Int { tree(IndexRoot.expiries).count == 0 ? 0 : tree(IndexRoot.expiries).count(in: expiredRange) }
 }

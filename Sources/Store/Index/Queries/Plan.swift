@@ -2,10 +2,21 @@
 package enum Filter: Sendable {
   /// One of the field's values is in the ranges.
   case field(Int, ValueRanges)
+  /// None of an array's elements is in the ranges.
+  case lacks(Int, ValueRanges)
   /// One of the lists holds.
   case either([[Filter]])
   /// Only the document's value can tell.
   case opaque
+
+  /// The fields that it tests, with `SortField.unindexed` for each opaque part.
+  package var fields: [Int] {
+    switch self {
+    case .field(let field, _), .lacks(let field, _): [field]
+    case .either(let branches): branches.joined().flatMap(\.fields)
+    case .opaque: [SortField.unindexed]
+    }
+  }
 }
 
 /// A field of an order.
@@ -58,8 +69,8 @@ package struct Plan: Sendable {
   package enum Side { case after, through }
 
   package var sources: [Source] = []
-  /// All documents of the sources meet the condition.
-  package var isExact: Bool = true
+  /// The filters that documents of the sources may fail.
+  package var rest: [Filter] = []
   /// The sources may have a document more than once.
   package var mayRepeat: Bool = false
   /// The number of filters that the sources use.
@@ -67,7 +78,15 @@ package struct Plan: Sendable {
   /// No index narrows the search, so that the query may read all documents.
   package var scans: Bool = false
 
+  package var isExact: Bool { rest.isEmpty }
   package var isOrdered: Bool { sources.allSatisfy(\.isOrdered) }
+
+  /// See `Source.part`.
+  func part(_ side: Side, _ sortKey: [UInt8]) -> Plan {
+    var part: Plan = self
+    part.sources = sources.map { $0.part(side, sortKey) }
+    return part
+  }
 
   /// The number of entries in the sources. O(log n) for each.
   package func entryCount(in view: IndexView) -> Int { sources.reduce(0) { $0 + $1.entryCount(in: view) } }

@@ -1,10 +1,9 @@
-/// Chooses the indexes for a query.
+/// Lists the ways in which indexes can serve a query.
 ///
 /// An index serves the filters on its first fields, as long as they name single values, and then one with ranges. The id is the last field
-/// of every index, and the only one of the documents' tree. Among the indexes that serve, the planner takes the one that reads the fewest
-/// documents; the trees count their ranges exactly, so there are no statistics to keep.
+/// of every index, and the only one of the documents' tree. `IndexQuery` counts the plans, and chooses among them as it runs.
 package struct Planner {
-  /// The values of several fields multiply. Beyond this, the later field is checked in the documents.
+  /// The values of several fields multiply. Beyond this, the later field is checked for each entry.
   private static let combinationsMax: Int = 256
 
   private let layout: DocumentLayout
@@ -20,14 +19,18 @@ package struct Planner {
     var points: [[ByteRange]] = []
     /// The ranges of the field after them.
     var ranges: [ByteRange]?
+    /// The positions of the filters that gave these.
+    var used: [Int] = []
 
-    var usedFilters: Int { points.count + (ranges == nil ? 0 : 1) }
+    var usedFilters: Int { used.count }
   }
 
   private func isArray(_ field: Int) -> Bool { field >= 0 && layout.fields[field].isArray }
 
   /// One for each tree that has all documents that meet the filters.
-  private func matches(_ filters: [Filter]) -> [Match] {
+  ///
+  /// - Parameter preferred: the filter to use if its field has several
+  private func matches(_ filters: [Filter], preferring preferred: Int? = nil) -> [Match] {
     (0...layout.indexes.count).compactMap { number -> Match? in
       let isIndex: Bool = number < layout.indexes.count
       var match: Match =
@@ -36,9 +39,14 @@ package struct Planner {
         : Match(tree: IndexRoot.documents, fields: [SortField.id])
       var combinations: Int = 1
       for field in match.fields {
-        var found: [ByteRange]?
-        for case .field(field, let values) in filters where found == nil { found = values.ranges }
-        guard let found, combinations == 1 || combinations * found.count <= Self.combinationsMax else { break }
+        var choice: (number: Int, ranges: [ByteRange])?
+        for case (let i, .field(field, let values)) in filters.enumerated() where choice == nil || i == preferred {
+          choice = (i, values.ranges)
+        }
+        guard let (number, found) = choice, min(combinations, found.count) <= 1 || combinations * found.count <= Self.combinationsMax else {
+          break
+        }
+        match.used.append(number)
         combinations *= found.count
         guard field != SortField.id, found.allSatisfy(\.isPoint) else {
           match.ranges = found
@@ -59,7 +67,7 @@ package struct Planner {
     return (best.fields.contains(where: isArray) ? [SortField.id] : best.fields).map { SortField($0, isDescending: false) }
   }
 
-  private func plan(_ match: Match, filterCount: Int, _ order: [SortField]) -> Plan {
+  private func plan(_ match: Match, _ filters: [Filter], _ order: [SortField]) -> Plan {
     // The index has the order if it ends with its fields, and all before these are points.
     let fixedCount: Int = match.fields.count - order.count
     let isDescending: Bool = order.last?.isDescending ?? false
@@ -75,7 +83,7 @@ package struct Planner {
         }
       }
     }
-    var plan: Plan = Plan(isExact: match.usedFilters == filterCount, usedFilters: match.usedFilters)
+    var plan = Plan(rest: filters.indices.filter { !match.used.contains($0) }.map { filters[$0] }, usedFilters: match.usedFilters)
     for prefix in prefixes {
       for range in match.ranges ?? [.all] {
         plan.sources.append(
@@ -87,7 +95,8 @@ package struct Planner {
     plan.mayRepeat = match.fields.indices.contains { isArray(match.fields[$0]) && ($0 >= match.points.count || match.points[$0].count > 1) }
     for i in plan.sources.indices where plan.sources[i].range.isLong {
       plan.sources[i].range = plan.sources[i].range.widened
-      (plan.isExact, plan.mayRepeat) = (false, true)
+      plan.rest = filters
+      plan.mayRepeat = true
     }
     return plan
   }
@@ -126,21 +135,50 @@ package struct Planner {
     return range.isLong ? nil : Plan.Source(tree: tree, range: range, fixed: fixed, isDescending: isDescending)
   }
 
+  /// All plans that are worth counting, and whether none of them narrows the search.
+  ///
+  /// - Parameter limits: for each, the branches of an `either` are planned once
+  func candidates(_ filters: [Filter], order: [SortField], limits: [Int], in view: IndexView?) -> (plans: [Plan], scans: Bool) {
+    if let source: Plan.Source = onlySource(filters, order: order) { return ([Plan(sources: [source], usedFilters: filters.count)], false) }
+    var all: [Match] = matches(filters)
+    // Any of several conditions on an array may be the rarest.
+    for case (let i, .field(let field, _)) in filters.enumerated() where isArray(field) && !all.contains(where: { $0.used.contains(i) }) {
+      all += matches(filters, preferring: i).filter { $0.used.contains(i) }
+    }
+    var plans: [Plan] = []
+    for match in all {
+      // Without a filter or the order, an index is no better than the documents' tree.
+      guard match.usedFilters > 0 || match.tree == IndexRoot.documents || match.fields.count == order.count else { continue }
+      let plan: Plan = plan(match, filters, order)
+      if plan.isExact, plan.isOrdered || order.isEmpty, !plan.mayRepeat, plan.sources.count <= 1 { return ([plan], false) }
+      if plan.usedFilters > 0 || plan.isOrdered || match.tree == IndexRoot.documents { plans.append(plan) }
+    }
+    for limit in limits { plans += unions(filters, order: order, limit: limit, in: view) }
+    return (plans, plans.allSatisfy { $0.usedFilters == 0 })
+  }
+
+  /// A plan with exactly one entry for each match and value of the field, whose sources begin their sort keys with that value.
+  func plan(_ filters: [Filter], groupedBy field: Int) -> Plan? {
+    let isFiltered: Bool = filters.contains { if case .field(field, _) = $0 { true } else { false } }
+    // The ranges of a condition on an array lack the other elements of its matches.
+    guard field >= 0, !isFiltered || !isArray(field) else { return nil }
+    let all: [Filter] = isFiltered ? filters : filters + [.field(field, ValueRanges([.all]))]
+    for match in matches(all) where match.usedFilters == all.count && match.fields.firstIndex(of: field) == all.count - 1 {
+      guard !(0..<all.count - 1).contains(where: { isArray(match.fields[$0]) && match.points[$0].count > 1 }) else { continue }
+      let plan: Plan = plan(match, all, match.fields[(all.count - 1)...].map { SortField($0, isDescending: false) })
+      if plan.isExact { return plan }
+    }
+    return nil
+  }
+
+  /// One plan by an estimate, for callers that cannot try several.
+  ///
   /// - Parameters:
   ///   - order: ends with the id; empty if any will do
   ///   - limit: the number of documents that are wanted
   ///   - view: nil if the indexes are on other servers
   package func plan(_ filters: [Filter], order: [SortField], limit: Int, in view: IndexView?) -> Plan {
-    if let source: Plan.Source = onlySource(filters, order: order) { return Plan(sources: [source], usedFilters: filters.count) }
-    var candidates: [Plan] = []
-    for match in matches(filters) {
-      // Without a filter or the order, an index is no better than the documents' tree.
-      guard match.usedFilters > 0 || match.tree == IndexRoot.documents || match.fields.count == order.count else { continue }
-      let plan: Plan = plan(match, filterCount: filters.count, order)
-      if plan.isExact, plan.isOrdered || order.isEmpty, !plan.mayRepeat, plan.sources.count <= 1 { return plan }
-      if plan.usedFilters > 0 || plan.isOrdered || match.tree == IndexRoot.documents { candidates.append(plan) }
-    }
-    candidates += unions(filters, order: order, limit: limit, in: view)
+    let (candidates, scans): ([Plan], Bool) = candidates(filters, order: order, limits: [limit], in: view)
     let counts: [Int] = candidates.map { view.map($0.entryCount) ?? $0.estimatedEntryCount }
     let fewest: Double = Double(max(1, counts.min() ?? 1))
     func cost(_ i: Int) -> (Double, Int) {
@@ -150,7 +188,7 @@ package struct Planner {
       return (plan.isOrdered ? min(count, ordered) : count, -plan.usedFilters)
     }
     var best: Plan = candidates.indices.min { cost($0) < cost($1) }.map { candidates[$0] } ?? Plan()
-    best.scans = candidates.allSatisfy { $0.usedFilters == 0 }
+    best.scans = scans
     return best
   }
 
@@ -165,7 +203,7 @@ package struct Planner {
         let part: Plan = plan(branch + others, order: order, limit: limit, in: view)
         guard !part.scans else { return nil }
         union.sources += part.sources
-        union.isExact = union.isExact && part.isExact
+        if !part.isExact { union.rest = filters }
       }
       return union
     }

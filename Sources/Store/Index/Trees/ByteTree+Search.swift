@@ -41,7 +41,12 @@ extension ByteTree {
   }
 
   /// O(log n).
-  func count(in range: ByteRange) -> Int { max(0, range.upper.withUnsafeBytes(rank) - range.lower.withUnsafeBytes(rank)) }
+  func count(in range: ByteRange) -> Int { ranks(of: range).count }
+
+  func ranks(of range: ByteRange) -> Range<Int> {
+    let first: Int = range.lower.withUnsafeBytes(rank)
+    return first..<max(first, range.upper.withUnsafeBytes(rank))
+  }
 
   /// Passes the keys in the range to `body` until it returns false. Returns false in that case. Keys are valid only during the call.
   @discardableResult

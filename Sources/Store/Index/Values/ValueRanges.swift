@@ -46,6 +46,11 @@ package struct ByteRange: Hashable, Sendable {
     return ByteRange(lower: Array(lower.prefix(count)), upper: upper.precedes(afterCut) ? afterCut : upper)
   }
 
+  /// The least range that has both.
+  func hull(_ other: ByteRange) -> ByteRange {
+    ByteRange(lower: lower.precedes(other.lower) ? lower : other.lower, upper: upper.precedes(other.upper) ? other.upper : upper)
+  }
+
   func intersection(_ other: ByteRange) -> ByteRange {
     var common: ByteRange = ByteRange(
       lower: lower.precedes(other.lower) ? other.lower : lower, upper: upper.precedes(other.upper) ? upper : other.upper)

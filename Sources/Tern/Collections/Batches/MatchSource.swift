@@ -26,7 +26,7 @@ struct MatchSource<Value: Record>: BatchSource {
 
   nonisolated(nonsending) mutating func items(after mark: inout BatchMark) async throws -> (ArraySlice<BatchItem<Value.ID>>, areLast: Bool)
   {
-    if mark.lastID == nil { (mark.lastID, mark.total) = try await read { [search] in Self.bounds(of: search, in: $0, budget: &$1) } }
+    if mark.lastID == nil { (mark.lastID, mark.total) = try await read { Self.bounds(of: $0, in: $1) } }
     let (position, lastID): ([UInt8], [UInt8]) = (mark.position, mark.lastID ?? [])
     // Another instance has begun the migration, or a failover without a quorum has undone batches.
     if let previous, previous.lastID != lastID || position.precedes(previous.position) { window = Window(end: []) }
@@ -34,20 +34,20 @@ struct MatchSource<Value: Record>: BatchSource {
     window.items = window.items.drop { !position.precedes($0.position) }
     if window.items.isEmpty, let end: [UInt8] = window.end {
       let start: [UInt8] = end.precedes(position) ? position : end
-      window = try await read { [search] in try Self.window(of: search, after: start, through: lastID, in: $0, budget: &$1) }
+      window = try await read { try Self.window(of: $0, after: start, through: lastID, in: $1) }
     }
     return (window.items, window.end == nil)
   }
 
-  private nonisolated(nonsending) func read<Result: Sendable>(_ body: RecordCollection<Value>.Search<Result>) async throws -> Result {
-    try await collection.backend.onNode(otherwise: .noBatches) { _ in try await collection.search(.leader, body) }
+  private nonisolated(nonsending) func read<Result: Sendable>(_ body: RecordCollection<Value>.Run<Result>) async throws -> Result {
+    try await collection.backend.onNode(otherwise: .noBatches) { _ in try await collection.run(search, .leader, body) }
   }
 
   private static func allIDs(in view: IndexView, isDescending: Bool) -> [Plan.Source] {
     Planner(view.set.layout).plan([], order: [SortField(SortField.id, isDescending: isDescending)], limit: .max, in: view).sources
   }
 
-  private static func bounds(of search: RecordSearch<Value>, in view: IndexView, budget: inout Int) -> (lastID: [UInt8]?, total: Int?)? {
+  private static func bounds(of search: RecordSearch<Value>, in view: IndexView) -> (lastID: [UInt8]?, total: Int?) {
     var lastID: [UInt8] = []
     for source in allIDs(in: view, isDescending: true) {
       view.walk(source, batch: 1) { hit in
@@ -55,22 +55,19 @@ struct MatchSource<Value: Record>: BatchSource {
         return false
       }
     }
-    let total: Int? = view.count(search.plan(limit: .max, isOrdered: false, in: view), budget: &budget)
-    return budget >= 0 ? (lastID, total) : nil
+    return (lastID, SearchRun(search, in: view).query.countByRanks())
   }
 
-  /// nil if the budget is not enough.
   private static func window(
-    of search: RecordSearch<Value>, after start: [UInt8], through lastID: [UInt8], in view: IndexView, budget: inout Int
-  ) throws(TernError) -> Window? {
+    of search: RecordSearch<Value>, after start: [UInt8], through lastID: [UInt8], in view: IndexView
+  ) throws(TernError) -> Window {
     let plan: Plan = search.planByID(in: view)
     let isInOrder: Bool = plan.isOrdered && plan.sources.count == 1 && !plan.mayRepeat
     var window = Window()
     if !isInOrder, plan.entryCount(in: view) <= sortedEntriesMax {
-      search.forEachMatch(plan, budget: &budget, in: view) { hit, record in
-        let id: [UInt8] = Array(hit.id)
+      try SearchRun(search, in: view).forEachRecord { found, record in
+        let id: [UInt8] = Array(found)
         if start.precedes(id), !lastID.precedes(id) { window.items.append(BatchItem(element: record.id, position: id)) }
-        return true
       }
       window.items.sort { $0.position.precedes($1.position) }
     } else if let source: Plan.Source = (isInOrder ? plan.sources : allIDs(in: view, isDescending: false)).first {
@@ -86,6 +83,6 @@ struct MatchSource<Value: Record>: BatchSource {
       }
     }
     try search.checkResult(in: view)
-    return budget >= 0 ? window : nil
+    return window
   }
 }

@@ -46,10 +46,13 @@ extension RecordSelecting {
 extension RecordQuery {
   /// Whether a record that was found earlier still meets the condition.
   fileprivate func matches(_ id: Value.ID, in db: borrowing Writer) throws -> Bool {
+    let record: Value?
     do {
-      return try db.get(Value.self, id: id).map { condition.node.holds(for: $0) } ?? false
+      record = try db.get(Value.self, id: id)
     } catch let error as TernError where skipsUnreadable && (error.code == .notConvertible || error.code == .newerVersion) {
       return false
     }
+    guard let record else { return false }
+    return try condition.node.resolved(in: db.reader) { $0.encodedValues(in: record) }.holds(for: record)
   }
 }

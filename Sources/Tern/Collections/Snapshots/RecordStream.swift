@@ -48,7 +48,7 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
     let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
     selection.collection.obstacles?.note("a loop over a query", of: Value.collectionName, advice: "use page(_:after:_:)")
     return try await selection.collection.backend.onNode(otherwise: .noCommonMoment) { _ in
-      guard let snapshot: RecordSnapshot = try await snapshot() else {
+      guard let (search, snapshot) = try await snapshot(for: search) else {
         return AsyncIterator(state: .ended, page: try await selection.all(consistency)[...])
       }
       return AsyncIterator(state: .reading(try SnapshotPager(search, snapshot)))
@@ -56,11 +56,12 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
   }
 
   /// nil for a simulated cluster as a whole, which reads its leader's engine.
-  private func snapshot() async throws -> RecordSnapshot? {
+  private func snapshot(for search: RecordSearch<Value>) async throws -> (resolved: RecordSearch<Value>, RecordSnapshot)? {
     try await selection.collection.host.query(consistency) { db in
       db.direct.watch?.note(obstacle: TernError.noCommonMoment.message)
       try selection.collection.schema.indexes(in: db).complete().noteAllDocuments()
-      return db.trace?.snapshot
+      guard let snapshot: RecordSnapshot = db.trace?.snapshot else { return nil }
+      return (try search.resolved(in: db), snapshot)
     }
   }
 }

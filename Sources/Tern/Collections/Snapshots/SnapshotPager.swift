@@ -3,16 +3,16 @@ internal import TernIndex
 /// Reads the whole result of a query from a snapshot, page by page.
 struct SnapshotPager<Value: Record>: Sendable {
   private enum Position {
-    /// The plan has the query's order, so each page continues after a sort key.
-    case index(Plan, after: [UInt8]?)
-    /// The remaining matches, without their JSON. Sorting for each page would take quadratic time.
-    case sorted(ArraySlice<RecordRow>)
+    /// A plan has the query's order, so each page continues after a sort key.
+    case index(after: [UInt8]?)
+    /// The remaining matches. Sorting for each page would take quadratic time.
+    case sorted(ArraySlice<SortedMatch>)
   }
 
   private static var pageRecordsMax: Int { 256 }
   private static var pageBytes: Int { 1 << 18 }
-  /// Each page reads a page from every source.
-  private static var mergedSourcesMax: Int { 8 }
+  /// Each page finds its place in every source again.
+  private static var mergedSourcesMax: Int { 64 }
 
   private let search: RecordSearch<Value>
   private let snapshot: RecordSnapshot
@@ -28,27 +28,20 @@ struct SnapshotPager<Value: Record>: Sendable {
   }
 
   private static func start(of search: RecordSearch<Value>, in view: IndexView) -> Position {
-    let plan: Plan = search.plan(limit: pageRecordsMax, in: view)
-    if plan.isOrdered, plan.sources.count <= (plan.isExact ? mergedSourcesMax : 1) { return .index(plan, after: nil) }
-    var rows: [RecordRow] = []
-    view.notes?.shouldStop = { Task.isCancelled }
-    for source in search.plan(limit: .max, isOrdered: false, in: view).sources {
-      search.walk(source, batch: .max, in: view) { hit in
-        if let row: RecordRow = search.row(id: hit.id, json: hit.value) {
-          rows.append(RecordRow(sortKey: row.sortKey, id: row.id, json: []))
-        }
-        return true
-      }
+    let run = SearchRun(search, in: view)
+    let best: CountedPlan = run.query.likeliestPlan(limit: pageRecordsMax)
+    if best.isOrdered, max(best.plan.sources.count, run.query.narrowest.plan.sources.count) <= mergedSourcesMax {
+      return .index(after: nil)
     }
-    rows.sort(keeping: .max)
-    return .sorted(rows[...])
+    view.notes?.shouldStop = { Task.isCancelled }
+    return .sorted(run.matches(limit: .max, keepsDecoded: false)[...])
   }
 
   /// Empty after the last record.
   mutating func nextPage() throws -> [Value] {
     let rows: [RecordRow] = try Node.result(try snapshot.search(search.schema, nextRows))
     switch position {
-    case .index(let plan, let after): position = .index(plan, after: rows.last?.sortKey ?? after)
+    case .index(let after): position = .index(after: rows.last?.sortKey ?? after)
     case .sorted(let rest): position = .sorted(rest.dropFirst(rows.count))
     }
     let bytes: Int = rows.reduce(1) { $0 + $1.json.count }
@@ -57,14 +50,11 @@ struct SnapshotPager<Value: Record>: Sendable {
   }
 
   private func nextRows(in view: IndexView) throws -> [RecordRow]? {
-    var budget: Int = .max
-    let rows: [RecordRow]? =
-      switch position {
-      case .index(let plan, let after): search.rows(plan, limit: pageRecords, after: after, budget: &budget, in: view)
-      case .sorted(let rest):
-        rest.prefix(pageRecords).map { RecordRow(sortKey: $0.sortKey, id: $0.id, json: $0.id.withUnsafeBytes(view.value) ?? []) }
-      }
-    try search.checkResult(in: view)
-    return rows
+    switch position {
+    case .index(let after):
+      let run = SearchRun(search, after: after, in: view)
+      return try search.rows(of: run.matches(limit: pageRecords)[...], run.query.candidate)
+    case .sorted(let rest): return try search.rows(of: rest.prefix(pageRecords), Candidate(in: view))
+    }
   }
 }

@@ -34,32 +34,32 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   )
     async throws -> RecordPage<Value>
   {
-    try await collection.search(consistency) { view, _ in try search.page(size, after: cursor, in: view) }
+    try await collection.run(search, consistency) { try $0.page(size, after: cursor, in: $1) }
   }
 
   nonisolated(nonsending) func latestRows(of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?) async throws
     -> FoundRows
   {
-    try await collection.search(.leader) { try search.find(size, after: cursor, budget: &$1, in: $0) }
+    try await collection.run(search, .leader) { try $0.find(size, after: cursor, in: $1) }
   }
 
   nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int {
-    try await collection.search(consistency) { try search.count(budget: &$1, in: $0) }
+    try await collection.run(search, consistency) { try SearchRun($0, in: $1).count() }
   }
 
   nonisolated(nonsending) func aggregate<Result>(_ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency) async throws
     -> Result
   {
-    try await collection.search(consistency, aggregate.search)
+    try await collection.run(aggregate.query, consistency, aggregate.search)
   }
 
-  nonisolated(nonsending) func page<Related>(
-    of query: RecordQuery<Value>, _ size: Int, after cursor: RecordCursor?, including relation: RecordRelation<Value, Related>,
-    _ consistency: ReadConsistency
-  ) async throws -> RelatedPage<Value, Related> {
+  nonisolated(nonsending) func page<Page: Collection<Value>, Related>(
+    _ wanted: RecordAggregate<Value, Page>, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
+  ) async throws -> (page: Page, related: [Related]) {
     try await collection.host.query(consistency) { db in
       db.exemptCall(of: schema)
-      return try db.page(query, size: size, after: cursor, including: relation)
+      let page: Page = try db.aggregate(wanted)
+      return (page, try db.related(to: page, by: relation))
     }
   }
 
@@ -219,12 +219,11 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
 
   /// Only a write at the same time on another instance can get past this check.
   private func checkUniqueHere(_ json: Bytes, at key: Bytes) async throws {
-    _ = try await collection.search(.leader) { [schema] view, _ -> Bool? in
+    try await collection.search(.leader) { [schema] view in
       view.warn(
         "The leader does not enforce the unique indexes \(schema.uniqueIndexes) of '\(schema.layout.name)': it runs another version of the "
           + "program. Until it does, concurrent writes can create duplicates.")
       try view.checkUnique(json, id: key.withKeyspaceBytes(schema.layout.id) ?? [])
-      return true
     }
   }
 }

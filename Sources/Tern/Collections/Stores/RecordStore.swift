@@ -19,10 +19,9 @@ protocol RecordStore<Value> {
   nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int
   nonisolated(nonsending) func aggregate<Result>(_ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency) async throws
     -> Result
-  nonisolated(nonsending) func page<Related>(
-    of query: RecordQuery<Value>, _ size: Int, after cursor: RecordCursor?, including relation: RecordRelation<Value, Related>,
-    _ consistency: ReadConsistency
-  ) async throws -> RelatedPage<Value, Related>
+  nonisolated(nonsending) func page<Page: Collection<Value>, Related>(
+    _ wanted: RecordAggregate<Value, Page>, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
+  ) async throws -> (page: Page, related: [Related])
   nonisolated(nonsending) func nextUpdate(of observer: QueryObserver<Value>) async throws -> LiveQuery<Value>.Update?
 
   // MARK: writes

@@ -20,9 +20,9 @@ struct ClusterObserver<Value: Record> {
   /// A busy collection must not keep the servers busy with one query.
   private var nextRead: Duration = .zero
 
-  init(_ search: RecordSearch<Value>, limit: Int, _ records: ClusterRecords) {
+  init(_ search: RecordSearch<Value>, limit: Int, _ records: ClusterRecords) throws(TernError) {
     cluster = records.cluster
-    self.search = ClusterSearch(search, records)
+    self.search = try ClusterSearch(search, records)
     self.limit = limit
     changes = TopicChanges(self.search.buckets.map { .shardChannel(records.placement.indexKey($0)) }, on: cluster)
     nextRecheck = cluster.uptime + Self.recheckInterval

@@ -49,16 +49,14 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
   nonisolated(nonsending) func aggregate<Result>(_ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency) async throws
     -> Result
   {
-    try await aggregate.gather(records)
+    try await aggregate.gather(ClusterSearch(aggregate.query, records))
   }
 
-  nonisolated(nonsending) func page<Related>(
-    of query: RecordQuery<Value>, _ size: Int, after cursor: RecordCursor?, including relation: RecordRelation<Value, Related>,
-    _ consistency: ReadConsistency
-  ) async throws -> RelatedPage<Value, Related> {
-    let search: RecordSearch<Value> = try RecordSearch(query, schema)
-    let page: RecordPage<Value> = try search.page(size, of: try await ClusterSearch(search, records).find(size, after: cursor))
-    return RelatedPage(page: page, related: try await page.records.concurrentMap { try await relation.fetch($0, cluster) })
+  nonisolated(nonsending) func page<Page: Collection<Value>, Related>(
+    _ wanted: RecordAggregate<Value, Page>, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
+  ) async throws -> (page: Page, related: [Related]) {
+    let page: Page = try await aggregate(wanted, consistency)
+    return (page, try await Array(page).concurrentMap { try await relation.fetch($0, cluster) })
   }
 
   nonisolated(nonsending) func nextUpdate(of observer: QueryObserver<Value>) async throws -> LiveQuery<Value>.Update? {

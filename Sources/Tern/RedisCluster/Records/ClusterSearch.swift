@@ -23,7 +23,8 @@ struct ClusterSearch<Value: Record>: Sendable {
   /// Those that can have matches.
   let buckets: [Int]
 
-  init(_ search: RecordSearch<Value>, _ records: ClusterRecords) {
+  init(_ search: RecordSearch<Value>, _ records: ClusterRecords) throws(TernError) {
+    guard !search.hasSubqueries else { throw .noSubqueries(of: search.schema.layout.name) }
     self.search = search
     self.records = records
     buckets = search.buckets(in: records.placement)

@@ -49,8 +49,7 @@ struct CopiedQuery<Value: Record> {
       guard !cut.isEmpty else { return }
       let ends: [[UInt8]] = cut.compactMap { part in part.range.source.flatMap { placement.sortKey(ofEntry: part.state.lastEntry, in: $0) }
       }
-      var budget: Int = .max
-      let rows: [RecordRow] = search.rows(plan, limit: limit, after: after, budget: &budget, in: try search.schema.indexes(in: db)) ?? []
+      let rows: [SortedMatch] = SearchRun(search, after: after, in: try search.schema.indexes(in: db)).matches(limit: limit)
       if rows.count >= limit, ends.count == cut.count, !ends.contains(where: { $0.precedes(rows[limit - 1].sortKey) }) { return }
       batch = max(16, batch * 4)
     }

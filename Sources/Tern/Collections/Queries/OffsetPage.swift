@@ -1,0 +1,118 @@
+internal import TernIndex
+
+/// A part of a query's result by its position, with the size of the whole result.
+///
+/// Records that come or go between two requests shift the later pages. A ``RecordCursor`` avoids that.
+public struct OffsetPage<Element: Sendable>: RandomAccessCollection, Sendable {
+  /// In the query's order.
+  public let records: [Element]
+  /// The number of all matching records.
+  public let total: Int
+
+  /// 0.
+  public var startIndex: Int { 0 }
+  /// The number of records on this page.
+  public var endIndex: Int { records.count }
+  /// One record. Traps if the position is out of range, like an array.
+  public subscript(position: Int) -> Element { records[position] }
+}
+
+extension OffsetPage: Equatable where Element: Equatable {}
+extension OffsetPage: Encodable where Element: Encodable {}
+extension OffsetPage: Decodable where Element: Decodable {}
+
+extension RecordQuery {
+  func page(_ size: Int, offset: Int) throws(TernError) -> RecordAggregate<Value, OffsetPage<Value>> {
+    guard size >= 0, offset >= 0 else {
+      throw TernError(.invalidQuery, "a page of '\(Value.collectionName)' cannot have \(size) records at the offset \(offset)")
+    }
+    let search: RecordSearch<Value> = try RecordSearch(self, .shared)
+    return RecordAggregate(query: search, rows: .all) { search, view in
+      let run = SearchRun(search, in: view)
+      let total: Int = try run.count()
+      let rows: [RecordRow] = offset < total ? try run.rows(limit: min(size, total - offset), offset: offset) : []
+      return OffsetPage(
+        records: try search.page(.max, of: FoundRows(rows: rows, unreadableCount: 0), notes: view.notes).records, total: total)
+    } gather: { cluster in
+      let total: Int = try await cluster.count()
+      guard offset < total, size > 0 else { return OffsetPage(records: [], total: total) }
+      let end: Int = offset + min(size, total - offset)
+      let rows: [RecordRow] = try await cluster.find(end, after: nil).rows
+      return OffsetPage(records: try rows.prefix(end).dropFirst(offset).map(search.record), total: total)
+    }
+  }
+}
+
+extension RecordSelecting {
+  /// Up to `size` records of this instance's data after `offset` others, and their total. O(log n + size) if one range of an index has the
+  /// result in its order.
+  ///
+  /// - Throws: ``TernError/Code/invalidQuery`` for a negative number; as ``RecordSelection/page(_:after:)``.
+  public func page(_ size: Int, offset: Int, fileID: StaticString = #fileID, line: UInt = #line) throws -> OffsetPage<Value> {
+    try aggregate(fileID, line) { try $0.page(size, offset: offset) }
+  }
+
+  /// A page by offset, as fresh as asked for. A Redis Cluster counts first, and then sends all records up to the page's end.
+  public func page(_ size: Int, offset: Int, _ consistency: ReadConsistency) async throws -> OffsetPage<Value> {
+    try await aggregate(consistency) { try $0.page(size, offset: offset) }
+  }
+
+  /// A page by offset of this instance's data with related records, all at one moment.
+  public func page<Related>(
+    _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws -> OffsetPage<(record: Value, related: Related)> {
+    let selection: RecordSelection<Value> = self.where(.all)
+    selection.collection.noteLocalRead(fileID, line)
+    return try selection.collection.host.query { db in
+      db.exemptCall(of: selection.collection.schema, isSynchronous: true)
+      return try db.page(selection.query, size: size, offset: offset, including: relation)
+    }
+  }
+
+  /// A page by offset with related records, as fresh as asked for. On a Redis Cluster, they are read after the page.
+  public func page<Related>(
+    _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
+  ) async throws -> OffsetPage<(record: Value, related: Related)> {
+    let selection: RecordSelection<Value> = self.where(.all)
+    let wanted: RecordAggregate<Value, OffsetPage<Value>> = try selection.query.page(size, offset: offset)
+    let found: (page: OffsetPage<Value>, related: [Related]) = try await selection.collection.withStore {
+      try await $0.page(wanted, including: relation, consistency)
+    }
+    return found.page.joined(with: found.related)
+  }
+}
+
+extension OffsetPage {
+  fileprivate func joined<Related>(with related: [Related]) -> OffsetPage<(record: Element, related: Related)> {
+    .init(records: zip(records, related).map { ($0, $1) }, total: total)
+  }
+}
+
+extension Reader {
+  /// Up to `size` records after `offset` others, and their total: see ``RecordSelecting/page(_:offset:fileID:line:)``.
+  public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, offset: Int) throws -> OffsetPage<Value> {
+    try aggregate(try query.page(size, offset: offset))
+  }
+
+  /// A page by offset with related records.
+  public borrowing func page<Value, Related>(
+    _ query: RecordQuery<Value>, size: Int, offset: Int, including relation: RecordRelation<Value, Related>
+  ) throws -> OffsetPage<(record: Value, related: Related)> {
+    let page: OffsetPage<Value> = try page(query, size: size, offset: offset)
+    return page.joined(with: try related(to: page, by: relation))
+  }
+}
+
+extension Writer {
+  /// See ``Reader/page(_:size:offset:)``.
+  public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, offset: Int) throws -> OffsetPage<Value> {
+    try reader.page(query, size: size, offset: offset)
+  }
+
+  /// See ``Reader/page(_:size:offset:including:)``.
+  public borrowing func page<Value, Related>(
+    _ query: RecordQuery<Value>, size: Int, offset: Int, including relation: RecordRelation<Value, Related>
+  ) throws -> OffsetPage<(record: Value, related: Related)> {
+    try reader.page(query, size: size, offset: offset, including: relation)
+  }
+}

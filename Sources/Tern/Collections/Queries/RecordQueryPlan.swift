@@ -1,0 +1,78 @@
+internal import TernIndex
+
+/// How a query finds its records: ``RecordSelection/explain(limit:)``.
+public struct RecordQueryPlan: Hashable, Sendable, CustomStringConvertible {
+  /// The indexes that it reads, as `(owner, opened)`. `(id)` is the one that every collection has.
+  public let indexes: [String]
+  /// The number of entries in the ranges of these indexes. It reads fewer if it has a limit, and does not sort.
+  public let entries: Int
+  /// No index narrows the search, so it may read every record.
+  public let scans: Bool
+  /// It decodes records to check a part of the condition.
+  public let filters: Bool
+  /// No index has its order, so it reads all entries in the ranges, even for one page.
+  public let sorts: Bool
+  /// The number of ranges. Unless it sorts, it merges them as it goes.
+  public let ranges: Int
+  /// The fields of further conditions, which it checks in the indexes without decoding records.
+  public let intersections: [String]
+  /// It decodes every match, because the order or the selection has a field that is in no index.
+  public let decodes: Bool
+  /// Other plans that it tries for a page. The first to finish gives the result.
+  public internal(set) var alternatives: [RecordQueryPlan] = []
+  /// The plans of its subqueries, which run first.
+  public internal(set) var subqueries: [RecordQueryPlan] = []
+
+  /// `searches (state), 120 entries, then intersects with tags and sorts`. Each alternative and subquery has a further line.
+  public var description: String {
+    let steps: [String?] = [
+      intersections.isEmpty ? nil : "intersects with " + intersections.joined(separator: ", "), filters ? "filters" : nil,
+      sorts ? "sorts" : decodes ? "decodes" : nil,
+    ]
+    var text: String =
+      "\(scans ? "scans" : "searches") \(indexes.isEmpty ? "nothing" : indexes.joined(separator: " and ")), \(entries) entries"
+    if ranges > 1 { text += " in \(ranges) ranges" }
+    for (i, step) in steps.compactMap(\.self).enumerated() { text += (i == 0 ? ", then " : " and ") + step }
+    let others: [String] = alternatives.map { "or \($0)" } + subqueries.map { "subquery: \($0)".replacing("\n", with: "\n  ") }
+    return ([text] + others).joined(separator: "\n")
+  }
+}
+
+extension RecordSearch {
+  /// - Parameter field: the result has only its values, in no order
+  func explain(limit: Int, selecting field: RecordField? = nil, in db: borrowing Reader) throws -> RecordQueryPlan {
+    let search: RecordSearch = RecordSearch(self, try condition.resolved(in: db))
+    var plan: RecordQueryPlan = try db.search(schema) { view in
+      let run = SearchRun(search, in: view)
+      return field.map(run.explain(selecting:)) ?? run.explain(limit: limit)
+    }
+    for source in condition.subqueries { plan.subqueries.append(try source.explain(db)) }
+    return plan
+  }
+}
+
+extension SearchRun {
+  fileprivate func explain(limit: Int) -> RecordQueryPlan {
+    let decodes: Bool = search.shape.sortFields.contains { $0.field == SortField.unindexed }
+    func describe(_ plan: CountedPlan) -> RecordQueryPlan { self.describe(plan, sorts: !plan.isOrdered, decodes: decodes) }
+    var plan: RecordQueryPlan = describe(query.likeliestPlan(limit: limit))
+    guard limit < query.narrowest.count else { return plan }
+    plan.alternatives = (query.ordered + (query.narrowest.isOrdered ? [] : [query.narrowest])).map(describe).filter { $0 != plan }
+    return plan
+  }
+
+  fileprivate func explain(selecting field: RecordField) -> RecordQueryPlan {
+    let plan: CountedPlan = indexedPosition(of: field).flatMap(query.plan(groupedBy:)) ?? query.narrowest
+    return describe(plan, sorts: false, decodes: search.schema.position(of: field) == SortField.unindexed)
+  }
+
+  private func describe(_ counted: CountedPlan, sorts: Bool, decodes: Bool) -> RecordQueryPlan {
+    let (plan, layout): (Plan, DocumentLayout) = (counted.plan, search.schema.layout)
+    let checked: [Int] = Set(plan.rest.flatMap(\.fields)).sorted()
+    return RecordQueryPlan(
+      indexes: plan.indexNames(layout), entries: counted.count, scans: query.scans && !(plan.isExact && !sorts),
+      filters: checked.contains(SortField.unindexed), sorts: sorts, ranges: plan.sources.count,
+      intersections: checked.filter { $0 != SortField.unindexed }.map { $0 == SortField.id ? "id" : layout.fields[$0].name },
+      decodes: decodes)
+  }
+}

@@ -1,0 +1,76 @@
+// The overloads for elements are disfavored, since a type such as `Bytes` is both one value and a sequence.
+
+extension RecordSelecting {
+  /// The different values of a field in this instance's data, in ascending order. O(log n) for each if an index has the condition's fields,
+  /// followed by this one.
+  ///
+  /// - Throws: as ``RecordSelection/page(_:after:)``.
+  public func distinct<Field: Indexable & Hashable>(_ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line)
+    throws -> [Field]
+  {
+    try aggregate(fileID, line) { try $0.distinct(Column(field)) }
+  }
+
+  /// The different values of a field, as fresh as asked for.
+  public func distinct<Field: Indexable & Hashable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> [Field]
+  {
+    try await aggregate(consistency) { try $0.distinct(Column(field)) }
+  }
+
+  /// The different elements of an array or a set in this instance's data, in ascending order.
+  @_disfavoredOverload
+  public func distinct<Elements: IndexField & Sequence>(
+    _ field: KeyPath<Value, Elements>, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws -> [Elements.Element] where Elements.Element: Indexable & Hashable {
+    try aggregate(fileID, line) { try $0.distinct(Column(elementsOf: field)) }
+  }
+
+  /// The different elements of an array or a set, as fresh as asked for.
+  @_disfavoredOverload
+  public func distinct<Elements: IndexField & Sequence>(
+    _ field: KeyPath<Value, Elements>, _ consistency: ReadConsistency
+  ) async throws -> [Elements.Element] where Elements.Element: Indexable & Hashable {
+    try await aggregate(consistency) { try $0.distinct(Column(elementsOf: field)) }
+  }
+
+  /// For each element of an array or a set, the number of records in this instance's data that have it.
+  @_disfavoredOverload
+  public func count<Elements: IndexField & Sequence>(
+    by field: KeyPath<Value, Elements>, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws -> [Elements.Element: Int] where Elements.Element: Indexable & Hashable {
+    try aggregate(fileID, line) { try $0.counts(by: Column(elementsOf: field)) }
+  }
+
+  /// For each element of an array or a set, the number of records that have it, as fresh as asked for.
+  @_disfavoredOverload
+  public func count<Elements: IndexField & Sequence>(
+    by field: KeyPath<Value, Elements>, _ consistency: ReadConsistency
+  ) async throws -> [Elements.Element: Int] where Elements.Element: Indexable & Hashable {
+    try await aggregate(consistency) { try $0.counts(by: Column(elementsOf: field)) }
+  }
+}
+
+extension RecordAggregating where Self: ~Copyable {
+  /// The different values of a field, in ascending order.
+  public borrowing func distinct<Value, Field: Indexable & Hashable>(
+    _ field: KeyPath<Value, Field>, of query: RecordQuery<Value>
+  ) throws -> [Field] {
+    try aggregate(try query.distinct(Column(field)))
+  }
+
+  /// The different elements of an array or a set, in ascending order.
+  @_disfavoredOverload
+  public borrowing func distinct<Value, Elements: IndexField & Sequence>(
+    _ field: KeyPath<Value, Elements>, of query: RecordQuery<Value>
+  ) throws -> [Elements.Element] where Elements.Element: Indexable & Hashable {
+    try aggregate(try query.distinct(Column(elementsOf: field)))
+  }
+
+  /// For each element of an array or a set, the number of records that have it.
+  @_disfavoredOverload
+  public borrowing func count<Value, Elements: IndexField & Sequence>(
+    by field: KeyPath<Value, Elements>, of query: RecordQuery<Value>
+  ) throws -> [Elements.Element: Int] where Elements.Element: Indexable & Hashable {
+    try aggregate(try query.counts(by: Column(elementsOf: field)))
+  }
+}

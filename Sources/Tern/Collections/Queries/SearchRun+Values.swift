@@ -1,0 +1,106 @@
+internal import TernIndex
+
+/// Reads single fields of the matches from the indexes. The methods that return false have done nothing, because a field is in no index.
+extension SearchRun {
+  /// nil unless the indexes have the field, and decide the whole condition.
+  func indexedPosition(of field: RecordField) -> Int? {
+    let position: Int = search.schema.position(of: field)
+    return ([position] + search.filters.flatMap(\.fields)).contains(SortField.unindexed) ? nil : position
+  }
+
+  private func forEachEncoding(of field: RecordField, _ body: IndexQuery.ValueVisitor) throws(TernError) -> Bool {
+    guard let position: Int = indexedPosition(of: field) else { return false }
+    let grouped: CountedPlan? = query.plan(groupedBy: position)
+    query.forEachValue(of: position, grouped, body)
+    try finish(grouped, reading: [position])
+    return true
+  }
+
+  /// The different values, as a condition would encode them.
+  func encodedValues(of field: RecordField) throws(TernError) -> [[UInt8]] {
+    var table = ByteTable(view)
+    if try !forEachEncoding(of: field, { value, _, _ in table.add(value) }) {
+      try forEachRecord { _, record in for value in field.encodedValues(in: record) { _ = value.withUnsafeBytes { table.add($0) } } }
+    }
+    let values: [[UInt8]] = (0..<table.strings.count).map { table.strings[$0] }
+    // Ids are indexed as they are spelled in their keys.
+    guard search.schema.layout.ids == .text, search.schema.position(of: field) == SortField.id else { return values }
+    return values.map { $0.withUnsafeBytes { String(indexValue: $0).indexEncoding } }
+  }
+
+  /// Passes a value with a number of records that have it. The value may come again for others.
+  func forEachRun<Element>(of column: Column<Value, Element>, _ body: (Element, Int) -> Void) throws(TernError) -> Bool {
+    try forEachEncoding(of: column.field) { value, count, candidate in
+      if let element: Element = element(value, of: column, candidate) { body(element, count) }
+    }
+  }
+
+  /// As `forEachRun`, but it makes each different value only once.
+  func forEachGroup<Element>(of column: Column<Value, Element>, _ body: (Element, Int) -> Void) throws(TernError) -> Bool {
+    var table = ByteTable(view)
+    var elements: [Element?] = []
+    var counts: [Int] = []
+    let isIndexed: Bool = try forEachEncoding(of: column.field) { value, count, candidate in
+      let group: (number: Int, isNew: Bool) = table.add(value)
+      guard group.isNew else { return counts[group.number] += count }
+      elements.append(element(value, of: column, candidate))
+      counts.append(count)
+    }
+    for case (let element?, let count) in zip(elements, counts) { body(element, count) }
+    return isIndexed
+  }
+
+  /// Passes two fields of each match, neither of which is an array.
+  func forEachPair<Group, Element>(of group: Column<Value, Group>, _ column: Column<Value, Element>, _ body: (Group, Element) -> Void)
+    throws(TernError) -> Bool
+  {
+    guard let first: Int = indexedPosition(of: group.field), let second: Int = indexedPosition(of: column.field) else { return false }
+    var table = ByteTable(view)
+    var groups: [Group?] = []
+    query.forEachCandidate { candidate, _ in
+      var key: Group?
+      candidate.hasValue(of: first) { value in
+        let found: (number: Int, isNew: Bool) = table.add(value)
+        if found.isNew { groups.append(element(value, of: group, candidate)) }
+        key = groups[found.number]
+        return true
+      }
+      candidate.hasValue(of: second) { value in
+        if let key, let element: Element = element(value, of: column, candidate) { body(key, element) }
+        return true
+      }
+      return true
+    }
+    try finish(reading: [first, second])
+    return true
+  }
+
+  /// A type of the program can only come from a record. nil if its entry is stale or the read has ended, which both throw later.
+  private func element<Element>(_ value: RawBytes, of column: Column<Value, Element>, _ candidate: Candidate) -> Element? {
+    if let element: Element = column.decode?(value) { return element }
+    guard let record: Value = record(of: candidate) else { return nil }
+    let position: Int = search.schema.position(of: column.field)
+    if let element: Element = column.elements(record).first(where: { position == SortField.id || $0.indexEncoding.elementsEqual(value) }) {
+      return element
+    }
+    search.noteStale(candidate.id, field: position)
+    return nil
+  }
+}
+
+/// A field with the type of its values, or of its elements. It only holds key paths, which are immutable.
+struct Column<Value, Element: Indexable>: @unchecked Sendable {
+  let field: RecordField
+  let elements: (Value) -> [Element]
+  let decode: ((RawBytes) -> Element?)? = (Element.self as? any IndexDecodable.Type)?.decoder(as: Element.self)
+
+  init(_ path: KeyPath<Value, Element>) {
+    field = RecordField(path)
+    elements = { [$0[keyPath: path]] }
+  }
+
+  init<Elements: IndexField & Sequence>(elementsOf path: KeyPath<Value, Elements>) where Elements.Element == Element {
+    field = RecordField(path)
+    elements = { Array($0[keyPath: path]) }
+  }
+}

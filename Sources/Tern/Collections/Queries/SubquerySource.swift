@@ -1,0 +1,72 @@
+internal import TernIndex
+
+/// A ``Subquery`` without its types. It runs first, and its values replace it in the condition.
+final class SubquerySource: Sendable {
+  /// Returns encoded values. If it gets a list, it may leave out all others.
+  typealias Values = @Sendable (_ among: [[UInt8]]?, borrowing Reader) throws -> [[UInt8]]
+  typealias Conversion = @Sendable ([UInt8]) -> [UInt8]?
+
+  let values: Values
+  let explain: @Sendable (borrowing Reader) throws -> RecordQueryPlan
+
+  private init(_ values: @escaping Values, explain: @escaping @Sendable (borrowing Reader) throws -> RecordQueryPlan) {
+    self.values = values
+    self.explain = explain
+  }
+
+  convenience init<Value>(_ query: RecordQuery<Value>, _ field: RecordField) {
+    self.init { among, db in
+      let wanted: RecordCondition<Value>? = among.map { RecordCondition(node: .field(field, ValueRanges($0.map(ByteRange.init(value:))))) }
+      let search: RecordSearch<Value> = try RecordSearch(wanted.map(query.where) ?? query, try db.schema())
+      return try db.run(search, needing: .all) { try SearchRun($0, in: $1).encodedValues(of: field) }
+    } explain: { db in
+      try RecordSearch(query, try db.schema()).explain(limit: .max, selecting: field, in: db)
+    }
+  }
+
+  func converted(by convert: @escaping Conversion, back: @escaping Conversion) -> SubquerySource {
+    SubquerySource({ [values] among, db in try values(among?.compactMap(back), db).compactMap(convert) }, explain: explain)
+  }
+}
+
+extension ConditionNode {
+  var subqueries: [SubquerySource] {
+    switch self {
+    case .subquery(_, let source): [source]
+    case .all(let parts), .any(let parts): parts.flatMap(\.subqueries)
+    case .not(let node): node.subqueries
+    case .field, .test: []
+    }
+  }
+
+  /// Runs the subqueries.
+  ///
+  /// - Parameter only: gives a field's values in the one record for which the result is needed
+  func resolved(in db: borrowing Reader, for only: (RecordField) -> [[UInt8]]? = { _ in nil }) throws -> ConditionNode {
+    switch self {
+    case .subquery(let field, let source): return .field(field, ValueRanges(try source.values(only(field), db).map(ByteRange.init(value:))))
+    case .all(let parts), .any(let parts):
+      var resolved: [ConditionNode] = []
+      for part in parts { resolved.append(try part.resolved(in: db, for: only)) }
+      if case .all = self { return .joining(resolved, all: true) }
+      return .joining(resolved, all: false)
+    case .not(let node): return try node.resolved(in: db, for: only).negated
+    case .field, .test: return self
+    }
+  }
+}
+
+extension RecordField {
+  /// One for each element of an array. `Value` must be the root of the path.
+  func encodedValues<Value>(in record: Value) -> [[UInt8]] {
+    var encoder = IndexEncoder()
+    encode(record, &encoder)
+    return encoder.values.all
+  }
+}
+
+extension TernError {
+  static func noSubqueries(of collection: String) -> TernError {
+    TernError(.severalSlots, "a Redis Cluster cannot run the subquery in a query of '\(collection)': read its values first, with distinct")
+  }
+}

@@ -1,0 +1,144 @@
+import Foundation
+import TestSupport
+import Testing
+import VirtualClock
+
+@testable import Tern
+@testable import TernIndex
+
+@Suite(.timeLimit(.minutes(5))) struct SiteQueryTests {
+  private typealias Post = Blog.Post
+  private typealias Follow = Blog.Follow
+
+  private let followed: RecordCondition<Post> = .oneOf(\.author, Follow.where(\.reader == 1).select(\.author))
+
+  /// Post i is of day i and author i % 10. Reader 1 follows authors 2 and 3.
+  private static func fill(_ db: borrowing Writer, posts count: Int) throws {
+    for i in 1...count {
+      try db.insert(Post(id: i, author: i % 10, day: i, tags: ["t\(i % 3)"], editor: i <= 40 ? 1 : i > count / 2 ? 2 : nil))
+    }
+    for author in 2...3 { try db.insert(Follow(id: "\(author)", reader: 1, author: author, favorite: 3)) }
+  }
+
+  private func blog(posts count: Int) throws -> (Node, RecordCollection<Post>) {
+    let node = try runningNode()
+    _ = (try node.collection(Post.self).count(), try node.collection(Follow.self).count())
+    try node.write { try Self.fill($0, posts: count) }
+    return (node, node.collection(Post.self))
+  }
+
+  @Test func `the work of a page or of groups follows the best plan, wherever the matches are`() throws {
+    let (node, posts) = try blog(posts: 6000)
+    defer { node.stop() }
+    // In units of 64 entries, so that a walk of the whole index takes over 90.
+    func work(_ condition: RecordCondition<Post>, _ body: @Sendable (SearchRun<Post>) throws -> Void) throws -> Int {
+      try posts.run(try RecordSearch(Post.where(condition).order(by: \.day, .descending), .shared)) { search, view in
+        let run = SearchRun(search, in: view)
+        try body(run)
+        return .max - run.query.meter.budget
+      }
+    }
+    for condition in [\.editor == 1, \.editor == 2, .oneOf(\.id, 1...200), .oneOf(\.author, 0...8), followed && .contains(\.tags, "t1")] {
+      #expect(try work(condition) { #expect($0.matches(limit: 5).count == 5) } < 20, "\(condition.node.shape)")
+    }
+    #expect(try work(.all) { #expect($0.matches(limit: 5, offset: 5997).count == 3) } < 2)
+    #expect(try work(.all) { #expect(try $0.encodedValues(of: RecordField(\Post.tags)).count == 3) } < 2)
+    // One lookup for each of the 1200 candidates would take 225.
+    #expect(try work(followed && .contains(\.tags, "t1")) { #expect(try $0.count() == 400) } < 60)
+  }
+
+  @Test func `a page includes counts and existence, and refuses only negative numbers`() async throws {
+    let (node, posts) = try blog(posts: 30)
+    defer { node.stop() }
+    let feed = posts.where(followed).order(by: \.day)
+    let related: RecordRelation<Post, (Post?, Int, Bool)> = .all(
+      .one(Post.self, by: \.author), .count { Follow.where(\.favorite == $0.id) }, .exists { Follow.where(\.author == $0.id) })
+    let (page, decodes) = try DecodeCounter.count { try feed.page(2, offset: 1, including: related) }
+    #expect(decodes == 4)
+    for page in [page, try await feed.page(2, offset: 1, including: related, .leader)] {
+      #expect(page.total == 6 && page.map { "\($0.id) \($1.0?.id ?? 0) \($1.1) \($1.2)" } == ["3 3 2 true", "12 2 0 false"])
+    }
+    #expect(try feed.page(.max, offset: .max).isEmpty && feed.page(.max, offset: 4).count == 2 && feed.page(0, offset: 0).total == 6)
+    #expect(await failure { _ = try feed.page(5, offset: -1) } == "invalidQuery: a page of 'post' cannot have 5 records at the offset -1")
+  }
+
+  @Test func `plans show intersections, alternatives and subqueries`() throws {
+    let (node, posts) = try blog(posts: 300)
+    defer { node.stop() }
+    #expect(
+      try posts.where(followed && .contains(\.tags, "t1")).order(by: \.day).explain(limit: 20).description == """
+        searches (author, day), 60 entries in 2 ranges, then intersects with tags
+        or searches (tags, day), 100 entries, then intersects with author
+        subquery: searches (reader, author), 2 entries
+        """)
+    #expect(try posts.where(.all).explain(selecting: \.tags).description == "searches (tags, day), 300 entries")
+    #expect(try posts.where(\.author == 1).explain(selecting: \.words).description == "searches (author, day), 30 entries, then decodes")
+  }
+
+  @Test func `a footprint has the selected records, even if the page has come from a wider index`() throws {
+    let (node, _) = try blog(posts: 300)
+    defer { node.stop() }
+    for condition in [followed, .oneOf(\.id, stride(from: 3, to: 300, by: 10)), .oneOf(\.id, stride(from: 293, through: 90_000, by: 10))] {
+      let (_, ranges) = try node.footprint { try $0.page(Post.where(condition).order(by: \.day, .descending), size: 1) }
+      #expect(node.hasEntry(for: "post:293", in: ranges) && ranges.count <= 4096)
+      #expect(!node.hasEntry(for: ranges.count < 100 ? "post:300" : "post:290", in: ranges))
+    }
+  }
+
+  @Test func `a cursor stays valid while the values of a subquery change`() async throws {
+    let (node, posts) = try blog(posts: 30)
+    defer { node.stop() }
+    let feed = posts.where(followed).order(by: \.author)
+    let first = try feed.page(2)
+    try await node.collection(Follow.self).delete("2")
+    #expect(try first.map(\.id) == [2, 12] && feed.page(2, after: first.next).map(\.id) == [3, 13])
+  }
+
+  @Test func `subqueries work in observers, streams, transactions and batches on a follower`() async throws {
+    let trio = try await VirtualTrio()
+    for node in trio.all { _ = (node.collection(Post.self), node.collection(Follow.self)) }
+    let leader = try #require(trio[try await trio.leader()])
+    let node = try #require(trio.all.first { $0 !== leader })
+    try await node.transaction { try Self.fill($0, posts: 20) }
+    let feed = node.collection(Post.self).where(followed).order(by: \.day, .descending)
+    var updates = feed.observe(limit: 2).makeAsyncIterator()
+    var pages = node.observe { try $0.page(feed.query, size: 1, offset: 1) }.makeAsyncIterator()
+    #expect(try await updates.next()?.map(\.id) == [13, 12])
+    #expect(try await pages.next()?.total == 4)
+
+    let seen = try await node.transaction { db in
+      try db.insert(Follow(id: "9", reader: 1, author: 9))
+      return try db.distinct(\.author, of: feed.query)
+    }
+    #expect(seen == [2, 3, 9])
+    #expect(try await updates.next()?.inserted.map(\.id) == [19])
+    #expect(try await pages.next()?.map(\.id) == [13])
+    #expect(try await feed.stream(.leader).reduce([]) { $0 + [$1.id] } == [19, 13, 12, 9, 3, 2])
+    #expect(try await feed.updateInBatches { $0.words += 1 } == 6)
+    #expect(try await node.collection(Post.self).where(!followed).delete() == 14)
+    #expect(try await leader.collection(Post.self).sum(\.words, .leader) == 6)
+    await trio.stopAll()
+  }
+
+  @Test func `values come back from their index entries`() {
+    func check<Value: Indexable & IndexDecodable & Equatable>(_ values: Value...) {
+      for value in values {
+        let bytes = value.indexEncoding
+        #expect(bytes.withUnsafeBytes(Value.decoder(as: Value.self)) == .some(value))
+        #expect((bytes + [0, 7]).withUnsafeBytes(Value.valueFormat.length) == bytes.count)
+        #expect(bytes.dropLast().withUnsafeBytes(Value.valueFormat.length) == nil)
+      }
+    }
+    check(Int.min, -256, -1, 0, 255, .max)
+    check(UInt64.max)
+    check(Int8??.none, .some(nil), -128)
+    check(true, false)
+    check(-Double.infinity, -0.1, 0, 1e300)
+    check(Float(0.1))
+    check("", "a\u{0}\u{1}", "e\u{301}")
+    check(Bytes([0xFF, 0xFE, 0] as [UInt8]))
+    check(UUID())
+    check(Date(timeIntervalSince1970: 1_800_000_000.123), Date(timeIntervalSince1970: -5))
+    for text in ["0", "-0.005", "1200", "-19.99", "3.1415926535897932384626433832795", "1e100"] { check(Foundation.Decimal(string: text)) }
+  }
+}
