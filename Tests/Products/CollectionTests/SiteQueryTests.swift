@@ -31,20 +31,21 @@ import VirtualClock
     let (node, posts) = try blog(posts: 6000)
     defer { node.stop() }
     // In units of 64 entries, so that a walk of the whole index takes over 90.
-    func work(_ condition: RecordCondition<Post>, _ body: @Sendable (SearchRun<Post>) throws -> Void) throws -> Int {
+    func work(_ condition: RecordCondition<Post>, finding count: Int, _ body: @Sendable (SearchRun<Post>) throws -> Int) throws -> Int {
       try posts.run(try RecordSearch(Post.where(condition).order(by: \.day, .descending), .shared)) { search, view in
         let run = SearchRun(search, in: view)
-        try body(run)
+        let found = try body(run)
+        #expect(found == count)
         return .max - run.query.meter.budget
       }
     }
     for condition in [\.editor == 1, \.editor == 2, .oneOf(\.id, 1...200), .oneOf(\.author, 0...8), followed && .contains(\.tags, "t1")] {
-      #expect(try work(condition) { #expect($0.matches(limit: 5).count == 5) } < 20, "\(condition.node.shape)")
+      #expect(try work(condition, finding: 5) { $0.matches(limit: 5).count } < 20, "\(condition.node.shape)")
     }
-    #expect(try work(.all) { #expect($0.matches(limit: 5, offset: 5997).count == 3) } < 2)
-    #expect(try work(.all) { #expect(try $0.encodedValues(of: RecordField(\Post.tags)).count == 3) } < 2)
+    #expect(try work(.all, finding: 3) { $0.matches(limit: 5, offset: 5997).count } < 2)
+    #expect(try work(.all, finding: 3) { try $0.encodedValues(of: RecordField(\Post.tags)).count } < 2)
     // One lookup for each of the 1200 candidates would take 225.
-    #expect(try work(followed && .contains(\.tags, "t1")) { #expect(try $0.count() == 400) } < 60)
+    #expect(try work(followed && .contains(\.tags, "t1"), finding: 400) { try $0.count() } < 60)
   }
 
   @Test func `a page includes counts and existence, and refuses only negative numbers`() async throws {
@@ -107,7 +108,7 @@ import VirtualClock
     #expect(try await pages.next()?.total == 4)
 
     let seen = try await node.transaction { db in
-      try db.insert(Follow(id: "9", reader: 1, author: 9))
+      try db.insert(Follow(id: "9", reader: 1, author: 9, favorite: nil))
       return try db.distinct(\.author, of: feed.query)
     }
     #expect(seen == [2, 3, 9])
