@@ -9,6 +9,7 @@ import Testing
       position: .init(historyEpoch: 4, offset: 900), isTrusted: true, boots: 2,
       membership: .init(version: .init(epoch: 3, number: 1), names: ["0123456789ab", "b:1", "[::1]:2"], copies: 2), keys: 7, lastLed: 3)
     (answer.owed, answer.cluster) = (.init(historyEpoch: 5, offset: 0), "0123456789abcdef")
+    answer.knowsCommit = true
     var status: PeerStatus = PeerStatus(run: "run", instance: Instance(port: 6379), state: MemberState(name: "b:1", report: answer))
     (status.instance.zone, status.instance.host, status.instance.size, status.instance.group) = ("zone a=1", "::1", 3, "group")
     (status.state.role, status.state.promise, status.state.isLeaving, status.isOrphaned, status.view) = (.follower, 6, true, true, 99)

@@ -74,13 +74,15 @@ import Testing
 
   @Test func `an answer may have more fields one day`() {
     let fields = Self.sent(Self.answer()).elements ?? []
-    #expect(fields.count == 13)
+    #expect(fields.count == 14)
     #expect(FenceAnswer(.array(fields + [.integer(1)])) == Self.answer())
-    // Earlier releases send ten.
+    // Earlier releases send ten or thirteen.
+    #expect(FenceAnswer(.array(Array(fields.prefix(13)))) == Self.answer())
     #expect(FenceAnswer(.array(Array(fields.prefix(10)))) == Self.answer())
     #expect(FenceAnswer(.array(Array(fields.prefix(9)))) == nil)
     var owing: FenceAnswer = Self.answer()
     (owing.owed, owing.cluster) = (QuorumPosition(historyEpoch: 5, offset: 7), "0123456789abcdef")
+    owing.knowsCommit = true
     #expect(FenceAnswer(Self.sent(owing)) == owing)
   }
 

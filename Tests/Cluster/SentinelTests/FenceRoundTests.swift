@@ -48,6 +48,23 @@ struct FenceRoundTests {
     #expect(winner(choose(lost(4, 20, owes: (4, 100)))) == 1)
   }
 
+  @Test func `empty members with an old promise count only if they may be founders, or are too few for a commit`() throws {
+    func elects(knowsCommit: Bool = true, trusted: Bool = true, boots: UInt64 = 1, members: UInt64 = 3) throws -> Bool {
+      guard case .answered(var survivor) = answer(4, 100, trusted: trusted), case .answered(var empty) = lost(0, 0, owes: (3, 0))
+      else { throw CancellationError() }
+      survivor.knowsCommit = knowsCommit
+      empty.boots = boots
+      let all = (1...members).map { candidate($0, .answered($0 == 1 ? survivor : empty)) }
+      return winner(Election<InstanceID>.choose(all, members: all.count, copies: 2, version: .init(epoch: 1, number: 0))) == 1
+    }
+    #expect(try !elects())
+    #expect(try !elects(trusted: false))
+    #expect(try !elects(boots: 2))
+    #expect(try elects(knowsCommit: false))
+    #expect(try elects(trusted: false, boots: 2))
+    #expect(try elects(members: 2))
+  }
+
   @Test func `the latest leader has all writes of its epoch, but cannot rule out a later one`() throws {
     guard case .answered(var leader) = answer(4, 100) else { throw CancellationError() }
     leader.lastLed = 4

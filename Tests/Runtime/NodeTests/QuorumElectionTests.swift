@@ -21,7 +21,7 @@ import Testing
 
   @Test func `the first answers are those of nodes without a past`() throws {
     let cluster = try QuorumCluster()
-    #expect(cluster.command(0, "TERN", "FENCE", "1").hasPrefix("*13\r\n:0\r\n:0\r\n:0\r\n:1\r\n:3\r\n:2\r\n:0\r\n$3\r\n0.0\r\n$"))
+    #expect(cluster.command(0, "TERN", "FENCE", "1").hasPrefix("*14\r\n:0\r\n:0\r\n:0\r\n:1\r\n:3\r\n:2\r\n:0\r\n$3\r\n0.0\r\n$"))
     #expect(cluster.command(0, "TERN", "FENCE", "1") == "-STALEEPOCH fence 1: promise is 1\r\n")
     #expect(cluster.command(0, "TERN", "FENCE", "0").hasPrefix("-ERR epoch"))
     #expect(cluster.command(0, "TERN", "PROMOTE", "2", "0", "0", "1") == "-STALEEPOCH promote 2: promise is 1\r\n")
@@ -46,7 +46,7 @@ import Testing
       cluster[0].core.quorumStateStored(failure: cluster[0].node.disk.store(promise: bytes), now: cluster.wall)
     }
     cluster.settle()
-    #expect(cluster.output(0, session).hasPrefix("*13\r\n"))
+    #expect(cluster.output(0, session).hasPrefix("*14\r\n"))
     #expect(cluster[0].node.storedPromise?.epoch == 3)
     cluster.world.faults.diskFailureShare = 1
     #expect(cluster.command(0, "TERN", "FENCE", "4") == "-ERR the promise cannot be stored: No space left on device\r\n")
@@ -93,7 +93,7 @@ import Testing
       cluster.ask(0, client, [["SET", "a", "1"], ["TERN", "FENCE", "2"]]).hasPrefix("-UNCERTAIN this node is no longer the leader"))
     #expect(cluster[0].role == .idle)
     cluster.pass(700)
-    #expect(cluster.output(0, client).hasPrefix("*13\r\n:1\r\n"))
+    #expect(cluster.output(0, client).hasPrefix("*14\r\n:1\r\n"))
   }
 
   @Test func `INFO and the log say how many replies a fenced leader left unacknowledged, until it leads or follows again`() throws {
@@ -169,7 +169,7 @@ import Testing
     cluster.pass(100)
     #expect(cluster.output(1, session) == "")
     cluster.pass(150)
-    #expect(cluster.output(1, session).hasPrefix("*13\r\n"))
+    #expect(cluster.output(1, session).hasPrefix("*14\r\n"))
     #expect(cluster[1].role == .idle)
   }
 
@@ -314,7 +314,7 @@ import Testing
     cluster.pass(300)
     #expect(cluster.output(1, session) == "")
     cluster.pass(300)
-    #expect(cluster.output(1, session).hasPrefix("*13"))
+    #expect(cluster.output(1, session).hasPrefix("*14"))
   }
 
   @Test func `REPLICAOF NO ONE makes a primary with Redis's guarantees, which is logged, until the next fence`() throws {
@@ -326,7 +326,7 @@ import Testing
     let answer = cluster.command(1, "TERN", "FENCE", "2")
     cluster.pass(600)
     // Its data belongs to no history that counts.
-    #expect(answer == "" || answer.hasPrefix("*13\r\n:0\r\n"))
+    #expect(answer == "" || answer.hasPrefix("*14\r\n:0\r\n"))
     #expect(cluster[1].role == .idle && !cluster[1].core.quorum!.machine!.isTrusted)
     cluster.follow(1, 2, 0)
     #expect(cluster.command(0, "FAILOVER").hasPrefix("-ERR FAILOVER"))

@@ -113,10 +113,23 @@ package enum Election<ID: Hashable & Sendable> {
     guard best.position.historyEpoch == 0 || best.cluster != nil else { return [] }
     let owing: [Candidate] = answered.filter { $0.answer?.isTrusted == false && $0.answer?.owed ?? best.position > best.position }
     let epoch: UInt64 = max(best.position.historyEpoch, latestEpoch)
-    guard answered.contains(where: { $0.answer?.isTrusted == true && $0.answer?.lastLed == epoch }) else { return owing.map(\.name) }
+    guard answered.contains(where: { $0.answer?.isTrusted == true && $0.answer?.lastLed == epoch }) else {
+      let suspects: [Candidate] = answered.filter { member in owing.contains { $0.id == member.id } || mayOweMore(member, among: answered) }
+      // Fewer than `copies` members cannot have had the only copies of a write.
+      return (suspects.count < copies ? owing : suspects).map(\.name)
+    }
     // A leader has all writes of its epoch. But while it was cut off, enough others may have committed writes in a later one.
     let later: [Candidate] = owing.filter { $0.answer?.owed?.historyEpoch ?? 0 > epoch }
     return later.count < copies ? [] : later.map(\.name)
+  }
+
+  /// An empty member owes the start of the first epoch that it has promised. If that fence came late, its missing volume may have more.
+  /// Before a cluster's first commit, empty members are normal: they are founders that have not got the data yet.
+  private static func mayOweMore(_ member: Candidate, among answered: [Candidate]) -> Bool {
+    guard let answer = member.answer, !answer.isTrusted, answer.position.historyEpoch == 0, answer.owed?.offset == 0 else { return false }
+    let witnesses: [FenceAnswer] = answered.compactMap(\.answer).filter(\.knowsCommit)
+    // If all have crashed, a founder may have had its first data only in memory. Rule 6 accepts that loss.
+    return answer.boots > 1 ? witnesses.contains(where: \.isTrusted) : !witnesses.isEmpty
   }
 
   /// A member with the files of another cluster than the majority's counts as empty.

@@ -31,6 +31,8 @@ package struct FenceAnswer: Hashable, Sendable {
   package var owed: QuorumPosition?
   /// `Lineage.cluster` of its data.
   package var cluster: String?
+  /// It knows that this cluster has committed something, in any epoch. Earlier releases do not report that.
+  package var knowsCommit: Bool = false
 
   package init(
     position: QuorumPosition, isTrusted: Bool, boots: UInt64, membership: QuorumMembership, keys: Int64 = 0, lastLed: UInt64? = nil
@@ -46,14 +48,14 @@ package struct FenceAnswer: Hashable, Sendable {
   // MARK: the reply
 
   /// `[history epoch, offset, trusted, boots, number of members, copies, keys, version of the members, their names, last led epoch or 0,
-  /// owed epoch or 0, owed offset, cluster or an empty string]`
+  /// owed epoch or 0, owed offset, cluster or an empty string, knows of a commit]`
   package var reply: RESPValue {
     .array([
       .integer(Int64(clamping: position.historyEpoch)), .integer(position.offset), .integer(isTrusted ? 1 : 0),
       .integer(Int64(clamping: boots)), .integer(Int64(membership.names.count)), .integer(Int64(membership.copies)), .integer(Int64(keys)),
       .bulkString(Array("\(membership.version)".utf8)), .bulkString(Array(membership.names.joined(separator: ",").utf8)),
       .integer(Int64(clamping: lastLed ?? 0)), .integer(Int64(clamping: owed?.historyEpoch ?? 0)), .integer(owed?.offset ?? 0),
-      .bulkString(Array((cluster ?? "").utf8)),
+      .bulkString(Array((cluster ?? "").utf8)), .integer(knowsCommit ? 1 : 0),
     ])
   }
 
@@ -72,5 +74,6 @@ package struct FenceAnswer: Hashable, Sendable {
     guard fields.count >= 13, let owedEpoch = number(10), let owedOffset = number(11) else { return }
     if owedEpoch > 0 { owed = QuorumPosition(historyEpoch: owedEpoch, offset: Int64(owedOffset)) }
     cluster = fields[12].text.flatMap { $0.isEmpty ? nil : $0 }
+    knowsCommit = fields.count > 13 && number(13) == 1
   }
 }

@@ -12,6 +12,7 @@ extension PeerStatus {
       ("refusing", state.refusesWrites), ("volatile", !instance.keepsData), ("exceeding", outlook.exceedsLimit),
       ("pressed", outlook.hasSavePressure), ("nonvoting", !instance.votes), ("keeping", instance.keepsSeat), ("changing", isChangingVoters),
       ("mirroring", outlook.hasMirror), ("unsharded", outlook.isTargetUnsharded), ("bare", outlook.lacksProgram),
+      ("committed", state.report.knowsCommit), ("vote-committed", vote?.answer?.knowsCommit == true),
     ]
     var words: [String] = [
       "run=\(run)", "sequence=\(sequence)", "uptime=\(uptime)", "group=\(instance.group)", "port=\(instance.port)",
@@ -80,6 +81,7 @@ extension PeerStatus {
     state.stored = stored
     state.silence = Int64(number("silence") ?? 0)
     let flags: [String] = fields["flags"]?.parts(",") ?? []
+    state.report.knowsCommit = flags.contains("committed")
     state.isLearner = flags.contains("learner")
     state.isWorking = flags.contains("working")
     state.isImpaired = flags.contains("impaired")
@@ -115,6 +117,7 @@ extension PeerStatus {
     }
     if let epoch = number("vote"), let candidate = text("candidate") {
       vote = Vote(epoch: epoch, candidate: candidate, answer: fields["answer"].flatMap { FenceAnswer(text: $0) })
+      vote?.answer?.knowsCommit = flags.contains("vote-committed")
     }
   }
 

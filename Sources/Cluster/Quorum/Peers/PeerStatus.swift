@@ -162,6 +162,7 @@ struct PeerStatus: Hashable, Sendable {
     news.uptime = 0
     news.sought = []
     news.state.report.keys = 0
+    news.state.report.knowsCommit = false
     news.state.silence = 0
     if !isOrphaned { news.state.report.position.offset = 0 }
     return news

@@ -180,7 +180,8 @@ package struct QuorumMachine {
     return actions + persist(.fence(request, epoch: epoch))
   }
 
-  /// An empty directory may stand in for a volume that is not mounted. Whatever that has is from an earlier epoch.
+  /// An empty directory may stand in for a volume that is not mounted. Whatever that has is from an earlier epoch, unless
+  /// this request is late. Only `Election` can judge that, from the answers of the others.
   private mutating func noteFirstPromise(_ epoch: UInt64) {
     guard configuration.keepsData, promise.epoch == 0, historyEpoch == 0, disk.preparedEpoch == 0 else { return }
     promise.owe(QuorumPosition(historyEpoch: epoch, offset: 0))

@@ -220,6 +220,8 @@ extension QuorumNode {
     let userCount: Int = (engine.access.authority as? SharedUsers)?.snapshot?.entries.count ?? 0
     answer.keys = Int64(keyCount + engine.definitionCount + userCount)
     answer.cluster = answer.position.historyEpoch > 0 ? ancestry.lineage?.cluster : nil
+    // Commits of a single node before it got its peers do not count.
+    answer.knowsCommit = answer.cluster != nil && ancestry.committed > ancestry.lineage?.firstOffset ?? .max
     return answer
   }
 
