@@ -68,6 +68,7 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     /// A ``Reversible`` type is still stored in an old form, and the call needs the new one. The value was not written.
     public static let notFinal = Code(rawValue: "notFinal")
     /// A record with this id exists, or another has the same values in a unique index. Nothing was applied.
+    /// ``TernError/isDuplicate(of:_:)`` tells which.
     public static let duplicate = Code(rawValue: "duplicate")
     /// A record refers to one that does not exist, or another refers to the one that was to be removed. Nothing was applied.
     public static let reference = Code(rawValue: "reference")

@@ -17,8 +17,8 @@ public protocol IndexField: Sendable {
   func encodeIndexElements(to encoder: inout IndexEncoder)
 }
 
-/// A type that queries can compare and sort: integers, floating-point numbers, `Decimal`, `Bool`, `String`, `Date`, `UUID`, ``Bytes``, and
-/// optionals of these. Values compare as in Swift, and nil sorts first.
+/// A type that queries can compare and sort: integers, floating-point numbers, `Decimal`, `Bool`, `String`, `Date`, `UUID`, `URL`,
+/// ``Bytes``, and optionals of these. Values compare as in Swift, and nil sorts first.
 ///
 /// An enum with a raw value only names the protocol, `enum State: String, Codable, Indexable`, and sorts by that value. If it is
 /// `Comparable` and `CaseIterable`, it sorts by its `<`. Without `CaseIterable`, a query that depends on its order throws
@@ -194,8 +194,13 @@ extension UUID: Indexable {
   public func encode(forIndex encoder: inout IndexEncoder) { withUnsafeBytes(of: uuid) { encoder.values.append(fixed: $0) } }
 }
 
-/// The type of a record's id: `Int`, `Int64`, `UUID`, or `String` with at most 250 bytes. A wrapper of one only names the protocol:
-/// `struct TicketID: RawRepresentable, Codable, RecordID { var rawValue: Int }`.
+extension URL: Indexable {
+  /// Its `absoluteString`, which is what a record stores.
+  public func encode(forIndex encoder: inout IndexEncoder) { encoder.append(absoluteString) }
+}
+
+/// The type of a record's id: `Int`, `Int64`, `UUID`, `String` with at most 250 bytes, or a ``PairID``. A wrapper of one only names the
+/// protocol: `struct TicketID: RawRepresentable, Codable, RecordID { var rawValue: Int }`.
 ///
 /// Strings that are equal in Swift are the same id. A new record's id is stored with composed characters (Unicode's normalization form C).
 public protocol RecordID: Indexable, Hashable {

@@ -11,7 +11,7 @@
 /// Each record is one key with JSON: `ticket:7`. The node decodes it under its lock to index it, so the type's `init(from:)` and its indexed
 /// properties must be quick, and must not call the node. Their values must depend on nothing but the stored record, so not on the clock.
 public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
-  /// `Int`, `Int64`, `String`, `UUID`, or a wrapper of one: see ``RecordID``.
+  /// `Int`, `Int64`, `String`, `UUID`, ``PairID``, or a wrapper of one: see ``RecordID``.
   associatedtype ID: RecordID
 
   /// Names the record's key. It cannot change.

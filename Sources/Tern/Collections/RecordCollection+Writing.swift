@@ -15,6 +15,14 @@ extension RecordCollection {
     guard try await withStore({ try await $0.put(record, isNew: true, lifetime) }) else { throw TernError.exists(try key(of: record.id)) }
   }
 
+  /// Adds a record unless its id is taken, and returns whether it was added. An existing record keeps its fields and its lifetime.
+  ///
+  /// - Throws: as ``insert(_:expiresIn:)``, but not for the id.
+  @discardableResult
+  public func insertIfAbsent(_ record: Value, expiresIn lifetime: Duration? = nil) async throws -> Bool {
+    try await withStore { try await $0.put(record, isNew: true, lifetime) }
+  }
+
   /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps. An insert that begins after another has
   /// returned gets a higher id. With a partition key, that holds within each partition.
   ///
@@ -116,9 +124,4 @@ extension RecordCollection {
   static func check(_ lifetime: Duration?) throws(TernError) {
     if let lifetime, lifetime.wholeMilliseconds <= 0 { throw TernError(.other, "a lifetime of \(lifetime) is out of range") }
   }
-
-}
-
-extension TernError {
-  static func exists(_ key: Bytes) -> TernError { TernError(line: "DUPLICATE '\(key)' exists") }
 }

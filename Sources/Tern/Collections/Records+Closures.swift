@@ -137,12 +137,24 @@ extension Writer {
 
   /// See ``RecordCollection/insert(_:expiresIn:)``. A type with a unique index needs its collection, as queries do.
   public borrowing func insert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
+    if let taken: Bytes = try put(new: record, lifetime) { throw TernError.exists(taken) }
+  }
+
+  /// See ``RecordCollection/insertIfAbsent(_:expiresIn:)``.
+  @discardableResult
+  public borrowing func insertIfAbsent<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws -> Bool {
+    try put(new: record, lifetime) == nil
+  }
+
+  /// If the id is taken, it writes nothing and returns the key.
+  private borrowing func put<Value: Record>(new record: Value, _ lifetime: Duration?) throws -> Bytes? {
     let schema: RecordSchema<Value> = try reader.schema()
     let key: Bytes = try schema.locate(schema.key(record.id), in: reader).name
-    if try reader.isTakenElsewhere(key, schema) { throw TernError.exists(key) }
+    if try reader.isTakenElsewhere(key, schema) { return key }
     reader.note(record: key, schema)
-    if exists(key) { throw TernError.exists(key) }
+    if exists(key) { return key }
     try put(withOwnID: record, lifetime, schema)
+    return nil
   }
 
   /// See ``RecordCollection/insert(expiresIn:_:)``.

@@ -17,6 +17,8 @@ enum WrittenValue {
     if type == Float.self { return Float(text).flatMap { $0.isNaN ? Float?.none : $0 } }
     if type == UUID.self { return UUID(uuidString: text) }
     if type == Date.self { return moment(text) }
+    if type == URL.self { return URL(string: text) }
+    if let pair = type as? any WrittenPair.Type { return pair.init(written: word) }
     if let integer = type as? any (FixedWidthInteger & Indexable).Type { return integer.init(text, radix: 10) }
     // The raw value comes first, because that is what the stored record shows.
     if let wrapper = type as? any RawRepresentable.Type, let value: any Indexable = wrapped(word, in: wrapper) { return value }
@@ -34,6 +36,8 @@ enum WrittenValue {
     if type == Int.self { return "an integer" }
     if type == Double.self || type == Float.self || type == Decimal.self { return "a number" }
     if type == UUID.self { return "a UUID" }
+    if type == URL.self { return "a URL" }
+    if type is any WrittenPair.Type { return "the two parts of \(type) with a comma between them" }
     if type == Date.self { return "a date such as 2025-03-01 or 2025-03-01T12:30:00Z" }
     if let integer = type as? any FixedWidthInteger.Type { return bounds(integer) }
     let names: [String] = cases(of: type).map(\.name)

@@ -71,7 +71,7 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
     let key: Key = try await locate(schema.key(record.id))
     guard records.placement.isIndexed(key.name.array), schema.references.isEmpty else {
       return try await ClusterTransaction.perform(on: cluster) { db in
-        if isNew, db.exists(try db.reader.key(record.id, schema).name) { return false }
+        if isNew { return try db.insertIfAbsent(record, expiresIn: lifetime) }
         try db.upsert(record, expiresIn: lifetime)
         return true
       }
