@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Has DocC check the documentation of the targets that .spi.yml publishes: every link must lead to a public symbol or to an article.
 #
-# Also compares their public API with the record: see public-names.py.
+# Also compares their public API with the record: see public-names.py. And it checks the compiler's message for a field
+# that cannot be indexed.
 #
 #   Tests/Scripts/documentation.sh [PRODUCTS [--record]]     PRODUCTS: the folder of a build, .build/release by default
 set -euo pipefail
@@ -20,6 +21,16 @@ while IFS= read -r map; do
   clang+=(-Xcc "-fmodule-map-file=$map" -Xcc "-I$(dirname "$map")")
 done < <(grep -ho '"-fmodule-map-file=[^"]*"' "$products/../../$(basename "$products").yaml" 2>/dev/null |
   sed 's/^"-fmodule-map-file=//; s/"$//' | sort -u | grep -v -e '-tool\.build' -e '\.build/include')
+cat >"$work/unindexable.swift" <<'SWIFT'
+import Tern
+enum State: String, Codable { case open }
+struct A: Record { var id: Int, state: State; static let indexes = [index(\.state)] }
+struct B: Record { var id: Int, state: State; static let indexes = [index(\.id), unique(\.id, \.state)] }
+struct C: Record { var id: Int, state: State; static let indexes = [partition(\.id, \.state)] }
+SWIFT
+messages=$(swiftc -typecheck -diagnostic-style llvm -I "$products/Modules" -module-cache-path "$products/ModuleCache" "${clang[@]}" \
+  "$work/unindexable.swift" 2>&1 || true)
+[ "$(grep -c 'error: .*must conform to Indexable' <<<"$messages")" = 3 ] || fail "error: an unindexable field is not explained: $messages"
 status=0
 for module in $(sed -n 's/.*documentation_targets: *\[\(.*\)\].*/\1/p' .spi.yml | tr -d ','); do
   mkdir "$work/$module"
