@@ -24,7 +24,7 @@ enum ConditionNode: Sendable {
       // Different elements of an array may meet the two conditions.
       if case .field(let field, let ranges) = node, !(all && field.isArray) {
         for (i, part) in parts.enumerated() {
-          guard case .field(let other, let others) = part, other.path == field.path else { continue }
+          guard case .field(let other, let others) = part, other.isSame(as: field) else { continue }
           parts[i] = .field(field, all ? ranges.intersection(others) : ranges.union(others))
           continue next
         }
@@ -61,7 +61,7 @@ enum ConditionNode: Sendable {
   /// The values that a field can have in records that meet the condition; nil if they are not a list.
   func values(of wanted: RecordField) -> [[UInt8]]? {
     switch self {
-    case .field(let field, let ranges): return field.path == wanted.path ? ranges.points : nil
+    case .field(let field, let ranges): return field.isSame(as: wanted) ? ranges.points : nil
     case .all(let parts): return parts.compactMap { $0.values(of: wanted) }.min { $0.count < $1.count }
     case .any(let parts):
       let lists: [[[UInt8]]] = parts.compactMap { $0.values(of: wanted) }

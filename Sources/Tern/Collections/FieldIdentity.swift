@@ -12,14 +12,28 @@ internal import TernSystem
 ///
 /// Evaluating the field on made-up records would also reveal a changed getter. But the program's code may trap on values that it never
 /// stores.
-struct FieldIdentity: Sendable {
-  private struct Path: Hashable, @unchecked Sendable { let path: AnyKeyPath }
-  private static let known: Mutex<[Path: FieldIdentity]> = Mutex([:])
+final class FieldIdentity: Sendable {
+  /// How much a name says. A path has the last of these that applies to one of its parts.
+  enum Naming: Comparable {
+    /// A protocol's requirement with this name and type is the same property.
+    case exact
+    /// It is private, or generic code takes it from an extension. The record's type may have another property with this name.
+    case shadowable
+    case stripped
+    case subscripted
+  }
+
+  private typealias Getter = (name: String, naming: Naming)
+
+  private static let known: Mutex<[FieldPath: FieldIdentity]> = Mutex([:])
   /// By their addresses.
-  private static let getters: Mutex<[UInt: String]> = Mutex([:])
+  private static let getters: Mutex<[UInt: Getter]> = Mutex([:])
 
   /// `owner`, `email.folded`, or `<computed 9f3c…>`.
   let name: String
+  let naming: Naming
+  /// Equal in two builds if the field's index entries are, however its key path was formed.
+  let entries: String
   let stored: ClusterLayout.Field
   /// Differs if a cursor's values mean something else. New cases of an enum that is sorted by its raw values do not change it.
   let order: String
@@ -28,31 +42,48 @@ struct FieldIdentity: Sendable {
   /// Identifies such getters and their build. Another build may compute other values under the same name.
   let code: String
 
+  static func of(_ field: RecordField) -> FieldIdentity { of(field.path) }
+
   /// The first call for a getter reads the program's file.
-  static func of(_ field: RecordField) -> FieldIdentity {
-    if let identity: FieldIdentity = known.withLock({ $0[Path(path: field.path)] }) { return identity }
-    let identity = FieldIdentity(field)
+  static func of(_ path: AnyKeyPath) -> FieldIdentity {
+    let key = FieldPath(path)
+    if let identity: FieldIdentity = known.withLock({ $0[key] }) { return identity }
+    let identity = FieldIdentity(path)
     // Paths with subscripts can be made without end.
-    known.withLock { if $0.count < 4096 { $0[Path(path: field.path)] = identity } }
+    known.withLock { if $0.count < 4096 { $0[key] = identity } }
     return identity
   }
 
-  private init(_ field: RecordField) {
-    let type: Any.Type = Swift.type(of: field.path).valueType
-    let description: Substring = field.path.debugDescription.drop { $0 != "." }.dropFirst()
-    let name: String = Self.replacingGetters(in: description, by: Self.name(ofGetter:))
+  private init(_ path: AnyKeyPath) {
+    let type: Any.Type = Swift.type(of: path).valueType
+    let description: Substring = path.debugDescription.drop { $0 != "." }.dropFirst()
+    let name: String = Self.replacingGetters(in: description) { Self.getter(at: $0).name }
+    let shortName: String = description.prefix { $0 != "<" } + (description.contains("<") ? "<computed>" : "")
+    naming = Reflection.getters(in: path).map { Self.getter(at: $0).naming }.max() ?? .exact
     // These names of earlier releases are unambiguous, so their stored entries stay valid.
-    let keepsName: Bool = name == field.name || type == FoldedText.self && name == field.name.replacing("<computed>", with: "folded")
+    let keepsName: Bool = name == shortName || type == FoldedText.self && name == shortName.replacing("<computed>", with: "folded")
     let cases = EnumCases(in: type)
     let typeName: String = "\(type)" + (cases?.storedText ?? "")
     self.name = name
     // Claims must not depend on symbols, or a stripped build would not see the unique values of the previous one.
     stored = ClusterLayout.Field(
-      name: field.name, entries: "\(keepsName ? field.name : name): \(typeName)",
-      claims: "\(field.name): \(typeName)")
+      name: shortName, entries: "\(keepsName ? shortName : name): \(typeName)",
+      claims: "\(shortName): \(typeName)")
     order = "\(name): \(type)\(cases?.encodings ?? "")"
-    let isDerived: Bool = !keepsName && !"\(Swift.type(of: field.path))".prefix { $0 != "<" }.contains("Writable")
+    let isDerived: Bool = !keepsName && !"\(Swift.type(of: path))".prefix { $0 != "<" }.contains("Writable")
     code = isDerived ? Self.replacingGetters(in: description) { "\(ProgramCode.identity(ofFunctionAt: $0))" } : ""
+    entries = "\(name): \(typeName)" + (isDerived && naming == .exact && Self.isStored(path, named: name) ? "" : code)
+  }
+
+  /// Whether the getters of a path only pass on stored properties, as those of a protocol's requirements usually do.
+  private static func isStored(_ path: AnyKeyPath, named name: String) -> Bool {
+    var reached: Any.Type? = type(of: path).rootType
+    for part in name.split(separator: ".") {
+      reached = reached.flatMap {
+        $0 == String.self && part == "folded" ? FoldedText.self : Reflection.type(ofStoredProperty: part, in: $0)
+      }
+    }
+    return reached == type(of: path).valueType
   }
 
   /// Replaces each `<computed 0x55d0 (Int)>` in the description of a key path.
@@ -64,13 +95,26 @@ struct FieldIdentity: Sendable {
     }
   }
 
-  private static func name(ofGetter address: UInt) -> String {
-    if let name: String = getters.withLock({ $0[address] }) { return name }
-    let name: String =
-      ProgramCode.name(ofFunctionAt: address).flatMap(property(inSymbol:))
-      ?? "<computed \(String(ProgramCode.identity(ofFunctionAt: address), radix: 16))>"
-    getters.withLock { $0[address] = name }
-    return name
+  private static func getter(at address: UInt) -> Getter {
+    if let getter: Getter = getters.withLock({ $0[address] }) { return getter }
+    let symbol: String = ProgramCode.name(ofFunctionAt: address) ?? ""
+    let getter: Getter =
+      if let name: String = property(inSymbol: symbol) {
+        (name, isShadowable(symbol, name) ? .shadowable : .exact)
+      } else {
+        ("<computed \(String(ProgramCode.identity(ofFunctionAt: address), radix: 16))>", symbol.isEmpty ? .stripped : .subscripted)
+      }
+    getters.withLock { $0[address] = getter }
+    return getter
+  }
+
+  /// A symbol ends with the type that the property is read from. In generic code, that is a parameter: `<A where A: Blog.Liked>A`.
+  private static func isShadowable(_ symbol: String, _ name: String) -> Bool {
+    if symbol.contains(".(\(name) in _") { return true }
+    guard symbol.hasPrefix("key path getter for (extension in "), let owner: Substring = symbol.split(separator: " : ").last else {
+      return false
+    }
+    return owner.hasPrefix("<") && !owner.contains(">Swift.String")
   }
 
   /// `likes` in `key path getter for Blog.Post.likes : Swift.Int : Blog.Post`. A private one is written as `(likes in _70C4…)`.

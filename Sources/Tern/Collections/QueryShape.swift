@@ -26,7 +26,8 @@ final class QueryShape: Sendable {
       }
       let id = SortField(SortField.id, isDescending: steps[min(beforeID.count, steps.count - 1)].isDescending)
       sortFields = varying.map { SortField(schema.position(of: $0.field), isDescending: $0.isDescending) } + [id]
-      order = varying.map(\.field) + [nil]
+      // Cursors must not depend on which key path names an indexed field.
+      order = varying.map { schema.fields.first(where: $0.field.isSame) ?? $0.field } + [nil]
     }
     var hash: UInt32 = 2_166_136_261
     var meaning: UInt32 = hash

@@ -82,11 +82,8 @@ struct RecordField: @unchecked Sendable {
   /// Appends its values, and does not end the field. `Value` must be the root of the path.
   func encode<Value>(_ record: Value, _ encoder: inout IndexEncoder) { withUnsafePointer(to: record) { reader.encode($0, &encoder) } }
 
-  /// `owner`, `address.city`; it ends with `<computed>` at a computed or wrapped property, which only `FieldIdentity` can name.
-  var name: String {
-    let names: [Substring] = path.debugDescription.drop { $0 != "." }.split(separator: "<", maxSplits: 1, omittingEmptySubsequences: false)
-    return (names.first?.dropFirst() ?? "") + (names.count > 1 ? "<computed>" : "")
-  }
+  /// `owner`, `address.city`
+  var name: String { FieldIdentity.of(self).name }
 }
 
 /// Encodes a property of the record at an address. It is not generic, so its callers look up no types at run time.

@@ -5,8 +5,7 @@ internal import TernSharding
 
 /// A `RecordSchema` without its type.
 protocol NamedSchema: PlacedSchema {
-  /// The same on two instances if their indexes have the same entries, as far as declarations tell.
-  var fingerprint: Int64 { get }
+  var fingerprints: IndexFingerprints { get }
   var uniqueIndexes: String { get }
   var versions: RecordVersions { get }
 
@@ -24,7 +23,7 @@ protocol NamedSchema: PlacedSchema {
 final class RecordSchema<Value: Record>: NamedSchema {
   let layout: DocumentLayout
   let clusterLayout: ClusterLayout
-  let fingerprint: Int64
+  let fingerprints: IndexFingerprints
   let versions: RecordVersions = RecordVersions(Value.self)
   var version: Int { versions.current }
   let fields: [RecordField]
@@ -64,18 +63,21 @@ final class RecordSchema<Value: Record>: NamedSchema {
     let version: Int = versions.current
     var fields: [RecordField] = []
     var indexes: [DocumentLayout.Index] = []
+    var spellings: [ArraySlice<RecordField>] = []
     for index in declared.prefix(DocumentLayout.indexesMax) {
       // Every index ends with the id anyway.
-      let endsWithID: Bool = !index.isUnique && index.fields.last?.name == "id"
+      let endsWithID: Bool = !index.isUnique && index.fields.last?.isID(of: Value.self) == true
       let positions: [Int] = index.fields.dropLast(endsWithID ? 1 : 0).map { field in
-        if let known: Int = fields.firstIndex(where: { $0.path == field.path }) { return known }
+        if let known: Int = fields.firstIndex(where: field.isSame) { return known }
         fields.append(field)
         return fields.count - 1
       }
-      if !positions.isEmpty { indexes.append(DocumentLayout.Index(positions, isUnique: index.isUnique)) }
+      guard !positions.isEmpty else { continue }
+      indexes.append(DocumentLayout.Index(positions, isUnique: index.isUnique))
+      spellings.append(index.fields.prefix(positions.count))
     }
     let partitionKeys: [RecordField] = declared.filter(\.isPartition).compactMap(\.fields.first)
-    if let key: RecordField = partitionKeys.first, !fields.contains(where: { $0.path == key.path }) { fields.append(key) }
+    if let key: RecordField = partitionKeys.first, !fields.contains(where: key.isSame) { fields.append(key) }
     self.fields = fields
     references = declared.compactMap { $0.reference as? Reference<Value> }
     hasReferences = !references.isEmpty
@@ -85,18 +87,14 @@ final class RecordSchema<Value: Record>: NamedSchema {
       fields: zip(identities, fields).map { DocumentLayout.Field($0.name, isArray: $1.isArray) }, indexes: indexes,
       isEvictable: Value.isEvictable)
     computedTrees = indexes.indices.filter { indexes[$0].fields.contains { identities[$0].isDerived } }.map(DocumentLayout.tree)
-    let types: [String] = identities.map { $0.stored.entries + $0.code }
-    let declaration: String = "\(name) \(Value.ID.self) \(version) \(types) \(indexes.map(\.fields))"
-    fingerprint = declaration.withKeyspaceBytes { Int64(truncatingIfNeeded: XXH3.hash($0)) }
-    clusterLayout = ClusterLayout(
-      layout, fields: identities.map(\.stored), version: version,
-      partitionField: fields.firstIndex { $0.path == partitionKeys.first?.path })
+    fingerprints = IndexFingerprints(of: "\(name) \(Value.ID.self) \(version)", identities, indexes)
+    clusterLayout = ClusterLayout(layout, fields, spellings: spellings, partitionKey: partitionKeys.first, version: version)
     uniqueIndexes = layout.uniqueIndexNames.joined(separator: "; ")
     counterKey = layout.counterKey
     var reason: String? = Value.ignoredIndexes
     if name.isEmpty { reason = "an empty collectionName" }
     if declared.count > DocumentLayout.indexesMax { reason = "more than \(DocumentLayout.indexesMax) indexes" }
-    if Set(partitionKeys.map(\.path)).count > 1 { reason = "more than one partition key" }
+    if partitionKeys.contains(where: { !$0.isSame(as: partitionKeys[0]) }) { reason = "more than one partition key" }
     if !partitionKeys.isEmpty, Bytes(name).hashTag != nil { reason = "both a partition key and a hash tag in its collectionName" }
     if let reference: Reference<Value> = references.first(where: { $0.rule == .setNull && $0.clear == nil }) {
       reason = "`onDelete: .setNull` for its \(reference.name), which is not an optional `var`"
@@ -111,8 +109,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
   func position(of field: RecordField) -> Int {
     // Equal literals are usually one object.
     for i in fields.indices where fields[i].path === field.path && layout.fields[i].name != "id" { return i }
-    if type(of: field.path).valueType == Value.ID.self, idPaths.contains(field, requirement: \Value.id) { return SortField.id }
-    return fields.firstIndex { $0.path == field.path } ?? SortField.unindexed
+    if field.isID(of: Value.self) { return SortField.id }
+    return fields.firstIndex(where: field.isSame) ?? SortField.unindexed
   }
 
   // MARK: keys and values
@@ -322,6 +320,24 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 }
 
+extension ClusterLayout {
+  /// - Parameter spellings: the key paths that each index was declared with. The stored names come from these, since they must not depend on
+  ///   whether the program's symbols show two paths to be one field.
+  fileprivate init(
+    _ layout: DocumentLayout, _ fields: [RecordField], spellings: [ArraySlice<RecordField>], partitionKey: RecordField?, version: Int
+  ) {
+    var fields: [RecordField] = fields
+    let partitionField: Int? = partitionKey.flatMap { fields.firstIndex(where: $0.isSame) }
+    if let partitionField, let partitionKey { fields[partitionField] = partitionKey }
+    let indexes: [DocumentLayout.Index] = zip(layout.indexes, spellings).map { index, own in
+      fields += own
+      return DocumentLayout.Index(Array(fields.indices.suffix(own.count)), isUnique: index.isUnique)
+    }
+    let spelled = DocumentLayout(layout.name, prefix: layout.prefix, ids: layout.ids, fields: [], indexes: indexes, isEvictable: false)
+    self.init(spelled, fields: fields.map { FieldIdentity.of($0).stored }, version: version, partitionField: partitionField)
+  }
+}
+
 extension FixedWidthInteger {
   fileprivate static var halfOfRange: Int { Int(clamping: Self.max) / 2 }
 }
@@ -338,22 +354,3 @@ extension DocumentLayout {
 }
 
 private let schemas: Mutex<[ObjectIdentifier: any DocumentSchema]> = Mutex([:])
-
-private let idPaths: IDPaths = IDPaths()
-
-/// Finds out which key paths lead to `id`. That of the protocol's requirement does not equal `\Ticket.id`, so only the name tells, which
-/// takes microseconds to get.
-private final class IDPaths: @unchecked Sendable {
-  private struct Path: Hashable, @unchecked Sendable { let path: AnyKeyPath }
-  private let known: Mutex<[Path: Bool]> = Mutex([:])
-
-  func contains(_ field: RecordField, requirement: @autoclosure () -> AnyKeyPath) -> Bool {
-    known.withLock { known in
-      if let isID: Bool = known[Path(path: field.path)] { return isID }
-      let isID: Bool = field.name == "id" || field.path == requirement()
-      // Paths with subscripts can be made without end.
-      if known.count < 4096 { known[Path(path: field.path)] = isID }
-      return isID
-    }
-  }
-}

@@ -84,9 +84,10 @@ final class RecordSearch<Value: Record>: Sendable {
     let sortsMany: Bool = !plan.isOrdered && limit < Self.lockedBudget && plan.entryCount(in: view) > Self.lockedBudget
     guard plan.scans && (limit < .max || !plan.isExact) || sortsMany else { return }
     let by: String = shape.order.compactMap { $0?.name }.joined(separator: ", ")
+    let advice: String = schema.advice(for: condition, order: steps.map(\.field))
     view.warn(
       "A query of '\(schema.layout.name)'" + (filters.isEmpty ? "" : " on \(condition.shape)") + (by.isEmpty ? "" : " ordered by \(by)")
-        + (plan.scans ? " scans the collection" : " sorts all its matches for each page") + ": add an index to \(Value.self).indexes.")
+        + (plan.scans ? " scans the collection" : " sorts all its matches for each page") + ": \(advice)")
   }
 
   func explain(limit: Int, in view: IndexView) -> RecordQueryPlan {

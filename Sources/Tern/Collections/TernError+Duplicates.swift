@@ -1,5 +1,4 @@
 internal import TernEngine
-internal import TernIndex
 
 /// Only the message of an error travels between instances, and the leader may run another release. So the wording of `exists`,
 /// `IndexView.clash` and `Duplicate.error` is part of the protocol.
@@ -17,10 +16,9 @@ extension TernError {
     let fields: [RecordField] = [RecordField(field)] + Value.index(repeat each others).fields
     let prefix: String = Value.collectionName + ":"
     if message.hasSuffix(" exists") {
-      return fields.count == 1 && RecordSchema<Value>.shared.position(of: fields[0]) == SortField.id
-        && message.utf8.starts(with: "DUPLICATE '\(Bytes(prefix))".utf8)
+      return fields.count == 1 && fields[0].isID(of: Value.self) && message.utf8.starts(with: "DUPLICATE '\(Bytes(prefix))".utf8)
     }
-    let names: [String] = fields.map { FieldIdentity.of($0).name }
+    let names: [String] = fields.map(\.name)
     let keyStart: String = printable(prefix.utf8)
     guard message.hasPrefix("DUPLICATE '" + keyStart) else { return false }
     return message.split(separator: "' has the same (").dropFirst().contains { rest in

@@ -43,7 +43,7 @@ struct SearchSchema<Value: SearchableRecord>: RecordSearchFields, @unchecked Sen
     return nil
   }
 
-  func position(of path: AnyKeyPath) -> Int? { fields.firstIndex { $0.path == path } }
+  func position(of path: AnyKeyPath) -> Int? { fields.firstIndex { FieldPath.areSameField($0.path, path) } }
 
   func problem(of record: Any) -> String? {
     guard let record: Value = record as? Value else { return nil }

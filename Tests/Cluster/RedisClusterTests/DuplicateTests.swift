@@ -74,6 +74,41 @@ import Testing
     try await expect(answers, asOnNode: seed)
   }
 
+  @Test func `a duplicate names its index, and a taken id is skipped on request`() throws {
+    try ModelWorld(seed: 1).run { world in
+      let store = try await world.connect().store
+      let guests = store.collection(Guest.self)
+      #expect(try await guests.insertIfAbsent(Guest(id: 1, event: 1, seat: 1, badge: 1)))
+      for (id, event, seat, badge) in [(1, 1, 2, 2), (1, 2, 2, 2), (2, 1, 1, 2), (2, 2, 2, 1)] {
+        let guest = Guest(id: id, event: event, seat: seat, badge: badge)
+        let direct = try await #require(throws: TernError.self) { try await guests.insert(guest) }
+        let inClosure = try await #require(throws: TernError.self) { try await store.transaction { try $0.insert(guest) } }
+        for error in [direct, inClosure] {
+          let answers = [
+            error.isDuplicate(of: \Guest.id), error.isDuplicate(of: \Guest.event, \.seat), error.isDuplicate(of: \Guest.badge),
+          ]
+          #expect(answers == [id, seat, badge].map { $0 == 1 }, "\(error)")
+        }
+        guard id == 1 else { continue }
+        #expect(try await !guests.insertIfAbsent(guest))
+        #expect(try await store.transaction { try $0.insertIfAbsent(guest) } == false)
+      }
+    }
+  }
+
+  @Test func `a pair with braces is stored once, and indexed`() throws {
+    struct Wish: Record {
+      static let indexes = [index(\.dish)]
+      var guest: Int, dish: String
+      var id: PairID<Int, String> { PairID(guest, dish) }
+    }
+    try ModelWorld(seed: 1).run { world in
+      let wishes = try await world.connect().store.collection(Wish.self)
+      for isNew in [true, false] { #expect(try await wishes.insertIfAbsent(Wish(guest: 1, dish: "{soup}")) == isNew) }
+      #expect(try await wishes.where(\.dish == "{soup}").all(.leader).map(\.id) == [PairID(1, "{soup}")])
+    }
+  }
+
   @Test func `a repeated count does not include a duplicate`() throws {
     try ModelWorld(seed: 1).run { world in
       let store = try await world.connect().store

@@ -4,10 +4,14 @@ import TernServices
 // The second version of Samples/Shop: new fields in its record and its job, and a new index. `Tests/Processes/samples.py deploy` runs it.
 
 struct Order: Record {
-  static let indexes: [RecordIndex<Self>] = [partition(\.item), index(\.deliveries), index(\.carrier), unique(\.receipt)]
+  static let indexes: [RecordIndex<Self>] = [
+    partition(\.item), index(\.deliveries), index(\.carrier), index(\.isUrgent), unique(\.receipt),
+  ]
   var id: Int, item: String, deliveries: Int
   @Default var carrier: String = "post"
   var receipt: String?
+  /// OtherBuildTests computes this differently.
+  var isUrgent: Bool { carrier == "courier" }
 }
 
 struct Buy: CustomCommand {

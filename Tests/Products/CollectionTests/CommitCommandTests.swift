@@ -136,7 +136,7 @@ extension TestClient {
       ("x", .absent), ("slip:1", .unchanged), ("y", .field("f", value: nil)), ("tern:ids:slip", .string("1", expiry: 0)),
     ]
     rich.footprint.regions = [
-      .init(prefix: "slip:", schema: RecordSchema<Slip>.shared.fingerprint, ranges: [(0, .all, 1)], nextExpiry: .max)
+      .init(prefix: "slip:", schema: RecordSchema<Slip>.shared.fingerprints.whole, ranges: [(0, .all, 1)], nextExpiry: .max)
     ]
     rich.footprint.rehearsal = (try node.token.position, .min)
     rich.ids = [IDUse(counter: "n", last: .max, granted: nil, guessed: .max)]

@@ -22,6 +22,15 @@ import Testing
     static let indexes = [index(\.name.folded), unique(\.login.folded)]
   }
 
+  struct Star: Record {
+    var member: Int, project: Int
+    var id: PairID<Int, Int> { PairID(member, project) }
+    static let indexes = [
+      reference(\.member, to: Member.self, onDelete: .cascade),
+      reference(\.project, to: Project.self, onDelete: .cascade),
+    ]
+  }
+
   struct Note: Record {
     var id: Int, author: String, text: String
     static let indexes = [index(\.author)]
@@ -100,6 +109,27 @@ import Testing
       }
     }
     #expect(try !node.exists("balance:ada"))
+  }
+
+  @Test func `a member stars a project, and a login is taken`() async throws {
+    let node: Node = try runningNode()
+    defer { node.stop() }
+    let (members, projects, stars) = (node.collection(Member.self), node.collection(Project.self), node.collection(Star.self))
+    try await members.insert(Member(id: 7, name: "Ada", login: "ada"))
+    try await projects.insert(Project(id: 12, name: "Engine"))
+    let isNew = try await stars.insertIfAbsent(Star(member: 7, project: 12))
+    let starCount = try stars.where(\.project == 12).count()
+    #expect(try node.exists("star:7,12") && isNew && starCount == 1)
+    try await stars.delete(PairID(7, 12))
+
+    let member = Member(id: 8, name: "Ada", login: "ADA")
+    var problems: [String] = []
+    do {
+      try await members.insert(member)
+    } catch let error as TernError where error.isDuplicate(of: \Member.login) {
+      problems.append("This login is taken.")
+    }
+    #expect(try stars.count() == 0 && problems.count == 1)
   }
 
   @Test func `folded text ignores case and accents`() async throws {

@@ -38,7 +38,7 @@ extension RecordSchema: InspectedSchema {
 
   var inspectedFields: [InspectedField] {
     let indexed: [InspectedField] = zip(fieldNames, fields).map { name, field in
-      InspectedField(name: name, field: field, target: references.first { $0.field.path == field.path }?.target)
+      InspectedField(name: name, field: field, target: references.first { $0.field.isSame(as: field) }?.target)
     }
     let id = InspectedField(name: "id", field: RecordField(\Value.id), target: references.first { $0.field.name == "id" }?.target)
     return [id] + indexed.filter { $0.name != id.name }
@@ -98,7 +98,7 @@ extension RecordSchema: InspectedSchema {
   /// For each record, a map from its fields to the keys that they refer to. The JSON may have other names, or wrap the ids.
   private func referredKeys(of records: [Value]) -> [RESPValue] {
     let known: [InspectedField] = inspectedFields
-    let names: [String] = references.map { reference in known.first { $0.field.path == reference.field.path }?.name ?? "id" }
+    let names: [String] = references.map { reference in known.first { $0.field.isSame(as: reference.field) }?.name ?? "id" }
     return records.map { record in
       .map(
         zip(names, references).compactMap { name, reference in

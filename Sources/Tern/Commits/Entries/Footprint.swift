@@ -15,14 +15,16 @@ struct Footprint {
     case unchanged
   }
 
+  typealias TreeRange = (tree: Int, bounds: ByteRange, entries: Int)
+
   /// Keys that queries have covered, whether they exist or not.
   struct Region {
     /// A collection's prefix; empty for all keys.
     var prefix: Bytes
-    /// The `NamedSchema.fingerprint` of the indexes that the ranges refer to.
+    /// The `IndexFingerprints.whole` of the indexes that the ranges refer to.
     var schema: Int64 = 0
     /// Empty for all keys with the prefix.
-    var ranges: [(tree: Int, bounds: ByteRange, entries: Int)] = []
+    var ranges: [TreeRange] = []
     /// When the collection's next record expires, for a leader that cannot use the ranges.
     var nextExpiry: Int64?
   }
@@ -69,12 +71,33 @@ struct Footprint {
     let whole = Region(prefix: Bytes(view.set.layout.prefix), nextExpiry: view.nextExpiry)
     guard let schema: any NamedSchema = view.set.schema as? any NamedSchema else { return whole }
     var region: Region = whole
-    region.schema = schema.fingerprint
+    region.schema = schema.fingerprints.whole
     for read in reads {
-      guard let tree: Int = read.tree, let entries: Int = view.entryCount(tree: tree, in: read.range) else { return whole }
-      region.ranges.append((tree, read.range, entries))
+      let range: ByteRange = read.tree == 0 ? read.range.widened(toWhole: view.set.layout.ids) : read.range
+      guard let tree: Int = read.tree, let entries: Int = view.entryCount(tree: tree, in: range) else { return whole }
+      region.ranges.append((tree, range, entries))
     }
+    // Another build may count a record that this one cannot read, which could hide a removal.
+    if view.unreadableCount == 0 || view.missed() == nil { schema.fingerprints.addLabels(to: &region.ranges) }
     return region
+  }
+}
+
+extension ByteRange {
+  /// In the tree of ids, each id is followed by its record's entries, which differ on a leader with other indexes. This removes them from
+  /// the bounds.
+  fileprivate func widened(toWhole ids: IDFormat) -> ByteRange {
+    func id(in bound: [UInt8]) -> ByteRange? {
+      guard let tag: UInt8 = bound.first else { return nil }
+      let count: Int =
+        switch ids {
+        case .integer: 1 + abs(Int(tag) - 0x80)
+        case .uuid: 17
+        case .text: 1 + (bound.firstIndex(of: 0) ?? bound.count)
+        }
+      return count < bound.count && bound[count] != 0xFF ? ByteRange(value: Array(bound.prefix(count))) : nil
+    }
+    return ByteRange(lower: id(in: lower)?.lower ?? lower, upper: id(in: upper)?.upper ?? upper)
   }
 }
 

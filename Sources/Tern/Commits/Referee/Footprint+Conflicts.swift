@@ -40,10 +40,23 @@ extension Footprint.Region {
   fileprivate func hasChanged(after position: HistoryPosition, _ time: Int64, in database: TernEngine.Database, _ journal: ChangeJournal)
     -> Bool
   {
-    // An instance with other indexes cannot tell whether a change is in the ranges.
-    guard !ranges.isEmpty, let view: IndexView = indexes(in: database.engine), view.progress == nil else {
-      return nextExpiry ?? .max <= database.now || journal.change(after: position) { $0.starts(with: prefix.array) } != nil
+    if let view: IndexView = indexes(in: database.engine, where: { $0.whole == schema }) {
+      return Self.haveChanged(ranges, of: view, after: position, time, in: database, journal)
     }
+    // This comes first, since other declarations may count differently even if nothing has changed.
+    guard nextExpiry ?? .max <= database.now || journal.change(after: position, where: { $0.starts(with: prefix.array) }) != nil else {
+      return false
+    }
+    guard let view: IndexView = indexes(in: database.engine, where: { _ in true }),
+      let translated: [Footprint.TreeRange] = (view.set.schema as? any NamedSchema)?.fingerprints.translate(ranges)
+    else { return true }
+    return Self.haveChanged(translated, of: view, after: position, time, in: database, journal)
+  }
+
+  private static func haveChanged(
+    _ ranges: [Footprint.TreeRange], of view: IndexView, after position: HistoryPosition, _ time: Int64, in database: TernEngine.Database,
+    _ journal: ChangeJournal
+  ) -> Bool {
     var occupied: [(tree: Int, range: ByteRange)] = []
     for range in ranges {
       let entries: Int? = view.entryCount(tree: range.tree, in: range.bounds)
@@ -57,7 +70,10 @@ extension Footprint.Region {
     return !TransactionPlants.has(.ignoresPhantoms) && journal.change(after: position) { view.mayHaveEntry(for: $0, in: union) } != nil
   }
 
-  private func indexes(in engine: Engine) -> IndexView? {
-    IndexView(engine) { $0.layout.prefix == prefix.array && ($0.schema as? any NamedSchema)?.fingerprint == schema }
+  /// nil if the region has no ranges, or no complete indexes could check them.
+  private func indexes(in engine: Engine, where fits: (IndexFingerprints) -> Bool) -> IndexView? {
+    guard !ranges.isEmpty else { return nil }
+    let view = IndexView(engine) { $0.layout.prefix == prefix.array && (($0.schema as? any NamedSchema)?.fingerprints).map(fits) == true }
+    return view?.progress == nil ? view : nil
   }
 }

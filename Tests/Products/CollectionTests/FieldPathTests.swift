@@ -1,0 +1,92 @@
+import TestSupport
+import Testing
+
+@testable import Tern
+
+private struct Place: Codable { var floor = 0, city = "Oslo" }
+
+// Swift takes the key paths of `sender`, `subject` and `id` for equal, as each is the first getter of its protocol.
+private protocol Sent: Record {
+  var sender: String { get }
+  var place: Place { get set }
+  var length: Int { get }
+}
+
+private protocol Titled: Record { var subject: String { get } }
+
+extension Sent {
+  var rank: Int { 0 }
+  static var senderPath: KeyPath<Self, String> { \.sender }
+  static var foldedCityPath: KeyPath<Self, FoldedText> { \.place.city.folded }
+  static var lengthPath: KeyPath<Self, Int> { \.length }
+  static var rankPath: KeyPath<Self, Int> { \.rank }
+  static var idPath: KeyPath<Self, ID> { \.id }
+}
+
+extension Titled {
+  static var subjectPath: KeyPath<Self, String> { \.subject }
+}
+
+private struct Postcard: Sent, Titled {
+  var code: String, sender: String, subject: String, place = Place(), rank = 1
+  var id: String { code }
+  var length: Int { subject.count }
+  static let indexes = [
+    index(senderPath, \.id), index(subjectPath), index(\.place.city.folded), index(\.length), index(\.rank), unique(\.sender, \.rank),
+  ]
+}
+
+@Suite(.timeLimit(.minutes(5))) struct FieldPathTests {
+  private func cards(on node: Node) async throws -> RecordCollection<Postcard> {
+    let cards = node.collection(Postcard.self)
+    try await cards.insert(Postcard(code: "1", sender: "ada", subject: "bob"))
+    try await cards.insert(Postcard(code: "2", sender: "bob", subject: "hello", place: Place(city: "Rome")))
+    return cards
+  }
+
+  @Test func `an index serves its property under every key path, and no other property`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    let cards = try await cards(on: node)
+    func check(_ condition: RecordCondition<Postcard>, finds id: String, sourceLocation: SourceLocation = #_sourceLocation) throws {
+      let query = cards.where(condition)
+      #expect(try query.all().map(\.id) == [id] && !query.explain().scans, sourceLocation: sourceLocation)
+    }
+    for path in [Postcard.senderPath, \.sender] { try check(path == "bob", finds: "2") }
+    for path in [Postcard.subjectPath, \.subject] { try check(path == "bob", finds: "1") }
+    for path in [Postcard.idPath, \.id] { try check(path == "2", finds: "2") }
+    try check(Postcard.foldedCityPath == "ROME", finds: "2")
+    try check(Postcard.lengthPath == 3, finds: "1")
+    try check(Postcard.senderPath == "ada" && Postcard.subjectPath == "bob", finds: "1")
+    #expect(try !cards.where(\.sender == "ada").order(by: \.id).explain(limit: 1).sorts)
+    #expect(try !cards.where(Postcard.senderPath == "ada").order(by: \.rank).explain(limit: 1).sorts)
+    let cursor = try cards.order(by: \.subject).page(1).next
+    #expect(try cards.where(\.rank > 0).order(by: Postcard.subjectPath).page(1, after: cursor).map(\.id) == ["2"])
+  }
+
+  @Test func `a property of an extension is not taken for the stored one with its name`() async throws {
+    let log = LogLines()
+    let node = try runningNode(log: log)
+    defer { node.stop() }
+    #expect(try await cards(on: node).where(Postcard.rankPath == 0).count() == 2)
+    try await waitUntil("the warning") { !log.containing("its 'rank' may be another property").isEmpty }
+  }
+
+  @Test func `only the entries of a computed property depend on the build`() {
+    #expect(FieldIdentity.of(Postcard.senderPath).entries == "sender: String")
+    #expect(FieldIdentity.of(Postcard.foldedCityPath).entries == "place.city.folded: FoldedText")
+    #expect(FieldIdentity.of(Postcard.lengthPath).entries != "length: Int" && FieldIdentity.of(Postcard.rankPath).entries != "rank: Int")
+  }
+
+  @Test func `the getters in a key path are found, whatever precedes them`() {
+    let paths: [(path: AnyKeyPath, getters: Int, requirements: Int)] = [
+      (\Postcard.self, 0, 0), (\Postcard.place.city, 0, 0), (\Postcard.length, 1, 0), (Postcard.foldedCityPath, 2, 1),
+      ((\[Postcard].[0]).appending(path: Postcard.senderPath), 2, 1),
+      ((\[Int8: Postcard].[1]!).appending(path: Postcard.foldedCityPath), 3, 1),
+    ]
+    for (path, getters, requirements) in paths {
+      #expect(Reflection.getters(in: path).count == getters, "\(path)")
+      #expect(Reflection.getters(in: path, onlyRequirements: true).count == requirements, "\(path)")
+    }
+  }
+}
