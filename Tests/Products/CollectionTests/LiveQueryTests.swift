@@ -26,7 +26,8 @@ import Testing
     #expect([update.records, update.inserted, update.updated, update.removed].map { $0.map(\.id) } == [[2, 3, 10], [10], [2], [1]])
   }
 
-  @Test func `a write wakes only the watches of its ranges`() async throws {
+  @Test(arguments: ["", "a longer ", "a much longer common prefix "])
+  func `a write wakes only the watches of its ranges`(prefix: String) async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
@@ -35,7 +36,7 @@ import Testing
     try node.read { db in
       let view: IndexView = try tickets.schema.indexes(in: db)
       for (i, watch) in watches.enumerated() {
-        let query: RecordQuery<Ticket> = Ticket.where(i % 2 == 0 ? \.owner == "\(i)" : .within(\.id, i * 10..<i * 10 + 25))
+        let query: RecordQuery<Ticket> = Ticket.where(i % 2 == 0 ? \.owner == "\(prefix)\(i)" : .within(\.id, i * 10..<i * 10 + 25))
         let ranges = RangeReads()
         for source in try RecordSearch(query, tickets.schema).plan(limit: .max, in: view).sources { ranges.note(view.set, source) }
         var footprint = ReadFootprint()
@@ -46,11 +47,11 @@ import Testing
       for i in 100..<150 { all.remove(watches[i]) }
     }
     func woken() throws -> [Int] { try node.peek { _ in watches.indices.filter { watches[$0].takeChanges()?.count != 0 } } }
-    try await tickets.insert(Ticket(id: 72, owner: "40"))
+    try await tickets.insert(Ticket(id: 72, owner: prefix + "40"))
     #expect(try woken() == [5, 7, 40])
-    try await tickets.insert(Ticket(id: 1200, owner: "120"))
+    try await tickets.insert(Ticket(id: 1200, owner: prefix + "120"))
     #expect(try woken() == [])
-    try await tickets.update(72) { $0.owner = "198" }
+    try await tickets.update(72) { $0.owner = prefix + "198" }
     #expect(try woken() == [5, 7, 40, 198])
   }
 

@@ -33,7 +33,7 @@ package final class FootprintWatches {
   @exclusivity(unchecked) private var all: Group = [:]
   @exclusivity(unchecked) private var unbounded: Group = [:]
   @exclusivity(unchecked) private var byKey: [UInt64: Group] = [:]
-  /// One for each `IndexSet`.
+  /// One for each watched `IndexSet`. Only the footprints keep a replaced set alive, and a later one may get its address.
   @exclusivity(unchecked) private var sets: [(owner: Int, ranges: RangeWatches)] = []
 
   package init() {}
@@ -60,6 +60,7 @@ package final class FootprintWatches {
       if byKey[key]?.isEmpty == true { byKey[key] = nil }
     }
     for (read, node) in zip(watch.footprint.ranges, watch.nodes) { ranges(of: read).remove(node) }
+    sets.removeAll { $0.ranges.isEmpty }
     watch.footprint = ReadFootprint()
     watch.nodes = []
   }

@@ -4,15 +4,35 @@ final class RangeWatches {
   /// Counting references would be most of the cost of a search.
   typealias Node = UnsafeMutablePointer<Interval>
 
+  /// A key whose first 16 bytes are also kept as numbers, which decide most comparisons without a call.
+  struct Bound {
+    let high: UInt64
+    let low: UInt64
+    let bytes: RawBytes
+
+    @inline(__always)
+    init(_ bytes: RawBytes) {
+      self.bytes = bytes
+      high = bytes.leadingWord
+      low = bytes.count > 8 ? bytes.after(8).leadingWord : 0
+    }
+
+    @inline(__always)
+    static func < (first: Bound, second: Bound) -> Bool {
+      if first.high != second.high { return first.high < second.high }
+      return first.low != second.low ? first.low < second.low : first.bytes.compare(second.bytes) < 0
+    }
+  }
+
   struct Interval {
     let tree: Int
     /// Both bounds are in one allocation.
-    let lower: RawBytes
-    let upper: RawBytes
+    let lower: Bound
+    let upper: Bound
     /// Orders equal bounds.
     let serial: UInt64
     let watch: Unmanaged<FootprintWatch>
-    var upperMax: RawBytes
+    var upperMax: Bound
     var left: Node?
     var right: Node?
 
@@ -22,23 +42,32 @@ final class RangeWatches {
       return (mixed ^ mixed >> 32) &* 0xD6E8_FEB8_6659_FD93
     }
 
-    func precedes(_ other: Interval) -> Bool { (lower.compare(other.lower), serial) < (0, other.serial) }
+    func precedes(_ other: Interval) -> Bool { (lower.bytes.compare(other.lower.bytes), serial) < (0, other.serial) }
   }
 
-  @exclusivity(unchecked) private var roots: [Node?]
+  private let roots: UnsafeMutableBufferPointer<Node?>
   private var serial: UInt64 = 0
 
-  init(trees: Int) { roots = Array(repeating: nil, count: trees) }
+  init(trees: Int) {
+    roots = .allocate(capacity: trees)
+    roots.initialize(repeating: nil)
+  }
 
-  deinit { for tree in roots.indices { while let root: Node = roots[tree] { remove(root) } } }
+  deinit {
+    for tree in roots.indices { while let root: Node = roots[tree] { remove(root) } }
+    roots.deallocate()
+  }
+
+  var isEmpty: Bool { roots.allSatisfy { $0 == nil } }
 
   /// The caller keeps the watch alive until it has removed the node.
   func insert(_ range: ByteRange, inTree tree: Int, for watch: FootprintWatch) -> Node {
+    precondition(roots.indices.contains(tree))
     serial += 1
     let bounds: UnsafeMutableRawBufferPointer = .allocate(byteCount: range.lower.count + range.upper.count, alignment: 1)
     bounds.copyBytes(from: range.lower + range.upper)
-    let lower = RawBytes(start: bounds.baseAddress, count: range.lower.count)
-    let upper = RawBytes(rebasing: bounds[lower.count...])
+    let lower = Bound(RawBytes(start: bounds.baseAddress, count: range.lower.count))
+    let upper = Bound(RawBytes(rebasing: bounds[range.lower.count...]))
     let node: Node = .allocate(capacity: 1)
     node.initialize(to: Interval(tree: tree, lower: lower, upper: upper, serial: serial, watch: .passUnretained(watch), upperMax: upper))
     let (before, after): (Node?, Node?) = Self.split(roots[tree], at: node)
@@ -49,33 +78,37 @@ final class RangeWatches {
   func remove(_ node: Node) {
     let (before, after): (Node?, Node?) = Self.split(roots[node.pointee.tree], at: node)
     roots[node.pointee.tree] = Self.join(before, after)
-    node.pointee.lower.deallocate()
+    node.pointee.lower.bytes.deallocate()
     node.deallocate()
   }
 
   /// A document with these postings has changed.
   func note(_ postings: RawPostings) {
     let id: RawBytes = postings.bytes.id(inTree: IndexRoot.documents)
-    postings.forEachKey { tree, key in Self.note(id, at: key, below: roots[tree]) }
+    if let root: Node = roots[IndexRoot.documents] { Self.note(id, at: Bound(postings.bytes), below: root) }
+    postings.forEach { posting in
+      guard posting.tree < roots.count, let root: Node = roots[posting.tree] else { return }
+      posting.withKey(id) { Self.note(id, at: Bound($0), below: root) }
+    }
   }
 
-  private static func note(_ id: RawBytes, at key: RawBytes, below root: Node?) {
+  private static func note(_ id: RawBytes, at key: Bound, below root: Node) {
     var next: Node? = root
     while let node: Node = next {
-      guard key.compare(node.pointee.lower) >= 0 else {
+      if key < node.pointee.lower {
         next = node.pointee.left
         continue
       }
-      if let left: Node = node.pointee.left, key.compare(left.pointee.upperMax) < 0 { note(id, at: key, below: left) }
-      if key.compare(node.pointee.upper) < 0 { node.pointee.watch.takeUnretainedValue().note(id) }
+      if let left: Node = node.pointee.left, key < left.pointee.upperMax { note(id, at: key, below: left) }
+      if key < node.pointee.upper { node.pointee.watch.takeUnretainedValue().note(id) }
       next = node.pointee.right
     }
   }
 
   private static func updated(_ node: Node) -> Node {
-    var greatest: RawBytes = node.pointee.upper
-    if let bound: RawBytes = node.pointee.left?.pointee.upperMax, greatest.compare(bound) < 0 { greatest = bound }
-    if let bound: RawBytes = node.pointee.right?.pointee.upperMax, greatest.compare(bound) < 0 { greatest = bound }
+    var greatest: Bound = node.pointee.upper
+    if let bound: Bound = node.pointee.left?.pointee.upperMax, greatest < bound { greatest = bound }
+    if let bound: Bound = node.pointee.right?.pointee.upperMax, greatest < bound { greatest = bound }
     node.pointee.upperMax = greatest
     return node
   }
