@@ -150,7 +150,7 @@ let testTargets: [Target] = [
   tests(
     "Products/CollectionTests",
     "TernTesting Tern TernDrivers TernEngine TernIndex TernNode TernQuorum TernSharding TernWire VirtualClock "
-      + "Logging TestSupport TernServices TernSimulation"
+      + "Logging TestSupport TernSearch TernServices TernSimulation"
   ),
   tests("Products/TernServicesTests", "Tern TernServices TernTesting ServiceTrials VirtualClock Logging ServiceLifecycle TestSupport"),
   tests(

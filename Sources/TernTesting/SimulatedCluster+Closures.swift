@@ -42,32 +42,17 @@ extension SimulatedCluster: KeyspaceTransacting {
     switch consistency {
     case .local: return try readOnLeader(.nothing, limit, database, fileID, line, body)
     case .atMost, .leader: return try readOnLeader(.usual, limit, database, fileID, line, body)
-    case .after(let token):
-      return try perform(writes: false, .usual, limit, fileID, line) { core in
-        // Writes that a quorum acknowledged are in every later history.
-        guard core.offersQuorum || core.includes(token.position) else {
-          throw TernError(.stale, "the token belongs to another history than the leader's data: a failover may have lost its write")
-        }
-        return try checkingSlots("\(fileID):\(line)") { watch in
-          let reader = try Reader(core.engine, database, coder: coder, watch: watch)
-          return try body(reader)
-        }
-      } after: {
-        $1
-      }
+    case .after(let token): return try readOnLeader(.usual, after: token, limit, database, fileID, line, body)
     }
   }
 
   func readOnLeader<Value>(
-    _ wait: Wait, _ limit: Duration?, _ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Reader) throws -> Value
+    _ wait: Wait, after token: ConsistencyToken? = nil, _ limit: Duration?, _ database: Int, _ fileID: StaticString, _ line: UInt,
+    _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
-    try perform(writes: false, wait, limit, fileID, line) { core in
-      try checkingSlots("\(fileID):\(line)") { watch in
-        let reader = try Reader(core.engine, database, coder: coder, watch: watch)
-        return try body(reader)
-      }
-    } after: {
-      $1
+    let target = ReadTarget(database: database, site: CallSite(fileID, line))
+    return try onLeader(limit, fileID, line) { node, end in
+      try attemptRead(on: node, wait, after: token, target, checksSlots: true, while: { world.now <= end && leadingNode === node }, body)
     }
   }
 
@@ -76,11 +61,42 @@ extension SimulatedCluster: KeyspaceTransacting {
   /// - Throws: errors of `body`, `noSuchDatabase`, `loading`, `reentrant`; `notRunning` if the node is down or suspended, `other` if there
   ///   is no node with that name.
   public func read<Value>(on name: String, database: Int = 0, _ body: (borrowing Reader) throws -> Value) throws -> Value {
-    try perform(on: name, writes: false, .nothing, nil) { core in
-      let reader = try Reader(core.engine, database, coder: coder)
-      return try body(reader)
-    } after: {
-      $1
+    try read(on: name, .nothing, ReadTarget(database: database), checksSlots: false, body)
+  }
+
+  func read<Value>(
+    on name: String, _ wait: Wait, _ target: ReadTarget, checksSlots: Bool, _ body: (borrowing Reader) throws -> Value
+  ) throws -> Value {
+    turn.lock()
+    defer { turn.unlock() }
+    let end: Int64 = world.now + commandLimit.wholeMilliseconds
+    switch try attemptRead(on: try running(name), wait, after: nil, target, checksSlots: checksSlots, while: { world.now <= end }, body) {
+    case .done(let value): return value
+    case .refused(let line): throw TernError(line: line)
+    case .notHere: throw TernError(.notRunning, "\(name) is down or suspended")
+    }
+  }
+
+  private func attemptRead<Value>(
+    on node: SimulatedNode, _ wait: Wait, after token: ConsistencyToken?, _ target: ReadTarget, checksSlots: Bool,
+    while isWanted: () -> Bool, _ body: (borrowing Reader) throws -> Value
+  ) throws -> Attempt<Value> {
+    if isInClosure { throw Self.reentrant }
+    try countRead()
+    guard let core: NodeCore = node.core else { return .notHere }
+    let needsQuorum: Bool = wait.quorum(core)
+    if needsQuorum, let refusal: CommandError = core.quorumRefusal {
+      if NotLeading.isSaid(by: refusal.line) { return .refused(refusal.line) }
+      throw Node.noQuorum
+    }
+    let reads: SimulatedReads = try .of(node, in: self)
+    let call: ReadCall = reads.beginForTest(needsQuorum ? .leader : token.map { .after($0) } ?? .local, target)
+    do {
+      let value: Value? = try reads.finish(
+        call, checksSlots: checksSlots, while: { isWanted() && (!needsQuorum || core.leaderPlace == .here) }, body)
+      return value.map { .done($0) } ?? .refused("UNCERTAIN no quorum has confirmed the read")
+    } catch let error as TernError where error.serverCode == NotLeading.indexing || NotLeading.isSaid(by: error.message) {
+      return .refused(error.message)
     }
   }
 
@@ -219,6 +235,12 @@ extension SimulatedCluster {
     writes: Bool, _ wait: Wait, _ limit: Duration?, _ fileID: StaticString, _ line: UInt, _ body: (NodeCore) throws -> Value,
     after: (NodeCore, Value) -> Outcome
   ) throws -> Outcome {
+    try onLeader(limit, fileID, line) { try attempt(on: $0, writes: writes, wait, until: $1, body, after: after) }
+  }
+
+  private func onLeader<Outcome>(
+    _ limit: Duration?, _ fileID: StaticString, _ line: UInt, _ attempt: (SimulatedNode, _ end: Int64) throws -> Attempt<Outcome>
+  ) throws -> Outcome {
     turn.lock()
     defer { turn.unlock() }
     if isInClosure { throw Self.reentrant }
@@ -230,7 +252,7 @@ extension SimulatedCluster {
       if let node = leadingNode {
         if told != node.name { world.note("\(node.name): a closure of \(fileID):\(line)") }
         told = node.name
-        switch try attempt(on: node, writes: writes, wait, until: end, body, after: after) {
+        switch try attempt(node, end) {
         case .done(let outcome): return outcome
         case .refused(let line): reason = line
         case .notHere: break
@@ -245,13 +267,12 @@ extension SimulatedCluster {
   ///
   /// - Parameter relayed: one attempt, if the call goes through the instance's relay
   func read<Value>(
-    from sender: SimulatedInstance, _ leader: SimulatedLeader, _ body: (NodeCore) throws -> Value,
+    from sender: SimulatedInstance, _ leader: SimulatedLeader, until end: Int64, _ body: (NodeCore) throws -> Value,
     after: (NodeCore, Value) -> Value, relayed: (_ end: Int64) throws -> LeaderAttempt<Value>
   ) throws -> Value {
     turn.lock()
     defer { turn.unlock() }
     var attempts: LeaderAttempts = try LeaderAttempts(within: leader.timeLimit, database: leader.database)
-    let end: Int64 = world.now + leader.timeLimit.wholeMilliseconds
     while true {
       var outcome: LeaderAttempt<Value> = .again("there is no leader")
       if try sender.isRelayed {

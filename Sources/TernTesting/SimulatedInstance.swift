@@ -72,7 +72,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
   public func read<Value>(
     database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
-    try read(.nothing, database, "\(fileID):\(line)", body)
+    try cluster.read(on: name, .nothing, ReadTarget(database: database, site: CallSite(fileID, line)), checksSlots: true, body)
   }
 
   /// Reads what no failover can undo. On a follower it throws `refused`.
@@ -81,7 +81,8 @@ public struct SimulatedInstance: KeyspaceTransacting {
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
-    try read(.asked(durability), database, "\(fileID):\(line)", body)
+    let target = ReadTarget(database: database, site: CallSite(fileID, line))
+    return try cluster.read(on: name, .asked(durability), target, checksSlots: true, body)
   }
 
   /// Lets time pass until this instance's data are fresh enough, and reads them.
@@ -98,13 +99,9 @@ public struct SimulatedInstance: KeyspaceTransacting {
       let began: Int64 = cluster.world.now
       // A real call would end with its process. This one goes on after a restart.
       while true {
-        let node: SimulatedNode = try cluster.running(name)
-        let reads: SimulatedReads = try .of(node, in: cluster)
-        let commits: CommitState? = cluster.deployments.queues.last { $0.instance === node && !$0.hasEnded }?.state
-        let start: Int64 = reads.steadyTime - (cluster.world.now - began)
-        var call = ReadCall(consistency, within: limit ?? cluster.commandLimit, target, reads.context, commits, now: start)
-        var value: Value?
-        if try reads.finish(&call, on: self, { value = .some(try body($0)) }), let value { return value }
+        let reads: SimulatedReads = try .of(try cluster.running(name), in: cluster)
+        let call: ReadCall = reads.begin(consistency, within: limit ?? cluster.commandLimit, elapsed: cluster.world.now - began, target)
+        if let value: Value = try reads.finish(call, body) { return value }
       }
     }
   }
@@ -134,16 +131,6 @@ public struct SimulatedInstance: KeyspaceTransacting {
     _ body: (borrowing Writer) throws -> Value
   ) throws -> (value: Value, token: ConsistencyToken) {
     try write(.asked(durability), database, "\(fileID):\(line)", body) { ($1, ConsistencyToken($0.notePosition())) }
-  }
-
-  private func read<Value>(
-    _ wait: SimulatedCluster.Wait, _ database: Int, _ site: String, _ body: (borrowing Reader) throws -> Value
-  ) throws -> Value {
-    try cluster.perform(on: name, writes: false, wait, nil) { core in
-      try cluster.checkingSlots(site) { try body(try Reader(core.engine, database, coder: coder, watch: $0)) }
-    } after: {
-      $1
-    }
   }
 
   private func write<Value, Outcome>(

@@ -2,6 +2,7 @@ internal import Foundation
 public import Tern
 internal import TernEngine
 internal import TernNode
+internal import TernSimulation
 
 /// The counterpart of `Node.leader` for a simulated cluster: runs commands on the leader, alone or as a transaction. Writes go through
 /// the same commit queue as on a node.
@@ -75,7 +76,13 @@ public struct SimulatedLeader: KeyspaceLeading {
     if isTransaction { batch.isTransaction = true }
     batch.wantsToken = wantsToken
     if batch.writes { return try write(batch, requests) }
-    return try read { core in
+    let end: Int64 = cluster.turn.withLock { cluster.world.now } + timeLimit.wholeMilliseconds
+    if !wantsToken, requests.allSatisfy({ $0.isSameOnAllMembers(cluster.commands) }),
+      let replies: [Result<Reply, TernError>] = try readHere({ requests.replies(in: $0) })
+    {
+      return ForwardedBatch.Outcome(replies: replies, token: nil)
+    }
+    return try read(until: end) { core in
       ForwardedBatch.Outcome(replies: try execute(requests, in: core.engine), token: nil)
     } after: { core, outcome in
       ForwardedBatch.Outcome(replies: outcome.replies, token: wantsToken ? ConsistencyToken(core.notePosition()) : nil)
@@ -98,12 +105,12 @@ public struct SimulatedLeader: KeyspaceLeading {
 
   /// Runs `body` on the leader, or `relayed` on a follower that sends the call there.
   private func read<Value>(
-    _ body: (NodeCore) throws -> Value, after: (NodeCore, Value) -> Value,
+    until end: Int64, _ body: (NodeCore) throws -> Value, after: (NodeCore, Value) -> Value,
     relayed: (SimulatedInstance, _ end: Int64) throws -> LeaderAttempt<Value>
   ) throws -> Value {
     guard let sender else { return try cluster.perform(writes: false, wait, limit, #fileID, #line, body, after: after) }
     let instance: SimulatedInstance = SimulatedInstance(cluster: cluster, name: sender)
-    return try cluster.read(from: instance, self, body, after: after) { try relayed(instance, $0) }
+    return try cluster.read(from: instance, self, until: end, body, after: after) { try relayed(instance, $0) }
   }
 
   private func execute(_ requests: [KeyspaceRequest], in engine: Engine) throws -> [Result<Reply, TernError>] {
@@ -133,6 +140,19 @@ extension SimulatedLeader: NodeLeading {
     return SimulatedInstance(cluster: cluster, name: instance)
   }
   package var recordHost: any RecordHost { SimulatedRecordHost(cluster: cluster, name: instance) }
+
+  package func readHere<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value? {
+    guard let sender, durability == nil, !checksSlots else { return nil }
+    return try cluster.turn.withLock {
+      if cluster.isInClosure { throw SimulatedCluster.reentrant }
+      try cluster.countRead()
+      let reads: SimulatedReads = try .of(try cluster.running(sender), in: cluster)
+      guard reads.context.board.servesCommands else { return nil }
+      var call: ReadCall = reads.begin(.leader, within: timeLimit, ReadTarget(database: database))
+      call.mayDecline = true
+      do { return try reads.finish(call, body) } catch let error as TernError where error.code == .stale { return nil }
+    }
+  }
 }
 
 extension SimulatedCluster {

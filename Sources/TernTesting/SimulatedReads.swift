@@ -12,6 +12,7 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   private weak var node: SimulatedNode?
   private weak var core: NodeCore?
   private let name: String
+  private var checksSlots: Bool = true
 
   /// The caller has the cluster's turn.
   static func of(_ node: SimulatedNode, in cluster: SimulatedCluster) throws -> SimulatedReads {
@@ -32,11 +33,12 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   var isCurrent: Bool { core != nil && node?.core === core }
   var steadyTime: Int64 { cluster?.turn.withLock { core?.steadyTime } ?? 0 }
   var wallTime: Int64 { (try? withNode { $1 }) ?? 0 }
+  var thread: UInt { 0 }
   private var notRunning: TernError { TernError(.notRunning, "\(name) is down or suspended") }
 
   func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws {
     guard let cluster else { throw notRunning }
-    try cluster.turn.withLock { try cluster.running("\(site)") { try cluster.checkingSlots("\(site)", body) } }
+    try cluster.turn.withLock { try cluster.running("\(site)") { try checksSlots ? cluster.checkingSlots("\(site)", body) : body(nil) } }
   }
 
   func withNode<Value>(_ body: (NodeCore, Int64) throws -> Value) throws -> Value {
@@ -49,16 +51,44 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
 
   func underLock(_ body: @escaping @Sendable (NodeCore) -> Void) { cluster?.turn.withLock { if let core { body(core) } } }
 
-  /// Returns false if the node has ended meanwhile. The caller has the cluster's turn.
-  func finish(_ call: inout ReadCall, on instance: SimulatedInstance, _ body: (borrowing Reader) throws -> Void) throws -> Bool {
-    let world: World = instance.cluster.world
-    while isCurrent {
-      _ = try instance.cluster.running(name)
+  func relay(_ call: ProgramCall) { try? withNode { core, _ in core.relay?.begin(call) } }
+
+  /// A read of the instance's program.
+  ///
+  /// - Parameter elapsed: the part of the limit that is already used, in milliseconds
+  func begin(_ consistency: ReadConsistency, within limit: Duration, elapsed: Int64 = 0, _ target: ReadTarget) -> ReadCall {
+    let commits: CommitState? = cluster?.deployments.queues.last { $0.instance === node && !$0.hasEnded }?.state
+    return ReadCall(consistency, within: ReadCall.Limit(limit), target, context, commits, now: steadyTime - elapsed)
+  }
+
+  /// A read of the test. It includes the writes that are under way, since the test may have sent them through any instance.
+  func beginForTest(_ consistency: ReadConsistency, _ target: ReadTarget) -> ReadCall {
+    var target: ReadTarget = target
+    target.isAwaited = false
+    var call = ReadCall(consistency, within: nil, target, context, nil, now: 0)
+    call.requireWholeLog()
+    return call
+  }
+
+  /// Returns nil if the call has declined, the node has ended, or the caller has lost interest. The caller has the cluster's turn.
+  func finish<Value>(
+    _ call: ReadCall, checksSlots: Bool = true, while isWanted: () -> Bool = { true }, _ body: (borrowing Reader) throws -> Value
+  ) throws -> Value? {
+    guard let cluster else { throw notRunning }
+    let instance = SimulatedInstance(cluster: cluster, name: name)
+    let world: World = cluster.world
+    var call: ReadCall = call
+    var value: Value?
+    while isCurrent, isWanted() {
+      _ = try cluster.running(name)
       let end: Int64 = world.now + min(max(1, call.deadline - steadyTime), .max / 2)
-      func wait(until isDone: () -> Bool) { while !isDone(), isCurrent, world.now < end { world.run(for: 1) } }
+      func wait(until isDone: () -> Bool) { while !isDone(), isCurrent, isWanted(), world.now < end { world.run(for: 1) } }
       switch try call.next(at: steadyTime) {
-      case .done: return true
-      case .run: try call.run(on: self, body)
+      case .done: return call.hasDeclined ? nil : value
+      case .run:
+        self.checksSlots = checksSlots
+        defer { self.checksSlots = true }
+        try call.run(on: self) { value = .some(try body($0)) }
       case .visit: do { try withNode { try call.visit($0, now: $1) } } catch { try call.failed(error) }
       case .relay(let request): call.take(try instance.relay(request, until: end))
       case .wait(let signal): wait { signal.isSet }
@@ -79,6 +109,6 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
         }
       }
     }
-    return false
+    return nil
   }
 }

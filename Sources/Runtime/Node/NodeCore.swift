@@ -259,7 +259,7 @@ package final class NodeCore {
   @inline(__always)
   func afterCommands() {
     if engine.log.endOffset != downstream.logEnd { logGrew() }
-    if SnapshotSource(engine).recordsChanges { snapshotEvents.eventEnded() }
+    if SnapshotSource(engine).recordsChanges { SnapshotEvents.eventEnded(on: self) }
   }
 
   func logGrew() {

@@ -59,6 +59,9 @@ package protocol NodeLeading: KeyspaceLeading, CommitHost {
 
   /// Runs commands between `MULTI` and `EXEC`.
   func replies(toTransaction requests: [KeyspaceRequest]) async throws -> [Result<Reply, TernError>]
+
+  /// A linearizable read of this instance's data. Returns nil if the caller should ask the leader.
+  nonisolated(nonsending) func readHere<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value?
 }
 
 extension Leader: NodeLeading {

@@ -1,5 +1,5 @@
 internal import TernDrivers
-internal import TernEngine
+package import TernEngine
 internal import TernNode
 
 /// Writes go through the commit queue. Reads that no snapshot serves find the leader here, and are simply repeated.
@@ -146,14 +146,14 @@ extension Leader {
 }
 
 extension KeyspaceRequest {
-  fileprivate func isSameOnAllMembers(_ table: CommandTable) -> Bool {
+  package func isSameOnAllMembers(_ table: CommandTable) -> Bool {
     withViews { SnapshotViewer.isSameOnAllMembers($0, in: table) } || ["KEYS", "SORT_RO"].contains(name)
       || (name.hasPrefix("JSON.") || name.hasPrefix("BF.")) && !keys(in: table).0.isEmpty
   }
 }
 
 extension [KeyspaceRequest] {
-  fileprivate func replies(in db: borrowing Reader) -> [Result<Reply, TernError>] {
+  package func replies(in db: borrowing Reader) -> [Result<Reply, TernError>] {
     var replies: [Result<Reply, TernError>] = []
     for request in self {
       do { replies.append(.success(try db.execute(request))) } catch { replies.append(.failure(error)) }

@@ -24,9 +24,13 @@ package final class OwnThreads: TaskExecutor {
   package static let shared: OwnThreads = OwnThreads()
   /// For the further attempts of writes whose tasks are late. They run closures of the program, which must not use up `shared`.
   static let lateCalls: OwnThreads = OwnThreads()
-  private static let threadsMax: Int = 16
+  /// For the closures of observers. In the pool, they would run before the task whose write has woken them.
+  static let observers: OwnThreads = OwnThreads(threadsMax: max(2, ProcessorCount.current()))
 
   private let state: Mutex<State> = Mutex(State())
+  private let threadsMax: Int
+
+  init(threadsMax: Int = 16) { self.threadsMax = threadsMax }
 
   /// Whether the calling task runs on these threads.
   package static var isCurrent: Bool { withUnsafeCurrentTask { $0?.unownedTaskExecutor == shared.asUnownedTaskExecutor() } }
@@ -66,7 +70,7 @@ package final class OwnThreads: TaskExecutor {
   private func wakeThread() {
     let (isNeeded, sleeper): (Bool, FlagLock?) = state.withLock { state in
       let hasWork: Bool = !state.oldest.isEmpty || !state.newest.isEmpty
-      guard hasWork, !state.isWaking, !state.idle.isEmpty || state.threadCount < Self.threadsMax else { return (false, nil) }
+      guard hasWork, !state.isWaking, !state.idle.isEmpty || state.threadCount < threadsMax else { return (false, nil) }
       state.isWaking = true
       if state.idle.isEmpty { state.threadCount += 1 }
       return (true, state.idle.popLast())

@@ -10,19 +10,20 @@ final class NodeReads: ReadHost {
   private let host: NodeHost
   private let closures: ClosureWatch
   private let commits: CommitState
-  private let defaultLimit: Duration
+  private let defaultLimit: ReadCall.Limit
 
   init(_ host: NodeHost, _ commands: CommandRegistry, _ closures: ClosureWatch, limit: Duration) {
     self.host = host
     self.closures = closures
     commits = commands.commits.state
-    defaultLimit = limit
+    defaultLimit = ReadCall.Limit(limit)
     questions = SnapshotQuestions(host, commands.commits.gatherer)
     context = host.withCore { ReadContext($0, modules: host.modules, coder: commands.commits.coder, types: commands.types) }
   }
 
   var steadyTime: Int64 { host.clock.monotonicNanoseconds() / 1_000_000 }
   var wallTime: Int64 { host.clock.wallMilliseconds() }
+  var thread: UInt { HostThread.current }
   private var admitsCaller: Bool { host.isServing && !host.isInUse(by: HostThread.current) }
 
   func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws {
@@ -49,11 +50,13 @@ final class NodeReads: ReadHost {
     host.endReservation()
   }
 
+  func relay(_ call: ProgramCall) { host.relay(call) }
+
   // MARK: calls
 
   func begin(_ consistency: ReadConsistency, within limit: Duration?, _ target: ReadTarget) -> ReadCall {
-    let usual: Duration? = if case .local = consistency { nil } else { defaultLimit }
-    return ReadCall(consistency, within: limit ?? usual, target, context, commits, now: steadyTime)
+    let usual: ReadCall.Limit? = if case .local = consistency { nil } else { defaultLimit }
+    return ReadCall(consistency, within: limit.map(ReadCall.Limit.init) ?? usual, target, context, commits, now: steadyTime)
   }
 
   /// A local read, which blocks its thread if it needs the lock.
@@ -70,9 +73,9 @@ final class NodeReads: ReadHost {
 
   /// Takes the steps that need no wait, without the cost of an asynchronous call. Returns false if `finish` must follow.
   func finishAtOnce(_ call: inout ReadCall, _ body: (borrowing Reader) throws -> Void) throws -> Bool {
-    guard admitsCaller, !Task.isCancelled, try call.nextIfReady(at: steadyTime) != nil else { return false }
+    guard admitsCaller, !Task.isCancelled, call.startsAtOnce(at: steadyTime) else { return false }
     try call.run(on: self, body)
-    return try call.nextIfReady(at: 0) != nil
+    return try call.endsAtOnce()
   }
 
   nonisolated(nonsending) func finish(_ call: inout ReadCall, on node: Node, _ body: (borrowing Reader) throws -> Void) async throws {

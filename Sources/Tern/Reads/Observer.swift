@@ -9,6 +9,8 @@ internal import TernNode
 ///                                                  ▲──────────── a failover has undone P ────┘
 /// ```
 ///
+/// A result need not wait for P if no uncommitted change touches its footprint.
+///
 /// One task uses it at a time, as its iterator cannot be shared.
 final class Observer: @unchecked Sendable {
   /// - Parameter changed: the ids of the records that have changed since the last delivery; nil if anything else may have
@@ -17,15 +19,16 @@ final class Observer: @unchecked Sendable {
   private struct Run {
     /// Until the footprint is watched. The node logs its changes while it has a snapshot.
     var snapshot: PublishedSnapshot?
-    let position: HistoryPosition
+    /// The result depends on the commit of this position.
+    let position: HistoryPosition?
     var report: ReadReport
   }
 
   private enum Step {
-    case run(PublishedSnapshot, HistoryPosition, changed: ByteStrings?)
+    case run(ReadBasis, HistoryPosition, changed: ByteStrings?)
     case deliver((any Error)?)
     /// Without the signal: for a moment.
-    case wait(WakeSignal?)
+    case wait(WakeSignal?, asking: ProgramCall? = nil)
   }
 
   private let target: ReadTarget
@@ -49,6 +52,11 @@ final class Observer: @unchecked Sendable {
 
   /// Returns when `body` has a new result that no failover can undo; false if the node has stopped.
   nonisolated(nonsending) func next(on host: any RecordHost, _ body: Body) async throws -> Bool {
+    guard host is NodeRecordHost, SlotTurns.isTaskInPool else { return try await nextHere(on: host, body) }
+    return try await withTaskExecutorPreference(OwnThreads.observers) { try await nextHere(on: host, body) }
+  }
+
+  private nonisolated(nonsending) func nextHere(on host: any RecordHost, _ body: Body) async throws -> Bool {
     var run: Run?
     var round: Int = 0
     while true {
@@ -58,19 +66,27 @@ final class Observer: @unchecked Sendable {
         step = .wait(nil)
       }
       switch step {
-      case .run(let snapshot, let position, let changed):
-        let reads: any ReadHost = try Node.result(reads)
-        let report: ReadReport = reads.context.evaluate(snapshot, target, ReadNeeds(footprint: true), on: reads) { try body($0, changed) }
-        run = Run(snapshot: snapshot, position: position, report: report)
+      case .run(let basis, let position, let changed): run = try evaluate(basis, at: position) { try body($0, changed) }
       case .deliver(let error):
         if let error { throw error }
         isOutdated = false
         return true
-      case .wait(let signal):
+      case .wait(let signal, let inquiry):
+        if let inquiry { reads?.relay(inquiry) }
         guard try await host.wait(for: signal, round: round) else { return false }
         round += 1
       }
     }
+  }
+
+  private func evaluate(_ basis: ReadBasis, at position: HistoryPosition, _ body: (borrowing Reader) throws -> Void) throws -> Run {
+    let reads: any ReadHost = try Node.result(reads)
+    let report: ReadReport = reads.context.evaluate(basis.snapshot, target, ReadNeeds(footprint: true), on: reads, body)
+    var needsCommit: Bool = true
+    if case .since(let mark) = basis.uncommitted, let footprint: ReadFootprint = report.footprint {
+      needsCommit = footprint.isTouched(by: reads.context.changes.changes(from: mark, to: basis.snapshot.mark))
+    }
+    return Run(snapshot: basis.snapshot, position: needsCommit ? position : nil, report: report)
   }
 
   /// The node starts, loads, or has lost its primary.
@@ -104,10 +120,10 @@ final class Observer: @unchecked Sendable {
       return .wait(signal)
     }
     defer { isOutdated = true }
-    return .run(core.snapshotEvents.takePresent().snapshot, core.position, changed: isOutdated ? nil : ids)
+    return .run(core.snapshotEvents.takePresent(), core.position, changed: isOutdated ? nil : ids)
   }
 
-  /// Returns nil if there is no run, or a failover has undone it.
+  /// Returns nil if the closure has not run yet, or if a failover has rolled back the data that it read.
   private func conclude(_ pending: inout Run?, _ core: NodeCore, _ context: ReadContext) -> Step? {
     guard var run: Run = pending.take() else { return nil }
     let mark: ChangeLog.Mark? = run.snapshot.take()?.mark
@@ -123,11 +139,17 @@ final class Observer: @unchecked Sendable {
       let missed: ChangeSet = context.changes.changes(from: mark, to: core.program.snapshots.changes.end)
       if footprint.isTouched(by: missed), !ReadPlants.has(.watchesLate) { watch.note(nil) }
     }
-    guard let isCommitted: Bool = core.hasCommitted(run.position) else { return nil }
+    guard let position: HistoryPosition = run.position else { return .deliver(run.report.error) }
+    guard let isCommitted: Bool = core.snapshotEvents.isConfirmed(position) else { return nil }
     if isCommitted || ReadPlants.has(.deliversEarly) { return .deliver(run.report.error) }
     pending = run
     let signal = WakeSignal()
     core.program.positions.awaitMovement { signal.set() }
-    return .wait(signal)
+    // One inquiry serves all observers that wait for this position or an earlier one.
+    if let asked: HistoryPosition = context.inquired, asked.replid == position.replid, asked.offset >= position.offset {
+      return .wait(signal)
+    }
+    context.inquired = position
+    return .wait(signal, asking: core.snapshotEvents.inquiry(about: position))
   }
 }

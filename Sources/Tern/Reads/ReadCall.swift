@@ -36,6 +36,17 @@ package struct ReadCall {
     case done
   }
 
+  /// A time limit. Its conversion would be a noticeable part of a short read, so a node keeps its default one.
+  package struct Limit: Sendable {
+    fileprivate let duration: Duration
+    fileprivate let milliseconds: Int64
+
+    package init(_ duration: Duration) {
+      self.duration = duration
+      milliseconds = duration.wholeNanoseconds / 1_000_000
+    }
+  }
+
   private enum Phase {
     case lookup(hasResumed: Bool)
     /// Publishing may have paused for lack of reads.
@@ -78,19 +89,19 @@ package struct ReadCall {
   private var thrown: (any Error)?
   private var obstacle: String?
   /// The caller has another way to the leader, and takes it instead of a wait for this node.
-  var mayDecline: Bool = false
-  private(set) var hasDeclined: Bool = false
+  package var mayDecline: Bool = false
+  package private(set) var hasDeclined: Bool = false
 
   /// - Parameter limit: nil for none
   package init(
-    _ consistency: ReadConsistency, within limit: Duration?, _ target: ReadTarget, _ context: ReadContext, _ commits: CommitState?,
+    _ consistency: ReadConsistency, within limit: Limit?, _ target: ReadTarget, _ context: ReadContext, _ commits: CommitState?,
     now: Int64
   ) {
     self.context = context
     self.target = target
     self.consistency = consistency
-    self.limit = limit ?? .longest
-    deadline = limit.map { now + $0.wholeNanoseconds / 1_000_000 } ?? .max
+    self.limit = limit?.duration ?? .longest
+    deadline = limit.map { now + $0.milliseconds } ?? .max
     if case .leader = consistency, let open: OpenOutcomes = commits?.openOutcomes, !open.isEmpty {
       unsettled = (open, open.mark)
     } else {
@@ -103,18 +114,19 @@ package struct ReadCall {
   private var isLinearizable: Bool { if case .leader = consistency { true } else { false } }
 
   /// The read also includes the writes that are under way. Call this before the first step.
-  mutating func requireWholeLog() { phase = .catchingUp }
+  package mutating func requireWholeLog() { phase = .catchingUp }
 
   /// - Throws: the closure's error, when it counts; `stale`
   package mutating func next(at now: Int64) throws -> Step {
     if pending == nil, case .uncertain(let line)? = confirmation.take().map({ $0.outcome ?? .uncertain("no quorum has answered") }) {
-      restart(because: line)
+      // That error is worded for a write.
+      restart(because: line.hasPrefix("UNCERTAIN") ? "no quorum has confirmed the data that were read" : line)
     }
     if pending == nil, case .lookup(let hasResumed) = phase {
       switch context.board.find(for: consistency, at: now) {
       case .found(let basis): phase = .running(basis)
       case .needsLeader: return .askForSnapshot
-      case .needsLock: phase = hasResumed ? .catchingUp : .resuming
+      case .needsLock: phase = hasResumed || isLocal ? .catchingUp : .resuming
       }
     }
     if mayDecline, doubts == nil, case .catchingUp = phase {
@@ -132,15 +144,18 @@ package struct ReadCall {
     }
   }
 
-  /// As `next`, but only takes a step that needs no wait.
-  mutating func nextIfReady(at now: Int64) throws -> Step? {
-    guard pending == nil, case .lookup = phase else {
-      guard pending == nil, case .done = phase else { return nil }
-      return try finish()
-    }
-    let step: Step = try next(at: now)
-    if case .askForSnapshot = step { pending = step }
-    if case .run = step { return step } else { return nil }
+  /// A cheaper first call of `next`. Returns whether `run` is due; otherwise call `next`.
+  mutating func startsAtOnce(at now: Int64) -> Bool {
+    guard unsettled == nil, case .found(let basis) = context.board.find(for: consistency, at: now) else { return false }
+    phase = .running(basis)
+    return true
+  }
+
+  /// A cheaper call of `next` after that run. Returns whether the read is done; otherwise call `next`.
+  func endsAtOnce() throws -> Bool {
+    guard case .done = phase else { return false }
+    if let thrown { throw thrown }
+    return true
   }
 
   private func finish() throws -> Step {
@@ -175,7 +190,7 @@ package struct ReadCall {
 
   /// - Throws: `CancellationError` or `stale` if the closure was interrupted
   package mutating func run(on host: some ReadHost, _ body: (borrowing Reader) throws -> Void) throws {
-    if try evaluate(on: host, body) { host.underLock { $0.program.snapshots.releaseReturned() } }
+    if try evaluate(on: host, body) { host.underLock { $0.program.snapshots.finishPausedRead() } }
   }
 
   /// Returns whether the snapshot should be freed at once, since the next write would copy a long value otherwise.
@@ -239,7 +254,7 @@ package struct ReadCall {
     if case .resuming = phase {
       core.snapshotEvents.resumePublishing()
       // A single node needs no second lookup, before which another write could pause it again.
-      guard isLocal || !core.offersQuorum && core.leaderPlace == .here && core.program.snapshots.isPublishing else {
+      guard !core.offersQuorum, core.leaderPlace == .here, core.program.snapshots.isPublishing else {
         return phase = .lookup(hasResumed: true)
       }
       phase = .catchingUp
@@ -261,7 +276,7 @@ package struct ReadCall {
         guard leads else { return awaitMovement(of: core) }
         throw TernError(.stale, "the token belongs to another history than this node's data: a failover may have lost its write")
       }
-      // The history's name is no longer known here. Writes that a quorum acknowledged are in every later history.
+      // This node does not know the token's replication id. A linearizable read includes all acknowledged writes, so it also serves the token.
       consistency = .leader
     case .atMost(let behind): age = behind.wholeNanoseconds / 1_000_000
     case .leader: break
@@ -294,7 +309,7 @@ package struct ReadCall {
     if let doubts, try !hasRevivedKeys(doubts, core, now: now) { return phase = .confirming }
     doubts = nil
     hasWholeLog = true
-    phase = .running(core.snapshotEvents.takePresent())
+    phase = .running(core.snapshotEvents.takePresent(isAwaited: target.isAwaited))
   }
 
   /// A leader also removes the expired keys here.

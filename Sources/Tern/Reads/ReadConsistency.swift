@@ -29,6 +29,34 @@ extension SnapshotBoard {
   }
 }
 
+/// Holds the result of a closure's last run. An optional of a generic type would take a sixth of a short read.
+private struct ResultRoom<Value> {
+  private let address: UnsafeMutablePointer<Value>
+  private var isFilled: Bool = false
+
+  @inline(__always)
+  init() { address = .allocate(capacity: 1) }
+
+  @inline(__always)
+  mutating func fill(from db: borrowing Reader, _ body: (borrowing Reader) throws -> Value) throws {
+    if exchange(&isFilled, with: false) { address.deinitialize(count: 1) }
+    address.initialize(to: try body(db))
+    isFilled = true
+  }
+
+  @inline(__always)
+  mutating func take() throws -> Value {
+    guard exchange(&isFilled, with: false) else { throw Node.notRunning }
+    return address.move()
+  }
+
+  @inline(__always)
+  func deallocate() {
+    if isFilled { address.deinitialize(count: 1) }
+    address.deallocate()
+  }
+}
+
 extension Node {
   /// Reads one consistent state of this node's data, as soon as they are fresh enough. It uses a snapshot, and so delays no writer.
   ///
@@ -43,22 +71,13 @@ extension Node {
     _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
-    // An optional of a generic type would take a sixth of a short read.
-    let room: UnsafeMutablePointer<Value> = .allocate(capacity: 1)
-    var isFilled: Bool = false
-    defer {
-      if isFilled { room.deinitialize(count: 1) }
-      room.deallocate()
-    }
-    func run(_ db: borrowing Reader) throws {
-      if exchange(&isFilled, with: false) { room.deinitialize(count: 1) }
-      room.initialize(to: try body(db))
-      isFilled = true
-    }
+    var room = ResultRoom<Value>()
+    defer { room.deallocate() }
     var call: ReadCall = reads.begin(consistency, within: limit, ReadTarget(database: database, site: CallSite(fileID, line)))
-    if try !reads.finishAtOnce(&call, run) { try await reads.finish(&call, on: self, run) }
-    guard exchange(&isFilled, with: false) else { throw Self.notRunning }
-    return room.move()
+    if try !reads.finishAtOnce(&call, { try room.fill(from: $0, body) }) {
+      try await reads.finish(&call, on: self) { try room.fill(from: $0, body) }
+    }
+    return try room.take()
   }
 
   /// Returns when the signal is set, the node stops or the task is cancelled.

@@ -22,8 +22,6 @@ struct ReadReport {
 
 /// What the reads of one node share. It runs their closures on snapshots, on any thread and without the node's lock.
 package final class ReadContext: Sendable {
-  private static let idleMax: Int = 64
-
   package let board: SnapshotBoard
   let changes: ChangeLog
   let views: SnapshotViews = SnapshotViews()
@@ -34,8 +32,10 @@ package final class ReadContext: Sendable {
   let clock: @Sendable () -> Int64
   /// Used under the node's lock.
   nonisolated(unsafe) let watches: FootprintWatches = FootprintWatches()
+  /// The position whose commit an observer has asked about last. Used under the node's lock.
+  nonisolated(unsafe) var inquired: HistoryPosition?
   private let coder: any ValueCoder
-  private let idle: Mutex<[ReadTrace]> = Mutex([])
+  private let idle: IdleTraces = IdleTraces()
 
   /// Call this under the node's lock.
   package init(_ core: NodeCore, modules: NodeModules, coder: any ValueCoder, types: TypeRegistry?) {
@@ -51,7 +51,8 @@ package final class ReadContext: Sendable {
     _ snapshot: PublishedSnapshot, _ target: ReadTarget, _ needs: ReadNeeds, on host: some ReadHost,
     _ body: (borrowing Reader) throws -> Void
   ) -> ReadReport {
-    let trace: ReadTrace = idle.withLock { $0.popLast() } ?? ReadTrace(like: snapshot.data, self)
+    let thread: UInt = host.thread
+    let trace: ReadTrace = idle.take(for: thread) ?? ReadTrace(like: snapshot.data, self)
     trace.begin(RecordSnapshot(snapshot, on: board, now: host.wallTime, isLocal: true), target, needs, on: host)
     var thrown: (any Error)?
     do {
@@ -64,7 +65,7 @@ package final class ReadContext: Sendable {
     var report: ReadReport = trace.end()
     report.error = thrown
     if trace.viewer.isReusable {
-      idle.withLock { if $0.count < Self.idleMax { $0.append(trace) } }
+      idle.add(trace, for: thread)
     } else {
       views.giveBack(trace.viewer.table)
     }

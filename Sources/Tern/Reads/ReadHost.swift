@@ -7,6 +7,8 @@ package protocol ReadHost: AnyObject, Sendable {
   var steadyTime: Int64 { get }
   /// Milliseconds since 1970.
   var wallTime: Int64 { get }
+  /// Identifies the calling thread. A simulation has only one.
+  var thread: UInt { get }
 
   /// Runs the program's closure, which must not call the node. `body` gets a watch if slots are checked.
   func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws
@@ -14,6 +16,8 @@ package protocol ReadHost: AnyObject, Sendable {
   func withNode<Value>(_ body: (NodeCore, _ now: Int64) throws -> Value) throws -> Value
   /// Runs `body` under the lock, now or later.
   func underLock(_ body: @escaping @Sendable (NodeCore) -> Void)
+  /// Begins a call to the leader, without waiting for it. The caller does not hold the lock.
+  func relay(_ call: ProgramCall)
 }
 
 /// What the caller of a read has chosen.
@@ -21,7 +25,7 @@ package struct ReadTarget: Sendable {
   let database: Int
   let site: CallSite
   /// The cancellation of its task interrupts it.
-  var isAwaited: Bool = true
+  package var isAwaited: Bool = true
 
   /// - Parameter site: has line 0 for a closure of Tern's own
   package init(database: Int = 0, site: CallSite = CallSite("Tern/", 0)) {

@@ -22,7 +22,9 @@ extension ReadTrace {
     do {
       let place: Place = place(of: request)
       if place == .configured, let reply: Reply = try runOnNodeIfUnchanged(request, database: database, watch) { return reply }
-      return try route(request, to: place) { try request.run($0, database: database, mayWrite: false, watch: watch, inClosure: true) }
+      return try countingAccesses(of: request) {
+        try route(request, to: place) { try request.run($0, database: database, mayWrite: false, watch: watch, inClosure: true) }
+      }
     } catch {
       throw error as? TernError ?? (error as? CommandError).map { TernError($0) } ?? TernError(.other, "\(error)")
     }

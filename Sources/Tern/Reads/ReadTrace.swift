@@ -5,6 +5,9 @@ internal import TernNode
 /// Accompanies one run of a closure on a snapshot, and notes what it reads. It is used again for later runs, by one thread at a time.
 final class ReadTrace: @unchecked Sendable {
   private static let namesMax: Int = 1024
+  /// The closure may do slow work between its calls, so even the shortest call counts as several steps.
+  private static let callStepsMin: Int = 8
+  private static let nonAccessing: Set<String> = ["EXISTS", "TYPE", "TTL", "PTTL", "EXPIRETIME", "PEXPIRETIME", "OBJECT"]
 
   let viewer: SnapshotViewer
   let notes: QueryNotes = QueryNotes()
@@ -72,14 +75,26 @@ final class ReadTrace: @unchecked Sendable {
     if needs.expiredKeys, SnapshotViewer.hasExpired(key, in: published.data, database: target.database, at: now) { notes.noteExpired(key) }
   }
 
+  /// Runs a command. Eviction does not hear of its keys if it only asks about them, as TTL does.
+  func countingAccesses(of request: KeyspaceRequest, _ run: () throws -> Reply) rethrows -> Reply {
+    guard names != nil, snapshot?.published.pause?.announcesMisses != true, Self.nonAccessing.contains(request.name) else {
+      return try run()
+    }
+    let earlier: [[UInt8]]? = names.take()
+    defer { names = earlier }
+    return try run()
+  }
+
   /// Counts some work. The read's caller gets another error than the closure.
   func proceed(after steps: Int) throws(TernError) {
-    guard notes.proceeds(after: steps) else { throw TernError(.stale, "the read was cancelled, or has reached its time limit") }
+    guard notes.proceeds(after: max(steps, Self.callStepsMin)) else {
+      throw TernError(.stale, "the read was cancelled, or has reached its time limit")
+    }
   }
 
   func end() -> ReadReport {
     var report = ReadReport(
-      footprint: footprint.take(), expired: needs.expiredKeys ? notes.expired : [], isInterrupted: notes.isInterrupted)
+      footprint: footprint.take(), expired: needs.expiredKeys ? notes.expired : [], isInterrupted: !notes.proceeds(after: 0))
     report.isPremature = exchange(&isPremature, with: false)
     if needs.footprint, let watch {
       report.footprint?.ranges = watch.ranges.take()?.all ?? []

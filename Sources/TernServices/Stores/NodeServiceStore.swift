@@ -31,7 +31,8 @@ struct NodeServiceStore: ServiceStore {
   }
 
   nonisolated(nonsending) func use(_ session: UseSession) async throws -> Bytes? {
-    if case .final(let value)? = try await node?.leader.readHere({ try session.look(in: $0) }) { return value }
+    let leader: (any NodeLeading)? = node?.leader ?? Self.leader(of: store, nil, nil) as? any NodeLeading
+    if case .final(let value)? = try await leader?.readHere({ try session.look(in: $0) }) { return value }
     return try await run(session, within: nil, durability: nil)
   }
 

@@ -1,19 +1,24 @@
 import TernEngine
 import TernNode
+import TernSearch
 import TernSimulation
 import TernWire
 import TestSupport
 import Testing
 
 @testable import Tern
+@testable import TernServices
 @testable import TernTesting
 
 /// Each write gives it a higher version, and moves it to the other shelf.
-private struct Register: Record {
+private struct Register: SearchableRecord {
   var id: Int, name: Int, version: Int = 0, shelf: Int = 0
   /// All versions so far.
   var history: [Int] = [0]
   static let indexes = [index(\.name, \.shelf), index(\.name, \.version)]
+  var words: String { "register\(id) shelf\(shelf)" }
+  var place: [Float] { [0, 1, 2].map { $0 == id ? 9 : Float(shelf) } }
+  static let searchFields = [text(\.words), vector(\.place, dimension: 3)]
 }
 
 private struct Answer: Error { let version: Int? }
@@ -21,20 +26,31 @@ private struct Answer: Error { let version: Int? }
 /// Reads three registers in every public way, beside writes that are under way or will be undone. The reads are linearizable if no version is
 /// below one that was returned earlier, and all are in the final histories.
 private final class Registers: @unchecked Sendable {
-  static let ways = 15
+  static let closureWays = 9, ways = 26
   let cluster: SimulatedCluster
   var random: SplitMix64
   var violations: [String] = []
   var seen: [Set<Int>] = [[0], [0], [0]]
   var answeredWays: Set<Int> = []
   private var version = 0
+  /// Each way has its turn before any has another.
+  private var deck: [Int] = []
+  private var services: [String: Services] = [:]
 
   init(seed: UInt64) async throws {
     cluster = SimulatedCluster(seed: seed, instances: 3)
     random = SplitMix64(seed: seed)
     for name in cluster.nodeNames { try cluster.setLag(.milliseconds(draw(6)), of: name) }
-    for id in 0..<3 { try await cluster.collection(Register.self).insert(Register(id: id, name: id)) }
+    for instance in cluster.instances { services[instance.name] = Services(instance) }
+    for id in 0..<3 {
+      try await cluster.collection(Register.self).insert(Register(id: id, name: id))
+      try await cluster.transaction { try Self.writeSession(id, version: 0, in: $0) }
+    }
     cluster.commandLimit = .milliseconds(300)
+  }
+
+  private static func writeSession(_ id: Int, version: Int, in db: borrowing Writer) throws {
+    try db.set(ModuleKeys("sessions").key("registers", Bytes("\(id)")), version, expiresIn: .seconds(86_400))
   }
 
   func draw(_ count: Int) -> Int { .random(in: 0..<count, using: &random) }
@@ -52,6 +68,7 @@ private final class Registers: @unchecked Sendable {
           $0 = Register(id: id, name: id, version: version, shelf: 1 - $0.shelf, history: $0.history + [version])
         }
         try db.hset("copy:\(id)", field: "version", value: version)
+        try Self.writeSession(id, version: version, in: db)
       }
       if isAwaited { core.awaitDurability { [weak self] in if $0 == .durable { self?.seen[id].insert(version) } } }
       return version
@@ -65,6 +82,9 @@ private final class Registers: @unchecked Sendable {
     case 2: return try db.hgetall("copy:\(id)")["version"]?.as(Int.self) ?? 0
     case 3: return try db.command("EVAL_RO", "return redis.call('HGET', 'copy:\(id)', 'version')", 0).bytes?.as(Int.self) ?? 0
     case 4: return try db.maximum(\.version, of: Register.where(\.name == id))
+    case 5: return try db.best(1, of: Register.search("register\(id)")).first?.record.version
+    case 6: return try db.best(1, of: Register.nearest(\.place, to: Register(id: id, name: id).place)).first?.record.version
+    case 7: return try db.first(Register.where(\.version >= 0 && \.id == id))?.version
     default:
       if let found = try db.first(Register.where(\.name == id && \.shelf == 0)) { return found.version }
       return try db.first(Register.where(\.name == id && \.shelf == 1))?.version
@@ -74,21 +94,29 @@ private final class Registers: @unchecked Sendable {
   private func version(_ id: Int, way: Int, on instance: SimulatedInstance) async throws -> Int? {
     let all = instance.collection(Register.self)
     let one = all.where(\.name == id)
+    func anyClosure(_ db: borrowing Reader) throws -> Int? { try Self.version(id, way: draw(Self.closureWays), in: db) }
     switch way {
-    case 0..<6: return try await instance.read(.leader) { try Self.version(id, way: way, in: $0) }
-    case 6, 7: return try await instance.read(.leader) { throw Answer(version: try Self.version(id, way: draw(6), in: $0)) }
-    case 8: return try await all.get(id, .leader)?.version
-    case 9: return try await all.get([id, 9], .leader)[0]?.version
-    case 10: return try await one.first(.leader)?.version
-    case 11: return try await one.sum(\.version, .leader)
-    case 12: return try await one.page(1, including: .one(Register.self, by: \.id), .leader).first?.related?.version
-    case 13: return try await one.stream(.leader).first { _ in true }?.version
+    case 0..<Self.closureWays: return try await instance.read(.leader) { try Self.version(id, way: way, in: $0) }
+    case 9...12: return try await instance.read(.leader) { throw Answer(version: try anyClosure($0)) }
+    case 13: return try await all.get(id, .leader)?.version
+    case 14: return try await all.get([id, 9], .leader)[0]?.version
+    case 15: return try await one.first(.leader)?.version
+    case 16: return try await one.sum(\.version, .leader)
+    case 17: return try await one.page(1, including: .one(Register.self, by: \.id), .leader).first?.related?.version
+    case 18: return try await one.stream(.leader).first { _ in true }?.version
+    case 19: return try await all.search("register\(id)").best(1, .leader).first?.record.version
+    case 20: return try await all.nearest(\.place, to: Register(id: id, name: id).place).best(1, .leader).first?.record.version
+    case 21: return try await services[instance.name]?.sessions("registers", of: Int.self).use("\(id)")
+    case 22: return try cluster.read(anyClosure)
+    case 23: return try await instance.transaction { try anyClosure($0.reader) }
+    case 24: return try instance.leader().run(.command("HVALS", "copy:\(id)")).elements?.first?.bytes?.as(Int.self) ?? 0
     default: return try instance.leader().run(.command("HGET", "copy:\(id)", "version")).bytes?.as(Int.self) ?? 0
     }
   }
 
   func read(_ id: Int, on instance: SimulatedInstance, atLeast written: Int? = nil) async {
-    let (way, least) = (draw(Self.ways), written ?? seen[id].max() ?? 0)
+    if deck.isEmpty { deck = (0..<Self.ways).shuffled(using: &random) }
+    let (way, least) = (deck.removeLast(), written ?? seen[id].max() ?? 0)
     let found: Int?
     do { found = try await version(id, way: way, on: instance) } catch let answer as Answer { found = answer.version } catch { return }
     answeredWays.insert(way)
@@ -96,11 +124,26 @@ private final class Registers: @unchecked Sendable {
     if found ?? -1 < least { violations.append("way \(way) on \(instance.name) has \(found ?? -1) after \(least)") }
   }
 
+  /// These reads may show uncommitted writes, so they only have a lower bound.
+  func readWeakly(_ id: Int, on instance: SimulatedInstance) async throws {
+    let way = draw(Self.closureWays)
+    for usesToken in [true, false] {
+      let written = write(id, isAwaited: false) ?? 0
+      let token = ConsistencyToken(try #require(cluster.leadingNode?.core).notePosition())
+      let found = try await instance.read(usesToken ? .after(token) : .atMost(behind: .zero)) { try Self.version(id, way: way, in: $0) }
+      if found ?? -1 < written { violations.append("a weak read on \(instance.name) has \(found ?? -1) after \(written)") }
+    }
+    let cache = try #require(services[instance.name]).cache("versions", of: Int.self, lifetime: .seconds(3600))
+    try await cache.remove("\(id)")
+    let cached = [try await cache.value(for: "\(id)") { [version] in version }, try await cache.value(for: "\(id)") { -1 }]
+    if cached != [version, version] { violations.append("the cache of \(instance.name) has \(cached) after \(version)") }
+  }
+
   /// Follows a register until it has a version. Gives up after some virtual seconds.
   ///
   /// - Parameter act: runs within the closure's first run, and returns that version
   func observe(_ id: Int, on instance: SimulatedInstance, _ act: @escaping @Sendable () -> Int?) async -> Bool {
-    let way = draw(6)
+    let way = draw(Self.closureWays)
     nonisolated(unsafe) var wanted: Int?
     return await Task {
       nonisolated(unsafe) var task = withUnsafeCurrentTask { $0 }
@@ -130,6 +173,7 @@ private final class Registers: @unchecked Sendable {
         await read(id, on: cluster.instances[draw(3)], atLeast: unawaited)
       }
       let id = draw(3)
+      try await readWeakly(id, on: cluster.instances[draw(3)])
       if await !observe(id, on: cluster.instances[draw(3)], { self.write(id, isAwaited: true) }) {
         violations.append("an observer missed a write")
       }

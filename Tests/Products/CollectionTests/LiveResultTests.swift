@@ -1,8 +1,10 @@
+import Foundation
 import TernDrivers
 import TernIndex
 import TernTesting
 import TestSupport
 import Testing
+import VirtualClock
 
 @testable import Tern
 
@@ -62,6 +64,48 @@ import Testing
     #expect(await failure { _ = try await values.next() }.hasPrefix("notConvertible"))
     node.stop()
     #expect(try await values.next() == nil)
+  }
+
+  @Test func `its closure leaves the threads of the pool to other tasks`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    // Each closure blocks its thread until a task has run.
+    let results = node.observe { _ in
+      let ran = DispatchSemaphore(value: 0)
+      Task.detached { ran.signal() }
+      return ran.wait(timeout: .now() + 30) == .success
+    }
+    let tasks = (0..<8 * ProcessInfo.processInfo.activeProcessorCount).map { _ in Task { try await results.first { _ in true } } }
+    for task in tasks { #expect(try await task.value == true) }
+  }
+
+  @Test func `a follower delivers a commit without waiting for the next beat`() async throws {
+    let trio = try await VirtualTrio()
+    let number = try await trio.leader()
+    let (leader, follower) = (try #require(trio[number]), try #require(trio[(number + 1) % 3]))
+    try await follower.read(.leader) { _ in }
+    var values = follower.observe { try $0.get("n") ?? 0 }.makeAsyncIterator()
+    var waits = 0
+    for value in 1...10 {
+      try await leader.leader.set("n", value)
+      let began = trio.clock.now
+      while try await values.next() ?? value < value {}
+      if trio.clock.now - began > .milliseconds(10) { waits += 1 }
+    }
+    #expect(waits < 5)
+    await trio.stopAll()
+  }
+
+  @Test func `an uncommitted write of other data does not delay it`() async throws {
+    let cluster = SimulatedCluster(seed: 1, instances: 3)
+    let leader = try #require(cluster.instances.first { $0.isLeader })
+    try await leader.read(.leader) { _ in }
+    cluster.advance(by: .seconds(1))
+    for name in cluster.nodeNames where name != leader.name { try cluster.setLag(.milliseconds(30), of: name) }
+    try leader.write { try $0.set("other", 1) }
+    let began = cluster.elapsed
+    #expect(try await leader.observe { $0.exists("own") }.first { _ in true } == false)
+    #expect(cluster.elapsed == began)
   }
 
   @Test func `equal results can be left out`() async throws {

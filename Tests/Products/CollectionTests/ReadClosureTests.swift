@@ -47,6 +47,40 @@ import VirtualClock
     #expect(seen == false)
   }
 
+  @Test func `single writes and reads in turn publish no snapshots, until the writes end`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    func publishes(reading number: Int) throws -> Bool {
+      #expect(try node.read { try $0.get("n") } == number)
+      return node.reads.newest != nil
+    }
+    let published = try (1...100).count {
+      try node.set("n", $0)
+      return try publishes(reading: $0)
+    }
+    #expect(published < 100)
+    try await waitUntil("a snapshot") { try publishes(reading: 100) }
+  }
+
+  @Test func `a node that evicts keys serves commands from snapshots, and counts their accesses`() async throws {
+    let node = try runningNode(Node.Configuration(port: 0, text: "maxmemory-policy allkeys-lfu\nlfu-log-factor 0\nlfu-decay-time 0"))
+    defer { node.stop() }
+    try node.set("k", 1)
+    try node.read { _ in }
+    let before = try #require(try node.command("OBJECT", "FREQ", "k").integer)
+    #expect(try await node.leader.readHere { _ in true } == true)
+    for name in ["GET", "ttl", "EXISTS", "GET"] { try await node.leader.run(.command(name, "k")) }
+    #expect(try node.command("OBJECT", "FREQ", "k").integer == before + 2)
+  }
+
+  @Test func `a simulated cluster throws no error from a write that is undone`() throws {
+    let cluster = SimulatedCluster(seed: 1, instances: 3)
+    cluster.commandLimit = .seconds(30)
+    try cluster.isolate(try #require(cluster.leader))
+    try cluster.write { try $0.set("lost", 1) }
+    try cluster.read { if $0.exists("lost") { throw Refused() } }
+  }
+
   @Test func `a closure has other databases, scripts and commands about the server`() throws {
     let node = try runningNode()
     defer { node.stop() }
@@ -75,6 +109,16 @@ import VirtualClock
       }
     }
     #expect(late.hasPrefix("stale") || late.hasPrefix("unavailable"))
+  }
+
+  @Test func `a loop of gets notices a cancellation soon`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    let cancelled = Task {
+      withUnsafeCurrentTask { $0?.cancel() }
+      try await node.read(.local) { db in for id in 1...40 { _ = try db.get(Ticket.self, id: id) } }
+    }
+    await #expect(throws: CancellationError.self) { try await cancelled.value }
   }
 
   @Test func `only an uncommitted change of its own data delays a read, which runs once`() throws {

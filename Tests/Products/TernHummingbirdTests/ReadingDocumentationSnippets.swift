@@ -42,6 +42,7 @@ func dashboard(of owner: String, in db: borrowing Reader) throws -> Dashboard {
 
     let router = Router()
     router.get("dashboard") { request, _ in
+      _ = try await node.read(.leader) { db in try dashboard(of: "ada", in: db) }  // throws before the status is sent
       let results = node.observe { db in try dashboard(of: "ada", in: db) }.removingDuplicates()
       let events = results.map { ByteBuffer(string: "data: \(String(decoding: try JSONEncoder().encode($0), as: UTF8.self))\n\n") }
       let body = ResponseBody { writer in

@@ -82,7 +82,7 @@ extension RelayFollower {
     }
   }
 
-  /// Whether the session's deferred commands would show nothing of the uncommitted end of the log. False if there is no such end.
+  /// Whether the log has uncommitted writes, and the session's deferred commands read none of their keys.
   func avoidsUncommitted(_ session: Session) -> Bool {
     let offset: Int64 = committed
     guard engine.log.endOffset > offset, session.deferral?.stretches.isEmpty == true else { return false }

@@ -61,7 +61,7 @@ package final class RecentChanges: NodePart {
     let recorder: ChangeRecorder = engine.derived.changes
     if !recorder.pending.isEmpty { observer?(recorder.pending) }
     recorder.removeAll()
-    keys = nil
+    if keys != nil { keys = nil }
   }
 
   /// Earlier offsets mean nothing in the new log.

@@ -94,7 +94,7 @@ package final class SnapshotBoard: Sendable {
   /// `Engine.leaderClockOffset`
   package var leaderClockOffset: Int64 { clockOffset.load(ordering: .relaxed) }
 
-  /// `SnapshotSource.allowsCommands`
+  /// False if MONITOR must show each command, or if another node evicts keys and must see each access.
   package var servesCommands: Bool { allowsCommands.load(ordering: .relaxed) }
 
   /// `SnapshotSource.countsAccesses`
@@ -127,7 +127,8 @@ package final class SnapshotBoard: Sendable {
     let usage: Usage = state.withLock { exchange(&$0.usage, with: Usage()) }
     SnapshotSource(engine).count(
       reads: usage.reads, hits: hits.exchange(0, ordering: .relaxed), misses: misses.exchange(0, ordering: .relaxed))
-    allowsCommands.store(SnapshotSource(engine).allowsCommands, ordering: .relaxed)
+    let countsOwnAccesses: Bool = engine.expiresKeys && !engine.gates.contains(.monitors)
+    allowsCommands.store(countsOwnAccesses || SnapshotSource(engine).allowsCommands, ordering: .relaxed)
     wantsAccesses.store(SnapshotSource(engine).countsAccesses, ordering: .relaxed)
     clockOffset.store(engine.leaderClockOffset, ordering: .relaxed)
     for chore in usage.chores { chore(engine) }

@@ -4,6 +4,8 @@ internal import TernReplication
 
 /// Tells the `SnapshotPublisher` what has happened to its node.
 package struct SnapshotEvents {
+  private static let inquiryMilliseconds: Int64 = 1000
+
   unowned(unsafe) let node: NodeCore
 
   private var publisher: SnapshotPublisher { node.program.snapshots }
@@ -27,19 +29,23 @@ package struct SnapshotEvents {
     standingChanged()
   }
 
-  /// For a node without a quorum, which may have no log that could grow.
+  /// For a node without a quorum, which may have no log that could grow. It is static to spare each observed write a reference count.
   @inline(never)
-  func eventEnded() {
+  static func eventEnded(on node: NodeCore) {
     guard !node.offersQuorum else { return }
+    let publisher: SnapshotPublisher = node.program.snapshots
     if publisher.isIdle, SnapshotSource(node.engine).isAtRest { return publisher.changes.passToObserver() }
-    logGrew()
+    node.snapshotEvents.logGrew()
     // Replaced values would otherwise count against the memory limit of the next write.
     if publisher.isPublishing { publisher.releaseReturned() }
   }
 
   /// The present data, for a read that the board could not serve. No transaction may be open.
-  package func takePresent() -> ReadBasis {
-    resumePublishing()
+  ///
+  /// - Parameter isAwaited: otherwise publishing may stay paused until the next tick
+  package func takePresent(isAwaited: Bool = true) -> ReadBasis {
+    let moment: SnapshotPublisher.Moment = moment
+    if isAwaited || node.quorum != nil || publisher.isWorthResuming { resumePublishing(at: moment) }
     let pause = PublishedSnapshot.Pause(
       awaitsFirstSync: node.status.awaitsFirstSync, announcesMisses: SnapshotSource(node.engine).announcesMisses)
     let snapshot: PublishedSnapshot = publisher.present(moment, pause)
@@ -48,9 +54,24 @@ package struct SnapshotEvents {
     return publisher.basis(of: snapshot, committed: (node.leads ? node.quorum?.committed : node.relay?.follower.committed) ?? -1)
   }
 
-  package func resumePublishing() {
+  package func resumePublishing() { resumePublishing(at: moment) }
+
+  private func resumePublishing(at moment: SnapshotPublisher.Moment) {
     publisher.noteRead(moment)
-    logGrew()
+    publisher.capture(moment, renews: false)
+    standingChanged()
+  }
+
+  /// As `NodeCore.hasCommitted`, but a follower also uses the answers to its questions.
+  package func isConfirmed(_ position: HistoryPosition) -> Bool? {
+    node.hasCommitted(position).map { $0 || node.offersQuorum && !node.leads && position.offset <= node.relay?.follower.committed ?? -1 }
+  }
+
+  /// A call that asks the leader about a commit, and wakes those who await a movement. A quiet leader would only report the commit with its
+  /// next beat. Returns nil if this node cannot ask.
+  package func inquiry(about position: HistoryPosition) -> ProgramCall? {
+    guard !node.leads, node.relay?.carriesProgram == true else { return nil }
+    return ProgramCall(.commit(position), withinMilliseconds: Self.inquiryMilliseconds) { _ in node.program.positions.wakeAll() }
   }
 
   /// No other member can lead at this moment.
@@ -61,7 +82,7 @@ package struct SnapshotEvents {
   func willRunCommands() {
     if !publisher.isPublishing {
       logGrew()
-    } else if node.quorum == nil, publisher.board.settle(in: node.engine) {
+    } else if node.quorum == nil, publisher.settleReads() {
       publisher.noteRead(moment)
     }
   }

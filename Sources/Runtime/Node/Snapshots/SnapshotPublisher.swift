@@ -60,6 +60,7 @@ package final class SnapshotPublisher: NodePart {
   private static let unreadMax: Int = 256
   /// Without a quorum, each write has its own snapshot, and costs little else.
   private static let unreadWeightWithoutQuorum: Int = 16
+  private static let unusedResumptionsMax: Int = 8
   /// A member goes on recording changes for this long after a read, so that a rare read does not wait for other writes either.
   static let recordingMilliseconds: Int64 = 60_000
   /// Copies of this size pause publishing for a second, which keeps them below a thousandth of the time.
@@ -83,17 +84,24 @@ package final class SnapshotPublisher: NodePart {
   private var longValueBytes: Int = 0
   /// When the last question that got its snapshot was asked.
   private var freshAt: Int64?
+  /// How often in a row `pause` has ended publishing before any read used it.
+  private var unusedResumptions: Int = 0
 
   override init(_ engine: Engine, _ effects: EffectList) {
     returns = PublishedSnapshot.Returns(engine)
     changes = RecentChanges(engine, effects)
     super.init(engine, effects)
-    engine.derived.changes.onIndexChange = { [weak self] in self?.withdraw() }
+    // A weak reference would slow down all counting of references to this object.
+    engine.derived.changes.onIndexChange = { [unowned self] in withdraw() }
   }
+
+  deinit { engine.derived.changes.onIndexChange = nil }
 
   package var isPublishing: Bool { !versions.isEmpty }
   /// It has paused for lack of reads, and has no snapshot to free.
   var isIdle: Bool { unreadCount >= Self.unreadMax && liveCount == 0 }
+  /// False while single writes and reads alternate. A snapshot for each read costs less then, since the writes copy nothing.
+  var isWorthResuming: Bool { unusedResumptions < Self.unusedResumptionsMax || SnapshotSource(engine).recordsChanges }
 
   func plants(_ wanted: Plant) -> Bool {
     #if TERN_PLANTED_BUGS
@@ -112,7 +120,7 @@ package final class SnapshotPublisher: NodePart {
     let source = SnapshotSource(engine)
     guard source.isAtRest else { return withdraw() }
     changes.seal(awaitsCommit: moment.hasQuorum)
-    if board.settle(in: engine) { noteRead(moment) }
+    if settleReads() { noteRead(moment) }
     guard unreadCount < Self.unreadMax || liveCount > 0 else { return changes.stopIfUnwanted() }
     pauseAfterLongCopies(source)
     if moment.isServing, unreadCount < Self.unreadMax, steadyTime >= pauseEnd {
@@ -131,10 +139,23 @@ package final class SnapshotPublisher: NodePart {
     if moment.hasQuorum { changes.record(until: steadyTime + Self.recordingMilliseconds) }
   }
 
+  /// See `SnapshotBoard.settle`.
+  func settleReads() -> Bool {
+    guard board.settle(in: engine) else { return false }
+    if isPublishing { unusedResumptions = 0 }
+    return true
+  }
+
   /// Pauses until the next read that needs a snapshot.
   func pause() {
-    _ = board.settle(in: engine)
+    if !settleReads() { unusedResumptions += 1 }
     unreadCount = Self.unreadMax
+  }
+
+  /// A read has returned the snapshot that it got during a pause.
+  package func finishPausedRead() {
+    if settleReads() { unreadCount = 0 }
+    releaseReturned()
   }
 
   /// Frees the snapshots that have lost their last reader. No transaction may be open.
@@ -147,7 +168,7 @@ package final class SnapshotPublisher: NodePart {
     longValueBytes = SnapshotSource(engine).longValueBytes
   }
 
-  /// The present data. `capture` must precede.
+  /// The present data. `capture` must precede if changes are recorded.
   func present(_ moment: Moment, _ pause: PublishedSnapshot.Pause) -> PublishedSnapshot {
     if changes.observer != nil { changes.record(until: .min) }
     return versions.last?.snapshot ?? takeSnapshot(at: moment.end, during: pause)
