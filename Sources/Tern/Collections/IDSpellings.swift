@@ -22,6 +22,8 @@ struct IDSpellings: Hashable, Sendable {
 
   /// Uncomposed keys, by their composed form. They may have been removed since, or belong to another node.
   private static let seen: Mutex<[Bytes: [Bytes]]> = Mutex([:])
+  /// The names of the collections that have had an uncomposed id.
+  private static let mixed: Mutex<Set<String>> = Mutex([])
   /// A key whose bytes are all lower is composed, and not in `seen`.
   private static let threshold: Atomic<UInt8> = Atomic(firstCombiningByte)
 
@@ -37,6 +39,7 @@ struct IDSpellings: Hashable, Sendable {
   /// Called for each record that is indexed.
   static func note(id: RawBytes, _ layout: DocumentLayout) {
     guard id.contains(where: { $0 >= firstCombiningByte }) else { return }
+    if !String(indexValue: id).indexEncoding.elementsEqual(id) { mixed.withLock { _ = $0.insert(layout.name) } }
     let key = Bytes(layout.key(of: id))
     let composed: Bytes = composed(key, idStart: layout.prefix.count)
     guard composed != key else { return }
@@ -46,6 +49,9 @@ struct IDSpellings: Hashable, Sendable {
     }
     threshold.min(composed.array.max() ?? 0, ordering: .releasing)
   }
+
+  /// It holds for all indexes that this process has built so far.
+  static func areAllComposed(in layout: DocumentLayout) -> Bool { mixed.withLock { !$0.contains(layout.name) } }
 
   /// Whether two different keys are the same string.
   static func areEquivalent(_ a: Bytes, _ b: Bytes) -> Bool {

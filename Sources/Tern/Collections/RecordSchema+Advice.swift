@@ -11,7 +11,8 @@ extension RecordSchema {
     switch condition {
     case .field(let field, _): [field]
     case .all(let parts), .any(let parts): parts.flatMap(fields(in:))
-    default: []
+    case .not(let node): fields(in: node)
+    case .subquery, .test: []
     }
   }
 

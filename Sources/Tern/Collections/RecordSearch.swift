@@ -33,46 +33,50 @@ final class RecordSearch<Value: Record>: Sendable {
     compared = query.condition.compared
     steps = query.order
     skipsUnreadable = query.skipsUnreadable
-    filters = Self.filters(condition, schema)
+    filters = Self.filters(condition, schema, hasComposedIDs: false)
     shape = schema.shapes.shape(filters, steps, schema)
     hasSubqueries = !condition.subqueries.isEmpty
   }
 
   /// It keeps the shape, so that cursors stay valid while the values of subqueries change.
-  init(_ search: RecordSearch, _ resolved: ConditionNode) {
+  init(resolving search: RecordSearch, in db: borrowing Reader) throws {
     schema = search.schema
-    condition = resolved
+    condition = try search.condition.resolved(in: db)
     compared = search.compared
     steps = search.steps
     skipsUnreadable = search.skipsUnreadable
-    filters = Self.filters(resolved, schema)
+    let hasComposedIDs: Bool = db.direct.watch?.purpose != .copies && IDSpellings.areAllComposed(in: search.schema.layout)
+    filters = Self.filters(condition, schema, hasComposedIDs: hasComposedIDs)
     shape = search.shape
     hasSubqueries = false
   }
 
-  /// The same search with the present values of its subqueries.
+  /// The same search with what only the data can tell: the values of its subqueries, and whether the ids can be compared as bytes.
   func resolved(in db: borrowing Reader) throws -> RecordSearch {
-    guard hasSubqueries else { return self }
+    guard hasSubqueries || schema.layout.ids == .text && filters.contains(where: \.hasOpaquePart) else { return self }
     // In a closure of the program, each query is checked by itself.
-    if db.direct.watch?.isExempt == true { db.direct.watch?.note(obstacle: TernError.noSubqueries(of: schema.layout.name).message) }
-    return RecordSearch(self, try condition.resolved(in: db))
+    if hasSubqueries, let watch: KeyWatch = db.direct.watch, watch.isExempt {
+      watch.note(obstacle: TernError.noSubqueries(of: schema.layout.name).message)
+      watch.trace?.host?.obstacles?.note("a subquery in a query", of: schema.layout.name, advice: "read its values first, with distinct")
+    }
+    return try RecordSearch(resolving: self, in: db)
   }
 
-  private static func filters(_ condition: ConditionNode, _ schema: RecordSchema<Value>) -> [Filter] {
-    guard case .all(let parts) = condition else { return [filter(condition, schema)] }
-    return parts.map { filter($0, schema) }
+  private static func filters(_ condition: ConditionNode, _ schema: RecordSchema<Value>, hasComposedIDs: Bool) -> [Filter] {
+    guard case .all(let parts) = condition else { return [filter(condition, schema, hasComposedIDs: hasComposedIDs)] }
+    return parts.map { filter($0, schema, hasComposedIDs: hasComposedIDs) }
   }
 
-  private static func filter(_ part: ConditionNode, _ schema: RecordSchema<Value>) -> Filter {
+  private static func filter(_ part: ConditionNode, _ schema: RecordSchema<Value>, hasComposedIDs: Bool) -> Filter {
     switch part {
     case .field(let field, let ranges):
       let position: Int = schema.position(of: field)
       // Ids are indexed as they are in their keys, and conditions have composed characters.
-      let isComposedID: Bool = position == SortField.id && schema.layout.ids == .text && ranges.mayHaveUnicode
-      return position == SortField.unindexed || isComposedID ? .opaque : .field(position, ranges)
-    case .any(let branches): return .either(branches.map { filters($0, schema) })
+      let mayMissID: Bool = position == SortField.id && schema.layout.ids == .text && !hasComposedIDs && ranges.mayHaveUnicode
+      return position == SortField.unindexed || mayMissID ? .opaque : .field(position, ranges)
+    case .any(let branches): return .either(branches.map { filters($0, schema, hasComposedIDs: hasComposedIDs) })
     case .not(let node):
-      guard case .field(let position, let ranges) = filter(node, schema) else { return .opaque }
+      guard case .field(let position, let ranges) = filter(node, schema, hasComposedIDs: hasComposedIDs) else { return .opaque }
       return .lacks(position, ranges)
     case .all, .subquery, .test: return .opaque
     }

@@ -8,7 +8,7 @@ final class NodeReads: ReadHost {
   let context: ReadContext
   let questions: SnapshotQuestions
   private let host: NodeHost
-  private let closures: ClosureWatch
+  let closures: ClosureWatch
   private let commits: CommitState
   private let defaultLimit: ReadCall.Limit
 

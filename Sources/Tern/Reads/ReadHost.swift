@@ -20,6 +20,11 @@ package protocol ReadHost: AnyObject, Sendable {
   func relay(_ call: ProgramCall)
 }
 
+extension ReadHost {
+  /// nil unless a mirror runs, which it never does in a simulation.
+  var obstacles: ObstacleNotes? { (self as? NodeReads).map(\.closures.obstacles).flatMap { $0.isOn ? $0 : nil } }
+}
+
 /// What the caller of a read has chosen.
 package struct ReadTarget: Sendable {
   let database: Int

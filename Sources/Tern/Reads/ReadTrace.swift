@@ -60,6 +60,7 @@ final class ReadTrace: @unchecked Sendable {
   func attach(_ checked: KeyWatch?) -> KeyWatch {
     let used: KeyWatch = checked ?? ownWatch
     used.trace = self
+    used.isExempt = false
     if needs.footprint {
       used.ranges = RangeReads()
       used.hasUnnamedKeys = false

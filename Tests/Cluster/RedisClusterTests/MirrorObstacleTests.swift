@@ -97,6 +97,9 @@ import Testing
       Use("snapshots ") { _ = try node.snapshot() },
       Use("change feeds ") { _ = try node.changes() },
       Use("tokens ") { _ = try await node.leader.runWithToken(.incr("a")) },
+      Use("a subquery in a query of 'ticket' ") {
+        _ = try await tickets.where(.oneOf(\.rank, Cart.where(.all).select(\.total))).count(.local)
+      },
       Use("a loop over a query of 'ticket' ") { for try await _ in tickets.where(.all) {} },
     ]
   }

@@ -65,6 +65,9 @@ private enum Bookings {
       let first = try db.page(own.order(by: \.start), size: 2)
       guard let next = first.next else { return "\(first.map(\.id))" }
       return "\(first.map(\.id)) \(try db.page(own.order(by: \.start), size: 3, after: next).map(\.id))"
+    case 14 where call.id % 2 == 0:
+      let page = try db.page(own.where(.oneOf(\.room, own.where(\.price > 3).select(\.room))).order(by: \.start), size: 2, offset: 1)
+      return "\(page.map(\.id)) \(page.total) \(try db.distinct(\.room, of: own))"
     case 14:
       return
         "\(try db.sum(\.price, of: own)) \(try db.maximum(\.start, of: own) ?? -1) \(try db.count(by: \.room, of: own)[call.room] ?? 0)"

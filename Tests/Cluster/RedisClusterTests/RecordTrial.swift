@@ -142,6 +142,10 @@ struct RecordTrial<Way: Spreading>: Sendable {
       let sum = try await selection.sum(\.rank, .leader)
       let greatest = try await selection.maximum(\.rank, .leader)
       #expect(sum == wanted.map(\.rank).reduce(0, +) && greatest == wanted.map(\.rank).max(), "\(label)")
+      let ranks = try await selection.distinct(\.rank, .leader)
+      let page = try await selection.order(by: \.id).page(query.pageSize, offset: 2, .leader)
+      #expect(ranks == Set(wanted.map(\.rank)).sorted(), "\(label)")
+      #expect(page.total == count && page.records == Array(wanted.dropFirst(2).prefix(query.pageSize)), "\(label)")
     }
     switch query.order {
     case 0: selection = selection.order(by: \.id)

@@ -193,11 +193,11 @@ extension RESPValue {
 
   @Test func `a transaction sees its own writes, but may not scan under the lock`() async throws {
     let inspector = try await Inspector()
-    try inspector.node.fill(tickets: 600)
-    let scan: String = "RECORDS COUNT ticket opened > 2000-01-01"
-    for line in ["MULTI", "DEL ticket:600", "RECORDS COUNT ticket id > 590", scan, "RECORDS PROBLEMS ticket"] { try inspector.ask(line) }
+    try inspector.node.fill(tickets: 800)
+    let scan: String = "RECORDS FIND ticket opened > 2000-01-01 LIMIT 1000"
+    for line in ["MULTI", "DEL ticket:800", "RECORDS COUNT ticket id > 790", scan, "RECORDS PROBLEMS ticket"] { try inspector.ask(line) }
     let replies: [RESPValue] = try #require(try inspector.ask("EXEC").elements)
     #expect(replies.map { $0.line.contains("outside of MULTI") ? "refused" : $0.line } == ["1", "9", "refused", "refused"])
-    #expect(try inspector.ask(scan) == .integer(599))
+    #expect(try inspector.ask(scan).line.contains("ticket:799"))
   }
 }

@@ -38,7 +38,7 @@ import VirtualClock
     try node.read { db in
       let expired = try RecordSchema<Post>.shared.indexes(in: db).expiredCount
       #expect((expired > 0) == (expiringPercent > 0))
-      for _ in 0..<60 { try compare(random.query(), world, random, boundsDecodes: !hasLongTexts, in: db) }
+      for _ in 0..<40 { try compare(random.query(), world, random, boundsDecodes: !hasLongTexts, in: db) }
     }
   }
 

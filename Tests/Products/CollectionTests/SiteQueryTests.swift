@@ -121,6 +121,20 @@ import VirtualClock
     await trio.stopAll()
   }
 
+  @Test func `ids beyond ASCII use their index, until one is stored in another spelling`() throws {
+    struct Topic: Tern.Record { var id: String }
+    let (node, posts) = try blog(posts: 1)
+    defer { node.stop() }
+    let used = node.collection(Topic.self).where(.oneOf(\.id, Post.where(.all).select(\.tags)))
+    try node.write { db in
+      try db.upsert(Post(id: 1, tags: ["caf\u{E9}", "\u{8336}"]))
+      for id in ["\u{8336}", "tea"] { try db.insert(Topic(id: id)) }
+    }
+    #expect(try used.count() == 1 && !used.explain().scans)
+    try node.set("topic:cafe\u{301}", "{\"id\":\"cafe\u{301}\"}")
+    #expect(try used.count() == 2 && posts.where(.containsAny(\.tags, Topic.where(\.id < "d").select(\.id))).count() == 1)
+  }
+
   @Test func `values come back from their index entries`() {
     func check<Value: Indexable & IndexDecodable & Equatable>(_ values: Value...) {
       for value in values {

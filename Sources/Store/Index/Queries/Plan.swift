@@ -9,6 +9,14 @@ package enum Filter: Sendable {
   /// Only the document's value can tell.
   case opaque
 
+  package var hasOpaquePart: Bool {
+    switch self {
+    case .field, .lacks: false
+    case .either(let branches): branches.joined().contains(where: \.hasOpaquePart)
+    case .opaque: true
+    }
+  }
+
   /// The fields that it tests, with `SortField.unindexed` for each opaque part.
   package var fields: [Int] {
     switch self {

@@ -67,25 +67,31 @@ package struct Planner {
     return (best.fields.contains(where: isArray) ? [SortField.id] : best.fields).map { SortField($0, isDescending: false) }
   }
 
+  /// An index has the order if it ends with its fields, and all before these are points.
+  private func hasOrder(_ match: Match, _ order: [SortField]) -> Bool {
+    let fixedCount: Int = match.fields.count - order.count
+    guard let isDescending: Bool = order.last?.isDescending, (0...match.points.count).contains(fixedCount) else { return false }
+    return zip(match.fields[fixedCount...], order).allSatisfy { $1 == SortField($0, isDescending: isDescending) }
+  }
+
   private func plan(_ match: Match, _ filters: [Filter], _ order: [SortField]) -> Plan {
-    // The index has the order if it ends with its fields, and all before these are points.
     let fixedCount: Int = match.fields.count - order.count
     let isDescending: Bool = order.last?.isDescending ?? false
-    let isOrdered: Bool =
-      !order.isEmpty && (0...match.points.count).contains(fixedCount)
-      && zip(match.fields[fixedCount...], order).allSatisfy { $1 == SortField($0, isDescending: isDescending) }
+    let isOrdered: Bool = hasOrder(match, order)
     var prefixes: [(values: [UInt8], fixed: [UInt8])] = [([], [])]
     for (i, points) in match.points.enumerated() {
       prefixes = prefixes.flatMap { prefix in
         points.map { point in
-          let values: [UInt8] = prefix.values.isEmpty ? point.lower : prefix.values + point.lower
+          let values: [UInt8] = prefix.values.followed(by: point.lower)
           return (values, i < fixedCount ? values : prefix.fixed)
         }
       }
     }
     var plan = Plan(rest: filters.indices.filter { !match.used.contains($0) }.map { filters[$0] }, usedFilters: match.usedFilters)
+    let ranges: [ByteRange] = match.ranges ?? [.all]
+    plan.sources.reserveCapacity(prefixes.count * ranges.count)
     for prefix in prefixes {
-      for range in match.ranges ?? [.all] {
+      for range in ranges {
         plan.sources.append(
           Plan.Source(
             tree: match.tree, range: range.after(prefix.values), fixed: isOrdered ? prefix.fixed : nil,
@@ -144,6 +150,10 @@ package struct Planner {
     // Any of several conditions on an array may be the rarest.
     for case (let i, .field(let field, _)) in filters.enumerated() where isArray(field) && !all.contains(where: { $0.used.contains(i) }) {
       all += matches(filters, preferring: i).filter { $0.used.contains(i) }
+    }
+    // A plan without misses that has the order cannot be beaten, so the others need not be built.
+    for match in all where match.usedFilters == filters.count && hasOrder(match, order) {
+      if case let plan = plan(match, filters, order), plan.isExact, !plan.mayRepeat { return ([plan], false) }
     }
     var plans: [Plan] = []
     for match in all {

@@ -48,6 +48,14 @@ extension RawBytes {
 extension [UInt8] {
   /// Like `lexicographicallyPrecedes`, but not byte by byte.
   package func precedes(_ other: [UInt8]) -> Bool { withUnsafeBytes { $0.compare(other) < 0 } }
+
+  /// Like `+`, with one allocation at most.
+  func followed(by other: [UInt8]) -> [UInt8] {
+    if isEmpty || other.isEmpty { return isEmpty ? other : self }
+    return [UInt8](unsafeUninitializedCapacity: count + other.count) { room, end in
+      end = room[room.initialize(fromContentsOf: self)...].initialize(fromContentsOf: other)
+    }
+  }
 }
 
 extension UnsafeRawPointer {

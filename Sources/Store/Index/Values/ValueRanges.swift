@@ -33,7 +33,9 @@ package struct ByteRange: Hashable, Sendable {
   func contains(_ key: RawBytes) -> Bool { key.compare(lower) >= 0 && key.compare(upper) < 0 }
 
   /// The same range for keys that have `prefix` before the value.
-  func after(_ prefix: [UInt8]) -> ByteRange { prefix.isEmpty ? self : ByteRange(lower: prefix + lower, upper: prefix + upper) }
+  func after(_ prefix: [UInt8]) -> ByteRange {
+    prefix.isEmpty ? self : ByteRange(lower: prefix.followed(by: lower), upper: prefix.followed(by: upper))
+  }
 
   /// A bound is longer than the values of an index entry.
   var isLong: Bool { lower.count > DocumentLayout.entryBytesMax || upper.count > DocumentLayout.entryBytesMax }
@@ -86,7 +88,10 @@ package struct ValueRanges: Hashable, Sendable {
   package var points: [[UInt8]]? { ranges.allSatisfy(\.isPoint) ? ranges.map(\.lower) : nil }
 
   /// For text: a bound has more than ASCII.
-  package var mayHaveUnicode: Bool { ranges.contains { ($0.lower + $0.upper).contains { (0x80..<ByteRange.last).contains($0) } } }
+  package var mayHaveUnicode: Bool {
+    func hasUnicode(_ bound: [UInt8]) -> Bool { bound.contains { (0x80..<ByteRange.last).contains($0) } }
+    return ranges.contains { hasUnicode($0.lower) || hasUnicode($0.upper) }
+  }
 
   /// O(log n).
   func contains(_ value: RawBytes) -> Bool {

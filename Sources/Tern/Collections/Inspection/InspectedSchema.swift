@@ -20,7 +20,8 @@ extension RecordSchema: InspectedSchema {
   /// A page ends with the record that reaches this size, so that the console can show any page in full.
   private static var pageBytesMax: Int { 1 << 20 }
 
-  var lockedBudget: Int { RecordSearch<Value>.lockedBudget }
+  /// With room for the lookups that lead to so many records.
+  var lockedBudget: Int { RecordSearch<Value>.lockedBudget * 8 / 5 }
   var referredCollections: [String] { references.map(\.target) }
 
   /// The names of `fields`. A getter whose name is unknown gets one that can be typed: `computed1`.

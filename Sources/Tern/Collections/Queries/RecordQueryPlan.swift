@@ -41,7 +41,7 @@ public struct RecordQueryPlan: Hashable, Sendable, CustomStringConvertible {
 extension RecordSearch {
   /// - Parameter field: the result has only its values, in no order
   func explain(limit: Int, selecting field: RecordField? = nil, in db: borrowing Reader) throws -> RecordQueryPlan {
-    let search: RecordSearch = RecordSearch(self, try condition.resolved(in: db))
+    let search: RecordSearch = try RecordSearch(resolving: self, in: db)
     var plan: RecordQueryPlan = try db.search(schema) { view in
       let run = SearchRun(search, in: view)
       return field.map(run.explain(selecting:)) ?? run.explain(limit: limit)

@@ -5,7 +5,7 @@ extension SearchRun {
   /// nil unless the indexes have the field, and decide the whole condition.
   func indexedPosition(of field: RecordField) -> Int? {
     let position: Int = search.schema.position(of: field)
-    return ([position] + search.filters.flatMap(\.fields)).contains(SortField.unindexed) ? nil : position
+    return position == SortField.unindexed || search.filters.contains(where: \.hasOpaquePart) ? nil : position
   }
 
   private func forEachEncoding(of field: RecordField, _ body: IndexQuery.ValueVisitor) throws(TernError) -> Bool {

@@ -3,7 +3,8 @@ internal import TernIndex
 /// The values of one field in the records of a query, for the condition of another. A query's `select` makes one.
 ///
 /// ```swift
-/// let feed = Article.where(.oneOf(\.author, Follow.where(\.follower == me).select(\.author)))
+/// let liked = Like.where(\.user == me).select(\.article)
+/// let query = Article.where(.oneOf(\.id, liked) && .contains(\.tags, "swift")).order(by: \.created, .descending)
 /// ```
 ///
 /// Both queries read the same moment, and an observer follows both. Each run reads all matches of the subquery.

@@ -88,13 +88,7 @@ extension ByteRange {
   /// the bounds.
   fileprivate func widened(toWhole ids: IDFormat) -> ByteRange {
     func id(in bound: [UInt8]) -> ByteRange? {
-      guard let tag: UInt8 = bound.first else { return nil }
-      let count: Int =
-        switch ids {
-        case .integer: 1 + abs(Int(tag) - 0x80)
-        case .uuid: 17
-        case .text: 1 + (bound.firstIndex(of: 0) ?? bound.count)
-        }
+      guard let count: Int = bound.withUnsafeBytes(ids.valueFormat.length) else { return nil }
       return count < bound.count && bound[count] != 0xFF ? ByteRange(value: Array(bound.prefix(count))) : nil
     }
     return ByteRange(lower: id(in: lower)?.lower ?? lower, upper: id(in: upper)?.upper ?? upper)
