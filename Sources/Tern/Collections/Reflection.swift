@@ -29,6 +29,8 @@ enum Reflection {
   }
 
   private static var word: Int { 8 }
+  /// The first word of a struct's metadata.
+  private static var structKind: UInt { 0x200 }
 
   private struct ComponentHeader {
     let bits: UInt32
@@ -40,8 +42,10 @@ enum Reflection {
     var hasExternalArguments: Bool { bits & 0x10 != 0 }
   }
 
-  /// nil if there is no such stored property. `Mirror` would need a value.
+  /// nil unless the owner is a struct with this stored property. `Mirror` would need a value.
   static func type(ofStoredProperty name: Substring, in owner: Any.Type) -> Any.Type? {
+    // For some other kinds of types, the runtime would read a value, and crash.
+    guard unsafeBitCast(owner, to: UnsafeRawPointer.self).load(as: UInt.self) == structKind else { return nil }
     for index in 0..<storedPropertyCount(owner) {
       var property = StoredProperty()
       let type: Any.Type = storedProperty(owner, index, &property)

@@ -78,6 +78,12 @@ private struct Postcard: Sent, Titled {
     #expect(FieldIdentity.of(Postcard.lengthPath).entries != "length: Int" && FieldIdentity.of(Postcard.rankPath).entries != "rank: Int")
   }
 
+  @Test func `only structs are searched for stored properties`() {
+    let owners: [Any.Type] = [Place.self, Place?.self, (any Error).self, LogLines.self]
+    let found = owners.map { Reflection.type(ofStoredProperty: "city", in: $0) != nil }
+    #expect(found == [true, false, false, false])
+  }
+
   @Test func `the getters in a key path are found, whatever precedes them`() {
     let paths: [(path: AnyKeyPath, getters: Int, requirements: Int)] = [
       (\Postcard.self, 0, 0), (\Postcard.place.city, 0, 0), (\Postcard.length, 1, 0), (Postcard.foldedCityPath, 2, 1),
