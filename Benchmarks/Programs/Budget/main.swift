@@ -13,6 +13,8 @@ import TernMicro
 // this thread, so that other load matters little. Without names, it runs the operations on a node and on a Dictionary.
 //
 // With --threads, it compares the throughput of a node on several threads with that on one, and a closure with single operations.
+//
+// With --lists, it is Tern's side of Scripts/lists.py.
 
 /// The benchmarking tool looks for this symbol name.
 @inline(never)
@@ -28,6 +30,10 @@ if CommandLine.arguments[1] == "--threads" {
   try ThreadBenchmarks.run()
   ThreadBenchmarks.compareClosure()
   ThreadBenchmarks.comparePages()
+  exit(0)
+}
+if CommandLine.arguments[1] == "--lists" {
+  try SiteLists.serve()
   exit(0)
 }
 let isTimed = CommandLine.arguments[1] == "--time"
