@@ -134,6 +134,9 @@ let samplesAndBenchmarks: [Target] = [
   program("Shop", "Samples/Shop", "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle"),
   program("Trio", "Samples/Trio", "Tern TernServices Logging ServiceLifecycle UnixSignals"),
   program("CounterService", "Samples/CounterService/Sources/CounterService", "Tern Hummingbird Logging", [.swiftLanguageMode(.v6)]),
+  // For the tests: all of that package except main.swift, whose swift-crypto would add minutes to the build.
+  library(
+    "ConduitApp", "Samples/Conduit/Sources/App", "Tern TernServices TernHummingbird Hummingbird HTTPTypes NIOCore Logging ServiceLifecycle"),
   // These need `package` access. The rest of Benchmarks is a package of its own.
   library("TernMicro", "Benchmarks/Programs/Operations", "TernEngine TernFormats TernDataTypes", hot),
   program("tern-budget", "Benchmarks/Programs/Budget", "TernMicro Tern", hot),
@@ -160,6 +163,8 @@ let testTargets: [Target] = [
     "Products/TernConsoleTests",
     "TernConsole Tern TernDrivers TernEngine TernNode TernQuorum TernServices TernWeb "
       + "RouterClient VirtualClock NIOCore NIOPosix Logging ServiceLifecycle HTTPTypes Hummingbird"),
+  tests(
+    "Products/ConduitTests", "ConduitApp Tern TernServices TestSupport RouterClient HTTPTypes Hummingbird NIOCore Logging ServiceLifecycle"),
   tests("Products/TernSearchTests", "TernJSON TernSearch TernTesting Tern TestSupport"),
   tests(
     "Products/TernTestingTests", "TernTesting TernQueryEngine Tern TernDocuments TernNode TernQuorum TernSimulation TernWire TestSupport"),

@@ -141,20 +141,22 @@ need_build_packages() { need_packages liblz4-dev pkg-config git ca-certificates;
 # the progress, and the compiler's output only if the build fails.
 #
 # It has a folder of its own, since SwiftPM removes the packages that a build does not need.
-build_programs() {
-  local log status=0 configuration=$1 options=(-debug-info-format none --disable-index-store)
-  shift
+build_programs() { TERN_TARGETS="${*:2}" build_package "$tern_root" "$tern_root/.build/plain" "$1" "${*:2}"; }
+
+# build_package PACKAGE FOLDER CONFIGURATION NAME [OPTION…]: builds any package in that way, into FOLDER.
+build_package() {
+  local log status=0 configuration=$3 options=(-debug-info-format none --disable-index-store "${@:5}")
   # Compiling each module as a whole takes 0.6 of the processor time. A release build does so anyway.
   [ "$configuration" != debug ] ||
     options+=(-Xswiftc -whole-module-optimization -Xswiftc -no-emit-module-separately-wmo -Xswiftc -num-threads -Xswiftc 2)
-  note "building $* ($configuration)"
+  note "building $4 ($configuration)"
   log=$(mktemp)
-  env -u TERN_BEGAN -u TERN_PHASES TERN_TARGETS="$*" swift build --package-path "$tern_root" --scratch-path "$tern_root/.build/plain" \
+  env -u TERN_BEGAN -u TERN_PHASES swift build --package-path "$1" --scratch-path "$2" \
     -c "$configuration" "${options[@]}" 2>&1 | tee "$log" | show_progress || status=$?
   [ "$status" = 0 ] || cat "$log" >&2
   rm -f "$log"
   [ "$status" = 0 ] || fail "The build failed."
-  binaries=$tern_root/.build/plain/$configuration
+  binaries=$2/$configuration
 }
 
 # Reads SwiftPM's output, and prints the module that it has named last, every 20 seconds. Its own count of steps grows during the build.

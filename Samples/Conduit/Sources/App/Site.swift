@@ -1,0 +1,56 @@
+import HTTPTypes
+import Hummingbird
+import Logging
+import ServiceLifecycle
+import Tern
+import TernHummingbird
+import TernServices
+
+/// One instance of the site. All reads use `.leader`, so a client sees its own writes on whichever instance it reaches.
+struct Site {
+  let node: Node, services: Services, hasher: any SecretHasher, logger: Logger
+  let users: RecordCollection<User>, logins: RecordCollection<Login>
+
+  init(node: Node, hasher: any SecretHasher, logger: Logger) {
+    self.node = node
+    self.hasher = hasher
+    self.logger = logger
+    services = Services(node, logger: logger)
+    users = node.collection(User.self)
+    logins = node.collection(Login.self)
+    // The node builds the indexes of declared collections while it starts.
+    _ = (node.collection(Article.self), node.collection(Comment.self), node.collection(Follow.self), node.collection(Favorite.self))
+  }
+
+  static func serve(environment: [String: String], hasher: any SecretHasher) async throws {
+    let logger = Logger(label: "conduit")
+    let node = try Node(configuration: Node.Configuration(environment: environment), logger: logger)
+    let site = Site(node: node, hasher: hasher, logger: logger)
+    let address: BindAddress = .hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: Int(environment["HTTP_PORT"] ?? "") ?? 8001)
+    let app = Application(router: site.router(), configuration: .init(address: address), services: [node, site.mailer()], logger: logger)
+    try await app.runService()
+  }
+
+  func router() -> Router<SiteContext> {
+    let router = Router(context: SiteContext.self)
+    router.add(middleware: CORSMiddleware(allowMethods: [.get, .post, .put, .delete]))
+    router.add(middleware: TernErrorMiddleware())
+    router.get("ready") { _, _ -> HTTPResponse.Status in try node.health.isReady ? .ok : .serviceUnavailable }
+    // An expired token must not prevent a new login.
+    addLogin(to: router.group("api"))
+    let api: RouterGroup<SiteContext> = router.group("api").add(middleware: Authenticator(logins: logins, hasher: hasher))
+    addAccount(to: api)
+    addProfiles(to: api)
+    addLists(to: api)
+    addArticles(to: api)
+    addComments(to: api)
+    return router
+  }
+
+  /// A real site would send the mail here. If that throws or the instance dies, the job runs again.
+  func mailer() -> some Service {
+    services.jobs(CommentMail.self).worker(concurrency: 4) { mail, _ in
+      logger.info("mail to user \(mail.recipient): \(mail.slug) has a new comment")
+    }
+  }
+}
