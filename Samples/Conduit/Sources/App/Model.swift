@@ -17,7 +17,9 @@ struct Login: Record {
 }
 
 struct Article: Record {
-  static let indexes = [unique(\.slug), index(\.created), index(\.author, \.created), index(\.tags, \.created)]
+  static let indexes = [
+    unique(\.slug), index(\.created), index(\.author, \.created), index(\.tags, \.created), index(\.tags, \.author, \.created),
+  ]
   var id: Int, slug: String, author: Int, title: String, description: String, body: String, tags: [String], created: Date, updated: Date
 
   /// Ends with the id, since titles may repeat.
