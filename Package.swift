@@ -165,6 +165,7 @@ let testTargets: [Target] = [
       + "RouterClient VirtualClock NIOCore NIOPosix Logging ServiceLifecycle HTTPTypes Hummingbird"),
   tests(
     "Products/ConduitTests", "ConduitApp Tern TernServices TestSupport RouterClient HTTPTypes Hummingbird NIOCore Logging ServiceLifecycle"),
+  tests("Products/OptimizedTests", "Tern", hot),
   tests("Products/TernSearchTests", "TernJSON TernSearch TernTesting Tern TestSupport"),
   tests(
     "Products/TernTestingTests", "TernTesting TernQueryEngine Tern TernDocuments TernNode TernQuorum TernSimulation TernWire TestSupport"),

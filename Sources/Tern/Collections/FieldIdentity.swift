@@ -27,7 +27,7 @@ final class FieldIdentity: Sendable {
 
   private static let known: Mutex<[FieldPath: FieldIdentity]> = Mutex([:])
   /// By their addresses.
-  private static let getters: Mutex<[UInt: Getter]> = Mutex([:])
+  private static let symbols: Mutex<[UInt: String]> = Mutex([:])
 
   /// `owner`, `email.folded`, or `<computed 9f3c…>`.
   let name: String
@@ -57,9 +57,15 @@ final class FieldIdentity: Sendable {
   private init(_ path: AnyKeyPath) {
     let type: Any.Type = Swift.type(of: path).valueType
     let description: Substring = path.debugDescription.drop { $0 != "." }.dropFirst()
-    let name: String = Self.replacingGetters(in: description) { Self.getter(at: $0).name }
+    let parts: [Reflection.Getter] = Reflection.getters(in: path)
+    // Only a path without further parts shows the type of its getter.
+    let isWhole: Bool = !Self.replacingGetters(in: description) { _ in "" }.contains(".")
+    let getters: [Getter] = parts.map { Self.getter($0, asWhole: isWhole ? path : nil) }
+    let name: String = Self.replacingGetters(in: description) { address in
+      zip(parts, getters).first { $0.0.address == address }?.1.name ?? Self.getter(at: address).name
+    }
     let shortName: String = description.prefix { $0 != "<" } + (description.contains("<") ? "<computed>" : "")
-    naming = Reflection.getters(in: path).map { Self.getter(at: $0).naming }.max() ?? .exact
+    naming = getters.map(\.naming).max() ?? .exact
     // These names of earlier releases are unambiguous, so their stored entries stay valid.
     let keepsName: Bool = name == shortName || type == FoldedText.self && name == shortName.replacing("<computed>", with: "folded")
     let cases = EnumCases(in: type)
@@ -95,17 +101,40 @@ final class FieldIdentity: Sendable {
     }
   }
 
-  private static func getter(at address: UInt) -> Getter {
-    if let getter: Getter = getters.withLock({ $0[address] }) { return getter }
+  private static func symbol(at address: UInt) -> String {
+    if let symbol: String = symbols.withLock({ $0[address] }) { return symbol }
     let symbol: String = ProgramCode.name(ofFunctionAt: address) ?? ""
-    let getter: Getter =
-      if let name: String = property(inSymbol: symbol) {
-        (name, isShadowable(symbol, name) ? .shadowable : .exact)
-      } else {
-        ("<computed \(String(ProgramCode.identity(ofFunctionAt: address), radix: 16))>", symbol.isEmpty ? .stripped : .subscripted)
+    symbols.withLock { $0[address] = symbol }
+    return symbol
+  }
+
+  /// The optimizer may have left the key path's own function without a name, or replaced it by an equal one of another property.
+  private static func getter(_ part: Reflection.Getter, asWhole path: AnyKeyPath?) -> Getter {
+    let own: Getter = getter(at: part.address)
+    // Key paths through the standard library's protocols are not marked as requirements.
+    var targets: [Getter?] = part.targets.map(symbol).filter { !$0.hasPrefix("protocol witness for Swift.") }.map(realGetter)
+    if targets.count > 1, let kind: AnyKeyPath.Type = path.map({ type(of: $0) }) {
+      targets.removeAll {
+        $0.flatMap { Reflection.type(ofStoredProperty: $0.name[...], in: kind.rootType) } ?? kind.valueType != kind.valueType
       }
-    getters.withLock { $0[address] = getter }
-    return getter
+    }
+    guard case let target?? = targets.first, targets.allSatisfy({ $0?.name == target.name }), target.name != own.name else { return own }
+    return target
+  }
+
+  private static func getter(at address: UInt) -> Getter {
+    let symbol: String = symbol(at: address)
+    if let name: String = property(inSymbol: symbol) { return (name, isShadowable(symbol, name) ? .shadowable : .exact) }
+    return ("<computed \(String(ProgramCode.identity(ofFunctionAt: address), radix: 16))>", symbol.isEmpty ? .stripped : .subscripted)
+  }
+
+  /// Reads `Blog.Post.likes.getter : Swift.Int`, or `protocol witness for Blog.Liked.likes.getter : …`.
+  private static func realGetter(_ symbol: String) -> Getter? {
+    guard !symbol.hasPrefix("merged "), let end: String.Index = symbol.firstRange(of: ".getter : ")?.lowerBound,
+      let name: String = property(inSymbol: "key path getter for " + symbol[..<end]), name != "subscript"
+    else { return nil }
+    let isInExtension: Bool = symbol.hasPrefix("(extension in ") && !symbol.contains("):Swift.String.")
+    return (name, isInExtension || symbol.contains(".(\(name) in _") ? .shadowable : .exact)
   }
 
   /// A symbol ends with the type that the property is read from. In generic code, that is a parameter: `<A where A: Blog.Liked>A`.

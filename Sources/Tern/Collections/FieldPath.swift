@@ -10,7 +10,7 @@ package struct FieldPath: Hashable, @unchecked Sendable {
 
   init(_ path: AnyKeyPath) {
     self.path = path
-    requirements = Reflection.getters(in: path, onlyRequirements: true)
+    requirements = Reflection.getters(in: path).filter(\.isRequirement).map { $0.targets.count == 1 ? $0.targets[0] : $0.address }
   }
 
   var hasRequirement: Bool { !requirements.isEmpty }

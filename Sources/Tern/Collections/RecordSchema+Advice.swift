@@ -27,7 +27,7 @@ extension RecordSchema {
           + "Make it a requirement of the protocol, or use the same key path in both places."
       }
       if own.naming == .stripped || other.naming == .stripped, [field, candidate].contains(where: { FieldPath($0.path).hasRequirement }) {
-        return "the program has no symbols, so a computed id or a key path through a protocol cannot be matched with its index. "
+        return "a computed id or a key path through a protocol has no symbol, and so cannot be matched with its index. "
           + "Keep the symbols (strip --strip-debug), or add an index with the query's key path to \(Value.self).indexes."
       }
     }

@@ -1,31 +1,62 @@
 /// What Swift's runtime knows about key paths and types, but offers no API for.
 enum Reflection {
-  /// The addresses of the getters in a key path, from its root on.
+  /// A computed part of a key path.
+  struct Getter {
+    /// The key path's own function. In an optimized module with several files, it often has no symbol.
+    let address: UInt
+    let isRequirement: Bool
+    /// The property's real getter. For a requirement, each getter of the root that it may be; none if they cannot be found.
+    var targets: [UInt]
+  }
+
+  /// The getters in a key path, from its root on.
   ///
   /// A key path's components follow its object header, one word, and a word with their size. Each begins with its kind and flags, and a
-  /// type separates it from the next. A computed one continues with an id, a getter, perhaps a setter, and perhaps arguments.
-  ///
-  /// - Parameter onlyRequirements: only those whose id is a position in a table of methods
-  static func getters(in path: AnyKeyPath, onlyRequirements: Bool = false) -> [UInt] {
+  /// type separates it from the next. A computed one continues with an id, a getter, perhaps a setter, and perhaps arguments. The id is the
+  /// real getter, or the negated position of a requirement in its protocol.
+  static func getters(in path: AnyKeyPath) -> [Getter] {
     defer { withExtendedLifetime(path) {} }
     let start = UnsafeRawPointer(Unmanaged.passUnretained(path).toOpaque()) + 4 * word
     let end = Int(start.load(fromByteOffset: -word, as: UInt32.self) & 0xFF_FFFF)
-    var getters: [UInt] = []
+    var getters: [Getter] = []
     var offset: Int = 0
     while offset + 3 * word <= end {
       let header = ComponentHeader(bits: start.load(fromByteOffset: offset, as: UInt32.self))
+      let isFirst: Bool = offset == 0
       offset += word
       if header.isComputed {
-        if header.isRequirement || !onlyRequirements { getters.append(start.load(fromByteOffset: offset + word, as: UInt.self)) }
+        let id: UInt = start.load(fromByteOffset: offset, as: UInt.self)
+        let address: UInt = start.load(fromByteOffset: offset + word, as: UInt.self)
+        var getter = Getter(address: address, isRequirement: header.isRequirement, targets: header.isRequirement ? [] : [id])
         offset += (header.hasSetter ? 3 : 2) * word
         if header.hasArguments, offset + word <= end {
-          let size = Int(start.load(fromByteOffset: offset, as: UInt32.self))
-          offset += ((header.hasExternalArguments ? 3 : 2) + (size + word - 1) / word) * word
+          let count: Int = (Int(start.load(fromByteOffset: offset, as: UInt32.self)) + word - 1) / word
+          offset += (header.hasExternalArguments ? 3 : 2) * word
+          if isFirst, header.isRequirement, offset + count * word <= end {
+            let arguments: [UInt] = (0..<count).map { start.load(fromByteOffset: offset + $0 * word, as: UInt.self) }
+            getter.targets = witnesses(at: 0 &- Int(bitPattern: id), of: Swift.type(of: path).rootType, arguments)
+          }
+          offset += count * word
         }
+        getters.append(getter)
       }
       offset += word
     }
     return getters
+  }
+
+  /// The key path does not name its protocol, so this looks in all that its generic code knows.
+  ///
+  /// - Parameter arguments: the types of that code, and then their conformances. A subscript has its own values before them.
+  private static func witnesses(at position: Int, of root: Any.Type, _ arguments: [UInt]) -> [UInt] {
+    guard WitnessTable.isRecognizable, arguments.first == UInt(bitPattern: ObjectIdentifier(root)) else { return [] }
+    var tables: [WitnessTable] = arguments.dropFirst().compactMap(WitnessTable.init)
+    var found: [UInt] = []
+    while let table: WitnessTable = tables.popLast() {
+      tables += table.inherited
+      if let getter: UInt = table.getter(at: position), !found.contains(getter) { found.append(getter) }
+    }
+    return found
   }
 
   private static var word: Int { 8 }
@@ -53,6 +84,41 @@ enum Reflection {
       if let found: UnsafePointer<CChar> = property.name, String(cString: found) == name { return type }
     }
     return nil
+  }
+}
+
+/// A conformance's descriptor, followed by a word for each requirement of its protocol. These layouts are part of Swift's ABI.
+private struct WitnessTable {
+  // The flags of a requirement.
+  private static let baseProtocol: UInt32 = 0
+  private static let instanceGetter: UInt32 = 0x13
+
+  /// With Objective-C, a class begins with an address, as a table does.
+  static let isRecognizable: Bool = unsafeBitCast(FieldIdentity.self, to: UnsafePointer<UInt>.self).pointee == 0
+
+  private let words: UnsafePointer<UInt>
+  private let requirements: UnsafeRawPointer
+  private let count: Int
+
+  /// nil for a number, a pack or a type, which begins with a small number.
+  init?(_ address: UInt) {
+    guard address % 8 == 0, address > 1 << 22, let words = UnsafePointer<UInt>(bitPattern: address), words[0] > 0xFFFF,
+      let conformance = UnsafeRawPointer(bitPattern: words[0])
+    else { return nil }
+    let distance = Int(conformance.load(as: Int32.self))
+    let descriptor: UnsafeRawPointer =
+      distance & 1 == 0 ? conformance + distance : (conformance + (distance - 1)).load(as: UnsafeRawPointer.self)
+    self.words = words
+    requirements = descriptor + 24 + 12 * Int(descriptor.load(fromByteOffset: 12, as: UInt32.self))
+    count = Int(descriptor.load(fromByteOffset: 16, as: UInt32.self))
+  }
+
+  private func kind(at position: Int) -> UInt32 { requirements.load(fromByteOffset: 8 * position, as: UInt32.self) & 0x1F }
+
+  var inherited: [WitnessTable] { (0..<count).filter { kind(at: $0) == Self.baseProtocol }.compactMap { WitnessTable(words[$0 + 1]) } }
+
+  func getter(at position: Int) -> UInt? {
+    (0..<count).contains(position) && kind(at: position) == Self.instanceGetter ? words[position + 1] : nil
   }
 }
 

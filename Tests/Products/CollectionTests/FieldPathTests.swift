@@ -92,7 +92,7 @@ private struct Postcard: Sent, Titled {
     ]
     for (path, getters, requirements) in paths {
       #expect(Reflection.getters(in: path).count == getters, "\(path)")
-      #expect(Reflection.getters(in: path, onlyRequirements: true).count == requirements, "\(path)")
+      #expect(Reflection.getters(in: path).count(where: \.isRequirement) == requirements, "\(path)")
     }
   }
 }
