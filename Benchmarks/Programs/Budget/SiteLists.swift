@@ -14,13 +14,13 @@ enum SiteLists {
   }
 
   struct Follow: Record {
-    static let indexes = [reference(\.follower, to: User.self), reference(\.author, to: User.self)]
+    static let indexes = [reference(\.follower, to: User.self), reference(\.author, to: User.self), index(\.follower, \.author)]
     var follower: Int, author: Int
     var id: PairID<Int, Int> { PairID(follower, author) }
   }
 
   struct Favorite: Record {
-    static let indexes = [reference(\.user, to: User.self), reference(\.article, to: Article.self)]
+    static let indexes = [reference(\.user, to: User.self), reference(\.article, to: Article.self), index(\.user, \.article)]
     var user: Int, article: Int
     var id: PairID<Int, Int> { PairID(user, article) }
   }

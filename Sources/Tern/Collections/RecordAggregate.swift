@@ -68,7 +68,7 @@ extension RecordQuery {
     return try folded(into: [Group: Total<Field>]()) { totals, run in
       try run.forEachPair(of: group, column) { totals[$0, default: Total()].add($1) }
     } fromRecord: { totals, record in
-      for (key, value) in zip(group.elements(record), column.elements(record)) { totals[key, default: Total()].add(value) }
+      totals[group.elements(record)[0], default: Total()].add(column.elements(record)[0])
     } finish: {
       try $0.mapValues { try $0.sum(of: column) }
     }
@@ -77,27 +77,25 @@ extension RecordQuery {
   // MARK: groups
 
   func counts<Element: Hashable>(by column: Column<Value, Element>) throws(TernError) -> RecordAggregate<Value, [Element: Int]> {
-    try groups(of: column) { $0 }
-  }
-
-  func distinct<Element: Hashable>(_ column: Column<Value, Element>) throws(TernError) -> RecordAggregate<Value, [Element]> {
-    try groups(of: column) { counts in
-      let elements: [Element] = Array(counts.keys)
-      let encodings: [[UInt8]] = elements.map { $0.indexEncoding }
-      try RawOrder.check([\Element.self])
-      return encodings.indices.sorted { encodings[$0].precedes(encodings[$1]) }.map { elements[$0] }
-    }
-  }
-
-  private func groups<Element: Hashable, Result>(
-    of column: Column<Value, Element>, finish: @escaping @Sendable ([Element: Int]) throws -> Result
-  ) throws(TernError) -> RecordAggregate<Value, Result> {
     try folded(into: [Element: Int]()) { counts, run in
       try run.forEachGroup(of: column) { counts[$0, default: 0] += $1 }
     } fromRecord: { counts, record in
       for element in Set(column.elements(record)) { counts[element, default: 0] += 1 }
     } finish: {
-      try finish($0)
+      $0
+    }
+  }
+
+  func distinct<Element: Hashable>(_ column: Column<Value, Element>) throws(TernError) -> RecordAggregate<Value, [Element]> {
+    try folded(into: (sorted: [Element](), unsorted: Set<Element>())) { found, run in
+      try run.forEachGroup(of: column) { element, _ in found.sorted.append(element) }
+    } fromRecord: { found, record in
+      found.unsorted.formUnion(column.elements(record))
+    } finish: { found in
+      let others: [Element] = Array(found.unsorted)
+      let order: [Int] = ByteStrings(others.map { $0.indexEncoding }).order
+      try RawOrder.check([\Element.self])
+      return found.sorted + order.map { others[$0] }
     }
   }
 

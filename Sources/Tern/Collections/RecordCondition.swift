@@ -94,14 +94,10 @@ extension RecordCondition {
 
   private init(_ path: KeyPath<Value, some IndexField>, anyOf values: some Sequence<some Indexable>) {
     let field: RecordField = RecordField(path)
-    var hasNaN: Bool = false
-    let ranges: [ByteRange] = values.map { value in
-      var encoder: IndexEncoder = IndexEncoder(values: FieldValues(capacity: 1))
-      value.encode(forIndex: &encoder)
-      hasNaN = hasNaN || encoder.values.fieldWithNaN != nil
-      return ByteRange(value: encoder.values.bytes)
-    }
-    self.init(node: .field(field, ValueRanges(ranges)), invalidField: hasNaN ? field.name : nil)
+    var encoder = IndexEncoder()
+    for value in values { value.encodeIndexElements(to: &encoder) }
+    self.init(
+      node: .field(field, ValueRanges(points: encoder.values.all)), invalidField: encoder.values.fieldWithNaN == nil ? nil : field.name)
   }
 
   fileprivate init(comparing path: KeyPath<Value, some IndexField>, _ value: some Indexable, _ range: (ByteRange, [UInt8]) -> ByteRange) {

@@ -35,13 +35,19 @@ struct Comment: Record {
 }
 
 struct Follow: Record {
-  static let indexes = [reference(\.follower, to: User.self, onDelete: .cascade), reference(\.author, to: User.self, onDelete: .cascade)]
+  static let indexes = [
+    reference(\.follower, to: User.self, onDelete: .cascade), reference(\.author, to: User.self, onDelete: .cascade),
+    index(\.follower, \.author),
+  ]
   var follower: Int, author: Int
   var id: PairID<Int, Int> { PairID(follower, author) }
 }
 
 struct Favorite: Record {
-  static let indexes = [reference(\.user, to: User.self, onDelete: .cascade), reference(\.article, to: Article.self, onDelete: .cascade)]
+  static let indexes = [
+    reference(\.user, to: User.self, onDelete: .cascade), reference(\.article, to: Article.self, onDelete: .cascade),
+    index(\.user, \.article),
+  ]
   var user: Int, article: Int
   var id: PairID<Int, Int> { PairID(user, article) }
 }

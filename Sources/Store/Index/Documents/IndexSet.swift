@@ -5,11 +5,11 @@ package import TernEngine
 /// `IndexBuild` fills them. After that there is one way to change them: `update` looks at a document, and makes the indexes agree with it. It
 /// does not matter how the key has changed, or whether it has.
 ///
-/// Used under the node's lock. Snapshots only read `schema`, `layout` and `homes`.
+/// Used under the node's lock. Snapshots only read `schema`, `layout` and `places`.
 package final class IndexSet: KeyFollower, @unchecked Sendable {
   package let schema: any DocumentSchema
   package let layout: DocumentLayout
-  let homes: [Int?]
+  let places: [FieldPlaces]
   let reader: DocumentReader
   /// Apart, so that many bad keys do not silence the other kind.
   private let keyWarnings: Warnings = Warnings()
@@ -27,7 +27,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     buildLog = BuildLog(clock: clock)
     self.schema = schema
     layout = schema.layout
-    homes = layout.homes
+    places = schema.layout.fields.indices.map { FieldPlaces(of: $0, in: schema.layout) }
     reader = DocumentReader(schema)
   }
 

@@ -25,14 +25,13 @@ package final class Candidate {
   @exclusivity(unchecked) private var knownFields: FieldValues?
   /// By the position of the field.
   @exclusivity(unchecked) private var learned: [Int: (values: ByteTable, lengths: Set<Int>)] = [:]
-  /// For each field, the index in which it comes earliest, preferably without other arrays.
-  private let homes: [Int?]
+  private let places: [FieldPlaces]
 
   init(in view: IndexView, _ meter: QueryMeter) {
     self.view = view
     self.meter = meter
     layout = view.set.layout
-    homes = view.set.homes
+    places = view.set.places
     let count: Int = view.expiredCount
     hasExpired = count > 0
     expired = (1...Self.listedExpiredMax).contains(count) ? IDSet(tree: IndexRoot.expiries, [0..<count], in: view, meter) : nil
@@ -75,7 +74,7 @@ package final class Candidate {
   /// Whether `hasValue` usually needs no lookup for entries of this tree.
   func isAtHand(_ field: Int, inTree tree: Int) -> Bool {
     field == SortField.id || tree == IndexRoot.documents
-      || !layout.fields[field].isArray && layout.indexes[tree - IndexRoot.firstIndex].fields.contains(field)
+      || !places[field].isArray && places[field].indexes >> (tree - IndexRoot.firstIndex) & 1 == 1
   }
 
   /// Whether one of the field's values passes a test. An array's elements may come more than once.
@@ -95,17 +94,17 @@ package final class Candidate {
 
   /// nil if the postings cannot tell.
   private func hasPosting(of field: Int, needsEnd: Bool, where test: (RawBytes) -> Bool) -> Bool? {
-    guard let home: Int = homes[field] else { return nil }
-    let isArray: Bool = layout.fields[field].isArray
+    guard let home: FieldPlaces.Home = places[field].home else { return nil }
+    let isArray: Bool = places[field].isArray
     var result: Bool? = false
     var count: Int = 0
     postings.forEach { posting in
-      guard posting.tree == IndexRoot.firstIndex + home, result == false, isArray || count == 0 else { return }
+      guard posting.tree == IndexRoot.firstIndex + home.index, result == false, isArray || count == 0 else { return }
       count += 1
-      result = value(of: field, in: posting.values, ofIndex: home, needsEnd: needsEnd).map(test)
+      let isWhole: Bool = home.fieldCount == 1 && posting.values.count <= DocumentLayout.entryBytesMax
+      result = (isWhole ? posting.values : value(of: field, in: posting.values, ofIndex: home.index, needsEnd: needsEnd)).map(test)
     }
-    // Another array of the index may be empty.
-    return count == 0 && !layout.isComplete(home, for: field) ? nil : result
+    return count == 0 && !home.isComplete ? nil : result
   }
 
   func hasDecodedValue(of field: Int, where test: (RawBytes) -> Bool) -> Bool {
@@ -156,20 +155,5 @@ package final class Candidate {
     learned[field, default: (ByteTable(view), [])].values.add(bytes.first(length))
     learned[field]?.lengths.insert(length)
     return length
-  }
-}
-
-extension DocumentLayout {
-  /// Whether an index has an entry for each value of the field. A document with an empty array has none.
-  func isComplete(_ index: Int, for field: Int) -> Bool { !indexes[index].fields.contains { $0 != field && fields[$0].isArray } }
-
-  /// See `Candidate.homes`.
-  var homes: [Int?] {
-    fields.indices.map { field in
-      let places: [(gaps: Int, position: Int, length: Int, index: Int)] = indexes.enumerated().compactMap { number, index in
-        index.fields.firstIndex(of: field).map { (isComplete(number, for: field) ? 0 : 1, $0, index.fields.count, number) }
-      }
-      return places.min(by: <)?.index
-    }
   }
 }

@@ -11,7 +11,12 @@ package struct CountedPlan {
 
   init(_ plan: Plan, in view: IndexView) {
     self.plan = plan
-    ranks = plan.sources.map { view.tree($0.tree).ranks(of: $0.range) }
+    var tree: Int?
+    var finder = RankFinder(ByteTree())
+    ranks = plan.sources.indices.map { i in
+      if exchange(&tree, with: plan.sources[i].tree) != plan.sources[i].tree { finder = RankFinder(view.tree(plan.sources[i].tree)) }
+      return finder.ranks(of: plan.sources[i].range)
+    }
     count = ranks.reduce(0) { $0 + $1.count }
     isOrdered = plan.isOrdered
   }

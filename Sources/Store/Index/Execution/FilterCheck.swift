@@ -76,10 +76,9 @@ final class FilterCheck {
     nextReview = 2 * ranges.count
     guard paid >= nextReview else { return }
     nextReview = .max
-    guard let home: Int = view.set.homes[field], view.set.layout.indexes[home].fields.first == field,
-      view.set.layout.isComplete(home, for: field), !ranges.contains(where: \.isLong)
+    guard let home: FieldPlaces.Home = view.set.places[field].home, home.position == 0, home.isComplete, !ranges.contains(where: \.isLong)
     else { return }
-    let tree: Int = IndexRoot.firstIndex + home
+    let tree: Int = IndexRoot.firstIndex + home.index
     let parts: [Range<Int>] = ranges.map(view.tree(tree).ranks)
     nextReview = parts.reduce(0) { $0 + $1.count } / QueryMeter.lookup
     if paid >= nextReview { ids = IDSet(tree: tree, parts, in: view, candidate.meter) }

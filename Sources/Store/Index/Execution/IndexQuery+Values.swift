@@ -36,22 +36,25 @@ extension IndexQuery {
 
   private func forEachRun(of field: Int, in plan: CountedPlan, _ body: ValueVisitor) {
     note(plan.sources)
-    var expired: ArraySlice<Int> = plan.expiredRanks(in: view, meter)[...]
+    var expired: [Int] = plan.expiredRanks(in: view, meter).reversed()
     let (candidate, cut): (Candidate, IDSet) = (candidate, IDSet(expecting: 0, in: view))
     let room = KeyRoom()
     let nextRoom = KeyRoom()
     for (source, ranks) in zip(plan.sources, plan.ranks) {
       let (tree, start): (ByteTree, Int) = (view.tree(source.tree), source.sortKeyStart ?? 0)
       var cursor = TreeCursor(tree, ranks)
+      var finder = RankFinder(tree)
       while let key: RawBytes = cursor.key(in: room.start), meter.spend(QueryMeter.lookup) {
         candidate.move(to: key, inTree: source.tree)
         let value: RawBytes? = candidate.value(of: field, in: candidate.entryValues, ofIndex: source.tree - IndexRoot.firstIndex)
         let first: Int = cursor.ranks.lowerBound
         cursor.advance()
-        if let value { Self.skip(key.first(start + value.count), &cursor, in: tree, nextRoom.start) }
-        let dead: Int = expired.prefix { $0 < cursor.ranks.lowerBound }.count
-        expired.removeFirst(dead)
-        let count: Int = cursor.ranks.lowerBound - first - dead
+        if let value { Self.skip(key.first(start + value.count), &cursor, &finder, nextRoom.start) }
+        var count: Int = cursor.ranks.lowerBound - first
+        while expired.last ?? .max < cursor.ranks.lowerBound {
+          expired.removeLast()
+          count -= 1
+        }
         guard count > 0 else { continue }
         if let value {
           body(value, count, candidate)
@@ -63,7 +66,7 @@ extension IndexQuery {
   }
 
   /// Moves past the entries that begin with these values.
-  private static func skip(_ values: RawBytes, _ cursor: inout TreeCursor, in tree: ByteTree, _ room: UnsafeMutableRawPointer) {
+  private static func skip(_ values: RawBytes, _ cursor: inout TreeCursor, _ finder: inout RankFinder, _ room: UnsafeMutableRawPointer) {
     for _ in 0..<stepsBeforeJump {
       guard cursor.key(in: room)?.sharedCount(with: values) == values.count else { return }
       cursor.advance()
@@ -71,7 +74,7 @@ extension IndexQuery {
     var end = ByteWriter(room)
     end.append(values)
     end.append(ByteRange.last)
-    cursor.advance(by: tree.rank(of: end.bytes) - cursor.ranks.lowerBound)
+    cursor.advance(by: finder.rank(of: end.bytes) - cursor.ranks.lowerBound)
   }
 
   /// Decodes the present candidate for those values that its entries do not have in full.

@@ -98,11 +98,13 @@ package final class IndexQuery {
     guard narrowest.count > 0 else { return true }
     let (candidate, check): (Candidate, FilterCheck) = (candidate, .all(narrowest.plan.rest, expecting: expected))
     let room = KeyRoom()
-    for (source, ranks) in zip(narrowest.sources, narrowest.ranks) {
-      var cursor = TreeCursor(view.tree(source.tree), ranks)
+    var tree: Int = IndexRoot.documents
+    var cursor = TreeCursor(view.tree(tree), 0..<0)
+    for (next, ranks) in zip(narrowest.sources.map(\.tree), narrowest.ranks) {
+      if exchange(&tree, with: next) != next { cursor = TreeCursor(view.tree(next), ranks) } else { cursor.ranks = ranks }
       while let key: RawBytes = cursor.key(in: room.start), meter.spend(QueryMeter.entry) {
         cursor.advance()
-        candidate.move(to: key, inTree: source.tree)
+        candidate.move(to: key, inTree: tree)
         let verdict: FilterCheck.Verdict = check.verdict(on: candidate)
         guard verdict != .fails, seen?.insert(candidate.id) != false, candidate.isLive else { continue }
         guard body(candidate, verdict == .holds) else { return false }

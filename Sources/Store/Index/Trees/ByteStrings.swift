@@ -80,6 +80,13 @@ package struct ByteStrings: Sendable {
 
   package init() {}
 
+  package init(_ strings: [[UInt8]]) { for string in strings { string.withUnsafeBytes { append($0) } } }
+
+  init(_ bytes: [UInt8], ends: [Int]) {
+    self.bytes = bytes
+    self.ends = ends
+  }
+
   init(capacity: Int, bytes byteCapacity: Int) {
     bytes.reserveCapacity(byteCapacity)
     ends.reserveCapacity(capacity)
@@ -95,7 +102,20 @@ package struct ByteStrings: Sendable {
     try bytes.withUnsafeBytes { try body(RawBytes(rebasing: $0[range(i)])) }
   }
 
-  package subscript(i: Int) -> [UInt8] { Array(bytes[range(i)]) }
+  package subscript(i: Int) -> [UInt8] { with(i) { Array($0) } }
+  package var all: [[UInt8]] { (0..<count).map { self[$0] } }
+
+  /// The positions of the strings in their order. Sorting arrays would spend most of its time on their reference counts.
+  package var order: [Int] {
+    bytes.withUnsafeBytes { bytes in
+      var items: [(word: UInt64, string: RawBytes, position: Int)] = (0..<count).map { position in
+        let string = RawBytes(rebasing: bytes[range(position)])
+        return (string.leadingWord, string, position)
+      }
+      items.sort { $0.word != $1.word ? $0.word < $1.word : $0.string.compare($1.string) < 0 }
+      return items.map(\.position)
+    }
+  }
 
   /// The length of the common prefix of two strings.
   func sharedCount(_ a: Int, _ b: Int) -> Int { with(a) { a in with(b) { a.sharedCount(with: $0) } } }

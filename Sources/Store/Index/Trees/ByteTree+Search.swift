@@ -4,15 +4,8 @@ internal import TernEngine
 extension ByteTree {
   /// The number of keys that are less than `key`. O(log n).
   package func rank(of key: RawBytes) -> Int {
-    guard var page: Page = root else { return 0 }
-    var rank: Int = 0
-    while !page.isLeaf {
-      let i: Int = page.route(key)
-      for j in 0..<i { rank &+= page.keyCount(below: j) }
-      page = page.child(i)
-      page.prefetch()
-    }
-    return rank &+ page.rank(of: key).rank
+    var finder = RankFinder(self)
+    return finder.rank(of: key)
   }
 
   /// The key that begins with `name`, in two parts that are valid until the tree changes. Only for a tree in which each key begins with
@@ -44,8 +37,8 @@ extension ByteTree {
   func count(in range: ByteRange) -> Int { ranks(of: range).count }
 
   func ranks(of range: ByteRange) -> Range<Int> {
-    let first: Int = range.lower.withUnsafeBytes(rank)
-    return first..<max(first, range.upper.withUnsafeBytes(rank))
+    var finder = RankFinder(self)
+    return finder.ranks(of: range)
   }
 
   /// Passes the keys in the range to `body` until it returns false. Returns false in that case. Keys are valid only during the call.

@@ -29,7 +29,7 @@ package struct FieldValues: Sendable {
   }
 
   package var count: Int { values.count }
-  package var all: [[UInt8]] { values.indices.map { Array(bytes[range($0)]) } }
+  package var all: ByteStrings { ByteStrings(bytes, ends: values.map(\.end)) }
 
   func range(_ i: Int) -> Range<Int> { (i == 0 ? 0 : values[i - 1].end)..<values[i].end }
 

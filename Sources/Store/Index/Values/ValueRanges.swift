@@ -16,10 +16,10 @@ package struct ByteRange: Hashable, Sendable {
 
   /// Everything that begins with these bytes.
   package init(prefix: [UInt8]) {
-    var upper: [UInt8] = []
-    upper.reserveCapacity(prefix.count + 1)
-    upper += prefix
-    upper.append(Self.last)
+    let upper = [UInt8](unsafeUninitializedCapacity: prefix.count + 1) { room, count in
+      room[room.initialize(fromContentsOf: prefix)] = Self.last
+      count = prefix.count + 1
+    }
     self.init(lower: prefix, upper: upper)
   }
 
@@ -81,6 +81,17 @@ package struct ValueRanges: Hashable, Sendable {
     }
   }
 
+  /// Single values, in any order and with repetitions.
+  package init(points: ByteStrings) {
+    var ranges: [ByteRange] = []
+    ranges.reserveCapacity(points.count)
+    var previous: Int?
+    for i in points.order where exchange(&previous, with: i).map({ points.with($0) { points.with(i, $0.compare) } }) != 0 {
+      ranges.append(ByteRange(value: points[i]))
+    }
+    self.ranges = ranges
+  }
+
   package var isSingleValue: Bool { ranges.count == 1 && ranges[0].isPoint }
   package var isSingleRange: Bool { ranges.count == 1 }
 
@@ -95,6 +106,8 @@ package struct ValueRanges: Hashable, Sendable {
 
   /// O(log n).
   func contains(_ value: RawBytes) -> Bool {
+    // A walk in another order often stays beyond the last range for long.
+    if ranges.count > 8, value.compare(ranges[ranges.count - 1].upper) >= 0 { return false }
     var (low, high): (Int, Int) = (0, ranges.count)
     while low < high {
       let middle: Int = (low + high) / 2

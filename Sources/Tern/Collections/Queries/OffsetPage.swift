@@ -84,7 +84,7 @@ extension RecordSelecting {
 
 extension OffsetPage {
   fileprivate func joined<Related>(with related: [Related]) -> OffsetPage<(record: Element, related: Related)> {
-    .init(records: zip(records, related).map { ($0, $1) }, total: total)
+    .init(records: (0..<records.count).map { (records[$0], related[$0]) }, total: total)
   }
 }
 

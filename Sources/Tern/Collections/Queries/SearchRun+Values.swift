@@ -17,15 +17,14 @@ extension SearchRun {
   }
 
   /// The different values, as a condition would encode them.
-  func encodedValues(of field: RecordField) throws(TernError) -> [[UInt8]] {
+  func encodedValues(of field: RecordField) throws(TernError) -> ByteStrings {
     var table = ByteTable(view)
     if try !forEachEncoding(of: field, { value, _, _ in table.add(value) }) {
-      try forEachRecord { _, record in for value in field.encodedValues(in: record) { _ = value.withUnsafeBytes { table.add($0) } } }
+      try forEachRecord { _, record in for value in field.encodedValues(in: record).all { _ = value.withUnsafeBytes { table.add($0) } } }
     }
-    let values: [[UInt8]] = (0..<table.strings.count).map { table.strings[$0] }
     // Ids are indexed as they are spelled in their keys.
-    guard search.schema.layout.ids == .text, search.schema.position(of: field) == SortField.id else { return values }
-    return values.map { $0.withUnsafeBytes { String(indexValue: $0).indexEncoding } }
+    guard search.schema.layout.ids == .text, search.schema.position(of: field) == SortField.id else { return table.strings }
+    return ByteStrings(table.strings.all.map { $0.withUnsafeBytes { String(indexValue: $0).indexEncoding } })
   }
 
   /// Passes a value with a number of records that have it. The value may come again for others.
@@ -35,7 +34,7 @@ extension SearchRun {
     }
   }
 
-  /// As `forEachRun`, but it makes each different value only once.
+  /// As `forEachRun`, but each different value comes once, in ascending order.
   func forEachGroup<Element>(of column: Column<Value, Element>, _ body: (Element, Int) -> Void) throws(TernError) -> Bool {
     var table = ByteTable(view)
     var elements: [Element?] = []
@@ -46,7 +45,7 @@ extension SearchRun {
       elements.append(element(value, of: column, candidate))
       counts.append(count)
     }
-    for case (let element?, let count) in zip(elements, counts) { body(element, count) }
+    for group in table.strings.order { if let element: Element = elements[group] { body(element, counts[group]) } }
     return isIndexed
   }
 

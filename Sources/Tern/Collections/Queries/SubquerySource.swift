@@ -3,7 +3,7 @@ internal import TernIndex
 /// A ``Subquery`` without its types. It runs first, and its values replace it in the condition.
 final class SubquerySource: Sendable {
   /// Returns encoded values. If it gets a list, it may leave out all others.
-  typealias Values = @Sendable (_ among: [[UInt8]]?, borrowing Reader) throws -> [[UInt8]]
+  typealias Values = @Sendable (_ among: ByteStrings?, borrowing Reader) throws -> ByteStrings
   typealias Conversion = @Sendable ([UInt8]) -> [UInt8]?
 
   let values: Values
@@ -16,7 +16,7 @@ final class SubquerySource: Sendable {
 
   convenience init<Value>(_ query: RecordQuery<Value>, _ field: RecordField) {
     self.init { among, db in
-      let wanted: RecordCondition<Value>? = among.map { RecordCondition(node: .field(field, ValueRanges($0.map(ByteRange.init(value:))))) }
+      let wanted: RecordCondition<Value>? = among.map { RecordCondition(node: .field(field, ValueRanges(points: $0))) }
       let search: RecordSearch<Value> = try RecordSearch(wanted.map(query.where) ?? query, try db.schema())
       return try db.run(search, needing: .all) { try SearchRun($0, in: $1).encodedValues(of: field) }
     } explain: { db in
@@ -25,7 +25,10 @@ final class SubquerySource: Sendable {
   }
 
   func converted(by convert: @escaping Conversion, back: @escaping Conversion) -> SubquerySource {
-    SubquerySource({ [values] among, db in try values(among?.compactMap(back), db).compactMap(convert) }, explain: explain)
+    let converted: Values = { [values] among, db in
+      ByteStrings(try values(among.map { ByteStrings($0.all.compactMap(back)) }, db).all.compactMap(convert))
+    }
+    return SubquerySource(converted, explain: explain)
   }
 }
 
@@ -42,9 +45,9 @@ extension ConditionNode {
   /// Runs the subqueries.
   ///
   /// - Parameter only: gives a field's values in the one record for which the result is needed
-  func resolved(in db: borrowing Reader, for only: (RecordField) -> [[UInt8]]? = { _ in nil }) throws -> ConditionNode {
+  func resolved(in db: borrowing Reader, for only: (RecordField) -> ByteStrings? = { _ in nil }) throws -> ConditionNode {
     switch self {
-    case .subquery(let field, let source): return .field(field, ValueRanges(try source.values(only(field), db).map(ByteRange.init(value:))))
+    case .subquery(let field, let source): return .field(field, ValueRanges(points: try source.values(only(field), db)))
     case .all(let parts), .any(let parts):
       var resolved: [ConditionNode] = []
       for part in parts { resolved.append(try part.resolved(in: db, for: only)) }
@@ -58,7 +61,7 @@ extension ConditionNode {
 
 extension RecordField {
   /// One for each element of an array. `Value` must be the root of the path.
-  func encodedValues<Value>(in record: Value) -> [[UInt8]] {
+  func encodedValues<Value>(in record: Value) -> ByteStrings {
     var encoder = IndexEncoder()
     encode(record, &encoder)
     return encoder.values.all

@@ -48,20 +48,16 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
     let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
     selection.collection.obstacles?.note("a loop over a query", of: Value.collectionName, advice: "use page(_:after:_:)")
     return try await selection.collection.backend.onNode(otherwise: .noCommonMoment) { _ in
-      guard let (search, snapshot) = try await snapshot(for: search) else {
-        return AsyncIterator(state: .ended, page: try await selection.all(consistency)[...])
-      }
+      let (search, snapshot): (RecordSearch<Value>, RecordSnapshot) = try await snapshot(for: search)
       return AsyncIterator(state: .reading(try SnapshotPager(search, snapshot)))
     }
   }
 
-  /// nil for a simulated cluster as a whole, which reads its leader's engine.
-  private func snapshot(for search: RecordSearch<Value>) async throws -> (resolved: RecordSearch<Value>, RecordSnapshot)? {
+  private func snapshot(for search: RecordSearch<Value>) async throws -> (resolved: RecordSearch<Value>, RecordSnapshot) {
     try await selection.collection.host.query(consistency) { db in
       db.direct.watch?.note(obstacle: TernError.noCommonMoment.message)
       try selection.collection.schema.indexes(in: db).complete().noteAllDocuments()
-      guard let snapshot: RecordSnapshot = db.trace?.snapshot else { return nil }
-      return (try search.resolved(in: db), snapshot)
+      return (try search.resolved(in: db), try Node.result(db.trace?.snapshot))
     }
   }
 }
