@@ -88,6 +88,8 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
     let everyone = trio.all.map { Services($0) }
     let follower = everyone[(leader + 1) % 3]
     try await everyone[leader].withLock("a", lease: .seconds(3600)) { _ in
+      // A follower that does not have the lock's key yet asks the leader for it.
+      for node in trio.all { try await node.read(.leader) { _ in } }
       let candidate = Task { try await follower.leading("a") { _ in }.run() }
       #expect(await code { try await follower.withLock("a", waiting: .seconds(5)) { _ in } } == .locked)
       candidate.cancel()
