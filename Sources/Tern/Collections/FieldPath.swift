@@ -35,6 +35,10 @@ extension RecordField {
   func isID<Value: Record>(of type: Value.Type) -> Bool {
     guard Swift.type(of: path).valueType == Value.ID.self else { return false }
     let identity: FieldIdentity = .of(self)
-    return identity.naming == .exact ? identity.name == "id" : FieldPath(path) == FieldPath(\Value.id)
+    return identity.naming == .exact ? identity.name == "id" : FieldPath(path) == FieldPath(Self.id(of: type).path)
   }
+
+  /// One key path for all of Tern's own uses, so that they are equal even without symbols.
+  @inline(never)
+  static func id<Value: Record>(of type: Value.Type) -> RecordField { RecordField(\Value.id) }
 }

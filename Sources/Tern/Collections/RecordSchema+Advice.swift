@@ -19,7 +19,7 @@ extension RecordSchema {
   private func doubt(about field: RecordField) -> String? {
     let own: FieldIdentity = .of(field)
     // A stored property is known not to be the id.
-    let candidates: [RecordField] = fields + (own.naming == .exact ? [] : [RecordField(\Value.id)])
+    let candidates: [RecordField] = fields + (own.naming == .exact ? [] : [.id(of: Value.self)])
     for candidate in candidates where type(of: candidate.path).valueType == type(of: field.path).valueType {
       let other: FieldIdentity = .of(candidate)
       if own.name == other.name, own.naming != .subscripted {

@@ -34,7 +34,7 @@ enum Reflection {
           offset += (header.hasExternalArguments ? 3 : 2) * word
           if isFirst, header.isRequirement, offset + count * word <= end {
             let arguments: [UInt] = (0..<count).map { start.load(fromByteOffset: offset + $0 * word, as: UInt.self) }
-            getter.targets = witnesses(at: 0 &- Int(bitPattern: id), of: Swift.type(of: path).rootType, arguments)
+            getter.targets = witnesses(at: -Int(Int32(truncatingIfNeeded: id)), of: Swift.type(of: path).rootType, arguments)
           }
           offset += count * word
         }

@@ -41,7 +41,7 @@ extension RecordSchema: InspectedSchema {
     let indexed: [InspectedField] = zip(fieldNames, fields).map { name, field in
       InspectedField(name: name, field: field, target: references.first { $0.field.isSame(as: field) }?.target)
     }
-    let id = InspectedField(name: "id", field: RecordField(\Value.id), target: references.first { $0.field.name == "id" }?.target)
+    let id = InspectedField(name: "id", field: .id(of: Value.self), target: references.first { $0.field.name == "id" }?.target)
     return [id] + indexed.filter { $0.name != id.name }
   }
 
