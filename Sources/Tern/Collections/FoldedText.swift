@@ -27,6 +27,8 @@ public struct FoldedText: Indexable, Hashable, Comparable, ExpressibleByStringLi
   /// Folds the text.
   public init(stringLiteral text: String) { self.init(text) }
 
+  init(alreadyFolded text: String) { description = text }
+
   /// The folded text.
   public func encode(forIndex encoder: inout IndexEncoder) { encoder.append(description) }
 

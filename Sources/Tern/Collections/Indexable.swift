@@ -35,6 +35,8 @@ public struct IndexEncoder {
   var beginsWithOptional: Bool = false
   /// The value is part of a key, so text stays as it is.
   var isID: Bool = false
+  /// It has a `PairID`, whose text does not sort as its parts do.
+  var hasPair: Bool = false
 
   static var forID: IndexEncoder { IndexEncoder(values: FieldValues(capacity: 1), isID: true) }
 

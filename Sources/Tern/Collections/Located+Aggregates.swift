@@ -10,7 +10,7 @@ extension RecordSelecting {
   public func sum<Field: Summable, Group: Indexable & Hashable>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>, fileID: StaticString = #fileID, line: UInt = #line
   ) throws -> [Group: Field.Sum] {
-    try aggregate(fileID, line) { try $0.sums(field, by: group) }
+    try aggregate(fileID, line) { try $0.sums(field, by: Column(group)) }
   }
 
   @_documentation(visibility: internal)

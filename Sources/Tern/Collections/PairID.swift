@@ -28,7 +28,10 @@ public struct PairID<First: RecordID, Second: RecordID>: RecordID, CustomStringC
   public var description: String { String(decoding: spelling, as: UTF8.self) }
 
   /// Its ``description``.
-  public func encode(forIndex encoder: inout IndexEncoder) { spelling.withUnsafeBytes { encoder.values.append(text: $0) } }
+  public func encode(forIndex encoder: inout IndexEncoder) {
+    encoder.hasPair = true
+    spelling.withUnsafeBytes { encoder.values.append(text: $0) }
+  }
 
   private var spelling: [UInt8] { PairSpelling.join(first.composedName, second.composedName) }
 }
@@ -94,6 +97,7 @@ private enum PairSpelling {
 extension RecordID {
   /// The end of its key, with text in Unicode's form C. Equal pairs therefore have one spelling.
   fileprivate var composedName: [UInt8] {
+    if Self.self == Int.self { return Array(String(unsafeBitCast(self, to: Int.self)).utf8) }
     var encoder = IndexEncoder()
     encode(forIndex: &encoder)
     var name: [UInt8] = []

@@ -72,7 +72,7 @@ package struct RecordAccess<Value: Record>: Sendable {
 
   /// Runs the condition's subqueries. `candidates` and `holds` need that.
   package func resolved(_ condition: RecordCondition<Value>, in db: borrowing Reader) throws -> RecordCondition<Value> {
-    RecordCondition(node: try condition.node.resolved(in: db), invalidField: condition.invalidField, compared: condition.compared)
+    RecordCondition(node: try condition.node.resolved(in: db), problem: condition.problem, compared: condition.compared)
   }
 
   package func holds(_ condition: RecordCondition<Value>, for record: Value) -> Bool { condition.node.holds(for: record) }

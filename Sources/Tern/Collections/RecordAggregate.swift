@@ -61,14 +61,13 @@ extension RecordQuery {
   }
 
   func sums<Field: Summable, Group: Indexable & Hashable>(
-    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>
+    _ field: KeyPath<Value, Field>, by group: Column<Value, Group>
   ) throws(TernError) -> RecordAggregate<Value, [Group: Field.Sum]> {
     let column = Column(field)
-    let group = Column(group)
     return try folded(into: [Group: Total<Field>]()) { totals, run in
       try run.forEachPair(of: group, column) { totals[$0, default: Total()].add($1) }
     } fromRecord: { totals, record in
-      totals[group.elements(record)[0], default: Total()].add(column.elements(record)[0])
+      for key in Set(group.elements(record)) { totals[key, default: Total()].add(column.elements(record)[0]) }
     } finish: {
       try $0.mapValues { try $0.sum(of: column) }
     }

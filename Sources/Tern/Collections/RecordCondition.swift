@@ -6,8 +6,8 @@ internal import TernIndex
 /// that is nil.
 public struct RecordCondition<Value: Record>: @unchecked Sendable {
   let node: ConditionNode
-  /// The field that was compared with NaN.
-  var invalidField: String?
+  /// Why it cannot be used. It continues "a query".
+  var problem: String?
   /// The fields whose order matters. Key paths are immutable.
   var compared: [AnyKeyPath] = []
 
@@ -67,29 +67,32 @@ public struct RecordCondition<Value: Record>: @unchecked Sendable {
   /// Both hold.
   public static func && (a: RecordCondition, b: RecordCondition) -> RecordCondition {
     RecordCondition(
-      node: .joining([a.node, b.node], all: true), invalidField: a.invalidField ?? b.invalidField, compared: a.compared + b.compared)
+      node: .joining([a.node, b.node], all: true), problem: a.problem ?? b.problem, compared: a.compared + b.compared)
   }
 
   /// At least one holds.
   public static func || (a: RecordCondition, b: RecordCondition) -> RecordCondition {
     RecordCondition(
-      node: .joining([a.node, b.node], all: false), invalidField: a.invalidField ?? b.invalidField, compared: a.compared + b.compared)
+      node: .joining([a.node, b.node], all: false), problem: a.problem ?? b.problem, compared: a.compared + b.compared)
   }
 
   /// It does not hold.
   public static prefix func ! (condition: RecordCondition) -> RecordCondition {
-    RecordCondition(node: condition.node.negated, invalidField: condition.invalidField, compared: condition.compared)
+    RecordCondition(node: condition.node.negated, problem: condition.problem, compared: condition.compared)
   }
 }
 
 extension RecordCondition {
   /// - Parameter range: gets the range of one value, and the lower bound of values that are not nil
-  fileprivate init(_ path: KeyPath<Value, some IndexField>, _ value: some Indexable, _ range: (ByteRange, [UInt8]) -> ByteRange) {
+  fileprivate init(
+    _ path: KeyPath<Value, some IndexField>, _ value: some Indexable, needsOrder: Bool = false, _ range: (ByteRange, [UInt8]) -> ByteRange
+  ) {
     let field = RecordField(path)
     var encoder = IndexEncoder()
     value.encode(forIndex: &encoder)
     let ranges = ValueRanges([range(ByteRange(value: encoder.values.bytes), encoder.beginsWithOptional ? [1] : [])])
-    self.init(node: .field(field, ranges), invalidField: encoder.values.fieldWithNaN == nil ? nil : field.name)
+    self.init(node: .field(field, ranges), problem: encoder.values.fieldWithNaN == nil ? nil : "compares '\(field.name)' with NaN")
+    if needsOrder, encoder.hasPair { problem = "cannot compare the PairID in '\(field.name)' by order: compare its fields instead" }
   }
 
   private init(_ path: KeyPath<Value, some IndexField>, anyOf values: some Sequence<some Indexable>) {
@@ -97,11 +100,12 @@ extension RecordCondition {
     var encoder = IndexEncoder()
     for value in values { value.encodeIndexElements(to: &encoder) }
     self.init(
-      node: .field(field, ValueRanges(points: encoder.values.all)), invalidField: encoder.values.fieldWithNaN == nil ? nil : field.name)
+      node: .field(field, ValueRanges(points: encoder.values.all)),
+      problem: encoder.values.fieldWithNaN == nil ? nil : "compares '\(field.name)' with NaN")
   }
 
   fileprivate init(comparing path: KeyPath<Value, some IndexField>, _ value: some Indexable, _ range: (ByteRange, [UInt8]) -> ByteRange) {
-    self.init(path, value, range)
+    self.init(path, value, needsOrder: true, range)
     compared = [path]
   }
 

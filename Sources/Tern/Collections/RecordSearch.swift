@@ -25,8 +25,8 @@ final class RecordSearch<Value: Record>: Sendable {
   let staleEntry: Mutex<TernError?> = Mutex(nil)
 
   init(_ query: borrowing RecordQuery<Value>, _ schema: RecordSchema<Value>) throws(TernError) {
-    if let field: String = query.condition.invalidField {
-      throw TernError(.invalidQuery, "a query of '\(schema.layout.name)' compares '\(field)' with NaN")
+    if let problem: String = query.condition.problem {
+      throw TernError(.invalidQuery, "a query of '\(schema.layout.name)' \(problem)")
     }
     self.schema = schema
     condition = query.condition.node
@@ -41,7 +41,7 @@ final class RecordSearch<Value: Record>: Sendable {
   /// It keeps the shape, so that cursors stay valid while the values of subqueries change.
   init(resolving search: RecordSearch, in db: borrowing Reader) throws {
     schema = search.schema
-    condition = try search.condition.resolved(in: db)
+    condition = try search.resolvedCondition(in: db)
     compared = search.compared
     steps = search.steps
     skipsUnreadable = search.skipsUnreadable

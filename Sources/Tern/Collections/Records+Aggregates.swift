@@ -34,7 +34,7 @@ extension RecordSelecting {
   public func sum<Field: Summable, Group: Indexable & Hashable>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>, _ consistency: ReadConsistency
   ) async throws -> [Group: Field.Sum] {
-    try await aggregate(consistency) { try $0.sums(field, by: group) }
+    try await aggregate(consistency) { try $0.sums(field, by: Column(group)) }
   }
 
   /// The average of a field's values that are not nil; nil if there are none. Costs and errors are those of ``sum(_:)``.
@@ -144,7 +144,7 @@ extension RecordAggregating where Self: ~Copyable {
   public borrowing func sum<Value, Field: Summable, Group: Indexable & Hashable>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>, of query: RecordQuery<Value>
   ) throws -> [Group: Field.Sum] {
-    try aggregate(try query.sums(field, by: group))
+    try aggregate(try query.sums(field, by: Column(group)))
   }
 
   /// See ``RecordSelecting/average(_:)``.

@@ -119,8 +119,8 @@ import Testing
     try await projects.insert(Project(id: 12, name: "Engine"))
     let isNew = try await stars.insertIfAbsent(Star(member: 7, project: 12))
     let starCount = try stars.where(\.project == 12).count()
-    #expect(try node.exists("star:7,12") && isNew && starCount == 1)
     try await stars.delete(PairID(7, 12))
+    #expect(try isNew && starCount == 1 && stars.count() == 0 && stars.key(of: PairID(7, 12)) == "star:7,12")
 
     let member = Member(id: 8, name: "Ada", login: "ADA")
     var problems: [String] = []

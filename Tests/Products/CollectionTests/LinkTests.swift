@@ -6,10 +6,12 @@ import VirtualClock
 
 @testable import Tern
 
+private struct Tagger: Record { var id: String }
+
 private struct Tagging: Record {
   var account: String, tag: String, weight = 0
   var id: PairID<String, String> { PairID(account, tag) }
-  static let indexes = [reference(\.account, to: Account.self, onDelete: .cascade)]
+  static let indexes = [reference(\.account, to: Tagger.self, onDelete: .cascade)]
 }
 
 private struct Vote: Record {
@@ -39,8 +41,8 @@ private struct Site: Record {
   @Test func `a link exists once, and goes with what it refers to`() async throws {
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }
-    let (accounts, taggings, votes) = (node.collection(Account.self), node.collection(Tagging.self), node.collection(Vote.self))
-    try await accounts.insert(Account(id: "a,b"))
+    let (accounts, taggings, votes) = (node.collection(Tagger.self), node.collection(Tagging.self), node.collection(Vote.self))
+    try await accounts.insert(Tagger(id: "a,b"))
     #expect(try await taggings.insertIfAbsent(Tagging(account: "a,b", tag: "e\u{301}", weight: 1)))
     #expect(try await !taggings.insertIfAbsent(Tagging(account: "a,b", tag: "é", weight: 2)))
     let id = PairID("a,b", "é")
@@ -48,6 +50,7 @@ private struct Site: Record {
     let vote = Vote(id: PairID(id, 5))
     #expect(try node.write { db in try [db.insertIfAbsent(vote), db.insertIfAbsent(vote)] } == [true, false])
     #expect(await failure { try await taggings.insertIfAbsent(Tagging(account: "c", tag: "")) }.hasPrefix("reference"))
+    #expect(await failure { _ = try taggings.where(\.id > PairID("a", "")).count() }.contains("PairID in 'id' by order"))
     let long = Tagging(account: "a,b", tag: String(repeating: "x", count: 246))
     #expect(await failure { try await taggings.insertIfAbsent(long) }.hasPrefix("notEncodable"))
     let client = try TestClient(port: try #require(node.port))

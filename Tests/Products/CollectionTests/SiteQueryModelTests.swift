@@ -38,7 +38,7 @@ import VirtualClock
     try node.read { db in
       let expired = try RecordSchema<Post>.shared.indexes(in: db).expiredCount
       #expect((expired > 0) == (expiringPercent > 0))
-      for _ in 0..<40 { try compare(random.query(), world, random, boundsDecodes: !hasLongTexts, in: db) }
+      for _ in 0..<60 { try compare(random.query(), world, random, boundsDecodes: !hasLongTexts, in: db) }
     }
   }
 
@@ -76,6 +76,8 @@ import VirtualClock
     try check(counts(all.map(\.kind)), decoding: 6) { try db.count(by: \.kind, of: query) }
     try check(Set(all.map(\.title)).sorted()) { try db.distinct(\.title, of: query) }
     try check(all.map(\.day).reduce(0, +)) { try db.sum(\.day, of: query) }
+    let days = all.flatMap { post in Set(post.tags).map { ($0, post.day) } }
+    try check(Dictionary(days, uniquingKeysWith: +)) { try db.sum(\.day, by: \.tags, of: query) }
     try check(all.compactMap(\.editor).max(), decoding: 1) { try db.maximum(\.editor, of: query) }
     try check(Dictionary(all.map { ($0.author, $0.score) }, uniquingKeysWith: +), decoding: 3) {
       try db.sum(\.score, by: \.author, of: query)

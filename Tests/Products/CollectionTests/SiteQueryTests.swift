@@ -15,7 +15,7 @@ import VirtualClock
   /// Post i is of day i and author i % 10. Reader 1 follows authors 2 and 3.
   private static func fill(_ db: borrowing Writer, posts count: Int) throws {
     for i in 1...count {
-      try db.insert(Post(id: i, author: i % 10, day: i, tags: ["t\(i % 3)"], editor: i <= 40 ? 1 : i > count / 2 ? 2 : nil))
+      try db.insert(Post(id: i, author: i % 10, day: i, tags: ["t\(i % 3)"], editor: i <= 40 ? 1 : i > count / 2 ? 2 : nil, score: i))
     }
     for author in 2...3 { try db.insert(Follow(id: "\(author)", reader: 1, author: author, favorite: 3)) }
   }
@@ -44,6 +44,10 @@ import VirtualClock
     }
     #expect(try work(.all, finding: 3) { $0.matches(limit: 5, offset: 5997).count } < 2)
     #expect(try work(.all, finding: 3) { try $0.encodedValues(of: RecordField(\Post.tags)).count } < 2)
+    // Each entry of the walk by day would take 1000 tests.
+    func pair(_ score: Int) -> RecordCondition<Post> { .oneOf(\.kind, [.note]) && .oneOf(\.score, [score]) }
+    let pairs: RecordCondition<Post> = (1...500).map(pair).reduce(pair(0), ||)
+    #expect(try work(pairs, finding: 5) { $0.matches(limit: 5).count } < 150)
     // One lookup for each of the 1200 candidates would take 225.
     #expect(try work(followed && .contains(\.tags, "t1"), finding: 400) { try $0.count() } < 60)
   }
@@ -84,6 +88,14 @@ import VirtualClock
       #expect(node.hasEntry(for: "post:293", in: ranges) && ranges.count <= 4096)
       #expect(!node.hasEntry(for: ranges.count < 100 ? "post:300" : "post:290", in: ranges))
     }
+  }
+
+  @Test func `a large subquery is only asked about the few records that are left`() throws {
+    let (node, _) = try blog(posts: 300)
+    defer { node.stop() }
+    let edited = Post.where(\.editor == 2).select(\.id)
+    let (count, ranges) = try node.footprint { try $0.count(of: Post.where(.within(\.day, 149...153) && !.oneOf(\.id, edited))) }
+    #expect(count == 2 && node.hasEntry(for: "post:153", in: ranges) && !node.hasEntry(for: "post:200", in: ranges))
   }
 
   @Test func `a cursor stays valid while the values of a subquery change`() async throws {
@@ -153,6 +165,7 @@ import VirtualClock
     check("", "a\u{0}\u{1}", "e\u{301}")
     check(Bytes([0xFF, 0xFE, 0] as [UInt8]))
     check(UUID())
+    check("Stra\u{DF}e".folded)
     check(Date(timeIntervalSince1970: 1_800_000_000.123), Date(timeIntervalSince1970: -5))
     for text in ["0", "-0.005", "1200", "-19.99", "3.1415926535897932384626433832795", "1e100"] { check(Foundation.Decimal(string: text)) }
   }

@@ -13,12 +13,16 @@ package struct CountedPlan {
     self.plan = plan
     var tree: Int?
     var finder = RankFinder(ByteTree())
-    ranks = plan.sources.indices.map { i in
-      if exchange(&tree, with: plan.sources[i].tree) != plan.sources[i].tree { finder = RankFinder(view.tree(plan.sources[i].tree)) }
-      return finder.ranks(of: plan.sources[i].range)
+    var isOrdered: Bool = true
+    ranks = plan.sources.withUnsafeBufferPointer { sources in
+      sources.indices.map { i in
+        if exchange(&tree, with: sources[i].tree) != tree { finder = RankFinder(view.tree(sources[i].tree)) }
+        isOrdered = isOrdered && sources[i].isOrdered
+        return finder.ranks(of: sources[i].range)
+      }
     }
     count = ranks.reduce(0) { $0 + $1.count }
-    isOrdered = plan.isOrdered
+    self.isOrdered = isOrdered
   }
 
   var sources: [Plan.Source] { plan.sources }

@@ -94,14 +94,18 @@ package final class IndexQuery {
   }
 
   /// Walks the narrowest plan. Returns false if `body` has ended that.
-  func scan(expecting expected: Int, _ seen: IDSet?, _ body: (Candidate, _ isMatch: Bool) -> Bool) -> Bool {
+  func scan(expecting expected: Int, isDescending: Bool = false, _ seen: IDSet?, _ body: (Candidate, _ isMatch: Bool) -> Bool) -> Bool {
     guard narrowest.count > 0 else { return true }
     let (candidate, check): (Candidate, FilterCheck) = (candidate, .all(narrowest.plan.rest, expecting: expected))
     let room = KeyRoom()
     var tree: Int = IndexRoot.documents
-    var cursor = TreeCursor(view.tree(tree), 0..<0)
-    for (next, ranks) in zip(narrowest.sources.map(\.tree), narrowest.ranks) {
-      if exchange(&tree, with: next) != next { cursor = TreeCursor(view.tree(next), ranks) } else { cursor.ranks = ranks }
+    var cursor = TreeCursor(view.tree(tree), 0..<0, isDescending: isDescending)
+    for step in narrowest.ranks.indices {
+      let i: Int = isDescending ? narrowest.ranks.count - 1 - step : step
+      if exchange(&tree, with: narrowest.plan.sources[i].tree) != tree {
+        cursor = TreeCursor(view.tree(tree), 0..<0, isDescending: isDescending)
+      }
+      cursor.ranks = narrowest.ranks[i]
       while let key: RawBytes = cursor.key(in: room.start), meter.spend(QueryMeter.entry) {
         cursor.advance()
         candidate.move(to: key, inTree: tree)

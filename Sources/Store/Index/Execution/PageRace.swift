@@ -35,8 +35,9 @@ package final class PageRace {
     if narrowest.plan.mayRepeat || rivals.count > (narrowest.isOrdered ? 1 : 0) {
       seen = IDSet(expecting: min(limit, narrowest.count), in: query.view)
     }
-    if !race(rivals, entriesMax: narrowest.isOrdered ? .max : narrowest.count, decode) {
-      _ = query.scan(expecting: narrowest.count, seen) { candidate, isMatch in
+    if !race(rivals, entriesMax: narrowest.isOrdered ? .max : narrowest.count * Self.weight(of: narrowest), decode) {
+      // Ids usually ascend with time. Then the page comes first, and all later candidates are dropped at once.
+      _ = query.scan(expecting: narrowest.count, isDescending: query.order.first?.isDescending == true, seen) { candidate, isMatch in
         take(candidate, isMatch: isMatch, hasSortKey: false, decode)
         return true
       }
@@ -44,16 +45,22 @@ package final class PageRace {
     return matches.finish(skipping: offset, hasInvertedIDs: query.order.last?.isDescending == true)
   }
 
+  /// An entry counts more often if it must pass many tests, as with a long chain of alternatives.
+  private static func weight(of counted: CountedPlan) -> Int { 1 + counted.plan.rest.reduce(0) { $0 + $1.fields.count } / 4 }
+
   /// Returns whether one of the plans has finished.
   private func race(_ plans: ArraySlice<CountedPlan>, entriesMax: Int, _ decode: Decoder) -> Bool {
-    var runs: [(merge: SourceMerge, check: FilterCheck)] = []
+    var runs: [(merge: SourceMerge, check: FilterCheck, weight: Int)] = []
     var left: Int = entriesMax
     while left > 0, !plans.isEmpty {
       for (i, plan) in plans.enumerated() {
-        if i == runs.count { runs.append((SourceMerge(plan, in: query.view), .all(plan.plan.rest, expecting: min(limit, plan.count)))) }
-        let entries: Int = min(left, Self.turnEntries)
+        if i == runs.count {
+          let check: FilterCheck = .all(plan.plan.rest, expecting: min(limit, plan.count))
+          runs.append((SourceMerge(plan, in: query.view), check, Self.weight(of: plan)))
+        }
+        let entries: Int = max(1, min(left, Self.turnEntries) / runs[i].weight)
         if takeTurn(of: runs[i].merge, runs[i].check, entries: entries, decode) { return true }
-        left -= entries
+        left -= entries * runs[i].weight
       }
     }
     return false

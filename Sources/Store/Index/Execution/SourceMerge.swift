@@ -39,7 +39,10 @@ final class SourceMerge {
     lanes = .allocate(capacity: plan.ranks.count)
     isDescending = plan.sources.first?.isDescending ?? false
     for (source, ranks) in zip(plan.sources, plan.ranks) {
-      let cursor = TreeCursor(view.tree(source.tree), ranks, isDescending: isDescending)
+      // The previous lane is usually near.
+      let isNear: Bool = count > 0 && lanes[count - 1].tree == source.tree
+      var cursor: TreeCursor = isNear ? lanes[count - 1].cursor : TreeCursor(view.tree(source.tree), ranks, isDescending: isDescending)
+      cursor.ranks = ranks
       lanes.initializeElement(at: count, to: Lane(cursor: cursor, tree: source.tree, sortKeyStart: source.sortKeyStart ?? 0))
       if load(count) { count += 1 }
     }

@@ -54,7 +54,7 @@ package struct Plan: Sendable {
     package var isDescending: Bool = false
 
     package var sortKeyStart: Int? { fixed?.count }
-    package var isOrdered: Bool { fixed != nil }
+    package var isOrdered: Bool { if case .some = fixed { true } else { false } }
 
     /// O(log n).
     package func entryCount(in view: IndexView) -> Int { view.tree(tree).count(in: range) }

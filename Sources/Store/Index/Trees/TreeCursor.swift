@@ -1,4 +1,4 @@
-/// A position in a part of a `ByteTree`, which must not change meanwhile. It keeps no path: the counts of the pages lead to the next leaf.
+/// A position in a part of a `ByteTree`, which must not change meanwhile. The counts of the pages lead to the next leaf.
 struct TreeCursor {
   private let root: Page?
   /// The ranks of the remaining keys.
@@ -6,6 +6,7 @@ struct TreeCursor {
   let isDescending: Bool
   private var leaf: Page?
   private var leafRanks: Range<Int> = 0..<0
+  private var parent: (page: Page, ranks: Range<Int>)?
 
   init(_ tree: ByteTree, _ ranks: Range<Int>, isDescending: Bool = false) {
     root = tree.root
@@ -37,12 +38,20 @@ struct TreeCursor {
   private mutating func descend(to rank: Int) {
     guard var page: Page = root else { return }
     var first: Int = 0
+    var count: Int = .max
+    if let parent, parent.ranks.contains(rank) {
+      page = parent.page
+      first = parent.ranks.lowerBound
+      count = parent.ranks.count
+    }
     while !page.isLeaf {
+      parent = (page, first..<first + count)
       var i: Int = 0
       while i < page.count &- 1, first &+ page.keyCount(below: i) <= rank {
         first &+= page.keyCount(below: i)
         i &+= 1
       }
+      count = page.keyCount(below: i)
       page = page.child(i)
     }
     page.prefetch()

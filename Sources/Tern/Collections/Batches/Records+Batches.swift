@@ -53,6 +53,6 @@ extension RecordQuery {
       return false
     }
     guard let record else { return false }
-    return try condition.node.resolved(in: db.reader) { $0.encodedValues(in: record) }.holds(for: record)
+    return try condition.node.resolved(in: db.reader) { field, _ in field.encodedValues(in: record) }.holds(for: record)
   }
 }

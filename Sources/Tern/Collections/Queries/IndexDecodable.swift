@@ -37,7 +37,6 @@ extension RecordField {
     if let wrapper: any FieldContainer.Type = type as? any FieldContainer.Type, type is any ExpressibleByNilLiteral.Type {
       return format(of: wrapper.containedType).map(ValueFormat.optional)
     }
-    if type == FoldedText.self { return .text }
     return (type as? any IndexDecodable.Type)?.valueFormat ?? (type as? any RecordID.Type)?.recordIDFormat.format.valueFormat
   }
 }
@@ -96,6 +95,11 @@ extension Date: IndexDecodable {
 extension String: IndexDecodable {
   static var valueFormat: ValueFormat { .text }
   init(indexValue: RawBytes) { self.init(decoding: FieldValues.text(indexValue), as: UTF8.self) }
+}
+
+extension FoldedText: IndexDecodable {
+  static var valueFormat: ValueFormat { .text }
+  init(indexValue: RawBytes) { self.init(alreadyFolded: String(indexValue: indexValue)) }
 }
 
 extension Bytes: IndexDecodable {

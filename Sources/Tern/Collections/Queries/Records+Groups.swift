@@ -48,6 +48,22 @@ extension RecordSelecting {
   ) async throws -> [Elements.Element: Int] where Elements.Element: Indexable & Hashable {
     try await aggregate(consistency) { try $0.counts(by: Column(elementsOf: field)) }
   }
+
+  /// For each element of an array or a set, the sum of a field in the records that have it, in this instance's data.
+  @_disfavoredOverload
+  public func sum<Field: Summable, Elements: IndexField & Sequence>(
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws -> [Elements.Element: Field.Sum] where Elements.Element: Indexable & Hashable {
+    try aggregate(fileID, line) { try $0.sums(field, by: Column(elementsOf: group)) }
+  }
+
+  /// For each element of an array or a set, the sum of a field in the records that have it, as fresh as asked for.
+  @_disfavoredOverload
+  public func sum<Field: Summable, Elements: IndexField & Sequence>(
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, _ consistency: ReadConsistency
+  ) async throws -> [Elements.Element: Field.Sum] where Elements.Element: Indexable & Hashable {
+    try await aggregate(consistency) { try $0.sums(field, by: Column(elementsOf: group)) }
+  }
 }
 
 extension RecordAggregating where Self: ~Copyable {
@@ -72,5 +88,13 @@ extension RecordAggregating where Self: ~Copyable {
     by field: KeyPath<Value, Elements>, of query: RecordQuery<Value>
   ) throws -> [Elements.Element: Int] where Elements.Element: Indexable & Hashable {
     try aggregate(try query.counts(by: Column(elementsOf: field)))
+  }
+
+  /// For each element of an array or a set, the sum of a field in the records that have it.
+  @_disfavoredOverload
+  public borrowing func sum<Value, Field: Summable, Elements: IndexField & Sequence>(
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, of query: RecordQuery<Value>
+  ) throws -> [Elements.Element: Field.Sum] where Elements.Element: Indexable & Hashable {
+    try aggregate(try query.sums(field, by: Column(elementsOf: group)))
   }
 }

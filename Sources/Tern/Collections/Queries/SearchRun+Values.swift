@@ -49,23 +49,26 @@ extension SearchRun {
     return isIndexed
   }
 
-  /// Passes two fields of each match, neither of which is an array.
+  /// Passes a field of each match, once for each of its groups.
   func forEachPair<Group, Element>(of group: Column<Value, Group>, _ column: Column<Value, Element>, _ body: (Group, Element) -> Void)
     throws(TernError) -> Bool
   {
     guard let first: Int = indexedPosition(of: group.field), let second: Int = indexedPosition(of: column.field) else { return false }
     var table = ByteTable(view)
     var groups: [Group?] = []
+    var own: [Int] = []
     query.forEachCandidate { candidate, _ in
-      var key: Group?
+      own.removeAll(keepingCapacity: true)
       candidate.hasValue(of: first) { value in
         let found: (number: Int, isNew: Bool) = table.add(value)
         if found.isNew { groups.append(element(value, of: group, candidate)) }
-        key = groups[found.number]
-        return true
+        if !own.contains(found.number) { own.append(found.number) }
+        return false
       }
+      guard !own.isEmpty else { return true }
       candidate.hasValue(of: second) { value in
-        if let key, let element: Element = element(value, of: column, candidate) { body(key, element) }
+        guard let element: Element = element(value, of: column, candidate) else { return true }
+        for number in own { if let key: Group = groups[number] { body(key, element) } }
         return true
       }
       return true

@@ -7,7 +7,8 @@ internal import TernIndex
 /// let query = Article.where(.oneOf(\.id, liked) && .contains(\.tags, "swift")).order(by: \.created, .descending)
 /// ```
 ///
-/// Both queries read the same moment, and an observer follows both. Each run reads all matches of the subquery.
+/// Both queries read the same moment, and an observer follows both. Each run reads all matches of the subquery, unless the other
+/// conditions leave far fewer records.
 public struct Subquery<Field: Indexable>: Sendable {
   let source: SubquerySource
 }

@@ -4,12 +4,16 @@ internal import TernIndex
 final class SubquerySource: Sendable {
   /// Returns encoded values. If it gets a list, it may leave out all others.
   typealias Values = @Sendable (_ among: ByteStrings?, borrowing Reader) throws -> ByteStrings
+  typealias Read<Result> = @Sendable (borrowing Reader) throws -> Result
   typealias Conversion = @Sendable ([UInt8]) -> [UInt8]?
 
   let values: Values
-  let explain: @Sendable (borrowing Reader) throws -> RecordQueryPlan
+  let explain: Read<RecordQueryPlan>
+  /// The number of index entries that `values` reads at most. It leaves no footprint.
+  let entries: Read<Int>
 
-  private init(_ values: @escaping Values, explain: @escaping @Sendable (borrowing Reader) throws -> RecordQueryPlan) {
+  private init(_ values: @escaping Values, entries: @escaping Read<Int>, explain: @escaping Read<RecordQueryPlan>) {
+    self.entries = entries
     self.values = values
     self.explain = explain
   }
@@ -19,6 +23,9 @@ final class SubquerySource: Sendable {
       let wanted: RecordCondition<Value>? = among.map { RecordCondition(node: .field(field, ValueRanges(points: $0))) }
       let search: RecordSearch<Value> = try RecordSearch(wanted.map(query.where) ?? query, try db.schema())
       return try db.run(search, needing: .all) { try SearchRun($0, in: $1).encodedValues(of: field) }
+    } entries: { db in
+      let search: RecordSearch<Value> = try RecordSearch(query, try db.schema())
+      return try db.search(search.schema) { SearchRun(search, in: $0).query.narrowest.count }
     } explain: { db in
       try RecordSearch(query, try db.schema()).explain(limit: .max, selecting: field, in: db)
     }
@@ -28,7 +35,7 @@ final class SubquerySource: Sendable {
     let converted: Values = { [values] among, db in
       ByteStrings(try values(among.map { ByteStrings($0.all.compactMap(back)) }, db).all.compactMap(convert))
     }
-    return SubquerySource(converted, explain: explain)
+    return SubquerySource(converted, entries: entries, explain: explain)
   }
 }
 
@@ -44,10 +51,12 @@ extension ConditionNode {
 
   /// Runs the subqueries.
   ///
-  /// - Parameter only: gives a field's values in the one record for which the result is needed
-  func resolved(in db: borrowing Reader, for only: (RecordField) -> ByteStrings? = { _ in nil }) throws -> ConditionNode {
+  /// - Parameter only: gives a field's values in the records for which the result is needed; nil for all
+  func resolved(in db: borrowing Reader, for only: (RecordField, SubquerySource) throws -> ByteStrings? = { _, _ in nil }) throws
+    -> ConditionNode
+  {
     switch self {
-    case .subquery(let field, let source): return .field(field, ValueRanges(points: try source.values(only(field), db)))
+    case .subquery(let field, let source): return .field(field, ValueRanges(points: try source.values(only(field, source), db)))
     case .all(let parts), .any(let parts):
       var resolved: [ConditionNode] = []
       for part in parts { resolved.append(try part.resolved(in: db, for: only)) }
@@ -55,6 +64,23 @@ extension ConditionNode {
       return .joining(resolved, all: false)
     case .not(let node): return try node.resolved(in: db, for: only).negated
     case .field, .test: return self
+    }
+  }
+}
+
+extension RecordSearch {
+  /// Runs the subqueries. If the other conditions leave few records, a large subquery is only asked about their values.
+  func resolvedCondition(in db: borrowing Reader) throws -> ConditionNode {
+    let parts: [ConditionNode] = condition.parts(all: true)
+    let indexed: [ConditionNode] = parts.indices.filter { !filters[$0].hasOpaquePart }.map { parts[$0] }
+    guard hasSubqueries, !indexed.isEmpty, db.direct.watch?.purpose != .copies else { return try condition.resolved(in: db) }
+    let others = RecordQuery<Value>(condition: RecordCondition(node: .all(indexed)), skipsUnreadable: skipsUnreadable)
+    let run = SearchRun(try RecordSearch(others, schema), in: try schema.indexes(in: db).complete())
+    return try condition.resolved(in: db) { field, source in
+      guard !run.query.scans, run.indexedPosition(of: field) != nil, try 4 * run.query.narrowest.count < source.entries(db) else {
+        return nil
+      }
+      return try run.encodedValues(of: field)
     }
   }
 }
