@@ -61,7 +61,11 @@ final class RandomPosts {
     func result(in world: World) -> [Post] { world.posts.filter(test(world)).sorted(by: precedes) }
 
     /// The decodes that it may need beyond its result: one for each kind, to learn its length. nil if a field is in no index.
-    var extraDecodes: Int? { text.contains("words") ? nil : text.contains("score") || text.contains("kind") ? 3 : 0 }
+    var extraDecodes: Int? {
+      // Narrowing a subquery takes another pass.
+      let passes = text.contains("subquery") ? 2 : 1
+      return text.contains("words") ? nil : text.contains("score") || text.contains("kind") ? 3 * passes : 0
+    }
   }
 
   private var random: SplitMix64
