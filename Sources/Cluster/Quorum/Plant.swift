@@ -19,6 +19,8 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case keepsProgress
   /// Any connection that acknowledges counts as a member.
   case countsObservers
+  /// At the end of a leadership, `CommitPoint` takes the whole log for committed.
+  case settlesTail
   /// With `appendfsync always`, received data are acknowledged before they are on disk.
   case acknowledgesUnsynced
   /// Replies that were held when the leadership ended are released, as if their writes had been acknowledged.

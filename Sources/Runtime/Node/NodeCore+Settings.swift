@@ -107,7 +107,7 @@ extension NodeCore {
     set(.timed, isSlowlogFine || configuration.latencyMonitorThreshold > 0)
     if gates != engine.gates { engine.gates = gates }
     if !SnapshotSource(engine).allowsReads { program.snapshots.withdraw() }
-    snapshotEvents.standingChanged()
+    publishStanding()
   }
 
   // MARK: users

@@ -78,7 +78,7 @@ extension NodeCore {
     let arriving: Int = stream.unlogged.count + (stream.session?.neededBytes ?? 0)
     let awaitsLargeWrite: Bool = offersQuorum && (leads || isConnectedToPrimary) && quorum?.noteBacklog(arriving: arriving) == true
     holding.failedTransactions.tick()
-    relay?.tick(progress: Heartbeats(self)?.progress, awaitsLargeWrite: awaitsLargeWrite, roundTrip: roundTrip)
+    relay?.tick(progress: quorumProgress, awaitsLargeWrite: awaitsLargeWrite, roundTrip: roundTrip)
     clientLimit.refuseUnidentified(roundTrip: roundTrip)
     coordination?.observer.examine(self)
     process.vitals.note(historyEpoch: quorum?.machine?.historyEpoch ?? 0)
@@ -102,7 +102,7 @@ extension NodeCore {
     trimLog()
     reviewSafeStart()
     updateGates()
-    snapshotEvents.tick()
+    renewSnapshot()
     housekeeping.closeIdleClients(after: configuration.timeout, besides: replicas, now: now)
     if quorum != nil { housekeeping.limitWrites(to: process.memory) }
     housekeeping.measure(process, configuration, now: now)

@@ -42,7 +42,6 @@ package final class NodeCore {
   var coordination: Coordination? { quorum?.coordination }
   package var relay: Relay? { quorum?.relay }
   var users: SharedUsers? { engine.access.authority.map { unsafeDowncast($0, to: SharedUsers.self) } }
-  package var snapshotEvents: SnapshotEvents { SnapshotEvents(node: self) }
 
   /// Nil: there is no mirror.
   package var mirror: MirrorStatus? {
@@ -147,10 +146,11 @@ package final class NodeCore {
 
   /// Changes the role and everything that depends on the role alone. `Roles/NodeCore+Roles.swift` has the transitions.
   func enter(_ role: NodeRole) {
-    backup.roleChanged(isReplica: role.isReplica, logEnd: engine.log.endOffset, hasLedQuorum: leads)
+    backup.roleChanged(isReplica: role.isReplica, logEnd: engine.log.endOffset, committed: leads ? quorum?.point.settled : nil)
     self.role = role
     program.snapshots.withdraw()
-    holding.unawaitedEnd = -1
+    // A new leader's replies wait until a quorum has its marker. Those of an earlier leadership have failed.
+    if quorum != nil { holding.releasedOffset = leads ? -1 : .max }
     coordination?.nextStep = .min
     // Its data are the group's from now on.
     if !role.isReplica { syncs.divergence = nil }
@@ -219,7 +219,7 @@ package final class NodeCore {
   /// Handles bytes from several clients, with one input for each.
   package func receive(_ inputs: UnsafeMutableBufferPointer<Engine.Input>, now: Int64) {
     setTime(now)
-    if quorum != nil || SnapshotSource(engine).recordsChanges { snapshotEvents.willRunCommands() }
+    if quorum != nil || SnapshotSource(engine).recordsChanges { willRunCommands() }
     engine.execute(inputs, now: now)
     engine.statistics.inputBytes &+= Int64(engine.consumedBytes)
     afterCommands()
@@ -259,11 +259,11 @@ package final class NodeCore {
   @inline(__always)
   func afterCommands() {
     if engine.log.endOffset != downstream.logEnd { logGrew() }
-    if SnapshotSource(engine).recordsChanges { SnapshotEvents.eventEnded(on: self) }
+    if SnapshotSource(engine).recordsChanges { captureWithoutQuorum() }
   }
 
   func logGrew() {
-    if quorum != nil { snapshotEvents.logGrew() }
+    if quorum != nil { captureSnapshot() }
     perform(downstream.logAdvanced(to: engine.log.endOffset))
     if program.feeds.isUsed { program.feeds.wakeAll() }
     if !program.positions.wakes.isEmpty { program.positions.wakeAll() }

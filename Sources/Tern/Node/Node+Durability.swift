@@ -78,7 +78,7 @@ extension Node {
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
-    let snapshot: PublishedSnapshot = try await readDurably(durability, until: nil) { core, _ in core.snapshotEvents.takePresent().snapshot
+    let snapshot: PublishedSnapshot = try await readDurably(durability, until: nil) { core, _ in core.takePresent().snapshot
     }
     var value: Value?
     var target = ReadTarget(database: database, site: CallSite(fileID, line))

@@ -120,7 +120,7 @@ final class Observer: @unchecked Sendable {
       return .wait(signal)
     }
     defer { isOutdated = true }
-    return .run(core.snapshotEvents.takePresent(), core.position, changed: isOutdated ? nil : ids)
+    return .run(core.takePresent(), core.position, changed: isOutdated ? nil : ids)
   }
 
   /// Returns nil if the closure has not run yet, or if a failover has rolled back the data that it read.
@@ -140,7 +140,7 @@ final class Observer: @unchecked Sendable {
       if footprint.isTouched(by: missed), !ReadPlants.has(.watchesLate) { watch.note(nil) }
     }
     guard let position: HistoryPosition = run.position else { return .deliver(run.report.error) }
-    guard let isCommitted: Bool = core.snapshotEvents.isConfirmed(position) else { return nil }
+    guard let isCommitted: Bool = core.isConfirmed(position) else { return nil }
     if isCommitted || ReadPlants.has(.deliversEarly) { return .deliver(run.report.error) }
     pending = run
     let signal = WakeSignal()
@@ -150,6 +150,6 @@ final class Observer: @unchecked Sendable {
       return .wait(signal)
     }
     context.inquired = position
-    return .wait(signal, asking: core.snapshotEvents.inquiry(about: position))
+    return .wait(signal, asking: core.inquiry(about: position))
   }
 }

@@ -252,7 +252,7 @@ package struct ReadCall {
   package mutating func visit(_ core: NodeCore, now: Int64) throws {
     if let refusal: CommandError = core.hostRefusal(writes: false, now: now) { throw TernError(refusal) }
     if case .resuming = phase {
-      core.snapshotEvents.resumePublishing()
+      core.resumePublishing()
       // A single node needs no second lookup, before which another write could pause it again.
       guard !core.offersQuorum, core.leaderPlace == .here, core.program.snapshots.isPublishing else {
         return phase = .lookup(hasResumed: true)
@@ -283,7 +283,7 @@ package struct ReadCall {
     }
     if leads {
       phase = .caughtUp
-      if core.offersQuorum, !core.snapshotEvents.holdsLease { awaitQuorum(of: core, now: now) }
+      if core.offersQuorum, !core.holdsLease { awaitQuorum(of: core, now: now) }
     } else if core.relay?.carriesProgram == true {
       phase = .caughtUp
       pending = .relay(.catchUp(behind: age))
@@ -309,7 +309,7 @@ package struct ReadCall {
     if let doubts, try !hasRevivedKeys(doubts, core, now: now) { return phase = .confirming }
     doubts = nil
     hasWholeLog = true
-    phase = .running(core.snapshotEvents.takePresent(isAwaited: target.isAwaited))
+    phase = .running(core.takePresent(isAwaited: target.isAwaited))
   }
 
   /// A leader also removes the expired keys here.

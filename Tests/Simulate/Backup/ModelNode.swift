@@ -70,8 +70,7 @@ final class ModelNode: BackupNode {
   }
 
   func becomes(leading: Bool) {
-    record.committed = committed
-    record.roleChanged(isReplica: !leading, logEnd: logEnd, hasLedQuorum: isLeading && epoch > 0)
+    record.roleChanged(isReplica: !leading, logEnd: logEnd, committed: isLeading && epoch > 0 ? committed : nil)
     isLeading = leading
   }
 

@@ -28,7 +28,7 @@ extension Plant {
     switch self {
     case .forgetsPromise, .answersBeforeDisk, .isReadyWhileEmpty, .trustsStaleUsers: 2
     case .resumesLeadership, .skipsFence, .servesWithoutLease, .promotesRestarted, .acknowledgesUnsynced: 4
-    case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease, .ignoresLostDisks: 6
+    case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease, .ignoresLostDisks, .settlesTail: 6
     case .choosesFromMinority, .servesWithoutLeading, .cutsCommitted: 12
     case .releasesAtTimeout, .answersReadsAtOnce, .forgetsDistrust, .trustsRepaired: 25
     case .keepsHeldReplies, .choosesByOffset, .countsObservers, .countsByOldMembership, .countsLeaseFromAnswer, .trustsAmnesiac,
@@ -159,7 +159,7 @@ extension Trial {
       faults.failoverPeriod = 1_500
       faults.crashPeriod = 0
     case .skipsFence, .followsLower, .raisesHistoryEarly, .commitsBeforeMarker, .keepsProgress, .choosesFromMinority,
-      .acknowledgesBeforeQuorum:
+      .acknowledgesBeforeQuorum, .settlesTail:
       faults.partitionPeriod = 700
       faults.healDelay = 200...2_000
       faults.failoverPeriod = 600

@@ -13,7 +13,7 @@ extension QuorumMachine {
   }
 
   /// The part of the log that this member may acknowledge.
-  private var acknowledgedEnd: Int64 { configuration.acknowledgesDisk && !plants.has(.acknowledgesUnsynced) ? syncedEnd : logEnd }
+  private var acknowledgedEnd: Int64 { configuration.acknowledgesDisk && !plants.has(.acknowledgesUnsynced) ? point.stored : logEnd }
 
   /// Leader: a member has acknowledged the log up to `offset`.
   package mutating func acknowledged(_ member: MemberName, _ offset: Int64, now: Int64) -> [QuorumAction] {
@@ -40,7 +40,7 @@ extension QuorumMachine {
     invariant(
       counted.names.count { $0 != configuration.own && held(by: $0) >= upTo } + (acknowledgedEnd >= upTo ? 1 : 0) >= membership.copies,
       "a quorum has everything that is committed")
-    leadership.committed = upTo
+    point.commit(upTo: upTo)
     return [.release(upTo: upTo)]
   }
 

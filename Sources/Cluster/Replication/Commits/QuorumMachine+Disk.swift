@@ -117,7 +117,7 @@ extension QuorumMachine {
 
   /// The node shuts down, idle and with the whole log on disk. Returns the promise to write, so that the next start is trusted.
   package mutating func endingCleanly(_ history: ReplicationHistory) -> QuorumPromise? {
-    guard isTrusted, !isLeading, !disk.isPersisting, syncedEnd >= logEnd else { return nil }
+    guard isTrusted, !isLeading, !disk.isPersisting, point.stored >= logEnd else { return nil }
     promise.owed = nil
     let isRenamed = !history.replid2.isNone && history.secondReplidOffset == logEnd + 1
     promise.cleanEnd = .init(replid: history.replid, formerID: isRenamed ? history.replid2 : nil, offset: logEnd)

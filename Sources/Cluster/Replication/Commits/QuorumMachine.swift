@@ -17,9 +17,7 @@ package struct QuorumMachine {
   package private(set) var trust: Trust
   /// Commits and leases are counted among these.
   package internal(set) var membership: QuorumMembership
-  /// The log's end, and how much of it is known to be on disk.
-  package private(set) var logEnd: Int64
-  package private(set) var syncedEnd: Int64
+  package var point: CommitPoint
   package var plants: QuorumPlants = []
   /// The disk held a promise when this node started.
   private let hasPast: Bool
@@ -32,7 +30,8 @@ package struct QuorumMachine {
   private var delayedAnswers: [(request: QuorumRequest, epoch: UInt64, at: Int64)] = []
 
   /// The part of the log that a quorum has acknowledged in this leadership; nil before it includes the marker.
-  package var committed: Int64? { leadership.committed }
+  package var committed: Int64? { isLeading && point.committed >= 0 ? point.committed : nil }
+  package var logEnd: Int64 { point.received }
 
   /// The state of a leader. It starts over with each leadership.
   struct Leadership {
@@ -40,7 +39,6 @@ package struct QuorumMachine {
     var progress: [MemberName: Progress] = [:]
     /// When the log reached which offset, newest last. This tells how old the state is that an acknowledgement proves. Bounded.
     var timeline: [(offset: Int64, at: Int64)] = []
-    var committed: Int64?
     /// The end of the log after its newest change of the members.
     var changeEnd: Int64?
     var lastPingAt: Int64?
@@ -103,8 +101,7 @@ package struct QuorumMachine {
     self.plants = plants
     promise = stored ?? QuorumPromise()
     historyEpoch = position.historyEpoch
-    logEnd = position.offset
-    syncedEnd = position.offset
+    point = CommitPoint(loadedUpTo: position.offset)
     let endedCleanly = stored?.cleanEnd?.holds(replid, position.offset) ?? false
     // Everything that was acknowledged before is on disk, and the loaded data are those on disk.
     let isOnDisk: Bool = stored?.acknowledgesDisk == true && configuration.acknowledgesDisk
@@ -215,7 +212,7 @@ package struct QuorumMachine {
     becomeTrusted()
     if !plants.has(.keepsProgress) { leadership.progress = [:] }
     leadership.timeline = []
-    leadership.committed = nil
+    point.endTerm(plants)
     return [.log(.notice, "Leader of epoch \(epoch) from offset \(logEnd)"), .lead(epoch: epoch), .accept(request)]
   }
 
@@ -316,8 +313,7 @@ package struct QuorumMachine {
 
   /// The log has grown, or was replaced by a full sync, and now ends at `end`.
   package mutating func logAdvanced(to end: Int64, now: Int64) -> [QuorumAction] {
-    logEnd = end
-    if syncedEnd > end { syncedEnd = end }
+    point.receive(upTo: end)
     if isLeading {
       note(end, at: now)
       return commit()
@@ -328,9 +324,9 @@ package struct QuorumMachine {
 
   /// The log is on disk up to `end`.
   package mutating func logSynced(to end: Int64) -> [QuorumAction] {
-    syncedEnd = max(syncedEnd, min(end, logEnd))
+    point.store(upTo: end)
     regainTrust()
-    if promise.owed != nil, trust == .trusted, syncedEnd >= disk.settlesAt ?? .max {
+    if promise.owed != nil, trust == .trusted, point.stored >= disk.settlesAt ?? .max {
       promise.owed = nil
       disk.unpersisted = true
     }
@@ -342,8 +338,7 @@ package struct QuorumMachine {
     membership = replaced ?? promise.roster ?? QuorumMembership(configuration)
     noteCounted()
     historyEpoch = position.historyEpoch
-    logEnd = position.offset
-    syncedEnd = 0
+    point.replaceLog(end: position.offset)
     isUnloaded = false
     regainTrust()
   }
@@ -373,7 +368,7 @@ package struct QuorumMachine {
     guard case .untrusted(let until?) = trust, case .following(let epoch) = role else { return }
     if plants.has(.regainsTrustEarly) { return becomeTrusted() }
     // Without the leader's marker, a long log may be another one.
-    if historyEpoch >= epoch, (configuration.acknowledgesDisk ? syncedEnd : logEnd) >= until { becomeTrusted() }
+    if historyEpoch >= epoch, (configuration.acknowledgesDisk ? point.stored : logEnd) >= until { becomeTrusted() }
   }
 
   private mutating func becomeTrusted() {

@@ -15,8 +15,6 @@ package struct BackupJournal: Sendable {
   package var status: BackupStatus = BackupStatus()
   /// The time of the leader's last stamp, and how far the log has that time.
   package var stamp: LogMark = LogMark(offset: 0, time: 0)
-  /// How far this node's present leadership has committed.
-  package var committed: Int64 = -1
   /// Changes with the role, the data and the clock. A run ends then.
   package private(set) var turn: Int = 0
   /// Changes with the data and the clock. Offsets of different eras have nothing to do with each other.
@@ -89,12 +87,12 @@ package struct BackupJournal: Sendable {
     endRun()
   }
 
-  package mutating func roleChanged(isReplica: Bool, logEnd: Int64, hasLedQuorum: Bool) {
+  /// - Parameter committed: nil unless the node has led a quorum
+  package mutating func roleChanged(isReplica: Bool, logEnd: Int64, committed: Int64?) {
     turn += 1
     hasFollowed = hasFollowed || isReplica
     stamp = LogMark(offset: logEnd, time: 0)
-    if cursor != nil, endOfTurn == nil { endOfTurn = hasLedQuorum ? committed : logEnd }
-    committed = -1
+    if cursor != nil, endOfTurn == nil { endOfTurn = min(committed ?? logEnd, logEnd) }
     // The copy moves on as the log grows, and the last segment can still end here.
     if let last = marks.last { append(last) }
   }

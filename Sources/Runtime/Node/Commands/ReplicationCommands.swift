@@ -79,14 +79,14 @@ enum ReplicationCommands {
     if call.session.gates.contains(.primaryLink) {
       // GETACK follows the writes that it asks about in the stream. It is answered after the whole batch is counted.
       if call.count >= 2, call.is(1, "GETACK") { node.stream.needsAcknowledgement = true }
-      if call.count == 6, call.is(1, "TERN-BEAT") { try Heartbeats(node)?.answer(call) }
+      if call.count == 6, call.is(1, "TERN-BEAT") { try node.answerHeartbeat(call) }
       return
     }
     if call.session.gates.contains(.loader) { return }
     if node.quorum != nil, call.count == 4, call.is(1, "TERN-DIGEST") {
       return node.checks.note(UInt64(call.text(3)), id: Int64(call.text(2)), of: node.quorum?.leadership.members[Int(call.session.id)])
     }
-    if call.count == 5, call.is(1, "TERN-BEAT"), let heartbeats = Heartbeats(node) { return try heartbeats.noteAnswer(call) }
+    if call.count == 5, call.is(1, "TERN-BEAT"), node.quorum != nil { return try node.takeHeartbeatAnswer(call) }
     let id = Int(call.session.id)
     let isOwnOption: Bool = node.quorum != nil && call.count > 1 && call[1].count > 5 && !call.session.gates.contains(.replica)
     if isOwnOption, try node.relay?.leader.take(call) == true { return }
@@ -99,7 +99,7 @@ enum ReplicationCommands {
     if speaksAsMember || isStatus && call.count > 2 && call.is(2, "TRY"), let name: [UInt8] = call.session.user?.name {
       node.users?.memberLogins.note(name, at: node.steadyTime)
     }
-    if isLease { return try node.snapshotEvents.grantLease(call) }
+    if isLease { return try node.grantBusyLease(call) }
     if isStatus { return try ClusterCommands.takeStatus(call) }
     node.replicas.add(call.session)
     if speaksAsMember { return try QuorumCommands.member(call) }

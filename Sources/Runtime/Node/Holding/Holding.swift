@@ -7,10 +7,9 @@ final class Holding: NodePart {
   private let replicas: ReplicaConnections
   let failedTransactions: FailedTransactions
   let plainReads: PlainReads
-  /// Replies that depend on log bytes after this offset are held. `.max` unless `appendfsync always` or a quorum is used.
+  /// Replies that depend on log bytes after this offset are held. It follows `CommitPoint.committed` on a leader, and the disk on a primary
+  /// with `appendfsync always`. Otherwise it is `.max`.
   @exclusivity(unchecked) var releasedOffset: Int64 = .max
-  /// The end of the latest write that was answered before its commit.
-  @exclusivity(unchecked) var unawaitedEnd: Int64 = -1
   /// The number of sessions that have `held`.
   @exclusivity(unchecked) private(set) var sessions = 0
   @exclusivity(unchecked) private(set) var queue = HoldQueue()
@@ -70,25 +69,31 @@ final class Holding: NodePart {
     }
   }
 
-  /// Holds output that depends on a part of the log that is not durable yet. Returns whether a reply waits for an entry that is still to be
-  /// written.
+  struct Outcome {
+    /// A reply waits for an entry that is still to be written.
+    var asksForBarrier: Bool = false
+    /// A write is answered before its commit.
+    var hasUnawaitedWrite: Bool = false
+  }
+
+  /// Holds output that depends on a part of the log that is not durable yet.
   func holdOutput(
     _ inputs: UnsafeMutableBufferPointer<Engine.Input>?, written: Int64, lacksLease: Bool, skipsReads: Bool, _ clock: Int64
-  ) -> Bool {
+  ) -> Outcome {
     let isPending = written > releasedOffset
     // Without a lease there may be another leader. A commit of something written after the read proves that there was none. Earlier writes
     // do not prove it: after a suspension, a leader may receive acknowledgements that are older than its successor.
     let offset = lacksLease ? engine.log.endOffset + 1 : written
-    var asksForBarrier = false
+    var outcome = Outcome()
     for i in 0..<(inputs?.count ?? 0) {
       guard let session = inputs?[i].session else { break }
-      if session.isAsynchronous, session.mayHaveWritten { noteUnawaited(by: session, upTo: written) }
+      if session.isAsynchronous, session.mayHaveWritten { noteUnawaited(by: session, upTo: written, &outcome) }
       // After a suspension, commands may run before any gate shows that the lease is over.
       let mustWait =
         (isPending || lacksLease) && session.hasTouchedData
         && (!session.isAsynchronous || lacksLease && engine.access.mayBeOutdated(for: session))
         && !(skipsReads && session.reply.bytes.first == UInt8(ascii: "*"))
-      if hold(session, if: mustWait, offset: offset, isPush: false, clock), lacksLease { asksForBarrier = true }
+      if hold(session, if: mustWait, offset: offset, isPush: false, clock), lacksLease { outcome.asksForBarrier = true }
       if !session.gates.contains(.blocked) { session.forgetCommands() }
     }
     if isPending || lacksLease || sessions > 0 {
@@ -96,19 +101,21 @@ final class Holding: NodePart {
         // Output without a request: the end of a wait (BLPOP, KEYS), a message, or an invalidation.
         let wasWaiting = session.hasTouchedData
         // `CommitCommand` knows whether the call of another instance has written.
-        if session.isAsynchronous, session.mayHaveWritten, !session.gates.contains(.program) { noteUnawaited(by: session, upTo: written) }
+        if session.isAsynchronous, session.mayHaveWritten, !session.gates.contains(.program) {
+          noteUnawaited(by: session, upTo: written, &outcome)
+        }
         let mustWait = isPending && (wasWaiting || listens(session)) || lacksLease && wasWaiting
         let isHeld = hold(
           session, if: mustWait && !session.isAsynchronous, offset: wasWaiting ? offset : written, isPush: !wasWaiting, clock)
-        if isHeld, lacksLease, wasWaiting { asksForBarrier = true }
+        if isHeld, lacksLease, wasWaiting { outcome.asksForBarrier = true }
         if wasWaiting, !session.gates.contains(.blocked) { session.forgetCommands() }
       }
     }
-    return asksForBarrier
+    return outcome
   }
 
-  private func noteUnawaited(by session: Session, upTo offset: Int64) {
-    unawaitedEnd = offset
+  private func noteUnawaited(by session: Session, upTo offset: Int64, _ outcome: inout Outcome) {
+    outcome.hasUnawaitedWrite = true
     if let epoch: UInt64 = engine.deferring.leadingEpoch { session.deferral?.ties.noteUnawaitedWrite(epoch: epoch, offset: offset) }
   }
 

@@ -30,11 +30,13 @@ extension NodeCore {
     if backup.isOn, leads { stampLog() }
     let clock = steadyTime
     let skipsReads: Bool = quorum?.plants.has(.answersReadsAtOnce) ?? false
-    let unawaitedEnd: Int64 = holding.unawaitedEnd
-    defer { if holding.unawaitedEnd != unawaitedEnd { snapshotEvents.standingChanged() } }
     // A new leader's `releasedOffset` precedes all changes until its marker is committed.
     if let inputs, leads, dataEnd > holding.releasedOffset, !lacksLease(clock) { holding.exemptReads(inputs, program.snapshots.changes) }
-    if holding.holdOutput(inputs, written: dataEnd, lacksLease: lacksLease(clock), skipsReads: skipsReads, clock) { askForBarrier(clock) }
+    let written: Int64 = dataEnd
+    let outcome: Holding.Outcome = holding.holdOutput(
+      inputs, written: written, lacksLease: lacksLease(clock), skipsReads: skipsReads, clock)
+    if outcome.asksForBarrier { askForBarrier(clock) }
+    if outcome.hasUnawaitedWrite { noteUnawaitedWrite(upTo: written) }
   }
 
   /// A follower may have applied writes that the leader has not committed yet. Messages that they caused wait for the commit.
@@ -43,16 +45,15 @@ extension NodeCore {
     engine.tracking.sendBroadcasts()
     guard !engine.sessions.touched.isEmpty || holding.sessions > 0 else { return }
     holdReads()
-    holding.holdMessages(beyond: quorum.following.knownCommit)
-    holding.release(upTo: quorum.following.knownCommit)
-    relay?.follower.held.release(upTo: quorum.following.knownCommit)
+    holding.holdMessages(beyond: quorum.point.committed)
+    holding.release(upTo: quorum.point.committed)
+    relay?.follower.held.release(upTo: quorum.point.committed)
   }
 
   /// The log up to `offset` is durable.
   func release(upTo offset: Int64) {
     holding.releasedOffset = offset
-    snapshotEvents.standingChanged()
-    if backup.isOn, leads { backup.committed = max(backup.committed, offset) }
+    publishStanding()
     if quorum != nil { holding.noteCommittedCounts(dataEnd: leads ? dataEnd : nil) }
     if program.feeds.isUsed { program.feeds.wakeAll() }
     if !program.positions.wakes.isEmpty { program.positions.wakeAll() }
@@ -90,7 +91,7 @@ extension NodeCore {
 
   func fileIsWritten(for session: Session) {
     let followsCommit: Bool = offersQuorum && !leads && relay?.follower.held.isEmpty == false
-    holding.fileIsWritten(for: session, durable: followsCommit ? quorum?.following.knownCommit ?? -1 : holding.releasedOffset)
+    holding.fileIsWritten(for: session, durable: followsCommit ? quorum?.point.committed ?? -1 : holding.releasedOffset)
   }
 
   /// With `appendfsync always`, acknowledged writes are on disk. While the disk fails, writes are refused at once, so replies are not held.
@@ -104,10 +105,8 @@ extension NodeCore {
     guard let quorum else { return }
     noteSynced()
     if leads {
-      release(upTo: quorum.committed ?? -1)
+      release(upTo: quorum.point.committed)
     } else {
-      // Only leaders hold replies, and those of an earlier leadership have failed.
-      holding.releasedOffset = .max
       if isMixed { relay?.follower.failReads() }
       if quorum.configuration.acknowledgesDisk { acknowledgeFile() }
     }

@@ -48,7 +48,7 @@ extension NodeCore {
   private func afterUnawaitedEvent() {
     let start: Int64 = downstream.logEnd
     afterEvent()
-    if engine.log.endOffset != start { snapshotEvents.noteUnawaitedWrite() }
+    if engine.log.endOffset != start { noteUnawaitedWrite() }
   }
 
   package func rollBackTransaction() {
@@ -65,7 +65,7 @@ extension NodeCore {
         return CommandError("MISCONF The disk takes less than is written: \(lag) bytes wait for the append only file")
       }
     }
-    if quorum != nil || SnapshotSource(engine).recordsChanges { snapshotEvents.willRunCommands() }
+    if quorum != nil || SnapshotSource(engine).recordsChanges { willRunCommands() }
     guard let refusal = engine.hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory) else { return nil }
     return quorum?.explain(refusal) ?? refusal
   }

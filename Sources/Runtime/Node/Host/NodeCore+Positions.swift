@@ -81,8 +81,7 @@ extension NodeCore {
   /// The end of what feeds may deliver. With a quorum, this is the last change that no failover can undo. A follower uses the commit offset
   /// that its leader last reported.
   private var tellableEnd: Int64 {
-    guard let quorum, !isMixed, !leads else { return min(engine.log.endOffset, holding.releasedOffset) }
-    return min(engine.log.endOffset, quorum.following.knownCommit)
+    min(engine.log.endOffset, isMixed ? .max : quorum?.point.committed ?? holding.releasedOffset)
   }
 
   /// Whether no failover can undo the data at `position`, which this node once had. Returns nil if one has replaced them.
@@ -107,7 +106,7 @@ extension NodeCore {
   /// - Parameter stamps: no unit is open, so new messages have their place in the log
   package func deliverMessages(stamps: Bool = true) {
     if stamps { program.subscriptions.stamp(dataEnd) }
-    let committed: Int64? = leads ? quorum?.machine?.committed ?? -1 : offersQuorum ? relay?.follower.committed : nil
+    let committed: Int64? = offersQuorum ? quorum?.point.confirmed : nil
     program.subscriptions.release(upTo: committed ?? holding.releasedOffset)
     relay?.follower.awaitedOffset = offersQuorum && !leads ? program.subscriptions.awaitedOffset : nil
   }

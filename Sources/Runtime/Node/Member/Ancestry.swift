@@ -8,22 +8,22 @@ struct Ancestry {
   private(set) var lineage: Lineage?
   /// The replication ids of its epochs, as far as they are known.
   var replids: [UInt64: ReplicationID] = [:]
-  /// The data are known to be committed up to here.
-  var committed: Int64 = -1
+  /// `CommitPoint.settled`, as the file had it.
+  let savedCommit: Int64
   /// The lineage of the leader that has last welcomed this member.
   var leader: Lineage?
   /// Why this member does not follow its leader.
   var alarm: String?
 
   /// For an RDB file.
-  var text: String? {
-    lineage.map { "\($0.text) \(committed)" + replids.sorted { $0.key < $1.key }.map { " \($0.key)=\($0.value)" }.joined() }
+  func text(settled: Int64) -> String? {
+    lineage.map { "\($0.text) \(settled)" + replids.sorted { $0.key < $1.key }.map { " \($0.key)=\($0.value)" }.joined() }
   }
 
   init(text: String = "") {
     let words: [Substring] = text.split(separator: " ")
     lineage = words.first.flatMap { Lineage($0) }
-    committed = words.dropFirst().first.flatMap { Int64($0) } ?? -1
+    savedCommit = words.dropFirst().first.flatMap { Int64($0) } ?? -1
     for parts in words.dropFirst(2).map({ $0.split(separator: "=") }) where parts.count == 2 {
       if let epoch = UInt64(parts[0]) { replids[epoch] = ReplicationID(parts[1].utf8) }
     }
@@ -41,9 +41,9 @@ struct Ancestry {
   }
 
   /// Where the data can be continued by `leader`. Nothing is cut that is known to be committed.
-  func fork(ofDataUpTo end: QuorumPosition) -> QuorumPosition? {
+  func fork(ofDataUpTo end: QuorumPosition, settled: Int64) -> QuorumPosition? {
     guard let leader, let fork: QuorumPosition = lineage?.fork(ofDataUpTo: end, from: leader) else { return nil }
-    return fork.offset >= max(committed, 0) && replids[fork.historyEpoch] != nil ? fork : nil
+    return fork.offset >= max(settled, 0) && replids[fork.historyEpoch] != nil ? fork : nil
   }
 
   mutating func removeEpochs(after epoch: UInt64) {
@@ -54,10 +54,18 @@ struct Ancestry {
 
 /// Rule 12: a member never gives up what may be the only copy of a write.
 extension QuorumNode {
+  var ancestryText: String? { ancestry.text(settled: point.settled) }
+
+  /// The data were replaced by others, with this origin.
+  func adopt(_ new: Ancestry) {
+    ancestry = new
+    point.adopt(settled: new.savedCommit)
+  }
+
   /// Why following a leader with this lineage would destroy committed writes; nil if it would not.
   func objection(toLeaderWith lineage: Lineage?) -> String? {
     ancestry.leader = lineage
-    let known: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: ancestry.committed)
+    let known: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: point.settled)
     var reason: String?
     if let lineage, known.historyEpoch > 0, known.offset >= 0 {
       if lineage.isForeign(to: ancestry.lineage?.cluster, historyEpoch: known.historyEpoch) {

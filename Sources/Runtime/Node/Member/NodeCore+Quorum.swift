@@ -89,7 +89,7 @@ extension NodeCore {
     for action in actions { perform(action) }
     let leaseEnd: Int64 = quorum.leadership.leaseEnd
     quorum.refreshLease()
-    if quorum.leadership.leaseEnd != leaseEnd { snapshotEvents.standingChanged() }
+    if quorum.leadership.leaseEnd != leaseEnd { publishStanding() }
   }
 
   private func perform(_ action: QuorumAction) {
@@ -118,10 +118,8 @@ extension NodeCore {
       if isMixed { becomeIdle() }
       replicate(host, port, isElected: true, requestedBy: nil, now: now)
       nameSuccessor(.init(host: host, port: port))
-    case .release(let offset):
-      quorum.ancestry.committed = max(quorum.ancestry.committed, offset)
-      release(upTo: offset)
-    case .sendHeartbeats: if coordination?.isDraining != true { Heartbeats(self)?.send() }
+    case .release(let offset): release(upTo: offset)
+    case .sendHeartbeats: if coordination?.isDraining != true { sendHeartbeats() }
     case .answer(let request, let partial):
       let answer: FenceAnswer = quorum.completed(partial)
       switch quorum.requests.close(request) {
@@ -194,7 +192,6 @@ extension NodeCore {
   func quorumDataReplaced(_ historyEpoch: UInt64, _ membership: QuorumMembership?) {
     guard let quorum else { return }
     quorum.following.awaitsDisk = true
-    quorum.following.knownCommit = -1
     relay?.dataReplaced(hasFollowed: quorum.historyEpoch > 0 && !isMixed)
     quorum.markers = EpochMarkers()
     users?.logWasReplaced()

@@ -150,9 +150,7 @@ extension NodeCore {
     guard let quorum else { return }
     if channel.elementsEqual(QuorumNode.beatChannel.utf8) {
       guard let committed = Decimal.parse(message) else { return }
-      if session.gates.contains(.primaryLink) { quorum.following.note(committed: committed) }
-      quorum.ancestry.committed = max(quorum.ancestry.committed, committed)
-      return
+      return session.gates.contains(.primaryLink) ? quorum.takeReport(committed: committed) : quorum.point.settle(upTo: committed)
     }
     if channel.elementsEqual(Relay.writerChannel.utf8) { return relay?.follower.noteWriter(message) ?? () }
     if channel.elementsEqual(UserChange.channel.utf8) { return users?.noteEntry(message, from: session) ?? () }
@@ -217,7 +215,7 @@ extension NodeCore {
   func discardOwnData() -> Bool {
     guard let quorum, quorum.ancestry.alarm != nil else { return false }
     log(.warning, "TERN DISCARD: this member's data will be replaced by its leader's")
-    quorum.ancestry = Ancestry()
+    quorum.adopt(Ancestry())
     stepQuorum { $0.leaveHistory("its data were discarded") }
     return true
   }

@@ -37,6 +37,7 @@ extension QuorumNode {
       position: .init(historyEpoch: loaded.epoch, offset: engine.log.endOffset), membership: loaded.membership,
       plants: plants)
     self.machine = machine
+    point.adopt(settled: loaded.point.settled)
     let doubt: String = stored == nil ? "this node is new" : "this node has not caught up yet, or may have lost acknowledged writes"
     let trust: String = machine.isTrusted ? "trusted" : "not trusted: \(doubt)"
     let members: QuorumMembership = machine.membership
@@ -54,7 +55,7 @@ extension QuorumNode {
     switch name {
     case "tern-history-epoch": loaded.epoch = UInt64(text) ?? loaded.epoch
     case "tern-members": loaded.membership = QuorumMembership(text: text)
-    case "tern-lineage": ancestry = Ancestry(text: text)
+    case "tern-lineage": adopt(Ancestry(text: text))
     default: break
     }
   }
@@ -80,12 +81,9 @@ extension QuorumNode {
   func appendBeat() {
     let start = engine.log.endOffset
     invariant(machine?.logEnd == start, "the machine knows the end of its leader's log")
-    let committed = machine?.committed ?? -1
-    ancestry.committed = max(ancestry.committed, committed)
-    engine.log.append(RESPCommand.encode("PUBLISH", Self.beatChannel, "\(committed)"))
+    engine.log.append(RESPCommand.encode("PUBLISH", Self.beatChannel, "\(point.takeBeat())"))
     leadership.beats =
       (leadership.beats.upperBound == start ? leadership.beats.lowerBound : start)..<engine.log.endOffset
-    leadership.loggedCommit = committed
     leadership.needsBarrier = false
   }
 
@@ -116,7 +114,7 @@ extension QuorumNode {
   ///
   /// - Parameter arriving: the size of the incomplete command or transaction in the stream
   func noteBacklog(arriving: Int) -> Bool {
-    let logged: Int64 = ancestry.committed < 0 ? 0 : engine.log.endOffset - ancestry.committed
+    let logged: Int64 = point.settled < 0 ? 0 : engine.log.endOffset - point.settled
     return busyTime.note(uncommittedBytes: logged + Int64(arriving), now: steadyTime)
   }
 
@@ -152,7 +150,7 @@ extension QuorumNode {
     guard count > 0, let machine else { return }
     let text =
       "\(count) replies were not acknowledged by \(machine.membership.copies) of \(machine.membership.names.count) members within "
-      + "\(configuration.timeoutMilliseconds) ms: the log ends at \(machine.logEnd), committed up to \(max(ancestry.committed, 0)), "
+      + "\(configuration.timeoutMilliseconds) ms: the log ends at \(machine.logEnd), committed up to \(max(point.settled, 0)), "
       + "the others have \(machine.progressText)"
     refusals.latest = text
     refusals.unacknowledgedReplies += count
@@ -162,6 +160,12 @@ extension QuorumNode {
   }
 
   // MARK: follower
+
+  /// The stream has named the leader's commit offset.
+  func takeReport(committed: Int64, leaseEnd: Int64? = nil) {
+    following.note(committed: committed, after: point.committed, leaseEnd: leaseEnd)
+    point.takeReport(committed)
+  }
 
   func introduce(on link: Int) {
     guard let machine else { return }
@@ -221,7 +225,7 @@ extension QuorumNode {
     answer.keys = Int64(keyCount + engine.definitionCount + userCount)
     answer.cluster = answer.position.historyEpoch > 0 ? ancestry.lineage?.cluster : nil
     // Commits of a single node before it got its peers do not count.
-    answer.knowsCommit = answer.cluster != nil && ancestry.committed > ancestry.lineage?.firstOffset ?? .max
+    answer.knowsCommit = answer.cluster != nil && point.settled > ancestry.lineage?.firstOffset ?? .max
     return answer
   }
 

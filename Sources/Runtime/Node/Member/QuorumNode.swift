@@ -7,7 +7,7 @@ package final class QuorumNode: NodePart {
   /// From the start; only the timeout can change later.
   package internal(set) var configuration: QuorumConfiguration
   /// nil until the data are loaded.
-  package internal(set) var machine: QuorumMachine?
+  @exclusivity(unchecked) package internal(set) var machine: QuorumMachine?
   /// This start is recorded on disk. Before that, the member does not participate.
   package internal(set) var isReady = false
   @exclusivity(unchecked) var relay: Relay?
@@ -34,6 +34,7 @@ package final class QuorumNode: NodePart {
     var isPositionKnown = false
     /// How far the files once went.
     var sealed: QuorumPosition?
+    var point: CommitPoint = CommitPoint()
   }
 
   package internal(set) var refusals = Refusals()
@@ -55,6 +56,11 @@ package final class QuorumNode: NodePart {
   }
   var hasStarted: Bool { machine?.inPlace { _ in true } ?? false }
   var isIsolated: Bool { leadership.isolation.refusesWrites }
+  /// The machine takes it over when the data are loaded.
+  package internal(set) var point: CommitPoint {
+    get { machine?.inPlace { $0.point } ?? loaded.point }
+    set { if hasStarted { machine?.point = newValue } else { loaded.point = newValue } }
+  }
   /// `QuorumMachine.committed`
   var committed: Int64? { machine?.inPlace { $0.committed } }
   package var isUnloaded: Bool { machine?.isUnloaded ?? false }
@@ -83,8 +89,6 @@ struct Leadership {
   var members: [Int: MemberName] = [:]
   /// The part at the end of the log that only has the leader's own beats, which no reply depends on.
   var beats: Range<Int64> = -1 ..< -1
-  /// The commit offset in the latest beat.
-  var loggedCommit: Int64 = -1
   /// As of the last acknowledgement.
   var leaseEnd: Int64 = .min
   /// The time of the latest beat for reads without a lease. One per millisecond is enough.
@@ -95,8 +99,6 @@ struct Leadership {
 
 /// The state of a follower around the machine.
 struct Following {
-  /// The leader's latest reported commit offset.
-  var knownCommit: Int64 = -1
   var pressure: SavePressure.State = SavePressure.State()
   var lastAcknowledgement: (offset: Int64, at: Int64) = (-1, .min)
   /// The latest FACK.
@@ -111,9 +113,8 @@ struct Following {
   private var leaseEnd: Int64 = -1
 
   /// - Parameter new: only heartbeats have it
-  mutating func note(committed: Int64, leaseEnd new: Int64? = nil) {
-    if committed > knownCommit || committed >= 0 && new ?? leaseEnd != leaseEnd { progress += 1 }
-    knownCommit = committed
+  mutating func note(committed: Int64, after known: Int64, leaseEnd new: Int64?) {
+    if committed > known || committed >= 0 && new ?? leaseEnd != leaseEnd { progress += 1 }
     leaseEnd = new ?? leaseEnd
   }
 }

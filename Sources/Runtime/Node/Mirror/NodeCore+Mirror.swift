@@ -41,7 +41,7 @@ extension NodeCore {
     }
     engine.commitHostTransaction()
     engine.relocate(to: relocation)
-    snapshotEvents.standingChanged()
+    publishStanding()
     if relocation != nil { program.onSwitch?(engine) }
     engine.endPause(.handover)
     afterEvent()

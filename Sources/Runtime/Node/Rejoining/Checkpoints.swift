@@ -61,7 +61,7 @@ final class Checkpoints {
       hasCheckpoint: !kept.isEmpty)
     guard quorum.ancestry.lineage != nil, node.configuration.hasFellowMembers, !node.isMixed, node.loading == nil, !node.isReceivingSync
     else { return removeAll(engine) }
-    while shouldDropOldest(node, committed: quorum.ancestry.committed) { engine.release(kept.removeFirst().point.snapshot) }
+    while shouldDropOldest(node, committed: quorum.point.settled) { engine.release(kept.removeFirst().point.snapshot) }
     guard pace.isAffordable, pace.isDue || kept.last.map({ source.delaysCompaction($0.point.snapshot) }) != false else { return }
     // A snapshot of the same data still holds the memory that was freed after it was taken.
     guard kept.count < 2, start != end || engine.retiredBytes > 0 else { return }

@@ -38,7 +38,9 @@ package struct Rejoining {
   private var position: QuorumPosition { QuorumPosition(historyEpoch: quorum.historyEpoch, offset: engine.log.endOffset) }
 
   /// The end of what this member shares with the leader that has welcomed it; nil if the markers do not tell.
-  package var fork: QuorumPosition? { node.syncs.divergence == nil ? quorum.ancestry.fork(ofDataUpTo: position) : nil }
+  package var fork: QuorumPosition? {
+    node.syncs.divergence == nil ? quorum.ancestry.fork(ofDataUpTo: position, settled: quorum.point.settled) : nil
+  }
 
   /// No file may be written from memory now.
   package var lacksData: Bool { quorum.isUnloaded || node.hasMadeRoom }
@@ -55,7 +57,7 @@ package struct Rejoining {
   /// Whether a rewrite's base at this offset may replace the present files. A log cannot be cut within its base.
   package func verdict(onBaseAt offset: Int64) -> BaseVerdict {
     guard node.offersQuorum, quorum.ancestry.lineage != nil, node.aof.isCurrent,
-      offset > max(quorum.ancestry.committed, quorum.machine?.committed ?? -1)
+      offset > quorum.point.settled
     else { return .install }
     guard lacksQuorum else { return .awaitCommit }
     return .discard(

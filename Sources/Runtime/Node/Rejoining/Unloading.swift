@@ -65,7 +65,7 @@ struct Unloading {
     node.updateGates()
     if canCancelSave { node.persistence.supersedeSave() }
     node.syncs.rejoining.checkpoints.removeAll(node.engine)
-    node.snapshotEvents.tick()
+    node.renewSnapshot()
     node.engine.install(node.engine.stageKeyspace())
     node.keepFunctions([])
   }

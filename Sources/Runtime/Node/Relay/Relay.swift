@@ -84,7 +84,7 @@ package final class Relay: NodePart {
   private(set) var isSettling: Bool = false
   /// The follower gives up a link after this many silent ticks, and the leader after three quarters of them.
   private var silentTicksMax: Int = 0
-  /// `Heartbeats.progress` at the last tick, and the number of ticks since it has changed.
+  /// `NodeCore.quorumProgress` at the last tick, and the number of ticks since it has changed.
   private var progress: (value: Int64, stillTicks: Int) = (-1, 0)
 
   init(_ node: NodeCore) {
@@ -137,7 +137,7 @@ package final class Relay: NodePart {
   }
 
   /// - Parameters:
-  ///   - value: `Heartbeats.progress`
+  ///   - value: `NodeCore.quorumProgress`
   ///   - roundTrip: to the other members, in milliseconds
   func tick(progress value: Int64?, awaitsLargeWrite: Bool, roundTrip: Int64) {
     let delayTicks: Int = Int(2 * roundTrip / Self.tickMilliseconds)

@@ -21,7 +21,7 @@ protocol FollowerContext: AnyObject {
   /// As for TERN READY.
   var isReady: Bool { get }
   var program: EmbeddingProgram { get }
-  var snapshotEvents: SnapshotEvents { get }
+  func publishStanding()
   func includes(_ position: HistoryPosition) -> Bool
 }
 
@@ -47,10 +47,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private(set) var streams: (refused: Int?, logged: Int?)
   /// Blocked sessions for which nothing has been sent.
   var waiting: [Session] = []
-  /// Replies that have seen more of the log than `confirmed`.
+  /// Replies that have seen more of the log than `committed`.
   let held: HeldReads
-  /// The present leader has committed all data up to here.
-  private var confirmed: Int64 = -1
   /// Messages for the embedding program wait until the log is committed up to here.
   var awaitedOffset: Int64?
   var counts: (reads: Int, forwards: Int) = (0, 0)
@@ -64,7 +62,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   var current: RelayLink? { links.last.flatMap { $0.phase == .retired ? nil : $0 } }
   /// The log is known to be committed up to here.
-  var committed: Int64 { max(confirmed, member.quorum?.following.knownCommit ?? -1) }
+  var committed: Int64 { member.quorum?.point.confirmed ?? -1 }
   var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset ?? .min > committed }
   private var holdsMessages: Bool { !holding.queue.isEmpty && !member.leads && !member.isMixed }
   var isBusy: Bool {
@@ -220,9 +218,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   /// The present leader has committed its log up to `offset`.
   func confirm(upTo offset: Int64) {
-    confirmed = max(confirmed, offset)
+    member.quorum?.point.confirm(upTo: offset)
     held.release(upTo: offset)
-    member.snapshotEvents.standingChanged()
+    member.publishStanding()
   }
 
   /// Holds the replies of reads that have seen more than is known to be committed.
@@ -233,7 +231,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   /// The data were replaced, or belong to no epoch any more.
   func failReads() {
-    confirmed = -1
+    member.quorum?.point.forgetConfirmations()
     held.expire(since: .max - 1)
   }
 
@@ -294,7 +292,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     let clock: Int64 = steadyTime
     opensAt = (urgent: clock + 10, idle: clock + (link.phase == .ready ? 10 : 1000))
     link.phase = .retired
-    confirmed = -1
+    member.quorum?.point.forgetConfirmations()
     waiting += link.questions.readers + link.catchingUp.flatMap(\.readers)
     link.questions = ReadQuestions()
     link.catchingUp = []

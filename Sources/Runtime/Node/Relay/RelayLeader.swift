@@ -10,7 +10,7 @@ protocol LeaderContext: AnyObject {
   var isStopping: Bool { get }
   var diskRefusal: CommandError? { get }
   var program: EmbeddingProgram { get }
-  var snapshotEvents: SnapshotEvents { get }
+  var commitReport: [Int64]? { get }
   /// Returns false if it is refused.
   func handOver(to name: MemberName?, _ completion: @escaping (String?) -> Void) -> Bool
   /// Answers when everything that the leader has now is committed, and while no other leader can exist.
@@ -90,7 +90,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
         member.confirmPosition { [unowned self, time = member.now] position, isCommitted in
           send(isCommitted ? .position : .noPosition, position + [time], to: carrier)
         }
-      case .committed: send(.committed, member.snapshotEvents.commitReport.map { $0 + [member.now, member.dataEnd] } ?? [], to: carrier)
+      case .committed: send(.committed, member.commitReport.map { $0 + [member.now, member.dataEnd] } ?? [], to: carrier)
       case .end(let client):
         requests.removeAll { if case .run(let run) = $0.request { run.client == client && $0.carrier === carrier } else { false } }
         carrier.users[client] = nil

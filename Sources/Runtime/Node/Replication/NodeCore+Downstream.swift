@@ -98,7 +98,7 @@ extension NodeCore {
       isAOFBase: isAOFBase, checksum: configuration.rdbchecksum, compression: configuration.rdbcompression.compressesStrings,
       excludesData: excludesData,
       functions: functions, modules: modules.all, access: KeyAccessForm(configuration), historyEpoch: quorum?.historyEpoch ?? 0,
-      membership: quorum?.membershipText, ancestry: quorum?.ancestry.text, users: users?.snapshot)
+      membership: quorum?.membershipText, ancestry: quorum?.ancestryText, users: users?.snapshot)
   }
 
   private func release(_ snapshot: Snapshot?) { if let snapshot { engine.release(snapshot) } }
@@ -167,7 +167,7 @@ extension NodeCore {
   /// Returns at most `limit` bytes of the log for a replica, or a heartbeat, and the offset after them; nil if there are none.
   package func takeStream(for session: Session, limit: Int) -> (bytes: [UInt8], upTo: Int64)? {
     guard let range = downstream.takeRange(for: Int(session.id), bytesMax: limit) else {
-      return Heartbeats(self)?.take(for: Int(session.id))
+      return takeHeartbeat(for: Int(session.id))
     }
     guard var bytes = engine.log.bytes(from: range.lowerBound, limit: Int(range.upperBound - range.lowerBound)) else {
       // The log keeps everything that replicas need. If bytes are missing nevertheless, the replica must not get a stream with a gap.
@@ -191,7 +191,7 @@ extension NodeCore {
   package func nextStream(for session: Session, limit: Int) -> StreamPart? {
     let id = Int(session.id)
     guard let position = inPlace(&downstream, { $0.nextPosition(for: id) }) else {
-      return Heartbeats(self)?.take(for: id).map { .bytes($0.bytes, upTo: $0.upTo, isCompressed: downstream.isCompressed(id)) }
+      return takeHeartbeat(for: id).map { .bytes($0.bytes, upTo: $0.upTo, isCompressed: downstream.isCompressed(id)) }
     }
     if position < engine.log.startOffset, let onDisk = downstream.onDisk, onDisk.start <= position { return .disk(from: position) }
     let isCompressed = inPlace(&downstream) { $0.isCompressed(id) }

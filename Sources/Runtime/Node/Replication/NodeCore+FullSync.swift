@@ -64,7 +64,7 @@ extension NodeCore {
     program.logWasReplaced()
     downstream.activateBacklog(now: steadyTime)
     dataReplaced()
-    quorum?.ancestry = isMixed ? Ancestry() : load.ancestry
+    quorum?.adopt(isMixed ? Ancestry() : load.ancestry)
     quorumDataReplaced(load.historyEpoch, load.membership)
     openStream()
     stream.begin()

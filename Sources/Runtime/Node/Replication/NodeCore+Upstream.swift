@@ -213,7 +213,7 @@ extension NodeCore {
     }
     if exchange(&stream.hasHeartbeats, with: false) {
       stream.unlogged.append(contentsOf: bytes[..<whole])
-      exchange(&stream.unlogged, with: []).withUnsafeBytes { Heartbeats(self)?.log($0) }
+      exchange(&stream.unlogged, with: []).withUnsafeBytes { logWithoutHeartbeats($0) }
     } else {
       if !stream.unlogged.isEmpty { engine.log.append(exchange(&stream.unlogged, with: [])) }
       engine.log.append(UnsafeRawBufferPointer(rebasing: bytes[..<whole]))

@@ -86,8 +86,6 @@ extension NodeCore {
     quorum.refusals.clear()
     quorum.leadership = Leadership()
     users?.electedAt = steadyTime
-    // Replies wait until a quorum has the marker.
-    holding.releasedOffset = -1
     appendMarker(epoch)
     stepQuorum { $0.markerAppended(end: engine.log.endOffset, now: steadyTime) }
     updateGates()
@@ -188,7 +186,7 @@ extension NodeCore {
     let wasPrimary = !isReplica
     let database = engine.effects.selectedDatabase
     quorum.leadership = Leadership()
-    quorum.following.knownCommit = -1
+    quorum.point.endTerm(quorum.plants)
     perform(upstream.stopFollowing(now: steadyTime))
     configuration.replicaof = ReplicationSource()
     perform(downstream.disconnectAll(now: steadyTime))
@@ -215,7 +213,6 @@ extension NodeCore {
     nameOwnHistory()
     takeWrites(as: .mixed(reason: reason, isReplica: false))
     appendMarker(0)
-    holding.releasedOffset = .max
     updateGates()
     updateHolding()
   }

@@ -52,7 +52,7 @@ extension NodeCore {
   /// Restored data belong to no history and to no cluster.
   package func forgetRestoredOrigin() {
     quorum?.loaded = QuorumNode.Loaded()
-    quorum?.ancestry = Ancestry()
+    quorum?.adopt(Ancestry())
     backup.forgetMarks()
     if persistence.loaded.position.take() != nil { renewHistory() }
     // So that the first files say which part of the backup they have.
