@@ -70,6 +70,8 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case showsUncommitted
   /// A forwarded write without a reply is sent again.
   case repeatsForwarded
+  /// After a failed full sync, a member that has freed its data takes its empty memory for them.
+  case forgetsFreedData
   /// The strict probe passes while an instance waits for others.
   case isReadyWhileWaiting
   /// A leader's signs of life do not count.

@@ -41,7 +41,7 @@ extension NodeCore {
     // Scripts search for Redis's wording.
     if wasOn, !new.appendonly, aof.isRewriting { log(.notice, "Killing running AOF rewrite child: the append only file is switched off") }
     // It was switched off a moment ago, and its thread has not seen that yet. New files will follow.
-    if new.appendonly, !wasOn, aof.phase != .off { aof.outdate() }
+    if new.appendonly, !wasOn, aof.phase != .off { giveUpAOF() }
     if new.appendonly != wasOn { effects.append(new.appendonly ? .startAOF : .stopAOF) }
     if changed.contains("repl-compression") {
       perform(downstream.renegotiateCompression(now: steadyTime))
@@ -89,7 +89,7 @@ extension NodeCore {
     relay?.follower.updateDeferralRules()
     set(.noLease, offersQuorum && lacksLease(steadyTime - (quorum?.grace(at: steadyTime) ?? 0)))
     set(.emptyStart, safeStart.reason != nil && !isReplica && configuration.ternSafeStart || safeStart.reclaim != nil)
-    if hasMadeRoom { set(.loading, isReceivingSync || quorum?.isUnloaded == true) }
+    if hasMadeRoom { set(.loading, data.answersLoading) }
     // Without data there is nothing stale to serve. While new data arrive, clients get LOADING.
     let servesStale = hasMadeRoom ? isReceivingSync : configuration.replicaServeStaleData
     set(.stale, isReplica && !servesStale && !upstream.isConnected && !gates.contains(.notLeader))

@@ -97,7 +97,8 @@ extension NodeCore {
       rewriteAOFIfDue()
       advanceChecks()
     }
-    Rejoining(self)?.tick()
+    advanceRejoining()
+    if let quorum { syncs.rejoining.checkpoints.tick(self, quorum) }
     users?.tick()
     trimLog()
     reviewSafeStart()
@@ -107,5 +108,6 @@ extension NodeCore {
     if quorum != nil { housekeeping.limitWrites(to: process.memory) }
     housekeeping.measure(process, configuration, now: now)
     loadHostLibrariesIfLeading()
+    checkDataInvariants()
   }
 }

@@ -55,10 +55,7 @@ package final class NodeCore {
   var mirrorSession: Session?
   // Files and snapshots.
   package let persistence: PersistenceState
-  package internal(set) var loading: LoadingState? {
-    get { persistence.loading }
-    set { persistence.loading = newValue }
-  }
+  @exclusivity(unchecked) var data: DataState<StagedLoad> = .complete(.matching) { didSet { updateLoadingGate() } }
   package internal(set) var aof = AOFState()
   let checks: Checks
   @exclusivity(unchecked) package var backup: BackupJournal = BackupJournal()

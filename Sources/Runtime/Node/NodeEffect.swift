@@ -34,7 +34,7 @@ package enum NodeEffect {
   case stopAOF
   /// Rewrite the AOF. Its thread takes the snapshot with `beginAOFRewrite`, and calls `aofRewriteFinished` at the end.
   case rewriteAOF
-  /// Load the AOF up to this offset without changing it, then call `Rejoining.reloaded`.
+  /// Load the AOF up to this offset without changing it, then call `reloaded`.
   case reloadLog(upTo: Int64)
   /// `appendfsync` or a similar setting has changed.
   case aofSettingsChanged

@@ -48,7 +48,7 @@ final class SimulatedLog {
       if let id = scan.replicationID {
         core.adoptLoggedHistory(epoch: scan.historyEpoch, id: id, start: scan.start, offset: scan.offset, streamDatabase: database)
         store.index?.adopt(scan.increments)
-        LoadedCheckpoints(core)?.adopt(scan, log: store.index?.readToEnd(from: scan.marks.first ?? scan.offset) ?? [])
+        core.adoptLoadedCheckpoints(scan, log: store.index?.readToEnd(from: scan.marks.first ?? scan.offset) ?? [])
       }
       core.finishLoading(now: now)
       store.historyEpoch = AOFLogScan.epoch(in: core.logID)
@@ -81,9 +81,9 @@ final class SimulatedLog {
     while core.engine.reclaim(steps: 10_000) {}
     do {
       let (scan, database): (AOFLogScan, Int) = try replay(core, upTo: end, now)
-      Rejoining(core)?.reloaded(upTo: scan.offset, database: database, failure: nil, now: now)
+      core.reloaded(upTo: scan.offset, database: database, failure: nil, now: now)
     } catch {
-      Rejoining(core)?.reloaded(upTo: 0, database: 0, failure: "\(error)", now: now)
+      core.reloaded(upTo: 0, database: 0, failure: "\(error)", now: now)
     }
   }
 
@@ -123,8 +123,7 @@ final class SimulatedLog {
       core.engine.discard(keys)
       core.closeLoader(session)
     }
-    let checkpoints: LoadedCheckpoints? = LoadedCheckpoints(core)
-    let scan: AOFLogScan = try scan(&replay, checkpoints?.scan(for: plan) ?? AOFLogScan(), upTo: limit) { event, position, mark in
+    let scan: AOFLogScan = try scan(&replay, core.checkpointScan(for: plan), upTo: limit) { event, position, mark in
       func execute(_ arguments: [[UInt8]]) throws {
         if let reason = core.load(arguments, session) { throw AOFError(.malformed, file: position.file, offset: position.offset, reason) }
       }
@@ -141,7 +140,7 @@ final class SimulatedLog {
       case .transaction(let commands): for arguments in commands { try execute(arguments) }
       case .rdb, .keys, .fileRead, .timestamp, .annotation, .endOfFile: break
       }
-      if let mark { checkpoints?.take(at: mark, loader: session) }
+      if let mark { core.takeLoadedCheckpoint(at: mark, loader: session) }
     }
     return (scan, session.databaseIndex)
   }
@@ -256,7 +255,7 @@ final class SimulatedLog {
   /// Starts new files from the data in memory, because the data was replaced or the files are in doubt. The old ones stay valid until the
   /// new ones are complete.
   func beginAnew(_ core: NodeCore, now: Int64) {
-    guard !truncateIfRequested(core, now), Rejoining(core)?.lacksData != true else { return }
+    guard !truncateIfRequested(core, now), !core.lacksData else { return }
     retryAt = nil
     cancelRewrite("it was restarted", core, now)
     // The call above may have scheduled the restart that happens now.
@@ -271,8 +270,9 @@ final class SimulatedLog {
   }
 
   private func truncateIfRequested(_ core: NodeCore, _ now: Int64) -> Bool {
-    guard let cut: Truncation = core.aof.truncation, (try? store.truncate(to: cut.end.offset, historyEpoch: cut.end.historyEpoch)) == true,
-      cut.finish(in: core, now: now)
+    guard let cut: Truncation = core.pendingTruncation,
+      (try? store.truncate(to: cut.end.offset, historyEpoch: cut.end.historyEpoch)) == true,
+      core.aofTruncated(cut, now: now)
     else { return false }
     owedSelect = AOFLogScan.select(cut.database)
     backlog = nil
@@ -284,7 +284,7 @@ final class SimulatedLog {
 
   /// BGREWRITEAOF or an automatic rewrite.
   func beginRewriting(_ core: NodeCore, now: Int64) {
-    if core.aof.truncation != nil { beginAnew(core, now: now) }
+    if core.pendingTruncation != nil { beginAnew(core, now: now) }
     guard rewrite == nil, restartAt == nil else { return }
     follow(core, now: now)
     guard restartAt == nil else { return }
@@ -312,7 +312,7 @@ final class SimulatedLog {
   /// The base is written, and takes its place.
   func finishRewriting(_ base: AOFRewrite, _ core: NodeCore, now: Int64) {
     guard let rewrite, rewrite.base === base else { return }
-    switch Rejoining(core)?.verdict(onBaseAt: rewrite.job.snapshot.logOffset) ?? .install {
+    switch core.verdict(onBaseAt: rewrite.job.snapshot.logOffset) {
     case .install: break
     case .awaitCommit: return
     case .discard(let reason, _): return cancelRewrite(reason, core, now)
@@ -356,7 +356,7 @@ final class SimulatedLog {
 
   /// The node ends: everything that was logged is written and synced, if the disk takes it.
   func close(_ core: NodeCore, now: Int64) {
-    if restartAt != nil || core.aof.truncation != nil { beginAnew(core, now: now) }
+    if restartAt != nil || core.pendingTruncation != nil { beginAnew(core, now: now) }
     if let rewrite { finishRewriting(rewrite.base, core, now: now) }
     retryAt = nil
     follow(core, now: now)

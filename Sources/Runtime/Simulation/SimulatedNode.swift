@@ -446,7 +446,7 @@ package final class SimulatedNode: SimulatedProcess {
     case .reloadLog(let end): later(extra: 20) { $0.log?.reload(core, upTo: end, now: $0.now) }
     case .rewriteConfiguration(let session): core.completeHostWait(session, failure: nil, now: now)
     case .listen(let relisten): core.listened(relisten, succeeded: true, now: now)
-    case .startAOF where core.aof.truncation != nil: later { if core.aof.truncation != nil { $0.rewriteLog(anew: true) } }
+    case .startAOF where core.pendingTruncation != nil: later { if core.pendingTruncation != nil { $0.rewriteLog(anew: true) } }
     case .startAOF: rewriteLog(anew: true)
     case .rewriteAOF: rewriteLog(anew: false)
     case .stopAOF, .aofSettingsChanged, .reload, .configurationChanged, .sleep, .crash, .command, .readOnSnapshot: break

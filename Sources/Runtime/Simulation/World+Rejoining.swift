@@ -33,7 +33,7 @@ extension World {
 
   /// A member sends PSYNC.
   func noteRequest(of node: SimulatedNode, _ core: NodeCore) {
-    let fork: Int64? = Rejoining(core)?.fork?.offset
+    let fork: Int64? = core.fork?.offset
     node.logWatch.fork = fork.flatMap { $0 == core.engine.log.endOffset || node.log?.canReload(upTo: $0) == true ? $0 : nil }
   }
 

@@ -29,6 +29,7 @@ extension Plant {
     case .forgetsPromise, .answersBeforeDisk, .isReadyWhileEmpty, .trustsStaleUsers: 2
     case .resumesLeadership, .skipsFence, .servesWithoutLease, .promotesRestarted, .acknowledgesUnsynced: 4
     case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease, .ignoresLostDisks: 6
+    case .forgetsFreedData: nil
     case .choosesFromMinority, .servesWithoutLeading, .cutsCommitted: 12
     case .releasesAtTimeout, .answersReadsAtOnce, .forgetsDistrust, .trustsRepaired: 25
     case .keepsHeldReplies, .choosesByOffset, .countsObservers, .countsByOldMembership, .countsLeaseFromAnswer, .trustsAmnesiac,
@@ -110,6 +111,7 @@ extension Trial {
       faults.restartDelay = 30...400
       faults.partitionPeriod = 700
       faults.healDelay = 500...2_500
+    case .forgetsFreedData: break
     case .ignoresLostDisks:
       setup.storage = .always
       faults.lostMajorityPeriod = 700

@@ -16,13 +16,6 @@ extension QuorumMachine {
     var preparedEpoch: UInt64 = 0
     /// When the log is synced up to here, this member owes nothing.
     var settlesAt: Int64?
-    var hasOnlyCopy: Bool = false
-  }
-
-  /// The data are only in the files. The member votes with their position, but cannot be promoted.
-  package var isUnloaded: Bool {
-    get { disk.hasOnlyCopy }
-    set { disk.hasOnlyCopy = newValue }
   }
 
   mutating func persist(_ then: Awaiting) -> [QuorumAction] {

@@ -188,8 +188,10 @@ package struct QuorumMachine {
   }
 
   /// `TERN PROMOTE epoch history offset boots`: the answer that won the election.
+  ///
+  /// - Parameter isLoading: the data are only in the files (rule 17)
   package mutating func promote(
-    _ epoch: UInt64, _ answered: QuorumPosition, boots: UInt64, request: QuorumRequest
+    _ epoch: UInt64, _ answered: QuorumPosition, boots: UInt64, isLoading: Bool = false, request: QuorumRequest
   ) -> [QuorumAction] {
     guard epoch == promise.epoch else { return refuse(request, "STALEEPOCH promote \(epoch): promise is \(promise.epoch)") }
     // The first reply was lost.
@@ -201,7 +203,7 @@ package struct QuorumMachine {
       return refuse(request, "ERR promote \(epoch): this node is not a member (\(membership.names.joined(separator: " ")))")
     }
     guard !disk.isPersisting, !disk.unpersisted else { return refuse(request, "ERR promote \(epoch): the promise is not on disk") }
-    guard !isUnloaded else { return refuse(request, "ERR promote \(epoch): this member is loading its data") }
+    guard !isLoading else { return refuse(request, "ERR promote \(epoch): this member is loading its data") }
     guard boots == promise.boots || plants.has(.promotesRestarted) else {
       return refuse(request, "ERR promote \(epoch): this member has restarted since it answered")
     }
@@ -344,7 +346,6 @@ package struct QuorumMachine {
     historyEpoch = position.historyEpoch
     logEnd = position.offset
     syncedEnd = 0
-    isUnloaded = false
     regainTrust()
   }
 

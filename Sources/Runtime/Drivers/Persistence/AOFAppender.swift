@@ -90,7 +90,7 @@ final class AOFAppender {
 
   /// Continues at the fork, if the node has cut its log. Returns false if new files are needed instead.
   func truncateIfRequested() -> Bool {
-    guard let cut: Truncation = core.get(nil, { $0.aof.truncation }) else { return false }
+    guard let cut: Truncation = core.get(nil, { $0.pendingTruncation }) else { return false }
     syncer.awaitSync()
     do throws(AOFError) {
       guard try files.store?.truncate(to: cut.end.offset, historyEpoch: cut.end.historyEpoch) == true else { return false }
@@ -102,7 +102,7 @@ final class AOFAppender {
     files.isUnsynced = false
     pendingSelect = AOFLogScan.select(cut.database)
     lastTimestamp = 0
-    guard core.get(false, { cut.finish(in: $0, now: core.now()) }) else { return false }
+    guard core.get(false, { $0.aofTruncated(cut, now: core.now()) }) else { return false }
     files.report()
     return true
   }

@@ -117,7 +117,7 @@ final class AOFRewriter {
     let configuration = core.get(Configuration()) { $0.configuration }
     // It was switched off again meanwhile.
     guard configuration.appendonly else { return }
-    guard core.get(true, { Rejoining($0)?.lacksData != true }) else { return files.restartLater() }
+    guard core.get(true, { !$0.lacksData }) else { return files.restartLater() }
     // Another server writes these files. The next attempt follows as with a full disk.
     guard locks(configuration) else {
       core { $0.aofStartFailed() }
@@ -266,7 +266,7 @@ final class AOFRewriter {
       self.rewrite = nil
       return rewriteOver(rewrite.job, failure, isDetached: rewrite.isDetached)
     }
-    switch core.get(nil, { Rejoining($0)?.verdict(onBaseAt: rewrite.job.snapshot.logOffset) }) ?? .install {
+    switch core.get(NodeCore.BaseVerdict.install, { $0.verdict(onBaseAt: rewrite.job.snapshot.logOffset) }) {
     case .install: changeFiles { finish(rewrite) }
     case .awaitCommit: break
     case .discard(let reason, let isUnwanted): cancelRewrite(reason, isUnwanted: isUnwanted)

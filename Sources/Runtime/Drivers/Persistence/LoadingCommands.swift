@@ -35,7 +35,7 @@ final class LoadingCommands {
     core.get(0) { node in (0..<node.engine.databaseCount).reduce(0) { $0 + node.engine.database($1).count } }
   }
 
-  func takeCheckpoint(at offset: Int64) { if let session { core { LoadedCheckpoints($0)?.take(at: offset, loader: session.session) } } }
+  func takeCheckpoint(at offset: Int64) { if let session { core { $0.takeLoadedCheckpoint(at: offset, loader: session.session) } } }
 
   func close() {
     keys?.discard()

@@ -136,7 +136,7 @@ extension PersistenceDriver {
     return { [self, store, log = scan.log, database = scan.databaseIndex] () throws(StartError) in
       if log.replicationID != nil { aof?.files.index.adopt(log.increments) }
       if let start: Int64 = log.marks.first, let bytes: [UInt8] = aof?.files.index.readToEnd(from: start) {
-        core { LoadedCheckpoints($0)?.adopt(log, log: bytes) }
+        core { $0.adoptLoadedCheckpoints(log, log: bytes) }
       }
       // The writer continues from the end of the log, and nothing can be logged while the node is loading.
       do throws(AOFError) { try aof?.adopt(store, database: log.replicationID == nil ? 0 : database) } catch { throw StartError(error) }
@@ -165,7 +165,7 @@ extension PersistenceDriver {
       log: AOFLogScan, databaseIndex: Int
     )
   {
-    var scan: AOFLogScan = core.get(nil) { other == nil ? LoadedCheckpoints($0)?.scan(for: plan) : nil } ?? AOFLogScan()
+    var scan: AOFLogScan = core.get(nil) { other == nil ? $0.checkpointScan(for: plan) : nil } ?? AOFLogScan()
     let started = FileClock.monotonicNanoseconds()
     core { $0.beginLoading(totalBytes: Int64(plan.byteCount), now: core.now()) }
     var replay = AOFReplay(other ?? fileSystem, plan, loadsTruncated: configuration.aofLoadTruncated, rdbOptions: configuration.rdbReader)

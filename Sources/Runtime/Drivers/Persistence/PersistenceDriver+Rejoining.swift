@@ -2,7 +2,7 @@ internal import TernEngine
 internal import TernFormats
 internal import TernNode
 
-/// The file work of `Rejoining`. It runs on the thread of the append-only file, so the files do not change meanwhile.
+/// The file work of a member that rejoins. It runs on the thread of the append-only file, so the files do not change meanwhile.
 extension PersistenceDriver {
   func reloadLog(upTo end: Int64, _ files: AOFFiles) {
     let configuration: Configuration = core.get(Configuration()) { $0.configuration }
@@ -20,7 +20,7 @@ extension PersistenceDriver {
       failure = error.description
     }
     guard !isCancelled.isUp else { return }
-    core { Rejoining($0)?.reloaded(upTo: loaded.log.offset, database: loaded.databaseIndex, failure: failure, now: core.now()) }
+    core { $0.reloaded(upTo: loaded.log.offset, database: loaded.databaseIndex, failure: failure, now: core.now()) }
   }
 
   /// The former data may have been larger than the files' data, and the load needs that room for its buffers.

@@ -39,13 +39,7 @@ extension PersistenceDriver {
         keys.discard()
         throw error
       }
-      let isInstalled = keys.finish { core in
-        guard core.engine.log.endOffset == job.snapshot.logOffset else { return false }
-        // Without a save before it, the file may contain anything, and the log does not reflect it.
-        if !saves || !flushes { core.dataReplaced() }
-        return true
-      }
-      if isInstalled { return }
+      if keys.finish({ $0.acceptReload(of: job, isSame: saves && flushes) }) { return }
       keys.discard()
     }
     throw ReloadFailure(reply: "ERR the primary kept changing the data during the reload")

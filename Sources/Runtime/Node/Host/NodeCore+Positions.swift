@@ -17,7 +17,7 @@ extension NodeCore {
   }
 
   /// Whether the leader's log has the name that it reports. That is the case once it has a follower, such as this node.
-  package var leaderLogs: Bool { upstream.isConnected || syncs.staged != nil }
+  package var leaderLogs: Bool { upstream.isConnected || data.sync != nil }
 
   /// Whether this node's data contain everything up to `position`. Returns false if the history is unknown here.
   package func includes(_ position: HistoryPosition) -> Bool {

@@ -105,7 +105,7 @@ extension NodeCore {
       stepQuorum { $0.fence(epoch, released: released, now: steadyTime, request: request) }
     case .promote(let epoch, let answer):
       let request: QuorumRequest = quorum.requests.open(for: .coordinator(epoch: epoch))
-      stepQuorum { $0.promote(epoch, answer.position, boots: answer.boots, request: request) }
+      stepQuorum { $0.promote(epoch, answer.position, boots: answer.boots, isLoading: data.isOnlyInFiles, request: request) }
     case .follow(let epoch, let address):
       let hasLed: Bool = coordination.hasLed || leads
       coordination.hasLed = false

@@ -138,7 +138,7 @@ extension NodeCore {
       leaveMixedCompany()
       quorum.refusals.clear()
       quorum.following.lastAcknowledgement = (-1, .min)
-      Rejoining(self)?.begin(link: link)
+      rejoin(on: link)
       updateGates()
     case .refuse(let request, let text):
       quorum.refusals.latest = text
@@ -193,7 +193,6 @@ extension NodeCore {
   /// A full sync or a cut has replaced the data.
   func quorumDataReplaced(_ historyEpoch: UInt64, _ membership: QuorumMembership?) {
     guard let quorum else { return }
-    quorum.following.awaitsDisk = true
     quorum.following.knownCommit = -1
     relay?.dataReplaced(hasFollowed: quorum.historyEpoch > 0 && !isMixed)
     quorum.markers = EpochMarkers()
@@ -207,7 +206,7 @@ extension NodeCore {
 
   /// Reports the synced offset of the append-only file, if it has the current data.
   func noteSynced() {
-    guard let quorum, configuration.appendonly, aof.isOn, aof.files != .outdated, !quorum.following.awaitsDisk else { return }
+    guard quorum != nil, configuration.appendonly, aof.isOn, aof.files != .outdated, data.files == .matching else { return }
     stepQuorum { $0.logSynced(to: aof.syncedOffset) }
   }
 

@@ -26,7 +26,7 @@ extension NodeCore {
       quorum.refusals.latest = "\(name) should lead but does not support epochs (\(reply)): it is not followed"
       return perform(upstream.turnedAway(link: link, reason: quorum.refusals.latest ?? "", now: steadyTime))
     }
-    guard !quorum.isUnloaded else { return perform(upstream.turnedAway(link: link, reason: "this member is loading", now: steadyTime)) }
+    guard !data.isOnlyInFiles else { return perform(upstream.turnedAway(link: link, reason: "this member is loading", now: steadyTime)) }
     followInMixedCompany("the primary \(name) does not support epochs (\(reply))")
     updateGates()
     perform(upstream.admitted(link: link, now: steadyTime))
@@ -83,7 +83,7 @@ extension NodeCore {
       stepQuorum { $0.fence(epoch, released: released, now: steadyTime, request: request) }
     case .promote(let epoch, let position, let boots):
       let request = quorum.requests.open(for: .session(session.id))
-      stepQuorum { $0.promote(epoch, position, boots: boots, request: request) }
+      stepQuorum { $0.promote(epoch, position, boots: boots, isLoading: data.isOnlyInFiles, request: request) }
     case .follow(let epoch, let host, let port):
       let request = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.follow(epoch, host: host, port: port, request: request) }
@@ -242,7 +242,7 @@ extension NodeCore {
     guard let quorum, let epoch = quorum.machine?.promise.epoch else { return }
     // A stand-by may be all that is left.
     if quorum.machine?.isMember == false { quorum.machine?.joinForRecovery() }
-    stepQuorum { $0.promote(epoch, answer.position, boots: answer.boots, request: 0) }
+    stepQuorum { $0.promote(epoch, answer.position, boots: answer.boots, isLoading: data.isOnlyInFiles, request: 0) }
     guard leads else { return completion("ERR this member could not be promoted; try again") }
     log(.warning, "TERN RECOVER: this member continues the cluster alone. Writes that only the others had are lost.")
     let version: QuorumMembership.Version = .init(epoch: epoch, number: answer.membership.version.number + 1)

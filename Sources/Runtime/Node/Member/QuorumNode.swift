@@ -57,7 +57,6 @@ package final class QuorumNode: NodePart {
   var isIsolated: Bool { leadership.isolation.refusesWrites }
   /// `QuorumMachine.committed`
   var committed: Int64? { machine?.inPlace { $0.committed } }
-  package var isUnloaded: Bool { machine?.isUnloaded ?? false }
   package var historyEpoch: UInt64 { machine?.historyEpoch ?? loaded.epoch }
   package func historyEpoch(at offset: Int64) -> UInt64 { markers.epoch(at: offset, newest: historyEpoch) }
 
@@ -101,8 +100,6 @@ struct Following {
   var lastAcknowledgement: (offset: Int64, at: Int64) = (-1, .min)
   /// The latest FACK.
   var lastSynced: (link: Int, offset: Int64) = (-1, -1)
-  /// The current data are not in the append-only file yet.
-  var awaitsDisk = false
   /// The leader that `notLeaderText` contains; nil before the text is created.
   var namedLeader: (leader: ServerAddress?, epoch: UInt64)?
   /// Counts the reports which show that a quorum has answered the leader since the report before.

@@ -25,7 +25,7 @@ package struct AOFState {
   }
 
   package private(set) var phase = Phase.off
-  package private(set) var files: Files = .current { didSet { rewriting.truncation = nil } }
+  package private(set) var files: Files = .current
   /// The log is needed from this offset on.
   package var cursor: Int64 = 0
   /// Some offsets after the cursor at which a transaction ends, in order. A block of the file ends at one of them.
@@ -52,7 +52,7 @@ package struct AOFState {
   /// New log entries are appended.
   var isFollowing: Bool { phase != .off && files != .outdated }
   /// The part of the log that is still to be appended.
-  var neededFrom: Int64 { isFollowing ? cursor : rewriting.truncation?.end.offset ?? .max }
+  var neededFrom: Int64 { isFollowing ? cursor : .max }
   package var lastWriteSucceeded: Bool { writeFailure == nil }
   /// The files on disk contain the log up to here; nil without files.
   var durableOffset: Int64? { isOn ? syncedOffset : nil }
@@ -161,8 +161,6 @@ package struct AOFState {
     var retiredBytes = 0
     /// The files can be loaded up to any offset from here on.
     var baseOffset: Int64 = .max
-    /// Cutting the outdated files would do instead of a rewrite.
-    var truncation: Truncation?
     /// Nobody has asked for the present rewrite.
     var isAutomatic: Bool = false
     var count: Int64 = 0
@@ -201,7 +199,6 @@ package struct AOFState {
     }
   }
 
-  package var truncation: Truncation? { rewriting.truncation }
   package var isRewriting: Bool { rewriting.isRunning }
   package var rewrites: Int64 { rewriting.count }
   package var rewriteFailures: Int { rewriting.failuresInARow }

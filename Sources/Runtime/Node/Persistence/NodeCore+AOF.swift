@@ -10,6 +10,7 @@ extension NodeCore {
     aof.opened(at: engine.log.endOffset)
     aof.currentBytes = currentBytes
     aof.baseBytes = baseBytes
+    data.filesCaughtUp()
     startLogging()
     updateHolding()
     syncedOffsetChanged()
@@ -21,6 +22,7 @@ extension NodeCore {
 
   package func aofStopped() {
     aof.stopped()
+    data.cancelTruncation()
     downstream.onDisk = nil
     stopLoggingIfUnused()
     updateGates()
@@ -110,6 +112,7 @@ extension NodeCore {
     if isFresh {
       rest.removeAll(keepingCapacity: true)
       aof.beginNewFiles()
+      data.cancelTruncation()
       startLogging()
     } else {
       _ = takeAOFBytes(into: &rest, limit: .max)
@@ -138,14 +141,14 @@ extension NodeCore {
         log(.warning, "Background AOF rewrite failed: \(failure)")
         aof.rewriting.noteFailure(now: now)
       }
-      if !canGoOn || aof.isStarting { aof.outdate() }
+      if !canGoOn || aof.isStarting { giveUpAOF() }
     } else {
       log(.notice, "Background AOF rewrite terminated with success")
       log(.notice, "Background AOF rewrite finished successfully")
       aof.rewriting.noteSuccess()
       aof.rewriting.baseOffset = job.snapshot.logOffset
       aof.rewritten(upTo: syncedOffset)
-      if aof.isOn, aof.files == .current { quorum?.following.awaitsDisk = false }
+      if aof.isOn, aof.files == .current { data.filesCaughtUp() }
     }
     updateGates()
     updateHolding()
@@ -155,9 +158,15 @@ extension NodeCore {
 
   /// The files cannot be continued, so nothing is appended until a rewrite begins new ones.
   package func aofBroke(_ reason: String) {
-    aof.outdate()
+    giveUpAOF()
     downstream.onDisk = nil
     log(.warning, "The append only file cannot be continued: \(reason). It is rewritten from the data in memory.")
+  }
+
+  /// Only a rewrite makes the files usable again.
+  func giveUpAOF() {
+    aof.outdate()
+    data.cancelTruncation()
   }
 
   /// Reports progress of the AOF's thread. While there is a `writeFailure`, writes are refused.
@@ -185,7 +194,7 @@ extension NodeCore {
       return
     }
     // A member without a quorum may have to cut its log, which it cannot do within a base.
-    guard Rejoining(self)?.lacksQuorum != true else { return }
+    guard !lacksQuorum else { return }
     guard let growth = aof.growth(above: configuration.autoAofRewriteMinSize, now: now), configuration.autoAofRewritePercentage > 0,
       growth >= configuration.autoAofRewritePercentage
     else { return }

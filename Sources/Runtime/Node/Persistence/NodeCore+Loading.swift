@@ -1,4 +1,3 @@
-internal import TernBackup
 package import TernEngine
 internal import TernReplication
 
@@ -6,9 +5,8 @@ internal import TernReplication
 extension NodeCore {
   package func beginLoading(totalBytes: Int64, now: Int64) {
     setTime(now)
-    loading = LoadingState(startedAt: now, totalBytes: totalBytes)
+    data.beginLoad(LoadingState(startedAt: now, totalBytes: totalBytes))
     syncs.rejoining.checkpoints.removeLoaded(engine)
-    engine.gates.insert(.loading)
     program.snapshots.withdraw()
     // Logged commands must see keys that have expired since, and the log also contains their DEL.
     engine.settings.lazyExpireEnabled = false
@@ -21,11 +19,17 @@ extension NodeCore {
     return makeJob(isAOFBase: false, isForked: false)
   }
 
-  /// The data no longer match the log, so the AOF starts over.
-  package func dataReplaced() {
-    if !shutdown.isLastSave { persistence.supersedeSave() }
-    syncs.rejoining.checkpoints.removeAll(engine)
-    backup.interrupt(isReplica: isReplica)
+  /// DEBUG RELOAD has read a file. Returns whether its keys may take the place of those in `job`.
+  ///
+  /// - Parameter isSame: the file was saved from `job`. Otherwise it may contain anything, and the log does not reflect it.
+  package func acceptReload(of job: RDBJob, isSame: Bool) -> Bool {
+    guard engine.log.endOffset == job.snapshot.logOffset else { return false }
+    if !isSame { replaceData(by: .unlogged) }
+    return true
+  }
+
+  /// A step of `replaceData`: the append-only file starts over.
+  func restartAOF() {
     guard aof.phase != .off else { return }
     // The new data may have lower offsets than were synced before. A replica's offsets belong to another history.
     aof.syncedOffset = isReplica ? -1 : min(aof.syncedOffset, engine.log.endOffset)
@@ -37,18 +41,19 @@ extension NodeCore {
 
   package func loadingMoved(loadedBytes: Int64, keys: Int = 0, now: Int64) {
     setTime(now)
-    loading?.loadedBytes = loadedBytes
-    loading?.keys = keys
-    loading?.movedAt = now
+    data.noteProgress {
+      $0.loadedBytes = loadedBytes
+      $0.keys = keys
+      $0.movedAt = now
+    }
   }
 
   /// The memory use of the server that wrote the file, as the file reports it.
-  package func loadingExpects(memoryBytes: Int64) { loading?.memoryBytes = memoryBytes }
+  package func loadingExpects(memoryBytes: Int64) { data.noteProgress { $0.memoryBytes = memoryBytes } }
 
   package func finishLoading(now: Int64) {
     setTime(now)
-    loading = nil
-    engine.gates.remove(.loading)
+    data.endLoad()
     engine.settings.lazyExpireEnabled = true
     engine.dirty = 0
     noteStart()
@@ -75,7 +80,7 @@ extension NodeCore {
 
   /// See `LoggedCommand.execute`.
   package func load(_ arguments: [[UInt8]], _ session: Session, file: String = "") -> String? {
-    if syncs.rejoining.isReplaying, LoggedCommand.isOnlyMessage(arguments) { return nil }
+    if data.repeatsCommands, LoggedCommand.isOnlyMessage(arguments) { return nil }
     syncs.rejoining.checkpoints.limitLoaded(engine)
     return LoggedCommand.execute(arguments, session, engine, effects, file: file, panics: configuration.propagationErrorBehavior == .panic)
   }
@@ -101,17 +106,12 @@ extension NodeCore {
     guard let saved = ReplicationID(Array(id.utf8)), offset >= 0 else { return }
     persistence.loaded.position = (id, offset)
     let newID: ReplicationID = newReplicationID()
-    engine.log.reset(to: offset)
-    downstream.logReset(to: offset)
-    program.logWasReplaced()
     if configuration.replicaof.address != nil || quorum != nil {
       // A replica continues there under the same id, after it has asked its primary.
-      history = ReplicationHistory(replid: saved)
+      replaceData(by: .saved(ReplicationHistory(replid: saved), offset: offset, database: streamDatabase))
       persistence.loaded.resumePoint = .init(replid: saved, offset: offset)
-      openStream()
-      stream.session?.selectStreamed(max(0, streamDatabase), of: engine.databaseCount)
     } else {
-      history = .restarted(saved: saved, offset: offset, newID: newID)
+      replaceData(by: .saved(.restarted(saved: saved, offset: offset, newID: newID), offset: offset, database: nil))
       downstream.activateBacklog(now: steadyTime)
       startLogging(isNamed: true)
     }

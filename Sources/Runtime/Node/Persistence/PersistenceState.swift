@@ -47,7 +47,6 @@ package final class PersistenceState: NodePart {
   /// Successful ones; FLUSHALL's do not count.
   package private(set) var saves: Int64 = 0
   var progress: SaveProgress? { didSet { last.retiredBytes = progress?.retiredBytesMax ?? last.retiredBytes } }
-  var loading: LoadingState?
   var loaded = LoadedData()
   var snapshots = SnapshotJobs()
   var savePoints: SavePoints = SavePoints([])
@@ -142,6 +141,9 @@ package final class PersistenceState: NodePart {
     log(.verbose, "The keyspace was flushed: the RDB file is rewritten")
     return true
   }
+
+  /// Such a save begins again after a load, whereas one that clients wait for would begin at once.
+  var canCancelSave: Bool { isSavingInBackground && !isAwaited && !needsFlush }
 
   /// All data were replaced, so a file with the old data must not be completed.
   func supersedeSave() {

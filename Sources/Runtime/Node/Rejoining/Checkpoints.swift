@@ -17,7 +17,7 @@ struct Checkpoint {
 final class Checkpoints {
   /// The oldest first.
   private var kept: [Checkpoint] = []
-  /// Those of `LoadedCheckpoints`, until the log after them is in memory.
+  /// Those taken during the start, until the log after them is in memory.
   var loaded: [Checkpoint] = []
   /// As of the first loaded one.
   private var retiredBytes: Int = 0

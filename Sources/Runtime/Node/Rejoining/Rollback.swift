@@ -5,31 +5,31 @@ internal import TernFormats
 struct Rollback {
   private static let pieceBytes: Int = 256 << 10
 
-  private let node: NodeCore
+  private let engine: Engine
   private let checkpoint: Checkpoint
   private let offset: Int64
 
   /// nil if the checkpoint cannot be used.
-  init?(to offset: Int64, from checkpoint: Checkpoint, in node: NodeCore) {
-    guard node.engine.log.startOffset <= checkpoint.offset, checkpoint.point.isUsable(in: node.engine) else { return nil }
-    self.node = node
+  init?(to offset: Int64, from checkpoint: Checkpoint, in engine: Engine) {
+    guard engine.log.startOffset <= checkpoint.offset, checkpoint.point.isUsable(in: engine) else { return nil }
+    self.engine = engine
     self.checkpoint = checkpoint
     self.offset = offset
   }
 
   /// False if the log after the offset has only messages.
   var mayUndoWrites: Bool {
-    let tail: Range<Int64> = offset..<node.engine.log.endOffset
+    let tail: Range<Int64> = offset..<engine.log.endOffset
     return tail.count > Self.pieceBytes
       || !allCommands(in: tail) { ["PUBLISH", "SPUBLISH", "PING", "REPLCONF", "SELECT"].contains(Self.name(of: $0)) }
   }
 
-  /// Returns why it has failed, if it has.
-  func run(on loader: Session) -> String? {
-    guard checkpoint.point.restore(in: node.engine) else { return "its checkpoint is gone" }
-    var failure: String? = node.load([Array("SELECT".utf8), Array("\(checkpoint.database)".utf8)], loader)
+  /// Returns why it has failed, if it has. `execute` runs a command, and returns its error.
+  func run(_ execute: ([[UInt8]]) -> String?) -> String? {
+    guard checkpoint.point.restore(in: engine) else { return "its checkpoint is gone" }
+    var failure: String? = execute([Array("SELECT".utf8), Array("\(checkpoint.database)".utf8)])
     let isComplete: Bool = allCommands(in: checkpoint.offset..<offset) { command in
-      failure = failure ?? node.load(command, loader)
+      failure = failure ?? execute(command)
       return failure == nil
     }
     return failure ?? (isComplete ? nil : "no command of its log ends at offset \(offset)")
@@ -42,7 +42,7 @@ struct Rollback {
     var parser: RESPReplyParser = RESPReplyParser(limits: .trusted)
     for start in stride(from: range.lowerBound, to: range.upperBound, by: Self.pieceBytes) {
       let count: Int = min(Self.pieceBytes, Int(range.upperBound - start))
-      guard let bytes: [UInt8] = node.engine.log.bytes(from: start, limit: count) else { return false }
+      guard let bytes: [UInt8] = engine.log.bytes(from: start, limit: count) else { return false }
       parser.append(bytes)
       while let words: [RESPValue] = (try? parser.next())?.elements {
         let command: [[UInt8]] = words.map { $0.bytes ?? [] }

@@ -5,23 +5,17 @@ internal import TernReplication
 package struct IncomingSyncs {
   /// Why the data differ from the primary's until the next full sync; see `NodeCore.streamCommandFailed`.
   package internal(set) var divergence: String?
-  /// The data of the present one, until they are complete.
-  var staged: StagedLoad?
   /// How a member avoids them.
-  var rejoining: Rejoining.State = Rejoining.State()
+  var rejoining: RejoiningState = RejoiningState()
   /// The present or last one.
   package private(set) var latest: ReceivedSync?
 
-  mutating func begin(_ load: StagedLoad, from primary: ServerAddress?, now: Int64) {
-    staged = load
+  mutating func begin(from primary: ServerAddress?, now: Int64) {
     latest = ReceivedSync(number: (latest?.number ?? 0) + 1, host: primary?.host ?? "", port: primary?.port ?? 0, began: now)
   }
 
   /// The data are in place, or were given up.
-  mutating func end(now: Int64) {
-    staged = nil
-    latest?.ended = now
-  }
+  mutating func end(now: Int64) { latest?.ended = now }
 }
 
 /// A full sync as traces show it.

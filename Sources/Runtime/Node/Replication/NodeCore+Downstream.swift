@@ -1,6 +1,7 @@
 internal import TernBackup
 package import TernEngine
 internal import TernFormats
+internal import TernQuorum
 internal import TernReplication
 
 /// The links to this node's replicas.
@@ -268,7 +269,8 @@ extension NodeCore {
     if backup.isOn { wanted = min(wanted, backup.trim(logEnd: end)) }
     // These readers can continue from the append-only file, or from a snapshot.
     if process.memory.isShort { wanted = max(wanted, end - Int64(process.memory.systemBytes / 32)) }
-    let keep: Int64 = min(wanted, downstream.retainFrom, syncs.rejoining.checkpoints.start, aof.neededFrom)
+    let unwritten: Int64 = pendingTruncation?.end.offset ?? aof.neededFrom
+    let keep: Int64 = min(wanted, downstream.retainFrom, syncs.rejoining.checkpoints.start, unwritten)
     program.willTrimLog?(keep)
     users?.willTrimLog()
     engine.log.trim(to: keep)

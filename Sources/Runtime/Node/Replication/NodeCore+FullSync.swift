@@ -13,16 +13,19 @@ extension NodeCore {
   func beginLoad(_ replid: ReplicationID?, _ offset: Int64) {
     abandonLoad()
     let load: StagedLoad = StagedLoad(engine, effects, replid: replid, offset: offset, verifiesChecksum: configuration.rdbchecksum)
-    syncs.begin(load, from: upstream.primary, now: now)
-    showLoading(isSameHistory: replid == history.replid)
+    syncs.begin(from: upstream.primary, now: now)
+    let isHidden: Bool = hidesOldData(isSameHistory: replid == history.replid)
+    data.beginSync(load, showing: isHidden ? syncProgress : nil)
+    if isHidden { program.snapshots.withdraw() }
+    if loading == nil, quorum == nil, configuration.replDisklessLoad == .swapdb { engine.gates.insert(.asyncLoading) }
   }
 
   func load(_ bytes: UnsafeRawBufferPointer) {
-    guard let load = syncs.staged else { return }
+    guard let load = data.sync else { return }
     var failure: String? = load.take(bytes)
     // Data arrive faster than the driver reports the memory that is left.
-    if let quorum, failure == nil, process.memory.systemBytes > 0, engine.usedBytes > process.memory.systemBytes / 4 * 3 {
-      failure = Unloading(self, quorum).makeRoom(for: load)
+    if quorum != nil, failure == nil, process.memory.systemBytes > 0, engine.usedBytes > process.memory.systemBytes / 4 * 3 {
+      failure = makeRoom(for: load)
     }
     if hasMadeRoom { engine.reclaim(steps: 20_000) }
     // Gives up at once, as such an RDB may never end.
@@ -31,46 +34,25 @@ extension NodeCore {
 
   private func giveUpLoad(_ reason: String) {
     abandonLoad()
-    let rest = hasMadeRoom && quorum?.isUnloaded != true ? "The previous data were removed" : "The previous data are kept"
+    let rest = hasMadeRoom && !data.isOnlyInFiles ? "The previous data were removed" : "The previous data are kept"
     log(.warning, "Failed trying to load the MASTER synchronization DB: \(reason). \(rest).")
     perform(upstream.loadFailed(link: upstream.link, reason: reason, now: steadyTime))
   }
 
   func abandonLoad() {
-    guard let load = syncs.staged else { return }
+    guard let load = data.sync else { return }
     engine.discard(load.keyspace)
-    syncs.end(now: now)
-    endShownLoading()
+    endSync()
+    data.abandonSync(plants: quorum?.plants ?? [])
   }
 
   func finishLoad(link: Int) {
-    guard let load = syncs.staged else { return }
+    guard let load = data.sync else { return }
     if let failure = load.finish() { return giveUpLoad(failure) }
-    syncs.end(now: now)
-    endShownLoading()
-    perform(downstream.disconnectAll(now: steadyTime))
+    endSync()
     keepDataThatMayBeUnique()
-    engine.install(load.keyspace)
-    syncs.divergence = nil
-    roomIsFilled()
-    keepFunctions(load.functions)
-    // A leader of an earlier release sends none.
-    if let table: UserTable = load.users { users?.replaceTable(by: table) }
-    if let replid = load.replid { history.adoptFullResync(replid) } else { renewHistory() }
-    engine.log.reset(to: load.offset)
-    engine.log.isActive = true
-    engine.effects.forgetDatabase()
-    downstream.logReset(to: load.offset)
-    program.logWasReplaced()
-    downstream.activateBacklog(now: steadyTime)
-    dataReplaced()
-    quorum?.ancestry = isMixed ? Ancestry() : load.ancestry
-    quorumDataReplaced(load.historyEpoch, load.membership)
-    openStream()
+    replaceData(by: .fullSync(load))
     stream.begin()
-    stream.session?.selectStreamed(max(0, load.streamDatabase), of: engine.databaseCount)
-    // The RDB file has other data, or is missing. With an append-only file, `dataReplaced` has already ordered new files.
-    if !configuration.appendonly, !configuration.savePoints.points.isEmpty { persistence.isScheduled = true }
     perform(upstream.loadFinished(link: link, now: steadyTime))
   }
 
@@ -89,22 +71,25 @@ extension NodeCore {
   // MARK: memory
 
   /// The driver reports `memoryLeft` while this is true.
-  package var isReceivingSync: Bool { syncs.staged != nil }
+  package var isReceivingSync: Bool { data.sync != nil }
 
   /// The old data are gone and the new ones incomplete. Clients get LOADING while data arrive, and MASTERDOWN if the sync fails.
-  var hasMadeRoom: Bool { loading?.isFullSync ?? false }
+  var hasMadeRoom: Bool { data.isFreed }
+
+  /// The progress that clients see from now on.
+  var syncProgress: LoadingState { LoadingState(startedAt: now, totalBytes: upstream.transferProgress?.totalBytes ?? 0) }
 
   /// Reports that the machine has `available` bytes left, of `total`.
   package func memoryLeft(_ available: Int, of total: Int, now: Int64) {
     setTime(now)
-    guard let staged = syncs.staged else { return }
+    guard let staged = data.sync else { return }
     if loading != nil, let progress = upstream.transferProgress {
       loadingMoved(loadedBytes: progress.readBytes, keys: staged.keyspace.count, now: now)
     }
     let reserve = min(total / 32, 256 << 20)
     let left = available + engine.sparedBytes
-    if let quorum, !hasMadeRoom, left < max(reserve, min(total / 8, engine.usedBytes)) {
-      if let failure: String = Unloading(self, quorum).makeRoom(for: staged) { giveUpLoad(failure) }
+    if quorum != nil, !hasMadeRoom, left < max(reserve, min(total / 8, engine.usedBytes)) {
+      if let failure: String = makeRoom(for: staged) { giveUpLoad(failure) }
       if hasMadeRoom || !isReceivingSync { return afterEvent() }
     }
     guard left < reserve else { return }
@@ -120,24 +105,33 @@ extension NodeCore {
   /// The clients' view of a full sync depends on `repl-diskless-load`, as in Redis. `swapdb`: old data are served meanwhile if they are an
   /// earlier state of the same history. Otherwise clients get LOADING, and after a failed sync the old data again. `on-empty-db`: clients
   /// get LOADING if there are no old data. `disabled`: old data are served.
-  private func showLoading(isSameHistory: Bool) {
-    guard loading == nil, quorum == nil else { return }
+  private func hidesOldData(isSameHistory: Bool) -> Bool {
+    guard quorum == nil else { return false }
     switch configuration.replDisklessLoad {
-    case .disabled: return
-    case .onEmptyDB: if !holdsNothing { return }
-    case .swapdb: if isSameHistory { return _ = engine.gates.insert(.asyncLoading) }
+    case .disabled: return false
+    case .onEmptyDB: return holdsNothing
+    case .swapdb: return !isSameHistory
     }
-    loading = LoadingState(startedAt: now, totalBytes: upstream.transferProgress?.totalBytes ?? 0)
-    engine.gates.insert(.loading)
-    program.snapshots.withdraw()
   }
 
   /// The sync has succeeded or failed.
-  private func endShownLoading() {
+  private func endSync() {
+    syncs.end(now: now)
     engine.gates.remove(.asyncLoading)
-    guard loading != nil, !hasMadeRoom else { return }
-    loading = nil
-    engine.gates.remove(.loading)
+  }
+
+  /// Frees a member's data. Returns why the full sync must be repeated later, if it must.
+  private func makeRoom(for load: StagedLoad) -> String? {
+    guard !hasMadeRoom, !holdsNothing, !isMixed else { return nil }
+    switch fileReadiness {
+    case .complete: unloadData()
+    case .busy: return "it does not fit beside the present data, whose files are still being written"
+    // With a disk that fails, memory may have the only copy.
+    case .unusable where configuration.appendonly: return nil
+    case .unusable: dropData(trustedAgainAt: load.offset)
+    }
+    log(.notice, "Memory is short, so this member has freed its data for the full sync. Its files stay until new ones are complete.")
+    return nil
   }
 
   private func makeRoom() {
@@ -145,23 +139,14 @@ extension NodeCore {
       .warning,
       "There is not enough memory to keep the old data during the full sync: they are removed first, and clients get LOADING until the new data are complete."
     )
-    perform(downstream.disconnectAll(now: steadyTime))
-    // An empty node has no history, and must not be promoted.
-    renewHistory()
-    upstream.forgetResumePoint()
-    loading = LoadingState(startedAt: now, totalBytes: upstream.transferProgress?.totalBytes ?? 0, isFullSync: true)
-    engine.install(engine.stageKeyspace())
-    updateGates()
+    dropData(trustedAgainAt: nil)
   }
 
-  /// The data are complete again, or (`isPromoted`) the node must serve with the data that it has.
-  func roomIsFilled(isPromoted: Bool = false) {
-    guard hasMadeRoom else { return }
-    loading = nil
-    engine.gates.remove(.loading)
-    guard isPromoted else { return }
+  /// A promoted node must serve with the data that it has.
+  func acceptLossOfData() {
+    guard case .dropped = data else { return }
+    data.acceptLoss()
     log(.warning, "This node was promoted before the data of its full sync were complete: it is empty.")
-    // The append-only file still has the old data.
-    dataReplaced()
+    replaceData(by: .unlogged)
   }
 }

@@ -46,13 +46,13 @@ extension NodeCore {
 
   /// Compressed input is applied in steps, as it may expand 255-fold. The driver calls `continueInput` while this is true, and serves clients
   /// in between. It passes no further input meanwhile.
-  package var hasUnappliedInput: Bool { syncs.staged?.hasMore ?? (stream.hasMore && inPlace(&upstream) { $0.isConnected }) }
+  package var hasUnappliedInput: Bool { data.sync?.hasMore ?? (stream.hasMore && inPlace(&upstream) { $0.isConnected }) }
 
   package func continueInput(now: Int64) {
     guard hasUnappliedInput else { return }
     setTime(now)
     let nothing: UnsafeRawBufferPointer = UnsafeRawBufferPointer(start: nil, count: 0)
-    if syncs.staged != nil { load(nothing) } else { apply(nothing) }
+    if data.sync != nil { load(nothing) } else { apply(nothing) }
     afterLinkEvent()
   }
 

@@ -112,7 +112,7 @@ extension NodeCore {
     closeStream()
     enter(role)
     if !offersQuorum { program.subscriptions.noteFailover() }
-    roomIsFilled(isPromoted: true)
+    acceptLossOfData()
     // Replicas reconnect, learn the new name, and continue with a partial resync.
     perform(downstream.disconnectAll(now: steadyTime))
     startLogging(isNamed: true)

@@ -134,7 +134,7 @@ extension NodeStatus {
     let (aof, saveProgress, loading) = (node.aof, node.saveProgress, node.loading)
     info.section("Persistence")
     info.field("loading", loading == nil ? 0 : 1)
-    info.field("async_loading", node.syncs.staged == nil || loading != nil ? 0 : 1)
+    info.field("async_loading", node.data.sync == nil || loading != nil ? 0 : 1)
     info.field("current_cow_peak", saveProgress?.retiredBytesMax ?? 0)
     info.field("current_cow_size", saveProgress?.retiredBytes ?? 0)
     info.field("current_cow_size_age", saveProgress.map { max(0, node.now - $0.movedAt) / 1000 } ?? 0)

@@ -110,7 +110,9 @@ package struct NodeStatus {
     } else if !isServing {
       return node.clusterWait ?? "this node is not connected to its primary"
     }
-    if node.configuration.appendonly, node.quorum?.following.awaitsDisk == true { return "this node is writing its data to its files" }
+    if node.configuration.appendonly, node.quorum != nil, node.data.files != .matching {
+      return "this node is writing its data to its files"
+    }
     guard node.housekeeping.hasBuiltIndexes else { return "this node is building its indexes" }
     return recordUnreadiness
   }

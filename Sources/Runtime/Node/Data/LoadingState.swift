@@ -6,8 +6,6 @@ package struct LoadingState {
   package var keys = 0
   package var movedAt: Int64 = 0
   package var memoryBytes: Int64 = 0
-  /// A full sync is being loaded after the old data were removed to free memory.
-  package var isFullSync = false
 
   package var progress: WorkProgress {
     WorkProgress(done: loadedBytes, total: totalBytes, milliseconds: max(0, movedAt - startedAt))
