@@ -28,7 +28,8 @@ extension Plant {
     switch self {
     case .forgetsPromise, .answersBeforeDisk, .isReadyWhileEmpty, .trustsStaleUsers: 2
     case .resumesLeadership, .skipsFence, .servesWithoutLease, .promotesRestarted, .acknowledgesUnsynced: 4
-    case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease, .ignoresLostDisks, .settlesTail: 6
+    case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease, .ignoresLostDisks: 6
+    case .forgetsFreedData: nil
     case .choosesFromMinority, .servesWithoutLeading, .cutsCommitted: 12
     case .releasesAtTimeout, .answersReadsAtOnce, .forgetsDistrust, .trustsRepaired: 25
     case .keepsHeldReplies, .choosesByOffset, .countsObservers, .countsByOldMembership, .countsLeaseFromAnswer, .trustsAmnesiac,
@@ -37,6 +38,7 @@ extension Plant {
     case .followsLower, .commitsBeforeMarker, .keepsProgress, .followsUnfenced, .continuesForked: nil
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: 30
     case .deposesBusyLeader, .ignoresDelays, .joinsUnnamed: 3
+    case .settlesTail: 6
     case .isReadyWhileWaiting, .countsDefectiveVoters: 15
     }
   }
@@ -110,6 +112,7 @@ extension Trial {
       faults.restartDelay = 30...400
       faults.partitionPeriod = 700
       faults.healDelay = 500...2_500
+    case .forgetsFreedData: break
     case .ignoresLostDisks:
       setup.storage = .always
       faults.lostMajorityPeriod = 700
