@@ -80,6 +80,8 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case joinsUnnamed
   /// The doctor counts voters whose disks fail.
   case countsDefectiveVoters
+  /// A leader goes on writing while saves overfill its followers.
+  case ignoresFullFollowers
   /// An empty instance is ready beside a cluster that has lost its majority.
   case isReadyWhileEmpty
   /// A member that is cut off serves asynchronous reads to all users that it knows.

@@ -99,20 +99,18 @@ final class Housekeeping: NodePart {
     log(.warning, "Memory is nearly full, so writers have to wait. Give the members more memory.")
   }
 
-  func limitWrites(to memory: ProcessMemory) {
-    guard memory.systemBytes > 0 else { return }
-    engine.memory.writeLimit = WriteLimit(freeBytes: memory.systemBytes - max(memory.residentBytes, engine.usedMemory))
+  func limitWrites(to budget: MemoryBudget) {
+    if let room: Int = budget.writeRoomBytes { engine.memory.writeLimit = WriteLimit(freeBytes: room) }
   }
 
   /// Ten times a second.
-  func measure(_ process: NodeProcess, _ configuration: Configuration, now: Int64) {
+  func measure(_ process: NodeProcess, _ budget: MemoryBudget, _ configuration: Configuration, now: Int64) {
     rates.note(engine.statistics, commands: engine.commandsProcessed, now: now)
-    let limit = Int(clamping: configuration.maxmemory)
-    capacity.memory = limit > 0 ? (engine.usedMemory, limit) : (process.memory.residentBytes, process.memory.systemBytes)
+    capacity.memory = budget.capacity
     // The average of the event loops, which have equal numbers of clients.
     capacity.load.note(busyNanoseconds: process.cpu.eventLoop.busyNanoseconds / Int64(configuration.ioThreads), now: now)
     capacity.note(.init(engine.table), now: now)
-    for warning in capacity.warnings(isCache: limit > 0 && configuration.maxmemoryPolicy != .noeviction) {
+    for warning in capacity.warnings(isCache: configuration.maxmemory > 0 && configuration.maxmemoryPolicy != .noeviction) {
       log(.warning, warning)
     }
   }

@@ -83,9 +83,8 @@ extension NodeCore {
     coordination?.observer.examine(self)
     process.vitals.note(historyEpoch: quorum?.machine?.historyEpoch ?? 0)
     housekeeping.noteIndexes(of: status)
-    housekeeping.tidyKeyspace(effort: configuration.activeExpireEffort, isMemoryShort: process.memory.isShort, now: now)
-    SavePressure(node: self).tick()
-    checkDiskLag()
+    housekeeping.tidyKeyspace(effort: configuration.activeExpireEffort, isMemoryShort: isMemoryShort, now: now)
+    tickMemory()
     aof.noteBoundary(engine)
     program.positions.checkDisk(durable: aof.durableOffset, now: now)
     program.positions.checkLimits(now: now)
@@ -104,8 +103,8 @@ extension NodeCore {
     updateGates()
     snapshotEvents.tick()
     housekeeping.closeIdleClients(after: configuration.timeout, besides: replicas, now: now)
-    if quorum != nil { housekeeping.limitWrites(to: process.memory) }
-    housekeeping.measure(process, configuration, now: now)
+    housekeeping.limitWrites(to: memoryBudget)
+    housekeeping.measure(process, memoryBudget, configuration, now: now)
     loadHostLibrariesIfLeading()
   }
 }

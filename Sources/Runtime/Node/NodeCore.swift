@@ -268,8 +268,8 @@ package final class NodeCore {
     if program.feeds.isUsed { program.feeds.wakeAll() }
     if !program.positions.wakes.isEmpty { program.positions.wakeAll() }
     checkBackpressure()
-    if aof.isFollowing && engine.log.endOffset - aof.cursor > aof.lagBytesMax || quorum != nil && SavePressure(node: self).writesTooFast {
-      checkDiskLag()
+    if aof.isFollowing && engine.log.endOffset - aof.cursor > aof.lagBytesMax || quorum != nil && writesTooFast {
+      reviewWriters()
     }
     if backup.isOn { markForBackup() }
     if quorum != nil { quorumLogGrew() }

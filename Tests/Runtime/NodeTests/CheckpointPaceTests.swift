@@ -35,6 +35,6 @@ import Testing
   @Test(arguments: [(200, 200, 70, false), (20, 0, 80, true), (0, 20, 80, true), (10, 10, 99, false), (1100, 0, 10, true)])
   func `they may hold much memory only while there is room`(logged: Int64, retired: Int, percent: Int, isTooMuch: Bool) {
     let (pace, _) = pace(logged: logged, allocated: 0, retired: retired)
-    #expect(pace.holdsTooMuch(from: 0, memory: (percent, 100)) == isTooMuch)
+    #expect(pace.holdsTooMuch(from: 0, isMemoryShort: percent > 75) == isTooMuch)
   }
 }

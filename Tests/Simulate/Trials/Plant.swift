@@ -37,6 +37,7 @@ extension Plant {
     case .followsLower, .commitsBeforeMarker, .keepsProgress, .followsUnfenced, .continuesForked: nil
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: 30
     case .deposesBusyLeader, .ignoresDelays, .joinsUnnamed: 3
+    case .ignoresFullFollowers: nil
     case .isReadyWhileWaiting, .countsDefectiveVoters: 15
     }
   }
@@ -168,7 +169,7 @@ extension Trial {
       faults.slowLinkPeriod = 400
       faults.strayOrderPeriod = 100
     case .cutsCommitted: faults.partitionPeriod = 800
-    case .isReadyWhileEmpty, .trustsStaleUsers: break
+    case .isReadyWhileEmpty, .trustsStaleUsers, .ignoresFullFollowers: break
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: break
     case .isReadyWhileWaiting, .deposesBusyLeader, .ignoresDelays, .joinsUnnamed, .countsDefectiveVoters: break
     }

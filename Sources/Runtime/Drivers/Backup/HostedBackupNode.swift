@@ -71,7 +71,7 @@ private final class EncodedSnapshot: BackupSnapshot, @unchecked Sendable {
   private var encoder: RDBEncoder?
 
   /// Writing or verifying a piece needs several copies of it.
-  private static let pieceBytes: Int = min(8 << 20, max(1 << 20, ProcessUsage.systemBytes / 256))
+  private static var pieceBytes: Int { ProcessUsage.budget.backupPieceBytes }
 
   init(_ job: RDBJob, version: String, _ core: CoreAccess) {
     self.core = core

@@ -31,7 +31,7 @@ package final class RestoreCheck: RestoreSink, @unchecked Sendable {
   private var keys: LoadingKeys?
   private var snapshotDatabase: Int = 0
 
-  private static let usedBytesMax: Int = min(32 << 20, ProcessUsage.systemBytes / 64)
+  private static var usedBytesMax: Int { ProcessUsage.budget.restoreCheckBytesMax }
 
   package init(databases: Int, modules: NodeModules) {
     self.modules = modules

@@ -358,7 +358,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   // MARK: back-pressure
 
   /// Input after a blocked command is not parsed, so `WriteLimit` cannot refuse it yet.
-  private static let blockedBytesMax: Int = ProcessUsage.systemBytes / 32
+  private static var blockedBytesMax: Int { ProcessUsage.budget.blockedInputBytesMax }
   /// For a pipeline that waits until its client reads. Small enough not to exceed the client's own limit.
   private var pendingBytesMax: Int { min(Self.inputBytesMax, host.limits.queryBytes / 2) }
 

@@ -12,7 +12,7 @@ final class AllocatorTrimmer: Sendable {
 
   /// Called on the main loop.
   func tick(_ memory: ProcessMemory, _ host: NodeHost) {
-    guard memory.isShort, FileClock.monotonicNanoseconds() >= dueAt.load(ordering: .relaxed) else { return }
+    guard MemoryBudget.isShort(memory), FileClock.monotonicNanoseconds() >= dueAt.load(ordering: .relaxed) else { return }
     dueAt.store(.max, ordering: .relaxed)
     host.inBackground { [self] in
       let start: Int64 = FileClock.monotonicNanoseconds()

@@ -26,7 +26,7 @@ extension PersistenceDriver {
   /// The former data may have been larger than the files' data, and the load needs that room for its buffers.
   private func freeFormerData() {
     core.inSlices { $0.engine.reclaim(steps: 500) }
-    guard core.get(false, { $0.process.memory.isShort }) else { return }
+    guard core.get(false, { $0.isMemoryShort }) else { return }
     core {
       $0.trimLog()
       $0.engine.compactor.skipAging()

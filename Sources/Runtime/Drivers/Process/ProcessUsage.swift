@@ -16,6 +16,13 @@ package struct ProcessUsage {
     return result
   }
 
+  /// For the sizes of buffers. It knows only the limit.
+  static var budget: MemoryBudget {
+    var memory = ProcessMemory()
+    memory.systemBytes = systemBytes
+    return MemoryBudget(process: memory)
+  }
+
   /// The machine's memory, or what this process may use of it.
   static let systemBytes: Int = min(Machine.physicalBytes, ControlGroupMemory.current()?.limit ?? .max)
 }

@@ -21,11 +21,11 @@ struct MemberObserver {
     if !node.aof.isCurrent || stored >= min(diskTarget.offset, engine.log.endOffset) {
       diskTarget = (engine.log.endOffset, node.steadyTime)
     }
+    let budget: MemoryBudget = node.memoryBudget
     // Only a leader evicts, so a follower knows its fate only if it would not.
     let isFull: Bool =
       node.isReplica
-      ? configuration.maxmemoryPolicy == .noeviction && configuration.maxmemory > 0
-        && engine.usedMemory - engine.uncountedMemory > configuration.maxmemory
+      ? configuration.maxmemoryPolicy == .noeviction && budget.exceedsMaxmemory
       : engine.gates.contains(.outOfMemory) && engine.relieveMemory() == .failed
     defect =
       if engine.gates.contains(.diskError) {
@@ -36,12 +36,12 @@ struct MemberObserver {
         ("has fewer followers than min-replicas-to-write", true)
       } else if engine.gates.contains(.paused), engine.pause.isOn(.client) {
         ("is held by CLIENT PAUSE", true)
-      } else if SyncPressure(node: node).isHigh {
+      } else if budget.wait == .fullSync {
         ("has no memory for writes until a full sync has ended. Give it more", true)
       } else if node.quorum?.machine?.hasDiskFailed == true {
         ("cannot store its promises. Its log says why", false)
       } else if node.steadyTime - diskTarget.at > Self.diskMillisecondsMax {
-        ("has a disk that does not answer", engine.pause.isOn(.disk))
+        ("has a disk that does not answer", budget.sample.areWritersWaiting)
       } else if node.quorum?.alarm != nil {
         ("keeps data that its leader lacks. Ask its doctor", false)
       } else {

@@ -13,7 +13,8 @@ extension NodeCore {
       quorum.refusals.latest = objection
       return perform(upstream.turnedAway(link: link, reason: objection, now: steadyTime))
     }
-    SavePressure(node: self).linkBegan(leaderEnd: leaderEnd)
+    let budget: MemoryBudget = memoryBudget
+    self.quorum?.following.pressure.linkBegan(budget, logEnd: engine.log.endOffset, leaderEnd: leaderEnd)
     let request = quorum.requests.open(for: .handshake(link: link))
     stepQuorum { $0.welcomed(epoch: epoch, leaderEnd: leaderEnd, leaseMilliseconds: lease, isLearner: isLearner, request: request) }
   }

@@ -97,7 +97,7 @@ struct Leadership {
 struct Following {
   /// The leader's latest reported commit offset.
   var knownCommit: Int64 = -1
-  var pressure: SavePressure.State = SavePressure.State()
+  var pressure: SavePressure = SavePressure()
   var lastAcknowledgement: (offset: Int64, at: Int64) = (-1, .min)
   /// The latest FACK.
   var lastSynced: (link: Int, offset: Int64) = (-1, -1)

@@ -200,24 +200,6 @@ extension NodeCore {
     effects.append(.rewriteAOF)
   }
 
-  /// In Redis a slow disk slows down writers, since it writes to the file before it replies. Here a separate thread writes, and the rest of
-  /// the log stays in memory. Beyond a limit, writers wait for as long as it takes. They do not wait while writes are refused.
-  /// `SyncPressure` and `SavePressure` use the same pause.
-  func checkDiskLag() {
-    let isBounded = aof.isFollowing && aof.writeFailure == nil && !isReplica
-    let lag = isBounded ? engine.log.endOffset - aof.cursor : 0
-    let lacksMemory: Bool = SyncPressure(node: self).relieve() || SavePressure(node: self).holdsWriters
-    if engine.pause.isOn(.disk) {
-      if lag <= aof.lagBytesMax / 2, !lacksMemory { engine.endPause(.disk, logBytesMax: SavePressure(node: self).logBytesMax) }
-    } else if lacksMemory {
-      housekeeping.warnOfWaitingWriters(steadyTime: steadyTime)
-      engine.startPause(.disk, until: .max, allCommands: false)
-    } else if lag > aof.lagBytesMax {
-      log(.warning, "The disk takes less than is written: \(lag) bytes wait for the append only file, and so do writers now.")
-      engine.startPause(.disk, until: .max, allCommands: false)
-    }
-  }
-
   /// Called when more of the log is on disk, and when the append-only file is switched on or off. Answers waiting clients, and reports the
   /// new offset to this node's primary if it asked for that.
   func syncedOffsetChanged() {

@@ -34,7 +34,7 @@ extension NodeCore {
     }
     // Saves for which a client, a shutdown or a start waits have no speed limit.
     let isAwaited = loading != nil || shutdown.isUnderWay || progress.kind == .rdb && persistence.current?.waiters.isEmpty == false
-    return isAwaited || SavePressure(node: self).isHigh
+    return isAwaited || memoryBudget.saveOverfills
       ? SavePacing() : SavePacing(bytesPerSecondMax: configuration.saveRateLimit, keyDelayMicroseconds: configuration.rdbKeySaveDelay)
   }
 

@@ -49,12 +49,9 @@ struct CheckpointPace {
   }
 
   /// Whether checkpoints that need the log from `start` on hold too much memory.
-  ///
-  /// - Parameter memory: that of the process; its limit is 0 if unknown
-  func holdsTooMuch(from start: Int64, memory: (used: Int, limit: Int)) -> Bool {
+  func holdsTooMuch(from start: Int64, isMemoryShort: Bool) -> Bool {
     let logged: Int = Int(present.logEnd - start)
-    let isShort: Bool = memory.limit > 0 && memory.used > memory.limit / 4 * 3
-    return isShort ? max(logged, present.retiredBytes - taken.retiredBytes) > Self.allowance : logged > Self.logBytesMax
+    return isMemoryShort ? max(logged, present.retiredBytes - taken.retiredBytes) > Self.allowance : logged > Self.logBytesMax
   }
 
   mutating func didTake() { (taken, copiedBytes) = (present, 0) }

@@ -78,7 +78,6 @@ final class Checkpoints {
     guard let oldest: Checkpoint = kept.first else { return false }
     if kept.count > 1 && kept[1].offset <= committed || !oldest.point.isUsable(in: node.engine) { return true }
     if kept.count == 1, !pace.isAffordable, committed - oldest.offset > CheckpointPace.allowance { return true }
-    let memory: ProcessMemory = node.process.memory
-    return pace.holdsTooMuch(from: oldest.offset, memory: (max(memory.residentBytes, node.engine.usedMemory), memory.systemBytes))
+    return pace.holdsTooMuch(from: oldest.offset, isMemoryShort: !node.memoryBudget.affordsLargeCheckpoints)
   }
 }

@@ -229,9 +229,8 @@ extension NodeCore {
     let size = Int64(clamping: configuration.ternReplDiskBacklogSize)
     let isUsable = aof.isFollowing && size > 0
     downstream.onDisk = isUsable ? bounds.map { DiskLog(start: $0.start, listedStart: $0.listedStart, end: $0.end) } : nil
-    if process.memory.systemBytes > 0 {
-      downstream.configuration.memoryLagBytesMax = min(downstream.configuration.memoryLagBytesMax, Int64(process.memory.systemBytes / 128))
-    }
+    let budget = MemoryBudget(process: process.memory)
+    downstream.configuration.memoryLagBytesMax = min(downstream.configuration.memoryLagBytesMax, Int64(budget.replicaLogBytesMax))
     return (size, inPlace(&downstream) { $0.lowestCursor })
   }
 
@@ -267,7 +266,7 @@ extension NodeCore {
     var wanted: Int64 = program.feeds.retained(end: end) ?? .max
     if backup.isOn { wanted = min(wanted, backup.trim(logEnd: end)) }
     // These readers can continue from the append-only file, or from a snapshot.
-    if process.memory.isShort { wanted = max(wanted, end - Int64(process.memory.systemBytes / 32)) }
+    if let bytes: Int = MemoryBudget(process: process.memory).readerLogBytesMax { wanted = max(wanted, end - Int64(bytes)) }
     let keep: Int64 = min(wanted, downstream.retainFrom, syncs.rejoining.checkpoints.start, aof.neededFrom)
     program.willTrimLog?(keep)
     users?.willTrimLog()

@@ -21,7 +21,7 @@ extension NodeCore {
     guard let load = syncs.staged else { return }
     var failure: String? = load.take(bytes)
     // Data arrive faster than the driver reports the memory that is left.
-    if let quorum, failure == nil, process.memory.systemBytes > 0, engine.usedBytes > process.memory.systemBytes / 4 * 3 {
+    if let quorum, failure == nil, memoryBudget.heapOverfills {
       failure = Unloading(self, quorum).makeRoom(for: load)
     }
     if hasMadeRoom { engine.reclaim(steps: 20_000) }
@@ -101,16 +101,15 @@ extension NodeCore {
     if loading != nil, let progress = upstream.transferProgress {
       loadingMoved(loadedBytes: progress.readBytes, keys: staged.keyspace.count, now: now)
     }
-    let reserve = min(total / 32, 256 << 20)
-    let left = available + engine.sparedBytes
-    if let quorum, !hasMadeRoom, left < max(reserve, min(total / 8, engine.usedBytes)) {
+    let room: MemoryBudget.SyncRoom = memoryBudget.syncRoom(available: available, of: total)
+    if let quorum, !hasMadeRoom, room <= .tight {
       if let failure: String = Unloading(self, quorum).makeRoom(for: staged) { giveUpLoad(failure) }
       if hasMadeRoom || !isReceivingSync { return afterEvent() }
     }
-    guard left < reserve else { return }
+    guard room <= .scarce else { return }
     if !hasMadeRoom, quorum == nil, !holdsNothing {
       makeRoom()
-    } else if left < reserve / 2, !engine.reclaim(steps: 1_000_000) {
+    } else if room == .exhausted, !engine.reclaim(steps: 1_000_000) {
       giveUpLoad("there is not enough memory for it")
       updateGates()
     }

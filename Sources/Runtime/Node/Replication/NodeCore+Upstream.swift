@@ -121,7 +121,7 @@ extension NodeCore {
     // Input that arrived together with the answer to PSYNC, for a link that was given up.
     if syncs.divergence != nil, !upstream.isConnected { return }
     if isStreamPaused || !stream.held.pieces.isEmpty {
-      if stream.held.add(bytes, isMemoryShort: process.memory.isShort) { effects.append(.pausePrimary(link: upstream.link)) }
+      if stream.held.add(bytes, isMemoryShort: isMemoryShort) { effects.append(.pausePrimary(link: upstream.link)) }
       return
     }
     let expander = stream.expander
@@ -227,7 +227,7 @@ extension NodeCore {
 
   // MARK: CLIENT PAUSE, and short memory
 
-  private var isStreamPaused: Bool { engine.gates.contains(.paused) && engine.pause.isOn(.client) || SavePressure(node: self).holdsStream }
+  private var isStreamPaused: Bool { engine.gates.contains(.paused) && engine.pause.isOn(.client) || holdsStreamForMemory }
 
   /// Executes the held input when the pause is over.
   func releaseStream() {

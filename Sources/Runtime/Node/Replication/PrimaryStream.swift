@@ -48,7 +48,7 @@ struct PrimaryStream {
 }
 
 /// Input from the primary during CLIENT PAUSE. As in Redis, the data do not change meanwhile, so that they can be inspected or copied.
-/// `SavePressure` also holds it.
+/// The `MemoryBudget` also holds it.
 struct HeldStream {
   var pieces: [[UInt8]] = []
   var byteCount = 0

@@ -23,9 +23,9 @@ package struct BackupView {
     var turn: BackupTurn = BackupTurn(number: node.backup.turn, origin: origin, logEnd: node.engine.log.endOffset, now: now, rules: rules)
     turn.formerReplid = node.history.secondReplidOffset < 0 ? "" : "\(node.history.replid2)"
     turn.fullSyncs = node.downstream.fullSyncs
-    let memory: ProcessMemory = node.process.memory
-    if memory.systemBytes > 0 { turn.freeBytes = memory.systemBytes - memory.residentBytes }
-    turn.affordsSnapshot = !SyncPressure(node: node).snapshotsOverfill
+    let budget: MemoryBudget = node.memoryBudget
+    turn.freeBytes = budget.freeBytes
+    turn.affordsSnapshot = budget.affordsSnapshots
     guard node.leads else { return turn }
     guard let machine = node.quorum?.machine, let committed = machine.committed else { return nil }
     turn.epoch = Int64(clamping: node.leadingEpoch ?? 0)

@@ -6,9 +6,6 @@ struct Preflight {
   private static let periodMilliseconds: Int64 = 1000
   /// A directory that has not answered for this many rounds is on a disk that hangs.
   private static let silentRoundsMax: Int = 5
-  /// The share of its memory up to which a member survives a full sync, and the share at which the system may soon end it.
-  private static let safePercent: Int = 75
-  private static let fullPercent: Int = 90
 
   /// The directives that change what clients get when another member leads.
   private static let compared: [String] = [
@@ -34,8 +31,8 @@ struct Preflight {
 
   mutating func advance(_ node: NodeCore) {
     MirrorObstacles(node).describe(in: &outlook)
-    outlook.hasSavePressure = SavePressure(node: node).asksWritersToWait
-    saveProblem = SavePressure(node: node).defect
+    outlook.hasSavePressure = node.isMemoryShort && node.memoryBudget.asksWritersToWait
+    saveProblem = node.quorum?.following.pressure.defect(now: node.steadyTime)
     if node.steadyTime >= dueAt || followerCount != node.engine.derived.followers.count {
       followerCount = node.engine.derived.followers.count
       outlook.collections = CollectionStatus.text(of: node.status.collections)
@@ -70,17 +67,15 @@ struct Preflight {
   }
 
   private mutating func measureMemory(of node: NodeCore) {
-    let memory: ProcessMemory = node.process.memory
-    let data: Int = node.engine.usedMemory - node.engine.uncountedMemory
-    let limit: Int = Int(clamping: node.configuration.maxmemory)
-    func percent(_ bytes: Int) -> Int { memory.systemBytes < 100 ? 0 : bytes / (memory.systemBytes / 100) }
-    outlook.exceedsLimit = limit > 0 && data > limit
-    lacksMemory = percent(data) > Self.safePercent || percent(memory.residentBytes) > Self.fullPercent
+    let budget: MemoryBudget = node.memoryBudget
+    var safeShare: String { "\(MemoryBudget.safePercent) % of its \(InfoBuilder.human(budget.sample.process.systemBytes)) of memory" }
+    outlook.exceedsLimit = budget.exceedsMaxmemory
+    lacksMemory = budget.lacksReserve
     outlook.caution =
-      if percent(limit) > Self.safePercent {
-        "has a maxmemory above \(Self.safePercent) % of its \(InfoBuilder.human(memory.systemBytes)) of memory. Lower it, or add memory"
-      } else if percent(memory.residentBytes) > Self.safePercent, !lacksMemory {
-        "uses more than \(Self.safePercent) % of its \(InfoBuilder.human(memory.systemBytes)) of memory. Give it more soon"
+      if budget.isMaxmemoryTooHigh {
+        "has a maxmemory above \(safeShare). Lower it, or add memory"
+      } else if budget.usesReserve {
+        "uses more than \(safeShare). Give it more soon"
       } else {
         nil
       }

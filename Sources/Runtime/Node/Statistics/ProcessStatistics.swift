@@ -24,7 +24,4 @@ package struct ProcessMemory: Sendable {
   package var peakBytes = 0
   package var systemBytes = 0
   package init() {}
-
-  /// Less than a quarter is free.
-  package var isShort: Bool { systemBytes > 0 && residentBytes > systemBytes / 4 * 3 }
 }

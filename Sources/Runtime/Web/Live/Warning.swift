@@ -66,16 +66,21 @@ struct Warning: Sendable {
   }
 
   private static func memory(_ info: InfoText) -> [Warning] {
-    guard let used = info.number("used_memory") else { return [] }
-    let limit = info.number("maxmemory") ?? 0
-    if limit > 0, used > 0.9 * limit, info["maxmemory_policy"] == "noeviction" {
+    func bytes(_ field: String) -> Int { info[field].map { Int(clamping: UInt64($0) ?? 0) } ?? 0 }
+    var process = ProcessMemory()
+    process.systemBytes = bytes("total_system_memory")
+    var sample = MemorySample(process)
+    sample.account.usedBytes = bytes("used_memory")
+    sample.account.maxmemory = bytes("maxmemory")
+    let budget = MemoryBudget(sample)
+    if budget.nearsMaxmemory, info["maxmemory_policy"] == "noeviction" {
       return [
         Warning(
           id: "memory-limit", text: "Nine tenths of 'maxmemory' are in use. Beyond it, writes are refused.",
           remedy: "CONFIG SET maxmemory …, or a maxmemory-policy that evicts keys")
       ]
     }
-    if limit == 0, let total = info.number("total_system_memory"), total > 0, used > 0.7 * total {
+    if budget.needsMaxmemory {
       return [
         Warning(
           id: "system-memory", text: "The data use most of the machine's memory, and there is no limit.", remedy: "CONFIG SET maxmemory …")
