@@ -39,6 +39,7 @@ extension Plant {
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: 30
     case .deposesBusyLeader, .ignoresDelays, .joinsUnnamed: 3
     case .settlesTail: 6
+    case .ignoresFullFollowers: nil
     case .isReadyWhileWaiting, .countsDefectiveVoters: 15
     }
   }
@@ -171,7 +172,7 @@ extension Trial {
       faults.slowLinkPeriod = 400
       faults.strayOrderPeriod = 100
     case .cutsCommitted: faults.partitionPeriod = 800
-    case .isReadyWhileEmpty, .trustsStaleUsers: break
+    case .isReadyWhileEmpty, .trustsStaleUsers, .ignoresFullFollowers: break
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: break
     case .isReadyWhileWaiting, .deposesBusyLeader, .ignoresDelays, .joinsUnnamed, .countsDefectiveVoters: break
     }

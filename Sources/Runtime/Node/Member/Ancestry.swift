@@ -56,6 +56,8 @@ struct Ancestry {
 extension QuorumNode {
   var ancestryText: String? { ancestry.text(settled: point.settled) }
 
+  func fork(ofDataUpTo end: QuorumPosition) -> QuorumPosition? { ancestry.fork(ofDataUpTo: end, settled: point.settled) }
+
   /// The data were replaced by others, with this origin.
   func adopt(_ new: Ancestry) {
     ancestry = new

@@ -98,7 +98,7 @@ struct Leadership {
 
 /// The state of a follower around the machine.
 struct Following {
-  var pressure: SavePressure.State = SavePressure.State()
+  var pressure: SavePressure = SavePressure()
   var lastAcknowledgement: (offset: Int64, at: Int64) = (-1, .min)
   /// The latest FACK.
   var lastSynced: (link: Int, offset: Int64) = (-1, -1)

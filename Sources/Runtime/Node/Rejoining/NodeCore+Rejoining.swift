@@ -13,7 +13,7 @@ extension NodeCore {
   private var memberPosition: QuorumPosition { QuorumPosition(historyEpoch: quorum?.historyEpoch ?? 0, offset: engine.log.endOffset) }
 
   /// The end of what this member shares with the leader that has welcomed it; nil if the markers do not tell.
-  package var fork: QuorumPosition? { syncs.divergence == nil ? quorum?.ancestry.fork(ofDataUpTo: memberPosition, settled: quorum.point.settled) : nil }
+  package var fork: QuorumPosition? { syncs.divergence == nil ? quorum?.fork(ofDataUpTo: memberPosition) : nil }
 
   var fileReadiness: FileReadiness {
     FileReadiness(

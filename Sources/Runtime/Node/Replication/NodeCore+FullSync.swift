@@ -24,7 +24,7 @@ extension NodeCore {
     guard let load = data.sync else { return }
     var failure: String? = load.take(bytes)
     // Data arrive faster than the driver reports the memory that is left.
-    if quorum != nil, failure == nil, process.memory.systemBytes > 0, engine.usedBytes > process.memory.systemBytes / 4 * 3 {
+    if quorum != nil, failure == nil, memoryBudget.heapOverfills {
       failure = makeRoom(for: load)
     }
     if hasMadeRoom { engine.reclaim(steps: 20_000) }
@@ -86,16 +86,15 @@ extension NodeCore {
     if loading != nil, let progress = upstream.transferProgress {
       loadingMoved(loadedBytes: progress.readBytes, keys: staged.keyspace.count, now: now)
     }
-    let reserve = min(total / 32, 256 << 20)
-    let left = available + engine.sparedBytes
-    if quorum != nil, !hasMadeRoom, left < max(reserve, min(total / 8, engine.usedBytes)) {
+    let room: MemoryBudget.SyncRoom = memoryBudget.syncRoom(available: available, of: total)
+    if quorum != nil, !hasMadeRoom, room <= .tight {
       if let failure: String = makeRoom(for: staged) { giveUpLoad(failure) }
       if hasMadeRoom || !isReceivingSync { return afterEvent() }
     }
-    guard left < reserve else { return }
+    guard room <= .scarce else { return }
     if !hasMadeRoom, quorum == nil, !holdsNothing {
       makeRoom()
-    } else if left < reserve / 2, !engine.reclaim(steps: 1_000_000) {
+    } else if room == .exhausted, !engine.reclaim(steps: 1_000_000) {
       giveUpLoad("there is not enough memory for it")
       updateGates()
     }
