@@ -93,7 +93,7 @@ extension NodeCore {
     if loading == nil {
       reviewRelocation()
       saveIfDue()
-      Leaving(self).tick()
+      tickLeaving()
       rewriteAOFIfDue()
       advanceChecks()
     }

@@ -47,8 +47,8 @@ package final class NodeCore {
   /// Nil: there is no mirror.
   package var mirror: MirrorStatus? {
     didSet {
-      MirrorObstacles(self).review()
-      if oldValue == nil, mirror != nil { MirrorObstacles(self).announce() }
+      reviewObstacles()
+      if oldValue == nil, mirror != nil { announceObstacles() }
     }
   }
   /// Writes what comes back from the mirror's target.

@@ -86,7 +86,7 @@ public final class Node: Service, Sendable {
     commands = CommandRegistry(host: host, coder: coder, closures: closures)
     reads = NodeReads(host, commands, closures, limit: configuration.leaderTimeout)
     let retained = Int64(max(0, configuration.changeLogBytes))
-    closures.obstacles.setAnnouncer { [host] in host.soon { MirrorObstacles($0).announce() } }
+    closures.obstacles.setAnnouncer { [host] in host.soon { $0.announceObstacles() } }
     host.withCore { core in
       core.program.feeds.retainedBytes = retained
       core.program.types = types
@@ -216,7 +216,7 @@ public final class Node: Service, Sendable {
   ///
   /// ``run()`` calls this on SIGTERM. Call it yourself if something else ends the program, but not inside a C signal handler.
   public func prepareToStop() {
-    host.soon { [clock = host.clock] in Leaving($0).begin(now: clock.wallMilliseconds()) }
+    host.soon { [clock = host.clock] in $0.beginLeaving(now: clock.wallMilliseconds()) }
     ending.notice.give(since: clock.uptime)
   }
 
@@ -244,7 +244,7 @@ public final class Node: Service, Sendable {
     case .idle: ending.ended.finish()
     case .running where !ending.ended.isFinished:
       commands.commits.drain()
-      if !ending.notice.isGiven { host.withoutLongScripts { Leaving($0).keepSeat() } }
+      if !ending.notice.isGiven { host.withoutLongScripts { $0.keepSeat() } }
       ending.request(now: false)
     case .running, .stopped: break
     }

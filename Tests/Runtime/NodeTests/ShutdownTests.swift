@@ -43,7 +43,7 @@ import Testing
     let host = FailoverTests.Host { $0.savePoints.points = [] }
     _ = host.attachReplica()
     _ = host.send(host.connect(), "SET", "a", "1")
-    Leaving(host.core).begin(now: host.now)
+    host.core.beginLeaving(now: host.now)
     host.tick(15_000)
     host.core.beginShutdown(save: nil, now: false, force: false, session: nil, at: host.now)
     #expect(host.core.shutdown.phase == .waitingForReplicas(until: host.now + 1000))
@@ -52,7 +52,7 @@ import Testing
   @Test func `a node with only snapshots saves while it waits for its stop`() {
     let host = FailoverTests.Host { $0.savePoints = Configuration().savePoints }
     _ = host.send(host.connect(), "SET", "a", "1")
-    Leaving(host.core).begin(now: host.now)
+    host.core.beginLeaving(now: host.now)
     host.tick()
     #expect(!host.core.persistence.isSaving)
     host.tick(5000)

@@ -10,7 +10,7 @@ import Testing
 
   init() throws { cluster = try RelayCluster() }
 
-  private func announceStop(of node: SimulatedNode) { world.perform(in: node) { Leaving($0).begin(now: $1) } }
+  private func announceStop(of node: SimulatedNode) { world.perform(in: node) { $0.beginLeaving(now: $1) } }
 
   @Test(arguments: [[0], [1], [0, 1], [0, 1, 2]])
   func `every write that is applied during a stop is answered`(stopped: [Int]) throws {

@@ -164,7 +164,7 @@ import Testing
       let core = try #require(node.core)
       let caller = try core.openSession(address: "10.0.255.4:1", localAddress: "", now: node.now).get()
       var reply: String?
-      UserFileLoad(core).begin(Array(text.utf8), caller: caller, now: node.now) { reply = $0 ?? "OK" }
+      core.loadUserFile(Array(text.utf8), caller: caller, now: node.now) { reply = $0 ?? "OK" }
       world.run(for: 300)
       return reply
     }

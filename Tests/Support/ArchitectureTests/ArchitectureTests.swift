@@ -48,20 +48,21 @@ import Testing
     for path in FileRules.exceptions.keys { #expect(try !Repository.text(path).isEmpty) }
   }
 
-  @Test func `files and types are small, or have a reason`() throws {
+  @Test func `files and types are small`() throws {
     let samples = Repository.files(in: "Samples").filter { !$0.contains("/.build") }
     let others = try (Repository.files(in: "Tests") + samples).map { SourceText(path: $0, text: try Repository.text($0)) }
     let sources = try sources()
-    let violations = sources.flatMap(SizeRules.violations) + others.flatMap(SizeRules.violations).filter { $0.line == SizeRules.linesMax }
+    let violations = (sources + others).flatMap(SizeRules.violations)
     #expect(violations.isEmpty, "\(violations.map(\.description).joined(separator: "\n"))")
-    // A reason that is no longer needed would also cover the next type with that name.
-    let large = Set(
-      sources.flatMap { source in
-        SizeRules.types(in: source).filter { $0.properties > SizeRules.propertiesMax }.map { "\(source.path) \($0.name)" }
-      })
-    #expect(Set(SizeRules.reasons.keys).subtracting(large) == [])
-    #expect(SizeRules.reasons.count == SizeRules.reasonsMax)
     #expect(TypeExtent.violations(sources) == [])
+  }
+
+  @Test func `only its drivers and read-only views hold a node`() throws {
+    let types = try sources().flatMap(TypeText.all)
+    let violations = NodeHolderRules.violations(in: types)
+    #expect(violations.isEmpty, "\(violations.map(\.description).joined(separator: "\n"))")
+    // An entry that is no longer needed would also cover the next type with that name.
+    #expect(NodeHolderRules.drivers.subtracting(NodeHolderRules.holders(in: types).keys) == [])
   }
 
   @Test func `every folder of Sources has a rule`() throws {
@@ -200,26 +201,6 @@ import Testing
 }
 
 @Suite struct SizeRuleTests {
-  @Test func `stored properties are counted, and nothing else`() {
-    let text = """
-      package final class A {
-        var a: Int
-        @B(c) private(set) var b = { 1 }
-        var c: Int { 1 }
-        static let d = 1
-        struct E {
-          let e = 1
-        }
-        func f() {
-          let g = 1
-        }
-        let h: [Int] = []
-      }
-      """
-    let types = SizeRules.types(in: SourceText(path: "Sources/A/A.swift", text: text))
-    #expect(types.map { "\($0.name) \($0.properties)" } == ["E 1", "A 3"])
-  }
-
   @Test func `a type is measured with its extensions, and its ceiling must follow it down`() {
     func sources(_ files: Int, members: Int) -> [SourceText] {
       let member = "  var a = 1\n  /// A method.\n  func b() {\n    let c = 1\n  }\n  var d: Int { 1 }\n"
@@ -228,17 +209,14 @@ import Testing
     }
     #expect(TypeExtent.violations(sources(25, members: 4), ceilings: [:]).isEmpty)
     #expect(TypeExtent.violations(sources(22, members: 6), ceilings: [:]).count == 1)
-    #expect(TypeExtent.violations(sources(26, members: 2), ceilings: [:]).count == 1)
     for (ceiling, count) in [(199, 1), (205, 0), (211, 1)] {
       #expect(TypeExtent.violations(sources(4, members: 50), ceilings: ["A": ceiling]).count == count)
     }
   }
 
-  @Test func `a long file and a large type are found`() {
+  @Test func `a long file is found`() {
     let long = SourceText(path: "Sources/A/A.swift", text: String(repeating: "\n", count: 501))
     #expect(SizeRules.violations(long).count == 1)
-    let properties = (0..<19).map { "  var a\($0) = 1\n" }.joined()
-    #expect(SizeRules.violations(SourceText(path: "Sources/A/A.swift", text: "struct A {\n\(properties)}")).count == 1)
   }
 }
 

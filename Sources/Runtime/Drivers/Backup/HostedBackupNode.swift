@@ -15,7 +15,7 @@ final class HostedBackupNode: BackupNode {
     self.index = index
   }
 
-  func turn() -> BackupTurn? { core.get(nil) { BackupView($0).turn(now: core.now()) } }
+  func turn() -> BackupTurn? { core.get(nil) { $0.backupTurn(now: core.now()) } }
   func journal<Value>(_ body: (inout BackupJournal) -> Value) -> Value? { core.get(nil) { .some(body(&$0.backup)) } }
   func relation(to tip: BackupObject, _ origin: BackupOrigin) -> BackupRelation {
     core.get(.unrelated) { BackupView($0).relation(to: tip, origin) }
@@ -51,7 +51,7 @@ final class HostedBackupNode: BackupNode {
 
   func beginSnapshot() -> (any BackupSnapshot)? {
     let begun: (job: RDBJob, version: String)? = core.get(nil) { node in
-      guard BackupView(node).turn(now: core.now()) != nil else { return nil }
+      guard node.backupTurn(now: core.now()) != nil else { return nil }
       return (node.beginBackupSnapshot(now: core.now()), node.process.identity.compatibleVersion)
     }
     return begun.map { EncodedSnapshot($0.job, version: $0.version, core) }

@@ -32,7 +32,7 @@ extension NodeHost {
 
   /// Answers the caller, in a cluster after the commit.
   private func load(_ contents: [UInt8], into core: NodeCore, for caller: TernEngine.Session, waits: Bool) {
-    UserFileLoad(core).begin(contents, caller: caller, now: clock.wallMilliseconds()) { [unowned core] failure in
+    core.loadUserFile(contents, caller: caller, now: clock.wallMilliseconds()) { [unowned core] failure in
       if let failure { core.order(.log(.warning, "ACL LOAD failed: \(failure.trimmingPrefix("ERR "))")) }
       if waits, case .host? = caller.blocked { core.engine.unblock(caller) { if let failure { $0.error(failure) } else { $0.ok() } } }
     }

@@ -61,7 +61,7 @@ enum ConfigurationCommands {
         throw ConfigurationSetError.failed(name, "this member's acknowledgements mean 'on disk' until it is started without")
       }
       if node.users != nil, change.changes("requirepass"),
-        let problem: String = LockoutCheck(node: node).problem(withPasswordOf: change.configuration)
+        let problem: String = LockoutCheck(access: node.engine.access).problem(withPasswordOf: change.configuration)
       {
         throw ConfigurationSetError.failed("requirepass", problem)
       }

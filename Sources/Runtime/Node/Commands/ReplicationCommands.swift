@@ -90,7 +90,7 @@ enum ReplicationCommands {
     let id = Int(call.session.id)
     let isOwnOption: Bool = node.quorum != nil && call.count > 1 && call[1].count > 5 && !call.session.gates.contains(.replica)
     if isOwnOption, try node.relay?.leader.take(call) == true { return }
-    if isOwnOption, call.count == 3, call.is(1, "TERN-USERS"), let users = node.users { return try UserFileLoad.take(call, users) }
+    if isOwnOption, call.count == 3, call.is(1, "TERN-USERS"), let users = node.users { return try users.takeFile(call) }
     let isStatus: Bool = isOwnOption && call.is(1, "TERN-PEER")
     let isLease: Bool = isOwnOption && call.is(1, "TERN-LEASE")
     let speaksAsMember: Bool = node.quorum != nil && call.count > 1 && call.is(1, "TERN-MEMBER")

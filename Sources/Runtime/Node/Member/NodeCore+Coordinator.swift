@@ -82,7 +82,7 @@ extension NodeCore {
     }
     coordination.nextStep = steadyTime + coordination.coordinator.pause
     coordination.isStepping = false
-    MirrorObstacles(self).review()
+    reviewObstacles()
     quorum?.machine?.configuration.roundTrip = coordination.coordinator.roundTrip
     if coordination.coordinator.membersElect { clusterWait = coordination.coordinator.wait }
     if case .resigning = shutdown.phase { advanceShutdown() }

@@ -10,7 +10,11 @@ extension NodeCore {
   func beginQuorum() {
     guard let quorum else { return }
     quorum.relay = Relay(self)
-    if configuration.discovers { engine.access.authority = SharedUsers(self) }
+    if configuration.discovers {
+      engine.access.authority = SharedUsers(engine, effects, MemberStanding(self), program.snapshots.changes) { [unowned self] in
+        upstream.configuration.usersDigest = $0
+      }
+    }
     enter(.idle)
   }
 

@@ -158,7 +158,7 @@ extension NodeCore {
     if channel.elementsEqual(UserChange.channel.utf8) { return users?.noteEntry(message, from: session) ?? () }
     if channel.elementsEqual(WriteSignature.receiptChannel.utf8) { return relay?.lostReplies.noteReceipt(message) ?? () }
     if channel.elementsEqual(Self.timeChannel.utf8) {
-      if !configuration.backup.directory.isEmpty { BackupView(self).noteStamp(message) }
+      if !configuration.backup.directory.isEmpty { noteStamp(message) }
       return
     }
     if channel.elementsEqual(Self.checkChannel.utf8), session.gates.contains(.primaryLink), !isMixed {

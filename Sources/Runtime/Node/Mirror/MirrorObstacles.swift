@@ -13,15 +13,15 @@ package protocol ObstacleSource: AnyObject, Sendable {
 ///
 /// Each instance keeps its own obstacles in memory, and repeats them in its status. So any leader knows them, and they end with the process
 /// whose code has them.
-package struct MirrorObstacles {
+struct MirrorObstacles {
   private let node: NodeCore
 
-  package init(_ node: NodeCore) { self.node = node }
+  init(_ node: NodeCore) { self.node = node }
 
   /// A mirror that is being replaced has no status for a moment.
   private var hasMirror: Bool { node.mirror != nil || !node.configuration.mirrorTo.isEmpty }
   /// The mirror may have been started on the leader alone.
-  private var isNoting: Bool { hasMirror || node.coordination?.coordinator.seesMirror == true }
+  var isNoting: Bool { hasMirror || node.coordination?.coordinator.seesMirror == true }
 
   /// One line for each obstacle, and for each instance whose obstacles are unknown.
   var lines: [String] {
@@ -34,16 +34,6 @@ package struct MirrorObstacles {
     let isUnsharded: Bool = node.program.isTargetUnsharded ?? node.coordination?.coordinator.seesUnshardedTarget ?? false
     return report.lines(isRedisCluster: !isUnsharded)
   }
-
-  /// Sends this instance's status now, since a switch may be about to begin.
-  package func announce() {
-    guard let coordination: Coordination = node.coordination else { return }
-    coordination.nextStep = .min
-    node.afterEvent()
-  }
-
-  /// Tells the program whether to note its calls.
-  func review() { node.program.obstacles?.setNoting(isNoting) }
 
   func describe(in outlook: inout Outlook) {
     let isNoting: Bool = self.isNoting

@@ -8,6 +8,16 @@ extension NodeCore {
   /// Its value after clients were taken back without the target, which may have newer data.
   private static let abandonment = "-"
 
+  /// Sends this instance's status now, since a switch may be about to begin.
+  package func announceObstacles() {
+    guard let coordination else { return }
+    coordination.nextStep = .min
+    afterEvent()
+  }
+
+  /// Tells the program whether to note its calls.
+  func reviewObstacles() { program.obstacles?.setNoting(MirrorObstacles(self).isNoting) }
+
   /// nil without a mirror. The lag is computed from the present end of the log, so that a mirror without the last write never looks complete.
   package var mirrorStatus: MirrorStatus? {
     guard var status: MirrorStatus = mirror else { return nil }

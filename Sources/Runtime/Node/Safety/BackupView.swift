@@ -10,15 +10,12 @@ package struct BackupView {
 
   package init(_ node: NodeCore) { self.node = node }
 
-  /// nil unless this node should write the backup.
-  package func turn(now: Int64) -> BackupTurn? {
-    guard !node.isReplica, node.loading == nil, node.clusterWait == nil || node.leads, !node.engine.gates.contains(.emptyStart) else {
-      return nil
-    }
-    node.setTime(now)
-    node.startLogging()
-    node.afterCommands()
-    if !node.backup.hasMarks { node.markForBackup() }
+  var mayWrite: Bool {
+    !node.isReplica && node.loading == nil && (node.clusterWait == nil || node.leads) && !node.engine.gates.contains(.emptyStart)
+  }
+
+  /// nil for a leader that has committed nothing yet.
+  func turn(now: Int64) -> BackupTurn? {
     let origin: BackupOrigin = BackupOrigin(replid: "\(node.history.replid)", cluster: node.leads ? node.clusterID ?? "-" : "-")
     var turn: BackupTurn = BackupTurn(number: node.backup.turn, origin: origin, logEnd: node.engine.log.endOffset, now: now, rules: rules)
     turn.formerReplid = node.history.secondReplidOffset < 0 ? "" : "\(node.history.replid2)"
@@ -70,14 +67,5 @@ package struct BackupView {
     fields += [("lag_seconds", "\(node.backup.lag(now: node.now) / 1000)"), ("bytes", "\(status.byteCount)")]
     if let verifiedAt = status.verifiedAt { fields.append(("verified_age_seconds", "\(max(0, node.now - verifiedAt) / 1000)")) }
     return fields
-  }
-
-  /// A stamp in the stream, or in a file.
-  func noteStamp(_ message: UnsafeRawBufferPointer) {
-    guard let space = message.firstIndex(of: 32),
-      let start = Decimal.parse(UnsafeRawBufferPointer(rebasing: message[..<space])),
-      let time = Decimal.parse(UnsafeRawBufferPointer(rebasing: message[(space + 1)...])), start >= 0, (0..<1 << 48).contains(time)
-    else { return }
-    node.backup.noteStamp(start: start, time: time)
   }
 }

@@ -25,6 +25,15 @@ extension NodeCore {
     backup.stamp = LogMark(offset: engine.log.endOffset, time: time)
   }
 
+  /// A stamp in the stream, or in a file.
+  func noteStamp(_ message: UnsafeRawBufferPointer) {
+    guard let space = message.firstIndex(of: 32),
+      let start = Decimal.parse(UnsafeRawBufferPointer(rebasing: message[..<space])),
+      let time = Decimal.parse(UnsafeRawBufferPointer(rebasing: message[(space + 1)...])), start >= 0, (0..<1 << 48).contains(time)
+    else { return }
+    backup.noteStamp(start: start, time: time)
+  }
+
   // MARK: writing
 
   package func startBackup(clock: @escaping @Sendable () -> Int64) {
@@ -34,6 +43,16 @@ extension NodeCore {
     // A replica's log begins with its link.
     if !isReplica { startLogging() }
     markForBackup()
+  }
+
+  /// nil unless this node should write the backup.
+  package func backupTurn(now: Int64) -> BackupTurn? {
+    guard BackupView(self).mayWrite else { return nil }
+    setTime(now)
+    startLogging()
+    afterCommands()
+    if !backup.hasMarks { markForBackup() }
+    return BackupView(self).turn(now: now)
   }
 
   package func beginBackupSnapshot(now: Int64) -> RDBJob {

@@ -86,16 +86,15 @@ extension NodeCore {
       shutdown.phase = .answering(until: end, quietAt: now)
       return advanceShutdown()
     case .answering(let until, let quietAt):
-      let answers: LastAnswers = LastAnswers(node: self)
-      answers.endWaits()
-      if now < until, answers.areDue { return shutdown.phase = .answering(until: until, quietAt: now + Shutdown.quietMilliseconds) }
+      endForwardedWaits()
+      if now < until, awaitsLastAnswers { return shutdown.phase = .answering(until: until, quietAt: now + Shutdown.quietMilliseconds) }
       guard now >= min(until, quietAt) else { return }
       shutdown.phase = .waitingForSave
     case .waitingForSave: break
     }
     // The log must not grow after the last save or sync.
     resignFromQuorum()
-    LastAnswers(node: self).refuseRest()
+    refuseRemainingWrites()
     guard shutdown.saves == true else { return endShutdown() }
     guard !persistence.isSaving else { return }
     shutdown.phase = .saving

@@ -6,14 +6,14 @@ internal import TernReplication
 ///     none ─▶ resigning ─▶ waitingForReplicas ─▶ answering ─▶ waitingForSave ─▶ saving ─▶ over
 ///      ▲          └─────────────────┴─ SHUTDOWN ABORT, a save that fails ──────────────┘
 ///
-/// The phases before the save share one `shutdown-timeout`. It counts from the notice, if there was one: see `Leaving`.
+/// The phases before the save share one `shutdown-timeout`. It counts from the notice, if there was one: see `beginLeaving`.
 struct Shutdown {
   enum Phase: Hashable {
     case none
     /// Asks for a successor. After a failed attempt, this may take until `latest`.
     case resigning(until: Int64, latest: Int64)
     case waitingForReplicas(until: Int64)
-    /// Waits for `LastAnswers`. It ends at `quietAt` unless one is still due.
+    /// Waits for the answers to clients' writes. It ends at `quietAt` unless one is still due.
     case answering(until: Int64, quietAt: Int64)
     /// Another save is under way, and the last one comes after it.
     case waitingForSave
@@ -23,8 +23,23 @@ struct Shutdown {
   }
 
   struct Notice {
+    /// The longest time for which a node without an append-only file keeps changes unsaved.
+    private static let saveMilliseconds: Int64 = 5000
+
     let time: Int64
-    var nextSave: Int64
+    private var nextSave: Int64
+
+    init(time: Int64) {
+      self.time = time
+      nextSave = time + Self.saveMilliseconds
+    }
+
+    /// Returns whether a save is due, and if so schedules the next one.
+    mutating func takeDueSave(now: Int64) -> Bool {
+      guard now >= nextSave else { return false }
+      nextSave = now + Self.saveMilliseconds
+      return true
+    }
   }
 
   var phase = Phase.none

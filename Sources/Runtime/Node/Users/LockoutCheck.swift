@@ -20,9 +20,7 @@ struct MemberLogins {
 struct LockoutCheck {
   private static let commands: [String] = ["psync", "replconf"]
 
-  let node: NodeCore
-
-  private var access: AccessControl { node.engine.access }
+  let access: AccessControl
 
   /// For a change on this member alone. The others are taken to log in as this one does.
   func problem(withLocal name: [UInt8], _ new: UserRights?, _ configuration: Configuration) -> String? {
@@ -37,10 +35,8 @@ struct LockoutCheck {
   }
 
   /// For a shared user, as which a follower may log in while `masteruser` is being changed.
-  func problem(withShared change: UserChange) -> String? {
-    guard let name: [UInt8] = change.name, let user: User = access.users[name],
-      node.users?.memberLogins.has(name, at: node.steadyTime) == true
-    else { return nil }
+  func problem(withShared change: UserChange, _ logins: MemberLogins, at now: Int64) -> String? {
+    guard let name: [UInt8] = change.name, let user: User = access.users[name], logins.has(name, at: now) else { return nil }
     guard case .define(_, let rules) = change else { return Self.text(name, "cannot be removed") }
     let new: UserRights = access.rights(definedBy: rules)
     guard new.keepsPasswords(of: user.rights) else { return Self.text(name, "must keep its passwords") }

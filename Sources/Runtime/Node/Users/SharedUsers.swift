@@ -1,6 +1,5 @@
 internal import TernEngine
 import TernQuorum
-internal import TernReplication
 
 /// The users of a cluster with discovery.
 ///
@@ -10,15 +9,13 @@ internal import TernReplication
 /// An earlier release drops that field when it rewrites its files. Each member therefore names the digest of its table in the handshake, and
 /// a leader with another one logs its whole table.
 final class SharedUsers: NodePart {
-  /// How long a member without news from the cluster goes on serving asynchronous reads to shared users.
-  private static let staleMillisecondsMax: Int64 = 1000
-  /// After this long without an answer, logins stop waiting for the leader.
-  private static let silenceMillisecondsMax: Int64 = 500
-
-  private unowned(unsafe) let node: NodeCore
+  private let member: MemberStanding
+  private let recent: RecentChanges
+  /// Takes the digest of each new table, for the next handshake.
+  private let noteDigest: (UInt64) -> Void
   let overrides: UserOverrides
   /// The one that is in effect.
-  private var table: UserTable = UserTable() { didSet { node.upstream.configuration.usersDigest = table.digest } }
+  private var table: UserTable = UserTable() { didSet { noteDigest(table.digest) } }
   /// Built while the log is loaded or repeated. Its earlier states must not take effect.
   private var replayed: UserTable? = UserTable()
   private var secrets: SecretRanges = SecretRanges()
@@ -30,10 +27,12 @@ final class SharedUsers: NodePart {
   var isLeaderSharing: Bool = true
   var memberLogins: MemberLogins = MemberLogins()
 
-  init(_ node: NodeCore) {
-    self.node = node
-    overrides = UserOverrides(node.engine, node.effects)
-    super.init(node.engine, node.effects)
+  init(_ engine: Engine, _ effects: EffectList, _ member: MemberStanding, _ recent: RecentChanges, noteDigest: @escaping (UInt64) -> Void) {
+    self.member = member
+    self.recent = recent
+    self.noteDigest = noteDigest
+    overrides = UserOverrides(engine, effects)
+    super.init(engine, effects)
   }
 
   var digest: UInt64 { table.digest }
@@ -70,7 +69,7 @@ final class SharedUsers: NodePart {
 
   private func apply(_ changes: [UserChange], caller: Session?) {
     engine.dirty += 1
-    node.program.snapshots.changes.usersChanged()
+    recent.usersChanged()
     guard !changes.contains(.revertAll) else { return replaceTable(by: UserTable(changes)) }
     table.apply(changes)
     overrides.apply(table, to: changes.compactMap(\.name), skipsSteps: false, caller: caller)
@@ -85,11 +84,11 @@ final class SharedUsers: NodePart {
   }
 
   /// Whether the log may grow by an entry that has not passed the gates of a command.
-  var mayAppend: Bool { engine.gates.isDisjoint(with: [.paused, .busy, .loading]) && !node.shutdown.isUnderWay }
+  var mayAppend: Bool { engine.gates.isDisjoint(with: [.paused, .busy, .loading]) && !member.isStopping }
 
   /// Under a leader of an earlier release, users change on each member. The table would undo such a change at the next start.
   func refusal(ofLocalChange names: [[UInt8]]) -> String? {
-    guard !node.isMixed, let name: [UInt8] = names.first(where: { table.entries[$0] != nil && !engine.access.isPerMember($0) }) else {
+    guard !member.isMixed, let name: [UInt8] = names.first(where: { table.entries[$0] != nil && !engine.access.isPerMember($0) }) else {
       return nil
     }
     return
@@ -101,7 +100,7 @@ final class SharedUsers: NodePart {
   /// A connection has become a replica.
   func noteReplica(_ id: Int, continues: Bool) {
     // The snapshot of a full sync has a table that is in use.
-    guard let theirs: UInt64 = node.downstream.usersDigest(of: id), theirs != digest, continues || !table.isUsed else { return }
+    guard let theirs: UInt64 = member.usersDigest(of: id), theirs != digest, continues || !table.isUsed else { return }
     owesTable = true
     logTableIfOwed()
   }
@@ -109,58 +108,46 @@ final class SharedUsers: NodePart {
   private func logTableIfOwed() {
     guard owesTable, mayAppend else { return }
     owesTable = false
-    if node.leads { append(table.changes, caller: nil) }
+    if member.leads { append(table.changes, caller: nil) }
   }
 
   /// The log was loaded, cut or replaced.
   func logWasReplaced() { secrets = SecretRanges(start: table.isUsed ? engine.log.endOffset : 0) }
 
-  func willTrimLog() { if table.isUsed { secrets.willTrim(engine.log, cursor: node.downstream.lowestCursor) } }
+  func willTrimLog() { if table.isUsed { secrets.willTrim(engine.log, cursor: member.lowestCursor) } }
 
-  func mayContinue(_ id: Int, from offset: Int64) -> Bool { max(offset, 0) >= secrets.start || node.downstream.getsUsers(id) }
+  func mayContinue(_ id: Int, from offset: Int64) -> Bool { max(offset, 0) >= secrets.start || member.getsUsers(id) }
 
   /// Prepares a part of the log for a replica.
   func conceal(_ bytes: inout [UInt8], from offset: Int64, for id: Int) {
-    if table.isUsed, !node.downstream.getsUsers(id) { secrets.blank(&bytes, from: offset, of: engine.log) }
+    if table.isUsed, !member.getsUsers(id) { secrets.blank(&bytes, from: offset, of: engine.log) }
   }
 }
 
 extension SharedUsers: UserAuthority {
-  var isSharing: Bool { !node.isMixed && (isLeaderSharing || !node.isConnectedToPrimary) }
-  var isStarting: Bool { node.quorum?.machine?.historyEpoch ?? 0 == 0 }
-  var holdsLease: Bool { node.leads && !node.lacksLease(steadyTime) }
+  var isSharing: Bool { !member.isMixed && (isLeaderSharing || !member.follows) }
+  var isStarting: Bool { member.isStarting }
+  var holdsLease: Bool { member.holdsLease }
+  var hasResponsiveLeader: Bool { member.hasResponsiveLeader }
 
-  var hasResponsiveLeader: Bool {
-    // CLIENT PAUSE holds back the stream.
-    guard let link: RelayLink = node.relay?.follower.current, link.phase == .ready, node.isConnectedToPrimary,
-      !engine.gates.contains(.paused)
-    else { return false }
-    let waited: Int64 = (link.catchingUp.first?.askedAt ?? link.questions.waitingSince).map { steadyTime - $0 } ?? 0
-    return max(waited, Int64(link.silence.ticks) * Relay.tickMilliseconds) < Self.silenceMillisecondsMax
-  }
-
-  func isCurrent(for session: Session) -> Bool {
-    guard let quorum: QuorumNode = node.quorum, !quorum.plants.has(.trustsStaleUsers) else { return true }
-    let confirmedAt: Int64 = node.leads ? max(quorum.leadership.leaseEnd, electedAt) : node.relay?.follower.program.freshAt ?? .min
-    return confirmedAt > steadyTime - Self.staleMillisecondsMax || quorum.leadership.members[Int(session.id)] != nil
-  }
+  func isCurrent(for session: Session) -> Bool { member.isCurrent(for: session, electedAt: electedAt) }
 
   func commit(_ changes: [UserChange], caller: Session) throws(CommandError) {
-    guard node.leads else { throw CommandError("NOLEADER only the leader can change users; nothing was applied") }
-    if node.quorum?.isIsolated == true { throw Isolation.refusal }
-    if let problem: String = changes.lazy.compactMap(LockoutCheck(node: node).problem(withShared:)).first {
-      throw CommandError("ERR \(problem)")
+    guard member.leads else { throw CommandError("NOLEADER only the leader can change users; nothing was applied") }
+    if member.isIsolated { throw Isolation.refusal }
+    let check = LockoutCheck(access: engine.access)
+    for change in changes {
+      if let problem: String = check.problem(withShared: change, memberLogins, at: steadyTime) { throw CommandError("ERR \(problem)") }
     }
     append(changes, caller: caller)
     caller.noteLoggedChange()
-    for (id, name) in node.quorum?.leadership.members.sorted(by: { $0.key < $1.key }) ?? [] where node.downstream.usersDigest(of: id) == nil
-    {
+    for name in member.olderMembers {
       log(.warning, "The member \(name) does not share the cluster's users. Upgrade it, or repeat the change of users there.")
     }
   }
 
   func willChangeLocally(_ name: [UInt8], to rights: UserRights?) throws(CommandError) {
-    if let problem: String = LockoutCheck(node: node).problem(withLocal: name, rights, node.configuration) {
+    if let problem: String = LockoutCheck(access: engine.access).problem(withLocal: name, rights, member.configuration) {
       throw CommandError("ERR \(problem)")
     }
     if let refusal: String = refusal(ofLocalChange: [name]) { throw CommandError(refusal) }
