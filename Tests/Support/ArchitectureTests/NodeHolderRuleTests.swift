@@ -12,7 +12,8 @@ import Testing
   @Test(arguments: [
     "node.now = 1", "self.node.quorum?.members[id] = nil", "node.engine.dirty &+= 1", "(node.now, b) = (1, 2)", "swap(&node.aof, &b)",
     "node.afterEvent()", "if node.seekSuccessor() { return }", "node.awaitDurability { _ in }", "node.links.first(where: f)?.close()",
-    "let a = node.list.contains(node.take())", "reset(node)", "return node", "disk.isFull = true", "for link in node.links { link.close() }",
+    "let a = node.list.contains(node.take())", "reset(node)", "return node", "disk.isFull = true",
+    "for link in node.links { link.close() }",
     "guard let a: A = node.a, let b = a.b else { return }\n    b.count = 0",
   ])
   func `a view that may change its node is found`(statement: String) {

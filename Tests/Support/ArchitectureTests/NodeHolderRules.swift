@@ -3,25 +3,31 @@ import Foundation
 /// A type that holds a `NodeCore` either drives it from above, or only reads it. Otherwise no part of a node would own its state.
 ///
 /// In a view, an expression that begins with the node, or with a name that was bound to a part of it, is neither assigned nor passed
-/// `inout`, and calls only `queries`. The node itself goes only to other views. The rule reads text: it trusts getters, and does not follow
-/// a part into a function or closure that takes it as an argument.
+/// `inout`, and calls only `queries`. The node itself goes only to other views. The rule reads text: it trusts getters and string
+/// interpolations, and does not follow a part into a function or closure that takes it as an argument.
 enum NodeHolderRules {
   /// These pass events to a node. Apart from `Call`, they are in higher modules, and see only its `package` members.
   static let drivers: Set<String> = [
     // They create their node.
-    "NodeHost", "SimulatedNode", "Audit", "ShadowKeyspace",
+    "NodeHost", "SimulatedNode", "Audit", "ShadowKeyspace", "RestoreCheck.Scratch", "ClosureRunner.Scratch",
     // They run the program's writes under the node's lock.
     "CommitPump", "Referee", "ReplicatedOnceIDs",
     // They stand for the program in a simulated cluster.
-    "SimulatedCommitDriver", "SimulatedReads",
+    "SimulatedCommitDriver", "SimulatedReads", "SimulatedSubscription",
     // The argument of a command's handler.
     "Call",
   ]
 
   /// The methods that a view may call. Add only those that change nothing.
   static let queries: Set<String> = [
+    // The standard library
     "allSatisfy", "compactMap", "contains", "count", "dropFirst", "filter", "first", "flatMap", "isDisjoint", "joined", "map", "max", "min",
-    "reduce", "sorted",
+    "intersection", "reduce", "sorted", "withUnsafeBytes",
+    // The node and its parts
+    "bytes", "committedKeyCounts", "continues", "describeCollections", "followers", "getsUsers", "has", "holdsLease", "includes", "lacks",
+    "lacksLease", "obstacleReport", "recordReport", "unreadiness", "usersDigest", "withBytes",
+    // These fill in their argument, for INFO.
+    "tell", "write",
   ]
 
   /// The names of the properties that have a node, by type. A generic argument does not count, since a protocol narrows it.

@@ -31,7 +31,7 @@ extension NodeStatus {
         info.field("repl_backpressure_milliseconds", node.replicas.backpressure.milliseconds)
         info.field("repl_stream_errors", node.engine.statistics.unexpectedErrorReplies)
         node.housekeeping.capacity.tell(&info)
-        node.process.vitals.tell(of: node, &info)
+        tellVitals(&info)
       case "cpu":
         info.section("CPU")
         info.field("used_cpu_sys", Self.seconds(node.process.cpu.system))
