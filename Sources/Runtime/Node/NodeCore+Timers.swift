@@ -92,7 +92,7 @@ extension NodeCore {
     if loading == nil {
       reviewRelocation()
       saveIfDue()
-      Leaving(self).tick()
+      tickLeaving()
       rewriteAOFIfDue()
       advanceChecks()
     }
