@@ -57,8 +57,8 @@ func tests(_ path: String, _ names: String, _ settings: [SwiftSetting] = plain, 
   -> Target
 {
   .testTarget(
-    name: folder(path), dependencies: uses(names), path: "Tests/" + path, exclude: exclude, packageAccess: packageAccess,
-    swiftSettings: settings)
+    name: folder(path), dependencies: uses(names) + uses("InvariantWatch"), path: "Tests/" + path, exclude: exclude,
+    packageAccess: packageAccess, swiftSettings: settings)
 }
 
 let server: Target = program(
@@ -193,13 +193,16 @@ let testTargets: [Target] = [
     "TernDrivers TernBackup TernEngine TernFormats TernNode TernQuorum TernReplication TernSentinel "
       + "CRaces TestSupport NIOConcurrencyHelpers"),
   tests("Runtime/TLSTests", "TernTLS TernDrivers TernEngine TernNode TestSupport"),
-  tests("Processes/InteropTests", "TernServices Tern TernEngine TernWeb TernWire SampleSupport TestSupport NIOCore NIOPosix"),
+  tests("Processes/InteropTests", "TernServices Tern TernEngine TernQuorum TernWeb TernWire SampleSupport TestSupport NIOCore NIOPosix"),
   tests("Support/ArchitectureTests", "TestSupport"),
   // Compiled as somebody else's program: it sees only what is public.
   tests("Compatibility/APITests", "Tern TernJSON TernSearch TernServices TernTesting", packageAccess: false),
 
   library("TestSupport", "Tests/Support/TestSupport", "TernEngine CRaces"),
   .target(name: "CRaces", path: "Tests/Support/CRaces"),
+  // Linked into all tests.
+  library("InvariantWatch", "Tests/Support/Invariants/Watch", "TernQuorum CInvariantWatch"),
+  .target(name: "CInvariantWatch", path: "Tests/Support/Invariants/Start"),
   library("VirtualClock", "Tests/Support/VirtualClock", "Tern TernDrivers TestSupport"),
   // Instead of HummingbirdTesting, which would add an HTTP client and BoringSSL to the build.
   library("RouterClient", "Tests/Support/RouterClient", "Hummingbird NIOEmbedded HTTPTypes Logging NIOCore"),
@@ -214,6 +217,7 @@ let testTargets: [Target] = [
   program("tern-service-trials", "Tests/Simulate/ServiceRun", "ServiceTrials"),
   program("tern-member", "Tests/Processes/Member", "Tern Logging ServiceLifecycle UnixSignals"),
   program("tern-worker", "Tests/Processes/Worker", "Tern TernServices Logging ServiceLifecycle UnixSignals"),
+  program("tern-violator", "Tests/Processes/Violator", "TernDrivers TernNode TernQuorum"),
   program("NextShop", "Tests/Processes/NextShop", "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle"),
 ]
 

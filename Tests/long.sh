@@ -21,6 +21,7 @@ for argument in "$@"; do answer_help "$argument" "$tern_root/Tests/long.sh"; don
 record=Tests/LongChecks.md
 # The seconds that each check's slice takes on this machine.
 durations=.build/long
+reached=$scratch/reached
 # A slice that is cut off gets this long for each of two signals, to stop its servers.
 grace_seconds=5
 
@@ -135,7 +136,7 @@ step() {
   phase "$1" limited "${@:2}"
   outcome=passed
   [ "$status" = 0 ] || outcome=FAILED
-  [ -z "$is_cut" ] || outcome='cut'
+  [ -z "$is_cut" ] || [ "$outcome" = FAILED ] || outcome='cut'
   [ "$status" != 0 ] || status=$before
 }
 
@@ -171,6 +172,7 @@ slice() {
     cut) echo $((($(now) - began) * 3 / 2)) >"$durations/$name" ;;
     FAILED) echo "To repeat it: Tests/long.sh $([ "$count" = 0 ] || echo "--seed $first ")$name" ;;
   esac
+  [ "$outcome" != passed ] || succeeded="$succeeded $name"
   [ "$outcome" = cut ] || write_row "$name" "$seeds" "$outcome"
   [ "$outcome" = passed ] && [ "$count" != 0 ] || finished="$finished $name"
 }
@@ -205,10 +207,30 @@ run_until_deadline() {
   done
 }
 
+# MARK: coverage
+
+# Prints how many seeds have reached each case. Fails if one has none, or if there are no counts.
+add_up_cases() {
+  awk '{ count = $NF; sub(/: [0-9]+$/, ""); seeds[$0] += count }
+    END {
+      for (name in seeds) if (seeds[name]) print "  " name ": " seeds[name]; else { print "error: no seed has reached " name; failed = 1 }
+      if (!NR) print "error: the simulator has reported no cases"
+      exit failed || !NR
+    }' "$reached" | LC_ALL=C sort
+}
+
+# Only all covering checks together reach every case. This takes no time, so --minutes does not apply.
+check_coverage() {
+  local name
+  for name in $covering; do has "$succeeded" "$name" || return 0; done
+  deadline='' step coverage add_up_cases
+  write_row coverage none "$outcome"
+}
+
 # MARK: arguments
 
 names=$(awk 'NF { printf "%s ", $1 }' <<<"$checks")
-selected='' deadline='' seed='' built='' broken='' finished='' job='' is_cut='' outcome='' wants_due=''
+selected='' deadline='' seed='' built='' broken='' finished='' succeeded='' job='' is_cut='' outcome='' wants_due=''
 while [ $# -gt 0 ]; do
   case $1 in
     --list)
@@ -243,5 +265,6 @@ trap 'stop_job; end_phases' EXIT
 need_tools
 if [ -n "$deadline" ]; then run_until_deadline; else run_in_full; fi
 [ -n "$built$broken" ] || fail "No check fits into that time."
+check_coverage
 print_phases
 exit "$status"

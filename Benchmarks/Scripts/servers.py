@@ -1,5 +1,6 @@
 """Starts, measures and stops servers and other child processes, for the scripts in Benchmarks and Tests."""
 
+import atexit
 import contextlib
 import csv
 import ctypes
@@ -27,6 +28,8 @@ PORTS = range(21000, 22000)
 TLS_OFFSET, BUS_OFFSET = 1000, 10000
 LIBC = ctypes.CDLL(None)
 TICK = os.sysconf("SC_CLK_TCK")
+# A child of the debug or test build creates this file when it violates an invariant.
+INVARIANT_LOG = os.path.join(tempfile.gettempdir(), "tern-invariants-%d-%d" % (os.getpid(), time.time()))
 
 
 def release_server():
@@ -119,10 +122,21 @@ def die_with_parent():
         LIBC.prctl(1, signal.SIGKILL)
 
 
+@atexit.register
+def fail_after_violations():
+    """Fails the script if a child has violated an invariant. An exit handler can change the status only by ending the process."""
+    if os.path.exists(INVARIANT_LOG):
+        with open(INVARIANT_LOG) as file:
+            print(file.read(), end="", flush=True)
+        os.remove(INVARIANT_LOG)
+        os._exit(1)
+
+
 def spawn(words, log=os.devnull, **options):
     """Starts a program, and appends its output to the file `log`. Call it on the main thread: the child is killed when the calling thread ends."""
     with open(log, "ab") as file:
         options = {"stdin": subprocess.DEVNULL, "stdout": file, "stderr": file, **options}
+        options["env"] = dict(options.get("env") or os.environ, TERN_INVARIANT_LOG=INVARIANT_LOG)
         return subprocess.Popen([str(word) for word in words], preexec_fn=die_with_parent, **options)
 
 

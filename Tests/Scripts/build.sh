@@ -12,7 +12,7 @@ test_build() {
   local linker=()
   [ -z "${TERN_SKIP_BUILD:-}" ] || return 0
   [ "$(uname -s)" != Linux ] || linker=(-Xswiftc "-ld-path=$tern_root/Tests/Scripts/link.sh")
-  env -u TERN_BEGAN -u TERN_PHASES TERN_TEST_BUILD=1 SWIFT_DETERMINISTIC_HASHING=1 \
+  env -u TERN_BEGAN -u TERN_PHASES -u TERN_INVARIANT_LOG TERN_TEST_BUILD=1 SWIFT_DETERMINISTIC_HASHING=1 \
     swift build --package-path "$tern_root" --build-system native -c release --enable-all-traits \
     -debug-info-format none -Xswiftc -Onone -Xswiftc -assert-config -Xswiftc Release -Xswiftc -enable-testing \
     -Xswiftc -no-emit-module-separately-wmo ${linker[@]+"${linker[@]}"} "$@"

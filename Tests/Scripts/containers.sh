@@ -89,6 +89,11 @@ inside() {
   for device in "null 3" "zero 5" "full 7" "random 8" "urandom 9"; do
     mknod -m 666 "$view/dev/${device% *}" c 1 "${device#* }"
   done
+  if [ -n "${TERN_INVARIANT_LOG:-}" ]; then
+    touch "$TERN_INVARIANT_LOG" "$view/dev/invariants"
+    chmod 666 "$TERN_INVARIANT_LOG"
+    mount --bind "$TERN_INVARIANT_LOG" "$view/dev/invariants"
+  fi
   mount -t tmpfs -o mode=1777 tmpfs "$view/tmp"
   mount --bind "$hosts" "$view/etc/hosts"
   for volume in "${volumes[@]}"; do
@@ -101,7 +106,8 @@ inside() {
   ip link set lo up
   ip address add "$address/24" dev eth0
   ip link set eth0 up
-  exec env -i PATH=/usr/local/bin:/usr/bin "$(command -v chroot)" ${user:+--userspec="$user" --groups=} "$view" \
+  exec env -i PATH=/usr/local/bin:/usr/bin ${TERN_INVARIANT_LOG:+TERN_INVARIANT_LOG=/dev/invariants} \
+    "$(command -v chroot)" ${user:+--userspec="$user" --groups=} "$view" \
     /bin/sh -c 'cd /data 2>/dev/null || cd /; exec "$@"' - "$@"
 }
 

@@ -52,6 +52,9 @@ arm64_rest    release  arm64     40       0       1       root
 periodic='address thread'
 period_commits=100
 
+# Together, the seeds of these must reach every `CoveredCase`. They append their counts to the file `$reached`.
+covering='quorum membership operations replication'
+
 # `build NAME` takes about `minutes`, unless its product is newer than the sources.
 #
 # name     minutes  product
@@ -91,7 +94,7 @@ in_halves() {
   wait "$other" && return "$result"
 }
 
-simulate() { Tests/Scripts/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2 "${@:3}"; }
+simulate() { Tests/Scripts/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2 "${@:3}" --reached "$reached"; }
 check_quorum() { simulate "$@"; }
 check_membership() { simulate "$@" --membership; }
 check_operations() { simulate "$@" --operations; }

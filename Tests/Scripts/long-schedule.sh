@@ -28,6 +28,9 @@ b      pair  quick  2   1   1  any
 large  -     quick  30  0   1  any
 cold   -     slow   1   0   1  any
 hang   -     quick  1   1   1  any
+left   sides quick  1   0   1  any
+right  sides quick  1   0   1  any
+breach -     quick  1   0   1  any
 '
 builds='
 quick  0   product
@@ -35,6 +38,7 @@ slow   20  product
 '
 periodic='large cold'
 period_commits=2
+covering='left right'
 now() { cat clock; }
 need_tools() { :; }
 build() { [ ! -e unbuildable ]; }
@@ -43,6 +47,9 @@ check_a() { take 2 "a:$1-$2" && [ ! -e bug ]; }
 check_b() { take 2 "b:$1"; }
 check_large() { take 30 large; }
 check_cold() { take 1 cold; }
+check_left() { printf 'Side.left: 2\nSide.right: 0\n' >>"$reached"; }
+check_right() { [ -e bug ] || printf 'Side.left: 0\nSide.right: 1\n' >>"$reached"; }
+check_breach() { bash -c 'echo violated >>"$TERN_INVARIANT_LOG"'; }
 check_hang() { bash -c 'echo $$ >sleeper; exec sleep 600' & until [ -s sleeper ]; do sleep 0.1; done; take 5 hang; wait; }
 CHECKS
 
@@ -97,6 +104,20 @@ reset
 touch unbuildable
 run pair
 expect "a broken build is not the failure of a check" "$result $ran / $(rows)" "1  / "
+
+reset
+run breach cold
+expect "a violated invariant fails its check alone" "$result $(rows)" "1 breach none FAILED cold none passed"
+
+reset
+run left
+expect "one check need not reach every case" "$result $(rows)" "0 left none passed"
+touch bug
+run sides
+expect "a case that no check reaches fails" "$result $(grep 'no seed' output) / $(rows)" "1 *reached Side.right / coverage none FAILED *"
+rm bug
+run sides
+expect "the checks reach the cases together" "$result $(rows)" "0 coverage none passed *"
 
 reset
 git init -q

@@ -7,12 +7,17 @@ scratch=$(mktemp -d)
 # A script that another one has started adds its phases to the caller's table.
 export TERN_PHASES=${TERN_PHASES:-$scratch/phases}
 
-# phase NAME COMMAND…: a failure is kept in `status`, and does not end the caller.
+# phase NAME COMMAND…: a failure is kept in `status`, and does not end the caller. A violated invariant in any of its processes is one.
 phase() {
-  local name=$1 began=$SECONDS result=0
+  local name=$1 began=$SECONDS result=0 violations
   shift
   note "$name"
-  "$@" || result=$?
+  violations=$(mktemp "$scratch/invariants.XXXXXX")
+  TERN_INVARIANT_LOG=$violations "$@" || result=$?
+  if [ -s "$violations" ]; then
+    cat "$violations"
+    result=1
+  fi
   if [ "$result" != 0 ]; then
     status=$result
     echo "error: '$name' ended with status $result"

@@ -1,30 +1,38 @@
+internal import Synchronization
+
 #if TERN_PLANTED_BUGS
-  /// States what must hold here. A violation is passed to the listener of `Invariants.watch`, and execution continues.
-  package func invariant(_ holds: @autoclosure () -> Bool, _ what: StaticString) {
-    if !holds() { Invariants.listener.get()?.note(what) }
+  /// States what must hold here. `Invariants` reports a violation, and execution continues.
+  @inlinable @inline(__always) package func invariant(_ holds: @autoclosure () -> Bool, _ what: StaticString) {
+    if !holds() { reportViolation(what) }
+  }
+
+  @usableFromInline @inline(never) func reportViolation(_ what: StaticString) {
+    if let listener: Invariants.Listener = Invariants.listener.get() { return listener.note(what) }
+    Invariants.processListener.withLock { $0 }?(what)
   }
 #else
   /// A plain release build does not evaluate the condition.
   @inlinable @inline(__always) package func invariant(_ holds: @autoclosure () -> Bool, _ what: StaticString) {}
 #endif
 
-/// Reports violated invariants to the simulator.
+/// Reports violated invariants to the simulator and to tests. Without a listener, as in a user's debug build, a violation has no effect.
 package enum Invariants {
-  /// Unless its closure is `Sendable`, only the thread that calls `watch` uses it.
+  /// Only the thread that calls `watch` uses it.
   fileprivate struct Listener: @unchecked Sendable {
     let note: (StaticString) -> Void
   }
 
   /// Not a global, since tests run several simulations at once.
   fileprivate static let listener: TaskLocal<Listener?> = TaskLocal(wrappedValue: nil)
+  fileprivate static let processListener: Mutex<(@Sendable (StaticString) -> Void)?> = Mutex(nil)
 
   /// Runs `body`, and calls `note` for each invariant that it violates.
   package static func watch<Result>(_ note: @escaping (StaticString) -> Void, during body: () -> Result) -> Result {
     listener.withValue(Listener(note: note), operation: body)
   }
 
-  /// The same for asynchronous code, and the tasks that it starts.
-  package static func watchTasks(_ note: @escaping @Sendable (StaticString) -> Void, during body: () async throws -> Void) async throws {
-    try await listener.withValue(Listener(note: note), operation: body)
+  /// Calls `note` for the violations on any thread that no `watch` covers. Only the first call has an effect.
+  package static func watchProcess(_ note: @escaping @Sendable (StaticString) -> Void) {
+    processListener.withLock { if $0 == nil { $0 = note } }
   }
 }

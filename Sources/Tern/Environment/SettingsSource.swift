@@ -18,7 +18,9 @@ struct EnvironmentSettings: SettingsSource {
   let variables: [String: String]
 
   /// Other parts of Tern read these.
-  private static let others: [String] = ["TERN_OPENSSL_LIBRARY", "TERN_STEMMER_LIBRARY", "TERN_POLLER", "TERN_CONSOLE_PAGE"]
+  private static let others: [String] = [
+    "TERN_OPENSSL_LIBRARY", "TERN_STEMMER_LIBRARY", "TERN_POLLER", "TERN_CONSOLE_PAGE", "TERN_INVARIANT_LOG",
+  ]
 
   func value(of key: SettingKey) -> String? { variables[key.variable] }
   func name(of key: SettingKey) -> String { key.variable }

@@ -2,6 +2,7 @@ internal import Synchronization
 internal import TernEngine
 internal import TernIndex
 package import TernNode
+internal import TernQuorum
 
 /// One read: a state machine without I/O that decides which snapshot it may use, and when its result counts (rule 15). Times are steady
 /// milliseconds.
@@ -111,6 +112,7 @@ package struct ReadCall {
   }
 
   package var isLocal: Bool { if case .local = consistency { true } else { false } }
+  private var isLookingUp: Bool { if case .lookup = phase { true } else { false } }
   private var isLinearizable: Bool { if case .leader = consistency { true } else { false } }
 
   /// The read also includes the writes that are under way. Call this before the first step.
@@ -134,11 +136,14 @@ package struct ReadCall {
       return .done
     }
     if let step: Step = pending.take() {
+      invariant(!isLocal, "a local read waits for no other node")
       guard now < deadline else { throw staleness }
       return step
     }
     switch phase {
-    case .running: return .run
+    case .running:
+      invariant(doubts == nil, "a run does not inherit the doubts of an earlier one")
+      return .run
     case .done: return try finish()
     case .lookup, .resuming, .catchingUp, .reaching, .caughtUp, .confirming: return .visit
     }
@@ -159,6 +164,7 @@ package struct ReadCall {
   }
 
   private func finish() throws -> Step {
+    invariant(unsettled == nil || hasWholeLog, "only a read of the whole log settles unknown outcomes")
     if let unsettled { unsettled.outcomes.close(upTo: unsettled.mark) }
     if let thrown { throw thrown }
     return .done
@@ -231,7 +237,10 @@ package struct ReadCall {
 
   // MARK: answers
 
-  package mutating func take(_ basis: ReadBasis?) { phase = basis.map(Phase.running) ?? .catchingUp }
+  package mutating func take(_ basis: ReadBasis?) {
+    invariant(isLookingUp, "a read takes a published snapshot only before it has run or waited")
+    phase = basis.map(Phase.running) ?? .catchingUp
+  }
 
   package mutating func take(_ outcome: ProgramCall.Outcome) {
     if case .failure(let failure) = outcome { restart(because: failure.reason) }
@@ -250,6 +259,7 @@ package struct ReadCall {
 
   /// - Parameter now: milliseconds since 1970
   package mutating func visit(_ core: NodeCore, now: Int64) throws {
+    invariant(pending == nil && confirmation == nil, "a read does not skip its wait for the leader or the quorum")
     if let refusal: CommandError = core.hostRefusal(writes: false, now: now) { throw TernError(refusal) }
     if case .resuming = phase {
       core.snapshotEvents.resumePublishing()
@@ -263,6 +273,12 @@ package struct ReadCall {
     if case .reaching(let sight) = phase { reach(sight, core) }
     if pending == nil, case .caughtUp = phase { try proceed(core, now: now) }
     if case .confirming = phase { confirm(core, now: now) }
+    invariant(!returnsUncommitted(on: core), "a result counts only after the commit of what it has seen")
+  }
+
+  private func returnsUncommitted(on core: NodeCore) -> Bool {
+    guard case .done = phase, pending == nil, let position: HistoryPosition = doubts?.position else { return false }
+    return core.hasCommitted(position) != true
   }
 
   private mutating func catchUp(_ core: NodeCore, now: Int64) throws {
@@ -327,6 +343,7 @@ package struct ReadCall {
 
   private mutating func confirm(_ core: NodeCore, now: Int64) {
     guard let position: HistoryPosition = doubts?.position else { return phase = .done }
+    invariant(isLinearizable, "only a linearizable read waits for a commit")
     guard core.offersQuorum, let isCommitted: Bool = core.hasCommitted(position) else {
       return restart(because: Self.undone, pauses: false)
     }

@@ -1,6 +1,7 @@
 internal import Synchronization
 internal import TernDrivers
 internal import TernNode
+internal import TernQuorum
 
 /// A follower has one question to its leader open at a time, and all reads that arrive meanwhile share the next.
 final class SnapshotQuestions: Sendable {
@@ -84,6 +85,7 @@ final class SnapshotQuestions: Sendable {
   /// On the main loop.
   @Sendable private func send() {
     let isWanted: Bool = state.withLock { state in
+      invariant(state.isAsking && state.asked.isEmpty, "no read gets the answer to a question that was asked before it began")
       state.asked = exchange(&state.next, with: [])
       state.isAsking = !state.asked.isEmpty
       return state.isAsking

@@ -63,8 +63,12 @@ import Testing
     var machine = Self.member(isPlanted ? [.followsLower] : [])
     _ = machine.fence(3, now: 0, request: 1)
     _ = machine.persisted(machine.promise, now: 1000)
-    #expect(machine.follow(2, host: "b", port: 1, request: 2).contains(.accept(2)) == isPlanted)
-    #expect(machine.welcomed(epoch: 2, leaderEnd: 100, request: 3).contains(.accept(3)) == isPlanted)
+    var isViolated = false
+    let actions = Invariants.watch(
+      { _ in isViolated = true },
+      during: { machine.follow(2, host: "b", port: 1, request: 2) + machine.welcomed(epoch: 2, leaderEnd: 100, request: 3) })
+    #expect(actions.contains(.accept(2)) == isPlanted && actions.contains(.accept(3)) == isPlanted)
+    #expect(isViolated == isPlanted)
   }
 
   /// After a crash, data of a later epoch than the stored promise would make it a member without a past.

@@ -159,7 +159,7 @@ private struct Weigh<Version: Card>: CustomCommand {
   }
 }
 
-@Suite(CheckingInvariants(), .timeLimit(.minutes(10))) @MainActor struct DeployTests {
+@Suite(.timeLimit(.minutes(10))) @MainActor struct DeployTests {
   @Test(arguments: testSeeds(1...2))
   func `sums, references and unique values hold through a rename, a new version and their rollbacks`(seed: UInt64) async throws {
     let rollout = Rollout(seed: seed)

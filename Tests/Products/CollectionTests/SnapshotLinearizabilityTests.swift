@@ -141,7 +141,7 @@ private final class Journal {
   }
 }
 
-@Suite(CheckingInvariants(), .timeLimit(.minutes(10))) struct SnapshotLinearizabilityTests {
+@Suite(.timeLimit(.minutes(10))) struct SnapshotLinearizabilityTests {
   @Test(arguments: testSeeds(1...3))
   func `reads of snapshots are linearizable through pauses, partitions, crashes and handovers`(seed: UInt64) throws {
     let journal = try Journal(seed: seed)

@@ -27,7 +27,7 @@ inside() {
     while IFS== read -r key value; do git config --file "$system/etc/gitconfig" --add "$key" "$value"; done <"$system/root/urls"
     apt-config dump | grep -E "^Acquire::(Check-|https?::Proxy)" >"$system/etc/apt/apt.conf.d/50outside" || true
     mkdir -p "$system/etc/ssl/certs" && cp /etc/ssl/certs/ca-certificates.crt "$system/etc/ssl/certs"
-    exec chroot "$system" env -u TERN_PHASES --chdir="$checkout" PATH=/usr/sbin:/usr/bin:/usr/libexec/swift/bin "${@:3}"
+    exec chroot "$system" env -u TERN_PHASES -u TERN_INVARIANT_LOG --chdir="$checkout" PATH=/usr/sbin:/usr/bin:/usr/libexec/swift/bin "${@:3}"
   ' unstable "$system" "$tern_root" "$@"
 }
 

@@ -1,3 +1,4 @@
+import SimulationTrials
 import TernQuorum
 import TernSimulation
 
@@ -49,6 +50,23 @@ struct Totals {
   }
 
   var faultLines: [String] { Fault.allCases.map { "  \($0.rawValue): \(injected[$0] ?? 0)" } }
+}
+
+extension ReachedCases {
+  /// Prints the counts, or appends them to a file that other processes may share.
+  func report(to path: String?) {
+    guard let path else {
+      if QuorumPlants.areCompiledIn { print((["seeds that have reached each case:"] + lines()).joined(separator: "\n  ")) }
+      return
+    }
+    let text: String = lines().map { $0 + "\n" }.joined()
+    let file: Int32 = open(path, O_WRONLY | O_APPEND | O_CREAT, 0o644)
+    guard file >= 0, write(file, text, text.utf8.count) == text.utf8.count else {
+      perror(path)
+      exit(2)
+    }
+    close(file)
+  }
 }
 
 extension Trial.Report {

@@ -16,6 +16,7 @@ import TernSimulation
 // --ambush SHARE hits members shortly after their role has changed; no mixture does so by itself.
 // --without KIND,… omits kinds of untidiness of clients and sockets, to see a fault that another one masks.
 // --spin-seconds COUNT is the processor time after which a seed counts as a node that spins; 0 for no limit.
+// --reached FILE appends the number of seeds that have reached each transition and reason to a file, instead of printing it.
 // --all continues after a seed that breaks a promise, and prints their number at the end.
 // --plant breaks a rule, with faults that make it matter; --kept runs the same faults with the rule intact.
 // --plants lists the rules; --recorded lists those that are found, with the number of seeds to try.
@@ -35,6 +36,7 @@ var isMembership: Bool = false
 var isOperations: Bool = false
 var omitted: Untidiness = []
 var spinSeconds: Int = 60
+var reachedPath: String?
 let plantNames: [String] = Plant.allCases.map(\.name)
 
 func usage() -> Never {
@@ -43,6 +45,7 @@ func usage() -> Never {
   print("       tern-simulate --mirror, with the same options or --seed")
   print("       tern-simulate --membership or --operations, with the options of the first line")
   print("       the first and the last also take [--without KIND,…] [--spin-seconds COUNT]")
+  print("       all but --mirror and --seed take [--reached FILE]")
   print("kinds: \(Untidiness.names.map(\.key).joined(separator: " "))")
   print("plants: \(plantNames.joined(separator: " "))")
   exit(2)
@@ -86,6 +89,7 @@ while let word = arguments.popFirst() {
   case "--minutes": minutes = Double(value) ?? 0
   case "--seed": single = UInt64(value)
   case "--spin-seconds": spinSeconds = Int(value) ?? spinSeconds
+  case "--reached": reachedPath = value
   case "--without":
     for name in value.split(separator: ",") {
       guard let kind = Untidiness.names.first(where: { $0.key == name })?.value else { usage() }
@@ -139,8 +143,15 @@ func run(_ seed: UInt64, keepsTranscript: Bool = false) -> Trial.Report {
   }
 }
 
+func runMirror(_ seed: UInt64) -> MirrorTrial.Report {
+  var violated: StaticString?
+  var report: MirrorTrial.Report = Invariants.watch({ violated = violated ?? $0 }, during: { MirrorTrial.run(seed: seed) })
+  if let violated { report.violation = "\"\(violated)\" does not hold" }
+  return report
+}
+
 if let single, isMirror {
-  let report: MirrorTrial.Report = MirrorTrial.run(seed: single)
+  let report: MirrorTrial.Report = runMirror(single)
   for line in report.transcript { print(line) }
   exit(report.violation == nil ? 0 : 1)
 }
@@ -152,6 +163,7 @@ if let single {
 }
 
 var broken = 0
+var reached = ReachedCases()
 let clock = ContinuousClock()
 let begin = clock.now
 if isReplication || isMirror {
@@ -160,8 +172,8 @@ if isReplication || isMirror {
     if minutes > 0, clock.now - begin > .seconds(minutes * 60) { break }
     let problem: String? =
       isMirror
-      ? MirrorTrial.run(seed: seed).violation.map { "seed \(seed): \($0)" }
-      : ReplicationTrial.run(seed)
+      ? runMirror(seed).violation.map { "seed \(seed): \($0)" }
+      : reached.count { ReplicationTrial.run(seed) }
     if let problem {
       print(problem)
       broken += 1
@@ -172,6 +184,7 @@ if isReplication || isMirror {
   print(
     "\(run) seeds of \(isMirror ? "the mirror" : "replication") in \((clock.now - begin).components.seconds) s, \(broken) with a broken promise"
   )
+  if isReplication { reached.report(to: reachedPath) }
   exit(broken > 0 ? 1 : 0)
 }
 var totals = Totals()
@@ -181,7 +194,7 @@ let plantName: String? = plant?.name
 let isBroken = plantName != nil && !keepsRule
 for seed in first..<(first + seeds) {
   if minutes > 0, clock.now - begin > .seconds(minutes * 60) { break }
-  let report = run(seed)
+  let report = reached.count { run(seed) }
   totals.add(report)
   if showsEach { print("\(seed): \(report.summary)") }
   if isBroken && plant?.needsDiscovery == false
@@ -201,5 +214,6 @@ for seed in first..<(first + seeds) {
 }
 print(totals.line(clock.now - begin))
 for line in totals.faultLines { print(line) }
+if plant == nil || reachedPath != nil { reached.report(to: reachedPath) }
 if goesOn { print("\(broken) of \(totals.seeds) seeds break a promise") }
 exit(broken > 0 ? 1 : 0)

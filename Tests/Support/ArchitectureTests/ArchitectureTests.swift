@@ -65,6 +65,11 @@ import Testing
     #expect(NodeHolderRules.drivers.subtracting(NodeHolderRules.holders(in: types).keys) == [])
   }
 
+  @Test func `the simulator lists every covered enum`() throws {
+    let list = SourceText(path: CoverageRules.listPath, text: try Repository.text(CoverageRules.listPath))
+    #expect(CoverageRules.unlisted(try sources().flatMap(TypeText.all), in: list) == [])
+  }
+
   @Test func `every folder of Sources has a rule`() throws {
     let ruled = Set(ImportRules.onlyThese.keys).union(ImportRules.notThese.keys).union(ImportRules.foldersWithoutSwift)
     func folders(in path: String) throws -> [String] {
@@ -91,6 +96,12 @@ import Testing
 
 /// Each rule is checked with a text that breaks it and one that does not.
 @Suite struct RuleTests {
+  @Test func `a covered enum that the simulator lacks is found`() {
+    let text = "struct A {\n  enum Step: CoveredCase { case a }\n}\nenum Step: Int, CoveredCase {\n}\nextension B.Step: CoveredCase {}"
+    let list = SourceText(path: "List.swift", text: "let covered = [A.Step.self]  // B.Step.self")
+    #expect(CoverageRules.unlisted(TypeText.all(in: SourceText(path: "A.swift", text: text)), in: list) == ["Step", "B.Step"])
+  }
+
   @Test(
     arguments: [
       ("RESP", "import Foundation"), ("RESP", "import TernEngine"), ("Structures", "import Glibc"), ("Engine", "  import NIOCore"),

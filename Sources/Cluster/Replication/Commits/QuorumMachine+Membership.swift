@@ -61,7 +61,9 @@ extension QuorumMachine {
   /// Leader: the entry is in the log, ends at `end`, and counts from now on.
   package mutating func membershipAppended(_ new: QuorumMembership, end: Int64, now: Int64) -> [QuorumAction] {
     guard isLeading else { return [] }
-    invariant(Set(new.names).symmetricDifference(membership.names).count <= 1, "the members change by one at a time")
+    invariant(
+      Set(new.names).symmetricDifference(membership.names).count <= 1 || new.names == [configuration.own],
+      "the members change by one at a time, except in a recovery")
     invariant(leadership.changeEnd ?? -1 <= committed ?? -1, "a change of the members waits for the commit of the previous one")
     membership = new
     noteCounted()

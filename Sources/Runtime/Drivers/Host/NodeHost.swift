@@ -106,6 +106,7 @@ package final class NodeHost: @unchecked Sendable {
     effects.installDebugHooks()
     listeners.admissions.busyService.install(self)
     LongReads.install(self)
+    InvariantLog.install()
     if let warning { log(.warning, warning) }
     if loops.count < wantedLoops {
       log(.warning, "Only \(loops.count) of \(wantedLoops) io-threads have started: the system has no more threads or open files")

@@ -117,7 +117,9 @@ package final class CommitCall: @unchecked Sendable {
   /// Its task has something to do.
   var isRunning: Bool { if case .running = stage { true } else { isWoken } }
   /// It makes no further attempt.
-  var isOver: Bool { if case .ended = stage { true } else { outcome.isFinal } }
+  var isOver: Bool { hasEnded || outcome.isFinal }
+  var hasEnded: Bool { if case .ended = stage { true } else { false } }
+  var isReady: Bool { if case .ready = stage { true } else { false } }
   var isInLine: Bool { if case .inLine = stage { true } else { false } }
   var isSent: Bool { if case .sent = stage { true } else { false } }
   var reruns: Int { counts.conflicts + counts.earlyRuns }

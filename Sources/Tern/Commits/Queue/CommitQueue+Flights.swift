@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernNode
+internal import TernQuorum
 
 /// Batches, their answers, and the inquiry after a lost one.
 extension CommitQueue {
@@ -52,6 +53,7 @@ extension CommitQueue {
         }
       }
     }
+    invariant(inquiries == 0 || hasDistinctReceipts, "no other batch can overwrite the receipt of an inquiry")
     return due.map { departure(of: $0, holds) }
   }
 
@@ -90,6 +92,9 @@ extension CommitQueue {
       times = (min(times.began, call.times.began), max(times.deadline, call.times.deadline))
       if call.options.wantsToken { wantsToken = true }
     }
+    invariant(batch.entries.isEmpty || batch.entries.count == flight.calls.count, "a batch has one entry for each of its calls")
+    invariant(batch.entries.isEmpty || flight.receipt == nil, "a batch that may have been applied does not leave again")
+    invariant(flight.doubt == nil || flight.receipt != nil, "an inquiry has a receipt to ask for")
     if let entry: CommitEntry = batch.entries.first, leader.keepsReceipt(for: entry), !flight.kind.asksForIDs {
       flight.receipt = receipts.take(isSingle: leader.dialect != .batches, database: flight.kind.database, holds)
     }
@@ -102,10 +107,16 @@ extension CommitQueue {
     return Flight.Departure(flight: flight, batch: batch, wantsToken: wantsToken, times: times)
   }
 
+  private var hasDistinctReceipts: Bool {
+    let keys: [Bytes] = flights.compactMap { $0.receipt?.key } + receipts.idleKeys
+    return Set(keys).count == keys.count
+  }
+
   /// A closure has run on the leader. The caller writes the receipt in the same transaction.
   mutating func adopt(_ call: CommitCall, hasEffects: Bool, _ holds: ReceiptPool.Lookup) -> Flight.Departure {
     let flight = Flight(
       Flight.Kind(database: call.options.database, durability: call.options.durability, asksForIDs: false))
+    invariant(call.isRunning, "a closure does not run while its entry is under way")
     call.stage = .sent
     call.entry = nil
     call.outcome = .none

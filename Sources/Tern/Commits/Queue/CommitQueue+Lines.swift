@@ -1,3 +1,5 @@
+internal import TernQuorum
+
 /// Moves calls through their `KeyLine`.
 extension CommitQueue {
   /// Bounds the tasks that are woken at a time. Otherwise thousands of them would make the next one late.
@@ -41,6 +43,7 @@ extension CommitQueue {
       if call.task.isLate { wakeWaiting(in: line) }
     } else {
       line.expectedCount -= 1
+      invariant(line.expectedCount >= 0, "only the calls that a line has woken arrive at it")
     }
     guard !call.task.isLate || mayRetry(call, after: 0) else { return advance(line) }
     if line.takes(call), mayOvertake(line.invited) {
@@ -152,6 +155,7 @@ extension CommitQueue {
     }
     guard line.group.isEmpty else { return }
     guard let first: CommitCall = line.built.first else {
+      invariant(line.invited != nil || line.waiting.isEmpty && line.ahead.isEmpty, "no call waits in an idle line")
       if line.invited == nil, line.expectedCount == 0 { lines[line.key] = nil }
       return
     }
@@ -163,6 +167,7 @@ extension CommitQueue {
       line.built += line.group[KeyLine.groupMax...]
       line.group.removeLast(line.built.count)
     }
+    invariant(line.group.allSatisfy { $0.isReady }, "a group has only calls whose entries wait for a batch")
     ready += line.group
     line.awaited = nil
     if first.reruns > 0 { turns.isAwaited = true }

@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernNode
+internal import TernQuorum
 
 /// All awaited writes of one instance: a state machine without I/O. Times are steady milliseconds.
 ///
@@ -80,16 +81,19 @@ package struct CommitQueue {
   }
 
   mutating func end(_ call: CommitCall) {
+    invariant(!call.hasEnded, "a call ends once")
     call.stage = .ended
     // It may refer to the node.
     call.entry = nil
     calls.remove(call)
     leaveLine(call)
+    invariant(calls.count > 0 || lines.isEmpty, "no line outlives its calls")
     if !call.outcome.isFinal { passLock() }
   }
 
   mutating func submit(_ request: CommitRequest, of call: CommitCall) {
     if case .commit = request { return passLock() }
+    invariant(call.isRunning, "a call has one request at a time")
     guard !isClosed else { return fail(call, Node.notRunning) }
     call.outcome = .none
     call.entry = nil
@@ -137,6 +141,7 @@ package struct CommitQueue {
   }
 
   mutating func wake(_ call: CommitCall) {
+    invariant(!call.hasEnded, "a call that has ended is not woken")
     call.stage = call.outcome.isFinal ? .running : .woken
     call.times.resumed = now
     call.leader = leader
@@ -150,6 +155,7 @@ package struct CommitQueue {
   }
 
   private mutating func giveUp(_ call: CommitCall) {
+    invariant(!call.outcome.isFinal, "a call that has its result is not reported as unapplied")
     if case .doubt = call.obstacle { fail(call, call.failure) } else { fail(call, isClosed ? Node.notRunning : call.failure) }
   }
 
@@ -228,6 +234,7 @@ package struct CommitQueue {
   /// Ends the calls whose deadline has passed. The driver calls the results, which end requests that are under way.
   package mutating func expire() -> [@Sendable () -> Void] {
     guard now >= earliestDeadline else { return [] }
+    invariant(isClosed || calls.all.allSatisfy { $0.times.deadline >= earliestDeadline }, "no deadline precedes the timer")
     var giveUps: [@Sendable () -> Void] = []
     for flight in flights {
       for call in flight.waitingCalls where now >= call.times.deadline {

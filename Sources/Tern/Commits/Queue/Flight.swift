@@ -73,6 +73,8 @@ struct ReceiptPool {
 
   init(name: String) { (self.name, sender) = (name, Bytes(name).stableHash) }
 
+  var idleKeys: [Bytes] { (idle.batches + idle.singles).map(\.key) }
+
   /// - Parameter isSingle: for a `SingleCommit`, whose leader can only read a number
   mutating func take(isSingle: Bool, database: Int, _ holds: Lookup) -> Receipt {
     let last: Receipt? = isSingle ? idle.singles.popLast() : idle.batches.popLast()
