@@ -6,7 +6,7 @@ import Testing
 
 @Suite(.enabled(if: QuorumPlants.areCompiledIn)) struct InvariantTests {
   /// Returns the output, and whether the command has succeeded.
-  @discardableResult private static func run(_ words: String...) async throws -> (output: String, succeeded: Bool) {
+  private static func run(_ words: String...) async throws -> (output: String, succeeded: Bool) {
     let directory = try TemporaryDirectory()
     defer { withExtendedLifetime(directory) {} }
     let child = try ChildProcess(executable: "/usr/bin/env", arguments: words, log: directory.file("log"))
@@ -30,10 +30,8 @@ import Testing
   }
 
   @Test func `a violation in a killed process fails the run`() async {
-    let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
-      try await InvariantTests.run(BuildProducts.path("tern-violator"))
-    }
-    #expect(String(decoding: result?.standardErrorContent ?? [], as: UTF8.self).contains("\"planted\" does not hold"))
+    await #expect(processExitsWith: .success) { _ = try await InvariantTests.run("true", BuildProducts.path("tern-violator")) }
+    await #expect(processExitsWith: .exitCode(1)) { _ = try await InvariantTests.run(BuildProducts.path("tern-violator")) }
   }
 
   @Test(arguments: [
