@@ -8,7 +8,7 @@ internal import Synchronization
 
   @usableFromInline @inline(never) func reportViolation(_ what: StaticString) {
     if let listener: Invariants.Listener = Invariants.listener.get() { return listener.note(what) }
-    Invariants.processListener.withLock { $0 }?(what)
+    Invariants.processListener.withLock { $0 }?.note(what)
   }
 #else
   /// A plain release build does not evaluate the condition.
@@ -17,14 +17,14 @@ internal import Synchronization
 
 /// Reports violated invariants to the simulator and to tests. Without a listener, as in a user's debug build, a violation has no effect.
 package enum Invariants {
-  /// Only the thread that calls `watch` uses it.
+  /// Unless its closure is `Sendable`, only the thread that calls `watch` uses it.
   fileprivate struct Listener: @unchecked Sendable {
     let note: (StaticString) -> Void
   }
 
   /// Not a global, since tests run several simulations at once.
   fileprivate static let listener: TaskLocal<Listener?> = TaskLocal(wrappedValue: nil)
-  fileprivate static let processListener: Mutex<(@Sendable (StaticString) -> Void)?> = Mutex(nil)
+  fileprivate static let processListener: Mutex<Listener?> = Mutex(nil)
 
   /// Runs `body`, and calls `note` for each invariant that it violates.
   package static func watch<Result>(_ note: @escaping (StaticString) -> Void, during body: () -> Result) -> Result {
@@ -33,6 +33,6 @@ package enum Invariants {
 
   /// Calls `note` for the violations on any thread that no `watch` covers. Only the first call has an effect.
   package static func watchProcess(_ note: @escaping @Sendable (StaticString) -> Void) {
-    processListener.withLock { if $0 == nil { $0 = note } }
+    processListener.withLock { if $0 == nil { $0 = Listener(note: note) } }
   }
 }

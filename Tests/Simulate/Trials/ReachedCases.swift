@@ -1,5 +1,5 @@
 import TernNode
-import TernQuorum
+package import TernQuorum
 import TernReplication
 
 /// Counts the seeds that have reached each transition and reason of the machines.
