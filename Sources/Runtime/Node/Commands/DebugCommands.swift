@@ -67,6 +67,8 @@ enum DebugCommands {
     if call.engine.isExecutingTransaction {
       throw CommandError("ERR DEBUG RELOAD and LOADAOF wait for the disk, which a transaction cannot")
     }
+    // It would save incomplete data over the file.
+    guard call.node.loading == nil else { throw CommandError("LOADING Redis is loading the dataset in memory") }
     call.engine.block(call.session, .host("debug reload"))
     call.node.effects.append(.reload(call.session, what))
     return true

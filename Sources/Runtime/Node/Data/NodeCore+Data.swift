@@ -11,7 +11,7 @@ extension NodeCore {
   package var loading: LoadingState? { data.progress }
 
   /// No file may be written from memory now.
-  package var lacksData: Bool { quorum != nil && data.lacksData }
+  package var lacksData: Bool { data.lacksData }
 
   // MARK: replacing
 
@@ -20,6 +20,7 @@ extension NodeCore {
     if start != nil { perform(downstream.disconnectAll(now: steadyTime)) }
     adopt(replacement)
     if let start { restartLog(at: start) }
+    program.logWasReplaced(after: start.flatMap { $0.keepsPast ? $0.offset : nil } ?? -1)
     switch replacement {
     // The files and their checkpoints have these data, and the member has not started.
     case .saved: break
@@ -58,7 +59,7 @@ extension NodeCore {
     }
   }
 
-  /// Resets the log and its readers.
+  /// Resets the log, and the streams from and to other nodes.
   private func restartLog(at start: Replacement.LogStart) {
     let first: Int64 = min(start.offset, max(engine.log.startOffset, start.offset - Int64(CheckpointPace.allowance)))
     let backlog: [UInt8] = start.keepsPast ? engine.log.bytes(from: first, limit: Int(start.offset - first)) ?? [] : []
@@ -66,7 +67,6 @@ extension NodeCore {
     if !backlog.isEmpty { engine.log.append(backlog) }
     engine.effects.forgetDatabase()
     downstream.logReset(to: start.offset)
-    program.logWasReplaced(after: start.keepsPast ? start.offset : -1)
     guard let database: Int = start.database else { return }
     openStream()
     stream.session?.selectStreamed(max(0, database), of: engine.databaseCount)
@@ -121,7 +121,6 @@ extension NodeCore {
   private func freeMemory() {
     perform(downstream.disconnectAll(now: steadyTime))
     updateGates()
-    guard quorum != nil else { return engine.install(engine.stageKeyspace()) }
     if persistence.canCancelSave { persistence.supersedeSave() }
     syncs.rejoining.checkpoints.removeAll(engine)
     snapshotEvents.tick()

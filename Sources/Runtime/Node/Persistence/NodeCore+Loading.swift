@@ -12,8 +12,9 @@ extension NodeCore {
     engine.settings.lazyExpireEnabled = false
   }
 
-  /// DEBUG RELOAD: begins to load, and returns a snapshot of the present data.
-  package func beginReload(now: Int64) -> RDBJob {
+  /// DEBUG RELOAD: begins to load, and returns a snapshot of the present data; nil if they were freed.
+  package func beginReload(now: Int64) -> RDBJob? {
+    guard !data.lacksData else { return nil }
     if loading == nil { beginLoading(totalBytes: 0, now: now) }
     engine.effects.commit()
     return makeJob(isAOFBase: false, isForked: false)
@@ -23,7 +24,7 @@ extension NodeCore {
   ///
   /// - Parameter isSame: the file was saved from `job`. Otherwise it may contain anything, and the log does not reflect it.
   package func acceptReload(of job: RDBJob, isSame: Bool) -> Bool {
-    guard engine.log.endOffset == job.snapshot.logOffset else { return false }
+    guard !data.lacksData, engine.log.endOffset == job.snapshot.logOffset else { return false }
     if !isSame { replaceData(by: .unlogged) }
     return true
   }
@@ -54,6 +55,8 @@ extension NodeCore {
   package func finishLoading(now: Int64) {
     setTime(now)
     data.endLoad()
+    // A member's reload has overtaken DEBUG RELOAD, and ends by itself.
+    guard !data.repeatsCommands else { return }
     engine.settings.lazyExpireEnabled = true
     engine.dirty = 0
     noteStart()
