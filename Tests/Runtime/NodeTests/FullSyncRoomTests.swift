@@ -63,6 +63,29 @@ struct FullSyncRoomTests {
     #expect(!host.core.includes(before))
   }
 
+  @Test func `nothing of the removed data remains, and no file is written in their place`() throws {
+    let host = FailoverTests.Host { $0.enableDebugCommand = .yes }
+    let client = host.connect()
+    _ = host.send(client, "SET", "old", "1")
+    #expect(host.send(client, "FUNCTION", "LOAD", "#!lua name=old\nredis.register_function('f', function() end)") == "$3\r\nold\r\n")
+    let feed = try #require(host.core.openFeed(from: nil, now: host.now)).id
+    let (link, _) = try Self.begin(host, client)
+    _ = host.send(client, "BGSAVE")
+    let save = try #require(host.core.persistence.current).job
+    host.core.memoryLeft(0, of: Self.systemBytes, now: host.now)
+    #expect(save.isCancelled.isUp && host.core.lacksData)
+    #expect(host.send(host.connect(), "DEBUG", "RELOAD").hasPrefix("-LOADING"))
+    // One that had begun before.
+    #expect(host.core.beginReload(now: host.now) == nil && !host.core.acceptReload(of: save, isSame: true))
+    host.core.finishLoading(now: host.now)
+    #expect(host.send(client, "GET", "old").hasPrefix("-LOADING"))
+
+    host.core.primaryDisconnected(link: link, reason: nil, now: host.now)
+    _ = host.send(client, "REPLICAOF", "NO", "ONE")
+    #expect(host.send(client, "FUNCTION", "LIST") == "*0\r\n")
+    guard case .tooOld = host.core.readFeed(feed, limit: 99) else { throw CommandError("the feed has missed that all keys are gone") }
+  }
+
   @Test func `a sync that does not fit without the old data either is given up before the process is ended for it`() throws {
     let host = FailoverTests.Host()
     let client = host.connect()

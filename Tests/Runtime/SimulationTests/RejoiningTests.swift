@@ -175,6 +175,15 @@ import Testing
     #expect(count("Full resync from", in: world) == fullSyncs && count("loads its own files", in: world) == 0)
   }
 
+  @Test(.enabled(if: QuorumPlants.areCompiledIn)) func `the simulator finds a member that takes its freed memory for its data`() {
+    let isFound = (1...5).contains { (seed: UInt64) in
+      var trial = OperationsTrial(seed: seed)
+      (trial.scenario, trial.plants) = (.failedSync, [.forgetsFreedData])
+      return trial.run().violations.contains { $0.kind == .digest }
+    }
+    #expect(isFound)
+  }
+
   @Test func `a feed continues after a cut, without the removed writes`() throws {
     let world: World = .discovering(3)
     let core = try #require(try world.settle().leader.core)

@@ -11,6 +11,7 @@ extension Plant {
   /// The scenario of an `OperationsTrial` that finds it; nil for the bugs of other trials.
   package var scenario: OperationsTrial.Scenario? {
     switch self {
+    case .forgetsFreedData: .failedSync
     case .isReadyWhileWaiting: .deploy
     case .deposesBusyLeader: .longCommands
     case .ignoresDelays: .slowLinks
@@ -29,7 +30,7 @@ extension Plant {
     case .forgetsPromise, .answersBeforeDisk, .isReadyWhileEmpty, .trustsStaleUsers: 2
     case .resumesLeadership, .skipsFence, .servesWithoutLease, .promotesRestarted, .acknowledgesUnsynced: 4
     case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease, .ignoresLostDisks: 6
-    case .forgetsFreedData: nil
+    case .forgetsFreedData: 3
     case .choosesFromMinority, .servesWithoutLeading, .cutsCommitted: 12
     case .releasesAtTimeout, .answersReadsAtOnce, .forgetsDistrust, .trustsRepaired: 25
     case .keepsHeldReplies, .choosesByOffset, .countsObservers, .countsByOldMembership, .countsLeaseFromAnswer, .trustsAmnesiac,

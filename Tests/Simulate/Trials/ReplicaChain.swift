@@ -46,6 +46,22 @@ package final class ReplicaChain {
     }
   }
 
+  /// A replica drops its data for a full sync, and is promoted before that is complete. The others then follow it. Returns a violation.
+  func promoteWithoutData() -> String? {
+    guard let source: SimulatedNode = primary, let node: SimulatedNode = world.nodes.first(where: { $0 !== source }),
+      let core: NodeCore = node.core
+    else { return nil }
+    (world.faults.latency, world.faults.fragmentShare) = (1...30, 1)
+    for order in [["REPLICAOF", "NO", "ONE"], ["SET", "own", "1"], ["REPLICAOF", source.address, "\(source.port)"]] { node.take(order) }
+    for _ in 0..<10_000 where !core.isReceivingSync { world.run(for: 1) }
+    core.memoryLeft(0, of: 1 << 40, now: core.now)
+    core.becomePrimary(requestedBy: "the operator")
+    primary = node
+    for other in world.nodes where other !== node { other.take(["REPLICAOF", node.address, "\(node.port)"]) }
+    write(for: 100)
+    return settle()
+  }
+
   /// Ends all faults, and waits until every node has the primary's history and data. Returns a violation.
   package func settle() -> String? {
     world.faults = .calm

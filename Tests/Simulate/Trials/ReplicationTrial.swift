@@ -43,7 +43,7 @@ package enum ReplicationTrial {
         return report("\(node.name) runs more than \(fullSyncsMax) full syncs at once")
       }
     }
-    return chain.settle().map(report)
+    return (chain.settle() ?? chain.promoteWithoutData()).map(report)
   }
 
   /// Tests nodes with clients and sentinels: crashes, partitions and failovers. Nodes at the same offset of the same history must

@@ -111,6 +111,7 @@ extension PersistenceDriver {
       let plan = try store.loadPlan()
       core { $0.engine.install($0.engine.stageKeyspace()) }
       try replay(plan, configuration)
+      core { _ = $0.acceptReload(of: job, isSame: isOn) }
       core.log(.notice, "Append Only File loaded by DEBUG LOADAOF")
     } catch {
       core.log(.warning, "\(error)")

@@ -25,6 +25,8 @@ package struct OperationsTrial: Sendable {
     case removedUsers
     /// Two of three voters get SIGTERM, and empty instances start later.
     case scaleToOne
+    /// The leader dies during a full sync for which a voter has freed its data.
+    case failedSync
   }
 
   package let seed: UInt64
@@ -58,6 +60,7 @@ package struct OperationsTrial: Sendable {
     case .crashes: try operations.crashProcesses()
     case .scaleDown: try operations.scaleDown()
     case .reusedAddress: try operations.reuseAddress()
+    case .failedSync: try operations.failFullSync()
     case .doctor: try operations.askDoctor()
     case .deployWithoutVoter: try operations.deployWithoutVoter()
     case .removedUsers: try operations.removeUsers()
