@@ -52,8 +52,11 @@ package final class ReplicaChain {
       let core: NodeCore = node.core
     else { return nil }
     (world.faults.latency, world.faults.fragmentShare) = (1...30, 1)
-    for order in [["REPLICAOF", "NO", "ONE"], ["SET", "own", "1"], ["REPLICAOF", source.address, "\(source.port)"]] { node.take(order) }
-    for _ in 0..<10_000 where !core.isReceivingSync { world.run(for: 1) }
+    // A sync that arrives all at once cannot be interrupted.
+    for _ in 0..<3 where !core.isReceivingSync {
+      for order in [["REPLICAOF", "NO", "ONE"], ["SET", "own", "1"], ["REPLICAOF", source.address, "\(source.port)"]] { node.take(order) }
+      for _ in 0..<10_000 where !core.isReceivingSync { world.run(for: 1) }
+    }
     core.memoryLeft(0, of: 1 << 40, now: core.now)
     core.becomePrimary(requestedBy: "the operator")
     primary = node
