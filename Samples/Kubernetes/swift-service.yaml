@@ -71,6 +71,8 @@ spec:
             failureThreshold: 5
           resources:
             requests: {cpu: 500m, memory: 512Mi}
+            # Without a limit, Tern plans with the whole machine's memory. Keep the data below three quarters of it.
+            limits: {memory: 512Mi}
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}

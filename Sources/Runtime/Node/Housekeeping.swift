@@ -14,6 +14,7 @@ final class Housekeeping: NodePart {
   private var indexedGeneration: Int?
   private(set) var rates = ActivityRates()
   private(set) var capacity = Capacity()
+  var writerWaits: WriterWaits = WriterWaits()
 
   /// Called at each tick.
   func tidyKeyspace(effort: Int, isMemoryShort: Bool, now: Int64) {
@@ -93,10 +94,10 @@ final class Housekeeping: NodePart {
   }
 
   /// At most once a minute, since such pauses come in series.
-  func warnOfWaitingWriters(steadyTime: Int64) {
+  func warnOfWaitingWriters(for reason: MemoryBudget.Reason, steadyTime: Int64) {
     guard steadyTime >= nextMemoryWarning else { return }
     nextMemoryWarning = steadyTime + 60_000
-    log(.warning, "Memory is nearly full, so writers have to wait. Give the members more memory.")
+    log(.warning, "This member makes writers wait, since \(reason.explanation). Give the members more memory.")
   }
 
   func limitWrites(to budget: MemoryBudget) {

@@ -21,6 +21,8 @@ package struct MembershipTrial: Sendable {
   package var events: [Event] = [.start, .start, .start, .stop, .kill, .restart, .move, .suspend, .cut, .cut, .split, .resize, .handOver]
   /// Single connections stall for a moment, as after a lost packet. So a follower's log may be behind the answers of its leader.
   package var losesPackets: Bool
+  /// See `MemoryPressure`.
+  package var hasMemoryPressure: Bool
   private static let stallMax: Int64 = 100
   private let latency: ClosedRange<Int64>
 
@@ -29,6 +31,7 @@ package struct MembershipTrial: Sendable {
     var random: SplitMix64 = SplitMix64(seed: seed ^ 0xd15c_0fe2)
     func draw(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &random) }
     losesPackets = seed.isMultiple(of: 3)
+    hasMemoryPressure = seed % 5 == 2
     (setup.size, setup.zones, setup.replaceAfter) = ([1, 3, 3, 3, 5][draw(0...4)], [0, 3][draw(0...1)], [500, 2000][draw(0...1)])
     (setup.forwards, setup.syncsAlways) = (draw(0...2) > 0, draw(0...1) == 0)
     (startsPartitioned, period, latency) = (draw(0...1) == 0, [400, 1000, 2500][draw(0...2)], [0...1, 0...5, 1...12][draw(0...2)])
@@ -58,6 +61,7 @@ package struct MembershipTrial: Sendable {
     SocketFaults.inject(untidiness, into: world, for: duration)
     var size: Int = setup.size
     var progress: ProgressWatch = ProgressWatch(bound: 2000 + 16 * latency.upperBound + (losesPackets ? 4 * Self.stallMax : 0))
+    if hasMemoryPressure { MemoryPressure.inject(into: world, seed: seed, for: duration) }
     let end: Int64 = world.now + duration
     while world.now < end, report.violations.isEmpty, world.ledger.violations.isEmpty {
       if world.draws(20 / Double(period)) { disturb(world, &size) }

@@ -36,6 +36,7 @@ package final class SimulatedNode: SimulatedProcess {
   var memoryBytes: Int?
   /// Otherwise it only believes in the limit.
   var diesWithoutMemory: Bool = true
+  var pressure: MemoryPressure?
   private(set) var sessions: [Int: ServedConnection] = [:]
   private var links: [Int: Int] = [:]
   var peerLinks: [PeerLinkID: Int] = [:]
@@ -230,7 +231,7 @@ package final class SimulatedNode: SimulatedProcess {
 
   func timer(_ token: Int) {
     if token == 0 {
-      if let memoryBytes { core?.process.memory.systemBytes = memoryBytes }
+      measureMemory()
       core?.tick(now: now)
       for id in sessions.keys.sorted() { if let entry = sessions[id], entry.isWindowFull { pump(entry.session) } }
       world.startTimer(host, token: 0, after: 100)
@@ -418,13 +419,13 @@ package final class SimulatedNode: SimulatedProcess {
       }
     case .peer(let effect): carryOut(effect)
     case .pump(let session): pump(session)
-    case .transfer(let transfer): later { $0.perform(transfer) }
+    case .transfer(let transfer): later(extra: snapshotDelay) { $0.perform(transfer) }
     case .measure(let group, let job):
       later { node in
         node.core?.snapshotSized(group: group, bytes: Int64(Self.encode(job).bytes.count), now: node.now)
       }
     case .save(let job):
-      later { node in
+      later(extra: snapshotDelay) { node in
         guard !job.isCancelled.isUp else {
           node.core?.saveFinished(job, keys: 0, failure: "the data was replaced", now: node.now)
           return

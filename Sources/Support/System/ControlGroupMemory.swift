@@ -1,13 +1,16 @@
 /// The memory that the kernel allows this process's control group: that of a container (`docker run --memory`) or of a systemd unit
-/// (`MemoryMax=`). The kernel kills a process that needs more.
+/// (`MemoryMax=`). The kernel kills a process that needs more. Above `memory.high` it nearly stops the process, so that is a limit, too.
 package struct ControlGroupMemory: Hashable, Sendable {
   /// In bytes.
   package var limit: Int
   package var left: Int
+  /// The memory without a file on disk, of all processes that share `limit`.
+  package var anonymous: Int
 
-  package init(limit: Int, left: Int) {
+  package init(limit: Int, left: Int, anonymous: Int = 0) {
     self.limit = limit
     self.left = left
+    self.anonymous = anonymous
   }
 
   /// Nil without a limit.
@@ -21,12 +24,19 @@ package struct ControlGroupMemory: Hashable, Sendable {
   }
 
   private struct Names {
-    var limit: String
+    var limits: [String]
     var used: String
+    /// Fields of memory.stat.
+    var cached: [String]
+    var anonymous: [String]
     /// Control groups version 2.
-    static let unified = Names(limit: "/memory.max", used: "/memory.current")
+    static let unified = Names(
+      limits: ["/memory.max", "/memory.high"], used: "/memory.current", cached: ["inactive_file", "active_file"],
+      anonymous: ["anon", "shmem"])
     /// Version 1.
-    static let separate = Names(limit: "/memory.limit_in_bytes", used: "/memory.usage_in_bytes")
+    static let separate = Names(
+      limits: ["/memory.limit_in_bytes"], used: "/memory.usage_in_bytes", cached: ["total_inactive_file", "total_active_file"],
+      anonymous: ["total_rss", "total_shmem"])
   }
 
   /// A line is `number:controllers:path`, without controllers in version 2.
@@ -45,7 +55,9 @@ package struct ControlGroupMemory: Hashable, Sendable {
     var path = path
     while true {
       if let level = level(mount + path, names) {
-        found = ControlGroupMemory(limit: min(found?.limit ?? .max, level.limit), left: min(found?.left ?? .max, level.left))
+        let left: Int = min(found?.left ?? .max, level.left)
+        if level.limit <= found?.limit ?? .max { found = level }
+        found?.left = left
       }
       guard let end = path.lastIndex(of: "/") else { return found }
       path = path[..<end]
@@ -53,13 +65,15 @@ package struct ControlGroupMemory: Hashable, Sendable {
   }
 
   private static func level(_ directory: String, _ names: Names) -> ControlGroupMemory? {
-    // In version 1, "no limit" is a number larger than the memory of any machine.
-    guard let limit = KernelFiles.number(in: directory + names.limit), limit < 1 << 60,
-      let used = KernelFiles.number(in: directory + names.used)
-    else { return nil }
-    // The kernel frees cached files before it kills a process.
-    let spare = KernelFiles.field("inactive_file", in: directory + "/memory.stat") ?? 0
-    return ControlGroupMemory(limit: limit, left: max(0, limit - max(0, used - spare)))
+    guard let own: Int = names.limits.compactMap({ KernelFiles.number(in: directory + $0) }).min() else { return nil }
+    let statistics: String = SystemFile.beginning(of: directory + "/memory.stat") ?? ""
+    func field(_ name: String) -> Int? { KernelFiles.field(name + " ", ofText: statistics) }
+    func sum(_ fields: [String]) -> Int { fields.compactMap(field).reduce(0, &+) }
+    // Version 1 also names the limit of parents that a container cannot see. Its "no limit" is more than the memory of any machine.
+    let limit: Int = min(own, field("hierarchical_memory_limit") ?? .max)
+    guard limit < 1 << 60, let used: Int = KernelFiles.number(in: directory + names.used) else { return nil }
+    // The kernel frees cached files before it kills a process, also those in use.
+    return ControlGroupMemory(limit: limit, left: max(0, limit - max(0, used - sum(names.cached))), anonymous: sum(names.anonymous))
   }
 
   /// Advice for an administrator, as a line for the log; nil if all is well.

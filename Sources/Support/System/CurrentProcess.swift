@@ -34,6 +34,15 @@ package enum CurrentProcess {
     return (usage.user_seconds, usage.system_seconds, Int(usage.peak_bytes), Int(usage.resident_bytes))
   }
 
+  /// The resident pages of mapped files, less those that may be locked. Nil if unknown; on macOS, `usage` does not include them.
+  ///
+  /// - Parameter root: tests pass a directory with files of their own
+  package static func droppableBytes(root: String = "") -> Int? {
+    guard let status: String = SystemFile.beginning(of: root + "/proc/self/status") else { return nil }
+    func bytes(_ name: String) -> Int { (KernelFiles.field(name, ofText: status) ?? 0) << 10 }
+    return max(0, bytes("RssFile:") - bytes("VmLck:"))
+  }
+
   /// `body` runs when the process ends by `exit`, or by returning from `main`.
   package static func atExit(_ body: @convention(c) () -> Void) { tern_at_exit(body) }
 

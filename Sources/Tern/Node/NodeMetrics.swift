@@ -16,7 +16,7 @@ enum NodeMetrics {
     ("tern.clients.received", "total_connections_received"), ("tern.clients.rejected", "rejected_connections"),
     ("tern.memory.used.bytes", "used_memory"), ("tern.memory.resident.bytes", "used_memory_rss"),
     ("tern.memory.limit.bytes", "maxmemory"), ("tern.capacity.memory.percent", "capacity_memory_percent"),
-    ("tern.capacity.load.percent", "capacity_load_percent"),
+    ("tern.capacity.load.percent", "capacity_load_percent"), ("tern.memory.charged.bytes", "tern_memory_charged_bytes"),
     ("tern.commands.processed", "total_commands_processed"), ("tern.commands.per_second", "instantaneous_ops_per_sec"),
     ("tern.commands.reads.per_second", "instantaneous_reads_per_sec"),
     ("tern.commands.writes.per_second", "instantaneous_writes_per_sec"), ("tern.commands.errors", "total_error_replies"),
@@ -49,6 +49,7 @@ enum NodeMetrics {
     }
     let info: InfoText = InfoText(core.info(InfoSections(sections)))
     for (name, field) in list { figures[name] = info.number(field) }
+    for reason in MemoryBudget.Reason.allCases { figures["tern.writers.waited.\(reason.rawValue).seconds"] = info.number(reason.infoField) }
     return figures
   }
 }

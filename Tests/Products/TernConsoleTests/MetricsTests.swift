@@ -54,6 +54,7 @@ import Testing
     let site = try Site()
     defer { site.node.stop() }
     let page = await site.get("metrics").text
+    #expect(page.contains("\nredis_tern_writers_waited_seconds_total{reason=\"memory_save\"} 0\n"))
     let known = Set(MetricNames.gauges.values).union(MetricNames.counters.values)
     for name in try String(contentsOf: rules, encoding: .utf8).matches(of: /redis_([a-z_]+)/).map({ String($0.1) }) {
       #expect(known.contains(name) || page.contains("\nredis_\(name){"), "\(name)")

@@ -24,6 +24,7 @@ import Testing
     let client = try TestClient(port: try #require(node.port))
     let info = try #require(try client.command("INFO", "stats").text)
     let figures = try node.figures
+    #expect(figures["tern.writers.waited.memory_save.seconds"] == 0)
     #expect(figures["tern.keys.hits"] == 1 && figures["tern.keys.misses"] == 1)
     #expect(info.contains("keyspace_hits:1\r\n") && info.contains("keyspace_misses:1\r\n"))
     #expect(figures["tern.persistence.log.bytes"] == nil, "there is no log")

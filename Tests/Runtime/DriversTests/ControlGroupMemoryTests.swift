@@ -1,3 +1,4 @@
+import TernNode
 import TestSupport
 import Testing
 
@@ -19,7 +20,7 @@ import Testing
       "proc/self/cgroup": "0::/", "sys/fs/cgroup/memory.max": "\(512 * Self.mb)", "sys/fs/cgroup/memory.current": "\(200 * Self.mb)",
       "sys/fs/cgroup/memory.stat": "anon 5\ninactive_file \(100 * Self.mb)\nactive_file 7",
     ])
-    #expect(found == ControlGroupMemory(limit: 512 * Self.mb, left: 412 * Self.mb))
+    #expect(found == ControlGroupMemory(limit: 512 * Self.mb, left: 412 * Self.mb + 7, anonymous: 5))
   }
 
   @Test func `the tightest limit of all groups above counts`() throws {
@@ -38,6 +39,36 @@ import Testing
       "sys/fs/cgroup/memory/memory.limit_in_bytes": "\(100 * Self.mb)", "sys/fs/cgroup/memory/memory.usage_in_bytes": "0",
     ])
     #expect(found == ControlGroupMemory(limit: 100 * Self.mb, left: 100 * Self.mb))
+  }
+
+  @Test(arguments: [("max", "300", 300), ("400", "300", 300), ("200", "300", 200), ("200", "max", 200)])
+  func `the throttling limit counts too`(max: String, high: String, limit: Int) throws {
+    let found = try read(["sys/fs/cgroup/memory.max": max, "sys/fs/cgroup/memory.high": high, "sys/fs/cgroup/memory.current": "0"])
+    #expect(found?.limit == limit)
+  }
+
+  @Test func `version 1 reports hidden parents, and the totals of its children`() throws {
+    let found = try read([
+      "sys/fs/cgroup/memory/memory.limit_in_bytes": "9223372036854771712", "sys/fs/cgroup/memory/memory.usage_in_bytes": "900",
+      "sys/fs/cgroup/memory/memory.stat": "inactive_file 1\nhierarchical_memory_limit 1000\ntotal_rss_huge 2\ntotal_rss 250\n"
+        + "total_shmem 50\ntotal_inactive_file 200\ntotal_active_file 400",
+    ])
+    #expect(found == ControlGroupMemory(limit: 1000, left: 700, anonymous: 300))
+  }
+
+  @Test func `the gauge follows the limit, and counts neighbours and locked pages but no mapped files`() throws {
+    let root = try TemporaryDirectory()
+    func put(_ name: String, _ text: String) throws { try root.write(Array(text.utf8), to: "sys/fs/cgroup/memory." + name) }
+    try root.write(Array("VmLck:\t   10240 kB\nRssFile:\t  102400 kB\n".utf8), to: "proc/self/status")
+    try put("current", "0")
+    let gauge = MemoryGauge(root: root.path)
+    for (second, limit, anonymous, charged) in [(0, 200, 20, 30), (1, 400, 80, 80), (2, 100, 20, 30)] {
+      try put("max", "\(limit * Self.mb)")
+      try put("stat", "anon \(anonymous * Self.mb)")
+      let memory = withExtendedLifetime(root) { gauge.measure(residentBytes: 120 * Self.mb, now: Int64(second) * 1_000_000_000) }
+      #expect(memory.systemBytes == limit * Self.mb)
+      #expect(memory.chargedBytes == charged * Self.mb)
+    }
   }
 
   @Test(arguments: [

@@ -16,6 +16,7 @@ extension Plant {
     case .ignoresDelays: .slowLinks
     case .joinsUnnamed: .reusedAddress
     case .countsDefectiveVoters: .doctor
+    case .ignoresFullFollowers: .scarceMemory
     case .isReadyWhileEmpty: .deployWithoutVoter
     case .trustsStaleUsers: .removedUsers
     default: nil
@@ -37,7 +38,7 @@ extension Plant {
     case .followsLower, .commitsBeforeMarker, .keepsProgress, .followsUnfenced, .continuesForked: nil
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: 30
     case .deposesBusyLeader, .ignoresDelays, .joinsUnnamed: 3
-    case .ignoresFullFollowers: nil
+    case .ignoresFullFollowers: 1
     case .isReadyWhileWaiting, .countsDefectiveVoters: 15
     }
   }
@@ -184,6 +185,7 @@ extension MembershipTrial {
     if !isKept { setup.plants = [plant] }
     (untidiness, setup.timeout) = ([], DiscoverySetup().timeout)
     setup.nonvoters = 0
+    hasMemoryPressure = false
     switch plant {
     case .foundsInMinority: (setup.size, startsPartitioned, duration) = (1, true, 2000)
     case .keepsSilentLeader: (setup.size, setup.machines, period, events) = (3, 3, 1000, [.cut, .suspend])

@@ -10,19 +10,15 @@ package struct ProcessUsage {
     let usage: (userSeconds: Double, systemSeconds: Double, peakBytes: Int, residentBytes: Int) = CurrentProcess.usage
     result.cpu.user = usage.userSeconds
     result.cpu.system = usage.systemSeconds
+    result.memory = MemoryGauge.shared.measure(residentBytes: usage.residentBytes, now: FileClock.monotonicNanoseconds())
     result.memory.peakBytes = usage.peakBytes
-    result.memory.residentBytes = usage.residentBytes
-    result.memory.systemBytes = systemBytes
     return result
   }
 
   /// For the sizes of buffers. It knows only the limit.
   static var budget: MemoryBudget {
     var memory = ProcessMemory()
-    memory.systemBytes = systemBytes
+    memory.systemBytes = MemoryGauge.shared.limitBytes
     return MemoryBudget(process: memory)
   }
-
-  /// The machine's memory, or what this process may use of it.
-  static let systemBytes: Int = min(Machine.physicalBytes, ControlGroupMemory.current()?.limit ?? .max)
 }

@@ -14,7 +14,7 @@ extension NodeCore {
       return perform(upstream.turnedAway(link: link, reason: objection, now: steadyTime))
     }
     let budget: MemoryBudget = memoryBudget
-    self.quorum?.following.pressure.linkBegan(budget, logEnd: engine.log.endOffset, leaderEnd: leaderEnd)
+    quorum.following.pressure.linkBegan(budget, logEnd: engine.log.endOffset, leaderEnd: leaderEnd)
     let request = quorum.requests.open(for: .handshake(link: link))
     stepQuorum { $0.welcomed(epoch: epoch, leaderEnd: leaderEnd, leaseMilliseconds: lease, isLearner: isLearner, request: request) }
   }

@@ -6,7 +6,7 @@ internal import TernQuorum
 /// the data. This bounds the rest: old values that snapshots hold, log that waits for a reader, and requests on their way.
 ///
 /// ```
-/// share of the limit
+/// `ProcessMemory.chargedBytes`, as a share of the limit
 ///   > 75 %  short        the node keeps less log and fewer checkpoints, and returns free pages
 ///   > 85 %  nearly full  writers wait for a save or for the disk, if that frees 1/32; the leader logs 1/128 per tick
 ///   > 90 %  full         writers wait for a full sync, if that frees 1/16; the backup gives up its snapshot
@@ -57,15 +57,26 @@ package struct MemoryBudget: Sendable {
   /// For questions that concern only the process, such as the sizes of buffers.
   package init(process: ProcessMemory) { sample = MemorySample(process) }
 
+  func checkInvariants() {
+    let waitsForMemory: Bool = wait != nil && wait != .slowDisk
+    let hasWorkToAwait: Bool =
+      sample.isSaving || sample.servesFullSync || sample.hasFullFollower || sample.unwrittenBytes > 0 || sample.loggedBytes > 0
+    invariant(!waitsForMemory || sample.role == .leader, "only a leader makes writers wait for memory")
+    invariant(!waitsForMemory || isShort || wait == .followerSave, "writers wait only for a member that is short of memory")
+    invariant(hasWorkToAwait || wait == nil && !holdsStream, "fullness alone stops neither writers nor the stream")
+    invariant(isShort || !writesTooFast && !holdsStream && !asksWritersToWait, "a member with room slows nothing down")
+    invariant(!saveOverfills || asksWritersToWait || holdsStream, "a member whose save overfills it stops the writers or its stream")
+  }
+
   // MARK: levels
 
   private var limit: Int { sample.process.systemBytes }
-  private var charged: Int { sample.process.residentBytes }
+  private var charged: Int { sample.process.chargedBytes }
   /// The engine's account is ahead of the last measurement while the data grow.
-  private var estimate: Int { max(charged, sample.account.usedBytes) }
+  private var estimate: Int { max(charged, sample.account.usedBytes + sample.process.foreignBytes) }
 
   private static func isShort(_ bytes: Int, of limit: Int) -> Bool { limit > 0 && bytes > limit / 4 * 3 }
-  package static func isShort(_ process: ProcessMemory) -> Bool { isShort(process.residentBytes, of: process.systemBytes) }
+  package static func isShort(_ process: ProcessMemory) -> Bool { isShort(process.chargedBytes, of: process.systemBytes) }
 
   var isShort: Bool { Self.isShort(sample.process) }
   private var isShortMember: Bool { isShort && sample.role != .single }
@@ -83,7 +94,7 @@ package struct MemoryBudget: Sendable {
     case .fullSync: leads && sample.servesFullSync && !affordsSnapshots
     case .save: leads && saveOverfills
     case .unwrittenLog: leads && logOverfills
-    case .followerSave: leads && sample.hasFullFollower
+    case .followerSave: leads && sample.hasFullFollower && !sample.plants.has(.ignoresFullFollowers)
     case .writeRate: writesTooFast
     case .slowDisk: sample.unwrittenBytes > sample.unwrittenBytesMax / (sample.areWritersWaiting ? 2 : 1)
     }
@@ -128,7 +139,7 @@ package struct MemoryBudget: Sendable {
   /// The log for change feeds, the mirror and the backup; nil if only their own limits apply.
   var readerLogBytesMax: Int? { isShort ? limit / 32 : nil }
   /// A replica that lags by more is served from the files.
-  var replicaLogBytesMax: Int { share(128) }
+  var replicaLogBytesMax: Int { min(16 << 20, share(128)) }
   /// The input of one client whose command is blocked.
   package var blockedInputBytesMax: Int { share(32) }
   package var backupPieceBytes: Int { min(8 << 20, max(1 << 20, share(256))) }

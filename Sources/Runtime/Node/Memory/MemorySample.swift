@@ -1,3 +1,5 @@
+internal import TernQuorum
+
 /// All that a `MemoryBudget` knows, at one moment.
 package struct MemorySample: Sendable {
   /// The engine's own account.
@@ -40,6 +42,7 @@ package struct MemorySample: Sendable {
   var unwrittenBytes: Int = 0
   var unwrittenBytesMax: Int = .max
   var areWritersWaiting: Bool = false
+  var plants: QuorumPlants = []
 
   package init(_ process: ProcessMemory) { self.process = process }
 }

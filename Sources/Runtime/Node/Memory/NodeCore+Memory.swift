@@ -22,11 +22,15 @@ extension NodeCore {
     sample.isSaving = savedAt > now - SavePressure.stallMilliseconds
     sample.isBehind = quorum.following.pressure.isBehind
     sample.loggedBytes = Int(engine.log.endOffset - quorum.following.pressure.tickEnd)
+    sample.plants = quorum.plants
     sample.role = leads ? .leader : .follower
     sample.servesFullSync = leads && downstream.replicas.contains { $0.group != nil }
     sample.hasFullFollower = leads && coordination?.coordinator.seesSavePressure == true
     return MemoryBudget(sample)
   }
+
+  /// Lets the simulator reach `slowDisk` with little data.
+  package func limitUnwrittenLog(to bytes: Int64) { aof.lagBytesMax = bytes }
 
   func tickMemory() {
     let budget: MemoryBudget = memoryBudget
@@ -40,13 +44,27 @@ extension NodeCore {
   func reviewWriters() {
     if memoryBudget.wait == .fullSync { cancelSyncsOfNonmembers() }
     let budget: MemoryBudget = memoryBudget
-    guard let reason: MemoryBudget.Reason = budget.wait else { return engine.endPause(.budget, logBytesMax: budget.loggedBytesMax) }
+    budget.checkInvariants()
+    invariant(!budget.sample.areWritersWaiting || housekeeping.writerWaits.reason != nil, "writers wait only for a recorded reason")
+    if let reason: MemoryBudget.Reason = budget.wait {
+      pauseWriters(for: reason, budget)
+    } else {
+      engine.endPause(.budget, logBytesMax: budget.loggedBytesMax)
+      // The writers that have waited may have used up this tick's share.
+      let next: MemoryBudget.Reason? = engine.pause.isOn(.budget) ? memoryBudget.wait ?? housekeeping.writerWaits.reason ?? .writeRate : nil
+      housekeeping.writerWaits.note(next, now: steadyTime)
+    }
+  }
+
+  private func pauseWriters(for reason: MemoryBudget.Reason, _ budget: MemoryBudget) {
+    reach(reason)
+    housekeeping.writerWaits.note(reason, now: steadyTime)
     guard !budget.sample.areWritersWaiting else { return }
     if reason == .slowDisk {
       let lag: Int = budget.sample.unwrittenBytes
       log(.warning, "The disk takes less than is written: \(lag) bytes wait for the append only file, and so do writers now.")
     } else {
-      housekeeping.warnOfWaitingWriters(steadyTime: steadyTime)
+      housekeeping.warnOfWaitingWriters(for: reason, steadyTime: steadyTime)
     }
     engine.startPause(.budget, until: .max, allCommands: false)
   }

@@ -1,3 +1,5 @@
+internal import TernQuorum
+
 /// Chooses what a follower does when a save or a rewrite overfills it. Times are steady milliseconds.
 ///
 /// Members rewrite their logs at about the same time, so they would run out of memory together. A follower therefore asks the leader to
@@ -31,6 +33,7 @@ struct SavePressure {
     } else if isLasting(now: now), !leads, othersCanCommit {
       target = logEnd
     }
+    invariant(!leads || !isBehind, "a leader does not fall behind")
   }
 
   /// For the doctor.

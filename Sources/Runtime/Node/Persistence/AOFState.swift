@@ -50,7 +50,7 @@ package struct AOFState {
   /// The files have the present data, and accept more.
   var isCurrent: Bool { isOn && files == .current && writeFailure == nil }
   /// New log entries are appended.
-  var isFollowing: Bool { phase != .off && files != .outdated }
+  package var isFollowing: Bool { phase != .off && files != .outdated }
   /// The part of the log that is still to be appended.
   var neededFrom: Int64 { isFollowing ? cursor : rewriting.truncation?.end.offset ?? .max }
   package var lastWriteSucceeded: Bool { writeFailure == nil }

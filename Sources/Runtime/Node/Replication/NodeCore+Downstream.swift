@@ -229,8 +229,10 @@ extension NodeCore {
     let size = Int64(clamping: configuration.ternReplDiskBacklogSize)
     let isUsable = aof.isFollowing && size > 0
     downstream.onDisk = isUsable ? bounds.map { DiskLog(start: $0.start, listedStart: $0.listedStart, end: $0.end) } : nil
-    let budget = MemoryBudget(process: process.memory)
-    downstream.configuration.memoryLagBytesMax = min(downstream.configuration.memoryLagBytesMax, Int64(budget.replicaLogBytesMax))
+    // 0 is from `serveLaggingReplicasFromDisk`.
+    if downstream.configuration.memoryLagBytesMax > 0 {
+      downstream.configuration.memoryLagBytesMax = Int64(MemoryBudget(process: process.memory).replicaLogBytesMax)
+    }
     return (size, inPlace(&downstream) { $0.lowestCursor })
   }
 

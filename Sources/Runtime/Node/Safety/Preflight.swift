@@ -71,7 +71,7 @@ struct Preflight {
     var safeShare: String { "\(MemoryBudget.safePercent) % of its \(InfoBuilder.human(budget.sample.process.systemBytes)) of memory" }
     outlook.exceedsLimit = budget.exceedsMaxmemory
     lacksMemory = budget.lacksReserve
-    outlook.caution =
+    let shortage: String? =
       if budget.isMaxmemoryTooHigh {
         "has a maxmemory above \(safeShare). Lower it, or add memory"
       } else if budget.usesReserve {
@@ -79,6 +79,8 @@ struct Preflight {
       } else {
         nil
       }
+    let cautions: [String] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), shortage].compactMap(\.self)
+    outlook.caution = cautions.isEmpty ? nil : cautions.joined(separator: ". It ")
   }
 
   private static func settings(of node: NodeCore) -> String {

@@ -22,6 +22,14 @@ package struct CPUUsage: Sendable {
 package struct ProcessMemory: Sendable {
   package var residentBytes = 0
   package var peakBytes = 0
+  /// The machine's memory, or the limit of the control group; 0 if unknown.
   package var systemBytes = 0
+  /// The resident pages of files, which the kernel drops when it needs room.
+  package var droppableBytes: Int = 0
+  /// Other processes and files in memory that count for the same limit.
+  package var foreignBytes: Int = 0
   package init() {}
+
+  /// The kernel kills a process when this reaches `systemBytes`.
+  package var chargedBytes: Int { max(0, residentBytes - droppableBytes) + foreignBytes }
 }

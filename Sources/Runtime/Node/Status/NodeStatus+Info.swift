@@ -31,6 +31,8 @@ extension NodeStatus {
         info.field("repl_backpressure_milliseconds", node.replicas.backpressure.milliseconds)
         info.field("repl_stream_errors", node.engine.statistics.unexpectedErrorReplies)
         node.housekeeping.capacity.tell(&info)
+        info.field("tern_memory_charged_bytes", node.process.memory.chargedBytes)
+        node.housekeeping.writerWaits.tell(of: node.engine.pause, &info)
         node.process.vitals.tell(of: node, &info)
       case "cpu":
         info.section("CPU")

@@ -19,6 +19,8 @@ package struct OperationsTrial: Sendable {
     case reusedAddress
     /// The doctor's verdict is put to the test.
     case doctor
+    /// The program takes most of the memory, while members save, sync, or wait for their disks.
+    case scarceMemory
     /// A platform that trusts the plain probe discards directories while a voter is down.
     case deployWithoutVoter
     /// Users are removed while a member is away.
@@ -33,7 +35,9 @@ package struct OperationsTrial: Sendable {
 
   package init(seed: UInt64) {
     self.seed = seed
-    scenario = Scenario.allCases[Int(seed % UInt64(Scenario.allCases.count))]
+    // Recorded seeds depend on the rotation of the others.
+    let others: [Scenario] = Scenario.allCases.filter { $0 != .scarceMemory }
+    scenario = seed.isMultiple(of: UInt64(Scenario.allCases.count)) ? .scarceMemory : others[Int(seed % UInt64(others.count))]
   }
 
   package func run(keepsTranscript: Bool = false) -> Trial.Report {
@@ -59,6 +63,7 @@ package struct OperationsTrial: Sendable {
     case .scaleDown: try operations.scaleDown()
     case .reusedAddress: try operations.reuseAddress()
     case .doctor: try operations.askDoctor()
+    case .scarceMemory: try operations.runShortOfMemory()
     case .deployWithoutVoter: try operations.deployWithoutVoter()
     case .removedUsers: try operations.removeUsers()
     case .scaleToOne: try operations.scaleToOne()

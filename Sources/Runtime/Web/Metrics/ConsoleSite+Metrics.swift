@@ -57,6 +57,10 @@ extension MetricsPage {
       }
     }
     for name in ["tern_commit", "tern_sync"] { addHistogram(name, info) }
+    for reason in MemoryBudget.Reason.allCases {
+      guard let seconds: Double = info.number(reason.infoField) else { continue }
+      counter("tern_writers_waited_seconds_total", seconds, [("reason", reason.rawValue)])
+    }
     if let uptime = info.number("uptime_in_seconds") { gauge("start_time_seconds", Double(now / 1000) - uptime) }
   }
 

@@ -30,6 +30,7 @@ enum MetricNames {
     "lazyfreed_objects": "lazyfreed_objects", "active_defrag_running": "active_defrag_running",
     "total_system_memory": "total_system_memory_bytes", "capacity_memory_bytes": "capacity_memory_bytes",
     "capacity_memory_percent": "capacity_memory_percent", "capacity_load_percent": "capacity_load_percent",
+    "tern_memory_charged_bytes": "tern_memory_charged_bytes",
     "instantaneous_reads_per_sec": "instantaneous_reads_per_sec", "instantaneous_writes_per_sec": "instantaneous_writes_per_sec",
     "instantaneous_other_commands_per_sec": "instantaneous_other_commands_per_sec",
 
