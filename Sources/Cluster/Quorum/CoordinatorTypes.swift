@@ -29,6 +29,10 @@ package struct LocalState: Sendable {
   package var hasHeardLeader: Bool = false
   /// Since the last step, the stream has had any bytes.
   package var hasStreamMoved: Bool = false
+  /// Since the last step, bytes of a handshake or a full sync have arrived, or the link has waited for this node itself.
+  package var hasLinkAdvanced: Bool = false
+  /// The leader has refused or closed the previous link before its stream began.
+  package var isRetryingLink: Bool = false
   /// Leader: the nodes that have acknowledged lately, and those that have the whole log.
   package var close: Set<MemberName> = []
   package var level: Set<MemberName> = []

@@ -11,8 +11,9 @@ struct LeaderWatch: Sendable {
   /// The leaders in a row, including the present one, that have not been seen to commit.
   var unproven: Int = 0
   var relinkedAt: Int64 = .min / 2
-  /// The leader has not answered for a while since the last contact, so a full sync from it may hang.
-  var wasUnreachable: Bool = false
+  var link: LinkProgress = LinkProgress()
+  /// When the leader was last unreachable, if the link has not shown since then that it has survived.
+  var unreachableAt: Int64?
   /// A sentinel or an operator holds an election until then.
   var quietUntil: Int64 = 0
   /// The highest epoch that this coordinator has asked its node to promise.
@@ -33,13 +34,13 @@ struct LeaderWatch: Sendable {
   mutating func noteCommit(at now: Int64) {
     contactAt = now
     committedAt = now
-    wasUnreachable = false
+    unreachableAt = nil
     unproven = 0
   }
 
   mutating func noteRelink(at now: Int64) {
     relinkedAt = now
-    wasUnreachable = false
+    unreachableAt = nil
   }
 
   /// Any election that somebody else has held is over.
@@ -71,6 +72,8 @@ extension Coordinator {
 
   mutating func watchLeader() {
     let leader: Peer? = leader
+    watch.link.note(local.stream, hasAdvanced: local.hasLinkAdvanced, timeout: timeout, now: clock.now)
+    if local.hasLinkAdvanced { watch.unreachableAt = nil }
     if state.role == .leader {
       watch.contactAt = watch.leader != state.name || own.campaign != nil ? now : max(watch.contactAt, now - state.silence)
       watch.leader = state.name
@@ -78,8 +81,9 @@ extension Coordinator {
     } else if local.hasHeardLeader {
       watch.noteCommit(at: now)
     } else if leader == nil {
-      watch.wasUnreachable = true
-    } else if local.stream == .syncing, !watch.wasUnreachable {
+      // A slow leader may answer on the link just before it sends its status.
+      if now - watch.link.advancedAt > timeout { watch.unreachableAt = now }
+    } else if isLinking {
       watch.contactAt = now
     } else if local.hasStreamMoved, let leader {
       // The commits may be waiting for disks, which another leader would not speed up.
@@ -91,6 +95,15 @@ extension Coordinator {
     if state.isWorking { watch.noteWorkingLeader() }
     let isVacant: Bool = state.role != .leader && local.stream != .up && leader == nil && isLeaderGone
     own.isOrphaned = now >= watch.quietUntil && (isVacant || isLeaderOverdue && !settings.plants.has(.keepsSilentLeader))
+  }
+
+  private var extraLinkTime: Int64 { watch.link.extraTime(timeout: timeout) }
+
+  /// The link is on its way to the stream, and an election would make it start over.
+  private var isLinking: Bool {
+    guard watch.unreachableAt == nil, now - watch.link.advancedAt <= extraLinkTime else { return false }
+    // A leader that takes no followers answers the first steps, too, again and again.
+    return local.stream == .syncing || !local.isRetryingLink && !own.isOrphaned
   }
 
   /// The time for a new link to a leader, up to the first commit: the handshakes of TCP, TLS and replication take a round trip for each
@@ -131,9 +144,12 @@ extension Coordinator {
 
   private mutating func relinkIfSilent() -> Bool {
     guard local.following != nil, state.role != .leader, isLeaderOverdue else { return false }
-    // Once to show that the link is down, and again when the leader answers.
-    let hasReturned: Bool = leader != nil && watch.wasUnreachable
-    guard hasReturned || now - watch.relinkedAt > linkingTimeout && (leader != nil || local.stream == .up) else { return false }
+    let silence: Int64 = now - max(watch.relinkedAt, watch.link.advancedAt)
+    // Once to show that the link is down, and again when the leader answers. A slow leader's answer on the link may be just behind.
+    let hasReturned: Bool = leader != nil && watch.unreachableAt.map { now - $0 >= extraLinkTime / 8 } == true
+    let isSilent: Bool = silence > linkingTimeout + extraLinkTime && (leader != nil || local.stream == .up)
+    guard hasReturned || isSilent else { return false }
+    if local.stream == .down { watch.link.noteStall() }
     watch.noteRelink(at: now)
     actions.append(.relink)
     return true

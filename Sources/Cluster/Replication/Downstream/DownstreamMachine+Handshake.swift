@@ -141,6 +141,7 @@ extension DownstreamMachine {
       return actions + [.send(id, Self.error("Filtered replica requires EOF capability"))]
     }
     actions.append(.log(.notice, "Replica \(replica.name) asks for synchronization"))
+    actions += dropEarlierLinks(of: replica, now: now)
     if !request.isEmpty {
       guard let offset = Self.integer(request[1]) else {
         actions.append(.log(.warning, "Replica \(replica.name) asks for synchronization but with a wrong offset"))

@@ -4,7 +4,9 @@ import TernWire
 extension DownstreamMachine {
   /// Call a few times a second, and at `nextDeadline`.
   package mutating func tick(now: Int64) -> [DownstreamAction] {
-    var actions = dropSilent(now: now) + dropTooFarBehind(now: now)
+    // A drop can begin another replica's transfer, which an empty line must not follow.
+    var actions: [DownstreamAction] = pingWaitingMembers(now: now)
+    actions += dropSilent(now: now) + dropTooFarBehind(now: now)
     actions += keepAlive(now: now)
     actions += startSnapshots(now: now)
     if let alone = aloneSince, backlogIsActive, source == .none, configuration.backlogTTLMilliseconds > 0,
@@ -55,13 +57,7 @@ extension DownstreamMachine {
     pingedAt = now
     // In the log, so that every replica counts the same bytes; a replica's replicas get the pings of its primary.
     var actions: [DownstreamAction] = source == .none && replicas.contains(where: \.needsPings) ? [.append(Self.ping)] : []
-    for replica in replicas {
-      switch replica.phase {
-      // Nothing of the RDB is on the wire yet, so an empty line cannot be taken for a part of it.
-      case .waiting, .preparing: actions.append(.send(replica.id, [10]))
-      case .transferring, .online, .transmitted: break
-      }
-    }
+    for replica in replicas where replica.awaitsSnapshot { actions.append(.send(replica.id, [10])) }
     return actions
   }
 

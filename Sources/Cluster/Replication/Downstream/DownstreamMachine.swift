@@ -46,6 +46,8 @@ package struct DownstreamMachine {
   var nextGroup = 1
   var random: any RandomNumberGenerator & Sendable
   var pingedAt: Int64?
+  /// When the members that wait for a snapshot have last got a sign of life.
+  var membersPingedAt: Int64 = .min / 2
   /// Since when there has been no replica; nil while there is one.
   var aloneSince: Int64?
 
@@ -77,6 +79,8 @@ package struct DownstreamMachine {
     var isReturning: Bool = false
     var reclaims: Bool = false
     var takesHeartbeats: Bool = false
+    /// Its name in the quorum, once this leader has welcomed it.
+    var member: String?
     var users: UserExchange = UserExchange()
     /// The optional modules of a Tern replica, in lower case.
     var modules: [String] = []
@@ -137,6 +141,8 @@ package struct DownstreamMachine {
       case .waiting, .online, .transmitted: nil
       }
     }
+    /// Nothing of the RDB is on the wire yet, so an empty line cannot be taken for a part of it.
+    var awaitsSnapshot: Bool { if case .preparing = phase { true } else { phase == .waiting } }
     var holdsLog: Bool {
       switch phase {
       case .waiting, .transmitted: false

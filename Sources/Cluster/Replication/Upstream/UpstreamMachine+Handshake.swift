@@ -9,6 +9,7 @@ extension UpstreamMachine {
     guard link == self.link else { return }
     var index = 0
     while index < bytes.count, link == self.link {
+      let start: Int = index
       switch state {
       case .none, .waiting, .connecting: return
       case .handshake(let handshake): receive(bytes, &index, handshake, now: now, into: &actions)
@@ -20,6 +21,7 @@ extension UpstreamMachine {
         actions.append(.stream(index..<bytes.count))
         return
       }
+      setupBytes += Int64(index - start)
     }
   }
 

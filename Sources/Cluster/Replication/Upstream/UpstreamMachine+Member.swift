@@ -81,6 +81,12 @@ extension UpstreamMachine {
     if case .handshake(let handshake) = state { handshake.expected == [.psync] || handshake.expected == [.admission] } else { isSyncing }
   }
 
+  /// The next step is this node's own, so the primary has nothing to send.
+  package var awaitsAdmission: Bool { if case .handshake(let handshake) = state { handshake.expected == [.admission] } else { false } }
+
+  /// The previous link was refused or broke before its stream began.
+  package var isRetrying: Bool { failures > 0 }
+
   /// The next PSYNC asks to continue from here.
   package mutating func resume(at point: ResumePoint) { resume = point }
 

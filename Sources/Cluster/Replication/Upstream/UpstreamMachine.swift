@@ -27,6 +27,8 @@ package struct UpstreamMachine {
   var state: State = .none
   /// The number of the present connection, or of the last one.
   package internal(set) var link = 0
+  /// The bytes of all handshakes and full syncs so far.
+  package internal(set) var setupBytes: Int64 = 0
   /// Attempts in a row that did not lead to a working link.
   var failures = 0
   /// The primary's latest refusal, which has been logged. It is repeated every second, often with the same text.

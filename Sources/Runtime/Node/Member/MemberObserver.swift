@@ -8,7 +8,7 @@ struct MemberObserver {
   private static let diskMillisecondsMax: Int64 = 5000
 
   /// The stream at the last step.
-  private var seen: (movedAt: Int64?, progress: Int64) = (nil, 0)
+  private var seen: (movedAt: Int64?, progress: Int64, setupBytes: Int64) = (nil, 0, 0)
   /// The end of the log at some time, until the disk has it.
   private var diskTarget: (offset: Int64, at: Int64) = (0, 0)
   private var defect: (text: String, refusesWrites: Bool)?
@@ -90,6 +90,9 @@ struct MemberObserver {
     let isBusy: Bool = local.hasStreamMoved && (node.upstream.isSyncing || !node.stream.pending.isEmpty || !node.stream.unlogged.isEmpty)
     let isHeldUp: Bool = node.upstream.isLoading || !node.stream.held.pieces.isEmpty
     local.hasHeardLeader = isBusy || isHeldUp || node.upstream.isConnected && progress > seen.progress
-    seen = (movedAt, progress)
+    let isOwnTurn: Bool = node.upstream.awaitsAdmission || node.upstream.isSyncing && node.hasUnappliedInput
+    local.hasLinkAdvanced = isOwnTurn || node.upstream.setupBytes != seen.setupBytes
+    local.isRetryingLink = node.upstream.isRetrying
+    seen = (movedAt, progress, node.upstream.setupBytes)
   }
 }

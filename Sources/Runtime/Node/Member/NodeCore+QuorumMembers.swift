@@ -102,6 +102,7 @@ extension NodeCore {
       switch hello {
       case .welcome(let epoch, let end, let lease, let isLearner):
         quorum.leadership.members[Int(session.id)] = name
+        downstream.noteMember(name, on: Int(session.id))
         if users != nil { downstream.entitleToUsers(Int(session.id)) }
         let lineage: String = quorum.ancestry.lineage.map { " lineage=\($0.text)" } ?? ""
         engine.unblock(session) { $0.simple("TERN \(epoch) \(end) \(lease)" + (isLearner ? " learner" : "") + lineage) }

@@ -40,6 +40,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   /// The present one comes last, if there is one. The others only wait for their last replies.
   @exclusivity(unchecked) private(set) var links: [RelayLink] = []
   private var nextLink: Int = 1
+  /// A link was given up before its greeting. The leader may just be slow, so the next ones get the whole timeout.
+  private var hasGreetingStalled: Bool = false
   /// The earliest times for the next link, with and without clients that wait for it.
   private var opensAt: (urgent: Int64, idle: Int64) = (.min, .min)
   /// The links of two streams: the one whose leader does not relay, because it is of an earlier release or refuses this member, and the one
@@ -281,7 +283,10 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       if hasStreamMoved { link.silence.besideStream += 1 }
       let isOverdue: Bool = Int64(link.silence.ticks) * Relay.tickMilliseconds > timeout && link.silence.ticks >= silentTicksMax
       switch link.phase {
-      case .connecting, .greeting: if isOverdue { retire(link) }
+      case .connecting, .greeting:
+        guard isOverdue || !hasGreetingStalled && link.silence.besideStream > silentTicksMax else { continue }
+        hasGreetingStalled = true
+        retire(link)
       case .ready where link.isLegacy: link.silence = RelayLink.Silence()
       case .ready: if isOverdue || link.silence.besideStream > silentTicksMax / 2 { retire(link) } else { link.ping(at: steadyTime) }
       case .retired: if link.silence.ticks >= silentTicksMax { close(link) }
@@ -368,6 +373,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     link.silence = RelayLink.Silence()
     link.phase = left > 0 ? .greeting(left) : .ready
     guard left == 0 else { return }
+    hasGreetingStalled = false
     link.takesPrograms = reply.text == Relay.greeting
     if !link.takesPrograms { program.refusedStream = link.stream }
     engine.deferring.subscribers = !link.isLegacy

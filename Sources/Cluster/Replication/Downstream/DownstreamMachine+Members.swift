@@ -1,0 +1,24 @@
+// Members replace a silent link within seconds, long before `repl-timeout`.
+extension DownstreamMachine {
+  private static let memberPingMilliseconds: Int64 = 100
+
+  package mutating func noteMember(_ name: String, on id: Int) { candidates[id]?.member = name }
+
+  /// Sends an empty line to the members that wait for a snapshot, which would otherwise give up their links.
+  mutating func pingWaitingMembers(now: Int64) -> [DownstreamAction] {
+    guard now - membersPingedAt >= Self.memberPingMilliseconds else { return [] }
+    membersPingedAt = now
+    return replicas.filter { $0.candidate.member != nil && $0.awaitsSnapshot }.map { .send($0.id, [10]) }
+  }
+
+  /// The close of a silent link never arrives. It would keep its snapshot, its part of the log and its turn among the full syncs.
+  mutating func dropEarlierLinks(of new: Replica, now: Int64) -> [DownstreamAction] {
+    guard let member: String = new.candidate.member else { return [] }
+    var actions: [DownstreamAction] = []
+    // A PSYNC that arrives late on an old connection must not end a newer one.
+    for old in replicas where old.id < new.id && old.candidate.member == member && old.name == new.name {
+      actions += drop(old.id, now: now)
+    }
+    return actions
+  }
+}
