@@ -125,5 +125,5 @@ package enum Fault: String, CaseIterable, Sendable {
   case halfReset = "half reset", duplicate = "request sent twice", ambush
   case firewall = "rejecting firewall", halfOpen = "half-open connection", proxy = "proxy for a dead server"
   case unmounted = "unmounted volume", swappedLog = "log of another member"
-  case lateDelivery = "late delivery", droppedConnection = "dropped connection"
+  case lateDelivery = "late delivery", droppedConnection = "dropped connection", silencedStep = "silenced step"
 }

@@ -4,6 +4,9 @@ internal import TernReplication
 
 /// The liveness check: whenever a majority of the voters can talk, the log is committed further within a bound after the latest fault.
 struct ProgressWatch {
+  /// A silenced connection takes up to three election timeouts to notice, in addition to the fault that made it necessary.
+  private static let silenceMilliseconds: Int64 = 4200
+
   /// In milliseconds.
   var bound: Int64
   private(set) var violation: String?
@@ -24,7 +27,8 @@ struct ProgressWatch {
     }
     let stalled: Int64 = world.now - (since ?? world.now)
     since = since ?? world.now
-    guard stalled > bound, violation == nil else { return }
+    let followsSilence: Bool = world.now - stalled - world.silencer.silencedAt < Self.silenceMilliseconds
+    guard stalled > bound + (followsSilence ? Self.silenceMilliseconds : 0), violation == nil else { return }
     violation = "nothing was committed for \(stalled) ms until \(world.now - World.beginning), although a majority could talk"
   }
 }

@@ -24,6 +24,7 @@ package final class World {
   var cuts: Set<Direction> = []
   /// Nodes whose peers a firewall rejects.
   var rejecting: Set<Int> = []
+  let silencer: LinkSilencer = LinkSilencer()
   package internal(set) var history = History()
   /// Events that wait for suspended processes, by host.
   var asleep: [Int: [Event]] = [:]
@@ -97,6 +98,11 @@ package final class World {
     var serverIsClosed = false
     /// Half-open: whatever is sent is lost.
     var isSilent: Bool = false
+    /// Counts the connect and the messages.
+    var steps: Int = 0
+
+    /// A connection that is closed at one end is kept until the other end has learned of it.
+    var isOver: Bool { serverIsClosed && clientIsClosed && !toServer.contains(where: \.isEnd) && !toClient.contains(where: \.isEnd) }
   }
 
   package init(seed: UInt64, faults: FaultModel = .calm) {
@@ -208,7 +214,7 @@ package final class World {
     nextConnection += 1
     connections[id] = Connection(
       client: host, clientIncarnation: processes[host].incarnation, clientToken: token, server: self.host(at: address) ?? -1, port: port)
-    schedule(.arrive(connection: id), after: latency())
+    if !silencer.silencesNextStep(on: id, in: self) { schedule(.arrive(connection: id), after: latency()) }
     return id
   }
 
@@ -231,6 +237,7 @@ package final class World {
   }
 
   func send(_ bytes: [UInt8], on id: Int, fromClient: Bool) {
+    guard !silencer.silencesNextStep(on: id, in: self) else { return }
     if connections[id]?.isAccepted == true, draws(faults.cutShare) {
       enqueue(.bytes(Array(bytes.prefix(Int.random(in: 1...max(1, bytes.count), using: &random)))), on: id, toServer: fromClient)
       count(.reset)
@@ -275,19 +282,13 @@ package final class World {
     let token = toServer ? connection.serverToken : connection.clientToken
     if case .end = piece {
       if toServer { connections[id]?.serverIsClosed = true } else { connections[id]?.clientIsClosed = true }
-      forgetIfOver(id)
+      if connections[id]?.isOver == true { connections[id] = nil }
     }
     guard !isClosed, isAlive(to, incarnation) else { return }
     switch piece {
     case .bytes(let bytes): processes[to].received(bytes, on: id, token: token, asServer: toServer)
     case .end(let reason): processes[to].ended(id, token: token, asServer: toServer, reason: reason)
     }
-  }
-
-  /// A connection that is closed at one end is kept until the other end has learned of it.
-  private func forgetIfOver(_ id: Int) {
-    guard let rest = connections[id], rest.serverIsClosed, rest.clientIsClosed else { return }
-    if !rest.toServer.contains(where: \.isEnd), !rest.toClient.contains(where: \.isEnd) { connections[id] = nil }
   }
 }
 

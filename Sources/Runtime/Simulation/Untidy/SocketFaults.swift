@@ -17,6 +17,7 @@ final class SocketFaults {
     if untidiness.contains(.fragments) { world.faults.fragmentShare = 0.03 }
     guard !untidiness.isDisjoint(with: [.delays, .drops]) else { return }
     let faults: SocketFaults = SocketFaults(world, untidiness, until: world.now + duration)
+    if untidiness.contains(.drops), world.seed.isMultiple(of: 4) { world.silencer.chooseAtRandom(in: world, until: faults.end) }
     if world.draws(0.5) { world.recur(3_000, until: faults.end) { _ in faults.hitOneConnection() } }
     if world.draws(0.6) { world.recur(1_000, until: faults.end) { _ in faults.ambushFollower() } }
   }
