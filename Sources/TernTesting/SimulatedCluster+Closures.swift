@@ -321,6 +321,10 @@ extension SimulatedCluster {
       let limit = now + max(0, end - world.now)
       guard wait.quorum(core) else {
         if waitsForDisk { core.awaitDisk(until: limit) { ending.outcome = $0 } } else { ending.outcome = .durable }
+        if writes, core.recallLeases() {
+          ending.outcome = nil
+          core.awaitHolders { ending.outcome = .durable }
+        }
         if case .moment = wait { ending.isSpreading = core.offersQuorum }
         return .done(outcome)
       }

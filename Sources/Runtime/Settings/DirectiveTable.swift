@@ -175,6 +175,7 @@ extension Directive {
     .integer("tern-replace-after", \.membership.replaceAfter, positive32),
     .choice("tern-elections", \.membership.electors, .immutable),
     .integer("tern-election-timeout", \.membership.electionTimeout, natural32),
+    .bool("tern-read-leases", \.membership.usesReadLeases),
     .bool("tern-forward", \.membership.forwards),
     .string("tern-member", \.ternMember, .immutable),
     .integer("tern-copies", \.ternCopies, natural32, .immutable),

@@ -15,6 +15,7 @@ package struct MembershipSettings: Equatable, Sendable {
   /// Zero: see `Configuration.electionTimeout`.
   package var electionTimeout: Int = 0
   package var forwards: Bool = false
+  package var usesReadLeases: Bool = true
   /// The id for a directory that has none. The node draws it at its start.
   package var newID: MemberName = "new"
 

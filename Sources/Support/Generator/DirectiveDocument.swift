@@ -65,6 +65,7 @@ enum DirectiveDocument {
     "tern-join": ("Names or addresses by which the instances find each other", "Clusters"),
     "tern-keep-seat": ("When most voters stop, the cluster waits for their directories", "Deploying"),
     "tern-lease": ("Milliseconds that followers wait for a silent leader before voting", "Durability"),
+    "tern-read-leases": ("With `tern-join`, followers read the latest data without asking the leader", "Durability"),
     "tern-member": ("The `host:port` at which the other members reach this one", "Deploying"),
     "tern-members": ("A fixed list of all members, instead of `tern-join`", "Upgrading"),
     "tern-quorum-timeout": ("Milliseconds that a client waits for a quorum or a leader", "Durability"),

@@ -47,12 +47,12 @@ extension Node {
     }
     let result: Result<Value, Failure>
     var undone: CommandError?
-    var sync: DiskWait?
+    var sync: WriteWait?
     let isLogged: Bool = writes && engine.log.isActive
     do throws(Failure) {
       result = .success(try body(engine))
       do throws(CommandError) { try core.commitTransaction() } catch { undone = error }
-      if isLogged, core.syncsAlways { sync = DiskWait(core, now) }
+      if isLogged { sync = .begin(on: core, now: now) }
     } catch {
       result = .failure(error)
       core.rollBackTransaction()
@@ -154,7 +154,7 @@ extension Node {
   }
 
   @inline(never)
-  private func finish(_ sync: DiskWait?, _ method: StaticString) throws(TernError) {
+  private func finish(_ sync: WriteWait?, _ method: StaticString) throws(TernError) {
     if closures.obstacles.isOn { closures.obstacles.noteOwnData(method: method) }
     if let sync { try finish(sync) }
     unwaited?.note(method: method)
@@ -162,7 +162,7 @@ extension Node {
 
   /// Waits until a write, which is already applied, is on the disk.
   @inline(never)
-  func finish(_ sync: DiskWait) throws(TernError) {
+  func finish(_ sync: WriteWait) throws(TernError) {
     if let line = sync.failure { throw TernError(.outcomeUnknown, line) }
   }
 

@@ -50,6 +50,9 @@ enum NodeMetrics {
     let info: InfoText = InfoText(core.info(InfoSections(sections)))
     for (name, field) in list { figures[name] = info.number(field) }
     for reason in MemoryBudget.Reason.allCases { figures["tern.writers.waited.\(reason.rawValue).seconds"] = info.number(reason.infoField) }
+    if core.quorum != nil {
+      for name in LeaseReport.names { figures["tern.read_lease.\(name)"] = info[LeaseReport.infoField] == name ? 1 : 0 }
+    }
     return figures
   }
 }

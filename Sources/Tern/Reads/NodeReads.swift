@@ -128,6 +128,6 @@ final class NodeReads: ReadHost {
     guard admitsCaller, closures.slotCheck == .off, isLocal || !Task.isCancelled && commits.openOutcomes.isEmpty,
       case .found(let basis) = context.board.find(for: consistency, at: isLocal ? 0 : steadyTime), case .nothing = basis.uncommitted
     else { return nil }
-    return RecordSnapshot(basis.snapshot, on: context.board, now: wallTime, isLocal: isLocal)
+    return RecordSnapshot(basis.snapshot, on: context.board, now: wallTime &+ basis.clockMargin, isLocal: isLocal)
   }
 }

@@ -68,6 +68,8 @@ package struct ReadCall {
     var snapshot: PublishedSnapshot?
     /// The result depends on the commit of this position.
     var position: HistoryPosition?
+    /// The run's clock was set forward, so the keys may not have expired yet.
+    var wasEarly: Bool = false
   }
 
   package static let pauseMilliseconds: Int64 = 10
@@ -203,7 +205,7 @@ package struct ReadCall {
   private mutating func evaluate(on host: some ReadHost, _ body: (borrowing Reader) throws -> Void) throws -> Bool {
     guard case .running(let basis) = exchange(&phase, with: .done) else { return false }
     let uncommitted: ReadBasis.Uncommitted = isLinearizable ? basis.uncommitted : .nothing
-    var needs = ReadNeeds(deadline: deadline)
+    var needs = ReadNeeds(deadline: deadline, clockMargin: basis.clockMargin)
     if case .since = uncommitted { needs.footprint = true }
     switch consistency {
     case .leader, .atMost: needs.expiredKeys = !hasWholeLog
@@ -220,7 +222,8 @@ package struct ReadCall {
     } else if case let isTouched = touches(uncommitted, in: basis.snapshot, report.footprint), isTouched || !report.expired.isEmpty {
       let expired: [[UInt8]] = report.expired
       doubts = Doubts(
-        expired: expired, snapshot: expired.isEmpty ? nil : basis.snapshot, position: isTouched ? basis.snapshot.position : nil)
+        expired: expired, snapshot: expired.isEmpty ? nil : basis.snapshot, position: isTouched ? basis.snapshot.position : nil,
+        wasEarly: basis.clockMargin > 0)
       phase = expired.isEmpty ? .confirming : .catchingUp
     }
     return basis.snapshot.pause != nil
@@ -336,7 +339,7 @@ package struct ReadCall {
     return try core.transact(writes: false, isUndoable: false, awaitsQuorum: true, now: now) { engine in
       let database: TernEngine.Database = engine.database(target.database)
       return doubts.expired.contains { name in
-        name.withUnsafeBytes { key in database.peek(database.key(key)).map { $0 != seen.entry(key) } ?? false }
+        name.withUnsafeBytes { key in database.peek(database.key(key)).map { doubts.wasEarly || $0 != seen.entry(key) } ?? false }
       }
     }
   }

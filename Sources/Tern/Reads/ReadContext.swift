@@ -9,6 +9,8 @@ struct ReadNeeds {
   var deadline: Int64 = .max
   var footprint: Bool = false
   var expiredKeys: Bool = false
+  /// `ReadBasis.clockMargin`
+  var clockMargin: Int64 = 0
 }
 
 /// The outcome of a run, apart from its value.
@@ -53,7 +55,7 @@ package final class ReadContext: Sendable {
   ) -> ReadReport {
     let thread: UInt = host.thread
     let trace: ReadTrace = idle.take(for: thread) ?? ReadTrace(like: snapshot.data, self)
-    trace.begin(RecordSnapshot(snapshot, on: board, now: host.wallTime, isLocal: true), target, needs, on: host)
+    trace.begin(RecordSnapshot(snapshot, on: board, now: host.wallTime &+ needs.clockMargin, isLocal: true), target, needs, on: host)
     var thrown: (any Error)?
     do {
       try host.runClosure(at: target.site) { checked in

@@ -5,7 +5,9 @@ import TernReplication
 /// Counts the seeds that have reached each transition and reason of the machines.
 package struct ReachedCases {
   /// Every `CoveredCase` in Sources.
-  package static let covered: [any CoveredCase.Type] = [CommitPoint.Transition.self, DataTransition.self, MemoryBudget.Reason.self]
+  package static let covered: [any CoveredCase.Type] = [
+    CommitPoint.Transition.self, DataTransition.self, MemoryBudget.Reason.self, LeaseStanding.self,
+  ]
 
   /// Much cheaper than `AnyHashable`.
   private struct Key: Hashable {

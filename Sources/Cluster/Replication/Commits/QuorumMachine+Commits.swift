@@ -3,6 +3,20 @@ import TernWire
 
 /// Acknowledgements (rule 1) and the leases that come with them (rule 7).
 extension QuorumMachine {
+  struct Progress {
+    var acknowledged: Int64 = 0
+    /// It has acknowledged the log as it was at this time.
+    var confirmedAt: Int64 = .min
+    /// Its latest lease counts from this time, or from `confirmedAt` if that is later.
+    var grantedAt: Int64 = .min
+    /// When `acknowledged` has last grown.
+    var advancedAt: Int64 = .min / 2
+    /// When it has last acknowledged anything. A slow disk does not delay this.
+    var heardAt: Int64 = .min / 2
+    /// That of the latest heartbeat.
+    var roundTrip: Int64 = 1 << 40
+  }
+
   /// Follower: the offset to acknowledge to its leader, which also grants a lease. nil: it must not acknowledge anything.
   package mutating func acknowledgement(now: Int64) -> Int64? {
     guard case .following(let epoch) = role, epoch >= promise.epoch || plants.has(.skipsFence) else { return nil }
@@ -35,7 +49,8 @@ extension QuorumMachine {
     func held(by name: MemberName) -> Int64 { leadership.progress[name]?.acknowledged ?? 0 }
     let counted: QuorumMembership = plants.has(.countsByOldMembership) ? QuorumMembership(configuration) : membership
     guard let stored: Int64 = quorumValue(in: counted, own: acknowledgedEnd, others: held) else { return [] }
-    let upTo = plants.has(.acknowledgesBeforeQuorum) ? logEnd : stored
+    leadership.stored = stored
+    let upTo: Int64 = plants.has(.acknowledgesBeforeQuorum) ? logEnd : min(stored, holders.received)
     guard upTo >= markerEnd || plants.has(.commitsBeforeMarker), upTo > committed ?? -1 else { return [] }
     invariant(
       counted.names.count { $0 != configuration.own && held(by: $0) >= upTo } + (acknowledgedEnd >= upTo ? 1 : 0) >= membership.copies,
@@ -46,7 +61,7 @@ extension QuorumMachine {
 
   /// The greatest value that a quorum has reached; nil with too few members. It allocates nothing, since each acknowledgement needs it.
   @inline(__always)
-  private func quorumValue(in members: QuorumMembership, own: Int64, others: (MemberName) -> Int64) -> Int64? {
+  func quorumValue(in members: QuorumMembership, own: Int64, others: (MemberName) -> Int64) -> Int64? {
     withUnsafeTemporaryAllocation(of: Int64.self, capacity: members.names.count + 1) { descending in
       descending[0] = own
       var count: Int = 1
@@ -74,7 +89,7 @@ extension QuorumMachine {
   /// Leader: a member has answered the heartbeat that was sent when the log ended at `end`.
   package mutating func heartbeatAnswered(by member: MemberName, sentAt: Int64, logEnd end: Int64, now: Int64) {
     guard isLeading, sentAt <= now, var state: Progress = leadership.progress[member] else { return }
-    state.heardAt = now
+    (state.heardAt, state.roundTrip) = (now, now - max(sentAt, now - 1 << 40))
     if state.acknowledged >= end { state.confirmedAt = max(state.confirmedAt, sentAt) }
     if sentAt <= max(state.confirmedAt, state.advancedAt) + Self.syncMillisecondsMax { state.grantedAt = max(state.grantedAt, sentAt) }
     leadership.progress[member] = state

@@ -26,6 +26,7 @@ package struct QuorumMachine {
   var leadership = Leadership()
   var disk = Disk()
   var grant = Grant()
+  package var holders: LeaseHolders = LeaseHolders()
   /// Answers to fences that wait for the end of a granted lease.
   private var delayedAnswers: [(request: QuorumRequest, epoch: UInt64, at: Int64)] = []
 
@@ -39,6 +40,8 @@ package struct QuorumMachine {
     var progress: [MemberName: Progress] = [:]
     /// When the log reached which offset, newest last. This tells how old the state is that an acknowledgement proves. Bounded.
     var timeline: [(offset: Int64, at: Int64)] = []
+    /// A quorum has the log up to here.
+    var stored: Int64 = -1
     /// The end of the log after its newest change of the members.
     var changeEnd: Int64?
     var lastPingAt: Int64?
@@ -64,18 +67,6 @@ package struct QuorumMachine {
     /// This node may have forgotten what it acknowledged. It can vouch for its data again when its log has reached `until`: nil until a
     /// leader has said where its log ends.
     case untrusted(until: Int64?)
-  }
-
-  struct Progress {
-    var acknowledged: Int64 = 0
-    /// It has acknowledged the log as it was at this time.
-    var confirmedAt: Int64 = .min
-    /// Its latest lease counts from this time, or from `confirmedAt` if that is later.
-    var grantedAt: Int64 = .min
-    /// When `acknowledged` has last grown.
-    var advancedAt: Int64 = .min / 2
-    /// When it has last acknowledged anything. A slow disk does not delay this.
-    var heardAt: Int64 = .min / 2
   }
 
   /// Actions that wait until the promise is on disk.
@@ -207,6 +198,7 @@ package struct QuorumMachine {
     guard answered == position || plants.has(.promotesRestarted) else {
       return refuse(request, "ERR promote \(epoch): the data have changed since they were reported")
     }
+    guard holders.end == nil else { return refuse(request, "ERR promote \(epoch): the read leases of its last epoch have not run out") }
     invariant(epoch > lastLed ?? 0, "a member leads an epoch only once")
     invariant(epoch > historyEpoch, "a new epoch is later than that of the leader's data")
     invariant(disk.storedEpoch >= epoch, "a leader's promise is on disk")
@@ -383,10 +375,10 @@ package struct QuorumMachine {
 
   // MARK: time
 
-  private var pingPeriod: Int64 { max(1, configuration.leaseMilliseconds / 3) }
+  private var pingPeriod: Int64 { max(1, min(configuration.leaseMilliseconds, holders.isEmpty ? .max : LeaseHolders.millisecondsMax) / 3) }
 
   package mutating func tick(now: Int64) -> [QuorumAction] {
-    var actions: [QuorumAction] = []
+    var actions: [QuorumAction] = holders.expire(now: now) ? commit() : []
     if isLeading, leadership.lastPingAt.map({ now - $0 >= pingPeriod }) ?? true {
       leadership.lastPingAt = now
       actions.append(.sendHeartbeats)
@@ -402,6 +394,7 @@ package struct QuorumMachine {
   package var nextDeadline: Int64? {
     var next = delayedAnswers.map(\.at).min()
     if isLeading, let lastPingAt = leadership.lastPingAt { next = min(next ?? .max, lastPingAt + pingPeriod) }
+    if let end: Int64 = holders.nextDeadline { next = min(next ?? .max, end) }
     return next
   }
 
@@ -432,10 +425,12 @@ package struct QuorumMachine {
     }
   }
 
-  /// The promise is on disk. The answer allows an election, so it waits until the granted lease has expired.
+  /// The promise is on disk. The answer allows an election, so it waits until all granted leases have expired.
   mutating func answer(toFence request: QuorumRequest, _ epoch: UInt64, now: Int64) -> [QuorumAction] {
-    guard epoch >= promise.epoch, grant.until > now, !plants.has(.answersWithinLease) else { return reply(toFence: request, epoch) }
-    delayedAnswers.append((request, epoch, grant.until))
+    _ = holders.expire(now: now)
+    let end: Int64 = max(grant.until, holders.end ?? .min)
+    guard epoch >= promise.epoch, end > now, !plants.has(.answersWithinLease) else { return reply(toFence: request, epoch) }
+    delayedAnswers.append((request, epoch, end))
     return []
   }
 
@@ -448,7 +443,9 @@ package struct QuorumMachine {
 
   /// The answer to a fence, as of now.
   package var report: FenceAnswer {
-    var answer = FenceAnswer(position: position, isTrusted: isTrusted, boots: promise.boots, membership: membership, lastLed: lastLed)
+    // With `lastLed`, the others do not wait for the leases of that epoch.
+    let released: UInt64? = holders.end == nil ? lastLed : nil
+    var answer = FenceAnswer(position: position, isTrusted: isTrusted, boots: promise.boots, membership: membership, lastLed: released)
     answer.owed = promise.owed
     return answer
   }
@@ -477,6 +474,7 @@ package struct QuorumMachine {
     case .following: return [.standDown(reason: reason)]
     case .leading(let epoch, _):
       lastLed = epoch
+      holders.endLeadership()
       return [
         .log(.warning, "No longer the leader of epoch \(epoch): \(reason)"), .standDown(reason: reason),
         .failHeld(reason: "UNCERTAIN this node is no longer the leader (\(reason)); the write may or may not survive"),

@@ -18,6 +18,10 @@ extension DownstreamMachine {
     return true
   }
 
+  package func hasHandedWholeLog(to id: Int) -> Bool {
+    index(of: id).map { replicas[$0].streams && replicas[$0].handed == logEnd } ?? false
+  }
+
   /// - Parameter hasReplicas: the member passes the log on, and its own replicas would time out without pings
   package mutating func heartbeatAnswered(by id: Int, hasReplicas: Bool) {
     if let index = index(of: id) { replicas[index].needsPings = hasReplicas }

@@ -93,8 +93,8 @@ extension NodeHost {
     return database
   }
 
-  /// Returns a wait for the disk if the operation has written something and `appendfsync` is `always`.
-  package func endOperation() -> DiskWait? {
+  /// Returns the wait that a write needs, if any.
+  package func endOperation(writes: Bool = true) -> WriteWait? {
     holder.store(0, ordering: .relaxed)
     // Earlier effects are already being carried out.
     if engine._withUnsafeGuaranteedRef({ $0.isHostOperationOver }) {
@@ -102,13 +102,13 @@ extension NodeHost {
       lock.unlock()
       return nil
     }
-    return endConsequentialOperation()
+    return endConsequentialOperation(writes: writes)
   }
 
   /// Like `endOperation`, for one that has not written. Now and then it opens the keyspace to readers without the lock.
   package func endRead() {
     guard lock.sharedReads.noteLockedRead(), engine._withUnsafeGuaranteedRef({ $0.isHostOperationOver }) else {
-      _ = endOperation()
+      _ = endOperation(writes: false)
       return
     }
     holder.store(0, ordering: .relaxed)
@@ -139,9 +139,9 @@ extension NodeHost {
   }
 
   @inline(never)
-  private func endConsequentialOperation() -> DiskWait? {
+  private func endConsequentialOperation(writes: Bool) -> WriteWait? {
     core.endHostOperation()
-    let wait = core.syncsAlways ? DiskWait(core, core.now) : nil
+    let wait: WriteWait? = writes ? .begin(on: core, now: core.now) : nil
     if lock.sharedReads.isPaused { openToReaders() }
     leave()
     logAdvanced()

@@ -80,6 +80,7 @@ enum ReplicationCommands {
       // GETACK follows the writes that it asks about in the stream. It is answered after the whole batch is counted.
       if call.count >= 2, call.is(1, "GETACK") { node.stream.needsAcknowledgement = true }
       if call.count == 6, call.is(1, "TERN-BEAT") { try node.answerHeartbeat(call) }
+      if call.count == 6, call.is(1, "TERN-HOLD") { try node.readLeaseNotice(call) }
       return
     }
     if call.session.gates.contains(.loader) { return }
@@ -87,6 +88,7 @@ enum ReplicationCommands {
       return node.checks.note(UInt64(call.text(3)), id: Int64(call.text(2)), of: node.quorum?.leadership.members[Int(call.session.id)])
     }
     if call.count == 5, call.is(1, "TERN-BEAT"), node.quorum != nil { return try node.takeHeartbeatAnswer(call) }
+    if call.count >= 4, call.is(1, "TERN-HOLD"), node.quorum != nil { return try node.takeHolderMessage(call) }
     let id = Int(call.session.id)
     let isOwnOption: Bool = node.quorum != nil && call.count > 1 && call[1].count > 5 && !call.session.gates.contains(.replica)
     if isOwnOption, try node.relay?.leader.take(call) == true { return }

@@ -30,6 +30,7 @@ extension NodeCore {
     if backup.isOn, leads { stampLog() }
     let clock = steadyTime
     let skipsReads: Bool = quorum?.plants.has(.answersReadsAtOnce) ?? false
+    if leads, quorum?.hasHolders == true { holdEarlyReplies(inputs) }
     // A new leader's `releasedOffset` precedes all changes until its marker is committed.
     if let inputs, leads, dataEnd > holding.releasedOffset, !lacksLease(clock) { holding.exemptReads(inputs, program.snapshots.changes) }
     let written: Int64 = dataEnd

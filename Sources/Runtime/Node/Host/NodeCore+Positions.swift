@@ -43,7 +43,10 @@ extension NodeCore {
     program.positions.awaitDisk(until: deadline, durable: aof.durableOffset, completion)
   }
 
-  package func endPositionWaits() { program.positions.endAll(durable: aof.durableOffset) }
+  package func endPositionWaits() {
+    endHolderWaits(upTo: .max)
+    program.positions.endAll(durable: aof.durableOffset)
+  }
 
   // MARK: feeds
 

@@ -77,7 +77,7 @@ struct MemberObserver {
     local.stream = node.upstream.isConnected ? .up : node.upstream.awaitsData ? .syncing : .down
     noteStream(of: node, in: &local, progress: quorum.following.progress)
     (local.close, local.level) = machine.followers(now: clock)
-    local.isDrained = machine.committed == node.engine.log.endOffset
+    local.isDrained = machine.committed == node.engine.log.endOffset && !node.hasLeasesOut
     local.mayChangeMembers = machine.mayChangeMembers
     return local
   }

@@ -116,6 +116,7 @@ extension NodeCore {
       updateSource()
     case .drain(let isOn):
       coordination.isDraining = isOn
+      reviewHolders()
       if isOn { engine.startPause(.election, until: .max, allCommands: false) } else { engine.endPause(.election) }
       // The end of the pause executes the writes that waited.
       holdNewOutput()

@@ -10,7 +10,8 @@ internal import TernReplication
 /// `end` is that of the leader's log, and the times are those of its steady clock. A *beat* in the log follows only new commits, so that
 /// the files know what is committed (rule 12). Members of earlier releases get beats all the time.
 extension NodeCore {
-  private static let heartbeatPrefix: [UInt8] = Array("*6\r\n$8\r\nREPLCONF\r\n$9\r\nTERN-BEAT\r\n".utf8)
+  /// Also that of a `LeaseNotice`.
+  private static let heartbeatPrefix: [UInt8] = Array("*6\r\n$8\r\nREPLCONF\r\n$9\r\nTERN-".utf8)
 
   /// Keeps changing while a quorum answers the leader; nil in mixed company.
   var quorumProgress: Int64? { isMixed ? nil : leads ? reportedLeaseEnd : quorum?.following.progress }
@@ -29,12 +30,14 @@ extension NodeCore {
     for id in members { perform(downstream.scheduleHeartbeat(for: id)) }
   }
 
-  /// The next part of a member's stream, if a heartbeat is due.
+  /// The next part of a member's stream, if a heartbeat or a notice is due.
   func takeHeartbeat(for id: Int) -> (bytes: [UInt8], upTo: Int64)? {
-    guard let quorum, downstream.takeHeartbeat(for: id) else { return nil }
-    let end: Int64 = downstream.logEnd
+    let (notice, end): ([UInt8], Int64) = (takeLeaseNotice(for: id), downstream.logEnd)
+    guard let quorum, downstream.takeHeartbeat(for: id) else { return notice.isEmpty ? nil : (notice, end) }
     let committed: Int64 = quorum.point.committed
-    return (RESPCommand.encode("REPLCONF", "TERN-BEAT", "\(end)", "\(steadyTime)", "\(committed)", "\(max(reportedLeaseEnd, -1))"), end)
+    return (
+      notice + RESPCommand.encode("REPLCONF", "TERN-BEAT", "\(end)", "\(steadyTime)", "\(committed)", "\(max(reportedLeaseEnd, -1))"), end
+    )
   }
 
   func takeHeartbeatAnswer(_ call: Call) throws(CommandError) {
@@ -59,7 +62,7 @@ extension NodeCore {
     guard quorum.machine?.acknowledgement(now: now) != nil else { return }
     let hasReplicas: String = downstream.replicas.isEmpty ? "0" : "1"
     let answer: [UInt8] = RESPCommand.encode("REPLCONF", "TERN-BEAT", call.text(2), call.text(3), hasReplicas)
-    effects.append(.sendPrimary(link: upstream.link, answer))
+    effects.append(.sendPrimary(link: upstream.link, answer + makeLeaseRequest()))
   }
 
   /// Appends whole commands of the stream to the log, except for the heartbeats among them.
@@ -77,6 +80,7 @@ extension NodeCore {
     }
     // Readers of the log also wait for the commit offset.
     logGrew()
+    applyLeaseNotices()
     noteSynced()
     if let quorum, quorum.following.lastAcknowledgement.offset < 0 { acknowledgeFile() }
   }

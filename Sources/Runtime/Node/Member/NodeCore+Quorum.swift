@@ -94,6 +94,7 @@ extension NodeCore {
     let leaseEnd: Int64 = quorum.leadership.leaseEnd
     quorum.refreshLease()
     if quorum.leadership.leaseEnd != leaseEnd { publishStanding() }
+    reviewHolders()
   }
 
   private func perform(_ action: QuorumAction) {

@@ -45,6 +45,7 @@ extension NodeCore {
   func noteAcknowledgement(_ id: Int) {
     guard let name = quorum?.memberName(id), let replica = inPlace(&downstream, { $0.replica(id) }), replica.isOnline else { return }
     let offset = replica.acknowledged
+    quorum?.machine?.note(received: offset, on: id)
     stepQuorum { $0.acknowledged(name, offset, now: steadyTime) }
   }
 
@@ -63,6 +64,7 @@ extension NodeCore {
       settleRelay()
     } while !quorum.requests.commands.isEmpty
     quorum.requests.isExecuting = false
+    reviewReadLease()
   }
 
   private func perform(_ command: QuorumRequests.Command, _ session: Session, _ isAnswered: Bool) {
@@ -169,6 +171,8 @@ extension NodeCore {
       if session.gates.contains(.loader) {
         quorum.loaded.membership = membership
       } else if !isMixed {
+        // The lease rests on a quorum of the former members. This change is not committed before all holders have it.
+        endReadLease()
         stepQuorum { $0.membershipApplied(membership) }
       }
       return

@@ -127,6 +127,7 @@ extension QuorumNode {
     var next: Int64? = machine?.inPlace { $0.nextDeadline }
     let clock = steadyTime
     if let oldest = oldestHeld, leads { next = min(next ?? .max, oldest + timeout(at: clock)) }
+    if let time: Int64 = readLease.reportTime { next = min(next ?? .max, time) }
     if leadership.needsBarrier { next = min(next ?? .max, clock + 1) }
     // The gate for the program's writes shuts then.
     let leaseEnd = leadership.leaseEnd

@@ -16,6 +16,9 @@ package final class QuorumNode: NodePart {
   var requests = QuorumRequests()
   var leadership = Leadership()
   var following = Following()
+  private(set) var usesReadLeases: Bool = false
+  @exclusivity(unchecked) package internal(set) var readLease: ReadLease = ReadLease()
+  @exclusivity(unchecked) var holderWaits: HolderWaits = HolderWaits()
   var markers = EpochMarkers()
   @exclusivity(unchecked) package var busyTime: BusyTime = BusyTime()
   var ancestry: Ancestry = Ancestry()
@@ -55,6 +58,9 @@ package final class QuorumNode: NodePart {
     return membership.flatMap { $0.version > .configured ? $0.text : nil }
   }
   var hasStarted: Bool { machine?.inPlace { _ in true } ?? false }
+  /// Members hold read leases of this one, or ask for them.
+  var hasHolders: Bool { machine?.inPlace { !$0.holders.isEmpty } ?? false }
+  var receivedByHolders: Int64 { machine?.inPlace { $0.holders.received } ?? .max }
   var isIsolated: Bool { leadership.isolation.refusesWrites }
   /// The machine takes it over when the data are loaded.
   package internal(set) var point: CommitPoint {
@@ -74,6 +80,7 @@ package final class QuorumNode: NodePart {
     configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
     machine?.configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
     relay?.adopt(new)
+    usesReadLeases = new.discovers && new.membership.usesReadLeases
     busyTime.millisecondsMax = Int64(new.busyMillisecondsMax)
     guard let coordination else { return }
     var settings: CoordinatorSettings = new.coordinatorSettings

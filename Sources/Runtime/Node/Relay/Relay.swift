@@ -41,7 +41,7 @@ package final class Relay: NodePart {
     case lost
     case pong
     /// The leader receives something on this link. Pings can be delayed by a long request. One with a further number follows the
-    /// greeting, if the leader writes receipts (`LostReplies`) and knows TERN-HANGUP.
+    /// greeting, if the leader writes receipts (`LostReplies`) and knows TERN-HANGUP. A second number offers read leases.
     case beat
     /// The link takes no more commands. Only so many TERN-RUN have arrived, and later ones will never be executed.
     case superseded

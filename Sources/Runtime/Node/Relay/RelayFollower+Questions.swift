@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernReplication
 
 /// Asks the leader how much of the log the waiting readers need.
 ///
@@ -13,10 +14,21 @@ extension RelayFollower {
     if takesPlain, link.questions.allowsPlain(at: clock) { askForPlainReads(on: link, clock) }
     guard link.questions.position == nil else { return }
     let readers: [Session] = takeReaders { !takesPlain || link.questions.needingPosition.contains($0.id) }
-    guard !readers.isEmpty || awaitsCommit else { return }
+    // The leader tells a holder of each commit.
+    guard !readers.isEmpty || awaitsCommit && clock >= member.quorum?.readLease.end ?? .min else { return }
     link.questions.needingPosition.removeAll()
     link.questions.position = (readers, clock)
     link.output += RESPCommand.encode("REPLCONF", "TERN-READ")
+  }
+
+  /// Whether the session's reads need no question (rule 19). After a long turn they ask anyway, so that other clients run meanwhile.
+  func mayReadUnderLease(_ session: Session, turnStart: Int64) -> Bool {
+    guard let quorum: QuorumNode = member.quorum, quorum.usesReadLeases, case let clock = steadyTime else { return false }
+    quorum.readLease.noteRead(now: clock)
+    guard clock < quorum.readLease.end, clock - turnStart < Engine.Input.turnMilliseconds, let margin: Int64 = quorum.readLease.clockMargin,
+      current?.questions.needingPosition.contains(session.id) == false
+    else { return false }
+    return !meetsExpiry(session, since: 0, margin: margin)
   }
 
   private func askForPlainReads(on link: RelayLink, _ clock: Int64) {
@@ -69,7 +81,10 @@ extension RelayFollower {
   }
 
   /// Whether a key or field of the session's plain reads has expired since the leader's answer. A later write may have prolonged it in time.
-  func meetsExpiry(_ session: Session, since leaderTime: Int64) -> Bool {
+  /// Also true if the reads are not plain.
+  ///
+  /// - Parameter margin: the leader's clock may be this far ahead
+  func meetsExpiry(_ session: Session, since leaderTime: Int64, margin: Int64 = 0) -> Bool {
     let database: Database = engine.database(session.databaseIndex)
     let clockOffset: Int64 = engine.leaderClockOffset
     let now: Int64 = database.now
@@ -78,7 +93,7 @@ extension RelayFollower {
     engine.leaderClockOffset = clockOffset &- (now - leaderTime)
     defer { engine.leaderClockOffset = clockOffset }
     return !member.holding.plainReads.allDeferredKeys(of: session) { key in
-      database.peek(database.key(key.buffer)).map { min($0.expiry ?? .max, $0.nextFieldExpiry ?? .max) > now } ?? true
+      database.peek(database.key(key.buffer)).map { min($0.expiry ?? .max, $0.nextFieldExpiry ?? .max) > now &+ margin } ?? true
     }
   }
 

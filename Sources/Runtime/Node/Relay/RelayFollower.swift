@@ -2,29 +2,6 @@ internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// The facts that the follower's end of the relay reads. A replayed command can change them, so they are not passed as values.
-protocol FollowerContext: AnyObject {
-  var now: Int64 { get }
-  var runID: String { get }
-  var leads: Bool { get }
-  var leadingEpoch: UInt64? { get }
-  var isMixed: Bool { get }
-  var quorum: QuorumNode? { get }
-  var relay: Relay? { get }
-  var holding: Holding { get }
-  var shutdown: Shutdown { get }
-  var primaryEndpoint: (host: String, port: Int)? { get }
-  var isConnectedToPrimary: Bool { get }
-  /// `UpstreamMachine.link`
-  var streamLink: Int { get }
-  var isSyncing: Bool { get }
-  /// As for TERN READY.
-  var isReady: Bool { get }
-  var program: EmbeddingProgram { get }
-  func publishStanding()
-  func includes(_ position: HistoryPosition) -> Bool
-}
-
 /// The follower's end of the relay. It blocks sessions whose commands wait for the leader, and forwards their writes.
 /// The embedding program's calls are such sessions, too.
 ///
@@ -109,6 +86,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     reviewLinks()
     endOverdueCalls()
     if holdsMessages { holding.release(upTo: committed) }
+    if !held.isEmpty, member.quorum?.readLease.link != nil { held.release(upTo: committed) }
     if let link = current {
       while let batch = link.catchingUp.first, batch.offset <= engine.log.endOffset || plants(.readsBehindLeader) {
         link.catchingUp.removeFirst()
@@ -149,6 +127,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       noteFailure(of: session)
       return replay(session, with: .undeferred)
     }
+    if deferral.kind == .read, !isProgram, mayReadUnderLease(session, turnStart: clock) { return runReads(of: session) }
     guard deferral.kind != .read, let link = current, link.phase == .ready, isProgram || member.isConnectedToPrimary else {
       return waiting.append(session)
     }
@@ -209,6 +188,10 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private func runReads(of session: Session, since leaderTime: Int64?, _ link: RelayLink) {
     if let leaderTime, meetsExpiry(session, since: leaderTime) { return awaitPosition([session], on: link) }
     counts.reads += 1
+    runReads(of: session)
+  }
+
+  private func runReads(of session: Session) {
     let isFinal: Bool = avoidsUncommitted(session)
     replay(session, with: .confirmed)
     if isFinal, !session.gates.contains(.blocked) { session.deferral?.stretches.removeAll(keepingCapacity: true) }
@@ -244,6 +227,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     let uncertainty: Int64 = steadyTime &- askedAt &+ 2
     let excess: Int64 = engine.leaderClockOffset &- least
     if excess < 0 || excess > uncertainty, !member.leads { engine.leaderClockOffset = least }
+    member.quorum?.readLease.clockMargin = max(0, least &+ uncertainty &- 2 &- engine.leaderClockOffset)
   }
 
   // MARK: the link
@@ -297,6 +281,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     let clock: Int64 = steadyTime
     opensAt = (urgent: clock + 10, idle: clock + (link.phase == .ready ? 10 : 1000))
     link.phase = .retired
+    // A read that follows an unknown outcome must find out about it.
+    member.endReadLease()
+    member.quorum?.readLease.clockMargin = nil
     member.quorum?.point.forgetConfirmations()
     waiting += link.questions.readers + link.catchingUp.flatMap(\.readers)
     link.questions = ReadQuestions()
@@ -398,7 +385,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       guard link.phase == .ready else { return }
       takeLeaderTime(try number(3), askedAt: try number(2))
       subscribers.release(upTo: try number(1), committed: committed)
-    case .beat: if fields.count > 1 { member.relay?.lostReplies.noteCapable(link) }
+    case .beat:
+      if fields.count > 1 { member.relay?.lostReplies.noteCapable(link) }
+      if fields.count > 2 { link.offersLeases = true }
     case .noPosition: retire(link)
     case .script: try scripts?.take(fields, from: link, leads: member.leads)
     case .output:
@@ -444,6 +433,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     guard let run = link.runs.removeValue(forKey: client), let deferral = run.session.deferral else { return }
     guard deferral.writes || run.missing < deferral.count, !plants(.repeatsForwarded) else { return waiting.append(run.session) }
     if run.session.gates.contains(.program) { return endCall(of: run.session, failure: .lost("the leader did not answer")) }
+    member.endReadLease()
     if deferral.hasScripts { keepScripts(of: run.session, isNews: true) }
     noteFailure(of: run.session)
     for _ in 0..<run.missing where !deferral.isMuted {

@@ -15,6 +15,7 @@ protocol LeaderContext: AnyObject {
   func handOver(to name: MemberName?, _ completion: @escaping (String?) -> Void) -> Bool
   /// Answers when everything that the leader has now is committed, and while no other leader can exist.
   func confirmPosition(_ completion: @escaping (_ position: [Int64], _ isCommitted: Bool) -> Void)
+  func awaitHolders(upTo offset: Int64?, _ completion: @escaping () -> Void)
   func holdNewOutput()
   func forgetWaits(of session: Session)
 }
@@ -69,7 +70,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       session.isAsynchronous = true
       session.name = Array("tern-relay".utf8)
       call.reply.simple(Relay.greeting)
-      if !carrier.isLegacy { send(.beat, [1], to: carrier) }
+      if !carrier.isLegacy { send(.beat, [1, 1], to: carrier) }
       requests.append((carrier, request))
     default:
       guard let carrier = carriers[session.id] else { throw CommandError("ERR REPLCONF TERN-RELAY must come first") }
@@ -111,7 +112,8 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       case .scripts(let digest): scripts.subscribe(carrier.session, digest: digest)
       case .ping(let number, let time):
         carrier.hasPinged = true
-        send(.pong, [number, time, member.now], to: carrier)
+        // The pong lets the follower confirm subscriptions (rule 20).
+        member.awaitHolders(upTo: carrier.subscribedAt) { [unowned self] in send(.pong, [number, time, member.now], to: carrier) }
       }
     }
   }
@@ -194,6 +196,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     guard !carrier.isSuperseded else { return }
     let session: Session = carrier.subscribers[client] ?? engine.pubsub.addListener(to: [], kind, nil)
     if isSubscribed { engine.pubsub.subscribe(session, kind, name) } else { engine.pubsub.unsubscribe(session, kind, name) }
+    if isSubscribed { carrier.subscribedAt = member.dataEnd }
     carrier.subscribers[client] = session.subscriptions.isEmpty ? nil : session
   }
 
@@ -335,6 +338,8 @@ private final class Carrier {
   var users: [Int64: User] = [:]
   /// Sessions that stand for the follower's subscribers, so that they are counted.
   var subscribers: [Int64: Session] = [:]
+  /// The end of the data when the latest of them subscribed.
+  var subscribedAt: Int64 = -1
   /// Silence counts from the first ping.
   var hasPinged: Bool = false
   /// `Session.lastInteraction` at the last tick.

@@ -80,6 +80,7 @@ final class RelayLink {
   var release: Release = .namingOrigins
   /// The leader knows `Relay.Flag.isProgram` and TERN-VERSIONS.
   var takesPrograms: Bool = false
+  var offersLeases: Bool = false
   /// Those that the leader has been told.
   var versions: [String: Int] = [:]
   var silence: Silence = Silence()

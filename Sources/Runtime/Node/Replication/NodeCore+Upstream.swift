@@ -74,7 +74,9 @@ extension NodeCore {
     switch action {
     case .log(let level, let text): log(level, text)
     case .connect(let link, let host, let port): effects.append(.connectPrimary(link: link, host: host, port: port))
-    case .close(let link): effects.append(.closePrimary(link: link))
+    case .close(let link):
+      endReadLease()
+      effects.append(.closePrimary(link: link))
     case .send(let link, let bytes): effects.append(.sendPrimary(link: link, bytes))
     case .pauseReading(let link): effects.append(.pausePrimary(link: link))
     case .resumeReading(let link): effects.append(.resumePrimary(link: link))

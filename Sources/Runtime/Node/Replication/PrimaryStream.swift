@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernFormats
+internal import TernReplication
 
 /// Reads the primary's live stream with a session of its own.
 struct PrimaryStream {
@@ -12,6 +13,7 @@ struct PrimaryStream {
   var needsAcknowledgement = false
   /// The commands that are being executed include heartbeats, which must not be logged.
   var hasHeartbeats: Bool = false
+  var leaseNotices: [LeaseNotice] = []
   /// Input during a pause.
   var held = HeldStream()
   var databaseIndex: Int { session.map { $0.missingDatabase ?? $0.databaseIndex } ?? 0 }

@@ -42,7 +42,7 @@ struct Preflight {
     dueAt = node.steadyTime + Self.periodMilliseconds
     if areSettingsStale { outlook.settings = Self.settings(of: node) }
     areSettingsStale = false
-    measureMemory(of: node)
+    gatherCautions(of: node)
     if silentRounds == nil { node.order(.peer(.checkDirectory(DirectoryCheck(node)))) }
     silentRounds = silentRounds.map { $0 + 1 } ?? 0
   }
@@ -66,7 +66,7 @@ struct Preflight {
     return lacksMemory ? "has too little memory to spare. Give it more, or delete keys" : nil
   }
 
-  private mutating func measureMemory(of node: NodeCore) {
+  private mutating func gatherCautions(of node: NodeCore) {
     let budget: MemoryBudget = node.memoryBudget
     var safeShare: String { "\(MemoryBudget.safePercent) % of its \(InfoBuilder.human(budget.sample.process.systemBytes)) of memory" }
     outlook.exceedsLimit = budget.exceedsMaxmemory
@@ -79,7 +79,8 @@ struct Preflight {
       } else {
         nil
       }
-    let cautions: [String] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), shortage].compactMap(\.self)
+    let lease: String? = node.readLeaseStanding.flatMap(LeaseReport.finding)
+    let cautions: [String] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), shortage, lease].compactMap(\.self)
     outlook.caution = cautions.isEmpty ? nil : cautions.joined(separator: ". It ")
   }
 

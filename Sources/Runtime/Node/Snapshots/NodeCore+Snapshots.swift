@@ -99,7 +99,9 @@ extension NodeCore {
     guard let quorum, let follower: RelayFollower<NodeCore> = quorum.relay?.follower else {
       return publisher.withdraw()
     }
-    guard leads else { return publisher.publish(as: .follower(committed: follower.committed, canAsk: follower.canAskForSnapshot)) }
+    guard leads else {
+      return publisher.publish(as: .follower(committed: follower.committed, canAsk: follower.canAskForSnapshot, quorum.readLease))
+    }
     let point: CommitPoint = quorum.point
     publisher.publish(as: .leader(committed: point.committed, required: requiredOffset(point), leaseEnd: quorum.leadership.leaseEnd))
   }

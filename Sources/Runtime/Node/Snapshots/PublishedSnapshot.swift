@@ -62,4 +62,6 @@ package struct ReadBasis: Sendable {
 
   package let snapshot: PublishedSnapshot
   package var uncommitted: Uncommitted = .nothing
+  /// Under a read lease: keys that expire within this many milliseconds may have expired on the leader.
+  package var clockMargin: Int64 = 0
 }

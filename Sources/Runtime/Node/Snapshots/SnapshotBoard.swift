@@ -25,6 +25,8 @@ package final class SnapshotBoard: Sendable {
     case lease(ReadBasis, until: Int64)
     /// It follows, and has everything that was acknowledged before this time.
     case leader(freshAt: Int64?)
+    /// It follows, and has everything that is acknowledged until this time (rule 19).
+    case readLease(ReadBasis, until: Int64)
   }
 
   /// A side effect of a read, which needs the node's lock.
@@ -42,6 +44,7 @@ package final class SnapshotBoard: Sendable {
     var end: PublishedSnapshot.Place?
     var confirmation: Confirmation = .none
     var usage: Usage = Usage()
+    var hasFreshRead: Bool = false
   }
 
   private static let choresMax: Int = 4096
@@ -61,13 +64,16 @@ package final class SnapshotBoard: Sendable {
     state.withLock { state in
       state.usage.isWanted = true
       guard state.usage.chores.count < Self.choresMax else { return .needsLock }
+      if case .linearizable = freshness { state.hasFreshRead = true }
       let lookup: Lookup =
         switch (freshness, state.confirmation) {
         case (.local, _): state.newest.map { .found(ReadBasis(snapshot: $0)) } ?? .needsLock
         case (_, .lease(let basis, let end)) where time < end || time < busyLease.end: .found(basis)
         case (.behind(let age), .leader(let freshAt?)) where time - freshAt < age:
           state.newest.map { .found(ReadBasis(snapshot: $0)) } ?? .needsLock
-        case (_, .leader): .needsLeader
+        case (_, .readLease(let basis, let end)) where time < end: .found(basis)
+        case (.behind(let age), .readLease(let basis, let end)) where time - end < age: .found(basis)
+        case (_, .leader), (_, .readLease): .needsLeader
         case (_, .lease), (_, .none): .needsLock
         }
       if case .found = lookup { state.usage.reads &+= 1 }
@@ -121,6 +127,11 @@ package final class SnapshotBoard: Sendable {
       state.confirmation = confirmation
     }
   }
+
+  /// Returns whether a linearizable read has begun since the last call.
+  func takeFreshRead() -> Bool { state.withLock { exchange(&$0.hasFreshRead, with: false) } }
+
+  func endFollowerLease() { state.withLock { if case .readLease = $0.confirmation { $0.confirmation = .leader(freshAt: nil) } } }
 
   /// Carries out the side effects of reads. Returns whether there has been a read since the last call.
   func settle(in engine: Engine) -> Bool {

@@ -40,6 +40,7 @@ package struct NodeStatus {
     if let counts = node.relay?.follower.counts {
       fields += [("follower_reads", "\(counts.reads)"), ("forwarded_commands", "\(counts.forwards)")]
     }
+    if let standing: LeaseStanding = node.readLeaseStanding { fields.append(("read_lease", LeaseReport.name(of: standing))) }
     fields.append(("held_replies", "\(node.holding.queue.count)"))
     fields.append(("unacknowledged_replies", "\(quorum.refusals.unacknowledgedReplies)"))
     fields += [("log_cuts", "\(node.syncs.rejoining.cuts)"), ("reloads", "\(node.syncs.rejoining.reloads)")]

@@ -61,6 +61,9 @@ extension MetricsPage {
       guard let seconds: Double = info.number(reason.infoField) else { continue }
       counter("tern_writers_waited_seconds_total", seconds, [("reason", reason.rawValue)])
     }
+    if let standing: String = info[LeaseReport.infoField] {
+      for name in LeaseReport.names { gauge("tern_read_lease", standing == name ? 1 : 0, [("state", name)]) }
+    }
     if let uptime = info.number("uptime_in_seconds") { gauge("start_time_seconds", Double(now / 1000) - uptime) }
   }
 

@@ -112,7 +112,7 @@ final class ClosureWrite {
       return .commit
     }
     if let departure {
-      pump.awaitCommit(of: departure, [.applied([])], diskMillisecondsMax: call.options.runsOnce ? DiskWait.millisecondsMax : .max)
+      pump.awaitCommit(of: departure, [.applied([])], diskMillisecondsMax: call.options.runsOnce ? WriteWait.millisecondsMax : .max)
     }
     return request
   }

@@ -38,6 +38,8 @@ package struct CommandWrite {
       return .send(entry)
     default:
       if case .at = call.leader.place, batch == nil { batch = try makeBatch() }
+      // `CommitBatch.keepsLeases` needs the command's name.
+      if options.durability == .async, batch == nil { batch = try? makeBatch() }
       return .send(entry)
     }
     if outcome.replies.count == 1, case .failure(let error) = outcome.replies[0], !error.isOutcomeUnknown,

@@ -120,7 +120,7 @@ package struct CommitPump {
       }
       driver.withQueue { $0.judged(flight, verdicts, hasWritten: hasWritten, logEnd: core.engine.log.endOffset) }
       guard verdicts.isEmpty || verdicts.contains(where: \.isFinal) else { return driver.receive(.verdicts(verdicts, nil), for: flight) }
-      awaitCommit(of: departure, verdicts)
+      awaitCommit(of: departure, verdicts, keepsLeases: durability == .async && departure.batch.keepsLeases)
     } catch {
       driver.receive(NotLeading.isSaid(by: error.message) ? .notTaken(error.message) : .failed(error), for: flight)
     }
@@ -151,12 +151,13 @@ package struct CommitPump {
   }
 
   /// Passes the verdicts to the queue when all that the batch has read and written is durable.
-  func awaitCommit(of departure: Flight.Departure, _ verdicts: [Verdict], diskMillisecondsMax: Int64 = .max) {
+  func awaitCommit(of departure: Flight.Departure, _ verdicts: [Verdict], keepsLeases: Bool = false, diskMillisecondsMax: Int64 = .max) {
     let (driver, flight): (any CommitDriver, Flight) = (driver, departure.flight)
     let durability: Node.Durability? = flight.kind.durability
     let answer: Flight.Answer = .verdicts(verdicts, departure.wantsToken ? core.notePosition() : nil)
     // With `appendfsync always`, writes are acknowledged only when they are on the disk. A quorum sees to that itself.
     let awaitsDisk: Bool = durability == .disk || durability != .async && core.syncsAlways && !core.offersQuorum
+    if durability == .async, !keepsLeases, !flight.kind.asksForIDs, core.recallLeases() { return core.awaitHolders { finish(answer) } }
     if durability == .async || !awaitsDisk && !core.offersQuorum && core.releasedOffset == .max {
       return driver.receive(answer, for: flight)
     }

@@ -57,7 +57,10 @@ package enum CommitCommand {
     let verdicts: [Verdict] = try judge(batch, for: call, in: db, of: core)
     if !call.engine.isExecutingTransaction {
       call.engine.effects.commit()
-      if call.session.isAsynchronous, verdicts.contains(where: \.isFinal) { core.noteUnawaitedWrite() }
+      if call.session.isAsynchronous, verdicts.contains(where: \.isFinal) {
+        core.noteUnawaitedWrite()
+        if call.session.gates.contains(.program), !batch.keepsLeases, core.recallLeases() { core.holdForHolders(call.session) }
+      }
       // The sender only tries again, so it need not wait for a commit. The relay resets this for the session's next call.
       if call.session.gates.contains(.program), !batch.entries.isEmpty, !verdicts.contains(where: \.isFinal) {
         call.session.isAsynchronous = true

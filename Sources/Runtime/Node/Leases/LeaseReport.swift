@@ -1,0 +1,36 @@
+package import TernReplication
+
+/// What INFO, the metrics and the doctor say about a follower's read lease.
+package enum LeaseReport {
+  package static let infoField: String = "tern_read_lease"
+  /// The values of that field.
+  package static let names: [String] = LeaseStanding.allCases.map(name)
+
+  package static func name(of standing: LeaseStanding) -> String {
+    switch standing {
+    case .held: "held"
+    case .unasked: "unasked"
+    case .disabled: "disabled"
+    case .unsteadyLeader: "unsteady_leader"
+    case .unawaitedWrites: "unawaited_writes"
+    case .distant: "distant"
+    case .slow: "slow"
+    case .silent: "silent"
+    case .silentStandBy: "silent_stand_by"
+    }
+  }
+
+  /// A predicate for the doctor; nil if the lease is held, unwanted, or only missing for a moment.
+  static func finding(about standing: LeaseStanding) -> String? {
+    let cause: String? =
+      switch standing {
+      case .held, .unasked, .disabled, .unsteadyLeader: nil
+      case .unawaitedWrites: "some writes return before their commit. Await them"
+      case .distant: "it is too far from the leader"
+      case .slow: "it has delayed writes. Check its processor limit"
+      case .silent: "it was silent while writes waited for it"
+      case .silentStandBy: "a stand-by was silent while writes waited for it"
+      }
+    return cause.map { "has no read lease, and asks the leader for each read, since \($0)" }
+  }
+}
