@@ -9,7 +9,7 @@ public enum ReadConsistency: Hashable, Sendable {
   /// leader once in that time, however many reads there are.
   case atMost(behind: Duration)
   /// Linearizable: includes everything that was acknowledged before the read began, and, with `tern-durability quorum`, nothing that a
-  /// failover can undo. A follower asks the leader, and then reads its own data. Without a quorum, a primary that was deposed
+  /// failover can undo. A follower without a read lease asks the leader first. Without a quorum, a primary that was deposed
   /// and does not know it yet can give a wrong answer.
   case leader
   /// Everything up to a ``ConsistencyToken``, for instance your own writes, and perhaps writes that are not acknowledged yet. Sends
