@@ -94,7 +94,10 @@ extension NodeHost {
   }
 
   /// Returns the wait that a write needs, if any.
-  package func endOperation(writes: Bool = true) -> WriteWait? {
+  package func endOperation() -> WriteWait? { endOperation(writes: true) }
+
+  @inline(__always)
+  private func endOperation(writes: Bool) -> WriteWait? {
     holder.store(0, ordering: .relaxed)
     // Earlier effects are already being carried out.
     if engine._withUnsafeGuaranteedRef({ $0.isHostOperationOver }) {
