@@ -104,4 +104,10 @@ import Testing
     #expect(readers.way(of: 3, to: 0) == .own)
     #expect(readers.wait(now: 1) == nil)
   }
+
+  @Test func `a node with little memory keeps fewer pieces`() {
+    var readers = PieceReaders(now: 0, roomFor: 4)
+    let removals = (0..<6).map { _ in readers.made() }
+    #expect(removals == [false, false, false, false, true, true])
+  }
 }

@@ -169,4 +169,20 @@ import Testing
     limit(leader, freeMegabytes: 7)
     #expect(core.engine.log.startOffset > start)
   }
+
+  @Test func `writers do not wait long for the full sync of a silent member`() throws {
+    let (leader, _) = try world.settle()
+    let client = Terminal(world, to: leader)
+    client("SETRANGE k 1999999 x")
+    world.run(for: 1500)
+    leader.beginPressure(limitBytes: 16 << 20, percent: 95, busyFor: 60_000)
+    world.restart(3)
+    for _ in 0..<500 where leader.core?.memoryBudget.sample.servesFullSync == false { world.run(for: 10) }
+    world.putToSleep(3)
+    client("SET k short")
+    world.run(for: 300)
+    client.send(["INCR n"])
+    #expect(client.replies(1, within: 3000) == [])
+    #expect(client.replies(1, within: 3000) == ["1"])
+  }
 }

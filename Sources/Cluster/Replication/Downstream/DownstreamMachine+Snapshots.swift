@@ -211,3 +211,8 @@ extension DownstreamMachine {
     return actions + startSnapshots(now: now)
   }
 }
+
+extension DownstreamMachine.Replica {
+  /// For how long it has taken no piece of its snapshot; 0 outside of a transfer.
+  package func transferSilence(now: Int64) -> Int64 { if case .transferring = phase { now - movedAt } else { 0 } }
+}

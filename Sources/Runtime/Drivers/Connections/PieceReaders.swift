@@ -17,6 +17,7 @@ struct PieceReaders {
   static let pieceWaitMax: Int64 = 1_000_000_000
 
   private let startedAt: Int64
+  private let capacity: Int
   private var first = 0
   private var count = 0
   /// The next piece of each reader that uses the shared ones.
@@ -28,7 +29,7 @@ struct PieceReaders {
   private var waitsSince: Int64?
 
   /// - Parameter now: in nanoseconds, like all times here
-  init(now: Int64) { startedAt = now }
+  init(now: Int64, roomFor pieces: Int = keptMax) { (startedAt, capacity) = (now, min(max(pieces, 2), Self.keptMax)) }
 
   /// How a reader gets a piece. Readers request pieces in order.
   mutating func way(of reader: Int64, to index: Int) -> Way {
@@ -53,7 +54,7 @@ struct PieceReaders {
 
   /// How long to delay the next piece for a reader that still needs the oldest one, in nanoseconds; nil for no delay.
   mutating func wait(now: Int64) -> Int64? {
-    guard count == PieceReaders.keptMax, positions.values.contains(first) else {
+    guard count == capacity, positions.values.contains(first) else {
       endWait(now)
       return nil
     }
@@ -74,7 +75,7 @@ struct PieceReaders {
 
   /// The next piece was encoded. Returns whether the first one can be removed.
   mutating func made() -> Bool {
-    guard count == PieceReaders.keptMax else {
+    guard count == capacity else {
       count += 1
       return false
     }

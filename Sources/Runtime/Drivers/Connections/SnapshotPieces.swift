@@ -20,7 +20,7 @@ final class SnapshotPieces: @unchecked Sendable {
   private let delayMicroseconds: Int
   private let lock = HostLock()
   private var kept: [Piece] = []
-  private var readers = PieceReaders(now: HostClock.system.monotonicNanoseconds())
+  private var readers: PieceReaders
   /// A timer checks whether the next piece has waited long enough.
   private var isTimed = false
   private var encoder: RDBEncoder
@@ -30,7 +30,8 @@ final class SnapshotPieces: @unchecked Sendable {
   private var limiter = RateLimiter()
   private var waiting: [(reader: Int64, index: Int, body: @Sendable (Piece) -> Void)] = []
 
-  init(_ host: NodeHost, _ job: RDBJob, group: Int, delayMicroseconds: Int) {
+  init(_ host: NodeHost, _ job: RDBJob, group: Int, delayMicroseconds: Int, keptBytesMax: Int) {
+    readers = PieceReaders(now: HostClock.system.monotonicNanoseconds(), roomFor: keptBytesMax / Self.pieceBytes)
     self.host = host
     self.group = group
     self.delayMicroseconds = delayMicroseconds

@@ -159,10 +159,11 @@ package final class EffectRunner: @unchecked Sendable {
       }
       return
     }
-    let delay = host.withCore { $0.configuration.rdbKeySaveDelay }
+    let (delay, room): (Int, Int) = host.withCore { ($0.configuration.rdbKeySaveDelay, $0.memoryBudget.syncPieceBytesMax) }
     snapshotPieces = snapshotPieces.filter { $0.value.pieces != nil }
     let pieces =
-      snapshotPieces[transfer.group]?.pieces ?? SnapshotPieces(host, transfer.job, group: transfer.group, delayMicroseconds: delay)
+      snapshotPieces[transfer.group]?.pieces
+      ?? SnapshotPieces(host, transfer.job, group: transfer.group, delayMicroseconds: delay, keptBytesMax: room)
     snapshotPieces[transfer.group] = WeakSnapshotPieces(pieces: pieces)
     ReplicaTransfer(host, client, transfer, pieces).start()
   }

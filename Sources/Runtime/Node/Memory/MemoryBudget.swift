@@ -138,6 +138,8 @@ package struct MemoryBudget: Sendable {
   var affordsLargeCheckpoints: Bool { !Self.isShort(estimate, of: limit) }
   /// The log for change feeds, the mirror and the backup; nil if only their own limits apply.
   var readerLogBytesMax: Int? { isShort ? limit / 32 : nil }
+  /// The encoded pieces that the replicas of one full sync share. They grow while writers wait, so they must fit above the threshold.
+  package var syncPieceBytesMax: Int { share(128) }
   /// A replica that lags by more is served from the files.
   var replicaLogBytesMax: Int { min(16 << 20, share(128)) }
   /// The input of one client whose command is blocked.

@@ -9,7 +9,7 @@ extension NodeCore {
   var writesTooFast: Bool { isMemoryShort && leads && memoryBudget.writesTooFast }
   var holdsStreamForMemory: Bool { isMemoryShort && memoryBudget.holdsStream }
 
-  var memoryBudget: MemoryBudget {
+  package var memoryBudget: MemoryBudget {
     var sample = MemorySample(process.memory)
     sample.account = MemorySample.Account(
       usedBytes: engine.usedMemory, heapBytes: engine.usedBytes, retiredBytes: engine.retiredBytes, sparedBytes: engine.sparedBytes,
@@ -42,7 +42,7 @@ extension NodeCore {
 
   /// Makes writers wait for as long as the budget has a reason.
   func reviewWriters() {
-    if memoryBudget.wait == .fullSync { cancelSyncsOfNonmembers() }
+    if memoryBudget.wait == .fullSync { cancelDispensableSyncs() }
     let budget: MemoryBudget = memoryBudget
     budget.checkInvariants()
     invariant(!budget.sample.areWritersWaiting || housekeeping.writerWaits.reason != nil, "writers wait only for a recorded reason")
@@ -69,9 +69,11 @@ extension NodeCore {
     engine.startPause(.budget, until: .max, allCommands: false)
   }
 
-  /// The sync of a member must end for the cluster to be safe, so writers wait for it. Any other replica has to try again.
-  private func cancelSyncsOfNonmembers() {
-    for replica in downstream.replicas where replica.group != nil && quorum?.leadership.members[replica.id] == nil {
+  /// The sync of a member must end for the cluster to be safe, so writers wait for it while it moves. Any other replica has to try again.
+  private func cancelDispensableSyncs() {
+    for replica in downstream.replicas where replica.group != nil {
+      let hasStalled: Bool = replica.transferSilence(now: steadyTime) > SavePressure.stallMilliseconds
+      guard hasStalled || quorum?.leadership.members[replica.id] == nil else { continue }
       log(.warning, "Cancelled the full sync of replica \(replica.name): not enough memory for its snapshot")
       perform(downstream.drop(replica.id, now: steadyTime))
     }
