@@ -25,7 +25,7 @@ enum NodeHolderRules {
     "intersection", "reduce", "sorted", "withUnsafeBytes",
     // The node and its parts
     "bytes", "committedKeyCounts", "continues", "describeCollections", "followers", "getsUsers", "has", "holdsLease", "includes", "lacks",
-    "lacksLease", "obstacleReport", "recordReport", "unreadiness", "usersDigest", "withBytes",
+    "finding", "lacksLease", "obstacleReport", "recordReport", "unreadiness", "usersDigest", "withBytes",
     // These fill in their argument, for INFO.
     "tell", "write",
   ]
