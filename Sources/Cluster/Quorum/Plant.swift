@@ -90,6 +90,13 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case isReadyWhileEmpty
   /// A member that is cut off serves asynchronous reads to all users that it knows.
   case trustsStaleUsers
+
+  // Read leases (rule 19). Tests/Simulation.md describes each one.
+
+  case countsLeaseFromGrant, outlivesLeadersLease, grantOvertakesLog
+  case commitSkipsHolders, forgetsStandBy, tellsStoredOffset
+  case holderIgnoresChanges, holderShowsUncommitted, overlooksRemovedKeys
+  case closedLinkEndsLease, leaderVotesAtOnce, restartVotesAtOnce, handsOverWithoutRecall
 }
 
 /// The planted bugs of a member, a coordinator or a sentinel. They have an effect only in builds with `TERN_PLANTED_BUGS`.

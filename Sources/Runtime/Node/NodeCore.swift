@@ -1,5 +1,6 @@
 package import TernBackup
 package import TernEngine
+internal import TernQuorum
 package import TernReplication
 
 /// A node: engine, replication and persistence as one state machine without I/O. Methods take events, and `NodeEffect`s are the results.
@@ -199,6 +200,9 @@ package final class NodeCore {
     relay?.leader.forget(session)
     relay?.hangUps.forget(session)
     quorum?.leadership.members[Int(session.id)] = nil
+    if quorum?.plants.has(.closedLinkEndsLease) == true {
+      stepQuorum { $0.holderReported(received: -1, on: Int(session.id), returnsLease: true) }
+    }
     engine.closeSession(session)
     afterEvent()
   }

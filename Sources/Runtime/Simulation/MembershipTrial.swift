@@ -23,6 +23,8 @@ package struct MembershipTrial: Sendable {
   package var losesPackets: Bool
   /// See `MemoryPressure`.
   package var hasMemoryPressure: Bool
+  /// All instances ask for read leases. Otherwise only those with clients do.
+  private var readsEverywhere: Bool { seed % 4 == 1 && !hasMemoryPressure }
   private static let stallMax: Int64 = 100
   private let latency: ClosedRange<Int64>
 
@@ -40,6 +42,7 @@ package struct MembershipTrial: Sendable {
     if draw(0...1) == 0 { workload.kinds = [.register, .counter] }
     setup.timeout = [1000, 2000, 2000, 5000][draw(0...3)]
     setup.nonvoters = [0, 0, 1, 2][draw(0...3)]
+    if draw(0...1) == 0 { setup.leaseless = Set((0..<setup.machines).filter { _ in draw(0...2) == 0 }) }
   }
 
   package func run(keepsTranscript: Bool = false) -> Trial.Report {
@@ -66,6 +69,7 @@ package struct MembershipTrial: Sendable {
     while world.now < end, report.violations.isEmpty, world.ledger.violations.isEmpty {
       if world.draws(20 / Double(period)) { disturb(world, &size) }
       if losesPackets { world.stallConnections(share: 0.03, upTo: Self.stallMax) }
+      if readsEverywhere { for node in world.nodes { node.wantLease() } }
       world.run(for: 20)
       progress.look(at: world)
     }

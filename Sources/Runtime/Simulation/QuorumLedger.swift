@@ -9,6 +9,7 @@ import TernReplication
 /// - everything that one leader has committed is in the log of each later one: all committed logs are prefixes of one sequence of bytes;
 /// - a node that leads or answers a fence has its promise on disk;
 /// - nobody leads while the leader of a lower epoch holds a lease, with which it answers reads;
+/// - a member with a valid read lease has all that anybody takes for committed, and nobody leads a later epoch;
 /// - an instance with `tern-votes no` neither leads nor gets a seat;
 /// - a node whose disk has everything that it acknowledged starts trusted;
 /// - no member has committed writes that its leader lacks, unless more have forgotten than the protocol survives.
@@ -89,6 +90,7 @@ extension World {
   func watch(_ node: SimulatedNode, _ core: NodeCore) {
     guard let machine = core.quorum?.machine else { return }
     watchLog(of: node, core)
+    node.watchReadLeases()
     if node.watched.role != machine.role {
       node.watched.role = machine.role
       ambush(node)

@@ -17,6 +17,8 @@ package struct DiscoverySetup: Sendable {
   package var timeout: Int = 5000
   package var forwards: Bool = true
   package var syncsAlways: Bool = true
+  /// The machines with `tern-read-leases no`.
+  package var leaseless: Set<Int> = []
   /// The number of availability zones; 0 for none.
   package var zones: Int = 0
   package var plants: QuorumPlants = []
@@ -42,6 +44,7 @@ extension World {
         tern-replace-after \(setup.replaceAfter)
         tern-quorum-timeout \(setup.timeout)
         tern-forward \(setup.forwards ? "yes" : "no")
+        tern-read-leases \(setup.leaseless.contains(index) ? "no" : "yes")
         availability-zone "\(setup.zones > 0 ? "zone-\(index % setup.zones)" : "")"
         repl-diskless-sync-delay 0
         save ""

@@ -20,6 +20,10 @@ extension Plant {
     case .ignoresFullFollowers: .scarceMemory
     case .isReadyWhileEmpty: .deployWithoutVoter
     case .trustsStaleUsers: .removedUsers
+    case .countsLeaseFromGrant, .outlivesLeadersLease, .grantOvertakesLog, .commitSkipsHolders, .forgetsStandBy, .tellsStoredOffset,
+      .holderIgnoresChanges, .holderShowsUncommitted, .overlooksRemovedKeys, .closedLinkEndsLease, .leaderVotesAtOnce, .restartVotesAtOnce,
+      .handsOverWithoutRecall:
+      .leaseRaces
     default: nil
     }
   }
@@ -40,6 +44,10 @@ extension Plant {
     case .followsLower, .commitsBeforeMarker, .keepsProgress, .followsUnfenced, .continuesForked: nil
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: 30
     case .deposesBusyLeader, .ignoresDelays, .joinsUnnamed: 3
+    case .countsLeaseFromGrant, .outlivesLeadersLease, .grantOvertakesLog, .commitSkipsHolders, .forgetsStandBy, .tellsStoredOffset,
+      .holderIgnoresChanges, .holderShowsUncommitted, .overlooksRemovedKeys, .closedLinkEndsLease, .leaderVotesAtOnce, .restartVotesAtOnce,
+      .handsOverWithoutRecall:
+      2
     case .settlesTail: 6
     case .ignoresFullFollowers: 1
     case .isReadyWhileWaiting, .countsDefectiveVoters: 15
@@ -115,7 +123,6 @@ extension Trial {
       faults.restartDelay = 30...400
       faults.partitionPeriod = 700
       faults.healDelay = 500...2_500
-    case .forgetsFreedData: break
     case .ignoresLostDisks:
       setup.storage = .always
       faults.lostMajorityPeriod = 700
@@ -174,9 +181,8 @@ extension Trial {
       faults.slowLinkPeriod = 400
       faults.strayOrderPeriod = 100
     case .cutsCommitted: faults.partitionPeriod = 800
-    case .isReadyWhileEmpty, .trustsStaleUsers, .ignoresFullFollowers: break
-    case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: break
-    case .isReadyWhileWaiting, .deposesBusyLeader, .ignoresDelays, .joinsUnnamed, .countsDefectiveVoters: break
+    // The others need discovery.
+    default: break
     }
   }
 }
@@ -189,6 +195,7 @@ extension MembershipTrial {
     if !isKept { setup.plants = [plant] }
     (untidiness, setup.timeout) = ([], DiscoverySetup().timeout)
     setup.nonvoters = 0
+    setup.leaseless = Set(0..<setup.machines)
     hasMemoryPressure = false
     switch plant {
     case .foundsInMinority: (setup.size, startsPartitioned, duration) = (1, true, 2000)

@@ -50,7 +50,8 @@ extension QuorumMachine {
     let counted: QuorumMembership = plants.has(.countsByOldMembership) ? QuorumMembership(configuration) : membership
     guard let stored: Int64 = quorumValue(in: counted, own: acknowledgedEnd, others: held) else { return [] }
     leadership.stored = stored
-    let upTo: Int64 = plants.has(.acknowledgesBeforeQuorum) ? logEnd : min(stored, holders.received)
+    let upTo: Int64 =
+      plants.has(.acknowledgesBeforeQuorum) ? logEnd : plants.has(.commitSkipsHolders) ? stored : min(stored, holders.received)
     guard upTo >= markerEnd || plants.has(.commitsBeforeMarker), upTo > committed ?? -1 else { return [] }
     invariant(
       counted.names.count { $0 != configuration.own && held(by: $0) >= upTo } + (acknowledgedEnd >= upTo ? 1 : 0) >= membership.copies,

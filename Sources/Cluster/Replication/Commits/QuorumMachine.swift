@@ -126,7 +126,9 @@ package struct QuorumMachine {
   /// before a restart is still binding. It is not on disk, so it is assumed to begin now. It includes the grace, as that is the default
   /// lease of a leader that has not been upgraded yet.
   package mutating func started(now: Int64? = nil) -> [QuorumAction] {
-    if let now, promise.epoch > 0 { grant.until = now + Self.withMargin(configuration.leaseMilliseconds + configuration.graceMilliseconds) }
+    if let now, promise.epoch > 0, !plants.has(.restartVotesAtOnce) {
+      grant.until = now + Self.withMargin(configuration.leaseMilliseconds + configuration.graceMilliseconds)
+    }
     return persist(.nothing)
   }
 
@@ -428,7 +430,7 @@ package struct QuorumMachine {
   /// The promise is on disk. The answer allows an election, so it waits until all granted leases have expired.
   mutating func answer(toFence request: QuorumRequest, _ epoch: UInt64, now: Int64) -> [QuorumAction] {
     _ = holders.expire(now: now)
-    let end: Int64 = max(grant.until, holders.end ?? .min)
+    let end: Int64 = plants.has(.leaderVotesAtOnce) ? grant.until : max(grant.until, holders.end ?? .min)
     guard epoch >= promise.epoch, end > now, !plants.has(.answersWithinLease) else { return reply(toFence: request, epoch) }
     delayedAnswers.append((request, epoch, end))
     return []

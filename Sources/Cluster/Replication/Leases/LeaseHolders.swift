@@ -21,6 +21,8 @@ package struct LeaseHolders {
   private static let unawaitedMilliseconds: Int64 = 1000
   /// A member is distant if it answers this many heartbeats in a row late.
   private static let lateBeatsMax: Int = 8
+  /// Heartbeats are more frequent than this. So a leader without an event for this long was busy or suspended.
+  private static let idleMillisecondsMax: Int64 = millisecondsMax / 2
 
   private struct Holder {
     let link: Int
@@ -48,6 +50,7 @@ package struct LeaseHolders {
   private var unawaitedUntil: Int64 = .min
   /// Why the leader grants nothing at present.
   private var obstacle: LeaseStanding?
+  private var activeAt: Int64 = .min / 2
 
   package var isEmpty: Bool { holders.isEmpty }
   /// All holders have the log up to here; `.max` without any.
@@ -89,6 +92,7 @@ package struct LeaseHolders {
 
   /// Returns whether a lease has run out.
   mutating func expire(now: Int64) -> Bool {
+    noteActivity(now: now)
     var hasExpired: Bool = false
     for place in holders.indices where now >= holders[place].end ?? .max {
       (holders[place].end, holders[place].isRecalled, hasExpired) = (nil, false, true)
@@ -115,6 +119,7 @@ package struct LeaseHolders {
   /// - Parameter stored: a quorum has the log up to here
   mutating func review(stored: Int64, committed: Int64, obstacle: LeaseStanding?, now: Int64) -> [Int] {
     self.obstacle = obstacle
+    noteActivity(now: now)
     var links: [Int] = []
     for place in holders.indices {
       measureLag(at: place, behind: stored, now: now)
@@ -126,6 +131,12 @@ package struct LeaseHolders {
       links.append(holders[place].link)
     }
     return links
+  }
+
+  /// The leader's own pause is not a holder's fault: its answer may have waited in the socket.
+  private mutating func noteActivity(now: Int64) {
+    guard now - exchange(&activeAt, with: now) > Self.idleMillisecondsMax else { return }
+    for place in holders.indices { holders[place].lag?.since = now }
   }
 
   private mutating func measureLag(at place: Int, behind stored: Int64, now: Int64) {
@@ -143,7 +154,7 @@ package struct LeaseHolders {
   /// Call this only when the link has been given the whole log.
   ///
   /// - Parameter leaseEnd: that of the leader's own lease, which no grant may outlast
-  mutating func takeNotice(for link: Int, _ point: CommitPoint, leaseEnd: Int64, now: Int64) -> LeaseNotice? {
+  mutating func takeNotice(for link: Int, _ point: CommitPoint, leaseEnd: Int64, now: Int64, _ plants: QuorumPlants) -> LeaseNotice? {
     guard let place: Int = index(of: link) else { return nil }
     var holder: Holder = holders[place]
     defer { holders[place] = holder }
@@ -160,7 +171,7 @@ package struct LeaseHolders {
       if milliseconds > 0 {
         // It cannot use a new lease before it has all that precedes the grant.
         if holder.end == nil { holder.received = point.received }
-        holder.end = max(holder.end ?? end, end)
+        if holder.votes || !plants.has(.forgetsStandBy) { holder.end = max(holder.end ?? end, end) }
         order = .grant(askedAt: request, milliseconds: milliseconds)
       }
     }

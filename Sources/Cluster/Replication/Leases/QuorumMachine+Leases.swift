@@ -26,13 +26,17 @@ extension QuorumMachine {
 
   /// See `LeaseHolders.review`.
   package mutating func reviewHolders(obstacle: LeaseStanding?, now: Int64) -> [Int] {
-    isLeading ? holders.review(stored: leadership.stored, committed: point.committed, obstacle: obstacle, now: now) : []
+    if plants.has(.handsOverWithoutRecall), obstacle == .unsteadyLeader { holders = LeaseHolders() }
+    return isLeading ? holders.review(stored: leadership.stored, committed: point.committed, obstacle: obstacle, now: now) : []
   }
 
   /// See `LeaseHolders.takeNotice`.
   package mutating func takeLeaseNotice(for link: Int, now: Int64) -> LeaseNotice? {
     guard isLeading, holders.hasNotice(for: link) else { return nil }
     let end: Int64 = committed == nil ? .min : min(leaseEnd(), now + Self.lessMargin(configuration.leaseMilliseconds))
-    return holders.takeNotice(for: link, point, leaseEnd: end, now: now)
+    return holders.takeNotice(for: link, point, leaseEnd: plants.has(.outlivesLeadersLease) && end > now ? .max : end, now: now, plants)
   }
+
+  /// A quorum has the log up to here. Nobody may hear of that while a holder lacks it.
+  package var storedByQuorum: Int64 { leadership.stored }
 }

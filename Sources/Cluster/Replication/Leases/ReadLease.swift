@@ -1,4 +1,4 @@
-import TernQuorum
+package import TernQuorum
 
 /// A follower's read lease (rule 19), without I/O. `LeaseHolders` is the leader's end. Times are steady milliseconds.
 ///
@@ -36,10 +36,10 @@ package struct ReadLease {
   package mutating func ask(on stream: Int, received: Int64) { (link, reported, reportTime) = (stream, received, nil) }
 
   /// Call this when the log and the snapshots have all that preceded the notice. A recall needs `giveUp`.
-  package mutating func take(_ notice: LeaseNotice, now: Int64) {
+  package mutating func take(_ notice: LeaseNotice, now: Int64, plants: QuorumPlants = []) {
     answer = notice.standing
     guard link != nil, case .grant(let askedAt, let milliseconds) = notice.order, askedAt > returnedAt, askedAt <= now else { return }
-    end = max(end, askedAt + min(milliseconds, LeaseHolders.millisecondsMax))
+    end = max(end, (plants.has(.countsLeaseFromGrant) ? now : askedAt) + min(milliseconds, LeaseHolders.millisecondsMax))
   }
 
   /// Returns the stream on which to tell the leader, after all readers know.

@@ -24,8 +24,8 @@ extension NodeCore {
 
   /// The next part of a member's stream, if a notice is due.
   func takeLeaseNotice(for link: Int) -> [UInt8] {
-    guard let quorum, quorum.hasHolders, inPlace(&downstream, { $0.hasHandedWholeLog(to: link) }), case let clock = steadyTime,
-      let notice: LeaseNotice = quorum.machine?.takeLeaseNotice(for: link, now: clock)
+    guard let quorum, quorum.hasHolders, inPlace(&downstream, { $0.hasHandedWholeLog(to: link) }) || quorum.plants.has(.grantOvertakesLog),
+      case let clock = steadyTime, let notice: LeaseNotice = quorum.machine?.takeLeaseNotice(for: link, now: clock)
     else { return [] }
     let (time, milliseconds): (Int64, Int64) =
       switch notice.order {

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 package import TernReplication
 
 /// Connects a follower's `ReadLease` with its stream and its readers. NodeCore+Holders.swift has the messages.
@@ -46,7 +47,7 @@ extension NodeCore {
   func applyLeaseNotices() {
     guard let quorum, !stream.leaseNotices.isEmpty, case let clock = steadyTime else { return }
     for notice in exchange(&stream.leaseNotices, with: []) {
-      quorum.readLease.take(notice, now: clock)
+      quorum.readLease.take(notice, now: clock, plants: quorum.plants)
       if notice.order == .recall { endReadLease() }
     }
     publishStanding()

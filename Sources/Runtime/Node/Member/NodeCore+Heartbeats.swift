@@ -34,7 +34,7 @@ extension NodeCore {
   func takeHeartbeat(for id: Int) -> (bytes: [UInt8], upTo: Int64)? {
     let (notice, end): ([UInt8], Int64) = (takeLeaseNotice(for: id), downstream.logEnd)
     guard let quorum, downstream.takeHeartbeat(for: id) else { return notice.isEmpty ? nil : (notice, end) }
-    let committed: Int64 = quorum.point.committed
+    let committed: Int64 = quorum.plants.has(.tellsStoredOffset) ? quorum.machine?.storedByQuorum ?? -1 : quorum.point.committed
     return (
       notice + RESPCommand.encode("REPLCONF", "TERN-BEAT", "\(end)", "\(steadyTime)", "\(committed)", "\(max(reportedLeaseEnd, -1))"), end
     )

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// Asks the leader how much of the log the waiting readers need.
@@ -101,6 +102,11 @@ extension RelayFollower {
   func avoidsUncommitted(_ session: Session) -> Bool {
     let offset: Int64 = committed
     guard engine.log.endOffset > offset, session.deferral?.stretches.isEmpty == true else { return false }
+    if plants(.overlooksRemovedKeys), case let database = engine.database(session.databaseIndex),
+      member.holding.plainReads.allDeferredKeys(of: session, { database.peek(database.key($0.buffer)) == nil })
+    {
+      return true
+    }
     let changes: RecentChanges = snapshots.changes
     return member.holding.plainReads.allDeferredKeys(of: session) { changes.isCommitted($0, upTo: offset) }
   }

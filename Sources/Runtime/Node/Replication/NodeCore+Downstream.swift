@@ -194,6 +194,9 @@ extension NodeCore {
     guard let position = inPlace(&downstream, { $0.nextPosition(for: id) }) else {
       return takeHeartbeat(for: id).map { .bytes($0.bytes, upTo: $0.upTo, isCompressed: downstream.isCompressed(id)) }
     }
+    if quorum?.plants.has(.grantOvertakesLog) == true, case let notice = takeLeaseNotice(for: id), !notice.isEmpty {
+      return .bytes(notice, upTo: position, isCompressed: downstream.isCompressed(id))
+    }
     if position < engine.log.startOffset, let onDisk = downstream.onDisk, onDisk.start <= position { return .disk(from: position) }
     let isCompressed = inPlace(&downstream) { $0.isCompressed(id) }
     return takeStream(for: session, limit: limit).map { .bytes($0.bytes, upTo: $0.upTo, isCompressed: isCompressed) }

@@ -100,7 +100,8 @@ extension NodeCore {
       return publisher.withdraw()
     }
     guard leads else {
-      return publisher.publish(as: .follower(committed: follower.committed, canAsk: follower.canAskForSnapshot, quorum.readLease))
+      return publisher.publish(
+        as: .follower(committed: follower.committed, canAsk: follower.canAskForSnapshot, quorum.readLease, quorum.plants))
     }
     let point: CommitPoint = quorum.point
     publisher.publish(as: .leader(committed: point.committed, required: requiredOffset(point), leaseEnd: quorum.leadership.leaseEnd))

@@ -1,5 +1,6 @@
 internal import Synchronization
 internal import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// Publishes a node's data for reads without the lock (rule 15).
@@ -23,7 +24,7 @@ package final class SnapshotPublisher: NodePart {
   enum Standing {
     /// - Parameter required: a linearizable read must include the log up to here
     case leader(committed: Int64, required: Int64, leaseEnd: Int64)
-    case follower(committed: Int64, canAsk: Bool, ReadLease)
+    case follower(committed: Int64, canAsk: Bool, ReadLease, QuorumPlants)
     case withoutQuorum(isPrimary: Bool)
   }
 
@@ -208,7 +209,7 @@ package final class SnapshotPublisher: NodePart {
       let end: Int64 = plants(.ignoresLease) ? .max : leaseEnd
       advance(to: committed)
       post(basis(including: required, committed: committed).map { .lease($0, until: end) } ?? .none)
-    case .follower(let committed, let canAsk, let lease):
+    case .follower(let committed, let canAsk, let lease, let bugs):
       advance(to: committed)
       var served: [(question: Question, basis: ReadBasis)] = []
       while let required: Int64 = questions.first?.required,
@@ -217,7 +218,7 @@ package final class SnapshotPublisher: NodePart {
         served.append((questions.removeFirst(), basis))
       }
       freshAt = served.last?.question.askedAt ?? freshAt
-      post(canAsk ? confirmation(under: lease, committed: committed) ?? .leader(freshAt: freshAt) : .none)
+      post(canAsk ? confirmation(under: lease, committed: committed, bugs) ?? .leader(freshAt: freshAt) : .none)
       for (question, basis) in served { question.completion(basis) }
     case .withoutQuorum(let isPrimary):
       advance(to: .max)
@@ -226,11 +227,13 @@ package final class SnapshotPublisher: NodePart {
   }
 
   /// Somebody may have seen any part of a holder's log, so it reads the newest version.
-  private func confirmation(under lease: ReadLease, committed: Int64) -> SnapshotBoard.Confirmation? {
-    guard lease.link != nil, steadyTime < lease.end, let margin: Int64 = lease.clockMargin, let newest: Version = versions.last
+  private func confirmation(under lease: ReadLease, committed: Int64, _ bugs: QuorumPlants) -> SnapshotBoard.Confirmation? {
+    guard lease.link != nil, steadyTime < lease.end, let margin: Int64 = lease.clockMargin,
+      let newest: Version = bugs.has(.holderIgnoresChanges) ? versions.first : versions.last
     else { return nil }
     var basis: ReadBasis = basis(of: newest.snapshot, committed: committed)
     basis.clockMargin = margin
+    if bugs.has(.holderShowsUncommitted) { basis.uncommitted = .nothing }
     return .readLease(basis, until: lease.end)
   }
 

@@ -29,6 +29,10 @@ package struct OperationsTrial: Sendable {
     case scaleToOne
     /// The leader dies during a full sync for which a voter has freed its data.
     case failedSync
+    /// Followers lose their read leases for each reason, and get them back.
+    case badHolders
+    /// See `LeaseRace`.
+    case leaseRaces
   }
 
   package let seed: UInt64
@@ -38,8 +42,9 @@ package struct OperationsTrial: Sendable {
   package init(seed: UInt64) {
     self.seed = seed
     // Recorded seeds depend on the rotation of the others.
-    let others: [Scenario] = Scenario.allCases.filter { $0 != .scarceMemory }
-    scenario = seed.isMultiple(of: UInt64(Scenario.allCases.count)) ? .scarceMemory : others[Int(seed % UInt64(others.count))]
+    let periods: KeyValuePairs<Scenario, UInt64> = [.scarceMemory: 13, .badHolders: 14, .leaseRaces: 15]
+    let others: [Scenario] = Scenario.allCases.filter { !periods.map(\.key).contains($0) }
+    scenario = periods.first { seed.isMultiple(of: $0.value) }?.key ?? others[Int(seed % UInt64(others.count))]
   }
 
   package func run(keepsTranscript: Bool = false) -> Trial.Report {
@@ -70,6 +75,8 @@ package struct OperationsTrial: Sendable {
     case .deployWithoutVoter: try operations.deployWithoutVoter()
     case .removedUsers: try operations.removeUsers()
     case .scaleToOne: try operations.scaleToOne()
+    case .badHolders: try operations.troubleHolders()
+    case .leaseRaces: try operations.run(operations.shuffled(LeaseRace.allCases))
     }
   }
 }

@@ -1,0 +1,101 @@
+import TernEngine
+import TernReplication
+import Testing
+
+@testable import TernNode
+@testable import TernSimulation
+
+/// What the clients of a holder see (rules 19 and 20).
+@Suite struct ReadLeaseTests {
+  private let cluster: LeaseCluster
+  private var world: World { cluster.world }
+  private var reader: Terminal { cluster.reader }
+  private var writer: Terminal { cluster.writer }
+
+  init() throws { cluster = try LeaseCluster() }
+
+  @Test func `a holder asks nothing, and waits only for a write of the same key`() {
+    var questions = 0
+    cluster.holder.intercept = { effect in
+      guard case .peer(.send(_, let bytes)) = effect, case let text = String(decoding: bytes, as: UTF8.self) else { return false }
+      if text.contains("TERN-READ") || text.contains("TERN-COMMITTED") { questions += 1 }
+      return false
+    }
+    world.faults.diskLatency = 40...40
+    for count in 1...2 {
+      writer.send(["INCR n"])
+      world.run(for: 3)
+      // The first read beside a write begins the recording of changes.
+      if count > 1 { #expect(cluster.duration(of: "GET k", by: reader) == 2) }
+      reader.send(["GET n"])
+      #expect(reader.replies(1, within: 30) == [])
+      #expect(reader.replies(1) + writer.replies(1) == ["\(count)", "\(count)"])
+    }
+    #expect(questions == 0)
+  }
+
+  @Test func `a read that waits for a commit is answered after its lease has run out`() {
+    world.faults.diskLatency = 400...400
+    writer.send(["SET k new"])
+    world.run(for: 3)
+    cluster.leader.withholdStream(from: cluster.holder)
+    reader.send(["GET k"])
+    #expect(reader.replies(1, within: 1000) == ["new"])
+  }
+
+  @Test(arguments: [false, true]) func `a holder sees an asynchronous write, and only the first one waits for it`(isForwarded: Bool) {
+    let hasty = cluster.connect(to: isForwarded ? cluster.other : cluster.leader)
+    hasty("CLIENT DURABILITY async")
+    cluster.delayStream()
+    #expect([hasty("SET k new"), reader("GET k")] == ["OK", "new"])
+    for _ in 0..<4 {
+      world.run(for: 400)
+      #expect(cluster.duration(of: "INCR n", by: hasty) == (isForwarded ? 4 : 2))
+      #expect(cluster.holder.leaseStanding == .unawaitedWrites)
+    }
+    #expect(world.run(for: 2000) { _ in cluster.holder.holdsReadLease })
+  }
+
+  @Test func `an asynchronous message keeps the leases`() {
+    #expect(writer.pipeline("CLIENT DURABILITY async", "PUBLISH news 1") == ["OK", "0"])
+    world.run(for: 100)
+    #expect(cluster.holder.holdsReadLease)
+  }
+
+  @Test(arguments: ["WATCH k", "SUBSCRIBE news"], 0..<3)
+  func `a holder has the writes that a new watch or subscription has missed`(command: String, place: Int) {
+    let listener = cluster.connect(to: [cluster.leader, cluster.holder, cluster.other][place])
+    cluster.delayStream()
+    writer.send(["SET k new"])
+    world.run(for: 3)
+    #expect(["OK", "[subscribe news 1]"].contains(listener(command)))
+    #expect(reader("GET k") == "new")
+  }
+
+  @Test(arguments: [-30_000, 30_000] as [Int64]) func `keys expire by the leader's clock`(skew: Int64) {
+    world.moveWallClock(of: cluster.holder.host, by: skew)
+    world.run(for: 200)
+    let deadline = world.now + 100
+    writer.pipeline("PEXPIREAT k \(deadline)", "SET kept v PXAT \(deadline)")
+    #expect(cluster.duration(of: "GET k", by: reader) == 2)
+    let second = cluster.connect(to: cluster.holder)
+    world.run(for: deadline - world.now - 5)
+    cluster.delayStream()
+    writer.send(["PERSIST kept"])
+    world.run(for: 5)
+    reader.send(["GET k"])
+    world.run(for: 10)
+    #expect([second("GET kept")] + reader.replies(1) == ["v", "nil"])
+  }
+
+  @Test(arguments: [false, true]) func `either end can turn leases off and on`(isLeader: Bool) {
+    for (setting, standing, duration) in [("no", "disabled", Int64(4)), ("yes", "held", 2)] {
+      #expect((isLeader ? writer : reader)("CONFIG SET tern-read-leases \(setting)") == "OK")
+      #expect(cluster.stalls(within: 200) == [])
+      world.run(for: 100)
+      #expect(reader("INFO replication").contains("tern_read_lease:\(standing)"))
+      #expect(cluster.duration(of: "GET k", by: reader) == duration)
+    }
+    #expect(!writer("INFO replication").contains("tern_read_lease"))
+  }
+}
