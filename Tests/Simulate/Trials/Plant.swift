@@ -47,7 +47,7 @@ extension Plant {
     case .countsLeaseFromGrant, .outlivesLeadersLease, .grantOvertakesLog, .commitSkipsHolders, .forgetsStandBy, .tellsStoredOffset,
       .holderIgnoresChanges, .holderShowsUncommitted, .overlooksRemovedKeys, .closedLinkEndsLease, .leaderVotesAtOnce, .restartVotesAtOnce,
       .handsOverWithoutRecall:
-      2
+      self == .outlivesLeadersLease ? 8 : 2
     case .settlesTail: 6
     case .ignoresFullFollowers: 1
     case .isReadyWhileWaiting, .countsDefectiveVoters: 15
