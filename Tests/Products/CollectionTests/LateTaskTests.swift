@@ -30,6 +30,30 @@ private final class Bench {
     queue.submit(.send(KeyChange(key: "k", action: .set(Bytes(old.array + [1])), condition: .equal(old)).entry), of: call)
   }
 
+  /// Sends an entry as a rehearsal does. Returns whether the call was allowed to run.
+  @discardableResult func rehearse(_ call: CommitCall) -> Bool {
+    guard start(call) else { return false }
+    let value = Bytes((call.pendingWrites?.values["k"]?.bytes?.array ?? []) + [1])
+    let entry = CommitEntry(.effects(value.array))
+    entry.writes = PendingWrites()
+    entry.writes?.replace("k", with: value)
+    call.reads = ClosureReads(KeyWatch(), Footprint())
+    call.chains = true
+    queue.submit(.send(entry), of: call)
+    return true
+  }
+
+  /// Closures after their first conflict.
+  func closures(_ count: Int) -> [CommitCall] {
+    let calls = (0..<count).map { _ in begin() }
+    for call in calls { rehearse(call) }
+    answer(.conflict("k", time: nil))
+    return calls
+  }
+
+  /// The position in its chain of each closure that may leave.
+  var readyClosures: [Int] { queue.ready.compactMap { $0.entry?.commands.count } }
+
   /// Returns the number of turns that are given back.
   @discardableResult func pass(_ milliseconds: Int) -> Int {
     (0..<milliseconds).reduce(0) { count, _ in
@@ -73,6 +97,30 @@ private final class Bench {
     #expect(bench.run(last) && bench.answer(.applied([])) == [1])
     bench.pass(1000)
     #expect(bench.run(stuck) && bench.answer(.applied([])) == [1] && bench.queue.lines.isEmpty)
+  }
+
+  @Test func `a chain of closures leaves without a task that does not run`() {
+    let calls = bench.closures(4)
+    #expect(bench.rehearse(calls[0]) && bench.rehearse(calls[1]))
+    bench.pass(2)
+    #expect(bench.readyClosures == [1, 2])
+    bench.answer(.applied([]))
+    #expect(bench.rehearse(calls[3]) && bench.readyClosures == [1])
+  }
+
+  @Test func `a chain of slow closures ends before its turn does`() {
+    for call in bench.closures(10) where bench.start(call) {
+      bench.pass(20)
+      bench.rehearse(call)
+    }
+    #expect(bench.readyClosures == [1, 2, 3])
+  }
+
+  @Test func `a chain does not wait for the ids of one closure`() {
+    let calls = bench.closures(3)
+    #expect(bench.rehearse(calls[0]) && bench.start(calls[1]))
+    bench.queue.submit(.send(CommitEntry(.ids([IDRequest(counter: "n", count: 1)]))), of: calls[1])
+    #expect(bench.rehearse(calls[2]) && bench.readyClosures == [0, 1, 2])
   }
 
   @Test func `updates wait only once for a busy pool`() {

@@ -6,12 +6,17 @@ internal import TernNode
 /// The attempts of a closure.
 ///
 /// On the leader, it runs on the real data. A follower rehearses it on its own data, and sends what it has read and written. An error of
-/// the closure is validated like a result, since it may come from old data.
+/// the closure is validated like a result, since it may come from old data. In a `KeyLine`, those data include the `PendingWrites` of the
+/// calls before it.
 final class ClosureWrite {
   typealias Body = (borrowing Writer) throws -> Void
 
+  /// After this many reruns, a closure no longer depends on the success of others.
+  private static let chainedRunsMax: Int = 5
+
   private let host: any CommitHost
   private let site: CallSite
+  private var mayChain: Bool
   /// That of the last run.
   private var failure: (any Error)?
   private var ids: RehearsedIDs?
@@ -20,22 +25,24 @@ final class ClosureWrite {
   /// Ids that the caller has got before the closure.
   var usedIDs: [IDUse] = []
 
-  init(_ host: any CommitHost, at site: CallSite) {
+  init(_ host: any CommitHost, at site: CallSite, mayChain: Bool = false) {
     self.host = host
     self.site = site
+    self.mayChain = mayChain
   }
 
   /// - Throws: the closure's error, when the leader has confirmed it
   func attempt(_ call: CommitCall, _ driver: any CommitDriver, _ body: Body) throws -> CommitRequest? {
     switch call.outcome {
     case .verdict(.applied):
+      if let ids, ids.hasLargeRequest { driver.state.idHints.shrink(to: ids.hints, at: site) }
       if let failure { throw failure }
       return nil
     case .verdict(.conflict(_, let named)): time = named
     case .verdict(.ids(let last, let term)): ids?.take(last, term: term)
     case .verdict(.staleIDs):
       guard let needs: [IDRequest] = ids?.needs, !needs.isEmpty else { break }
-      driver.state.idHints.note(needs, at: site)
+      driver.state.idHints.note(ids?.hints ?? [], at: site)
       return request(needs)
     default:
       guard ids == nil, !call.leader.isHere, call.leader.dialect == .batches, let needs = driver.state.idHints.needs(at: site) else {
@@ -66,6 +73,7 @@ final class ClosureWrite {
   /// Runs the closure in a transaction that can be undone, and notes its error.
   private func run(_ body: Body, _ call: CommitCall, _ pump: CommitPump, watch: inout KeyWatch?, _ growth: GrowthGuard?) {
     let engine: Engine = pump.core.engine
+    let start: Int = engine.effects.pendingBytes.count
     failure = nil
     do {
       try host.checkingSlots(at: site) { checked in
@@ -75,7 +83,7 @@ final class ClosureWrite {
         try body(try Writer(engine, call.options.database, coder: pump.driver.coder, watch: watch))
       }
       if let error: CommandError = engine.hostTransactionFailure { throw error }
-      if let error: CommandError = engine.memory.writeLimit.refusal(of: engine.effects.pendingBytes.count) { throw error }
+      if let error: CommandError = engine.memory.writeLimit.refusal(of: engine.effects.pendingBytes.count - start) { throw error }
       try growth?.check()
     } catch {
       failure = (error as? CommandError).map(TernError.init) ?? error
@@ -89,6 +97,7 @@ final class ClosureWrite {
 
   private func lead(_ body: Body, _ call: CommitCall, _ pump: CommitPump, as name: Turns.Name) throws -> CommitRequest? {
     let (engine, referee): (Engine, Referee) = (pump.core.engine, Referee.of(pump.core))
+    call.chains = false
     if let reason: String = pump.delay(call.options.durability, since: call.times.began) { return .pause(reason) }
     if let pauser: Turns.Name = referee.turns.pauser?.name, pauser != name { return .send(CommitEntry(.turn)) }
     var departure: Flight.Departure?
@@ -139,17 +148,47 @@ final class ClosureWrite {
     if let time: Int64 = time.take() { engine.leaderClockOffset = time &- engine.now }
     engine.programCalls &+= 1
     ids = ids ?? RehearsedIDs(requesting: [])
-    ids?.beginRun()
+    if dialect != .batches { mayChain = false }
+    var pending: PendingWrites? = mayChain ? call.pendingWrites.take() : nil
+    ids?.beginRun(after: pending?.guessedIDs ?? [:])
     var watch: KeyWatch? = KeyWatch()
     watch?.ranges = RangeReads()
     watch?.ids = dialect == .batches ? ids : nil
-    let effects: [UInt8] = Rehearsal.run(in: engine, database: call.options.database) { run(body, call, pump, watch: &watch, nil) }
+    let database: TernEngine.Database = db.database
+    var pendingByteCount: Int = 0
+    var writes: PendingWrites?
+    var needsOwnSavepoint: Bool = false
+    var effects: [UInt8] = Rehearsal.run(in: engine, database: call.options.database) {
+      let start: Int = engine.effects.pendingBytes.count
+      if let keys: [Bytes] = pending?.keys { pending?.store(keys, in: database) }
+      pendingByteCount = engine.effects.pendingBytes.count - start
+      run(body, call, pump, watch: &watch, nil)
+      // A nested command that fails can only be undone alone if nothing was written before it.
+      needsOwnSavepoint = engine.hostTransactionFailure != nil
+      guard mayChain, call.line != nil else { return }
+      let own = UnsafeRawBufferPointer(rebasing: engine.effects.pendingBytes.dropFirst(start + pendingByteCount))
+      writes = failure == nil ? PendingWrites(effects: own, ids: ids?.uses ?? [], in: database) : PendingWrites()
+    }
+    effects.removeFirst(min(pendingByteCount, effects.count))
     if let unreadiness { return .pause(unreadiness) }
     if failure != nil, TransactionPlants.has(.trustsErrors) { return nil }
     let entry = CommitEntry(.effects(failure == nil ? effects : []))
     if let watch { entry.footprint = Footprint(watch, in: db, at: pump.core.position) }
     if failure == nil { entry.ids = usedIDs + (ids?.uses ?? []) }
     entry.isSingleCommit = dialect == .singleCommits
+    entry.writes = writes
+    if let pending, let watch, needsOwnSavepoint || !entry.footprint.rebase(onto: pending, watch, in: database) {
+      mayChain = false
+      call.counts.earlyRuns += 1
+      return .line(call.line ?? "")
+    }
+    call.chains = false
+    if mayChain, let watch {
+      let reads = ClosureReads(watch, entry.footprint)
+      call.reads = reads
+      // One that could not follow itself, as with a hot hash, takes its turns alone.
+      call.chains = call.reruns < Self.chainedRunsMax && writes?.admits(reads) != false
+    }
     return .send(entry)
   }
 }
@@ -158,7 +197,7 @@ extension CommitHost {
   nonisolated(nonsending) func commitClosure<Value>(
     _ options: CommitOptions, at site: CallSite, _ body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, position: HistoryPosition?) {
-    let write = ClosureWrite(self, at: site)
+    let write = ClosureWrite(self, at: site, mayChain: true)
     var value: Value?
     var position: HistoryPosition?
     try await commit(options) { call, driver in

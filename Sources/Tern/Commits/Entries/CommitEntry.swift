@@ -29,6 +29,8 @@ package final class CommitEntry {
   @exclusivity(unchecked) var isSingleCommit: Bool = false
   /// The value that it leaves in the key of its line, if it changes that key.
   @exclusivity(unchecked) var newValue: Bytes??
+  /// All that it changes, if it is a closure in a line.
+  @exclusivity(unchecked) var writes: PendingWrites?
   /// How many milliseconds its call has needed for it.
   @exclusivity(unchecked) var buildTime: Int64 = 0
 

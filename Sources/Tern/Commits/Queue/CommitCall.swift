@@ -29,7 +29,7 @@ package struct CommitOptions: Sendable {
 /// What a call asks of its queue before it waits.
 package enum CommitRequest {
   case send(CommitEntry)
-  /// A place in the line of a key that it is going to update.
+  /// A place in the line of a key that it is going to update, or another place for a closure that has one.
   case line(Bytes)
   /// Another thread has the node's lock.
   case lock
@@ -94,14 +94,18 @@ package final class CommitCall: @unchecked Sendable {
   /// The leader's position after the verdict.
   @exclusivity(unchecked) var position: HistoryPosition?
   @exclusivity(unchecked) var obstacle: Obstacle = .unavailable("this node is busy")
-  /// For `earlyRuns`, see `CommitQueue.rerunAfterChanges`.
+  /// `earlyRuns` anticipate a conflict, as in `CommitQueue.rerunAfterChanges`.
   @exclusivity(unchecked) var counts: (conflicts: Int, earlyRuns: Int, pauses: Int) = (0, 0, 0)
   /// The key whose `KeyLine` it joins for each attempt.
   @exclusivity(unchecked) var line: Bytes?
-  /// It updates only that key, so it can build on the entry before it.
+  /// It can build on the entry before it, and the next call on its own.
   @exclusivity(unchecked) var chains: Bool = false
   /// The value that the entry before it leaves in that key.
   @exclusivity(unchecked) var pendingValue: Bytes??
+  /// Only for a closure: all that the entries before it change.
+  @exclusivity(unchecked) var pendingWrites: PendingWrites?
+  /// Only for a closure that has been rehearsed.
+  @exclusivity(unchecked) var reads: ClosureReads?
   /// As of the start of the present attempt.
   @exclusivity(unchecked) var leader: LeaderView
   @exclusivity(unchecked) var task: CallTask = CallTask()

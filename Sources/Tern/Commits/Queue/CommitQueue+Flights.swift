@@ -278,7 +278,7 @@ extension CommitQueue {
       guard mayRetry(call, after: 0) else { return }
       if case .effects? = call.entry?.work {
         call.counts.conflicts += 1
-        call.line = call.line ?? key
+        call.line = call.line ?? contendedLine(for: call) ?? key
       }
       catchUp(call, with: .verdict(verdict), at: position)
     case .ids, .staleIDs, .unchecked:

@@ -14,6 +14,29 @@ extension CommitQueue {
     return true
   }
 
+  /// The line of other closures that are about to change a key that this closure has used.
+  func contendedLine(for call: CommitCall) -> Bytes? {
+    guard !lines.isEmpty, call.chains else { return nil }
+    return call.reads?.keys.first { lines[$0]?.closureWrites?.values[$0] != nil }
+  }
+
+  /// Sends a closure's entry on its way, unless it would conflict with a chain. The closure then joins that chain at once.
+  mutating func route(_ entry: CommitEntry, ofClosure call: CommitCall) {
+    if entry.asksForIDs {
+      // The line does not wait for this round trip, unless the leader may have paused all writers for this call alone.
+      if call.chains, call.claimLevel != .everything || call.pendingWrites != nil { leaveLine(call) }
+      return ready.append(call)
+    }
+    if entry.buildTime >= PendingWrites.buildMillisecondsMax { call.chains = false }
+    if call.line == nil, let key: Bytes = contendedLine(for: call) {
+      call.line = key
+      resume(call)
+      call.counts.earlyRuns += 1
+    } else if !passLine(from: call) {
+      ready.append(call)
+    }
+  }
+
   /// Returns false if the call has no line.
   mutating func joinLine(_ call: CommitCall) -> Bool {
     guard let key: Bytes = call.line else { return false }
@@ -50,6 +73,7 @@ extension CommitQueue {
       line.holder = call
       line.isHolderStale = false
       call.pendingValue = line.pendingValue
+      if call.reads != nil { call.pendingWrites = line.pendingWrites }
     } else {
       call.stage = .inLine
       line.ahead.append(call)
@@ -66,8 +90,7 @@ extension CommitQueue {
       call.stage = .inLine
       line.retries.append(call)
     } else {
-      line.built.append(call)
-      if let entry: CommitEntry = call.entry, case .some = entry.newValue { line.pendingValue = entry.newValue }
+      line.append(call)
     }
     if call.task.isLate, line.expectedCount > 0 { expectTasks(in: line, like: call) }
     advance(line)
@@ -128,7 +151,7 @@ extension CommitQueue {
     }
   }
 
-  /// A closure cannot share its turn, so another call would use it up.
+  /// A call that does not chain cannot share its turn, so another one would use it up.
   private func mayOvertake(_ invited: CommitCall?) -> Bool {
     guard let invited else { return true }
     return !invited.task.wasOvertaken && (invited.chains || !turns.isGranted(to: invited))
@@ -145,7 +168,10 @@ extension CommitQueue {
   private mutating func advance(_ line: KeyLine) {
     guard line.holder == nil else { return }
     if line.group.isEmpty {
-      if line.built.isEmpty { line.pendingValue = nil }
+      if line.built.isEmpty {
+        line.pendingValue = nil
+        line.closureWrites = nil
+      }
       if !line.retries.isEmpty { line.ahead = exchange(&line.retries, with: []) + line.ahead }
     }
     if line.invited == nil, let next: CommitCall = line.takeNext(if: { line.takes($0) }) {
@@ -168,6 +194,10 @@ extension CommitQueue {
       line.group.removeLast(line.built.count)
     }
     invariant(line.group.allSatisfy { $0.isReady }, "a group has only calls whose entries wait for a batch")
+    // The first conflict decides for the rest of the group, so it must claim what the longest waiting call would.
+    if line.closureWrites != nil, line.group.contains(where: { $0.claimLevel == .everything }) {
+      for member in line.group { member.entry?.claim.level = .everything }
+    }
     ready += line.group
     line.awaited = nil
     if first.reruns > 0 { turns.isAwaited = true }

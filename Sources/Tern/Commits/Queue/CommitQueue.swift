@@ -104,11 +104,15 @@ package struct CommitQueue {
       if entry.isTurn { entry.claim.level = .keys }
       call.entry = entry
       call.stage = .ready
-      if entry.asksForIDs || !passLine(from: call) { ready.append(call) }
+      if call.reads != nil {
+        route(entry, ofClosure: call)
+      } else if entry.asksForIDs || !passLine(from: call) {
+        ready.append(call)
+      }
       if !entry.asksForIDs { passLock() }
     case .line(let key):
       call.line = key
-      call.chains = true
+      call.chains = call.reads == nil
       resume(call)
     case .lock:
       guard mayRetry(call, after: 0) else { return }

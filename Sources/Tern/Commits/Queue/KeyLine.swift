@@ -1,7 +1,7 @@
 /// The calls of one instance that compete for a key. Side by side, all but one would have a conflict.
 ///
-/// They run one after the other. An update builds on the value that the one before it will write, and such a *group* leaves in one batch.
-/// Each entry has its old value as a condition, so a broken chain only causes conflicts.
+/// They run one after the other. A call builds on the values that those before it will write, and such a *group* leaves in one batch.
+/// Each entry has its old values as conditions, so a broken chain only causes conflicts.
 ///
 /// ```
 /// waiting ─▶ invited ─▶ holder ─▶ built ─▶ group
@@ -29,6 +29,8 @@ final class KeyLine {
   /// Calls whose entries have left.
   @exclusivity(unchecked) var group: [CommitCall] = []
   @exclusivity(unchecked) var pendingValue: Bytes??
+  /// nil unless the chain has a closure.
+  @exclusivity(unchecked) var closureWrites: PendingWrites?
   /// The holder builds on an entry that has had a conflict since.
   @exclusivity(unchecked) var isHolderStale: Bool = false
   /// Calls that need another attempt. They go first when the whole group has its verdicts.
@@ -44,6 +46,25 @@ final class KeyLine {
   /// Nothing happens until a woken task runs.
   var isStalled: Bool { holder == nil && built.isEmpty && group.isEmpty }
 
+  /// What the closures and the updates of the chain change.
+  var pendingWrites: PendingWrites? {
+    guard case .some(let value) = pendingValue else { return closureWrites }
+    var writes: PendingWrites = closureWrites ?? PendingWrites()
+    writes.replace(key, with: value)
+    return writes
+  }
+
+  /// Extends the chain.
+  func append(_ call: CommitCall) {
+    built.append(call)
+    guard let entry: CommitEntry = call.entry else { return }
+    if case .some = entry.newValue { pendingValue = entry.newValue }
+    guard let writes: PendingWrites = entry.writes.take() else { return }
+    if let value: PendingWrites.Value = writes.values[key] { pendingValue = .some(value.bytes) }
+    if closureWrites == nil { closureWrites = PendingWrites() }
+    closureWrites?.append(writes, buildTime: entry.buildTime)
+  }
+
   /// Returns false if the group must ask the leader for its turn instead.
   func awaitChange(of value: Int64?, from offset: Int64) -> Bool {
     awaited = group.allSatisfy { $0.claimLevel != .everything } ? value.map { ($0, offset) } : nil
@@ -55,8 +76,10 @@ final class KeyLine {
     guard holder == nil else { return false }
     guard let last: CommitCall = built.last ?? group.last else { return true }
     guard call.task.isLate ? retries.isEmpty : group.isEmpty && built.count < Self.groupMax else { return false }
-    return last.chains && call.chains && last.options.database == call.options.database
-      && last.options.durability == call.options.durability
+    guard last.chains, call.chains, last.options.database == call.options.database, last.options.durability == call.options.durability,
+      closureWrites?.isFull != true
+    else { return false }
+    return call.reads.flatMap { pendingWrites?.admits($0) } ?? true
   }
 
   /// Removes the first call that still waits, if it meets the condition.

@@ -71,7 +71,7 @@ extension Footprint.Region {
   }
 
   /// nil if the region has no ranges, or no complete indexes could check them.
-  private func indexes(in engine: Engine, where fits: (IndexFingerprints) -> Bool) -> IndexView? {
+  func indexes(in engine: Engine, where fits: (IndexFingerprints) -> Bool) -> IndexView? {
     guard !ranges.isEmpty else { return nil }
     let view = IndexView(engine) { $0.layout.prefix == prefix.array && (($0.schema as? any NamedSchema)?.fingerprints).map(fits) == true }
     return view?.progress == nil ? view : nil

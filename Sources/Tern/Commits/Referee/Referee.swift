@@ -72,12 +72,13 @@ final class Referee {
     journal.beginTransaction()
     verdicts.reserveCapacity(batch.entries.count)
     for (index, entry) in batch.entries.enumerated() {
+      let name = Turns.Name(sender: batch.sender, claim: entry.claim.name)
       // It builds on the entry before it. Its condition could hold by chance, and it would then use up that entry's turn.
       if let last: Verdict = verdicts.last, last.isObstacle, batch.entries[index - 1].claim.name == entry.claim.name {
+        if entry.footprint.rehearsal != nil { turns.widenPlace(name, for: entry) }
         verdicts.append(last)
         continue
       }
-      let name = Turns.Name(sender: batch.sender, claim: entry.claim.name)
       do { verdicts.append(try judge(entry, as: name, commands, in: db)) } catch {
         turns.leave(name)
         verdicts.append(error is Unchecked ? .unchecked : .failed(error as? TernError ?? TernError(ofCommand: error)))

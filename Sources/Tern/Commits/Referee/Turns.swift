@@ -20,6 +20,16 @@ final class Turns {
     var end: Int64 = 0
 
     func covers(_ key: Bytes) -> Bool { keys.contains(key) || prefix.map(key.starts) == true }
+
+    mutating func claim(_ footprint: Footprint) {
+      for key in footprint.keys {
+        switch key.state {
+        case .absent, .string, .unchanged: keys.insert(key.name)
+        // Most writes leave these conditions true.
+        case .present, .field: break
+        }
+      }
+    }
   }
 
   private static let millisecondsMax: Int64 = NodeHost.turnMillisecondsMax
@@ -59,14 +69,13 @@ final class Turns {
     guard let index: Int = places.firstIndex(where: { $0.name == name }) else { return }
     places[index].end = end(of: entry.claim)
     guard let conflict else { return }
-    for key in entry.footprint.keys {
-      switch key.state {
-      case .absent, .string, .unchanged: places[index].keys.insert(key.name)
-      // Most writes leave these conditions true.
-      case .present, .field: break
-      }
-    }
+    places[index].claim(entry.footprint)
     if entry.footprint.regions.contains(where: { $0.prefix == conflict }) { places[index].prefix = conflict }
+  }
+
+  /// The entry follows one with a conflict in its group, and will share that one's turn.
+  func widenPlace(_ name: Name, for entry: CommitEntry) {
+    if let index: Int = places.firstIndex(where: { $0.name == name && !$0.keys.isEmpty }) { places[index].claim(entry.footprint) }
   }
 
   /// Pauses all other writers, and returns the start of the pause. Returns nil if it is too early: they get at least half of the time.
