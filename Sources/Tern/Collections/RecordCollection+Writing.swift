@@ -26,8 +26,8 @@ extension RecordCollection {
   /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps. An insert that begins after another has
   /// returned gets a higher id. With a partition key, that holds within each partition.
   ///
-  /// - Parameter make: gets the id. It is called again if that id turns out to be taken. With a partition key it is always called several
-  ///   times, within a transaction.
+  /// - Parameter make: gets the id. It is called again if that id turns out to be taken, so use only the id of the returned record
+  ///   elsewhere. With a partition key it is always called several times, within a transaction.
   /// - Throws: errors of `make`, and as ``insert(_:expiresIn:)``.
   @discardableResult
   public nonisolated(nonsending) func insert(

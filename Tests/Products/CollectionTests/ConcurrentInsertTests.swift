@@ -77,6 +77,8 @@ import Testing
 
   @Test func `an id from before a flush raises the new sequence, also within a reserved range`() async throws {
     let cluster = SimulatedCluster(seed: 4, instances: 3)
+    // The follower then asks for its id.
+    cluster.slotCheck = .warn
     let members = try members(in: cluster, onLeader: false)
     let leader = try #require(cluster.instances.first { $0.isLeader })
     try await members.insert(Member(id: 40, email: "first"))

@@ -1,3 +1,4 @@
+internal import Synchronization
 internal import TernEngine
 internal import TernNode
 
@@ -18,6 +19,9 @@ struct KeyWrite {
   /// Set when the change needs a rehearsal after all.
   private var closure: ClosureWrite?
   private var idStep: Int = 1
+  /// Set while its `idGuesses` count this insert.
+  private var countedIn: CommitState?
+  private var mayGuess: Bool = false
   /// An error of the program's code counts when the leader has confirmed the value that it has got.
   private var failure: (any Error)?
   private(set) var isWritten: Bool = true
@@ -25,6 +29,14 @@ struct KeyWrite {
   init(_ host: any CommitHost, _ basis: Basis) {
     self.host = host
     self.basis = basis
+  }
+
+  /// Only the `Referee` can check a guessed id, so the change must take no other way.
+  var isGuess: Bool { change?.ids.first?.guessed != nil }
+
+  /// Follows the last attempt.
+  func end() {
+    if let countedIn, case .newID(let counter) = basis { countedIn.idGuesses.withLock { $0.endInsert(counter) } }
   }
 
   /// The step for the next id, after one was taken. Redis clients may have written millions without raising the counter.
@@ -41,6 +53,8 @@ struct KeyWrite {
     case (.verdict(.ids(let ids, let term)), .newID(let counter)):
       guard let id: Int = ids.first else { throw TernError(.other, "the leader gave no id") }
       try use(IDUse(counter: counter, last: id, granted: (id, term)), prepare)
+    case (.verdict(.staleIDs), .newID(let counter)) where isGuess, (.unsupported, .newID(let counter)) where isGuess:
+      dropGuess(of: counter, driver)
     case (.verdict(.staleIDs), _): change = nil
     // An older leader has replaced this instance, and cannot confirm the id.
     case (.unsupported, _) where change?.ids.first?.breaks != nil: change = nil
@@ -64,6 +78,8 @@ struct KeyWrite {
     switch basis {
     case .nothing: change = try change ?? prepare(nil, 0)
     case .newID(let counter):
+      if change == nil, let request: CommitRequest = try guessID(of: counter, call, driver, prepare) { return request }
+      if isGuess, closure != nil || change?.needsRehearsal == true { dropGuess(of: counter, driver) }
       guard change == nil else { break }
       guard let id: IDUse = reservedID(of: counter, call) else {
         return .send(CommitEntry(.ids([IDRequest(counter: counter, count: idStep)])))
@@ -90,6 +106,34 @@ struct KeyWrite {
   private mutating func use(_ id: IDUse, _ prepare: Prepare) throws {
     change = try prepare(nil, id.last)
     change?.ids = [id]
+  }
+
+  /// Prepares the change if `IDGuesses` has an id for it. Returns a request if the counter cannot be read yet.
+  private mutating func guessID(of counter: Bytes, _ call: CommitCall, _ driver: any CommitDriver, _ prepare: Prepare) throws
+    -> CommitRequest?
+  {
+    guard case .at = call.leader.place, case .none = call.outcome, call.leader.dialect == .batches, !host.checksSlots else { return nil }
+    let (state, now): (CommitState, Int64) = (driver.state, driver.now)
+    if countedIn == nil { mayGuess = state.idGuesses.withLock { $0.beginInsert(counter) } }
+    countedIn = state
+    guard exchange(&mayGuess, with: false) else { return nil }
+    // It remains no number if the read fails. The leader then gives the id, or the error.
+    var value: Bytes? = ""
+    if case .lock? = try? read(counter, into: &value, call, driver) {
+      mayGuess = true
+      return .lock
+    }
+    guard let stored: Int = (value ?? "0").as(Int.self),
+      let id: Int = state.idGuesses.withLock({ $0.guess(counter, stored: stored, now: now) })
+    else { return nil }
+    try use(IDUse(counter: counter, last: id, guessed: id), prepare)
+    return nil
+  }
+
+  private mutating func dropGuess(of counter: Bytes, _ driver: any CommitDriver) {
+    let now: Int64 = driver.now
+    driver.state.idGuesses.withLock { $0.pause(counter, now: now) }
+    change = nil
   }
 
   /// On the leader, the first id comes from its reserved range without an entry. A closure, as with `slotCheck`, would not confirm it.
@@ -132,12 +176,13 @@ extension NodeLeading {
     of basis: KeyWrite.Basis, plain: @autoclosure () -> PlainLeader?, _ prepare: KeyWrite.Prepare
   ) async throws -> Bool {
     var write = KeyWrite(self, basis)
+    defer { write.end() }
     do {
       try await commit(commitOptions) { try write.attempt($0, $1, prepare) }
       return write.isWritten
     } catch let error as TernError where error == .noTransactions || error.serverCode == "NOPERM" && !error.isOutcomeUnknown {
       guard write.change?.needsRehearsal != true, let plain: PlainLeader = plain() else { throw error }
-      return try await plain.commit(write.change, of: basis, prepare)
+      return try await plain.commit(write.isGuess ? nil : write.change, of: basis, prepare)
     }
   }
 }

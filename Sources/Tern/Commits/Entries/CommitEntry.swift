@@ -97,7 +97,7 @@ enum Verdict {
   case conflict(Bytes, time: Int64?)
   /// Another claim goes first. The entry can be sent again as it is. `value` is the key's `valueHash` at that moment.
   case wait(Bytes, value: Int64? = nil)
-  /// The last id of each request.
+  /// The last id of each request, or the id that replaces the wrong guess of an insert.
   case ids([Int], term: Int)
   /// Its ids may have been given to others.
   case staleIDs

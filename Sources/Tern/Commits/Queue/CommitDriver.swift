@@ -1,3 +1,4 @@
+internal import Synchronization
 internal import TernDrivers
 package import TernEngine
 package import TernNode
@@ -37,6 +38,7 @@ package final class CommitState: @unchecked Sendable {
   @exclusivity(unchecked) fileprivate var queue: CommitQueue
   let idHints: IDHints = IDHints()
   let openOutcomes: OpenOutcomes = OpenOutcomes()
+  let idGuesses: Mutex<IDGuesses> = Mutex(IDGuesses())
 
   /// - Parameter name: no other process may have it, now or later
   package init(name: String) { queue = CommitQueue(name: name) }

@@ -102,6 +102,11 @@ final class Referee {
     }
     for use in entry.ids {
       try checkRight(to: use.counter, commands)
+      // An insert's refused guess gets its id at once. A closure may need other ids in its next run.
+      if let guess: Int = use.guessed, entry.footprint.rehearsal == nil, try db.counter(use.counter).adding(1) != guess {
+        let id: Int = try sequences.grant(IDRequest(counter: use.counter, count: 1), reserves: core.offersQuorum, in: db)
+        return .ids([id], term: sequences.term)
+      }
       guard try sequences.accepts(use, in: db) else { return .staleIDs }
     }
     if let verdict: Verdict = obstacle(to: entry, as: name, in: db.reader) { return verdict }
