@@ -86,6 +86,13 @@ public struct Services: Sendable {
   ) async throws -> Command.Output {
     try await store.run(command, within: limit, durability: durability)
   }
+
+  /// Sends `second` along, if the store can. Without its output, the caller has to run it alone.
+  func run<First: CustomCommand, Second: CustomCommand>(_ first: First, then second: Second) async throws -> (First.Output, Second.Output?)
+  {
+    guard let leader = try store.keyspace as? any NodeLeading else { return (try await run(first), nil) }
+    return try await leader.run(first, then: second)
+  }
 }
 
 /// Random names that are unique in the cluster.

@@ -140,6 +140,7 @@ extension SimulatedLeader: NodeLeading {
     return SimulatedInstance(cluster: cluster, name: instance)
   }
   package var recordHost: any RecordHost { SimulatedRecordHost(cluster: cluster, name: instance) }
+  package func makeBatch(of requests: [KeyspaceRequest]) -> ForwardedBatch { ForwardedBatch(requests, cluster.commands) }
 
   package func readHere<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value? {
     guard let sender, durability == nil, !checksSlots else { return nil }

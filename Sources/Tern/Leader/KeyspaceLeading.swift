@@ -57,6 +57,9 @@ package protocol NodeLeading: KeyspaceLeading, CommitHost {
   /// Also asks for the leader's position. So it returns only when this instance shows the write, even if the leader keeps no receipts.
   func runWithPosition<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken)
 
+  /// Checks the commands against those that this instance knows.
+  func makeBatch(of requests: [KeyspaceRequest]) -> ForwardedBatch
+
   /// Runs commands between `MULTI` and `EXEC`.
   func replies(toTransaction requests: [KeyspaceRequest]) async throws -> [Result<Reply, TernError>]
 
@@ -67,4 +70,5 @@ package protocol NodeLeading: KeyspaceLeading, CommitHost {
 extension Leader: NodeLeading {
   package var store: any KeyspaceTransacting { node }
   package var recordHost: any RecordHost { NodeRecordHost(node: node) }
+  package func makeBatch(of requests: [KeyspaceRequest]) -> ForwardedBatch { ForwardedBatch(requests, node) }
 }

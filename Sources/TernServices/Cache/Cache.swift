@@ -10,12 +10,9 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
   let name: Bytes
   let lifetime: Duration
   let early: Duration
-  private let flights: CacheFlights<Value> = CacheFlights()
+  let flights: CacheFlights<Value> = CacheFlights()
   private let hits: Tally
   private let misses: Tally
-  private var keys: CacheKeys { CacheKeys(name) }
-  /// How long the computation of a process that died blocks the others.
-  private static var lease: Duration { .seconds(10) }
 
   init(_ services: Services, _ name: Bytes, lifetime: Duration, early: Duration) {
     self.services = services
@@ -65,39 +62,10 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
   ) async throws -> Outcome? {
     let read = ReadCache(cache: name, key: key, tags: tags.map { ModuleKeys.inner(Bytes($0)) })
     do {
-      return try await services.whileLocked(keys.lock(key), Self.lease, waits ? nil : .zero, reportsRemoval: false) { fence in
-        let beforeRead: Int = flights.lastTicket
-        let state: ReadCache.Answer = try await services.run(read)
-        if let entry = state.entry, state.now < entry.refresh,
-          let value = try? services.coder.value(Value.self, in: entry.value, at: key)
-        {
-          return Outcome(result: .success(value), lastTicket: beforeRead)
-        }
-        let beforeComputing: Int = flights.lastTicket
-        let result: Result<Value, any Error>
-        do { result = .success(try await compute()) } catch { result = .failure(error) }
-        let beforeStoring: Int = flights.lastTicket
-        let isCurrent: Bool = try await store(result, for: read, versions: state.versions, fence)
-        return Outcome(result: result, lastTicket: isCurrent ? beforeStoring : beforeComputing)
-      }
+      return try await CacheMiss(self, read).fill(waits: waits, compute)
     } catch let error as TernError where error.code == .locked || error.code == .lockLost {
       return nil
     }
-  }
-
-  /// Returns false if the value was invalidated or removed during its computation. An error is not stored, but can be outdated too.
-  private func store(_ result: Result<Value, any Error>, for read: ReadCache, versions: [Int], _ fence: Fence) async throws -> Bool {
-    guard case .success(let value) = result else {
-      guard (try? await services.run(read))?.versions.elementsEqual(versions, by: { max(0, $0) == max(0, $1) }) == true else {
-        return false
-      }
-      let lock: Bytes? = try? await services.store.withCurrent { try await $0.string(at: LockKeys.held(fence.lock)) }
-      return lock.flatMap { LockRecord($0) }?.token == fence.token
-    }
-    let command = FillCache(
-      cache: name, key: read.key, value: try services.coder.bytes(of: value), lifetime: Int(lifetime.wholeMilliseconds),
-      early: Int(early.wholeMilliseconds), tags: read.tags, versions: versions, fence: fence)
-    return try await services.run(command)
   }
 
   /// Removes the value at `key`, so that the next request computes it. One that is being computed is not kept.

@@ -24,14 +24,12 @@ extension Services {
     return try await BorrowedBody.lend(body, on: #isolation) { body in try await whileLocked(lock, lease, limit, body) }
   }
 
-  /// - Parameter reportsRemoval: also throws `lockLost` if the lock was deleted after its last renewal
   @concurrent
-  func whileLocked<Value: Sendable>(
-    _ lock: Bytes, _ lease: Duration, _ limit: Duration?, reportsRemoval: Bool = true,
-    _ body: @escaping @Sendable (Fence) async throws -> Value
+  private func whileLocked<Value: Sendable>(
+    _ lock: Bytes, _ lease: Duration, _ limit: Duration?, _ body: @escaping @Sendable (Fence) async throws -> Value
   ) async throws -> Value {
     let held: HeldLock = try await take(lock, lease.clampedAsLease, limit)
-    return try await held.run(body) { await release(lock, owner: held.owner, lease: held.lease) || !reportsRemoval }
+    return try await held.run(body) { await release(lock, owner: held.owner, lease: held.lease) }
   }
 
   /// Repeats a request that a broken connection or a mirror's return has cut off. Otherwise others would wait for the end of the lease.
@@ -76,19 +74,23 @@ extension Services {
     try await store.keyspace.get(LockKeys.held(lock), as: Bytes.self).flatMap { LockRecord($0) }
   }
 
+  /// Runs the request for a lock, for a caller that sends another command along.
+  typealias LockSender = @Sendable (TakeLock) async throws -> LockState
+
   enum LockAttempt: Sendable {
     case taken(HeldLock)
     case refused(LockState)
   }
 
   /// Runs on Tern's own threads, so that the renewals begin even if the pool has become busy meanwhile.
-  func attempt(_ request: TakeLock) async throws -> LockAttempt {
-    try await withTaskExecutorPreference(OwnThreads.shared) {
+  func attempt(_ request: TakeLock, by sender: LockSender? = nil) async throws -> LockAttempt {
+    let send: LockSender = sender ?? { try await self.run($0) }
+    return try await withTaskExecutorPreference(OwnThreads.shared) {
       var began: Duration = clock.uptime
-      var state: LockState = try await run(request)
+      var state: LockState = try await send(request)
       // A failover has used up much of the lease. Asking again renews it.
       let now: Duration = clock.uptime
-      if state.isYours, now - began > .milliseconds(request.lease / 2), let renewed: LockState = try? await run(request) {
+      if state.isYours, now - began > .milliseconds(request.lease / 2), let renewed: LockState = try? await send(request) {
         began = now
         state = renewed
       }
@@ -100,17 +102,17 @@ extension Services {
   }
 
   /// Only reads while another holds the lock, since even a refused command can leave a receipt in the log.
-  private func attemptUnlessHeld(_ request: TakeLock) async throws -> LockAttempt {
+  private func attemptUnlessHeld(_ request: TakeLock, by sender: LockSender?) async throws -> LockAttempt {
     guard request.abandoned == nil, try await store.hasLocally(LockKeys.held(request.lock)),
       let record: LockRecord = try await holder(of: request.lock), record.owner != request.owner
-    else { return try await attempt(request) }
+    else { return try await attempt(request, by: sender) }
     return .refused(LockState(isYours: false, mark: record.mark, lease: record.lease))
   }
 
   /// Waits in the program's pool, so that a task that cannot run does not ask for the lock.
   ///
   /// - Throws: `locked`.
-  private func take(_ lock: Bytes, _ lease: Duration, _ limit: Duration?) async throws -> HeldLock {
+  func take(_ lock: Bytes, _ lease: Duration, _ limit: Duration?, by sender: LockSender? = nil) async throws -> HeldLock {
     var request = TakeLock(lock: lock, owner: Names.unique(), lease: Int(lease.wholeMilliseconds))
     let end = limit.map { clock.uptime + $0 }
     var isUnknown = false
@@ -118,7 +120,7 @@ extension Services {
       while true {
         let state: LockState
         do {
-          switch try await attemptUnlessHeld(request) {
+          switch try await attemptUnlessHeld(request, by: sender) {
           case .taken(let held):
             if request.abandoned != nil { figures.locksAbandoned.add() }
             return held

@@ -35,6 +35,15 @@ import Testing
     #expect(try await cache.value(for: "k") { 2 } == 2)
   }
 
+  @Test func `a value that does not fit into memory leaves no lock behind`() async throws {
+    let node = try started(Node.Configuration(text: "maxmemory 1"))
+    defer { node.stop() }
+    let cache = Services(node).cache("c", of: String.self, lifetime: .seconds(60))
+    let error = await #expect(throws: TernError.self) { try await cache.value(for: "k") { String(repeating: "x", count: 10_000) } }
+    #expect(error?.serverCode == "OOM")
+    #expect(try node.read { !$0.exists(LockKeys.held(CacheKeys("c").lock("k"))) })
+  }
+
   @Test func `values go with their tags, and one at a time`() async throws {
     let node = try started()
     defer { node.stop() }
