@@ -32,6 +32,7 @@ private final class Registers: @unchecked Sendable {
   var violations: [String] = []
   var seen: [Set<Int>] = [[0], [0], [0]]
   var answeredWays: Set<Int> = []
+  var waysOnHolders: Set<Int> = []
   private var version = 0
   /// Each way has its turn before any has another.
   private var deck: [Int] = []
@@ -73,6 +74,17 @@ private final class Registers: @unchecked Sendable {
       if isAwaited { core.awaitDurability { [weak self] in if $0 == .durable { self?.seen[id].insert(version) } } }
       return version
     }
+  }
+
+  /// Returns when a synchronous write would (rule 20).
+  func writeUnawaited(_ id: Int) -> Int? {
+    guard let leader = cluster.leadingNode, let version = write(id, isAwaited: false) else { return nil }
+    var isWaiting = true
+    cluster.world.perform(in: leader) { core, _ in
+      if core.recallLeases() { core.awaitHolders { isWaiting = false } } else { isWaiting = false }
+    }
+    for _ in 0..<1000 where isWaiting { cluster.world.run(for: 1) }
+    return version
   }
 
   private static func version(_ id: Int, way: Int, in db: borrowing Reader) throws -> Int? {
@@ -117,18 +129,31 @@ private final class Registers: @unchecked Sendable {
   func read(_ id: Int, on instance: SimulatedInstance, atLeast written: Int? = nil) async {
     if deck.isEmpty { deck = (0..<Self.ways).shuffled(using: &random) }
     let (way, least) = (deck.removeLast(), written ?? seen[id].max() ?? 0)
+    let isHolder = instance.holdsReadLease
     let found: Int?
     do { found = try await version(id, way: way, on: instance) } catch let answer as Answer { found = answer.version } catch { return }
     answeredWays.insert(way)
+    if isHolder { waysOnHolders.insert(way) }
     seen[id].insert(found ?? -1)
     if found ?? -1 < least { violations.append("way \(way) on \(instance.name) has \(found ?? -1) after \(least)") }
+  }
+
+  /// Uses each way once, at any stage of a write.
+  func readOnHolders() async throws {
+    deck = []
+    for _ in 0..<Self.ways {
+      let (holder, id) = (try cluster.awaitReadLeases()[draw(2)], draw(3))
+      write(id, isAwaited: true)
+      cluster.world.run(for: Int64(draw(40)))
+      await read(id, on: holder)
+    }
   }
 
   /// These reads may show uncommitted writes, so they only have a lower bound.
   func readWeakly(_ id: Int, on instance: SimulatedInstance) async throws {
     let way = draw(Self.closureWays)
     for usesToken in [true, false] {
-      let written = write(id, isAwaited: false) ?? 0
+      let written = writeUnawaited(id) ?? 0
       let token = ConsistencyToken(try #require(cluster.leadingNode?.core).notePosition())
       let found = try await instance.read(usesToken ? .after(token) : .atMost(behind: .zero)) { try Self.version(id, way: way, in: $0) }
       if found ?? -1 < written { violations.append("a weak read on \(instance.name) has \(found ?? -1) after \(written)") }
@@ -165,10 +190,11 @@ private final class Registers: @unchecked Sendable {
 
   func run() async throws {
     for round in 0..<8 {
+      if round % 4 == 1 { try await readOnHolders() }
       for _ in 0..<12 {
         write(draw(3), isAwaited: true)
         let id = draw(3)
-        let unawaited = draw(2) == 0 ? write(id, isAwaited: false) : nil
+        let unawaited = draw(2) == 0 ? writeUnawaited(id) : nil
         await read(draw(3), on: cluster.instances[draw(3)])
         await read(id, on: cluster.instances[draw(3)], atLeast: unawaited)
       }
@@ -203,6 +229,7 @@ private final class Registers: @unchecked Sendable {
     let registers = try await Registers(seed: seed)
     try await registers.run()
     #expect(registers.violations == [] && registers.answeredWays.count == Registers.ways, "\(registers.violations)")
+    #expect(registers.waysOnHolders.count == Registers.ways)
   }
 
   @Test(.enabled(if: TransactionPlants.areCompiledIn), arguments: ReadPlants.Plant.allCases)

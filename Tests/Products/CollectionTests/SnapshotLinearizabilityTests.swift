@@ -18,7 +18,9 @@ private final class Journal {
   var violations: [String] = []
   /// The longest result so far.
   var known = ""
-  var counts = (writes: 0, onLeader: 0, onFollowers: 0, besideWrites: 0)
+  var counts = (writes: 0, onLeader: 0, onFollowers: 0, besideWrites: 0, onHolders: 0)
+  /// Otherwise unawaited writes are exempt from rule 20, as rate limits are.
+  var recallsLeases = false
 
   init(seed: UInt64, plant: SnapshotPublisher.Plant? = nil) throws {
     cluster = SimulatedCluster(seed: seed, instances: seed % 3 == 0 ? 5 : 3)
@@ -59,6 +61,7 @@ private final class Journal {
       return try db.get("journal", as: String.self) ?? ""
     }
     guard let written else { return }
+    if !isAwaited, recallsLeases { _ = core.recallLeases() }
     if isAwaited {
       core.awaitDurability { [weak self] in if $0 == .durable { self?.observe(written) } }
     } else if case .found(let basis) = core.program.snapshots.board.find(.linearizable, at: core.steadyTime),
@@ -74,7 +77,7 @@ private final class Journal {
     switch core.program.snapshots.board.find(.linearizable, at: core.steadyTime) {
     case .needsLock: break
     case .found(let basis):
-      counts.onLeader += 1
+      if core.isReplica { counts.onHolders += 1 } else { counts.onLeader += 1 }
       if basis.snapshot !== core.program.snapshots.board.newest { counts.besideWrites += 1 }
       observe(basis, core.program.snapshots.changes.log, atLeast: least)
     case .needsLeader:
@@ -111,6 +114,7 @@ private final class Journal {
 
   func run() throws {
     for fault in (0..<10).shuffled(using: &random) where violations.isEmpty {
+      recallsLeases = draw(3) == 0
       work(milliseconds: 700)
       let name = cluster.nodeNames[draw(cluster.nodeNames.count)]
       switch fault {
@@ -148,6 +152,7 @@ private final class Journal {
     try journal.run()
     #expect(journal.violations == [])
     #expect(journal.counts.onLeader > 100 && journal.counts.onFollowers > 100 && journal.counts.besideWrites > 20, "\(journal.counts)")
+    #expect(journal.counts.onHolders > 100, "\(journal.counts)")
   }
 
   @Test(arguments: [1, 3]) func `all members read while the leader's lock is held for longer than its lease`(seed: UInt64) throws {
@@ -156,7 +161,7 @@ private final class Journal {
     journal.cluster.world.run(for: 100)
     journal.occupyLeader(for: 3000)
     journal.work(milliseconds: 1000)
-    journal.counts = (journal.counts.writes, 0, 0, 0)
+    journal.counts = (journal.counts.writes, 0, 0, 0, 0)
     journal.work(milliseconds: 1500)
     #expect(journal.counts.onLeader > 100 && journal.counts.onFollowers > 100, "\(journal.counts)")
     journal.work(milliseconds: 1500)
