@@ -80,6 +80,7 @@ extension NodeCore {
       for action in actions { perform(action, coordination) }
       if actions.isEmpty { break }
     }
+    if !coordination.isDraining, engine.pause.isOn(.election) { reviewElectionPause() }
     coordination.nextStep = steadyTime + coordination.coordinator.pause
     coordination.isStepping = false
     reviewObstacles()
@@ -117,9 +118,8 @@ extension NodeCore {
     case .drain(let isOn):
       coordination.isDraining = isOn
       reviewHolders()
-      if isOn { engine.startPause(.election, until: .max, allCommands: false) } else { engine.endPause(.election) }
-      // The end of the pause executes the writes that waited.
-      holdNewOutput()
+      if isOn { engine.startPause(.election, until: .max, allCommands: false) }
+      reviewElectionPause()
     case .change(let change):
       if case .success(let new)? = quorum.machine?.membership(after: change, now: steadyTime) { append(new) { _ in } }
     case .recordMembers(let former): recordMembers(restoring: former)
@@ -131,6 +131,14 @@ extension NodeCore {
       coordination.handedOver?(failure.map { "ERR the handover has failed: \($0)" })
       coordination.handedOver = nil
     }
+  }
+
+  /// A stopping member can win its own handover when the others stop, too. It must not run writes that nobody is left to commit.
+  private func reviewElectionPause() {
+    let mayBeAlone: Bool = leads && shutdown.phase != .none && quorum?.committed == nil
+    if coordination?.isDraining == false, !mayBeAlone { engine.endPause(.election) }
+    // The end of the pause executes the writes that waited.
+    holdNewOutput()
   }
 
   /// Clients that use sentinels ask for the leader only when they connect.

@@ -29,6 +29,7 @@ extension NodeCore {
     if engine.deferring.writes { engine.settings.notLeaderText = Self.stoppingText }
     for (session, link) in forwardedWrites where session.deferral?.blocks == false { relay?.follower.lose(session.id, on: link) }
     // Writes that were paused while this member led now meet its gate.
+    engine.endPause(.election)
     engine.endPause(.shutdown)
     engine.startPause(.shutdown, until: .max, allCommands: false)
     afterEvent()
