@@ -5,7 +5,7 @@ import Testing
 @testable import TernNode
 @testable import TernSimulation
 
-/// Clients' reads of named keys wait only for writes of those keys.
+/// Clients' reads of named keys wait only for writes of those keys. These followers ask their leader; `ReadLeaseTests` has the others.
 @Suite struct PlainReadTests {
   private static let roundTrip: Int64 = 20
 
@@ -15,7 +15,7 @@ import Testing
   private var readers: [Terminal] { [cluster.direct, cluster.client] }
 
   init() throws {
-    cluster = try RelayCluster()
+    cluster = try RelayCluster(readLeases: false)
     writer = cluster.connect(to: cluster.leader)
     world.faults.latency = Self.roundTrip / 2...Self.roundTrip / 2
     world.faults.diskLatency = 150...150

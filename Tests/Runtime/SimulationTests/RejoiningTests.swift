@@ -257,7 +257,9 @@ import Testing
     world.run(for: 300)
     client.send(["INCR n"])
     #expect(client.replies(1, within: 1000) == [])
-    #expect(client.replies(1) == ["1"] && !core.persistence.writesRDB)
+    #expect(client.replies(1) == ["1"])
+    // The newcomer gives up its first links, which are silent for too long.
+    #expect(world.run(for: 30_000) { $0.nodes[3].core?.isConnectedToPrimary == true })
   }
 
   @Test func `a member without its data in memory still votes when its leader dies`() throws {

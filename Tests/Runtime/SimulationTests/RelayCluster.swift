@@ -6,14 +6,15 @@ import Testing
 
 /// Three members with `tern-forward`, a client of a follower, and one of the leader.
 struct RelayCluster {
-  let world: World = .discovering(3)
+  let world: World
   let leader: SimulatedNode
   let follower: SimulatedNode
   let other: SimulatedNode
   let client: Terminal
   let direct: Terminal
 
-  init() throws {
+  init(readLeases: Bool = true) throws {
+    world = .discovering(3) { $0.leaseless = readLeases ? [] : [0, 1, 2] }
     let settled: (leader: SimulatedNode, others: [SimulatedNode]) = try world.settle()
     (leader, follower, other) = (settled.leader, settled.others[0], settled.others[1])
     (client, direct) = (Terminal(world, to: follower), Terminal(world, to: leader))
