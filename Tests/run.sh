@@ -100,6 +100,9 @@ join
 beside "container image and Debian package" bash Tests/Scripts/install.sh "$products"
 beside "rolling restart of CounterService" env PROGRAM="$products/CounterService" bash Tests/Scripts/counter-service.sh
 beside "failover of Tickets" env PROGRAM="$products/Tickets" bash Samples/run-tickets.sh
+# These record issues on purpose, which the closing line would list as known ones.
+phase "planted violations" tests --filter '^InteropTests\.InvariantTests'
+skipped+=(--skip '^InteropTests\.InvariantTests')
 if is_at_least "$swift_version" 6.3; then
   phase "whole processes" tests --experimental-maximum-parallelization-width 7 --filter '^InteropTests\.'
 else
