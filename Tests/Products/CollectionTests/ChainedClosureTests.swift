@@ -62,6 +62,14 @@ extension Writer {
     #expect(try await race(on: cluster.instances) { db, _ in try db.tally() } == Array(1...40))
   }
 
+  @Test func `closures that always compete join their chain before they run`() async throws {
+    #expect(try await race { db, _ in try db.tally() } == Array(1...40))
+    #expect(try await race(runsMax: 1) { db, _ in try db.tally() } == Array(41...80))
+    // The same place in the program now has another hot key.
+    #expect(try await race { db, _ in try db.increment("other") } == Array(1...40))
+    #expect(try await race(runsMax: 1) { db, number in try db.increment("own:\(number)") }.allSatisfy { $0 == 1 })
+  }
+
   @Test func `closures and updates build on each other, and keep the lifetime`() async throws {
     let tallies = follower.collection(Tally.self)
     #expect(try await tallies.expire(1, in: .seconds(900)))

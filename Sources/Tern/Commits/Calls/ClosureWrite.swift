@@ -1,3 +1,4 @@
+internal import Synchronization
 internal import TernDrivers
 internal import TernEngine
 internal import TernIndex
@@ -17,6 +18,8 @@ final class ClosureWrite {
   private let host: any CommitHost
   private let site: CallSite
   private var mayChain: Bool
+  /// See `LineHints.note`.
+  private var hasCompeted: Bool = false
   /// That of the last run.
   private var failure: (any Error)?
   private var ids: RehearsedIDs?
@@ -37,6 +40,9 @@ final class ClosureWrite {
     case .verdict(.applied):
       if let ids, ids.hasLargeRequest { driver.state.idHints.shrink(to: ids.hints, at: site) }
       if let failure { throw failure }
+      if call.reads != nil {
+        driver.state.lineHints.withLock { $0.note(call, hasCompeted: hasCompeted, at: site, now: call.times.resumed) }
+      }
       return nil
     case .verdict(.conflict(_, let named)): time = named
     case .verdict(.ids(let last, let term)): ids?.take(last, term: term)
@@ -49,6 +55,10 @@ final class ClosureWrite {
         break
       }
       return request(needs)
+    }
+    if let key: Bytes = hintedLine(for: call, driver) {
+      call.reads = ClosureReads(KeyWatch(), Footprint())
+      return .line(key)
     }
     let (host, site): (any CommitHost, CallSite) = (host, site)
     let request: CommitRequest?
@@ -63,6 +73,11 @@ final class ClosureWrite {
     }
     if request == nil, let failure { throw failure }
     return request
+  }
+
+  private func hintedLine(for call: CommitCall, _ driver: any CommitDriver) -> Bytes? {
+    guard mayChain, !call.leader.isHere, call.leader.dialect == .batches, call.reads == nil, !call.options.runsOnce else { return nil }
+    return driver.state.lineHints.withLock { $0.line(at: site, now: call.times.resumed) }
   }
 
   private func request(_ needs: [IDRequest]) -> CommitRequest {
@@ -177,6 +192,7 @@ final class ClosureWrite {
     if failure == nil { entry.ids = usedIDs + (ids?.uses ?? []) }
     entry.isSingleCommit = dialect == .singleCommits
     entry.writes = writes
+    hasCompeted = call.line.map { writes?.values[$0] != nil && (call.reruns > 0 || pending?.values[$0] != nil) } ?? false
     if let pending, let watch, needsOwnSavepoint || !entry.footprint.rebase(onto: pending, watch, in: database) {
       mayChain = false
       call.counts.earlyRuns += 1

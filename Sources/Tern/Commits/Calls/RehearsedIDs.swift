@@ -72,7 +72,7 @@ final class RehearsedIDs {
 /// The ids that closures request before their first run, because an earlier one at the same place in the program had a stale guess. Unused
 /// ids are gaps, so a closure that meets no other writer keeps guessing.
 final class IDHints: Sendable {
-  private struct Place: Hashable {
+  struct Place: Hashable {
     let file: UInt
     let line: UInt
 

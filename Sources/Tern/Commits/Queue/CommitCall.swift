@@ -29,7 +29,7 @@ package struct CommitOptions: Sendable {
 /// What a call asks of its queue before it waits.
 package enum CommitRequest {
   case send(CommitEntry)
-  /// A place in the line of a key that it is going to update, or another place for a closure that has one.
+  /// A place in the line of a key that it is going to use, or another place for a closure that has one.
   case line(Bytes)
   /// Another thread has the node's lock.
   case lock
@@ -104,7 +104,7 @@ package final class CommitCall: @unchecked Sendable {
   @exclusivity(unchecked) var pendingValue: Bytes??
   /// Only for a closure: all that the entries before it change.
   @exclusivity(unchecked) var pendingWrites: PendingWrites?
-  /// Only for a closure that has been rehearsed.
+  /// Only for a closure that has been rehearsed, or has followed a hint to its line.
   @exclusivity(unchecked) var reads: ClosureReads?
   /// As of the start of the present attempt.
   @exclusivity(unchecked) var leader: LeaderView
@@ -129,7 +129,7 @@ package final class CommitCall: @unchecked Sendable {
   var reruns: Int { counts.conflicts + counts.earlyRuns }
   var claimName: Int { line?.stableHash ?? number }
 
-  /// The first attempt of a closure claims nothing, since it has not taken turns with this instance's other calls yet. The fourth run
+  /// A closure outside a line claims nothing, since it has not taken turns with this instance's other calls yet. The fourth run
   /// at the latest claims everything, so that the fifth commits.
   var claimLevel: Claim.Level { counts.conflicts >= 2 || reruns >= 3 ? .everything : line == nil ? .nothing : .keys }
 

@@ -39,6 +39,7 @@ package final class CommitState: @unchecked Sendable {
   let idHints: IDHints = IDHints()
   let openOutcomes: OpenOutcomes = OpenOutcomes()
   let idGuesses: Mutex<IDGuesses> = Mutex(IDGuesses())
+  let lineHints: Mutex<LineHints> = Mutex(LineHints())
 
   /// - Parameter name: no other process may have it, now or later
   package init(name: String) { queue = CommitQueue(name: name) }

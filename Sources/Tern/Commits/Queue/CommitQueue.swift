@@ -112,7 +112,8 @@ package struct CommitQueue {
       if !entry.asksForIDs { passLock() }
     case .line(let key):
       call.line = key
-      call.chains = call.reads == nil
+      // A closure that has run only asks for a place if it could not follow its predecessors.
+      call.chains = call.reads == nil || call.reruns == 0
       resume(call)
     case .lock:
       guard mayRetry(call, after: 0) else { return }
