@@ -88,6 +88,7 @@ package final class Ticker: @unchecked Sendable {
     let memoryLeft = isPeriodic && host.lock.withLock({ host.core.isReceivingSync }) ? Machine.memoryLeft() : nil
     let forwards = !host.effects.leaderLinks.isEmpty
     var hasIdlePages: Bool = false
+    var hasLogged: Bool = false
     let (next, isReplica, leader, watchdogPeriod) = host.withCore { core in
       if let usage {
         var cpu = usage.cpu
@@ -102,6 +103,7 @@ package final class Ticker: @unchecked Sendable {
       } else {
         core.meetDeadlines(now: now)
       }
+      hasLogged = core.hasAOFBytes
       return (core.nextDeadline, core.isReplica, forwards ? core.leaderPlace : nil, core.configuration.watchdogPeriod)
     }
     if isPeriodic {
@@ -113,7 +115,8 @@ package final class Ticker: @unchecked Sendable {
     tickedAt.store(host.clock.monotonicNanoseconds(), ordering: .relaxed)
     host.limits.isReplica = isReplica
     if let leader { host.effects.leaderLinks.follow(leader, host) }
-    host.persistence?.logAdvanced()
+    // The periodic wake-up lets the AOF thread notice new settings, and plan the sync of what other threads have written.
+    if hasLogged || isPeriodic { host.persistence?.logAdvanced() }
     // A deadline that was just handled but has not changed must not make the loop spin.
     schedule(atLatest: min(nextPeriodicTick, max(next ?? .max, now + 1)))
   }

@@ -196,14 +196,17 @@ final class NodeCommitDriver: CommitDriver {
     host.onMainLoop { [self] in
       isScheduled.store(false, ordering: .sequentiallyConsistent)
       // Finished calls do not wait for the sync of the next batch.
+      var hasLogged: Bool = false
       host.effects.postponed {
-        pump(isOnMainLoop: true, expectsMore: isGathering.load(ordering: .sequentiallyConsistent))
+        hasLogged = pump(isOnMainLoop: true, expectsMore: isGathering.load(ordering: .sequentiallyConsistent))
       }
-      host.logAdvanced()
+      if hasLogged { host.logAdvanced() }
     }
   }
 
-  private func pump(isOnMainLoop: Bool, expectsMore: Bool = false) {
+  /// Returns whether the append-only file lacks a part of the log.
+  @discardableResult
+  private func pump(isOnMainLoop: Bool, expectsMore: Bool = false) -> Bool {
     closureCount.store(0, ordering: .relaxed)
     let time: Int64 = host.clock.wallMilliseconds()
     let core: NodeCore = host.enterCore()
@@ -216,6 +219,7 @@ final class NodeCommitDriver: CommitDriver {
       ($0.awaitsLog, expectsMore ? nil : $0.ready.isEmpty ? $0.nextTime : $0.now)
     }
     if awaitsLog { watchLog(of: core) }
+    let hasLogged: Bool = core.hasAOFBytes
     host.exitCore()
     if isOnMainLoop || !host.owesLog(upTo: offset) {
       release(done, after: offset)
@@ -224,6 +228,7 @@ final class NodeCommitDriver: CommitDriver {
     }
     if !isOnMainLoop, done.isEmpty { host.logAdvanced() }
     if let next { wake(at: next) }
+    return hasLogged
   }
 
   private func release(_ calls: [CommitCall], after offset: Int64) {
