@@ -65,7 +65,9 @@ import Testing
   @Test func `only plain reads of other keys pass a write`() {
     #expect(waiting("MGET k a", "HGETALL h", "TTL k", "SUNION s t", beside: "INCR n") == 0)
     #expect(waiting("GET k", "GET n", beside: "INCR n") == 2)
-    #expect(waiting("MULTI", "GET k", "EXEC", beside: "INCR n") == 2)
+    #expect(waiting("MULTI", "GET k", "EXEC", beside: "INCR n") == 1)
+    #expect(waiting("MULTI", "GET k", "GET n", "EXEC", beside: "INCR n") == 2)
+    #expect(waiting("MULTI", "DBSIZE", "EXEC", beside: "INCR n") == 2)
     for read in ["MGET k n", "LCS k n", "DBSIZE", "KEYS k", "SCAN 0", "SORT_RO s BY *", "XREAD STREAMS s 0", "EVAL_RO return(1) 1 k"] {
       #expect(waiting(read, beside: "INCR n") == 2, "\(read)")
     }

@@ -34,6 +34,15 @@ import Testing
     #expect(questions == 0)
   }
 
+  @Test func `a transaction of reads needs the leader only if it watches or names no key`() {
+    for (commands, isLocal) in [
+      (["MULTI", "GET k", "TTL k"], true), (["MULTI", "DBSIZE"], false), (["WATCH k", "MULTI", "GET k"], false),
+    ] {
+      for command in commands { reader(command) }
+      #expect((cluster.duration(of: "EXEC", by: reader) == 2) == isLocal, "\(commands)")
+    }
+  }
+
   @Test func `a read that waits for a commit is answered after its lease has run out`() {
     world.faults.diskLatency = 400...400
     writer.send(["SET k new"])

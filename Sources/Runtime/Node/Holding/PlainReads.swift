@@ -15,18 +15,25 @@ final class PlainReads: NodePart {
   /// Leader: whether the input that has just run has shown only data that the log had up to `offset`.
   func isCommitted(_ input: Engine.Input, upTo offset: Int64, _ changes: RecentChanges) -> Bool {
     guard input.consumed > 0, input.session.gates.isSubset(of: Self.harmlessGates) else { return false }
-    return allKeys(in: UnsafeRawBufferPointer(start: input.bytes, count: input.consumed)) { changes.isCommitted($0, upTo: offset) }
+    return allKeys(in: UnsafeRawBufferPointer(start: input.bytes, count: input.consumed), withTransactions: false) {
+      changes.isCommitted($0, upTo: offset)
+    }
   }
 
-  /// Follower: whether the session's deferred commands are plain reads, and all their keys pass the test.
+  /// Follower: whether the session's deferred commands are plain reads, also between MULTI and EXEC, and all their keys pass the test.
   func allDeferredKeys(of session: Session, _ test: (ArgumentView) -> Bool) -> Bool {
     guard let deferral: Deferral = session.deferral, !session.isAsynchronous,
-      session.gates.subtracting(.blocked).isSubset(of: Self.harmlessGates)
+      session.gates.subtracting([.blocked, .inMulti]).isSubset(of: Self.harmlessGates)
     else { return false }
-    return deferral.run.withUnsafeBytes { allKeys(in: $0, test) } && deferral.later.withUnsafeBytes { allKeys(in: $0, test) }
+    var passes: Bool = true
+    engine.routing.forEachQueued(of: session) { call in passes = passes && allKeys(among: call.arguments, count: call.count, test) }
+    // An EXEC also depends on the watched keys.
+    let isUnwatched: Bool = session.transaction.watchCount == 0 && !deferral.ties.watchesKeys
+    return passes && deferral.run.withUnsafeBytes { allKeys(in: $0, withTransactions: isUnwatched, test) }
+      && deferral.later.withUnsafeBytes { allKeys(in: $0, withTransactions: isUnwatched, test) }
   }
 
-  private func allKeys(in requests: UnsafeRawBufferPointer, _ test: (ArgumentView) -> Bool) -> Bool {
+  private func allKeys(in requests: UnsafeRawBufferPointer, withTransactions: Bool, _ test: (ArgumentView) -> Bool) -> Bool {
     guard let base: UnsafeRawPointer = requests.baseAddress else { return true }
     let limits: RequestParser.Limits = .authenticated(bulkBytes: requests.count)
     var start: Int = 0
@@ -34,7 +41,9 @@ final class PlainReads: NodePart {
       if requests[start] == UInt8(ascii: "*") {
         let parsed: (next: Int, count: Int) = RequestParser.parse(
           base, start, requests.count, into: arguments, capacity: Self.argumentsMax, limits: limits)
-        guard parsed.next > 0, allKeys(amongArguments: parsed.count, test) else { return false }
+        guard parsed.next > 0 else { return false }
+        let isBracket: Bool = withTransactions && parsed.count == 1 && isMultiOrExec(arguments[0])
+        guard isBracket || allKeys(among: arguments, count: parsed.count, test) else { return false }
         start = parsed.next
       } else {
         guard let newline: Int = requests[start...].firstIndex(of: 10), allKeys(inLine: requests[start..<newline], test) else {
@@ -48,10 +57,14 @@ final class PlainReads: NodePart {
 
   private func allKeys(inLine line: Slice<UnsafeRawBufferPointer>, _ test: (ArgumentView) -> Bool) -> Bool {
     guard let words: [[UInt8]] = QuotedArguments.split(line.last == 13 ? line.dropLast() : line) else { return false }
-    return RESPCommand.encode(words).withUnsafeBytes { allKeys(in: $0, test) }
+    return RESPCommand.encode(words).withUnsafeBytes { allKeys(in: $0, withTransactions: false, test) }
   }
 
-  private func allKeys(amongArguments count: Int, _ test: (ArgumentView) -> Bool) -> Bool {
+  private func isMultiOrExec(_ name: ArgumentView) -> Bool {
+    ["multi", "exec"].contains(engine.table.find(name.bytes, name.count)?.pointee.fullName ?? "")
+  }
+
+  private func allKeys(among arguments: UnsafePointer<ArgumentView>, count: Int, _ test: (ArgumentView) -> Bool) -> Bool {
     guard count > 1, let command: UnsafeMutablePointer<CommandRecord> = engine.table.find(arguments[0].bytes, arguments[0].count),
       Self.isPlain(command), case .index(let first) = command.pointee.spec.keys[0].begin, first < count,
       case .range(let last, _, _) = command.pointee.spec.keys[0].find

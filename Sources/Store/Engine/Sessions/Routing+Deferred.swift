@@ -20,7 +20,7 @@ extension Routing {
     }
   }
 
-  func forEachQueued(of session: Session, _ body: (Call) -> Void) {
+  package func forEachQueued(of session: Session, _ body: (Call) -> Void) {
     for item in session.transaction.queued { item.withCall(of: engine, session, body) }
   }
 
