@@ -84,7 +84,7 @@ let sources: [Target] = [
   module("Store/Lua", "CTern", hot),
   module("Store/DataTypes", "CTern TernEngine", hot),
   module("Store/ServerCommands", "TernEngine"),
-  module("Store/Index", "CTern TernEngine", alwaysHot),
+  module("Store/Index", "CTern TernEngine", alwaysHot + plants),
 
   module("Search/Documents", "CTern TernEngine", hot),
   module("Search/Vectors", "CTernVectors TernEngine TernIndex", hot, exclude: ["Kernels"]),

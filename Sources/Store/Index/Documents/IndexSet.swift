@@ -18,6 +18,15 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   private var hasBeenReady: Bool = false
   private let batchBytes: Int
   private var buildLog: BuildLog
+  #if TERN_PLANTED_BUGS
+    /// A planted bug: readers do not hear of a document that leaves their range.
+    @exclusivity(unchecked) package var reportsOnlyNewEntries: Bool = false
+  #else
+    package var reportsOnlyNewEntries: Bool {
+      get { false }
+      set { _ = newValue }
+    }
+  #endif
 
   /// - Parameters:
   ///   - batchBytes: how much a step of the build sorts
@@ -89,7 +98,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     let isSame: Bool = old.bytes.compare(new.bytes) == 0
     if !isSame { replace(old, by: new, id: id, at: place) }
     guard let changes: ChangeRecorder = place.changes else { return }
-    changes.note(entries: old.bytes, of: ObjectIdentifier(self))
+    if isSame || !reportsOnlyNewEntries { changes.note(entries: old.bytes, of: ObjectIdentifier(self)) }
     if !isSame { changes.note(entries: new.bytes, of: ObjectIdentifier(self)) }
   }
 
