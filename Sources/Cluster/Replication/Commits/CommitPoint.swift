@@ -66,7 +66,9 @@ package struct CommitPoint: Equatable, Sendable {
   /// A full sync or a cut has replaced the log, which is not on disk yet.
   mutating func replaceLog(end: Int64) {
     reach(Transition.logReplaced)
-    (received, stored, term) = (end, 0, Term())
+    received = end
+    stored = 0
+    term = Term()
   }
 
   /// The data are others now, and their file names this offset.

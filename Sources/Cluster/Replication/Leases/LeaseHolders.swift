@@ -41,6 +41,11 @@ package struct LeaseHolders {
     var standing: LeaseStanding = .unasked
     var toldCommit: Int64 = -1
     var isNoticeDue: Bool = false
+
+    mutating func endLease() {
+      end = nil
+      isRecalled = false
+    }
   }
 
   private var holders: [Holder] = []
@@ -74,7 +79,9 @@ package struct LeaseHolders {
   mutating func ask(on link: Int, by name: MemberName, votes: Bool, isPrompt: Bool, at theirTime: Int64, now: Int64) {
     let place: Int = index(of: link) ?? holders.count
     if place == holders.count { holders.append(Holder(link: link, name: name, askedAt: now)) }
-    (holders[place].votes, holders[place].askedAt, holders[place].request) = (votes, now, theirTime)
+    holders[place].votes = votes
+    holders[place].askedAt = now
+    holders[place].request = theirTime
     holders[place].lateBeats = isPrompt ? 0 : holders[place].lateBeats + 1
   }
 
@@ -85,7 +92,8 @@ package struct LeaseHolders {
   mutating func takeBack(from link: Int) {
     guard let place: Int = index(of: link) else { return }
     guard holders[place].isRecalled else { return _ = holders.remove(at: place) }
-    (holders[place].end, holders[place].isRecalled, holders[place].request) = (nil, false, nil)
+    holders[place].endLease()
+    holders[place].request = nil
   }
 
   package mutating func noteUnawaitedWrite(now: Int64) { unawaitedUntil = now + Self.unawaitedMilliseconds }
@@ -95,7 +103,8 @@ package struct LeaseHolders {
     noteActivity(now: now)
     var hasExpired: Bool = false
     for place in holders.indices where now >= holders[place].end ?? .max {
-      (holders[place].end, holders[place].isRecalled, hasExpired) = (nil, false, true)
+      holders[place].endLease()
+      hasExpired = true
       guard let lag = holders[place].lag, now - lag.since > HolderRecord.toleratedDelay else { continue }
       reach(LeaseStanding.silent)
       records[holders[place].name, default: HolderRecord()].suspend(because: .silent, now: now)

@@ -35,6 +35,8 @@ package struct LeaseNotice: Equatable, Sendable {
   package let order: Order
 
   package init(committed: Int64, standing: LeaseStanding, order: Order) {
-    (self.committed, self.standing, self.order) = (committed, standing, order)
+    self.committed = committed
+    self.standing = standing
+    self.order = order
   }
 }

@@ -33,7 +33,15 @@ package struct ReadLease {
 
   package func isWanted(now: Int64) -> Bool { now < wantedUntil }
 
-  package mutating func ask(on stream: Int, received: Int64) { (link, reported, reportTime) = (stream, received, nil) }
+  package mutating func ask(on stream: Int, received: Int64) {
+    link = stream
+    noteReport(of: received)
+  }
+
+  private mutating func noteReport(of offset: Int64) {
+    reported = offset
+    reportTime = nil
+  }
 
   /// Call this when the log and the snapshots have all that preceded the notice. A recall needs `giveUp`.
   package mutating func take(_ notice: LeaseNotice, now: Int64, plants: QuorumPlants = []) {
@@ -45,19 +53,21 @@ package struct ReadLease {
   /// Returns the stream on which to tell the leader, after all readers know.
   package mutating func giveUp(now: Int64) -> Int? {
     if link != nil { reach(LeaseStanding.unasked) }
-    (end, returnedAt, reportTime) = (.min, now, nil)
+    end = .min
+    returnedAt = now
+    reportTime = nil
     return link.take()
   }
 
   /// Call this after each event. Returns whether to report the end of the log now.
   package mutating func takeReport(received: Int64, acknowledged: Int64, now: Int64) -> Bool {
-    if acknowledged > reported { (reported, reportTime) = (acknowledged, nil) }
+    if acknowledged > reported { noteReport(of: acknowledged) }
     guard received > reported else { return false }
     guard now >= reportTime ?? .max else {
       reportTime = reportTime ?? now + Self.reportDelay
       return false
     }
-    (reported, reportTime) = (received, nil)
+    noteReport(of: received)
     return true
   }
 }

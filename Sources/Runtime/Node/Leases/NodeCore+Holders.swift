@@ -73,7 +73,7 @@ extension NodeCore {
     quorum.holderWaits.add(offset ?? dataEnd, completion)
   }
 
-  /// The same for the session's unsent and later replies.
+  /// Holds the session's unsent and later replies until all holders have the present data.
   package func holdForHolders(_ session: Session) {
     guard let quorum, dataEnd > quorum.receivedByHolders else { return }
     let gap: HeldOutput.Part = holding.heldOutput(of: session).add(UnsafeRawBufferPointer(start: nil, count: 0), offset: .max, isPush: true)
