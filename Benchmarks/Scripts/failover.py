@@ -34,6 +34,9 @@ def settled(cluster: lab.Cluster) -> str:
         return all(replica["master-link-status"] == "ok" and replica["master-port"] == str(cluster.node(primary)[1]) for replica in replicas)
 
     wait_until(are_linked, 90, 0.1, SystemExit("the sentinels do not see the replicas follow"), OSError)
+    # Followers that read get leases, which a successor must respect.
+    for host in cluster.nodes:
+        wait_until(lambda host=host: cluster.ask(host, "EXISTS", "probe") in (0, 1), 10, 0.1, SystemExit("a node refuses reads"), OSError)
     return primary
 
 
