@@ -34,6 +34,16 @@ import Testing
     }
   }
 
+  @Test func `a cluster is down if its last follower answers but stores nothing`() throws {
+    let other = try world.settle().others[1]
+    world.crash(other.host)
+    world.fillDisk(of: follower, true)
+    Terminal(world, to: leader).send(["SET k " + String(repeating: "x", count: 100_000)])
+    expect("DOWN", "waits for a majority to store its writes")
+    world.fillDisk(of: follower, false)
+    expect("AT RISK")
+  }
+
   @Test(arguments: [
     ("CONFIG SET masterauth typo", "without any password", "CONFIG SET masteruser default"),
     ("CONFIG SET min-replicas-to-write 2", "has min-replicas-to-write 2", "CONFIG SET min-replicas-to-write 1"),

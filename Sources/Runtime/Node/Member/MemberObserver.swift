@@ -11,6 +11,8 @@ struct MemberObserver {
   private var seen: (movedAt: Int64?, progress: Int64, setupBytes: Int64) = (nil, 0, 0)
   /// The end of the log at some time, until the disk has it.
   private var diskTarget: (offset: Int64, at: Int64) = (0, 0)
+  /// The commit offset of a leader, and the last time when it moved or had nothing to wait for.
+  private var commit: (offset: Int64?, at: Int64) = (nil, 0)
   private var defect: (text: String, refusesWrites: Bool)?
 
   /// Looks for reasons why the node could not vote or take writes. Called at each tick.
@@ -21,6 +23,9 @@ struct MemberObserver {
     if !node.aof.isCurrent || stored >= min(diskTarget.offset, engine.log.endOffset) {
       diskTarget = (engine.log.endOffset, node.steadyTime)
     }
+    let committed: Int64? = node.quorum?.committed
+    if committed != commit.offset || committed ?? .max >= node.dataEnd { commit = (committed, node.steadyTime) }
+    let isStalled: Bool = node.steadyTime - commit.at > Self.diskMillisecondsMax && node.quorum?.isIsolated != true
     let budget: MemoryBudget = node.memoryBudget
     // Only a leader evicts, so a follower knows its fate only if it would not.
     let isFull: Bool =
@@ -41,7 +46,9 @@ struct MemberObserver {
       } else if node.quorum?.machine?.hasDiskFailed == true {
         ("cannot store its promises. Its log says why", false)
       } else if node.steadyTime - diskTarget.at > Self.diskMillisecondsMax {
-        ("has a disk that does not answer", budget.sample.areWritersWaiting)
+        ("has a disk that does not answer", isStalled || budget.sample.areWritersWaiting)
+      } else if isStalled {
+        ("waits for a majority to store its writes. Check the disks of the followers", true)
       } else if node.quorum?.alarm != nil {
         ("keeps data that its leader lacks. Ask its doctor", false)
       } else {
