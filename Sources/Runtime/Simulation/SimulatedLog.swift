@@ -292,7 +292,7 @@ final class SimulatedLog {
   }
 
   private func beginRewrite(_ core: NodeCore, _ now: Int64, mayGoOn: Bool) {
-    let (job, isFresh) = core.beginAOFRewrite(rest: &pending, now: now)
+    guard let (job, isFresh) = core.beginAOFRewrite(rest: &pending, now: now) else { return }
     logID = core.logID
     do throws(AOFError) {
       if isFresh, mayGoOn { throw AOFError(.misuse, file: "", "the data was replaced") }

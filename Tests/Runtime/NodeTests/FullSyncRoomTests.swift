@@ -86,6 +86,21 @@ struct FullSyncRoomTests {
     guard case .tooOld = host.core.readFeed(feed, limit: 99) else { throw CommandError("the feed has missed that all keys are gone") }
   }
 
+  @Test func `a rewrite that was ordered before the data were removed waits for the new ones`() throws {
+    let host = FailoverTests.Host()
+    let client = host.connect()
+    _ = host.send(client, "SET", "old", "1")
+    let (link, rest) = try Self.begin(host, client)
+    host.core.startAOFRewrite()
+    host.core.memoryLeft(0, of: Self.systemBytes, now: host.now)
+    var log: [UInt8] = []
+    let begun: (job: RDBJob, isFresh: Bool)? = host.core.beginAOFRewrite(rest: &log, now: host.now)
+    #expect(begun?.job == nil && host.core.beginDetachedAOFRewrite(now: host.now) == nil)
+    #expect(!host.core.aof.isRewriting && host.core.aof.rewriting.isScheduled)
+    Self.receive(host, link, rest)
+    host.core.engine.release(try #require(host.core.beginDetachedAOFRewrite(now: host.now)).snapshot)
+  }
+
   @Test func `a sync that does not fit without the old data either is given up before the process is ended for it`() throws {
     let host = FailoverTests.Host()
     let client = host.connect()

@@ -216,7 +216,10 @@ final class AOFRewriter {
       begun = $0.beginAOFRewrite(rest: &files.pending, now: core.now())
       files.readLogID($0)
     }
-    guard let (job, isFresh) = begun else { return }
+    guard let (job, isFresh) = begun else {
+      if !mayGoOn { files.restartLater() }
+      return
+    }
     appender.isCaughtUp = true
     do throws(AOFError) {
       if isFresh, mayGoOn {

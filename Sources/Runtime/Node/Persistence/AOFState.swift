@@ -176,6 +176,12 @@ package struct AOFState {
       startedAt = now
     }
 
+    /// It was ordered, but cannot take its snapshot yet.
+    mutating func postpone() {
+      isRunning = false
+      isScheduled = true
+    }
+
     mutating func end(now: Int64) {
       isRunning = false
       isAutomatic = false

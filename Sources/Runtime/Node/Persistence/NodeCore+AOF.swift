@@ -93,11 +93,15 @@ extension NodeCore {
   package func aofSyncDelayed() { aof.delayedSyncs += 1 }
 
   /// BGREWRITEAOF while the append-only file is off: returns a snapshot for files that will not be continued, or nil if the file was
-  /// switched on since.
+  /// switched on since, or the data were freed.
   package func beginDetachedAOFRewrite(now: Int64) -> RDBJob? {
     setTime(now)
     // Switching it on writes all data as well.
     guard aof.phase == .off else { return nil }
+    guard !data.lacksData else {
+      aof.rewriting.postpone()
+      return nil
+    }
     engine.effects.commit()
     aof.rewriting.startedAt = now
     return makeJob(isAOFBase: true)
@@ -105,8 +109,14 @@ extension NodeCore {
 
   /// Returns a snapshot for a rewrite, which the later log continues. If the present files can be continued, `rest` gets the log up to the
   /// snapshot. Otherwise `isFresh` is true, and the snapshot begins new files.
-  package func beginAOFRewrite(rest: inout [UInt8], now: Int64) -> (job: RDBJob, isFresh: Bool) {
+  ///
+  /// Returns nil if the data were freed after the rewrite was ordered, since an empty base would replace their only copy.
+  package func beginAOFRewrite(rest: inout [UInt8], now: Int64) -> (job: RDBJob, isFresh: Bool)? {
     setTime(now)
+    guard !data.lacksData else {
+      aof.rewriting.postpone()
+      return nil
+    }
     engine.effects.commit()
     let isFresh = aof.needsNewFiles
     if isFresh {
