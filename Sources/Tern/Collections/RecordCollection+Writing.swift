@@ -85,35 +85,6 @@ extension RecordCollection {
     try await withStore { try await $0.expire(id, in: lifetime) }
   }
 
-  /// Stores the records of older versions in the present form, and returns how many there were. Afterwards their migrations can be deleted,
-  /// unless an old instance still writes. It updates one record after the other, so it can run in a task beside the service, and again after
-  /// an error.
-  ///
-  /// - Throws: as ``RecordSelection/page(_:after:_:)`` and ``update(_:_:)``; `CancellationError`; ``TernError/Code/notFinal`` while
-  ///   a ``Reversible`` type is stored in an old form.
-  @discardableResult
-  public func rewriteOldRecords() async throws -> Int {
-    guard try await storedVersion() == schema.version else {
-      throw TernError(.notFinal, "'\(schema.layout.name)' is still stored in an old form: call finalizeVersion() first")
-    }
-    let everything: RecordSearch<Value> = try RecordSearch(Value.where(.all), schema)
-    var cursor: RecordCursor?
-    var count: Int = 0
-    repeat {
-      try Task.checkCancellation()
-      let found: FoundRows = try await withStore { try await $0.latestRows(of: everything, 200, after: cursor) }
-      let page: RecordPage<Value> = try everything.page(200, of: found)
-      for (record, row) in zip(page, found.rows) {
-        let stored: Bytes = Bytes(row.json)
-        try schema.versions.checkFieldsAreFinal(in: record)
-        guard try schema.encode(record, at: try schema.key(record.id), final: schema.version, replacing: stored) != stored else { continue }
-        if try await update(record.id, { _ in }) != nil { count += 1 }
-      }
-      cursor = page.next
-    } while cursor != nil
-    return count
-  }
-
   private nonisolated(nonsending) func transaction<Result>(at site: CallSite, _ body: (borrowing Writer) throws -> Result) async throws
     -> Result
   {

@@ -31,6 +31,10 @@ struct BatchRun {
   /// The value of the migration's key when this run last read or wrote it.
   private var stored: Bytes?
   private var pace: BatchPace = BatchPace()
+  /// The caller does the work in another way on a Redis Cluster, so it is no obstacle to a mirror's switch.
+  var hasClusterFallback: Bool = false
+
+  var completed: Int { mark.completed }
 
   init<Value>(_ verb: String, _ collection: RecordCollection<Value>, migration name: String?, at site: CallSite) throws {
     _ = try collection.hostIfAny
@@ -53,10 +57,10 @@ struct BatchRun {
         try Task.checkCancellation()
         let (items, areLast): (ArraySlice<BatchItem<Source.Element>>, Bool) = try await source.items(after: &mark)
         if items.isEmpty, !areLast {
-          try await backend.pause(for: pace.pause(after: .zero))
+          try await backend.pause(for: pace.pause(after: .zero, now: backend.uptime))
         } else if let work: Duration = try await commit(items, areLast: areLast, apply) {
           try await progress(mark.progress)
-          if !mark.isFinished { try await backend.pause(for: pace.pause(after: work)) }
+          if !mark.isFinished { try await backend.pause(for: pace.pause(after: work, now: backend.uptime)) }
         } else {
           try await standBy(progress)
         }
@@ -74,8 +78,12 @@ struct BatchRun {
     let submitted: Duration = backend.uptime
     var limit: Int = BatchPace.recordsMax
     var work: Duration = .zero
+    var changes: (before: Int64, after: Int64) = (0, 0)
     let result: (mark: BatchMark, stored: Bytes?)? = try await transaction { [self] db in
-      db.reader.direct.watch?.note(obstacle: TernError.noBatches.message)
+      let watch: KeyWatch? = db.reader.direct.watch
+      if hasClusterFallback { watch?.isExempt = true } else { watch?.note(obstacle: TernError.noBatches.message) }
+      changes.before = db.changeCount
+      defer { changes.after = db.changeCount + db.commitChangeCount }
       guard try migration?.read(in: db.reader) == stored else { return nil }
       let began: Duration = backend.uptime
       var next: BatchMark = mark
@@ -96,6 +104,7 @@ struct BatchRun {
     mark = result.mark
     stored = result.stored
     pace.note(commitWait: backend.uptime - submitted - work)
+    pace.note(changes: changes, now: backend.uptime)
     return work
   }
 

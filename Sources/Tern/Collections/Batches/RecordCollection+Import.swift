@@ -1,5 +1,5 @@
 extension RecordCollection {
-  /// Adds records in short transactions with pauses between them, so that other calls go on. It holds at most 256 of them at a time. See
+  /// Adds records in short transactions, so that other calls go on. It holds at most 256 of them at a time. See
   /// <doc:Transactions#Large-changes>.
   ///
   /// - Parameter migration: a name under which the progress is stored with each batch. A call with that name, on any instance, skips the

@@ -1,5 +1,5 @@
 extension RecordSelecting {
-  /// Changes the matching records in short transactions with pauses between them, so that other calls go on. See
+  /// Changes the matching records in short transactions, so that other calls go on. See
   /// <doc:Transactions#Large-changes>.
   ///
   /// It goes by id, whatever the query's order, and checks the condition again in each transaction. A record that matches from the start
