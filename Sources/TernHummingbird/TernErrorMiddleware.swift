@@ -4,8 +4,8 @@ internal import Tern
 internal import TernServices
 
 /// Turns a handler's `TernError` into a response that says whether the client may simply try again: 503 if the cause is temporary and
-/// nothing was written, 409 for a duplicate record or a broken reference, 400 for an invalid query or cursor, and 500 otherwise.
-/// The error's text goes to the request's logger, not to the client.
+/// nothing was written, 409 for a duplicate record or a broken reference, 400 for an invalid query or cursor, 413 for a value above a
+/// limit, and 500 otherwise. The error's text goes to the request's logger, not to the client.
 ///
 /// ```swift
 /// router.add(middleware: TernErrorMiddleware())
@@ -35,6 +35,10 @@ extension TernError {
     if code == .duplicate || code == .reference || code == .invalidQuery {
       context.logger.debug("\(message)")
       return HTTPError(code == .invalidQuery ? .badRequest : .conflict)
+    }
+    if isAboveLimit, !isOutcomeUnknown {
+      context.logger.notice("\(message)")
+      return HTTPError(.contentTooLarge)
     }
     let isTemporary: Bool = !isOutcomeUnknown && (Self.temporaryCodes.contains(code) || Self.temporaryRefusals.contains(serverCode))
     context.logger.log(level: isTemporary ? .notice : .error, "\(message)")

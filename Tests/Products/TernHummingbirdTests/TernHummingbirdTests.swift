@@ -11,6 +11,11 @@ private struct User: Codable, Equatable, Sendable {
   var name: String
 }
 
+private struct Post: Record {
+  var id: String = "a", text: String = "", tags: [String] = [], score: Double = 0
+  static let indexes = [index(\.tags)]
+}
+
 private struct ShopContext: SessionRequestContext {
   var coreContext: CoreRequestContextStorage
   let session = RequestSession<User>()
@@ -76,7 +81,7 @@ private func started() throws -> Node {
     #expect(uncounted.status == .ok && uncounted.headers[remaining] == nil)
   }
 
-  @Test func `with its cookie, a client sees its write on an instance that lags`() async throws {
+  @Test func `with its cookie or header, a client sees its write on an instance that lags`() async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     let followers = cluster.instances.filter { !$0.isLeader }
     try cluster.setLag(.milliseconds(200), of: followers[1].name)
@@ -96,6 +101,31 @@ private func started() throws -> Node {
     #expect(try await [seen("tern-token=nonsense"), seen(String(cookie))] == ["0", "1"])
     _ = try await clients[0].execute(uri: "/", method: .post)
     #expect(try await seen(cookie + "000") == "2")
+    let header = try #require(HTTPField.Name("Tern-Token"))
+    for (count, oldCookie) in [("3", "a=b"), ("4", String(cookie))] {
+      let token = try #require(try await clients[0].execute(uri: "/", method: .post).headers[header])
+      #expect(try await clients[1].execute(uri: "/", method: .get, headers: [header: token, .cookie: oldCookie]).text == count)
+    }
+  }
+
+  @Test func `a value above a limit gets 413, unlike other values that cannot be stored`() async throws {
+    let node = try started()
+    defer { node.stop() }
+    let posts = node.collection(Post.self)
+    let refused: [Post] = [
+      Post(text: String(repeating: "x", count: 1 << 20)), Post(id: String(repeating: "x", count: 300)),
+      Post(tags: (0..<40).map { String(repeating: "\($0).", count: 300) }), Post(score: .nan),
+    ]
+    let router = Router()
+    router.add(middleware: TernErrorMiddleware())
+    for (number, post) in refused.enumerated() {
+      router.post("/\(number)") { _, _ in "\(try await posts.insertIfAbsent(post))" }
+    }
+    router.post("/4") { _, _ in "\(try await node.transaction { try $0.command("SETRANGE", "k", 1 << 30, "x") })" }
+    let client = RouterClient(router)
+    for (number, status) in [413, 413, 413, 500, 413].enumerated() {
+      #expect(try await client.execute(uri: "/\(number)", method: .post).status.code == status, "\(number)")
+    }
   }
 
   @Test func `a session lasts from request to request, and takes over no id that it did not make`() async throws {
