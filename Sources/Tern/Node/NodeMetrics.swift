@@ -75,6 +75,7 @@ extension Node {
       metricsTask.withLock { task in
         task = Task { [host] in
           let dimensions = label.map { [("node", $0)] } ?? []
+          var gauges: [String: Gauge] = [:]
           while !Task.isCancelled {
             guard host.isServing else { return }
             guard host.reserveLock() else {
@@ -82,7 +83,16 @@ extension Node {
               continue
             }
             let figures = host.withCore { NodeMetrics.figures(of: $0) }
-            for (name, value) in figures { Gauge(label: name, dimensions: dimensions).record(value) }
+            for (name, gauge) in gauges where figures[name] == nil {
+              // Some backends keep reporting the last value of a destroyed gauge.
+              gauge.record(0)
+              gauge.destroy()
+              gauges[name] = nil
+            }
+            for (name, value) in figures {
+              gauges[name] = Gauge(label: name, dimensions: dimensions)
+              gauges[name]?.record(value)
+            }
             try? await Task.sleep(for: min(interval, .longest))
           }
         }

@@ -66,6 +66,23 @@ import Testing
       }
       #expect(try metrics.expectGauge("tern.memory.used.bytes", [("node", "observed")]).lastValue.map { $0 > 0 } == true)
     }
+
+    @Test func `a node that no longer writes the backup clears its gauges`() async throws {
+      let (metrics, folder) = (Self.metrics, try TemporaryDirectory())
+      var configuration = Node.Configuration(port: 0)
+      configuration.metricsInterval = .milliseconds(20)
+      configuration.metricsLabel = "deposed"
+      configuration.backup = .init(to: .folder(folder.path))
+      let (node, successor) = (try started(configuration), try started(.init(port: 0)))
+      defer { for node in [node, successor] { node.stop() } }
+      func bytes() -> TestRecorder? { try? metrics.expectGauge("tern.backup.bytes", [("node", "deposed")]) }
+      try await waitUntil("the backup's size") { bytes()?.lastValue ?? 0 > 0 }
+      let gauge = try #require(bytes())
+      let (port, next) = (try #require(node.port), try #require(successor.port))
+      _ = try TestClient(port: port).command("REPLICAOF", "127.0.0.1", "\(next)")
+      try await waitUntil("the end of the gauge") { bytes() == nil }
+      #expect(gauge.lastValue == 0)
+    }
   #endif
 
   #if Tracing
