@@ -13,7 +13,7 @@ cd "$tern_root"
 
 need_swift
 need_build_packages
-need_packages redis-server redis-sentinel redis-tools lua5.1 curl openssl libssl-dev libstemmer0d iproute2
+need_packages redis-server redis-sentinel redis-tools lua5.1 curl openssl libssl-dev libstemmer0d iproute2 rclone
 for program in redis-server redis-sentinel redis-cli; do
   command -v "$program" >/dev/null 2>&1 || fail "$program is missing; see https://redis.io/docs/latest/operate/oss_and_stack/install/"
 done

@@ -40,7 +40,7 @@ enum BackupChecks {
       try body()
       return 0
     } catch {
-      ProcessLog.write("\(error)\n", to: Descriptor.standardError)
+      ProcessLog.write(Credentials.hidden(in: error.description) + "\n", to: Descriptor.standardError)
       return 1
     }
   }

@@ -42,9 +42,6 @@ final class ServerRun: @unchecked Sendable {
     Allocator.keepFreedBuffers()
     let host = NodeHost(configuration: configuration, options: options)
     self.host = host
-    host.companions.findStore = { [directory = configuration.dataDirectory] in
-      RcloneStore($0, PosixFileSystem(), temporaryDirectory: directory)
-    }
     host.onMainLoop { CrashReport.watchThisThread() }
     loadUsers(host)
     listen { () throws(ListenError) in try host.start() }

@@ -49,10 +49,15 @@ package enum ChildProcess {
   ///
   /// - Parameter blocks: waits for the end
   package static func status(of process: Int32, blocks: Bool = false) -> Int32? {
+    do { return try knownStatus(of: process, blocks: blocks) } catch { return 0 }
+  }
+
+  /// Like `status`, but throws if other code of this process has taken the status, or has told the system to discard it.
+  package static func knownStatus(of process: Int32, blocks: Bool = false) throws(SystemError) -> Int32? {
     let status: Int32 = tern_child_status(process, blocks)
     guard status != -Errno.again else { return nil }
     own.withLock { _ = $0.remove(process) }
-    return max(0, status)
+    return try checked(status)
   }
 
   /// SIGKILL. Call this before `status` has reported the end.

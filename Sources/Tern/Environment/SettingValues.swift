@@ -1,4 +1,5 @@
 internal import TernDrivers
+internal import TernNode
 
 /// Parses the values of a source, and collects the slips among them.
 ///
@@ -57,7 +58,9 @@ struct SettingValues {
       warn(key, "is \(typed.debugDescription), which looks like a mistake. It is used as it is, because it exists")
       return typed
     }
-    if needsShell { throw error(key, "must be a plain path without variables, '~' or a comment, not \(path.debugDescription)") }
+    if needsShell {
+      throw error(key, "must be a plain path without variables, '~' or a comment, not \(Credentials.hidden(in: path).debugDescription)")
+    }
     return path
   }
 

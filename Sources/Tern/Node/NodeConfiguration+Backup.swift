@@ -9,7 +9,7 @@ internal import TernFormats
   public import Foundation
 #endif
 
-/// A place for backups other than a folder, such as a bucket of an object store. See <doc:Backups>.
+/// A place for backups that is neither a folder nor a remote of rclone. See <doc:Backups>.
 ///
 /// Objects have plain ASCII names without slashes, are a few megabytes large, and never change. Calls come from several tasks, and no client
 /// waits for them. After an error, or 30 seconds without an answer, the node raises an alarm and tries again. A call's task is cancelled
@@ -41,9 +41,19 @@ public struct BackupLocation: Sendable {
   /// A folder, best on another disk. For a restore it may also be an RDB file, or a copy of a node's directory.
   public static func folder(_ path: String) -> BackupLocation { BackupLocation(path: path, store: nil) }
 
+  /// A remote of rclone with a path, such as `s3:my-bucket/shop`. A `crypt` remote encrypts the backup. The node starts the program
+  /// `rclone`, which must be in the `PATH`. See <doc:Backups#Object-stores-and-encryption>.
+  public static func rclone(_ remote: String) -> BackupLocation { BackupLocation(path: "rclone:" + remote, store: nil) }
+
   /// A store that the program implements.
   public static func store(_ store: some BackupStore) -> BackupLocation {
     BackupLocation(path: "store:program", store: BlockingStore(store: store))
+  }
+
+  private var objectStore: any ObjectStore {
+    if let store { return store }
+    if let remote = RcloneStore(path, PosixFileSystem(), temporaryDirectory: RcloneStore.sharedTemporaryDirectory ?? ".") { return remote }
+    return FolderStore(PosixFileSystem(), path)
   }
 
   /// The periods that can be restored, oldest first.
@@ -53,7 +63,7 @@ public struct BackupLocation: Sendable {
     let catalog: BackupCatalog = try await withCheckedThrowingContinuation { continuation in
       let isRunning: Bool = BackgroundThread.run {
         do throws(BackupError) {
-          continuation.resume(returning: try BackupRunner(store ?? FolderStore(PosixFileSystem(), path)).surveyPeriods())
+          continuation.resume(returning: try BackupRunner(objectStore).surveyPeriods())
         } catch {
           continuation.resume(throwing: TernError(.storage, error.description))
         }

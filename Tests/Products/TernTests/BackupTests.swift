@@ -254,6 +254,16 @@ private final class MemoryStore: BackupStore {
     #expect(try restored("key", from: .store(store)) == "value")
   }
 
+  @Test func `a store that returns other bytes, as with a wrong key, is not taken for an empty one`() async throws {
+    let store: MemoryStore = MemoryStore()
+    let node: Node = try started { $0.backup = .init(to: .store(store)) }
+    try await awaitBackup(node)
+    try node.set("key", "value")
+    node.stop()
+    store.objects.withLock { $0 = $0.mapValues { $0.map { $0 ^ 0x55 } } }
+    #expect(throws: TernError.self) { try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: true) } }
+  }
+
   @Test func `a size limit gives up old moments, and keeps the latest`() async throws {
     let store: MemoryStore = MemoryStore()
     let node: Node = try started { $0.backup = .init(to: .store(store), keep: .seconds(4), byteLimit: 20_000) }

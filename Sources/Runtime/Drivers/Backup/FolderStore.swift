@@ -15,7 +15,7 @@ package struct FolderStore: ObjectStore {
   /// Refuses what was probably not meant as a path. A backup in such a folder would be lost with the machine.
   package init(_ fileSystem: any FileSystem, typed place: String, relativeTo directory: String) throws(BackupError) {
     guard !place.prefix(while: { $0 != "/" }).contains(":"), !place.hasPrefix("~") else {
-      let remote: String = "tern-server reaches an object store as rclone:REMOTE:PATH, and a Swift program through a BackupStore"
+      let remote: String = "Name an object store as rclone:REMOTE:PATH"
       throw BackupError(
         "'\(place)' does not look like a folder. \(place.hasPrefix("~") ? "Give its whole path" : remote). If it is one, write './\(place)'"
       )

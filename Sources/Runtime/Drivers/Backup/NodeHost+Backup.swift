@@ -4,26 +4,33 @@ internal import TernFormats
 internal import TernNode
 internal import TernQuorum
 
-/// Finds the store that a directive names. Returns nil for a folder.
+/// Finds the program's store that a directive names. Returns nil for any other place.
 package typealias StoreFinder = @Sendable (_ place: String) -> (any ObjectStore)?
 
 /// Starts the backup, and prepares a restore.
 extension NodeHost {
   /// Relative paths start where the process was started.
-  private func store(at place: String, for directive: String) throws(StartError) -> any ObjectStore {
+  private func store(at place: String, for directive: String, _ configuration: Configuration) throws(StartError) -> any ObjectStore {
     do throws(BackupError) {
-      if let store = companions.findStore(place) { return store }
+      if let store = companions.findStore(place) ?? rcloneStore(at: place, configuration) { return store }
       return try FolderStore(fileSystem, typed: place, relativeTo: options.environment.currentDirectory)
     } catch {
-      throw StartError("\(directive): \(error)")
+      throw StartError("\(directive): \(Credentials.hidden(in: error.description))")
     }
   }
 
+  private func rcloneStore(at place: String, _ configuration: Configuration) -> RcloneStore? {
+    let directory: String = configuration.dataDirectory
+    if configuration.keepsData { return RcloneStore(place, fileSystem, temporaryDirectory: directory, owner: configuration.dbfilename) }
+    return RcloneStore(place, fileSystem, temporaryDirectory: RcloneStore.sharedTemporaryDirectory ?? directory)
+  }
+
   func backupStore(_ configuration: Configuration) throws(StartError) -> (any ObjectStore)? {
-    configuration.backup.directory.isEmpty ? nil : try store(at: configuration.backup.directory, for: "tern-backup-dir")
+    configuration.backup.directory.isEmpty ? nil : try store(at: configuration.backup.directory, for: "tern-backup-dir", configuration)
   }
 
   func startBackup(to store: any ObjectStore, _ claims: BackupClaims, _ configuration: Configuration) throws(StartError) {
+    if configuration.keepsData { (store as? RcloneStore)?.removeLeftovers() }
     // Its threads may outlive the node's end if the store hangs, so they keep the host.
     let started: Backup = Backup(access, store)
     let file: BackupClaimsFile = BackupClaimsFile(fileSystem, configuration)
@@ -40,14 +47,15 @@ extension NodeHost {
       }
       return nil
     }
-    let source: any ObjectStore = try store(at: settings.restore, for: "tern-restore")
+    let source: any ObjectStore = try store(at: settings.restore, for: "tern-restore", configuration)
     let isOwnBackup: Bool = !settings.directory.isEmpty && canonical(settings.restore) == canonical(settings.directory)
-    return Restoration(place: settings.restore, store: source, isOwnBackup: isOwnBackup) { [self] in livingMember(configuration) }
+    let place: String = Credentials.hidden(in: settings.restore)
+    return Restoration(place: place, store: source, isOwnBackup: isOwnBackup) { [self] in livingMember(configuration) }
   }
 
   /// The same text for all spellings of a place, which need not exist yet.
   private func canonical(_ place: String) -> String {
-    guard companions.findStore(place) == nil else { return place.split(separator: "/").joined(separator: "/") }
+    guard companions.findStore(place) == nil, !place.hasPrefix("rclone:") else { return place.split(separator: "/").joined(separator: "/") }
     let names: [Substring] = FilePaths.join(options.environment.currentDirectory, place).split(separator: "/").filter { $0 != "." }
     return names.reduce("/") { parent, name in
       let path: String = FilePaths.join(parent, String(name))

@@ -5,7 +5,7 @@ package import TernNode
 
 /// `tern-restore`: what to restore if the node is empty.
 struct Restoration {
-  /// As it was given.
+  /// For messages.
   let place: String
   let store: any ObjectStore
   /// The node writes its backup to the same place, which is empty at the first start.
@@ -96,6 +96,10 @@ extension PersistenceDriver {
         if let path, try restoreFiles(at: path, configuration, isMomentWanted: target.moment != nil) {
           core.log(.notice, "Restored the data of \(path)")
           return BackupClaims()
+        }
+        // These only follow a complete snapshot, so this is not a first upload that was cut off.
+        if catalog?.damaged.contains(where: { $0.kind == .log || $0.kind == .heartbeat }) == true {
+          throw BackupError("there is a backup, but it cannot be read. It is damaged, or encrypted with another key")
         }
         guard target.moment != nil || !restoration.isOwnBackup else {
           core.log(.warning, "There is no backup in \(restoration.place) yet. The node starts empty.")

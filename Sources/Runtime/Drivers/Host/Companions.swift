@@ -5,7 +5,7 @@ package final class Companions: @unchecked Sendable {
   package let logFollower: LogFollower = LogFollower()
   /// nil if the log repeats its lines, as that of Redis does.
   let repeatedLines: RepeatedLines?
-  /// For backups that are not in a folder. Set it before `load`.
+  /// For backups in a store of the program. Set it before `load`.
   package var findStore: StoreFinder = { _ in nil }
 
   private let lock: HostLock = HostLock()

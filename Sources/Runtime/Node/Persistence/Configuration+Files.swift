@@ -21,6 +21,7 @@ extension Configuration {
 
   /// For a node that refuses damaged files.
   package var restoreAdvice: String {
-    "move the data files away and start with '--restore \(backup.directory.isEmpty ? "FOLDER' from a backup or a copy" : "\(backup.directory)'")"
+    let place: String = Credentials.hidden(in: backup.directory)
+    return "move the data files away and start with '--restore \(place.isEmpty ? "FOLDER' from a backup or a copy" : "\(place)'")"
   }
 }

@@ -1,0 +1,65 @@
+internal import TernBackup
+
+/// Tells an empty place from one that is encrypted with another key.
+///
+/// rclone's `crypt` skips the names that it cannot decrypt, and older versions only mention them in the verbose log. With a wrong key, the
+/// backup's folder also has another name, so the evidence may be at the root of the remote.
+struct CryptCheck {
+  let rclone: Rclone
+
+  private static let depthMax: Int = 4
+  private static let wrongKey: BackupError = BackupError(
+    "the remote has files that rclone cannot decrypt: check its password, password2 and other settings of crypt. "
+      + "A backup with a new key needs a crypt remote over an empty folder")
+
+  /// - Parameter names: the files in `place`, none of which belongs to a backup
+  func confirmEmpty(_ place: String, names: some Sequence<String>) throws(BackupError) {
+    // The encrypted name of an object is longer than any hash.
+    guard !names.contains(where: { $0.utf8.count > 128 && !$0.contains(".") }) else {
+      throw BackupError("the files there seem to be encrypted: name the crypt remote, and not the one below it")
+    }
+    let features: [Substring] = try rclone.run("backend", "features", place).lines
+    // The root of any other remote is not ours to list: that of S3 has all buckets.
+    guard features.contains(where: { $0.contains("\"UnWrap\": true") }) else { return }
+    let root: String = Self.root(of: place, features)
+    if root != place { try examine(place.hasSuffix(":") || place.hasSuffix("/") ? place : place + "/") }
+    try examine(root)
+  }
+
+  /// Checks a folder's names, and the contents of one file in or below it. Names alone prove nothing if they are only obfuscated.
+  private func examine(_ folder: String, depth: Int = 0) throws(BackupError) {
+    let listing: Rclone.Outcome = try rclone.attempt("lsf", [folder], isVerbose: true)
+    let names: [Substring] = listing.lines
+    // One wrong key in 256 decrypts a name without an error, to random bytes.
+    let hasNoise: Bool = names.contains { $0.unicodeScalars.contains("\u{FFFD}") }
+    guard !hasNoise, !listing.log.split(separator: "\n").contains(where: Self.reportsForeignName) else { throw Self.wrongKey }
+    guard listing.hasListed else { throw BackupError("rclone cannot list the remote to check its key: \(listing.ending)") }
+    if let file: Substring = names.first(where: { !$0.hasSuffix("/") }) {
+      do throws(BackupError) { try rclone.run("cat", folder + file, options: ["--head", "1"]) } catch {
+        // Another backup may have removed its file meanwhile.
+        if !error.description.contains("not found") { throw error }
+      }
+    } else if let inner: Substring = names.first, depth < Self.depthMax {
+      try examine(folder + inner, depth: depth + 1)
+    }
+  }
+
+  /// Ignores what is plainly not encrypted, such as `lost+found`, unless it is a part of a backup.
+  private static func reportsForeignName(_ line: Substring) -> Bool {
+    guard let end: String.Index = line.firstRange(of: ": Skipping undecryptable")?.lowerBound else { return false }
+    let name: Substring = line[..<end].split(separator: " ").last ?? ""
+    return name.hasPrefix("tern1-") || name.utf8.count >= 22 && !name.contains(".")
+  }
+
+  /// `vault:` for `vault:shop`, and for an alias of that.
+  private static func root(of place: String, _ features: [Substring]) -> String {
+    func value(_ key: String) -> Substring {
+      features.first { $0.contains("\"\(key)\": ") }?.split(separator: "\"", omittingEmptySubsequences: false).dropFirst(3).first ?? ""
+    }
+    let name: Substring = value("Name").prefix { $0 != "{" }
+    if !name.hasPrefix(":"), !place.hasPrefix(name + ",") { return name + ":" }
+    // A connection string, whose values may have colons, too.
+    let pathColons: Int = value("Root").count { $0 == ":" }
+    return place.split(separator: ":", omittingEmptySubsequences: false).dropLast(pathColons + 1).joined(separator: ":") + ":"
+  }
+}
