@@ -58,7 +58,7 @@ import Testing
     defer { node.stop() }
     let client = try TestClient(port: try #require(node.port))
     for name in ["tern-backup-dir", "tern-restore"] {
-      #expect("\(try client.command("CONFIG", "SET", name, "rclone:" + bucket.path))".contains("immutable"))
+      #expect(try client.command("CONFIG", "SET", name, "rclone:" + bucket.path).text?.contains("immutable") == true)
     }
   }
 

@@ -7,7 +7,6 @@ internal import TernBackup
 struct CryptCheck {
   let rclone: Rclone
 
-  private static let depthMax: Int = 4
   private static let wrongKey: BackupError = BackupError(
     "the remote has files that rclone cannot decrypt: check its password, password2 and other settings of crypt. "
       + "A backup with a new key needs a crypt remote over an empty folder")
@@ -22,26 +21,27 @@ struct CryptCheck {
     // The root of any other remote is not ours to list: that of S3 has all buckets.
     guard features.contains(where: { $0.contains("\"UnWrap\": true") }) else { return }
     let root: String = Self.root(of: place, features)
-    if root != place { try examine(place.hasSuffix(":") || place.hasSuffix("/") ? place : place + "/") }
+    if root != place { try examine(place) }
     try examine(root)
   }
 
-  /// Checks a folder's names, and the contents of one file in or below it. Names alone prove nothing if they are only obfuscated.
-  private func examine(_ folder: String, depth: Int = 0) throws(BackupError) {
-    let listing: Rclone.Outcome = try rclone.attempt("lsf", [folder], isVerbose: true)
-    let names: [Substring] = listing.lines
+  private func examine(_ folder: String) throws(BackupError) {
+    let listing: Rclone.Outcome = try rclone.attempt("lsf", [folder], options: ["--crypt-show-mapping"], isVerbose: true)
+    let log: [Substring] = listing.log.split(separator: "\n")
     // One wrong key in 256 decrypts a name without an error, to random bytes.
-    let hasNoise: Bool = names.contains { $0.unicodeScalars.contains("\u{FFFD}") }
-    guard !hasNoise, !listing.log.split(separator: "\n").contains(where: Self.reportsForeignName) else { throw Self.wrongKey }
+    let hasNoise: Bool = listing.lines.contains { $0.unicodeScalars.contains("\u{FFFD}") }
+    if hasNoise || log.contains(where: Self.reportsForeignName) || log.contains(where: Self.reportsWrongSum) { throw Self.wrongKey }
     guard listing.hasListed else { throw BackupError("rclone cannot list the remote to check its key: \(listing.ending)") }
-    if let file: Substring = names.first(where: { !$0.hasSuffix("/") }) {
-      do throws(BackupError) { try rclone.run("cat", folder + file, options: ["--head", "1"]) } catch {
-        // Another backup may have removed its file meanwhile.
-        if !error.description.contains("not found") { throw error }
-      }
-    } else if let inner: Substring = names.first, depth < Self.depthMax {
-      try examine(folder + inner, depth: depth + 1)
-    }
+  }
+
+  /// Any key decrypts a name that is only obfuscated. But its stored form begins with the sum of the true characters: `97.f` for `a`.
+  private static func reportsWrongSum(_ line: Substring) -> Bool {
+    guard let middle: Range<String.Index> = line.firstRange(of: ": Encrypts to \"") else { return false }
+    let name: Substring = line[..<middle.lowerBound].split(separator: " ").last ?? ""
+    let stored: [Substring] = line[middle.upperBound...].dropLast().split(separator: ".", maxSplits: 1)
+    guard stored.count == 2, stored[1].count == name.count, let sum = Int(stored[0]) else { return false }
+    let actual: Int = name.unicodeScalars.reduce(0) { $0 + Int($1.value) }
+    return actual % 256 != sum
   }
 
   /// Ignores what is plainly not encrypted, such as `lost+found`, unless it is a part of a backup.
