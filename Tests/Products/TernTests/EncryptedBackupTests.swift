@@ -1,5 +1,6 @@
 import Foundation
 import Tern
+import TernEngine
 import TestSupport
 import Testing
 
