@@ -28,21 +28,21 @@ package struct NearMiss: Error {
 
   /// Whether the type stores data under that name. Decoding ends before the first value.
   static func isField(_ name: String, of owner: any Decodable.Type) -> Bool {
-    do { _ = try owner.init(from: KeyProbe(name: name)) } catch { return (error as? KeyProbe.Answer)?.isKey ?? true }
+    do { _ = try owner.init(from: KeyProbe()) } catch {
+      return (error as? KeyProbe.Answer).map { $0.keys.init(stringValue: name) != nil } ?? true
+    }
     return false
   }
 }
 
-private struct KeyProbe: Decoder {
-  struct Answer: Error { let isKey: Bool }
+/// Finds the `CodingKeys` of a type, and throws them.
+struct KeyProbe: Decoder {
+  struct Answer: Error { let keys: any CodingKey.Type }
 
-  let name: String
   var codingPath: [any CodingKey] { [] }
   var userInfo: [CodingUserInfoKey: Any] { [:] }
 
-  func container<Name: CodingKey>(keyedBy type: Name.Type) throws -> KeyedDecodingContainer<Name> {
-    throw Answer(isKey: Name(stringValue: name) != nil)
-  }
+  func container<Name: CodingKey>(keyedBy type: Name.Type) throws -> KeyedDecodingContainer<Name> { throw Answer(keys: type) }
   func unkeyedContainer() throws -> any UnkeyedDecodingContainer { throw NearMiss() }
   func singleValueContainer() throws -> any SingleValueDecodingContainer { throw NearMiss() }
 }

@@ -2,18 +2,21 @@ internal import TernEngine
 internal import TernIndex
 
 /// The replies of RECORDS for a `RecordSchema` of any type. As in `RecordSearch`, a method returns nil if its budget is not enough.
-protocol InspectedSchema: DocumentSchema {
+protocol InspectedSchema: NamedSchema {
   var version: Int { get }
   var noIndexes: TernError { get }
   var lockedBudget: Int { get }
   var referredCollections: [String] { get }
   /// The id, and the indexed fields.
   var inspectedFields: [InspectedField] { get }
+  var columns: [RecordColumn] { get }
 
   func summary(budget: inout Int, in view: IndexView) throws -> RESPValue?
   func page(of query: WrittenQuery, budget: inout Int, in view: IndexView) throws -> RESPValue?
   func count(of query: WrittenQuery, budget: inout Int, in view: IndexView) throws -> RESPValue?
   func problems(in view: IndexView) throws(TernError) -> [RecordProblem]
+
+  func store(_ json: [UInt8], as mode: StoreMode, in db: borrowing Writer) throws -> Bytes?
 }
 
 extension RecordSchema: InspectedSchema {

@@ -107,7 +107,7 @@ enum RecordCommands {
   }
 
   /// Sorted by name. Of several types that share a name, the one with the highest version counts, and then the one that was declared last.
-  private static func readableSchemas(_ call: Call) throws(CommandError) -> [any InspectedSchema] {
+  static func readableSchemas(_ call: Call) throws(CommandError) -> [any InspectedSchema] {
     guard call.session.databaseIndex == 0 else { throw CommandError(thrownBy: TernError.collectionOutsideDatabase0) }
     try CommandError.converting { try call.engine.checkFirstSync() }
     let rights: KeyFilter? = call.readableKeys
@@ -119,7 +119,7 @@ enum RecordCommands {
     return byName.sorted { $0.key < $1.key }.map(\.value)
   }
 
-  private static func schema(_ call: Call) throws(CommandError) -> any InspectedSchema {
+  static func schema(_ call: Call) throws(CommandError) -> any InspectedSchema {
     let name: String = call.text(2)
     let known: [any InspectedSchema] = try readableSchemas(call)
     if let schema: any InspectedSchema = known.first(where: { $0.layout.name == name }) { return schema }
@@ -129,7 +129,7 @@ enum RecordCommands {
   }
 
   /// The right to some of the keys is not enough, since counts and cursors reveal the others.
-  private static func authorize(_ call: Call, for collection: String) throws(CommandError) {
+  static func authorize(_ call: Call, for collection: String) throws(CommandError) {
     guard call.readableKeys?.allowsKeys(beginningWith: Array("\(collection):".utf8)) == false else { return }
     throw CommandError("NOPERM this command needs the right to read all keys that match '\(printable(collection.utf8)):*'")
   }
