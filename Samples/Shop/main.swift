@@ -28,7 +28,8 @@ let store: any KeyspaceLeading
 if let servers = environment["SHOP_SERVERS"] {
   store = try await RedisClusterKeyspace([servers])
 } else {
-  let configuration = try Node.Configuration(environment: environment)
+  var configuration = try Node.Configuration(environment: environment)
+  configuration.text = "tern-record-rules yes\n" + configuration.text
   let node = try Node(configuration: configuration, logger: logger)
   node.register(Buy.self)
   background.append(node)

@@ -7,6 +7,7 @@ extension NodeCore {
   /// Copies every setting to the place that uses it. Called at the start and after CONFIG SET.
   func applySettings() {
     configuration.apply(to: engine, isReplica: isReplica, offersQuorum: quorum != nil)
+    engine.derived.checks.enforceRules(configuration.ternRecordRules, in: engine)
     (holding.limits, clientLimit.clientsMax) = (configuration.clientOutputBufferLimits, configuration.maxclients)
     persistence.stopsWritesOnError = configuration.stopWritesOnBgsaveError
     persistence.savePoints = configuration.savePoints

@@ -203,6 +203,7 @@ extension Directive {
     .bool("tern-aof-checksums", \.ternAofChecksums, .immutable),
     .integer("tern-aside-size", \.ternAsideSize, natural64, in: .memory),
     .integer("tern-check-interval", \.ternCheckInterval, natural32),
+    .bool("tern-record-rules", \.ternRecordRules),
     .integer("tern-check-rate", \.ternCheckRate, natural64, in: .memory),
     // A client must not choose where data go, or which program runs.
     .string("tern-backup-dir", \.backup.directory, .immutable),

@@ -69,6 +69,7 @@ enum DirectiveDocument {
     "tern-member": ("The `host:port` at which the other members reach this one", "Deploying"),
     "tern-members": ("A fixed list of all members, instead of `tern-join`", "Upgrading"),
     "tern-quorum-timeout": ("Milliseconds that a client waits for a quorum or a leader", "Durability"),
+    "tern-record-rules": ("Refuses clients' commands that would break a unique index or a reference", "Collections"),
     "tern-repl-backpressure": ("Bytes a replica may lag before writers wait; 0: they never wait", "Replication"),
     "tern-repl-backpressure-timeout": ("Milliseconds that a writer waits for a slow replica at most", "Replication"),
     "tern-repl-disk-backlog-size": ("Bytes of superseded log files kept so that replicas can resume", "Replication"),

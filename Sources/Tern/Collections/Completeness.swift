@@ -21,12 +21,16 @@ extension IndexView {
     let view: IndexView = try complete()
     try id.withUnsafeBytes { id in
       let fields: FieldValues = try json.withKeyspaceBytes { try set.schema.fields(of: $0, id: id) }
-      switch view.uniqueness(of: try Postings(fields, id: id, expiry: nil, set.layout), id: id) {
-      case .holds: return
-      case .clash(let text): throw TernError(line: "DUPLICATE " + text)
-      case .unknown(let missed):
-        throw TernError(missed.error.code, "the unique indexes of '\(set.layout.name)' lack '\(missed.key)', which \(missed.error.reason)")
-      }
+      try require(view.uniqueness(of: try Postings(fields, id: id, expiry: nil, set.layout), id: id))
+    }
+  }
+
+  func require(_ uniqueness: Uniqueness) throws {
+    switch uniqueness {
+    case .holds: return
+    case .clash(let text): throw TernError(line: "DUPLICATE " + text)
+    case .unknown(let missed):
+      throw TernError(missed.error.code, "the unique indexes of '\(set.layout.name)' lack '\(missed.key)', which \(missed.error.reason)")
     }
   }
 }

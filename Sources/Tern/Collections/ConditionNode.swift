@@ -51,7 +51,7 @@ enum ConditionNode: Sendable {
   /// `Value` must be the type of the `RecordCondition`, and its subqueries must be resolved.
   func holds<Value: Record>(for record: Value) -> Bool { withUnsafePointer(to: record) { holds(at: $0) } }
 
-  private func holds(at record: UnsafeRawPointer) -> Bool {
+  func holds(at record: UnsafeRawPointer) -> Bool {
     switch self {
     case .field(let field, let ranges):
       var encoder: IndexEncoder = IndexEncoder(values: FieldValues(capacity: 2))

@@ -47,6 +47,8 @@ public struct RecordCollection<Value: Record>: Sendable {
       IndexSet.declare(schema, in: engine)
       schema.search?.declare(in: engine)
       (engine.delegate as? NodeCore)?.program.describeCollections = CollectionStatus.all
+      engine.derived.checks.adopt(DeclaredRules(), in: engine)
+      if let core = engine.delegate as? NodeCore, core.program.auditor == nil { core.program.auditor = RecordAudit() }
       if schema.version > 1 {
         (engine.delegate as? NodeCore)?.program.versions.merge([schema.layout.name: schema.version], uniquingKeysWith: max)
       }

@@ -27,7 +27,7 @@ extension Record {
   /// An index on a field that holds the id of another record, which must exist: `reference(\.project, to: Project.self)`.
   ///
   /// The rule holds for writes from Swift, if the writing instance or the leader has declared this type's collection. It does not apply to
-  /// a record that expires, or that a Redis client changes.
+  /// a record that expires. A Redis client's `SET` and `DEL` obey it only with `tern-record-rules yes`.
   public static func reference<Target: Record>(
     _ field: KeyPath<Self, Target.ID>, to target: Target.Type, onDelete rule: RecordRemovalRule = .restrict
   ) -> RecordIndex<Self> {
@@ -88,7 +88,7 @@ struct Reference<Value: Record>: @unchecked Sendable {
   }
 
   /// The records whose field equals the id.
-  fileprivate func condition(for id: any RecordID) -> RecordCondition<Value> {
+  func condition(for id: any RecordID) -> RecordCondition<Value> {
     var encoder: IndexEncoder = IndexEncoder()
     if type(of: field.path).valueType is any ExpressibleByNilLiteral.Type { encoder.values.appendPresence() }
     id.encode(forIndex: &encoder)
@@ -196,48 +196,22 @@ extension RecordSchema {
 }
 
 extension Writer {
-  /// Removes records and applies the rules of all that refer to them, or does nothing.
+  /// Removes records and applies the rules of all that refer to them, or does nothing. Returns the number of removed records.
   ///
-  /// - Parameter checked: the prefixes of collections that another instance has searched, so that their unreadable records are no obstacle
-  borrowing func delete(withReferrers records: [RecordAddress], checked: [Bytes] = []) throws {
-    let coverage: CopyCoverage? = reader.direct.watch?.coverage
-    let schemas: [any NamedSchema] =
-      coverage?.referring ?? database.engine.derived.followers.compactMap { ($0 as? IndexSet)?.schema as? any NamedSchema }
-    var doomed: [RecordAddress] = records
-    var keys: Set<Bytes> = Set(records.map(\.key))
-    var obstacles: [(referrer: Bytes, target: Bytes)] = []
-    var cleared: [Referrer] = []
-    var next: Int = 0
-    var lack: (any Error)?
-    while next < doomed.count {
-      reader.note(record: doomed[next].key, doomed[next].schema)
-      for schema in schemas where schema.hasReferences {
-        let isChecked: Bool = checked.contains { $0.array == schema.layout.prefix }
-        var referrers: [Referrer] = []
-        do { referrers = try schema.referrers(to: doomed[next], skipsUnreadable: isChecked, in: reader) } catch {
-          // A Redis Cluster gets one request for the referrers of all records so far.
-          guard coverage?.isIncomplete == true else { throw error }
-          lack = error
-        }
-        for referrer in referrers {
-          switch referrer.rule.action {
-          case .restrict: obstacles.append((referrer.record.key, doomed[next].key))
-          case .cascade: if keys.insert(referrer.record.key).inserted { doomed.append(referrer.record) }
-          case .setNull: cleared.append(referrer)
-          }
-        }
-      }
-      next += 1
+  /// - Parameter checked: see `RecordRemoval`
+  @discardableResult
+  borrowing func delete(withReferrers records: [RecordAddress], checked: [Bytes] = []) throws -> Int {
+    let removal = try RecordRemoval(of: records, checked: checked, in: reader)
+    if let (referrer, target) = removal.obstacles.first {
+      throw TernError(line: "REFERENCE '\(target)' cannot be removed, because '\(referrer.key)' refers to it")
     }
-    if let lack { throw lack }
-    if let (referrer, target) = obstacles.first(where: { !keys.contains($0.referrer) }) {
-      throw TernError(line: "REFERENCE '\(target)' cannot be removed, because '\(referrer)' refers to it")
-    }
-    cleared.removeAll { keys.contains($0.record.key) }
-    if !cleared.isEmpty {
+    if !removal.cleared.isEmpty {
       // A type may refuse nil. The earlier updates must not stay then, even if the closure catches the error.
-      try database.engine.runCustom("the removal of a record", for: nil) { for referrer in cleared { try referrer.clear(keys, self) } }
+      try database.engine.runCustom("the removal of a record", for: nil) {
+        for referrer in removal.cleared { try referrer.clear(removal.keys, self) }
+      }
     }
-    for record in doomed { delete(record.key) }
+    for record in removal.doomed { delete(record.key) }
+    return removal.doomed.count
   }
 }

@@ -13,7 +13,7 @@ import Testing
   @Test func `the page is small, and all its files are in the program`() throws {
     let files = try files()
     let size = files.reduce(0) { $0 + $1.text.utf8.count }
-    #expect(size > 10_000 && size < 170_000)
+    #expect(size > 10_000 && size < 180_000)
     let list = try Repository.text("Sources/Runtime/Web/Page/Page.c")
     for file in files {
       let name = file.path.dropFirst(Self.folder.count + 1)

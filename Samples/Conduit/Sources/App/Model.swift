@@ -19,6 +19,7 @@ struct Login: Record {
 struct Article: Record {
   static let indexes = [
     unique(\.slug), index(\.created), index(\.author, \.created), index(\.tags, \.created), index(\.tags, \.author, \.created),
+    reference(\.author, to: User.self, onDelete: .cascade),
   ]
   var id: Int, slug: String, author: Int, title: String, description: String, body: String, tags: [String], created: Date, updated: Date
 
@@ -30,7 +31,7 @@ struct Article: Record {
 }
 
 struct Comment: Record {
-  static let indexes = [reference(\.article, to: Article.self, onDelete: .cascade)]
+  static let indexes = [reference(\.article, to: Article.self, onDelete: .cascade), reference(\.author, to: User.self, onDelete: .cascade)]
   var id: Int, article: Int, author: Int, body: String, created: Date
 }
 

@@ -24,7 +24,9 @@ struct Site {
 
   static func serve(environment: [String: String], hasher: any SecretHasher) async throws {
     let logger = Logger(label: "conduit")
-    let node = try Node(configuration: Node.Configuration(environment: environment), logger: logger)
+    var configuration = try Node.Configuration(environment: environment)
+    configuration.text = "tern-record-rules yes\n" + configuration.text
+    let node = try Node(configuration: configuration, logger: logger)
     let site = Site(node: node, hasher: hasher, logger: logger)
     let address: BindAddress = .hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: Int(environment["HTTP_PORT"] ?? "") ?? 8001)
     let app = Application(router: site.router(), configuration: .init(address: address), services: [node, site.mailer()], logger: logger)

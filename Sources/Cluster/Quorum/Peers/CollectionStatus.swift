@@ -16,6 +16,10 @@ package struct CollectionStatus: Hashable, Sendable {
   package var failsQueries: Bool = false
   /// Its records refer to others, so a leader needs the type to delete those. Earlier releases do not say.
   package var hasReferences: Bool = false
+  /// What the instance's audit of the records has found, as sentences. They are not sent, since each instance checks its own copy.
+  package var findings: [String] = []
+  /// One of the findings makes requests fail.
+  package var breaksRules: Bool = false
 
   package init(name: String, version: Int, storedVersion: Int, finalVersion: Int) {
     self.name = Self.shownName(name)

@@ -47,6 +47,7 @@ package struct RecordReport: Sendable {
       return readers(of: name).contains { $0.status.failsQueries || $0.status.version < needed }
     }
     return affected.map { "not every instance can read all records of '\($0)'" }
+      ?? readers.first(where: \.status.breaksRules).map { "the records of '\($0.status.name)' need a repair" }
   }
 
   /// The instances that cannot read all records.
@@ -54,7 +55,7 @@ package struct RecordReport: Sendable {
     Set(readers.filter { $0.status.failsQueries || $0.status.version < neededVersion(of: $0.status.name) }.map(\.instance))
   }
 
-  package var notes: [String] { names.flatMap { unreadableNotes(of: $0) + versionNotes(of: $0) } }
+  package var notes: [String] { names.flatMap { unreadableNotes(of: $0) + versionNotes(of: $0) } + readers.flatMap(\.status.findings) }
 
   private func unreadableNotes(of name: String) -> [String] {
     let failing: [Reader] = readers(of: name).filter(\.status.failsQueries)

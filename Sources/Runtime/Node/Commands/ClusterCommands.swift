@@ -48,7 +48,10 @@ enum ClusterCommands {
     try QuorumCommands.enqueue(call, .order(.handOver(to: call.count == 3 ? try QuorumCommands.memberText(call, 2) : nil)))
   }
 
-  private static func doctor(_ call: Call) throws(CommandError) { call.reply.lines(call.node.status.diagnosis) }
+  private static func doctor(_ call: Call) throws(CommandError) {
+    call.node.auditRecords()
+    call.reply.lines(call.node.status.diagnosis)
+  }
 
   private static func ready(_ call: Call) throws(CommandError) {
     guard call.count == 2 || call.count == 3 && call.is(2, "STRICT") else { throw .syntax }

@@ -14,6 +14,7 @@ package struct EmbeddingProgram {
   package var versions: [String: Int] = [:]
   /// Set by a program with collections.
   package var describeCollections: ((Engine) -> [CollectionStatus])?
+  package var auditor: (any RecordAuditor)?
   /// The `TypeRegistry` of the module Tern; nil in a server and in a simulation.
   package var types: AnyObject?
   /// The driver of its reads, in a simulation.

@@ -11,7 +11,11 @@ extension NodeCore {
     if let reason = checks.takeOutvoting() { stepQuorum { $0.leaveHistory(reason) } }
     concludeComparisonIfDue()
     if checks.isDue(every: configuration.ternCheckInterval) { beginCheck(bytesPerSecond: configuration.ternCheckRate) }
+    program.auditor?.advance(in: engine, now: steadyTime, isAsked: false)
   }
+
+  /// Precedes a diagnosis, so that it covers the present records unless there are many.
+  package func auditRecords() { if loading == nil { program.auditor?.advance(in: engine, now: steadyTime, isAsked: true) } }
 
   func beginCheck(bytesPerSecond: Int) {
     guard checks.begin(bytesPerSecond: bytesPerSecond), leads else { return }

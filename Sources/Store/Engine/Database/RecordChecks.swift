@@ -6,13 +6,13 @@ package protocol RecordGuard: KeyFollower {
   func objection(to entry: Entry) -> String?
 }
 
-/// Refuses the writes of Redis clients that would leave an unreadable record.
+/// Refuses the writes of Redis clients that would leave an unreadable record, or break one of the `RecordRules`.
 ///
 /// The check sees the stored result, so it does not need to know what a command does. A command that may store something at the key of a
 /// record runs in a transaction. The index decodes the new value as always, and calls `refuse` if it cannot. The command is then undone.
 /// There is only one savepoint, so a script is stopped and undone as a whole.
 ///
-/// The handlers are replaced when the first collection is declared. A node without records pays nothing.
+/// The handlers are replaced when the first collection is declared, and again when the rules are turned on. A node pays only for what it uses.
 package final class RecordChecks {
   /// The commands that can create a key without needing memory.
   private static let movingCommands: Set<String> = ["rename", "renamenx", "move", "smove"]
@@ -29,14 +29,44 @@ package final class RecordChecks {
   /// Why the running script must be stopped and undone.
   @exclusivity(unchecked) var scriptRefusal: CommandError?
 
+  private var rules: (any RecordRules)?
+  /// `tern-record-rules`
+  @exclusivity(unchecked) private var enforcesRules: Bool = false
+
+  private static func stores(_ record: UnsafeMutablePointer<CommandRecord>) -> Bool {
+    record.pointee.flags.contains([.write, .denyOOM]) || movingCommands.contains(record.pointee.fullName)
+  }
+
   package func install(in engine: Engine) {
     for id in 0..<engine.table.declaredCount {
       let record: UnsafeMutablePointer<CommandRecord> = engine.table.storage + id
-      let stores: Bool = record.pointee.flags.contains([.write, .denyOOM]) || Self.movingCommands.contains(record.pointee.fullName)
-      guard stores, record.pointee.touchesKeys, record.pointee.uncheckedHandler == nil else { continue }
+      guard Self.stores(record), record.pointee.touchesKeys, record.pointee.uncheckedHandler == nil else { continue }
       record.pointee.uncheckedHandler = record.pointee.handler
       record.pointee.handler = { call throws(CommandError) in
         if RecordChecks.mayNameRecord(call) { return try call.engine.derived.checks.run(call) }
+        try call.command.pointee.uncheckedHandler?(call)
+      }
+    }
+  }
+
+  package func adopt(_ rules: any RecordRules, in engine: Engine) {
+    self.rules = rules
+    enforceRules(enforcesRules, in: engine)
+  }
+
+  /// Rules also concern the commands that remove a string or give it a lifetime, and the counters of ids.
+  package func enforceRules(_ isOn: Bool, in engine: Engine) {
+    enforcesRules = isOn
+    guard isOn, rules != nil else { return }
+    for id in 0..<engine.table.declaredCount {
+      let record: UnsafeMutablePointer<CommandRecord> = engine.table.storage + id
+      let removes: Bool = record.pointee.flags.contains(.write) && [.generic, .string].contains(record.pointee.spec.group)
+      guard removes || Self.stores(record), record.pointee.touchesKeys else { continue }
+      record.pointee.uncheckedHandler = record.pointee.uncheckedHandler ?? record.pointee.handler
+      record.pointee.handler = { call throws(CommandError) in
+        if RecordChecks.mayNameRecord(call) || RecordChecks.mayNameCounter(call) {
+          return try call.engine.derived.checks.runWithRules(call)
+        }
         try call.command.pointee.uncheckedHandler?(call)
       }
     }
@@ -54,6 +84,16 @@ package final class RecordChecks {
     // The reason may quote the value, and a line break would end the reply.
     let line = String(decoding: reason.utf8.prefix(500).map { max($0, UInt8(ascii: " ")) }, as: UTF8.self)
     return CommandError("NOTCONVERTIBLE the write is refused, because after it the record '\(printable(key))' \(line). \(advice)")
+  }
+
+  /// A counter's key begins with `tern:ids:`, or with the hash tag of a partition.
+  @inline(__always)
+  private static func mayNameCounter(_ call: Call) -> Bool {
+    func fits(_ index: Int) -> Bool {
+      let key: UnsafeRawBufferPointer = call[index].buffer
+      return key.count > 9 && (key[0] == UInt8(ascii: "{") || key[0] == UInt8(ascii: "t") && key[8] == UInt8(ascii: ":"))
+    }
+    return call.command.pointee.changedKey?.index(call.count).map(fits) ?? (1..<call.count).contains(where: fits)
   }
 
   @inline(__always)
@@ -87,6 +127,32 @@ package final class RecordChecks {
       return try handler(call)
     }
     guard noteKeys(of: call) else { return try handler(call) }
+    try runUndoably(call, handler, checksValues: true, then: nil)
+  }
+
+  @inline(never)
+  private func runWithRules(_ call: Call) throws(CommandError) {
+    guard let handler: CommandSpec.Handler = call.command.pointee.uncheckedHandler else { return }
+    guard applies(to: call) else { return try handler(call) }
+    let stores: Bool = Self.stores(call.command)
+    if enforcesRules, let rules, !call.command.pointee.flags.contains(.blocking) {
+      let keys: [[UInt8]] = KeyReference.find(call.command.pointee.spec, call.arguments, call.count)
+        .filter { !$0.flags.contains(.readOnly) }.map { call.bytes($0.index) }
+      if call.command.pointee.fullName == "migrate" {
+        let copies: Bool = (6..<call.count).prefix { !call.is($0, "KEYS") }.contains { call.is($0, "COPY") }
+        if !copies, call.session.databaseIndex == 0 { try rules.checkRemoval(of: keys, for: call) }
+      } else if let check: RecordRules.Check = rules.prepareCheck(of: keys, for: call) {
+        defer { tolerantKeys = [] }
+        return try runUndoably(call, handler, checksValues: stores && noteKeys(of: call), then: check)
+      }
+    }
+    if stores { try run(call) } else { try handler(call) }
+  }
+
+  @inline(__always)
+  private func runUndoably(_ call: Call, _ handler: CommandSpec.Handler, checksValues: Bool, then check: RecordRules.Check?)
+    throws(CommandError)
+  {
     let engine: Engine = call.engine
     let replyBytes: Int = call.reply.count
     let ownsTransaction: Bool = engine.keepsHostChanges
@@ -94,10 +160,10 @@ package final class RecordChecks {
       engine.beginHostTransaction(isUndoable: true)
       engine.willChange(call)
     }
-    isChecking = true
+    isChecking = checksValues
     let outcome = Result { () throws(CommandError) in try handler(call) }
     isChecking = false
-    guard let refusal: CommandError = refusal.take() else {
+    guard let refusal: CommandError = refusal.take() ?? check?() else {
       if ownsTransaction { engine.commitHostTransaction() }
       return try outcome.get()
     }
@@ -139,6 +205,9 @@ package final class RecordChecks {
     if budget >= 0, database.count > 0 {
       database.table.tree.forEach { entry in
         derived.forEachGuard(of: entry.keyBytes) { follower, _ in
+          if enforcesRules, refusal == nil, rules?.constrains(entry.keyBytes, in: call.engine) == true {
+            refusal = CommandError("ERR SWAPDB cannot check the records of database \(database.index) against their rules. \(Self.advice)")
+          }
           if entry.type == .string { budget -= entry.stringCount >> 10 }
           guard budget >= 0, !database.isOver(entry), let reason: String = follower.objection(to: entry) else { return }
           refuse(entry.keyBytes, reason)

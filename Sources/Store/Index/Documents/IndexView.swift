@@ -140,6 +140,16 @@ package struct IndexView {
     }
   }
 
+  /// Empty if the document has expired.
+  package func livePostings(of id: RawBytes) -> Postings { entry(of: id) == nil ? Postings() : postings(of: id) }
+
+  /// Whether another document has one of this one's unique values.
+  package func hasDuplicate(_ id: RawBytes) -> Bool {
+    var isFound: Bool = false
+    postings(of: id).forEach { if !isFound, set.isUnique($0) { isFound = clash(of: $0, id: id) != nil } }
+    return isFound
+  }
+
   /// The first document with these values in an index.
   package func holder(of values: [UInt8], inIndex number: Int) -> Entry? {
     let index: Int = DocumentLayout.tree(ofIndex: number)
@@ -160,10 +170,12 @@ package struct IndexView {
   }
 
   /// Whether a document can get these entries. Values that it has already are no obstacle, even if others have them, too.
-  package func uniqueness(of new: Postings, id: RawBytes) -> Uniqueness {
+  ///
+  /// - Parameter old: its earlier entries, if the indexes have the new ones already
+  package func uniqueness(of new: Postings, id: RawBytes, replacing old: Postings? = nil) -> Uniqueness {
     var held: Set<[UInt8]> = []
     func name(_ posting: Postings.Posting) -> [UInt8] { [UInt8(truncatingIfNeeded: posting.tree)] + posting.values }
-    if entry(of: id) != nil { postings(of: id).forEach { if set.isUnique($0) { held.insert(name($0)) } } }
+    (old ?? livePostings(of: id)).forEach { if set.isUnique($0) { held.insert(name($0)) } }
     var found: String?
     var takesValue: Bool = false
     new.forEach { posting in

@@ -39,10 +39,11 @@ struct InspectedField {
   }
 
   func condition(_ comparison: Comparison, _ word: [UInt8]) throws(CommandError) -> ConditionNode {
+    guard comparison != .contains else { throw CommandError("ERR CONTAINS needs RECORDS SCAN, and a field that RECORDS COLUMNS lists") }
     let value: ByteRange = try comparison == .prefix ? range(beginningWith: word) : range(of: word, isBound: comparison.needsOrder)
     let range: ByteRange =
       switch comparison {
-      case .equal, .unequal, .prefix: value
+      case .equal, .unequal, .prefix, .contains: value
       case .less: ByteRange(lower: presence, upper: value.lower)
       case .atMost: ByteRange(lower: presence, upper: value.upper)
       case .greater: ByteRange(lower: value.upper, upper: ByteRange.all.upper)

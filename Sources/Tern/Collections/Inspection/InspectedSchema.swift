@@ -2,7 +2,7 @@ internal import TernEngine
 internal import TernIndex
 
 /// The replies of RECORDS for a `RecordSchema` of any type. As in `RecordSearch`, a method returns nil if its budget is not enough.
-protocol InspectedSchema: NamedSchema {
+protocol InspectedSchema: RuledSchema {
   var version: Int { get }
   var noIndexes: TernError { get }
   var lockedBudget: Int { get }
@@ -10,6 +10,7 @@ protocol InspectedSchema: NamedSchema {
   /// The id, and the indexed fields.
   var inspectedFields: [InspectedField] { get }
   var columns: [RecordColumn] { get }
+  var generatedColumn: String? { get }
 
   func summary(budget: inout Int, in view: IndexView) throws -> RESPValue?
   func page(of query: WrittenQuery, budget: inout Int, in view: IndexView) throws -> RESPValue?
@@ -17,11 +18,16 @@ protocol InspectedSchema: NamedSchema {
   func problems(in view: IndexView) throws(TernError) -> [RecordProblem]
 
   func store(_ json: [UInt8], as mode: StoreMode, in db: borrowing Writer) throws -> Bytes?
+  func checkTyped(_ json: [UInt8], replacing old: Bytes?) throws(TernError)
+  func address(written id: [UInt8], in db: borrowing Reader) throws -> RecordAddress
+  func replace(_ old: Bytes, at address: RecordAddress, by json: [UInt8], in db: borrowing Writer) throws
 }
 
 extension RecordSchema: InspectedSchema {
   /// A page ends with the record that reaches this size, so that the console can show any page in full.
   private static var pageBytesMax: Int { 1 << 20 }
+  /// The records that one RECORDS SCAN tests.
+  private static var scanStep: Int { 1000 }
 
   /// With room for the lookups that lead to so many records.
   var lockedBudget: Int { RecordSearch<Value>.lockedBudget * 8 / 5 }
@@ -74,17 +80,27 @@ extension RecordSchema: InspectedSchema {
 
   func page(of query: WrittenQuery, budget: inout Int, in view: IndexView) throws -> RESPValue? {
     let search: RecordSearch<Value> = try prepare(query, in: view)
-    guard let found: FoundRows = try search.find(query.limit, after: query.cursor, budget: &budget, in: view) else { return nil }
-    var bytes: Int = 0
-    let rows: ArraySlice<RecordRow> = found.rows.prefix(query.limit).prefix { row in
-      defer { bytes += row.json.count }
-      return bytes < Self.pageBytesMax
+    let size: Int = query.filters.isEmpty ? query.limit : min(Self.scanStep, budget / 4)
+    guard let found: FoundRows = try search.find(size, after: query.cursor, budget: &budget, in: view) else { return nil }
+    var rows: [RecordRow] = []
+    var matches: [Value] = []
+    var (bytes, examined): (Int, Int) = (0, 0)
+    for row in found.rows.prefix(size) where rows.count < query.limit && bytes < Self.pageBytesMax {
+      examined += 1
+      let record: Value = try search.record(in: row)
+      guard query.filters.allSatisfy({ $0.holds(for: record) }) else { continue }
+      rows.append(row)
+      matches.append(record)
+      bytes += row.json.count
     }
-    let page: RecordPage<Value> = try search.page(max(1, rows.count), of: found)
+    // The cursor follows the last examined record, whether or not that matches.
+    let end = FoundRows(rows: Array(found.rows.dropFirst(max(0, examined - 1)).prefix(2)), unreadableCount: found.unreadableCount)
+    let page: RecordPage<Value> = try search.page(1, of: end)
     let records: [RESPValue.KeyValue] = rows.map { .init(key: .bulkString($0.id.withUnsafeBytes(layout.key)), value: .bulkString($0.json)) }
     return .named([
-      "records": .map(records), "references": query.wantsReferences ? .array(referredKeys(of: page.records)) : nil,
+      "records": .map(records), "references": query.wantsReferences ? .array(referredKeys(of: matches)) : nil,
       "unreadable": query.skipsUnreadable ? .integer(Int64(page.unreadableCount)) : nil,
+      "examined": query.filters.isEmpty ? nil : .integer(Int64(examined)),
       "next": page.next.map { RESPValue.words($0.description) } ?? RESPValue.null,
     ])
   }

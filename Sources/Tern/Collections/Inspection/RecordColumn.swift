@@ -10,6 +10,8 @@ struct RecordColumn: Sendable {
   let type: Any.Type
   let isOptional: Bool
   let hasDefault: Bool
+  /// `type` with its `Optional`.
+  let propertyType: Any.Type
 
   private init(name: String, property: String, declared: Any.Type) {
     self.name = name
@@ -17,6 +19,7 @@ struct RecordColumn: Sendable {
     let defaulted: Any.Type? = (declared as? any DefaultedField.Type)?.valueType
     let wrapped: Any.Type? = ((defaulted ?? declared) as? any (FieldContainer & ExpressibleByNilLiteral).Type)?.containedType
     type = wrapped ?? defaulted ?? declared
+    propertyType = defaulted ?? declared
     isOptional = wrapped != nil
     hasDefault = defaulted != nil
   }
@@ -43,6 +46,12 @@ struct RecordColumn: Sendable {
 
   /// `Int`, `Date?`, `[String]`
   var typeName: String { ((type as? any FieldContainer.Type).map { "[\($0.containedType)]" } ?? "\(type)") + (isOptional ? "?" : "") }
+
+  /// Its entry in RECORDS COLUMNS.
+  func reply(isGenerated: Bool) -> RESPValue {
+    let absence: String = isGenerated ? "generated" : hasDefault ? "default" : isOptional ? "nil" : "refused"
+    return .named(["name": .words(name), "property": .words(property), "type": .words(typeName), "missing": .words(absence)])
+  }
 }
 
 extension RecordSchema {

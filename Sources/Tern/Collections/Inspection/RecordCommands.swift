@@ -1,7 +1,7 @@
 internal import TernEngine
 internal import TernIndex
 
-/// RECORDS, with which Redis clients and the console look at the collections. Each instance answers with its own types and indexes.
+/// RECORDS, with which Redis clients and the console read and edit the collections. Each instance reads with its own types and indexes.
 enum RecordCommands {
   static var all: [CommandSpec] {
     let name = CommandArgument("collection", .string)
@@ -15,7 +15,13 @@ enum RecordCommands {
       .init("count", .integer, token: "LIMIT", optional: true), .init("cursor", .string, token: "AFTER", optional: true),
       .init("withreferences", .pureToken, token: "WITHREFERENCES", optional: true),
     ]
-    let subcommands: [CommandSpec] = [
+    var subcommands: [CommandSpec] = [
+      CommandSpec(
+        "COLUMNS", arity: 3, flags: .readonly, group: .generic, since: "7.0.0", summary: "Lists all fields in their declared order.",
+        complexity: "O(1)", arguments: [name], handler: columns),
+      CommandSpec(
+        "SCAN", arity: -3, flags: .readonly, group: .generic, since: "7.0.0", summary: "Finds records by any field, in steps.",
+        complexity: "As RECORDS FIND for 1000 records", arguments: [name, conditions] + paging + [skip], handler: find),
       CommandSpec(
         "COUNT", arity: -3, flags: .readonly, group: .generic, since: "7.0.0", summary: "Counts the records that meet conditions.",
         complexity: "O(log N) if one index serves all conditions, otherwise O(N)", arguments: [name, conditions, skip], handler: count),
@@ -39,6 +45,7 @@ enum RecordCommands {
         summary: "Lists unreadable records, duplicates and dangling references.", complexity: "O(N log N)", arguments: [name],
         handler: problems),
     ]
+    subcommands += editing
     return [
       CommandSpec(
         "RECORDS", arity: -2, flags: [], group: .generic, since: "7.0.0", summary: "Inspects the program's collections of records.",
@@ -56,10 +63,19 @@ enum RecordCommands {
     try answer(call, about: [try schema(call)]) { schema, _, _ in .array(schema.inspectedFields.map(\.reply)) }
   }
 
+  private static func columns(_ call: Call) throws(CommandError) {
+    try answer(call, about: [try schema(call)]) { schema, _, _ in
+      let generated: String? = schema.generatedColumn
+      return .array(schema.columns.map { $0.reply(isGenerated: $0.name == generated) })
+    }
+  }
+
   private static func find(_ call: Call) throws(CommandError) {
+    let scans: Bool = call.is(1, "SCAN")
     let words: [[UInt8]] = try queryWords(call)
     try answer(call, about: [try schema(call)]) { schema, view, budget in
-      try schema.page(of: WrittenQuery(words, fields: schema.inspectedFields, hasPages: true), budget: &budget, in: view)
+      let query = try WrittenQuery(words, fields: schema.inspectedFields, columns: scans ? schema.columns : [], hasPages: true)
+      return try schema.page(of: query, budget: &budget, in: view)
     }
   }
 
@@ -94,6 +110,13 @@ enum RecordCommands {
             "The operators are \(Comparison.summary).",
           ]
         ),
+        ("SCAN <collection> ...", ["As FIND, for any field and also with CONTAINS. Continue until 'next' is nil: a page may be empty."]),
+        ("COLUMNS <collection>", ["Lists all fields of the JSON, in their declared order."]),
+        ("INSERT <collection> <json> [<json> ...]", ["Adds all records or none, and returns their keys. A missing id is generated."]),
+        ("UPSERT <collection> <json> [<json> ...]", ["As INSERT, but it replaces a record with the same id."]),
+        ("UPDATE <collection> <id> <json> [IFEQ <stored>]", ["Changes a record, and keeps its lifetime."]),
+        ("DELETE <collection> <id> [IFEQ <stored>]", ["Deletes a record, and applies the rules of those that refer to it."]),
+        ("PREVIEW <collection> <id>", ["Tells what DELETE would delete and change, or what prevents it."]),
         ("COUNT <collection> [<condition> ...] [SKIPUNREADABLE]", ["Counts the records that meet all conditions."]),
         ("PROBLEMS <collection>", ["Lists up to \(RecordProblem.countMax) unreadable records, duplicates and dangling references."]),
       ])
@@ -136,6 +159,10 @@ enum RecordCommands {
 
   // MARK: running
 
+  static var blocksTooLong: CommandError {
+    CommandError("ERR this command would block the node for too long: send it from a client, outside of MULTI and scripts")
+  }
+
   /// Returns nil if it would have to read more records than the budget.
   private typealias Work = @Sendable (any InspectedSchema, IndexView, _ budget: inout Int) throws -> RESPValue?
 
@@ -148,9 +175,7 @@ enum RecordCommands {
       let parts: [RESPValue] = try schemas.map { schema in
         guard let view: IndexView = indexes(schema) else { throw schema.noIndexes }
         var budget: Int = isLocked ? schema.lockedBudget : .max
-        guard let part: RESPValue = try DeepStack.run({ try work(schema, view, &budget) }) else {
-          throw CommandError("ERR this command would block the node for too long: send it from a client, outside of MULTI and scripts")
-        }
+        guard let part: RESPValue = try DeepStack.run({ try work(schema, view, &budget) }) else { throw blocksTooLong }
         return part
       }
       return shape(parts)

@@ -28,6 +28,55 @@ extension RecordSchema {
     return try locate(key(record.id), in: db.reader).name
   }
 
+  /// As ``Writer/update(_:)``, and it also repairs a value that cannot be read, unless that is of a newer version.
+  func replace(_ old: Bytes, at address: RecordAddress, by json: [UInt8], in db: borrowing Writer) throws {
+    let record: Value = try Self.record(in: json)
+    let key: Key = try db.reader.key(record.id, self)
+    guard key.name == address.key else { throw TernError(.notEncodable, "an update cannot change the id of '\(address.key)'") }
+    do throws(TernError) { _ = try decode(old.array, id: key.id) } catch {
+      guard error.code != .newerVersion else { throw error }
+      let repaired: Bytes = try encode(record, at: key, final: versions.final(for: db))
+      try db.check(record, repaired, at: key, old: nil, self)
+      if let use: IDUse = idUse(of: key) { db.raise(use.counter, to: use.last) }
+      return try db.replace(key.name, repaired)
+    }
+    try db.update(record)
+  }
+
+  func address(written word: [UInt8], in db: borrowing Reader) throws -> RecordAddress {
+    if let id = WrittenValue.parse(word, as: Value.ID.self) as? Value.ID {
+      return RecordAddress(schema: self, id: id, key: try locate(key(id), in: db).name)
+    }
+    // An unreadable key may have an id that the type rejects.
+    let name = Bytes(layout.prefix + word)
+    guard name.withKeyspaceBytes(layout.id) != nil, db.exists(name) else {
+      throw CommandError(
+        "ERR '\(printable(word))' is not an id of '\(layout.name)': expected \(WrittenValue.expectation(of: Value.ID.self))")
+    }
+    return RecordAddress(schema: self, id: String(decoding: word, as: UTF8.self), key: name)
+  }
+
+  /// Refuses the slips of a person that decoding would hide: a misspelled optional field, and a missing version, which would run a migration.
+  ///
+  /// - Parameter old: the stored value. The JSON may repeat its unknown fields, and lack a version if that does.
+  func checkTyped(_ json: [UInt8], replacing old: Bytes?) throws(TernError) {
+    let anyID: String = layout.ids == .uuid ? "\"00000000-0000-4000-8000-000000000000\"" : "1"
+    guard let new: JSONDocument = Self.examined(completion(of: json)?(anyID) ?? json) else { return }
+    let stored: JSONDocument? = old.flatMap { Self.examined($0.array) }
+    if version > 1, new.member(VersionField.key, of: 0) == nil, (try? stored?.version(at: 0)) != 1 {
+      throw TernError(.notConvertible, "\(Value.self) has versions: add \"\(VersionField.key)\":\(version) for the present form")
+    }
+    let kept = Set<[UInt8]>(stored?.unknownMembers(for: Value.self).map(\.text) ?? [])
+    guard let unknown = new.unknownMembers(for: Value.self).first(where: { !kept.contains($0.text) }) else { return }
+    throw TernError(.notConvertible, "\(Value.self) has no field '\(JSONKey.text(of: new.path(to: unknown.index)))'")
+  }
+
+  /// nil unless the JSON is an object.
+  private static func examined(_ json: [UInt8]) -> JSONDocument? {
+    guard json.count <= DocumentLayout.documentBytesMax else { return nil }
+    return json.withUnsafeBytes { try? JSONDocument($0, notesKnownFields: true) }.flatMap { $0.tokens[0].kind == .object ? $0 : nil }
+  }
+
   static func record(in json: [UInt8]) throws(TernError) -> Value {
     guard json.count <= DocumentLayout.documentBytesMax else {
       throw TernError(.notConvertible, "the record is longer than \(DocumentLayout.documentBytesMax) bytes")
@@ -41,17 +90,41 @@ extension RecordSchema {
   var generatedColumn: String? { self is any NumberedSchema || layout.ids == .uuid ? columns.first { $0.property == "id" }?.name : nil }
 
   private func insert(withoutID json: [UInt8], in db: borrowing Writer, otherwise failure: TernError) throws -> Value {
-    guard json.count <= DocumentLayout.documentBytesMax, let name: String = generatedColumn,
-      let document = json.withUnsafeBytes({ try? JSONDocument($0) }), document.tokens[0].kind == .object,
-      document.member(name, of: 0) == nil
-    else { throw failure }
-    let head: [UInt8] = try [UInt8(ascii: "{")] + RecordJSON.encode(name) + [UInt8(ascii: ":")]
-    let tail: [UInt8] = (document.absent > 1 ? [UInt8(ascii: ",")] : []) + json.drop { $0 != UInt8(ascii: "{") }.dropFirst()
-    func completed(id: String) -> [UInt8] { head + Array(id.utf8) + tail }
+    guard let completed: (String) -> [UInt8] = completion(of: json) else { throw failure }
     if let record = try (self as? any NumberedSchema)?.insertNumbered(completed, in: db) as? Value { return record }
-    let record: Value = try Self.record(in: completed(id: "\"\(UUID())\""))
+    let record: Value = try Self.record(in: completed("\"\(UUID())\""))
     try db.insert(record)
     return record
+  }
+
+  /// Adds an id to the JSON; nil if it has one, or if ids cannot be generated.
+  private func completion(of json: [UInt8]) -> ((_ id: String) -> [UInt8])? {
+    guard let document: JSONDocument = Self.examined(json), let name: String = generatedColumn, document.member(name, of: 0) == nil,
+      let quoted: [UInt8] = try? RecordJSON.encode(name)
+    else { return nil }
+    let head: [UInt8] = [UInt8(ascii: "{")] + quoted
+    let separator: String = document.absent > 1 ? "," : ""
+    let tail: ArraySlice<UInt8> = json.drop { $0 != UInt8(ascii: "{") }.dropFirst()
+    return { head + Array(":\($0)\(separator)".utf8) + tail }
+  }
+}
+
+extension JSONDocument {
+  /// The members that the type does not know, with their text without white space. Empty if the type cannot read the document.
+  fileprivate func unknownMembers(for type: (some Decodable).Type) -> [(index: Int, text: [UInt8])] {
+    guard (try? root(type)) != nil else { return [] }
+    var found: [(index: Int, text: [UInt8])] = []
+    var pending: [Int] = [0]
+    while let container: Int = pending.popLast() {
+      for child in children(of: container) {
+        if tokens[container].kind == .object, !tokens[child - 1].isKnown, name(of: child) != VersionField.key {
+          found.append((child, (Array(text(at: child - 1)) + text(at: child)).filter { $0 > UInt8(ascii: " ") }))
+        } else if tokens[child].kind == .object || tokens[child].kind == .array {
+          pending.append(child)
+        }
+      }
+    }
+    return found
   }
 }
 

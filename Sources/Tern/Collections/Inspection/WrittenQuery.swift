@@ -1,11 +1,13 @@
 internal import TernEngine
 
-/// The words of RECORDS FIND or COUNT after the collection's name: `owner = ada state!=closed SORTBY opened DESC LIMIT 5`.
+/// The words of RECORDS FIND, SCAN or COUNT after the collection's name: `owner = ada state!=closed SORTBY opened DESC LIMIT 5`.
 struct WrittenQuery {
   static let wordsMax: Int = 256
   private static let limitMax: Int = 1000
 
   private(set) var conditions: [ConditionNode] = []
+  /// The conditions of a scan that no index can check.
+  private(set) var filters: [ColumnFilter] = []
   /// `RecordCondition.compared`
   private(set) var compared: [AnyKeyPath] = []
   private(set) var order: [QueryShape.Step] = []
@@ -15,9 +17,12 @@ struct WrittenQuery {
   private(set) var wantsReferences: Bool = false
 
   private let fields: [InspectedField]
+  private let columns: [RecordColumn]
   private var rest: ArraySlice<[UInt8]>
 
-  init(_ words: [[UInt8]], fields: [InspectedField], hasPages: Bool) throws(CommandError) {
+  /// - Parameter columns: the further fields that conditions may name
+  init(_ words: [[UInt8]], fields: [InspectedField], columns: [RecordColumn] = [], hasPages: Bool) throws(CommandError) {
+    self.columns = columns
     self.fields = fields
     rest = words[...]
     while !rest.isEmpty {
@@ -46,8 +51,12 @@ struct WrittenQuery {
   /// The next word in upper case; nil if it begins a condition, since a field may be called `limit`.
   private var nextOption: String? {
     guard let word: [UInt8] = rest.first else { return nil }
-    let isField: Bool = rest.dropFirst().first.flatMap { Comparison(word: $0) } != nil && (try? field(word)) != nil
+    let isField: Bool = rest.dropFirst().first.flatMap { Comparison(word: $0) } != nil && (column(word) != nil || (try? field(word)) != nil)
     return isField ? nil : printable(word).uppercased()
+  }
+
+  private func column(_ name: [UInt8]) -> RecordColumn? {
+    columns.first { $0.type != Any.self && ($0.property.utf8.elementsEqual(name) || $0.name.utf8.elementsEqual(name)) }
   }
 
   private func field(_ name: [UInt8]) throws(CommandError) -> InspectedField {
@@ -55,7 +64,8 @@ struct WrittenQuery {
       if let field: InspectedField = fields.first(where: { $0.name.utf8.elementsEqual(name + suffix.utf8) }) { return field }
     }
     let names: String = fields.map(\.name).joined(separator: ", ")
-    throw CommandError("ERR '\(printable(name))' is neither an indexed field (\(names)) nor an option (see RECORDS HELP)")
+    let hint: String = columns.isEmpty ? "RECORDS SCAN can filter by other fields" : "Conditions can also name those of RECORDS COLUMNS"
+    throw CommandError("ERR '\(printable(name))' is neither an indexed field (\(names)) nor an option (see RECORDS HELP). \(hint)")
   }
 
   private mutating func readOrder() throws(CommandError) {
@@ -70,7 +80,9 @@ struct WrittenQuery {
   /// Three words, or one such as `owner=ada`.
   private mutating func readCondition(_ word: [UInt8]) throws(CommandError) {
     let end: Int = word.firstIndex(where: "=!<>".utf8.contains) ?? word.count
-    let subject: InspectedField = try field(end == 0 ? word : Array(word[..<end]))
+    let name: [UInt8] = end == 0 ? word : Array(word[..<end])
+    let column: RecordColumn? = column(name)
+    let subject: InspectedField? = if column == nil { try field(name) } else { try? field(name) }
     var (sign, value): ([UInt8]?, [UInt8]?) = (nil, nil)
     if end == word.count {
       sign = rest.popFirst()
@@ -80,16 +92,20 @@ struct WrittenQuery {
       value = Array(word[end...].drop(while: "=!<>".utf8.contains))
     }
     guard let comparison: Comparison = sign.flatMap({ Comparison(word: $0) }), let value else {
-      throw CommandError("ERR '\(subject.name)' must be followed by an operator and a value. The operators are \(Comparison.summary)")
+      throw CommandError("ERR '\(printable(name))' must be followed by an operator and a value. The operators are \(Comparison.summary)")
     }
-    conditions.append(try subject.condition(comparison, value))
-    if comparison.needsOrder { compared.append(subject.field.path) }
+    if let column, subject == nil || comparison == .contains {
+      filters.append(try ColumnFilter(column, comparison, value))
+    } else if let subject {
+      conditions.append(try subject.condition(comparison, value))
+      if comparison.needsOrder { compared.append(subject.field.path) }
+    }
   }
 }
 
 /// The operator of a condition. Each also has a name, which needs no quotes in a shell.
 enum Comparison {
-  case equal, unequal, less, atMost, greater, atLeast, prefix
+  case equal, unequal, less, atMost, greater, atLeast, prefix, contains
 
   static let summary: String = "= != < <= > >= (or EQ NE LT LE GT GE) and PREFIX"
 
@@ -102,9 +118,10 @@ enum Comparison {
     case ">", "GT": self = .greater
     case ">=", "GE": self = .atLeast
     case "PREFIX": self = .prefix
+    case "CONTAINS": self = .contains
     default: return nil
     }
   }
 
-  var needsOrder: Bool { self != .equal && self != .unequal && self != .prefix }
+  var needsOrder: Bool { self != .equal && self != .unequal && self != .prefix && self != .contains }
 }

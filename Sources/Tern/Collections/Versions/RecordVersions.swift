@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernIndex
+internal import TernNode
 internal import TernQuorum
 
 /// The versions in which a record type can be stored.
@@ -86,6 +87,7 @@ extension CollectionStatus {
       guard view.progress == nil else { return status }
       status.unreadableCount = view.unreadableCount
       status.failsQueries = view.missed() != nil
+      ((engine.delegate as? NodeCore)?.program.auditor as? RecordAudit)?.describe(view.set.schema, in: &status)
       return status
     }
   }

@@ -10,6 +10,11 @@ private struct Team: Record {
   var id: Int, name: String
 }
 
+private struct Memo: Record {
+  var id: Int, title: String, body: String, written: Date, team: Int
+  static let indexes: [RecordIndex<Self>] = [unique(\.title), reference(\.team, to: Team.self, onDelete: .cascade)]
+}
+
 private struct Chore: Record {
   var id: Int, owner: String, title: String, team: Int
   static let indexes: [RecordIndex<Self>] = [index(\.owner), reference(\.team, to: Team.self)]
@@ -24,6 +29,7 @@ extension PageTests {
     try node.set("chore:99", #"{"id":99}"#)
     let (chores, teams) = (node.collection(Chore.self), node.collection(Team.self))
     _ = try await (chores.skippingUnreadable().count(.local), teams.count(.local))
+    let memos = node.collection(Memo.self)
     // JavaScript's numbers cannot hold it.
     let large: Int = 9_007_199_254_740_993
     try await teams.insert(Team(id: large, name: "Printers"))
@@ -43,7 +49,7 @@ extension PageTests {
 
     try await browser.open("http://127.0.0.1:\(try #require(server.port))/#/records")
     try await browser.shows("1 to 25 of 30", in: ".pager span")
-    #expect(try await browser.run("[...document.querySelectorAll('thead th')].map((th) => th.textContent)") == "Key,id,owner,team,title")
+    #expect(try await browser.run("[...document.querySelectorAll('thead th')].map((th) => th.textContent)") == "Key,id,owner,title,team")
     try await browser.shows("<b>x</b>", in: ".records td")
     #expect(try await browser.run("document.querySelectorAll('main b').length") == "0")
     try await browser.click(".pager .next")
@@ -71,7 +77,7 @@ extension PageTests {
     // The node's refusal appears in the editor.
     try await enter(Browser.quote(#"{"id": 99, "owner": "bob"}"#), in: ".editor textarea")
     try await browser.click(".editor .save:enabled")
-    try await browser.shows("the write is refused", in: ".editor [role=alert]")
+    try await browser.shows("cannot be read as Chore: title", in: ".editor [role=alert]")
     try await enter(Browser.quote(#"{"id": 99, "owner": "bob", "title": "", "team": \#(large)}"#), in: ".editor textarea")
     try await browser.click(".editor .save:enabled")
     try await browser.shows("0 problems", in: ".problems h2")
@@ -80,8 +86,40 @@ extension PageTests {
     for text in ["Printers", "\(large)"] { try await browser.shows(text, in: ".records td") }
     try await browser.click(".records tbody button")
     try await browser.click(".editor .delete:enabled")
+    try await browser.shows("First delete or change 31 records of chore", in: ".editor [role=alert]")
+    try await browser.shows("chore.team (31)", in: ".referrers a")
+    try await browser.click(".referrers a")
+    try await browser.shows("1 to 25 of 31", in: ".pager span")
+    _ = try await chores.where(.all).delete()
+
+    try node.write { db in
+      for id in 1...1100 {
+        try db.insert(Memo(id: id, title: "Memo \(id)", body: "Dear all,\nit jams.", written: Date(timeIntervalSince1970: 1e9), team: large))
+      }
+    }
+    try await browser.click(".collections button:nth-child(2)")
+    for text in ["Dear all,\nit jams.", "2001, 01:46:40 UTC"] { try await browser.shows(text, in: ".records td") }
+    try await browser.click(".about .add")
+    try await enter(#"old.replace('""', '"Memo 1"').replace('""', '"New toner"').replace(': 0', ': \#(large)')"#, in: ".editor textarea")
+    try await browser.click(".editor .save:enabled")
+    try await browser.shows("DUPLICATE", in: ".editor [role=alert]")
+    try await enter("old.replace('Memo 1', 'Supplies')", in: ".editor textarea")
+    try await browser.click(".editor .save:enabled")
+    try await browser.shows("of 1,101", in: ".pager span")
+    for (name, value) in [("field", "body"), ("operator", "contains"), ("value", "TONER")] {
+      try await enter(Browser.quote(value), in: ".query [name=\(name)]")
+    }
+    try await browser.click(".query button")
+    for text in ["1,101 records searched", "1 to 1 of 1"] { try await browser.shows(text, in: ".pager span") }
+
+    try await browser.click(".records td a")
+    try await browser.shows("Printers", in: ".records td")
+    try await browser.click(".records tbody button")
+    try await browser.click(".editor .delete:enabled")
+    try await browser.shows("Deletes 1,101 records of memo", in: "dialog[open] li")
     try await browser.click("dialog[open] button[value=yes]")
     try await browser.shows("Nothing matches", in: ".pager span")
+    #expect(try memos.count() == 0)
     #expect(browser.complaints == [])
     server.stop()
     site.stop()

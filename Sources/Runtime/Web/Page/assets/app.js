@@ -8,7 +8,7 @@ import { h, render } from "./dom.js";
 import { time } from "./format.js";
 import { jobsView } from "./jobs.js";
 import { keysView } from "./keys.js";
-import { connect, follow, live, pageOf } from "./live.js";
+import { connect, follow, live, pageOf, roleNames } from "./live.js";
 import { overviewView } from "./overview.js";
 import { recordsView } from "./records.js";
 import { searchView } from "./search.js";
@@ -96,7 +96,7 @@ function navigation() {
 // MARK: the node
 
 function status() {
-  const role = { master: "primary", slave: "replica" }[live.state?.info.replication?.role] ?? session.kind;
+  const role = { master: roleNames().primary, slave: roleNames().replica }[live.state?.info.replication?.role] ?? session.kind;
   const texts = { live: role, lost: "no answer", connecting: "connecting…", login: "log in", hidden: "paused" };
   return [
     h("p", { class: `connection ${live.status}` },

@@ -5,7 +5,7 @@ import { bar } from "./chart.js";
 import { ask, notify } from "./dialog.js";
 import { h } from "./dom.js";
 import { ago, bytes, count, duration, number, time } from "./format.js";
-import { live, pageOf } from "./live.js";
+import { live, pageOf, roleNames } from "./live.js";
 
 export const clusterView = { title: "Cluster", draw };
 
@@ -67,25 +67,25 @@ function group(cluster, isNamed) {
 
 function vacancy(cluster) {
   return h("div", { class: "node vacant" },
-    live.status === "lost" ? [h("strong", null, "Unknown leader"), h("p", null, "The other nodes' pages show it.")] : [
-      h("strong", null, "No leader"),
+    live.status === "lost" ? [h("strong", null, `Unknown ${roleNames(cluster).primary}`), h("p", null, "The other nodes' pages show it.")] : [
+      h("strong", null, `No ${roleNames(cluster).primary}`),
       h("p", null, cluster.waiting ?? (cluster.sentinels.length > 0 ? "An election is under way." : "The connection to it is lost.")),
     ]);
 }
 
 function card(node, cluster, others) {
   const isLeader = node.role === "primary";
-  const names = cluster.durability === "quorum" ? { primary: "Leader", replica: "Follower" } : { primary: "Primary", replica: "Replica" };
+  const names = roleNames(cluster);
   const page = node.isSelf ? null : pageOf(node);
-  const role = isLeader && node.state === "down" ? "Former leader" : (names[node.role] ?? "Member");
+  const role = isLeader && node.state === "down" ? `former ${names.primary}` : (names[node.role] ?? "member");
   return h("div", {
     class: `node ${node.state} ${isLeader ? "leads" : ""}`,
     style: { "view-transition-name": `node-${node.address.replace(/[^a-z0-9]/gi, "-")}` },
   },
     h("div", { class: "role" },
-      h("span", { class: "light", "aria-hidden": "true" }), role, node.isSelf && h("span", { class: "chip" }, "this page")),
+      h("span", { class: "light", "aria-hidden": "true" }), role[0].toUpperCase() + role.slice(1), node.isSelf && h("span", { class: "chip" }, "this page")),
     h(page ? "a" : "span", { class: "address", href: page, title: page && "Open the page of this node" }, node.address),
-    h("p", { class: "condition" }, condition(node)),
+    h("p", { class: "condition" }, condition(node, names)),
     node.waiting && h("p", { class: "reason" }, node.waiting),
     node.state !== "down" && h("p", { class: "position" }, [
       node.offset !== null && `offset ${number(node.offset)}`,
@@ -94,12 +94,12 @@ function card(node, cluster, others) {
     isLeader && node.state === "up" && handover(node, cluster, others));
 }
 
-function condition(node) {
+function condition(node, names) {
   switch (node.state) {
     case "down":
       if (node.isGone) return `Does not answer, last seen ${ago(live.lostAt)}`;
       return node.delay ? `Down, last seen ${duration(node.delay * 1000)} ago` : "Down";
-    case "connecting": return node.role === "primary" ? "Waiting for a majority" : "Connecting to the leader";
+    case "connecting": return node.role === "primary" ? "Waiting for a majority" : `Connecting to the ${names.primary}`;
     case "syncing": return "Receiving a copy of the data";
     case "loading": return "Loading its data from the disk";
     default:
@@ -134,7 +134,7 @@ function failovers(cluster) {
   return h("div", { class: "failovers" },
     h("h3", null, "Failovers"),
     h("table", { "aria-label": "Failovers" },
-      h("thead", null, h("tr", null, h("th", null, "Time"), h("th", null, "New leader"), h("th", null, "Without a leader"))),
+      h("thead", null, h("tr", null, ["Time", `New ${roleNames(cluster).primary}`, "Without one"].map((title) => h("th", null, title)))),
       h("tbody", null, cluster.failovers.toReversed().slice(0, 8).map((failover) =>
         h("tr", { key: failover.time },
           h("td", null, time(failover.time)),
@@ -156,11 +156,12 @@ function membership({ findings, members }) {
     h("h2", null, "Members"),
     findings.map((finding, index) => h("p", { class: index > 0 ? "dim" : undefined }, finding)),
     h("table", { "aria-label": "Members" },
-      h("thead", null, h("tr", null, ["Address", "Id", "Zone", "Role", ""].map((title) => h("th", null, title)))),
+      h("thead", null, h("tr", null, ["Address", "Id", "Zone", "Role", "Vote", ""].map((title) => h("th", null, title)))),
       h("tbody", null, members.map((member) =>
         h("tr", { key: member.id },
           h("td", null, member.address || "unknown"), h("td", null, member.id), h("td", null, member.zone || "–"),
-          h("td", null, member.role, member.state === "down" && h("span", { class: "dim" }, " not working")),
+          h("td", null, member.role === "leader" ? "leader" : "follower", member.state === "down" && h("span", { class: "dim" }, " not working")),
+          h("td", null, member.role === "leader" ? "voter" : member.role),
           h("td", null, h("div", { class: "buttons" }, session.canWrite && orders(member))))))));
 }
 
@@ -185,7 +186,7 @@ function handover(node, cluster, others) {
   return h("button", { onclick: async () => {
     const isSure = await ask({
       title: "Hand over leadership?",
-      text: `${node.address} pauses writes for a moment, until the best replica has everything. Then that one leads. No write is lost.`,
+      text: `${node.address} pauses writes for a moment, until the best ${roleNames(cluster).replica} has everything. Then that one leads. No write is lost.`,
       action: "Hand over",
     });
     if (!isSure) return;

@@ -5,7 +5,7 @@ import { h, render } from "./dom.js";
 /// Shows a form, and returns its fields by name; null if the user cancels.
 ///
 /// - fields: [{ name, label, value, kind: text | area | number | password | [choices…] }]
-export function ask({ title, text, action, fields = [], isDangerous }) {
+export function ask({ title, text, items = [], action, fields = [], isDangerous }) {
   return new Promise((resolve) => {
     const holder = document.getElementById("dialogs").appendChild(document.createElement("div"));
     const close = (event) => {
@@ -18,6 +18,7 @@ export function ask({ title, text, action, fields = [], isDangerous }) {
       h("form", { method: "dialog" },
         h("h2", { id: "question" }, title),
         text && h("p", null, text),
+        items.length > 0 && h("ul", null, items.map((item) => h("li", null, item))),
         fields.map(input),
         // The Enter key presses the first button; the style shows it last.
         h("div", { class: "buttons" },

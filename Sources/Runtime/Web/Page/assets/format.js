@@ -50,6 +50,12 @@ export function time(milliseconds) {
   return isToday ? clock.format(date) : `${day.format(date)} ${clock.format(date)}`;
 }
 
+const dayAndClock = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "medium", timeZone: "UTC" });
+
+/// A stored date, in the zone in which filters take it; null if the text is not ISO 8601.
+export const moment = (text) =>
+  /^\d{4}-\d\d-\d\dT/.test(text) && !Number.isNaN(Date.parse(text)) ? `${dayAndClock.format(new Date(text))} UTC` : null;
+
 export const ago = (milliseconds) => {
   const passed = Date.now() - milliseconds;
   return passed < 2000 ? "just now" : `${duration(Math.floor(passed / 1000) * 1000)} ago`;

@@ -8,7 +8,7 @@ import { fromIdentity, identity, plain } from "./bytes.js";
 import { ask, notify } from "./dialog.js";
 import { h } from "./dom.js";
 import { bytes, count, duration, number, parts } from "./format.js";
-import { field, live } from "./live.js";
+import { field, live, roleNames } from "./live.js";
 import { KeyTree } from "./tree.js";
 import { ValueView } from "./value.js";
 
@@ -127,7 +127,7 @@ function draw() {
   missing = [];
   const view = h("div", { class: value ? "keys chosen" : "keys" },
     h("section", { class: "card browser", "aria-label": "Keys" }, filters(), progress(),
-      field("role") === "slave" && h("p", { class: "dim" }, "This node is a replica, so its data can be a moment old."),
+      field("role") === "slave" && h("p", { class: "dim" }, `This node is a ${roleNames().replica}, so its data can be a moment old.`),
       h("ul", { class: "tree", onkeydown: move }, entries(tree.root, 0)),
       tree.root.count === 0 && scan.isComplete && h("p", { class: "empty" },
         scan.text || scan.type ? "No key matches." : "This database is empty.")),

@@ -200,6 +200,11 @@ export const field = (name) => {
   for (const section of Object.values(live.state?.info ?? {})) if (name in section) return section[name];
   return undefined;
 };
+
+/// The words for roles on all pages: Tern's in a cluster with a quorum, and otherwise those of Redis.
+export const roleNames = (cluster = live.state?.clusters?.[0]) =>
+  cluster?.durability === "quorum" ? { primary: "leader", replica: "follower" } : { primary: "primary", replica: "replica" };
+
 export const figure = (name) => Number(field(name) ?? NaN);
 
 /// The address of another node's page. If the node does not know it, and they are on one machine, it is guessed: the ports of pages are as

@@ -4,7 +4,7 @@ import { session } from "./api.js";
 import { chart } from "./chart.js";
 import { h } from "./dom.js";
 import { ago, bytes, count, duration, number, parts } from "./format.js";
-import { course, current, field, figure, live } from "./live.js";
+import { course, current, field, figure, live, roleNames } from "./live.js";
 
 export const overviewView = { title: "Overview", draw };
 
@@ -100,8 +100,8 @@ function disk() {
       ? `${field("tern_check_status") === "ok" ? "fine" : "failed"}, ${ago(figure("tern_check_time") * 1000)}` : "none since the start"],
     ["Backup", !field("tern_backup_status") ? "off" : field("tern_backup_status") === "err" ? "failing"
       : field("tern_backup_status") === "starting" ? "starting"
-      : field("tern_backup_writing") === "1" ? `${number(figure("tern_backup_lag_seconds"))} s behind` : "written by the leader"],
-    ["Written for replicas", `${bytes(figure("master_repl_offset"))} in total`],
+      : field("tern_backup_writing") === "1" ? `${number(figure("tern_backup_lag_seconds"))} s behind` : `written by the ${roleNames().primary}`],
+    [`Written for ${roleNames().replica}s`, `${bytes(figure("master_repl_offset"))} in total`],
     ["Kept for replicas", `the last ${bytes(figure("repl_backlog_histlen"))}`]);
   return h("section", { class: "card" }, h("h2", null, "Log and disk"), list(facts));
 }

@@ -4,12 +4,14 @@ import { pairs, runFresh, session, toNumber } from "./api.js";
 import { identity, plain } from "./bytes.js";
 import { h } from "./dom.js";
 import { count, number } from "./format.js";
-import { members, RecordEditor } from "./record.js";
+import { members, named, readable, RecordEditor } from "./record.js";
 
 const pageSize = 25;
 const columnsMax = 100;
 const problemsMax = 1000;
-const operators = ["=", "!=", "<", "<=", ">", ">=", "prefix"];
+const operators = ["=", "!=", "<", "<=", ">", ">=", "prefix", "contains"];
+/// A filter without an index pauses after so many steps of RECORDS SCAN.
+const stepsMax = 20;
 
 let changed = () => {};
 /// { name, where: [[field, operator, value]], sort, isDescending }
@@ -48,7 +50,7 @@ export const recordsView = {
             plain(name), " ", h("span", { class: "dim" }, number(toNumber(records)))))),
         page.collections?.length === 0 && h("p", { class: "empty" }, "There is no collection whose keys you may read."),
         !page.collections && page.isLoading && h("p", { class: "empty" }, "Loading…"),
-        page.collection && page.fields && [facts(), filters()],
+        page.collection && page.declared && [facts(), filters()],
         page.error && h("p", { class: "bad", role: "alert", key: "error" },
           page.error, " ", h("button", { class: "link", onclick: () => load([]) }, "Try again"))),
       editor?.draw(), problems && problemList(), page.rows && table(),
@@ -56,7 +58,6 @@ export const recordsView = {
   },
 };
 
-const named = (reply) => Object.fromEntries(pairs(reply));
 const go = (next) => (location.hash = address(next));
 
 function address({ name, where, sort, isDescending }) {
@@ -66,7 +67,7 @@ function address({ name, where, sort, isDescending }) {
   return `#/records/${parts}`;
 }
 
-/// - before: the cursor and the number of rows of each earlier page
+/// - before: the cursor and the numbers of rows and of examined records after each earlier page
 async function load(before) {
   const [asked, mine] = [query, (page = { ...page, isLoading: true, error: null })];
   changed();
@@ -76,7 +77,8 @@ async function load(before) {
     mine.collection = mine.collections.find(({ name }) => name === asked.name);
     if (asked.name !== undefined) {
       mine.fields = (await runFresh("RECORDS", "FIELDS", asked.name)).map(named);
-      Object.assign(mine, await find(asked, before));
+      mine.declared = (await runFresh("RECORDS", "COLUMNS", asked.name)).map(named);
+      Object.assign(mine, await find(asked, before, mine));
     }
   } catch (error) {
     Object.assign(mine, { rows: null, error: error.message });
@@ -85,17 +87,28 @@ async function load(before) {
   changed();
 }
 
-async function find({ name, where, sort, isDescending }, before) {
+const isIndexed = (property, fields) => fields.some(({ name }) => name === property || name === `${property}.folded`);
+
+async function find({ name, where, sort, isDescending }, before, mine) {
+  const scans = where.some(([field, is]) => is === "contains" || !isIndexed(field, mine.fields));
   const words = [name, ...where.flat(), "SKIPUNREADABLE"];
-  const options = ["LIMIT", pageSize, "WITHREFERENCES"];
-  if (sort) options.push("SORTBY", sort, isDescending ? "DESC" : "ASC");
-  if (before.length > 0) options.push("AFTER", before.at(-1).cursor);
-  const [found, total] = await Promise.all([runFresh("RECORDS", "FIND", ...words, ...options), runFresh("RECORDS", "COUNT", ...words)]);
-  const { records, references, unreadable, next } = named(found);
-  const rows = pairs(records).map(([key, json], index) => ({ key, values: members(json), links: new Map(pairs(references[index])) }));
-  const names = new Set(rows.flatMap(({ values, links }) => [...(values?.keys() ?? []), ...links.keys()]));
-  const columns = [...(names.delete("id") ? ["id"] : []), ...[...names].sort()];
-  return { before, rows, columns, next, total: toNumber(total), unreadable: toNumber(unreadable) };
+  const options = ["WITHREFERENCES", ...(sort ? ["SORTBY", sort, isDescending ? "DESC" : "ASC"] : [])];
+  const rows = [];
+  let { cursor: next, examined = 0 } = before.at(-1) ?? {};
+  let [steps, unreadable] = [0, 0];
+  do {
+    const found = named(await runFresh("RECORDS", "SCAN", ...words, ...options, "LIMIT", pageSize - rows.length, ...(next ? ["AFTER", next] : [])));
+    rows.push(...pairs(found.records).map(([key, json], index) => ({ key, values: members(json), links: new Map(pairs(found.references[index])) })));
+    next = found.next;
+    examined += toNumber(found.examined ?? 0);
+    unreadable = toNumber(found.unreadable);
+  } while (scans && next && rows.length < pageSize && ++steps < stepsMax && page === mine);
+  const total = scans ? undefined : toNumber(await runFresh("RECORDS", "COUNT", ...words));
+  const others = new Set(rows.flatMap(({ values, links }) => [...(values?.keys() ?? []), ...links.keys()]));
+  const declared = mine.declared.filter(({ name, type }) => type !== "Any?" || others.has(name));
+  for (const { name, property } of declared) for (const known of [name, property]) others.delete(known);
+  const columns = [...declared, ...[...others].sort().map((name) => ({ name, property: name }))];
+  return { before, rows, columns, next, total, examined, unreadable };
 }
 
 async function check() {
@@ -110,12 +123,28 @@ async function check() {
 }
 
 function edit(key) {
-  const mine = (editor = new RecordEditor(key, changed, (isChanged) => {
+  const { collection: { name, version }, collections, declared } = page;
+  const collection = { name, version: toNumber(version), columns: declared, referrers: (id) => referrers(name, id, collections) };
+  const mine = (editor = new RecordEditor(key, collection, changed, (isChanged) => {
     if (editor === mine) editor = null;
     if (isChanged) load(page.before ?? []);
     if (isChanged && problems) check();
     changed();
   }));
+  changed();
+}
+
+/// A link for each reference that leads to a record. An unknown number does not hide its link.
+async function referrers(target, id, collections) {
+  const links = [];
+  for (const { name } of collections) {
+    for (const field of (await runFresh("RECORDS", "FIELDS", name)).map(named).filter(({ references }) => references === target)) {
+      const where = [[field.name, "=", field.type.includes("?") && /^("*)(nil|null)\1$/.test(id) ? `"${id}"` : id]];
+      const total = toNumber(await runFresh("RECORDS", "COUNT", name, ...where[0], "SKIPUNREADABLE").catch(() => null));
+      if (total !== 0) links.push({ label: plain(`${name}.${field.name}`), total, href: address({ name, where }) });
+    }
+  }
+  return links;
 }
 
 // MARK: drawing
@@ -125,11 +154,14 @@ function facts() {
   return h("div", { class: "about" },
     h("span", null, `Version ${plain(version)}${stored === undefined ? "" : `, stored as ${plain(stored)} until it is final`}`),
     h("span", { class: "tools" }, indexes.length > 0 ? "Indexes" : "No indexes", indexes.map((index) => h("span", { class: "chip" }, index))),
-    h("button", { class: "link check", onclick: check }, "Check for problems"));
+    h("button", { class: "link check", onclick: check }, "Check for problems"),
+    session.canWrite && h("button", { class: "add", onclick: () => edit(null) }, "Add a record"));
 }
 
 function filters() {
-  const field = page.fields.find(({ name }) => name === draft.field) ?? page.fields[1] ?? page.fields[0];
+  const others = page.declared.filter(({ property, type }) => type !== "Any?" && !isIndexed(property, page.fields))
+    .map(({ property, type }) => ({ name: property, type }));
+  const field = [...page.fields, ...others].find(({ name }) => name === draft.field) ?? page.fields[1] ?? page.fields[0];
   const choices = [...(field.cases ?? []), ...(/^\[?Bool\b/.test(field.type) ? ["true", "false"] : []), ...(field.type.includes("?") ? ["nil"] : [])];
   const bound = (name, label, value) => ({ name, "aria-label": label, value, oninput: (event) => {
     draft[name] = event.target.value;
@@ -138,12 +170,13 @@ function filters() {
   const options = (values) => values.map((value) => h("option", { key: value, value }, value));
   const submit = (event) => {
     event.preventDefault();
-    go({ ...query, where: [...query.where, [field.name, draft.operator, draft.value]] });
+    go({ ...query, where: [...query.where, [draft.operator === "contains" ? field.name.replace(/\.folded$/, "") : field.name, draft.operator, draft.value]] });
     draft.value = "";
   };
   return [
     h("form", { class: "query", role: "search", onsubmit: submit },
-      h("select", bound("field", "Field", field.name), options(page.fields.map(({ name }) => name))),
+      h("select", bound("field", "Field", field.name), options(page.fields.map(({ name }) => name)),
+        others.length > 0 && h("optgroup", { label: "Without an index" }, options(others.map(({ name }) => name)))),
       h("select", bound("operator", "Operator", draft.operator), options(operators)),
       h("input", {
         ...bound("value", "Value", draft.value), list: "choices", spellcheck: "false", autocomplete: "off", autocapitalize: "off",
@@ -171,15 +204,19 @@ function problemList() {
 }
 
 function table() {
-  const { before, rows, next, total, unreadable, isLoading } = page;
+  const { before, rows, next, total, examined, unreadable, isLoading } = page;
   const start = before.reduce((sum, earlier) => sum + earlier.count, 0);
+  const known = total ?? (next ? undefined : start + rows.length);
+  const range = `${number(start + 1)} to ${number(start + rows.length)}${known === undefined ? "" : ` of ${number(known)}`}`;
   const columns = page.columns.slice(0, columnsMax);
   return h("section", { class: "card records", "aria-label": "Records", "aria-busy": String(isLoading) },
     h("div", { class: "pager" },
-      h("button", { disabled: isLoading || start === 0, onclick: () => load(before.slice(0, -1)) }, "Previous"),
-      h("span", null, rows.length > 0 ? `${number(start + 1)} to ${number(start + rows.length)} of ${number(total)}` : "Nothing matches."),
-      h("button", { class: "next", disabled: isLoading || !next, onclick: () => load([...before, { cursor: next, count: rows.length }]) }, "Next"),
+      h("button", { disabled: isLoading || before.length === 0, onclick: () => load(before.slice(0, -1)) }, "Previous"),
+      h("span", null, rows.length > 0 ? range : `Nothing ${start > 0 ? "more " : ""}matches${next ? " so far" : ""}.`),
+      h("button", { class: "next", disabled: isLoading || !next, onclick: () => load([...before, { cursor: next, count: rows.length, examined }]) },
+        next && total === undefined && rows.length < pageSize ? "Search on" : "Next"),
       h("button", { disabled: isLoading, onclick: () => load(before) }, "Refresh"),
+      total === undefined && h("span", { class: "dim" }, `${count(examined, "record")} searched without an index`),
       unreadable > 0 && h("button", { class: "link bad", onclick: check }, `${count(unreadable, "unreadable key")} left out`),
       page.columns.length > columnsMax && h("span", { class: "dim" }, `The first ${columnsMax} fields`)),
     rows.length > 0 && h("div", { class: "sheet", tabindex: "0" }, h("table", null,
@@ -189,21 +226,19 @@ function table() {
           : h("td", { class: "dim", colspan: columns.length }, "Too long for the table, or not a JSON object")))))));
 }
 
-function heading(name) {
+function heading({ name: label, property: name }) {
   const isSortable = page.fields.some((field) => field.name === name && !field.type.startsWith("["));
   const isSorted = query.sort === name;
   return h("th", { "aria-sort": isSorted ? (query.isDescending ? "descending" : "ascending") : undefined },
-    isSortable ? h("a", { title: "Sort", href: address({ ...query, sort: name, isDescending: isSorted && !query.isDescending }) }, name) : plain(name),
+    isSortable ? h("a", { title: "Sort", href: address({ ...query, sort: name, isDescending: isSorted && !query.isDescending }) }, plain(label)) : plain(label),
     isSorted && (query.isDescending ? " ↓" : " ↑"));
 }
 
 function cell({ values, links }, column) {
-  const [json = "null", key] = [values.get(column), links.get(column)];
-  const target = page.fields.find(({ name }) => name === column)?.references;
+  const key = links.get(column.property);
+  const target = page.fields.find(({ name }) => name === column.property)?.references;
   if (key && target) {
     return h("a", { class: "cell", href: address({ name: target, where: [["id", "=", key.slice(target.length + 1)]] }) }, plain(key));
   }
-  if (json === "null") return h("span", { class: "dim" }, "–");
-  const text = json[0] === '"' ? JSON.parse(json) : json;
-  return h("span", { class: "cell" }, plain(text.slice(0, 300)), text.length > 300 && "…");
+  return readable(values.get(column.name), column.type, 300);
 }
