@@ -137,7 +137,7 @@ private struct Kitchen {
     let trio = try await VirtualTrio(forwardsWrites: true, discovers: true)
     let leader = try await trio.leader()
     let kitchens = try trio.all.map(Kitchen.init)
-    for kitchen in kitchens { try kitchen.expect(["CONFIG SET tern-record-rules yes": "OK"]) }
+    for kitchen in kitchens { try kitchen.expect(["AUTH secret": "OK", "CONFIG SET tern-record-rules yes": "OK"]) }
     let (first, twin) = ("{'id':1,'mail':'a'}", "{'id':3,'mail':'a'}")
     for number in [leader, (leader + 1) % 3] {
       let kitchen = kitchens[number]
@@ -168,7 +168,11 @@ private struct Kitchen {
       #expect(try await trio.all[number].collection(Cook.self).delete(1))
       try kitchen.fill()
       try kitchen.expect(["CLIENT FORCE-RECORDS ON": "OK", "DEL cook:1": "1", "CLIENT FORCE-RECORDS OFF": "OK"])
-      for other in kitchens { #expect(try other.say("EXISTS cook:1") == "0" && other.say("TERN DOCTOR").contains("need a repair")) }
+      for other in kitchens {
+        try other.expect(["EXISTS cook:1": "0"])
+        let report = try other.say("TERN DOCTOR")
+        #expect(!report.hasPrefix("SAFE") && report.contains("'dish' has 2 records with a dangling reference"))
+      }
     }
     try kitchens[leader].fill()
     try kitchens[leader].expect(["CONFIG SET tern-record-rules no": "OK", "SET cook:3 \(twin)": "OK", "DEL cook:1": "1"])

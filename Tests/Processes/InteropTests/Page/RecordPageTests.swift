@@ -94,7 +94,8 @@ extension PageTests {
 
     try node.write { db in
       for id in 1...1100 {
-        try db.insert(Memo(id: id, title: "Memo \(id)", body: "Dear all,\nit jams.", written: Date(timeIntervalSince1970: 1e9), team: large))
+        try db.insert(
+          Memo(id: id, title: "Memo \(id)", body: "Dear all,\nit jams.", written: Date(timeIntervalSince1970: 1e9), team: large))
       }
     }
     try await browser.click(".collections button:nth-child(2)")
