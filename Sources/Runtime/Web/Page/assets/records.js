@@ -170,7 +170,9 @@ function filters() {
   const options = (values) => values.map((value) => h("option", { key: value, value }, value));
   const submit = (event) => {
     event.preventDefault();
-    go({ ...query, where: [...query.where, [draft.operator === "contains" ? field.name.replace(/\.folded$/, "") : field.name, draft.operator, draft.value]] });
+    // The form may not have been drawn since the choice.
+    const name = draft.field ?? field.name;
+    go({ ...query, where: [...query.where, [draft.operator === "contains" ? name.replace(/\.folded$/, "") : name, draft.operator, draft.value]] });
     draft.value = "";
   };
   return [
