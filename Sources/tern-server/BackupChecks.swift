@@ -29,7 +29,7 @@ enum BackupChecks {
     }
   }
 
-  private static func store(at place: String) throws(BackupError) -> any ObjectStore {
+  static func store(at place: String) throws(BackupError) -> any ObjectStore {
     let temporary: String = CurrentProcess.variable("TMPDIR") ?? "/tmp"
     if let remote = RcloneStore(place, PosixFileSystem(), temporaryDirectory: temporary) { return remote }
     return try FolderStore(PosixFileSystem(), typed: place, relativeTo: ".")

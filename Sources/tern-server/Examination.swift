@@ -21,15 +21,8 @@ enum Examination {
     guard let address = arguments.first.flatMap({ JoinList.address($0, port: 6379) }), !address.host.hasPrefix("-") else {
       return fail(usage)
     }
-    let quoted: [String] = arguments.dropFirst().map { $0.hasPrefix("--") ? "\n" + $0.dropFirst(2) : QuotedArguments.quote(Array($0.utf8)) }
     var configuration: Configuration
-    do throws(ConfigurationError) {
-      configuration = try Configuration.parse(
-        quoted.joined(separator: " ").utf8, environment: ConfigurationFiles.environment(product: "Tern"))
-    } catch {
-      return fail("\(error)\n" + usage)
-    }
-    if configuration.masterauth == nil { configuration.masterauth = CurrentProcess.variable("REDISCLI_AUTH").map { Array($0.utf8) } }
+    do { configuration = try Self.configuration(Array(arguments.dropFirst())) } catch { return fail("\(error)\n" + usage) }
     // Any reply shows that the node accepts connections and takes its lock. So a wrong password or a full server is no reason for a restart.
     let asksForLife: Bool = questions[option] == nil
     if asksForLife { configuration.masterauth = nil }
@@ -42,6 +35,15 @@ enum Examination {
     guard !reply.isError || lines.first?.hasPrefix("NOTREADY") == true else { return fail("\(address) answers: \(lines.joined())\n") }
     ProcessLog.write(lines.map { $0 + "\n" }.joined(), to: Descriptor.standardOutput)
     return lines.first.map { $0 == "OK" || $0.hasPrefix("SAFE") } == true ? 0 : 1
+  }
+
+  /// The login and the certificates of a tool.
+  static func configuration(_ options: [String]) throws(ConfigurationError) -> Configuration {
+    let quoted: [String] = options.map { $0.hasPrefix("--") ? "\n" + $0.dropFirst(2) : QuotedArguments.quote(Array($0.utf8)) }
+    var configuration: Configuration = try Configuration.parse(
+      quoted.joined(separator: " ").utf8, environment: ConfigurationFiles.environment(product: "Tern"))
+    if configuration.masterauth == nil { configuration.masterauth = CurrentProcess.variable("REDISCLI_AUTH").map { Array($0.utf8) } }
+    return configuration
   }
 
   private static func fail(_ text: String) -> Int32 {

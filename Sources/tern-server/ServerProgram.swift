@@ -15,6 +15,9 @@ enum ServerProgram {
 
   /// - Parameter arguments: the program's name first
   static func run(_ arguments: [String]) -> Never {
+    if let tool: String = arguments.dropFirst().first, tool == "--import" || tool == "--export" {
+      CurrentProcess.exit(Transfers.run(isImport: tool == "--import", Array(arguments.dropFirst(2))))
+    }
     var environment = ConfigurationFiles.environment(product: product, modules: modules)
     environment.isContainerImage = (try? SystemFile.status(of: "/etc/tern-container")) != nil
     let readStandardInput = environment.readStandardInput
@@ -95,6 +98,11 @@ enum ServerProgram {
       tern-server --ready HOST[:PORT]               for probes: fails while that instance catches up
       tern-server --ready-strict HOST[:PORT]        for deploys that replace machines: also fails while it waits for others
       tern-server --alive HOST[:PORT]               fails only if the process hangs
+
+    Move the records of a Swift program, as CSV or JSON lines (--import alone lists the options):
+      tern-server --import user users.csv --to HOST[:PORT]
+      tern-server --export user users.jsonl --from HOST[:PORT]
+      tern-server --export user - --id 7 --restore /mnt/backup --restore-to '10m ago'
 
     Check files, also those of redis-server:
       tern-server --check-rdb dump.rdb

@@ -24,6 +24,7 @@ package final class RestoreCheck: RestoreSink, @unchecked Sendable {
   }
 
   private let modules: NodeModules
+  private let keepsKeys: Bool
   private var configuration: Configuration = Configuration()
   private var parser: AOFParser = AOFParser()
   private var scratch: Scratch?
@@ -33,7 +34,9 @@ package final class RestoreCheck: RestoreSink, @unchecked Sendable {
 
   private static var usedBytesMax: Int { ProcessUsage.budget.restoreCheckBytesMax }
 
-  package init(databases: Int, modules: NodeModules) {
+  /// - Parameter keepsKeys: never empties the node, so that an export can read it
+  package init(databases: Int, modules: NodeModules, keepsKeys: Bool = false) {
+    self.keepsKeys = keepsKeys
     self.modules = modules
     configuration.savePoints = SavePoints([])
     configuration.databases = databases
@@ -66,7 +69,16 @@ package final class RestoreCheck: RestoreSink, @unchecked Sendable {
 
   package func finish() throws(BackupError) {
     guard keys == nil, (try? parser.finish()) == .complete else { throw BackupError("the snapshot or the log is incomplete") }
-    scratch = nil
+    if !keepsKeys { scratch = nil }
+  }
+
+  /// Database 0 after `finish`. It is valid as long as this object.
+  var keptKeys: KeyTree? {
+    guard let engine: Engine = scratch?.node.engine else { return nil }
+    let snapshot: Snapshot = engine.takeSnapshot()
+    // Nothing writes any more.
+    defer { engine.release(snapshot) }
+    return snapshot.databases.first
   }
 
   private func load(_ event: RDBEvent) throws(LoadingKeys.Failure) {
@@ -91,7 +103,7 @@ package final class RestoreCheck: RestoreSink, @unchecked Sendable {
   }
 
   private var isFull: Bool {
-    guard scratch?.node.engine.usedBytes ?? 0 > Self.usedBytesMax else { return false }
+    guard !keepsKeys, scratch?.node.engine.usedBytes ?? 0 > Self.usedBytesMax else { return false }
     configuration.propagationErrorBehavior = .ignore
     return true
   }
