@@ -54,6 +54,7 @@ class Side(NamedTuple):
     zones: Zones
     runs: Iterator[int]  # Numbers the measurements.
     bytes_per_record: float | None = None
+    addresses: tuple[str, ...] = ()  # Of the nodes, in the order of the instances.
 
     def load(self, workload: Workload, stack: contextlib.ExitStack) -> None:
         # In memory, so that it does not compete with the logs for the disk.
@@ -122,7 +123,7 @@ def running_on_postgres(name: str, service: str, workload: Workload, tasks: int,
 
 @contextlib.contextmanager
 def running(name: str, service: str, workload: Workload, valkey: str | None = None, port: int | None = None,
-            round_trip_ms: float = 0) -> Iterator[Side]:
+            round_trip_ms: float = 0, audits: bool = True) -> Iterator[Side]:
     """Starts a side and loads its records. Audits them after the block. Each zone has one node and one instance."""
     with contextlib.ExitStack() as stack:
         zones = Zones(stack, round_trip_ms > 0)
@@ -135,9 +136,11 @@ def running(name: str, service: str, workload: Workload, valkey: str | None = No
         with zones.inside():
             start_cluster(cluster)
             primary = cluster.leader()
-            nodes = [cluster.processes["node", host] for host in sorted(cluster.nodes, key=lambda host: host != primary)]
+            hosts = sorted(cluster.nodes, key=lambda host: host != primary)
+            nodes = [cluster.processes["node", host] for host in hosts]
+            addresses = tuple("{}:{}".format(*cluster.node(host)) for host in hosts)
             instances = start_clients([*workload.prefix(), service, "--valkey", *cluster.node(primary)], zones, stack) if valkey else nodes
-            side = Side(name, instances, nodes if valkey else [], zones, itertools.count())
+            side = Side(name, instances, nodes if valkey else [], zones, itertools.count(), addresses=addresses)
             empty: int = data_bytes(cluster, primary)
             side.load(workload, stack)
             if not valkey:
@@ -147,7 +150,8 @@ def running(name: str, service: str, workload: Workload, valkey: str | None = No
         zones.set_round_trip(round_trip_ms)
         yield side
         zones.set_round_trip(0)
-        side.order(LEADER if valkey else ALL, "audit")
+        if audits:
+            side.order(LEADER if valkey else ALL, "audit")
         with zones.inside():
             if cluster.primary() != primary:
                 sys.exit(f"{name}: there was a failover during the measurement")

@@ -15,6 +15,9 @@ enum CodingKind: UInt8 {
   /// The remaining numbers, and the types for which Foundation's coders have a format of their own.
   case rareScalar
 
+  /// For files in which `Decimal` also names a type of the engine.
+  static var decimalType: Any.Type { Decimal.self }
+
   /// Each entry is a type's address and its kind in one word, so readers need no lock. An entry may be replaced at any time.
   nonisolated(unsafe) private static let cache: UnsafeMutablePointer<Atomic<UInt64>> = {
     let cache: UnsafeMutablePointer<Atomic<UInt64>> = .allocate(capacity: 1024)

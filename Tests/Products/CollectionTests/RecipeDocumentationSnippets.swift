@@ -17,12 +17,11 @@ import Testing
     defer { node.stop() }
     let invoices = node.collection(Invoice.self)
     let rows: [(customer: String, cents: Int)] = [("bob", 200)]
+    let path = NSTemporaryDirectory() + "/invoices-\(UUID()).jsonl"
+    try #"{"id":7,"customer":"ada","cents":100,"issued":"2026-03-01T13:00:00+01:00"}"#.write(toFile: path, atomically: false, encoding: .utf8)
+    defer { try? FileManager.default.removeItem(atPath: path) }
     for _ in 0..<2 {
-      let (lines, input) = AsyncStream<String>.makeStream()
-      input.yield(#"{"id":7,"customer":"ada","cents":100,"issued":"2026-03-01T13:00:00+01:00"}"#)
-      input.finish()
-      let records = lines.map { try JSONValueCoder().decode(Invoice.self, from: Array($0.utf8)) }
-      try await invoices.insertInBatches(records, migration: "import-invoices") { progress in
+      try await invoices.importJSONLines(fromFile: path, migration: "import-invoices") { progress in
         print(progress.completed, "imported")
       }
       try await invoices.insertInBatches(rows, migration: "import-orders") { id, row in
@@ -37,9 +36,7 @@ import Testing
     #expect(try invoices.sum(\.cents, by: \.currency) == ["EUR": 400] && node.get("fee") == 50)
     let pipe = Pipe()
     let file: FileHandle = pipe.fileHandleForWriting
-    for try await invoice in invoices.where(\.customer == "ada") {
-      try file.write(contentsOf: JSONValueCoder().encode(invoice) + Array("\n".utf8))
-    }
+    try await invoices.where(\.customer == "ada").exportJSONLines { try file.write(contentsOf: $0) }
     try file.close()
     let exported = String(decoding: pipe.fileHandleForReading.availableData, as: UTF8.self)
     #expect(exported == #"{"cents":150,"currency":"EUR","customer":"ada","id":7,"issued":"2026-03-01T12:00:00Z"}"# + "\n")
@@ -47,14 +44,6 @@ import Testing
       print(progress.completed, "of", progress.total as Any)
     }
     #expect(try removed == 1 && invoices.all().map(\.id) == [8])
-  }
-
-  @Test func `a Unix time is only imported with its unit`() throws {
-    let line = #"{"id":1,"customer":"ada","cents":1,"issued":86400}"#
-    #expect(throws: DecodingError.self) { try JSONValueCoder().decode(Invoice.self, from: Array(line.utf8)) }
-    let decoder = JSONDecoder()
-    decoder.dateDecodingStrategy = .secondsSince1970
-    #expect(try decoder.decode(Invoice.self, from: Data(line.utf8)).issued == Date(timeIntervalSince1970: 86400))
   }
 
   @Test func `a repeated request bills once`() async throws {

@@ -2,7 +2,7 @@ internal import TernEngine
 internal import TernIndex
 
 /// The replies of RECORDS for a `RecordSchema` of any type. As in `RecordSearch`, a method returns nil if its budget is not enough.
-protocol InspectedSchema: NamedSchema {
+protocol InspectedSchema: NamedSchema, TransferredSchema {
   var version: Int { get }
   var noIndexes: TernError { get }
   var lockedBudget: Int { get }

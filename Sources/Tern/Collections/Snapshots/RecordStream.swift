@@ -31,7 +31,7 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
     public mutating func next() async throws -> Value? {
       while page.isEmpty {
         switch exchange(&state, with: .ended) {
-        case .unopened(let stream): self = try await stream.begin()
+        case .unopened(let stream): state = .reading(try await stream.pager())
         case .reading(var pager):
           await Task.yield()
           try Task.checkCancellation()
@@ -44,12 +44,12 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
     }
   }
 
-  private func begin() async throws -> AsyncIterator {
+  func pager() async throws -> SnapshotPager<Value> {
     let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
     selection.collection.obstacles?.note("a loop over a query", of: Value.collectionName, advice: "use page(_:after:_:)")
     return try await selection.collection.backend.onNode(otherwise: .noCommonMoment) { _ in
       let (search, snapshot): (RecordSearch<Value>, RecordSnapshot) = try await snapshot(for: search)
-      return AsyncIterator(state: .reading(try SnapshotPager(search, snapshot)))
+      return try SnapshotPager(search, snapshot)
     }
   }
 

@@ -38,7 +38,19 @@ struct SnapshotPager<Value: Record>: Sendable {
   }
 
   /// Empty after the last record.
-  mutating func nextPage() throws -> [Value] {
+  mutating func nextPage() throws -> [Value] { try advance().map(search.record) }
+
+  /// The next page as the lines of an export.
+  mutating func nextLines() throws -> [[UInt8]] {
+    let rows: [RecordRow] = try advance()
+    var converter = RowConverter(search.schema)
+    let lines: [[UInt8]]? = try snapshot.search(search.schema) { view in
+      rows.map { converter.line(of: $0.json, expiry: search.schema.expiry(of: $0.id, in: view)) }
+    }
+    return try Node.result(lines)
+  }
+
+  private mutating func advance() throws -> [RecordRow] {
     let rows: [RecordRow] = try Node.result(try snapshot.search(search.schema, nextRows))
     switch position {
     case .index(let after): position = .index(after: rows.last?.sortKey ?? after)
@@ -46,7 +58,7 @@ struct SnapshotPager<Value: Record>: Sendable {
     }
     let bytes: Int = rows.reduce(1) { $0 + $1.json.count }
     pageRecords = min(max(1, rows.count * Self.pageBytes / bytes), Self.pageRecordsMax)
-    return try rows.map(search.record)
+    return rows
   }
 
   private func nextRows(in view: IndexView) throws -> [RecordRow]? {

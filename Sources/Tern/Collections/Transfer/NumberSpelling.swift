@@ -1,0 +1,59 @@
+internal import TernEngine
+
+/// Reads numbers with either decimal mark and with groups of digits. It keeps all digits, and refuses a number that has two meanings.
+struct NumberSpelling {
+  /// The decimal mark that the user has named.
+  var mark: Character?
+  /// Whether `1.234` is a fraction. That holds in JSON and between commas, since spreadsheets with a decimal comma use other delimiters.
+  var expectsPoint: Bool = true
+
+  private static let invalid = Malformed("is not a number")
+
+  static func isDigit(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "0") < 10 }
+
+  func json(of bytes: ArraySlice<UInt8>, isInteger: Bool) throws(Malformed) -> ArraySlice<UInt8> {
+    if isJSON(bytes, isInteger: isInteger) { return bytes }
+    var text = Substring(decoding: bytes, as: UTF8.self)
+    let isNegative: Bool = text.first == "-" || text.first == "\u{2212}"
+    if isNegative || text.first == "+" { text.removeFirst() }
+    // PostgreSQL's money.
+    if text.first == "$" { text.removeFirst() }
+    let exponent: Substring = text.drop { $0 != "e" && $0 != "E" }
+    text = text[..<exponent.startIndex]
+    guard exponent.isEmpty || Int(exponent.dropFirst()) != nil, text.utf8.contains(where: Self.isDigit) else { throw Self.invalid }
+    if isInteger, !exponent.isEmpty { throw Malformed("may have been rounded by a spreadsheet: write all of its digits") }
+    let mark: Character? = if let named: Character = self.mark { named } else { try decimalMark(in: text, isInteger: isInteger) }
+    let whole: Substring = text.prefix { $0 != mark }
+    let fraction: Substring = text[whole.endIndex...].dropFirst()
+    guard let digits: Substring = Self.ungrouped(whole)?.drop(while: { $0 == "0" }), fraction.utf8.allSatisfy(Self.isDigit) else {
+      throw self.mark.map { Malformed("is not a number with the decimal mark '\($0)'") } ?? Self.invalid
+    }
+    return ArraySlice("\(isNegative ? "-" : "")\(digits.isEmpty ? "0" : digits)\(fraction.isEmpty ? "" : ".")\(fraction)\(exponent)".utf8)
+  }
+
+  /// A shortcut for the usual numbers.
+  private func isJSON(_ bytes: ArraySlice<UInt8>, isInteger: Bool) -> Bool {
+    let whole: ArraySlice<UInt8> = bytes.prefix(while: Self.isDigit)
+    let rest: ArraySlice<UInt8> = bytes[whole.endIndex...]
+    guard whole.count == 1 || whole.count > 1 && whole.first != UInt8(ascii: "0") else { return false }
+    guard !rest.isEmpty else { return true }
+    guard expectsPoint, mark != ",", !isInteger, rest.count > 1, rest.first == UInt8(ascii: ".") else { return false }
+    return rest.dropFirst().allSatisfy(Self.isDigit)
+  }
+
+  private func decimalMark(in text: Substring, isInteger: Bool) throws(Malformed) -> Character? {
+    guard let last: Character = text.last(where: { $0 == "." || $0 == "," }), text.count(where: { $0 == last }) == 1 else { return nil }
+    guard Self.ungrouped(text) != nil, last == "," || isInteger || !expectsPoint else { return last }
+    throw Malformed("is ambiguous, since '\(last)' may mark decimals or thousands: add --decimal point or --decimal comma")
+  }
+
+  /// nil unless it has only digits, or groups of three with one kind of separator.
+  private static func ungrouped(_ text: Substring) -> String? {
+    guard let separator: Character = text.first(where: { !$0.utf8.allSatisfy(isDigit) }) else { return String(text) }
+    let groups: [Substring] = text.split(separator: separator, omittingEmptySubsequences: false)
+    guard ".,' \u{A0}\u{202F}\u{2019}".contains(separator), text.first != "0", (1...3).contains(groups.first?.count ?? 0),
+      groups.dropFirst().allSatisfy({ $0.count == 3 }), groups.allSatisfy({ $0.utf8.allSatisfy(isDigit) })
+    else { return nil }
+    return groups.joined()
+  }
+}
