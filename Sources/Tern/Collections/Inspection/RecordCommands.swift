@@ -42,7 +42,7 @@ enum RecordCommands {
     return [
       CommandSpec(
         "RECORDS", arity: -2, flags: [], group: .generic, since: "7.0.0", summary: "Inspects the program's collections of records.",
-        complexity: "Depends on subcommand.", subcommands: subcommands)
+        complexity: "Depends on subcommand.", subcommands: subcommands + [ImportCommand.spec, OpenExports.spec])
     ]
   }
 
@@ -85,6 +85,8 @@ enum RecordCommands {
       "RECORDS",
       [
         ("LIST", ["Lists the collections whose keys you may read, with their counts, versions and indexes."]),
+        ("EXPORT <collection> [DECLARED] [AFTER <cursor>]", ["Returns a page of one snapshot. Used by tern-server --export."]),
+        ("IMPORT <collection> <name> <argument> ...", ["Stores a batch of rows. Used by tern-server --import."]),
         ("FIELDS <collection>", ["Describes the fields that conditions and orders can name."]),
         (
           "FIND <collection> [<condition> ...] [SORTBY <field> [ASC|DESC]] [LIMIT <count>] [AFTER <cursor>] [WITHREFERENCES] [SKIPUNREADABLE]",
