@@ -18,7 +18,8 @@ import Testing
     let invoices = node.collection(Invoice.self)
     let rows: [(customer: String, cents: Int)] = [("bob", 200)]
     let path = NSTemporaryDirectory() + "/invoices-\(UUID()).jsonl"
-    try #"{"id":7,"customer":"ada","cents":100,"issued":"2026-03-01T13:00:00+01:00"}"#.write(toFile: path, atomically: false, encoding: .utf8)
+    try #"{"id":7,"customer":"ada","cents":100,"issued":"2026-03-01T13:00:00+01:00"}"#.write(
+      toFile: path, atomically: false, encoding: .utf8)
     defer { try? FileManager.default.removeItem(atPath: path) }
     for _ in 0..<2 {
       try await invoices.importJSONLines(fromFile: path, migration: "import-invoices") { progress in

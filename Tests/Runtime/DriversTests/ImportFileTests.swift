@@ -24,7 +24,9 @@ import Testing
         let line = 1 + text.count(where: \.isNewline)
         let cells = (0..<pick([2, 3, 5])).map { _ in
           let cell = (0..<pick([0, 1, 2, 7])).map { _ in pick(["a", "é", " ", "\"", ",", ";", "\t", "\n", "\r", "\\"]) }.joined()
-          return (text: cell, isQuoted: pick([true, false]) || cell.first == "\"" || cell.contains { $0.isNewline || "\($0)" == delimiter })
+          return (
+            text: cell, isQuoted: pick([true, false]) || cell.first == "\"" || cell.contains { $0.isNewline || "\($0)" == delimiter }
+          )
         }
         text += cells.map { $0.isQuoted ? "\"\($0.text.replacing("\"", with: "\"\""))\"" : $0.text }.joined(separator: delimiter) + ending
         expected.append((line, cells.map { RowScanner.Cell(text: Array($0.text.utf8), isQuoted: $0.isQuoted) }))
@@ -59,6 +61,10 @@ import Testing
     #expect(try rows(first + #"{"x":"\\"hi\\""}"#) == [#"1 {"x":"a\nb"}"#, #"2 {"x":"\"hi\""}"#])
     #expect(try rows(first + #"{"x":"C:\\data"}"#).first == #"1 {"x":"a\\nb"}"#)
     #expect(try rows(first, "--format", "copy") == [#"1 {"x":"a\nb"}"#])
+  }
+
+  @Test func `a column of JSON may have line breaks`() throws {
+    #expect(try rows("{\"x\":{\n\"y\":\"}\"}\n}\n{}") == [#"1 {"x":{ "y":"}"} }"#, "4 {}"])
   }
 
   @Test func `exported text is never a formula, and a number stays one`() {

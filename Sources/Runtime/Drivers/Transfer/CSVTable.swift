@@ -77,7 +77,7 @@ struct CSVTable {
       })
   }
 
-  private static func row(_ cells: [[UInt8]]) -> [UInt8] { Array(cells.joined(separator: [.comma])) + [.lineFeed] }
+  private static func row(_ cells: [[UInt8]]) -> [UInt8] { Array(cells.joined(separator: [UInt8.comma])) + [.lineFeed] }
 
   private static func cell(_ text: [UInt8]) -> [UInt8] {
     var cell: [UInt8] = needsGuard(text) ? [.quote, .apostrophe] : [.quote]

@@ -3,6 +3,7 @@ internal import TernEngine
 /// The rows of a file of any format, as JSON objects.
 struct ImportFile {
   private static let headBytes: Int = 1 << 18
+  private static let objectBytesMax: Int = 16 << 20
 
   private var scanner: RowScanner
   /// nil for lines of JSON.
@@ -11,6 +12,8 @@ struct ImportFile {
   private var format: TransferOptions.Format?
   /// Reads from the start: the whole file if that is possible, and otherwise its head.
   private let lookAhead: () -> RowScanner
+  /// Where the latest row begins.
+  private(set) var line: Int = 0
 
   /// - Parameter again: another reader of the same file; nil for a pipe
   init(_ source: @escaping ChunkSource, again: ChunkSource?, _ options: TransferOptions, fields: [String]) throws {
@@ -43,23 +46,47 @@ struct ImportFile {
   }
 
   var offset: Int { scanner.offset }
-  /// Where the latest row begins.
-  var line: Int { scanner.line }
 
   /// Skips empty rows. nil at the end.
   mutating func next() throws -> [UInt8]? {
     if let table {
       while let cells: [RowScanner.Cell] = try scanner.nextRow(delimiter: table.delimiter) {
+        line = scanner.line
         if !cells.allSatisfy(\.isBlank) { return try table.json(of: cells, line: line) }
       }
       return nil
     }
     while let text: [UInt8] = try scanner.nextLine() {
       guard text.contains(where: { $0 > .space }) else { continue }
+      line = scanner.line
       if format == nil, text.contains(.backslash) { format = try Self.format(shownBy: text) ?? formatOfOtherLines() }
-      return format == .copy ? RowText.unescaped(text[...]) : text
+      return format == .copy ? RowText.unescaped(text[...]) : try completed(text)
     }
     return nil
+  }
+
+  /// Adds lines until the object is closed, since `row_to_json` keeps the line breaks of a `json` column.
+  private mutating func completed(_ first: [UInt8]) throws -> [UInt8] {
+    var text: [UInt8] = first
+    var (depth, index): (Int, Int) = (0, 0)
+    var isInString: Bool = false
+    while true {
+      while index < text.count {
+        switch text[index] {
+        case .backslash: index += 1
+        case .quote: isInString.toggle()
+        case UInt8(ascii: "{") where !isInString: depth += 1
+        case UInt8(ascii: "}") where !isInString: depth -= 1
+        default: break
+        }
+        index += 1
+      }
+      guard depth > 0, !isInString else { return text }
+      guard text.count < Self.objectBytesMax, let more: [UInt8] = try scanner.nextLine() else {
+        throw Malformed("line \(line): the object is never closed")
+      }
+      text += [.space] + more
+    }
   }
 
   private func formatOfOtherLines() throws -> TransferOptions.Format {

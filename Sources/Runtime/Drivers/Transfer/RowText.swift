@@ -1,4 +1,4 @@
-internal import TernEngine
+package import TernEngine
 
 /// What both sides of an import or export know about a row, which is a JSON object on one line.
 package enum RowText {

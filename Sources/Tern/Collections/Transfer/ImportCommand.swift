@@ -91,9 +91,9 @@ struct ImportCommand {
       switch try word().uppercased() {
       case "ROWS": return
       case "DEFER": batch.references = .deferred
-      case "EXISTING": batch.mode = try choice { ["refuse": .insert, "skip": .insertIfAbsent, "replace": .upsert][$0] }
+      case "EXISTING": batch.mode = try choice { ["refuse": StoreMode.insert, "skip": .insertIfAbsent, "replace": .upsert][$0] }
       case "DATES": converter.cells.dates.form = .some(try choice(DateSpelling.Form.init))
-      case "DECIMAL": converter.cells.numbers.mark = .some(try choice { ["point": ".", "comma": ","][$0] })
+      case "DECIMAL": converter.cells.numbers.mark = .some(try choice { ["point": Character("."), "comma": ","][$0] })
       case "ZONE": try converter.cells.dates.setZone(word())
       case "RENAME": converter.renames.append((try word(), try word()))
       case "CSV":

@@ -6,7 +6,7 @@ internal import TernIndex
 /// Like any read, the first page is answered only when its data are committed. Later pages read the same snapshot.
 final class OpenExports: MemoryKeeper {
   private struct Export {
-    let snapshot: Snapshot
+    let snapshot: TernEngine.Snapshot
     let schema: any InspectedSchema
     var usedAt: Int64
   }

@@ -78,12 +78,12 @@ struct RowConverter {
         try append(member, of: document, toField: number, &row.json)
       case .field, .unknown:
         guard isStored else { throw unknown(printable(name.utf8)) }
-        row.json += document.text(at: member - 1) + ":".utf8
-        row.json += document.text(at: member) + ",".utf8
+        row.json += Array(document.text(at: member - 1)) + ":".utf8
+        row.json += Array(document.text(at: member)) + ",".utf8
       }
     }
-    let version: Int = isStored ? try document.version(at: 0) : version
-    if version != 1 { row.json += "\"\(VersionField.key)\":\(version)".utf8 }
+    let own: Int = isStored ? try document.version(at: 0) : version
+    if own != 1 { row.json += "\"\(VersionField.key)\":\(own)".utf8 }
     if row.json.last == UInt8(ascii: ",") { row.json.removeLast() }
     row.json.append(UInt8(ascii: "}"))
     return row
