@@ -3,6 +3,7 @@ import TernDrivers
 import TernEngine
 import TernNode
 import TernTesting
+import TernWire
 import TestSupport
 import Testing
 
@@ -64,7 +65,7 @@ private final class Office: TransferServer {
     return { isAnswered ? result : .failure(.lost("cut")) }
   }
 
-  func reconnect() {}
+  func reconnect(to leader: TernWire.ServerAddress?) {}
 
   /// The error, or "ok".
   func load(_ file: String, into collection: String = "clerk", options: String = "") throws -> String {

@@ -44,6 +44,7 @@ import Testing
   @Test func `the header of a spreadsheet is found below its title`() throws {
     let file = "\u{FEFF}Staff, by id;;\r\n;;\r\nID;Full Name;\r\n1;'=A1;\r\n;;\r\n\r\n2;;\r\n3;\"\"\r\n"
     #expect(try rows(file) == [#"4 {"ID":"1","Full Name":"=A1"}"#, #"7 {"ID":"2","Full Name":null}"#, #"8 {"ID":"3","Full Name":""}"#])
+    #expect(try rows("id, x\n1, a") + rows("id,x\n1, a") == [#"2 {"id":"1","x":"a"}"#, #"2 {"id":"1","x":" a"}"#])
     #expect(try rows("id\n'=A1") == [#"2 {"id":"'=A1"}"#])
   }
 

@@ -42,7 +42,8 @@ struct ImportFile {
     else { throw Malformed("the file has no header that names any of the fields \(fields.joined(separator: ", "))") }
     table = found
     for _ in 1..<found.headerLine { _ = try scanner.nextLine() }
-    _ = try scanner.nextRow(delimiter: found.delimiter)
+    let header: [RowScanner.Cell] = try scanner.nextRow(delimiter: found.delimiter) ?? []
+    scanner.skipsSpace = header.dropFirst().allSatisfy { $0.text.first == .space }
   }
 
   var offset: Int { scanner.offset }

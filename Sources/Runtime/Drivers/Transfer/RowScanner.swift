@@ -26,6 +26,8 @@ struct RowScanner {
   private var nextLineNumber: Int = 1
   /// Where the latest row begins.
   private(set) var line: Int = 0
+  /// A space after a delimiter is not a part of the cell.
+  var skipsSpace: Bool = false
 
   init(_ head: [UInt8], then source: ChunkSource? = nil) {
     chunk = head
@@ -47,6 +49,7 @@ struct RowScanner {
     guard try beginRow() else { return nil }
     var cells: [Cell] = []
     while cells.count < Self.cellsMax {
+      if skipsSpace, !cells.isEmpty { _ = try skip(.space) }
       var cell = Cell()
       if try skip(.quote) { cell = Cell(text: try quotedText(), isQuoted: true) }
       let quotedCount: Int = cell.text.count

@@ -6,7 +6,9 @@ package protocol TransferServer: AnyObject {
   /// Returns a function that waits for the reply.
   func send(_ request: [UInt8]) -> () -> Result<RESPValue, LeaderLinkFailure>
   /// Drops the connection, and waits half a second. The next request opens a new one.
-  func reconnect()
+  ///
+  /// - Parameter leader: nil for the address that the user has named
+  func reconnect(to leader: ServerAddress?)
 }
 
 extension TransferServer {
@@ -14,10 +16,20 @@ extension TransferServer {
   func reply(to request: [UInt8], first: Result<RESPValue, LeaderLinkFailure>? = nil) throws(Malformed) -> RESPValue {
     var result: Result<RESPValue, LeaderLinkFailure> = first ?? send(request)()
     for _ in 0..<120 where result.isTemporaryFailure {
-      reconnect()
+      reconnect(to: try leader(after: result))
       result = send(request)()
     }
     return try result.reply()
+  }
+
+  /// A follower without `tern-forward` refuses writes, but knows its leader.
+  private func leader(after result: Result<RESPValue, LeaderLinkFailure>) throws(Malformed) -> ServerAddress? {
+    guard case .success(let refusal) = result, refusal.text?.hasPrefix("READONLY") == true,
+      case .success(let role) = send(RESPCommand.encode("ROLE"))()
+    else { return nil }
+    guard let parts: [RESPValue] = role.elements else { throw Malformed("this instance does not lead, and refuses ROLE: name the leader") }
+    guard parts.count > 2, let host: String = parts[1].text, let port: Int64 = parts[2].integerValue else { return nil }
+    return ServerAddress(host: host, port: Int(port))
   }
 
   /// The declared fields. As the first request, it does not wait for a server that cannot be reached.
@@ -35,7 +47,9 @@ extension Result<RESPValue, LeaderLinkFailure> {
     case .failure(.refused): return false
     case .failure: return true
     case .success(let reply):
-      let codes: [String] = ["LOADING", "MASTERDOWN", "NOLEADER", "NOQUORUM", "PAUSED", "INDEXING", "UNCERTAIN", "TRYAGAIN", "BUSY"]
+      let codes: [String] = [
+        "READONLY", "LOADING", "MASTERDOWN", "NOLEADER", "NOQUORUM", "PAUSED", "INDEXING", "UNCERTAIN", "TRYAGAIN", "BUSY",
+      ]
       return reply.isError && codes.contains { reply.text?.hasPrefix($0) == true }
     }
   }
@@ -83,10 +97,10 @@ package final class ToolConnection: TransferServer {
     return { outcome.wait() }
   }
 
-  package func reconnect() {
+  package func reconnect(to leader: ServerAddress?) {
     close()
     HostThread.sleep(microseconds: 500_000)
-    link = ServerLink(loop, address, access)
+    link = ServerLink(loop, leader ?? address, access)
   }
 
   private func close() {
