@@ -19,7 +19,7 @@ enum AggregateCommands {
     let seed: UInt64 = aggregation.cursor == nil ? 0 : call.engine.random.next()
     // The engine of a snapshot has no delegate, and no memory of its own.
     if aggregation.cursor != nil, call.engine.delegate != nil {
-      call.engine.derived.keeper = state
+      if !call.engine.derived.keepers.contains(where: { $0 === state }) { call.engine.derived.keepers.append(state) }
       _ = state.maintain(in: call.engine)
     }
     try request.run(call, leases: aggregation.cursor == nil ? nil : state.leases) {

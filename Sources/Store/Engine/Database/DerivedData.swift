@@ -96,7 +96,7 @@ package final class DerivedData {
   let writes: IndexedWrites = IndexedWrites()
   package let checks: RecordChecks = RecordChecks()
   package let changes: ChangeRecorder
-  package var keeper: (any MemoryKeeper)?
+  package var keepers: [any MemoryKeeper] = []
 
   init(_ databases: Databases) {
     self.databases = databases

@@ -17,7 +17,9 @@ extension Engine {
     memory.lateLog = logBytes - memory.backlog
     memory.replicaLog = min(memory.lateLog, max(0, unsentLog(of: nil) - memory.backlog))
     let channels = pubsub.channelCount + pubsub.shardChannelCount + pubsub.patternCount
-    memory.tables = tracking.table.memoryBytes + channels * 128 + commandLogs.count * 256 + (derived.keeper?.maintain(in: self) ?? 0)
+    var keptBytes: Int = 0
+    for keeper in derived.keepers { keptBytes += keeper.maintain(in: self) }
+    memory.tables = tracking.table.memoryBytes + channels * 128 + commandLogs.count * 256 + keptBytes
     measureScripts()
     eviction.exempt.measure(in: databases)
     memory.startup = startupBytes

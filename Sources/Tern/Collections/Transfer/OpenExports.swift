@@ -40,9 +40,9 @@ final class OpenExports: MemoryKeeper {
   }
 
   private static func of(_ engine: Engine) -> OpenExports {
-    if let known = engine.derived.keeper as? OpenExports { return known }
+    for case let known as OpenExports in engine.derived.keepers { return known }
     let new = OpenExports()
-    engine.derived.keeper = new
+    engine.derived.keepers.append(new)
     return new
   }
 
