@@ -34,6 +34,7 @@ public struct LiveQuery<Value: Record>: AsyncSequence, Sendable {
 
   let selection: RecordSelection<Value>
   let limit: Int
+  let site: CallSite
 
   /// Begins to observe at its first `next`.
   public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(query: self) }
@@ -48,7 +49,7 @@ public struct LiveQuery<Value: Record>: AsyncSequence, Sendable {
 
     /// As ``next()``, for a caller on an actor. The query does not run there.
     public mutating func next(isolation actor: isolated (any Actor)?) async throws -> Update? {
-      let observer: QueryObserver<Value> = try observer ?? QueryObserver(query.selection, limit: query.limit)
+      let observer: QueryObserver<Value> = try observer ?? QueryObserver(query.selection, limit: query.limit, at: query.site)
       self.observer = observer
       return try await observer.next()
     }

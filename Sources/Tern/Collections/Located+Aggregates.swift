@@ -54,11 +54,12 @@ extension RecordSelecting {
   }
 
   func aggregate<Result>(
-    _ fileID: StaticString, _ line: UInt, _ make: (RecordQuery<Value>) throws -> RecordAggregate<Value, Result>
+    _ fileID: StaticString, _ line: UInt, as kind: CallKind = .aggregate,
+    _ make: (RecordQuery<Value>) throws -> RecordAggregate<Value, Result>
   ) throws -> Result {
     let selection: RecordSelection<Value> = self.where(.all)
     selection.collection.noteLocalRead(fileID, line)
     let aggregate: RecordAggregate<Value, Result> = try make(selection.query)
-    return try selection.collection.run(aggregate.query, aggregate.search)
+    return try selection.collection.run(aggregate.query, as: kind, fileID, line, aggregate.search)
   }
 }

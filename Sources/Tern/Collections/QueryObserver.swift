@@ -18,12 +18,14 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
   private var remote: ClusterObserver<Value>?
   private let search: RecordSearch<Value>
   private let limit: Int
+  private let site: CallSite
   private var observer: Observer = Observer()
   /// The result that was delivered last, with decoded records; nil before the first.
   private var shown: [Row]?
   private var shownByID: [[UInt8]: Row] = [:]
 
-  init(_ selection: RecordSelection<Value>, limit: Int) throws {
+  init(_ selection: RecordSelection<Value>, limit: Int, at site: CallSite = .unknown) throws {
+    self.site = site
     collection = selection.collection
     host = try collection.hostIfAny
     self.limit = limit
@@ -57,7 +59,12 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
   nonisolated(nonsending) func next(on host: any RecordHost) async throws -> LiveQuery<Value>.Update? {
     remote = nil
     var result: Evaluation = ([], nil)
-    while try await observer.next(on: host, { result = try evaluate(after: $1, in: $0) }) {
+    func run(_ db: borrowing Reader, _ ids: ByteStrings?) throws {
+      let meter: CallMeter? = collection.meter(.observe, site.file, site.line)
+      defer { meter?.end() }
+      result = try meter.run(in: db) { try evaluate(after: ids, in: $0) }
+    }
+    while try await observer.next(on: host, run) {
       if let update: Update = try deliver(result.rows, changed: result.changed) { return update }
     }
     return nil
@@ -72,6 +79,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
         shown?.count != limit || !changed.contains(where: { shownByID[$0] != nil })
       else { return (try rows(of: run), nil) }
       let result: Evaluation = apply(changed, in: view)
+      resolved.tally.add(returned: result.rows.count)
       run.query.noteFootprint(through: result.rows.count == limit ? result.rows.last?.sortKey : nil)
       try search.checkResult(in: view)
       return result
@@ -79,9 +87,11 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
   }
 
   private func rows(of run: SearchRun<Value>) throws -> [Row] {
-    try run.rows(limit: limit).map { row in
+    let rows: [Row] = try run.rows(limit: limit)
+    run.search.tally.add(returned: rows.count)
+    return try rows.map { row in
       if let known: Row = shownByID[row.id], known.json == row.json { return known }
-      return Row(sortKey: row.sortKey, id: row.id, json: row.json, decoded: Row.Decoded(try search.record(in: row)))
+      return Row(sortKey: row.sortKey, id: row.id, json: row.json, decoded: Row.Decoded(try run.search.record(in: row)))
     }
   }
 

@@ -7,19 +7,23 @@ extension RecordCollection {
   typealias Run<Result> = @Sendable (RecordSearch<Value>, IndexView) throws -> Result
 
   /// Runs a query on this instance's data.
-  func run<Result>(_ search: RecordSearch<Value>, _ body: Run<Result>) throws -> Result {
-    try host.query { db in
+  func run<Result>(_ search: RecordSearch<Value>, as kind: CallKind, _ fileID: StaticString, _ line: UInt, _ body: Run<Result>) throws
+    -> Result
+  {
+    try query(kind, fileID, line) { db in
       db.exemptCall(of: schema, isSynchronous: true)
       return try db.run(search, needing: .all, body)
     }
   }
 
-  nonisolated(nonsending) func run<Result: Sendable>(_ search: RecordSearch<Value>, _ consistency: ReadConsistency, _ body: Run<Result>)
+  nonisolated(nonsending) func run<Result: Sendable>(
+    _ search: RecordSearch<Value>, _ consistency: ReadConsistency, meter: CallMeter? = nil, _ body: Run<Result>
+  )
     async throws -> Result
   {
     try await host.query(consistency) { db in
       db.exemptCall(of: schema)
-      return try db.run(search, needing: .all, body)
+      return try meter.run(in: db) { try $0.run(search, needing: .all, body) }
     }
   }
 

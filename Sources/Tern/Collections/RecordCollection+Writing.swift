@@ -11,16 +11,35 @@ extension RecordCollection {
   ///   exceeds a limit (<doc:Limits>), or has NaN. ``TernError/Code/reference`` if it refers to a record that does not exist.
   ///   ``TernError/Code/newerVersion`` or ``TernError/Code/notConvertible`` if the type has a
   ///   unique index, and the leader cannot read all records. Nothing was applied in these cases. Also the errors of `transaction`.
+  @_disfavoredOverload
   public func insert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
-    guard try await withStore({ try await $0.put(record, isNew: true, lifetime) }) else { throw TernError.exists(try key(of: record.id)) }
+    try await insert(record, expiresIn: lifetime, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func insert<Called>(
+    _ record: Value, expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID, line: UInt = #line,
+    called: Called.Type = Void.self
+  ) async throws {
+    guard try await withStore(meter: meter(.insert, fileID, line), { try await $0.put(record, isNew: true, lifetime) }) else {
+      throw TernError.exists(try key(of: record.id))
+    }
   }
 
   /// Adds a record unless its id is taken, and returns whether it was added. An existing record keeps its fields and its lifetime.
   ///
   /// - Throws: as ``insert(_:expiresIn:)``, but not for the id.
-  @discardableResult
+  @discardableResult @_disfavoredOverload
   public func insertIfAbsent(_ record: Value, expiresIn lifetime: Duration? = nil) async throws -> Bool {
-    try await withStore { try await $0.put(record, isNew: true, lifetime) }
+    try await insertIfAbsent(record, expiresIn: lifetime, fileID: #fileID)
+  }
+
+  @discardableResult @_documentation(visibility: internal)
+  public func insertIfAbsent<Called>(
+    _ record: Value, expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID, line: UInt = #line,
+    called: Called.Type = Void.self
+  ) async throws -> Bool {
+    try await withStore(meter: meter(.insert, fileID, line)) { try await $0.put(record, isNew: true, lifetime) }
   }
 
   /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps. An insert that begins after another has
@@ -29,14 +48,22 @@ extension RecordCollection {
   /// - Parameter make: gets the id. It is called again if that id turns out to be taken, so use only the id of the returned record
   ///   elsewhere. With a partition key it is always called several times, within a transaction.
   /// - Throws: errors of `make`, and as ``insert(_:expiresIn:)``.
-  @discardableResult
+  @discardableResult @_disfavoredOverload
   public nonisolated(nonsending) func insert(
     expiresIn lifetime: Duration? = nil, _ make: (Value.ID) throws -> Value
+  ) async throws -> Value where Value.ID: FixedWidthInteger { try await insert(expiresIn: lifetime, fileID: #fileID, make) }
+
+  @discardableResult @_documentation(visibility: internal)
+  public nonisolated(nonsending) func insert<Called>(
+    expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID, line: UInt = #line, called: Called.Type = Void.self,
+    _ make: (Value.ID) throws -> Value
   ) async throws -> Value where Value.ID: FixedWidthInteger {
     guard schema.clusterLayout.partitionField == nil else {
-      return try await transaction(at: CallSite(#fileID, #line)) { try $0.insert(Value.self, expiresIn: lifetime, make) }
+      return try await transaction(at: CallSite(fileID, line)) { try $0.insert(Value.self, expiresIn: lifetime, make) }
     }
-    return try await withStore { store in try await store.insert(lifetime) { try Self.made(by: make, id: $0) } }
+    return try await withStore(meter: meter(.insert, fileID, line)) { store in
+      try await store.insert(lifetime) { try Self.made(by: make, id: $0) }
+    }
   }
 
   static func made(by make: (Value.ID) throws -> Value, id: Int) throws -> Value where Value.ID: FixedWidthInteger {
@@ -49,8 +76,17 @@ extension RecordCollection {
   /// ``update(_:_:)``.
   ///
   /// - Throws: as ``insert(_:expiresIn:)``, but not for the id.
+  @_disfavoredOverload
   public func upsert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
-    _ = try await withStore { try await $0.put(record, isNew: false, lifetime) }
+    try await upsert(record, expiresIn: lifetime, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func upsert<Called>(
+    _ record: Value, expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID, line: UInt = #line,
+    called: Called.Type = Void.self
+  ) async throws {
+    _ = try await withStore(meter: meter(.upsert, fileID, line)) { try await $0.put(record, isNew: false, lifetime) }
   }
 
   /// Changes a record, and returns it; nil if there is none. It keeps its lifetime, and the fields that this type does not know.
@@ -59,9 +95,17 @@ extension RecordCollection {
   ///
   /// - Parameter change: may be called several times, so it must have no side effects.
   /// - Throws: errors of `change`; ``TernError/Code/notConvertible`` if the key holds something else; as ``upsert(_:expiresIn:)``.
-  @discardableResult
+  @discardableResult @_disfavoredOverload
   public nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws -> Value? {
-    try await withStore { try await $0.update(id, change) }
+    try await update(id, fileID: #fileID, change)
+  }
+
+  @discardableResult @_documentation(visibility: internal)
+  public nonisolated(nonsending) func update<Called>(
+    _ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line, called: Called.Type = Void.self,
+    _ change: (inout Value) throws -> Void
+  ) async throws -> Value? {
+    try await withStore(meter: meter(.update, fileID, line)) { try await $0.update(id, change) }
   }
 
   /// Removes a record, or whatever else its key holds. Returns whether there was something.
@@ -70,7 +114,7 @@ extension RecordCollection {
   @discardableResult
   public func delete(_ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bool {
     guard !schema.isReferredTo else { return try await transaction(at: CallSite(fileID, line)) { try $0.delete(Value.self, id: id) } }
-    return try await withStore { try await $0.delete(id) }
+    return try await withStore(meter: meter(.delete, fileID, line)) { try await $0.delete(id) }
   }
 
   /// ``delete(_:fileID:line:)`` as a function value.
@@ -80,9 +124,14 @@ extension RecordCollection {
   /// Lets a record expire after `lifetime`, or never for nil. Returns whether that has changed it.
   ///
   /// - Throws: the errors of `Leader.run`.
-  @discardableResult
-  public func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
-    try await withStore { try await $0.expire(id, in: lifetime) }
+  @discardableResult @_disfavoredOverload
+  public func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool { try await expire(id, in: lifetime, fileID: #fileID) }
+
+  @discardableResult @_documentation(visibility: internal)
+  public func expire<Called>(
+    _ id: Value.ID, in lifetime: Duration?, fileID: StaticString = #fileID, line: UInt = #line, called: Called.Type = Void.self
+  ) async throws -> Bool {
+    try await withStore(meter: meter(.expire, fileID, line)) { try await $0.expire(id, in: lifetime) }
   }
 
   /// Stores the records of older versions in the present form, and returns how many there were. Afterwards their migrations can be deleted,

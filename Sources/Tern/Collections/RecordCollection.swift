@@ -33,6 +33,9 @@ public struct RecordCollection<Value: Record>: Sendable {
   let schema: RecordSchema<Value> = .shared
   private let state: CollectionState
   var backend: Backend { state.backend }
+  /// nil in a simulation and on a Redis Cluster.
+  @inline(__always)
+  var places: PlaceTable? { state.places }
 
   init(_ backend: Backend) {
     backend.types?.warn(Value.nearMisses)
@@ -57,7 +60,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   @inline(__always)
   var obstacles: ObstacleNotes? { state.obstacles?.isOn == true ? state.obstacles : nil }
 
-  /// Reads without a `ReadConsistency` have hidden overloads that know their place, as in Located.swift.
+  /// Calls have hidden overloads that know their place, as in Located.swift.
   @inline(__always)
   func noteLocalRead(_ fileID: StaticString, _ line: UInt) { obstacles?.noteLocalRead(of: schema.layout.name, at: CallSite(fileID, line)) }
 
@@ -111,7 +114,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   public func get(_ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line) throws -> Value? {
     noteLocalRead(fileID, line)
     let host: any RecordHost = try localData
-    if let stored: RecordSnapshot.Stored = try host.localSnapshot?.find(id, schema) { return try stored.record(id, schema) }
+    if let stored: RecordSnapshot.Stored = try host.localSnapshot?.find(id, schema) { return try record(id, in: stored, fileID, line) }
     let key: RecordSchema<Value>.Key = try schema.key(id)
     guard state.hasData.load(ordering: .acquiring) else {
       // Only this way of reading tells a missing record from missing data.
@@ -119,8 +122,26 @@ public struct RecordCollection<Value: Record>: Sendable {
       state.hasData.store(true, ordering: .releasing)
       return record
     }
-    if let json: Bytes = try schema.naming(key, { try host.string(at: key.name) }) { return try schema.decode(json.array, id: key.id) }
-    return schema.spellings(of: key) == nil ? nil : try get([id], fileID: fileID, line: line)[0]
+    let json: Bytes? = try schema.naming(key) { try host.string(at: key.name) }
+    guard json != nil || schema.spellings(of: key) == nil else { return try get([id], fileID: fileID, line: line)[0] }
+    let (place, began): (CallPlace?, Int) = beginGet(isFound: json != nil, fileID, line)
+    defer { if began != 0 { withExtendedLifetime(state) { place?.endBrief(since: began) } } }
+    guard let json else { return nil }
+    return try schema.decode(json.array, id: key.id)
+  }
+
+  @inline(__always)
+  private func record(_ id: Value.ID, in stored: RecordSnapshot.Stored, _ fileID: StaticString, _ line: UInt) throws -> Value? {
+    let (place, began): (CallPlace?, Int) = beginGet(isFound: stored.exists, fileID, line)
+    defer { if began != 0 { withExtendedLifetime(state) { place?.endBrief(since: began) } } }
+    return try stored.record(id, schema)
+  }
+
+  @inline(__always)
+  private func beginGet(isFound: Bool, _ fileID: StaticString, _ line: UInt) -> (CallPlace?, began: Int) {
+    guard let place: CallPlace = place(.get, fileID, line) else { return (nil, 0) }
+    if isFound { place.add(1, to: .found) }
+    return (place, place.beginBrief())
   }
 
   /// The records with these ids at one moment, in their order, and nil for each that does not exist.
@@ -132,40 +153,59 @@ public struct RecordCollection<Value: Record>: Sendable {
   @_documentation(visibility: internal)
   public func get(_ ids: [Value.ID], fileID: StaticString = #fileID, line: UInt = #line) throws -> [Value?] {
     noteLocalRead(fileID, line)
+    let meter: CallMeter? = meter(.get, fileID, line)
+    defer { withExtendedLifetime(state) { meter?.end() } }
     return try localData.read { db in
       db.exemptCall(of: schema, isSynchronous: true)
-      return try db.records(ids, schema)
+      return try meter.run(in: db) { try $0.records(ids, schema) }
     }
   }
 
   /// The record, as fresh as asked for. A Redis Cluster is always asked.
   ///
   /// - Throws: as above; ``TernError/Code/stale``.
-  public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
-    if let stored: RecordSnapshot.Stored = try settled(consistency)?.find(id, schema) { return try stored.record(id, schema) }
-    return try await read(id, consistency)
+  @_disfavoredOverload
+  public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? { try await get(id, consistency, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func get(_ id: Value.ID, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Value?
+  {
+    if let stored: RecordSnapshot.Stored = try settled(consistency)?.find(id, schema) { return try record(id, in: stored, fileID, line) }
+    return try await read(id, consistency, fileID, line)
   }
 
   /// Apart, since the sizes of its values would be looked up for each call of `get`.
   @inline(never)
-  private nonisolated(nonsending) func read(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
+  private nonisolated(nonsending) func read(_ id: Value.ID, _ consistency: ReadConsistency, _ fileID: StaticString, _ line: UInt)
+    async throws -> Value?
+  {
     // A follower's usual way. The store would add five asynchronous calls.
     if case .node(let leader, _) = backend, try unswitchedQueue != nil {
+      let meter: CallMeter? = meter(.get, fileID, line)
+      defer { withExtendedLifetime(state) { meter?.end() } }
       do {
         return try await leader.node.read(consistency, line: 0) { db in
           db.exemptCall(of: schema)
-          return try db.record(id, schema)
+          return try meter.run(in: db) { try $0.record(id, schema) }
         }
       } catch let error as TernError where error.isRedirection {}
     }
-    return try await get([id], consistency)[0]
+    return try await get([id], consistency, fileID: fileID, line: line)[0]
   }
 
   /// The records, as fresh as asked for. On a Redis Cluster each is read at its own moment.
   ///
   /// - Throws: as above.
+  @_disfavoredOverload
   public func get(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?] {
-    try await withStore { try await $0.records(ids, consistency) }
+    try await get(ids, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func get(_ ids: [Value.ID], _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Value?]
+  {
+    try await withStore(meter: meter(.get, fileID, line)) { try await $0.records(ids, consistency) }
   }
 
   /// See `NodeReads.settled`. The asynchronous calls of a whole read would be a third of a `get`.
@@ -217,7 +257,13 @@ public struct RecordCollection<Value: Record>: Sendable {
   }
 
   /// The number of records, as fresh as asked for: see ``RecordSelection/count(_:)``.
-  public func count(_ consistency: ReadConsistency) async throws -> Int { try await self.where(.all).count(consistency) }
+  @_disfavoredOverload
+  public func count(_ consistency: ReadConsistency) async throws -> Int { try await count(consistency, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func count(_ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+    try await self.where(.all).count(consistency, fileID: fileID, line: line)
+  }
 
   /// All records of this instance's data, by their ids: see ``RecordSelection/all()``.
   @_disfavoredOverload
@@ -229,7 +275,13 @@ public struct RecordCollection<Value: Record>: Sendable {
   }
 
   /// All records by their ids, as fresh as asked for: see ``RecordSelection/all(_:)``.
-  public func all(_ consistency: ReadConsistency) async throws -> [Value] { try await self.where(.all).all(consistency) }
+  @_disfavoredOverload
+  public func all(_ consistency: ReadConsistency) async throws -> [Value] { try await all(consistency, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func all(_ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Value] {
+    try await self.where(.all).all(consistency, fileID: fileID, line: line)
+  }
 
   /// Up to `size` records by their ids: see ``RecordSelection/page(_:after:)``.
   @_disfavoredOverload
@@ -245,12 +297,28 @@ public struct RecordCollection<Value: Record>: Sendable {
   }
 
   /// Up to `size` records by their ids, as fresh as asked for: see ``RecordSelection/page(_:after:_:)``.
+  @_disfavoredOverload
   public func page(_ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency) async throws -> RecordPage<Value> {
-    try await self.where(.all).page(size, after: cursor, consistency)
+    try await page(size, after: cursor, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func page(
+    _ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> RecordPage<Value> {
+    try await self.where(.all).page(size, after: cursor, consistency, fileID: fileID, line: line)
   }
 
   /// All records, and again whenever they have changed: see ``RecordSelection/observe(limit:)``.
-  public func observe(limit: Int? = nil) -> LiveQuery<Value> { self.where(.all).observe(limit: limit) }
+  @_disfavoredOverload
+  public func observe(limit: Int? = nil) -> LiveQuery<Value> { observe(limit: limit, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func observe<Called>(limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line, called: Called.Type = Void.self)
+    -> LiveQuery<Value>
+  {
+    self.where(.all).observe(limit: limit, fileID: fileID, line: line)
+  }
 
   /// One error for each key of the collection that is not a readable record (``TernError/Code/notConvertible``, ``TernError/Code/newerVersion``), and for each record that
   /// violates a unique index (``TernError/Code/duplicate``) or refers to a missing one (``TernError/Code/reference``); a thousand at most. Each names the key. Such data come from Redis clients, from
@@ -284,6 +352,7 @@ private final class CollectionState: Sendable {
   let queue: QueueHandle?
   let successor: Successor?
   let reads: NodeReads?
+  let places: PlaceTable?
   let obstacles: ObstacleNotes?
   let database: Int
   /// The instance is past its first sync.
@@ -298,6 +367,7 @@ private final class CollectionState: Sendable {
     successor = if case .node(let leader, _) = backend { leader.node.successor } else { nil }
     reads = if case .node(let leader, _) = backend { leader.node.reads } else { nil }
     obstacles = if case .node(let leader, _) = backend { leader.node.closures.obstacles } else { nil }
+    places = reads?.context.places
     database = backend.host?.commitOptions.database ?? 0
     queue = backend.host.map(QueueHandle.init)
   }

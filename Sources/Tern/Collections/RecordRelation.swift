@@ -127,7 +127,7 @@ extension RecordSelecting {
   ) throws -> RelatedPage<Value, Related> {
     let selection: RecordSelection<Value> = self.where(.all)
     selection.collection.noteLocalRead(fileID, line)
-    return try selection.collection.host.query { db in
+    return try selection.collection.query(.query, fileID, line) { db in
       db.exemptCall(of: selection.collection.schema, isSynchronous: true)
       return try db.page(selection.query, size: size, after: cursor, including: relation)
     }
@@ -135,8 +135,15 @@ extension RecordSelecting {
 
   /// The same, as fresh as asked for. It waits for indexes that are being built. On a Redis Cluster, the related records are read after
   /// the page.
+  @_disfavoredOverload
   public func page<Related>(
     _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
+  ) async throws -> RelatedPage<Value, Related> { try await page(size, after: cursor, including: relation, consistency, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func page<Related>(
+    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency,
+    fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> RelatedPage<Value, Related> {
     let selection: RecordSelection<Value> = self.where(.all)
     let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
@@ -145,7 +152,9 @@ extension RecordSelecting {
     } gather: {
       try search.page(size, of: try await $0.find(size, after: cursor))
     }
-    let found: (page: RecordPage<Value>, related: [Related]) = try await selection.collection.withStore {
+    let found: (page: RecordPage<Value>, related: [Related]) = try await selection.collection.withStore(
+      meter: selection.collection.meter(.query, fileID, line)
+    ) {
       try await $0.page(wanted, including: relation, consistency)
     }
     return RelatedPage(page: found.page, related: found.related)

@@ -17,12 +17,13 @@ final class RecordSearch<Value: Record>: Sendable {
   // The parts of the query. To copy the whole would look up its type.
   let condition: ConditionNode
   nonisolated(unsafe) private let compared: [AnyKeyPath]
-  private let steps: [QueryShape.Step]
+  let steps: [QueryShape.Step]
   let skipsUnreadable: Bool
   /// Only the result of `resolved(in:)` can run.
   let hasSubqueries: Bool
   /// Set once the search has met one: see StaleEntries.swift.
   let staleEntry: Mutex<TernError?> = Mutex(nil)
+  let tally: QueryTally = QueryTally()
 
   init(_ query: borrowing RecordQuery<Value>, _ schema: RecordSchema<Value>) throws(TernError) {
     if let problem: String = query.condition.problem {
@@ -110,14 +111,29 @@ final class RecordSearch<Value: Record>: Sendable {
     Planner(schema.layout).plan(filters, order: [SortField(SortField.id, isDescending: false)], limit: .max, in: view)
   }
 
-  /// Logs a plan whose cost grows with the collection, and not with the result.
-  func review(_ plan: IndexQuery, limit: Int, in view: IndexView) {
-    let sortsMany: Bool = plan.ordered.isEmpty && limit < Self.lockedBudget && plan.narrowest.count > Self.lockedBudget
-    guard plan.scans && (limit < .max || !plan.narrowest.plan.isExact) || sortsMany else { return }
+  /// ` on owner and cost ordered by opened`
+  var outline: String {
     let by: String = shape.order.compactMap { $0?.name }.joined(separator: ", ")
+    return (filters.isEmpty ? "" : " on \(condition.shape)") + (by.isEmpty ? "" : " ordered by \(by)")
+  }
+
+  /// Tallies a plan. Returns whether its cost grows with the collection, and not with the result.
+  @discardableResult
+  func assess(_ plan: IndexQuery, limit: Int) -> Bool {
+    tally.limit.store(limit, ordering: .relaxed)
+    let sortsMany: Bool = plan.ordered.isEmpty && limit < Self.lockedBudget && plan.narrowest.count > Self.lockedBudget
+    guard plan.scans && (limit < .max || !plan.narrowest.plan.isExact) || sortsMany else { return false }
+    tally.wastedEntries.store(plan.narrowest.count, ordering: .relaxed)
+    tally.scans.store(plan.scans, ordering: .relaxed)
+    return true
+  }
+
+  /// Also logs a plan whose cost grows with the collection.
+  func review(_ plan: IndexQuery, limit: Int, in view: IndexView) {
+    guard assess(plan, limit: limit) else { return }
     let advice: String = schema.advice(for: condition, order: steps.map(\.field))
     view.warn(
-      "A query of '\(schema.layout.name)'" + (filters.isEmpty ? "" : " on \(condition.shape)") + (by.isEmpty ? "" : " ordered by \(by)")
+      "A query of '\(schema.layout.name)'\(outline)"
         + (plan.scans ? " scans the collection" : " sorts all its matches for each page") + ": \(advice)")
   }
 
@@ -138,7 +154,8 @@ final class RecordSearch<Value: Record>: Sendable {
 
   /// An indexed record, if it meets the condition.
   func match(_ json: RawBytes) -> Value? {
-    (try? RecordJSON.decode(Value.self, from: json)).flatMap { condition.holds(for: $0) ? $0 : nil }
+    tally.add(decoded: 1)
+    return (try? RecordJSON.decode(Value.self, from: json)).flatMap { condition.holds(for: $0) ? $0 : nil }
   }
 
   /// The row of an indexed record; nil if it does not meet the condition.
@@ -280,6 +297,9 @@ final class RecordSearch<Value: Record>: Sendable {
       }
     }
     guard !needsRows else { return nil }
+    tally.add(decoded: records.count)
+    tally.add(returned: records.count)
+    tally.limit.store(start.limit, ordering: .relaxed)
     try checkResult(in: view)
     return RecordPage(records: records, next: hasMore ? next : nil, unreadableCount: view.unreadableCount)
   }
@@ -289,6 +309,7 @@ final class RecordSearch<Value: Record>: Sendable {
     var records: [Value] = []
     records.reserveCapacity(min(size, found.rows.count))
     for row in found.rows.prefix(size) where notes?.proceeds(after: 1) != false { records.append(try record(in: row)) }
+    tally.add(returned: records.count)
     let next: RecordCursor? =
       found.rows.count > size
       ? found.rows[size - 1].sortKey.withUnsafeBytes { makeCursor($0, idLength: found.rows[size - 1].id.count) } : nil
@@ -297,6 +318,7 @@ final class RecordSearch<Value: Record>: Sendable {
 
   func record(in row: RecordRow) throws(TernError) -> Value {
     if let decoded: any AnyObject & Sendable = row.decoded { return unsafeDowncast(decoded, to: RecordRow.Decoded<Value>.self).record }
+    tally.add(decoded: 1)
     // The index has checked its id. The second attempt only words the error.
     do { return try row.json.withUnsafeBytes { try RecordJSON.decode(Value.self, from: $0) } } catch {
       return try schema.decode(row.json, id: row.id)

@@ -46,21 +46,39 @@ public struct RecordSelection<Value: Record>: Sendable {
   > {
     collection.noteLocalRead(fileID, line)
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try collection.run(search) { try $0.page(size, after: cursor, in: $1) }
+    return try collection.run(search, as: .query, fileID, line) { try $0.page(size, after: cursor, in: $1) }
   }
 
   /// Up to `size` records, as fresh as asked for.
   ///
   /// - Throws: as ``page(_:after:)``; ``TernError/Code/stale``.
+  @_disfavoredOverload
   public func page(_ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency) async throws -> RecordPage<Value> {
+    try await page(size, after: cursor, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func page(
+    _ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> RecordPage<Value> {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    if size <= RecordSearch<Value>.lockedBudget,
-      let page: RecordPage<Value> = try collection.settled(consistency)?.search(
-        collection.schema, { try search.pageInPlace(size, after: cursor, in: $0) })
-    {
-      return page
+    if size <= RecordSearch<Value>.lockedBudget, let snapshot: RecordSnapshot = collection.settled(consistency) {
+      let place: CallPlace? = collection.place(.query, fileID, line)
+      let began: Int = CallPlace.now
+      let page: RecordPage<Value>? = try snapshot.search(collection.schema) { view in
+        guard let page: RecordPage<Value> = try search.pageInPlace(size, after: cursor, in: view) else { return nil }
+        search.charge(place, in: view)
+        return page
+      }
+      if let page {
+        place?.add(1, to: .calls)
+        place?.noteRun(nanoseconds: CallPlace.now &- began)
+        return page
+      }
     }
-    return try await collection.withStore { try await $0.page(of: search, size, after: cursor, consistency) }
+    return try await collection.withStore(meter: collection.meter(.query, fileID, line)) {
+      try await $0.page(of: search, size, after: cursor, consistency)
+    }
   }
 
   /// All matching records of this instance's data.
@@ -77,7 +95,13 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// All matching records, as fresh as asked for.
   ///
   /// - Throws: as ``page(_:after:_:)``.
-  public func all(_ consistency: ReadConsistency) async throws -> [Value] { try await page(.max, consistency).records }
+  @_disfavoredOverload
+  public func all(_ consistency: ReadConsistency) async throws -> [Value] { try await all(consistency, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func all(_ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Value] {
+    try await page(.max, consistency, fileID: fileID, line: line).records
+  }
 
   /// The first matching record of this instance's data; nil if there is none.
   ///
@@ -91,7 +115,13 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// The first matching record, as fresh as asked for.
   ///
   /// - Throws: as ``page(_:after:_:)``.
-  public func first(_ consistency: ReadConsistency) async throws -> Value? { try await page(1, consistency).first }
+  @_disfavoredOverload
+  public func first(_ consistency: ReadConsistency) async throws -> Value? { try await first(consistency, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func first(_ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Value? {
+    try await page(1, consistency, fileID: fileID, line: line).first
+  }
 
   /// The number of matching records in this instance's data. O(log n) if one index serves the whole condition.
   ///
@@ -103,15 +133,19 @@ public struct RecordSelection<Value: Record>: Sendable {
   public func count(fileID: StaticString = #fileID, line: UInt = #line) throws -> Int {
     collection.noteLocalRead(fileID, line)
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try collection.run(search) { try SearchRun($0, in: $1).count() }
+    return try collection.run(search, as: .count, fileID, line) { try SearchRun($0, in: $1).count() }
   }
 
   /// The number of matching records, as fresh as asked for.
   ///
   /// - Throws: as ``page(_:after:_:)``.
-  public func count(_ consistency: ReadConsistency) async throws -> Int {
+  @_disfavoredOverload
+  public func count(_ consistency: ReadConsistency) async throws -> Int { try await count(consistency, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func count(_ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try await collection.withStore { try await $0.count(search, consistency) }
+    return try await collection.withStore(meter: collection.meter(.count, fileID, line)) { try await $0.count(search, consistency) }
   }
 
   /// Removes the matching records in one transaction, and returns their number. It holds this node's lock while it reads them. On a
@@ -170,5 +204,13 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// The result, and again whenever it has changed: see ``LiveQuery``.
   ///
   /// - Parameter limit: only the first so many records; nil: all.
-  public func observe(limit: Int? = nil) -> LiveQuery<Value> { LiveQuery(selection: self, limit: limit ?? .max) }
+  @_disfavoredOverload
+  public func observe(limit: Int? = nil) -> LiveQuery<Value> { observe(limit: limit, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func observe<Called>(limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line, called: Called.Type = Void.self)
+    -> LiveQuery<Value>
+  {
+    LiveQuery(selection: self, limit: limit ?? .max, site: CallSite(fileID, line))
+  }
 }

@@ -19,8 +19,16 @@ extension RecordSelecting {
   public func sum<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Sum { try sum(field, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
+  @_disfavoredOverload
   public func sum<Field: Summable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field.Sum {
-    try await aggregate(consistency) { try $0.sum(field) }
+    try await sum(field, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func sum<Field: Summable>(
+    _ field: KeyPath<Value, Field>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Field.Sum {
+    try await aggregate(consistency, fileID, line) { try $0.sum(field) }
   }
 
   /// The sum of a field for each value of another. A group whose values are all nil has the sum 0. Costs and errors are those of
@@ -31,10 +39,17 @@ extension RecordSelecting {
   { try sum(field, by: group, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
+  @_disfavoredOverload
   public func sum<Field: Summable, Group: Indexable & Hashable>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>, _ consistency: ReadConsistency
+  ) async throws -> [Group: Field.Sum] { try await sum(field, by: group, consistency, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func sum<Field: Summable, Group: Indexable & Hashable>(
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>, _ consistency: ReadConsistency, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> [Group: Field.Sum] {
-    try await aggregate(consistency) { try $0.sums(field, by: Column(group)) }
+    try await aggregate(consistency, fileID, line) { try $0.sums(field, by: Column(group)) }
   }
 
   /// The average of a field's values that are not nil; nil if there are none. Costs and errors are those of ``sum(_:)``.
@@ -42,8 +57,16 @@ extension RecordSelecting {
   public func average<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Average? { try average(field, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
+  @_disfavoredOverload
   public func average<Field: Summable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field.Average? {
-    try await aggregate(consistency) { try $0.average(field) }
+    try await average(field, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func average<Field: Summable>(
+    _ field: KeyPath<Value, Field>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Field.Average? {
+    try await aggregate(consistency, fileID, line) { try $0.average(field) }
   }
 
   /// The number of records for each value of a field. O(log n) for each value if an index has the condition's fields, followed by this one.
@@ -55,10 +78,16 @@ extension RecordSelecting {
   }
 
   /// The same, as fresh as asked for.
+  @_disfavoredOverload
   public func count<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> [Field:
     Int]
-  {
-    try await aggregate(consistency) { try $0.counts(by: Column(field)) }
+  { try await count(by: field, consistency, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func count<Field: Indexable & Hashable>(
+    by field: KeyPath<Value, Field>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Field: Int] {
+    try await aggregate(consistency, fileID, line) { try $0.counts(by: Column(field)) }
   }
 
   /// The least value of a field; nil without records. It costs as much as the first record in that order.
@@ -68,8 +97,16 @@ extension RecordSelecting {
   public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? { try minimum(field, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
+  @_disfavoredOverload
   public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field? {
-    try await aggregate(consistency) { try $0.extreme(field, .ascending) }
+    try await minimum(field, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func minimum<Field: Indexable>(
+    _ field: KeyPath<Value, Field>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Field? {
+    try await aggregate(consistency, fileID, line) { try $0.extreme(field, .ascending) }
   }
 
   /// The least value of an optional field that is not nil; nil if there is none.
@@ -77,8 +114,16 @@ extension RecordSelecting {
   public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? { try minimum(field, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
+  @_disfavoredOverload
   public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency) async throws -> Field? {
-    try await aggregate(consistency) { try $0.extreme(field, .ascending) } ?? nil
+    try await minimum(field, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func minimum<Field: Indexable>(
+    _ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Field? {
+    try await aggregate(consistency, fileID, line) { try $0.extreme(field, .ascending) } ?? nil
   }
 
   /// The greatest value of a field; nil without records. It costs as much as the first record in that order.
@@ -88,8 +133,16 @@ extension RecordSelecting {
   public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? { try maximum(field, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
+  @_disfavoredOverload
   public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field? {
-    try await aggregate(consistency) { try $0.extreme(field, .descending) }
+    try await maximum(field, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func maximum<Field: Indexable>(
+    _ field: KeyPath<Value, Field>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Field? {
+    try await aggregate(consistency, fileID, line) { try $0.extreme(field, .descending) }
   }
 
   /// The greatest value of an optional field that is not nil; nil if there is none.
@@ -97,16 +150,27 @@ extension RecordSelecting {
   public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? { try maximum(field, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
+  @_disfavoredOverload
   public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency) async throws -> Field? {
-    try await aggregate(consistency) { try $0.extreme(field, .descending) } ?? nil
+    try await maximum(field, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func maximum<Field: Indexable>(
+    _ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Field? {
+    try await aggregate(consistency, fileID, line) { try $0.extreme(field, .descending) } ?? nil
   }
 
   func aggregate<Result>(
-    _ consistency: ReadConsistency, _ make: (RecordQuery<Value>) throws -> RecordAggregate<Value, Result>
+    _ consistency: ReadConsistency, _ fileID: StaticString, _ line: UInt, as kind: CallKind = .aggregate,
+    _ make: (RecordQuery<Value>) throws -> RecordAggregate<Value, Result>
   ) async throws -> Result {
     let selection: RecordSelection<Value> = self.where(.all)
     let aggregate: RecordAggregate<Value, Result> = try make(selection.query)
-    return try await selection.collection.withStore { try await $0.aggregate(aggregate, consistency) }
+    return try await selection.collection.withStore(meter: selection.collection.meter(kind, fileID, line)) {
+      try await $0.aggregate(aggregate, consistency)
+    }
   }
 }
 

@@ -22,10 +22,13 @@ extension Reader {
       let stored: RecordSnapshot.Stored = try snapshot.find(id, schema, trace)
     {
       try trace.proceed(after: 1)
+      if stored.exists { trace.place?.add(1, to: .found) }
       return try stored.record(id, schema)
     }
     let key: RecordSchema<Value>.Key = try key(id, schema)
-    return try strings([key], schema)[0].map { try schema.decode($0.array, id: key.id) }
+    guard let json: Bytes = try strings([key], schema)[0] else { return nil }
+    place?.add(1, to: .found)
+    return try schema.decode(json.array, id: key.id)
   }
 
   /// See ``RecordSelection/page(_:after:)``.
@@ -52,7 +55,10 @@ extension Reader {
   public borrowing func count<Value>(of query: RecordQuery<Value>) throws -> Int {
     let query: RecordSearch<Value> = try RecordSearch(query, try schema()).resolved(in: self)
     let uncopied: Int = try cover(query, .count)
-    let count: Int = try search(query.schema) { try SearchRun(query, in: $0).count() }
+    let count: Int = try search(query.schema) { [place] view in
+      defer { query.charge(place, in: view) }
+      return try SearchRun(query, in: view).count()
+    }
     return count &+ uncopied
   }
 
@@ -102,7 +108,10 @@ extension Reader {
   ) throws -> Result {
     let resolved: RecordSearch<Value> = try search.resolved(in: self)
     try cover(resolved, rows)
-    return try self.search(search.schema) { try body(resolved, $0) }
+    return try self.search(search.schema) { [place] view in
+      defer { resolved.charge(place, in: view) }
+      return try body(resolved, view)
+    }
   }
 
   /// Throws if the read was interrupted, which leaves the result incomplete.
@@ -222,6 +231,7 @@ extension Writer {
     let schema: RecordSchema<Value> = try reader.schema()
     let key: RecordSchema<Value>.Key = try reader.key(id, schema)
     guard let old: Bytes = try reader.strings([key], schema)[0] else { return nil }
+    reader.place?.add(1, to: .found)
     var before: Value?
     let (record, json): (Value, Bytes) = try schema.update(old, at: key, final: schema.versions.final(for: self)) { record in
       if schema.hasReferences { before = record }

@@ -74,6 +74,7 @@ extension RecordSearch {
 
   /// nil if its entries are stale, and `checkResult` then throws.
   func record(id: RawBytes, json: RawBytes, verifying trees: [Int], of view: IndexView) -> Value? {
+    tally.add(decoded: 1)
     guard let record: Value = try? RecordJSON.decode(Value.self, from: json) else { return nil }
     return trees.allSatisfy { verify(record, id: id, inTree: $0, of: view) } ? record : nil
   }

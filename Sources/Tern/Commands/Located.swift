@@ -1,7 +1,9 @@
 // Overloads that note the caller's file and line, so that `SlotCheck` can name them. The generated ones are in Typed/Located+….swift.
 //
 // Each has a documented counterpart without these two parameters, which is marked `@_disfavoredOverload`. So calls come here, while a
-// program that refers to a method without calling it (`keys.map(KeyspaceCommand.incr)`) still finds the type that it expects.
+// program that refers to a method without calling it (`keys.map(KeyspaceCommand.incr)`) still finds the type that it expects. If the method has
+// no other overload, a program may also write `let save = tickets.upsert`. The type parameter `Called` is only inferred in a call, so such
+// a reference finds the counterpart.
 //
 // A transaction has the place of its first command. It cannot take its own through `KeyspaceLeading`: requirements have no default
 // arguments, and an `async` extension with them would hide the synchronous methods of a simulated leader.

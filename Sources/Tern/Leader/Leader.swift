@@ -43,6 +43,10 @@ public struct Leader: Sendable {
   public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value {
     // The attributes keep each typed method from getting its own copy, which would add a sixth to this module's code.
     noteObstacles(of: [command.request])
+    let place: CallPlace = node.places.place(of: command.request)
+    let began: Int = CallPlace.now
+    place.add(1, to: .calls)
+    defer { withExtendedLifetime(node) { place.noteEnd(since: began, running: 0) } }
     return try await following {
       if command.request.isSearch { return try command.result(of: try await search(command.request)) }
       return try decoded(command, try await perform(ForwardedBatch([command.request], node)).replies.first).get()

@@ -45,6 +45,10 @@ extension Node {
       host.exitCore()
       return try enter(despite: failure, at: site, body)
     }
+    // The lock orders these calls, so they share one lane.
+    let place: CallPlace? = if let site { places.place(site, .write, thread: 0) } else { nil }
+    let began: Int = place?.beginBrief() ?? 0
+    places.locked.pointee = place
     let result: Result<Value, Failure>
     var undone: CommandError?
     var sync: WriteWait?
@@ -57,9 +61,15 @@ extension Node {
       result = .failure(error)
       core.rollBackTransaction()
     }
+    places.locked.pointee = nil
     let held = started == 0 ? 0 : closures.time - started
     host.holder.store(0, ordering: .relaxed)
     host.exitCore()
+    if began != 0 {
+      place?.endBrief(since: began)
+    } else if held > ClosureWatch.tickNanosecondsMax {
+      place?.noteRun(nanoseconds: Int(held))
+    }
     if let site { closures.note(held, site) }
     if let undone { throw refusal(undone) }
     switch result {

@@ -44,6 +44,8 @@ public final class Node: Service, Sendable {
   let waiters = Waiters()
   let successor: Successor = Successor()
   let reads: NodeReads
+  /// Its profile belongs to `reads`.
+  let places: PlaceTable
   /// Converts values of the program's own types to bytes: ``Configuration/coder``.
   public let coder: any ValueCoder
   let leaderTimeout: Duration
@@ -84,12 +86,15 @@ public final class Node: Service, Sendable {
     host.effects.peers.finder = configuration.cluster?.discovery?.finder
     ending = NodeEnding(host: host, ended: ended, waiters: waiters)
     commands = CommandRegistry(host: host, coder: coder, closures: closures)
-    reads = NodeReads(host, commands, closures, limit: configuration.leaderTimeout)
+    let profile = CallProfile(host, closures)
+    places = profile.table
+    reads = NodeReads(host, commands, closures, profile, limit: configuration.leaderTimeout)
     let retained = Int64(max(0, configuration.changeLogBytes))
     closures.obstacles.setAnnouncer { [host] in host.soon { $0.announceObstacles() } }
     host.withCore { core in
       core.program.feeds.retainedBytes = retained
       core.program.types = types
+      core.program.reads = reads.context
       ReplicatedOnceIDs.install(in: core)
       core.program.obstacles = closures.obstacles
       _ = try? core.engine.register(CommitCommand.definition(for: commands))

@@ -148,7 +148,7 @@ extension Node {
     public var metricsInterval: Duration? = .seconds(10)
     /// The dimension `node` of the metrics. Required if a process has several nodes.
     public var metricsLabel: String?
-    /// Closures that block the node for longer than this are logged, once for each place in the program; nil: never.
+    /// Closures that block the node for longer than this are logged, and again if they get much worse; nil: never. See <doc:SlowCalls>.
     public var longestClosure: Duration? = .milliseconds(50)
     /// Whether a closure, command or transaction may use keys of several slots, which a Valkey or Redis Cluster does not allow: <doc:Growing>.
     /// While a mirror runs, its status lists such calls with any setting.

@@ -12,13 +12,15 @@ final class NodeReads: ReadHost {
   private let commits: CommitState
   private let defaultLimit: ReadCall.Limit
 
-  init(_ host: NodeHost, _ commands: CommandRegistry, _ closures: ClosureWatch, limit: Duration) {
+  init(_ host: NodeHost, _ commands: CommandRegistry, _ closures: ClosureWatch, _ profile: CallProfile, limit: Duration) {
     self.host = host
     self.closures = closures
     commits = commands.commits.state
     defaultLimit = ReadCall.Limit(limit)
     questions = SnapshotQuestions(host, commands.commits.gatherer)
-    context = host.withCore { ReadContext($0, modules: host.modules, coder: commands.commits.coder, types: commands.types) }
+    context = host.withCore {
+      ReadContext($0, modules: host.modules, coder: commands.commits.coder, types: commands.types, profile: profile)
+    }
   }
 
   var steadyTime: Int64 { host.clock.monotonicNanoseconds() / 1_000_000 }
@@ -79,6 +81,13 @@ final class NodeReads: ReadHost {
   }
 
   nonisolated(nonsending) func finish(_ call: inout ReadCall, on node: Node, _ body: (borrowing Reader) throws -> Void) async throws {
+    let place: CallPlace? = context.place(of: call.target, thread: thread)
+    let began: Int = place == nil ? 0 : CallPlace.now &- call.nanoseconds
+    defer {
+      // A read that has failed before its first run is a call, too.
+      if call.nanoseconds == 0 { place?.add(1, to: .calls) }
+      place?.noteEnd(since: began, running: call.nanoseconds)
+    }
     while node.isStarting {
       do { try await node.awaitStart(until: end(of: call)) } catch {
         try call.failed(error)

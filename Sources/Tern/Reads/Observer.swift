@@ -38,7 +38,11 @@ final class Observer: @unchecked Sendable {
   /// The changes that were taken from the watch have not led to a delivery.
   private var isOutdated: Bool = true
 
-  init(_ target: ReadTarget = ReadTarget()) { self.target = target }
+  init(_ target: ReadTarget = ReadTarget()) {
+    var target: ReadTarget = target
+    target.kind = .observe
+    self.target = target
+  }
 
   deinit { leave() }
 

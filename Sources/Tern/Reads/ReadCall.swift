@@ -75,7 +75,7 @@ package struct ReadCall {
   package static let pauseMilliseconds: Int64 = 10
 
   private let context: ReadContext
-  private let target: ReadTarget
+  let target: ReadTarget
   private var consistency: ReadConsistency
   private let limit: Duration
   package let deadline: Int64
@@ -91,6 +91,8 @@ package struct ReadCall {
   private var hasWholeLog: Bool = false
   private var thrown: (any Error)?
   private var obstacle: String?
+  /// The time that the program's closure has run so far.
+  private(set) var nanoseconds: Int = 0
   /// The caller has another way to the leader, and takes it instead of a wait for this node.
   package var mayDecline: Bool = false
   package private(set) var hasDeclined: Bool = false
@@ -205,13 +207,14 @@ package struct ReadCall {
   private mutating func evaluate(on host: some ReadHost, _ body: (borrowing Reader) throws -> Void) throws -> Bool {
     guard case .running(let basis) = exchange(&phase, with: .done) else { return false }
     let uncommitted: ReadBasis.Uncommitted = isLinearizable ? basis.uncommitted : .nothing
-    var needs = ReadNeeds(deadline: deadline, clockMargin: basis.clockMargin)
+    var needs = ReadNeeds(deadline: deadline, clockMargin: basis.clockMargin, isRerun: nanoseconds > 0)
     if case .since = uncommitted { needs.footprint = true }
     switch consistency {
     case .leader, .atMost: needs.expiredKeys = !hasWholeLog
     case .local, .after: break
     }
     let report: ReadReport = context.evaluate(basis.snapshot, target, needs, on: host, body)
+    nanoseconds &+= report.nanoseconds
     if report.isInterrupted {
       try Task.checkCancellation()
       throw TernError(.stale, "the read did not end within \(limit)")

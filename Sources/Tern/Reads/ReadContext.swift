@@ -11,6 +11,7 @@ struct ReadNeeds {
   var expiredKeys: Bool = false
   /// `ReadBasis.clockMargin`
   var clockMargin: Int64 = 0
+  var isRerun: Bool = false
 }
 
 /// The outcome of a run, apart from its value.
@@ -20,6 +21,8 @@ struct ReadReport {
   var expired: [[UInt8]] = []
   var isInterrupted: Bool = false
   var isPremature: Bool = false
+  /// 0 unless the closure is the program's.
+  var nanoseconds: Int = 0
 }
 
 /// What the reads of one node share. It runs their closures on snapshots, on any thread and without the node's lock.
@@ -30,6 +33,10 @@ package final class ReadContext: Sendable {
   let modules: NodeModules
   /// nil in a simulation.
   let types: TypeRegistry?
+  /// nil in a simulation.
+  let profile: CallProfile?
+  /// The table of `profile`, without a reference to count.
+  let places: PlaceTable?
   let leaderSight: Mutex<LeaderSight?> = Mutex(nil)
   let clock: @Sendable () -> Int64
   /// Used under the node's lock.
@@ -40,7 +47,9 @@ package final class ReadContext: Sendable {
   private let idle: IdleTraces = IdleTraces()
 
   /// Call this under the node's lock.
-  package init(_ core: NodeCore, modules: NodeModules, coder: any ValueCoder, types: TypeRegistry?) {
+  package init(_ core: NodeCore, modules: NodeModules, coder: any ValueCoder, types: TypeRegistry?, profile: CallProfile? = nil) {
+    self.profile = profile
+    places = profile?.table
     board = core.program.snapshots.board
     changes = core.program.snapshots.changes.log
     clock = core.engine.monotonicNanoseconds
@@ -56,6 +65,9 @@ package final class ReadContext: Sendable {
     let thread: UInt = host.thread
     let trace: ReadTrace = idle.take(for: thread) ?? ReadTrace(like: snapshot.data, self)
     trace.begin(RecordSnapshot(snapshot, on: board, now: host.wallTime &+ needs.clockMargin, isLocal: true), target, needs, on: host)
+    let place: CallPlace? = place(of: target, thread: thread)
+    trace.place = place
+    let began: Int = place == nil ? 0 : CallPlace.now
     var thrown: (any Error)?
     do {
       try host.runClosure(at: target.site) { checked in
@@ -71,6 +83,17 @@ package final class ReadContext: Sendable {
     } else {
       views.giveBack(trace.viewer.table)
     }
+    if let place {
+      report.nanoseconds = max(1, CallPlace.now &- began)
+      place.add(1, to: needs.isRerun ? .reruns : .calls)
+      place.noteRun(nanoseconds: report.nanoseconds)
+    }
     return report
+  }
+
+  /// nil for a closure of Tern's own, whose caller has a `CallMeter`.
+  @inline(__always)
+  func place(of target: ReadTarget, thread: UInt) -> CallPlace? {
+    target.site.line == 0 ? nil : places?.place(target.site, target.kind, thread: thread)
   }
 }

@@ -31,6 +31,7 @@ package struct ReadTarget: Sendable {
   let site: CallSite
   /// The cancellation of its task interrupts it.
   package var isAwaited: Bool = true
+  var kind: CallKind = .read
 
   /// - Parameter site: has line 0 for a closure of Tern's own
   package init(database: Int = 0, site: CallSite = CallSite("Tern/", 0)) {

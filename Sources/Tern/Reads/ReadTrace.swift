@@ -21,6 +21,8 @@ final class ReadTrace: @unchecked Sendable {
   @exclusivity(unchecked) private var footprint: ReadFootprint?
   /// The first keys, if eviction or keyspace events must hear of them.
   @exclusivity(unchecked) private var names: [[UInt8]]?
+  /// Is charged for the records that the run reads.
+  @exclusivity(unchecked) var place: CallPlace?
   /// A second engine, with the node's settings and scripts.
   @exclusivity(unchecked) var configured: Engine?
   @exclusivity(unchecked) private var target: ReadTarget = ReadTarget()

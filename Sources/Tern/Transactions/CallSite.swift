@@ -8,6 +8,9 @@ package struct CallSite: Sendable, CustomStringConvertible {
     self.line = line
   }
 
+  /// For a call that cannot know its place.
+  static var unknown: CallSite { CallSite("Tern/", 0) }
+
   package var description: String { "\(file):\(line)" }
 
   /// Methods of this package make calls, too. Their places would not help anyone.

@@ -3,7 +3,8 @@ internal import Synchronization
 internal import TernDrivers
 import TernEngine
 
-/// Logs, once for each place, closures that hold the node's lock for long and so block every connection.
+/// Logs closures that hold the node's lock for long and so block every connection, and other slow calls. A place is logged again when it has
+/// become much worse.
 final class ClosureWatch: Sendable {
   let limitNanoseconds: Int64
   let logger: Logger?
@@ -12,7 +13,15 @@ final class ClosureWatch: Sendable {
   let obstacles: ObstacleNotes = ObstacleNotes()
   /// Places that were logged. The number is limited, as generated code can have any number of places.
   private let known = Mutex<Set<String>>([])
+  /// The time in the last line about each slow place.
+  private let logged: Mutex<[String: Int64]> = Mutex([:])
   private static let placesMax = 1024
+  /// A busy machine can add this much to any call.
+  private static let noiseNanoseconds: Int64 = 250_000_000
+  /// A call without the lock delays only its caller.
+  private static let unlockedNanosecondsMin: Int64 = 1_000_000_000
+  /// The error of `time`.
+  static var tickNanosecondsMax: Int64 { 10_000_000 }
   private struct RunningCommand {
     let name: String
     let began: Int64
@@ -95,12 +104,31 @@ final class ClosureWatch: Sendable {
 
   @inline(never)
   func tell(_ nanoseconds: Int64, _ site: String) {
-    let isNew = known.withLock { $0.count < ClosureWatch.placesMax && $0.insert(site).inserted }
-    guard isNew else { return }
+    guard isWorthLogging(nanoseconds, at: site) else { return }
     logger?.warning(
       "A closure held the node for \(nanoseconds / 1_000_000) ms: all clients had to wait.",
       metadata: ["tern.closure.site": "\(site)", "tern.closure.milliseconds": "\(nanoseconds / 1_000_000)"])
   }
+
+  func noteUnlocked(_ nanoseconds: Int64, _ call: @autoclosure () -> String, at site: String, advice: @autoclosure () -> String?) {
+    guard nanoseconds >= max(limitNanoseconds, Self.unlockedNanosecondsMin), isWorthLogging(nanoseconds, at: "\(site) \(call())") else {
+      return
+    }
+    logger?.warning(
+      "A call (\(call())) ran for \(nanoseconds / 1_000_000) ms. \(advice() ?? "RECORDS CALLS has its figures.")",
+      metadata: ["tern.closure.site": "\(site)", "tern.closure.milliseconds": "\(nanoseconds / 1_000_000)"])
+  }
+
+  private func isWorthLogging(_ nanoseconds: Int64, at site: String) -> Bool {
+    logged.withLock { logged in
+      let isWorse: Bool? = logged[site].map { nanoseconds >= $0 + max($0, Self.noiseNanoseconds) }
+      guard isWorse ?? (logged.count < Self.placesMax) else { return false }
+      logged[site] = nanoseconds
+      return true
+    }
+  }
+
+  func forgetSlowPlaces() { logged.withLock { $0 = [:] } }
 
   /// Logs the first violation at each place. In another thread, since the logger is the program's and may call the node.
   func tell(_ violation: SlotViolation) {

@@ -86,6 +86,7 @@ extension Reader {
     let isInterrupted: () -> Bool = interruption
     let found: RankedSearch<Value>.Found = try search.find(in: self, WorkLimit { _ in isInterrupted() })
     try checkInterruption()
+    noteHits(found.rows.count)
     return try search.hits(found)
   }
 }

@@ -43,14 +43,30 @@ public struct SearchSelection<Value: SearchableRecord>: Sendable {
   ///
   /// - Parameter offset: the number of better ones to leave out.
   /// - Throws: as `RecordSelection.page`.
+  @_disfavoredOverload
   public func best(_ count: Int, skipping offset: Int = 0) throws -> SearchHits<Value> {
-    try collection.host.query { try $0.best(count, of: query, skipping: offset) }
+    try best(count, skipping: offset, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func best(_ count: Int, skipping offset: Int = 0, fileID: StaticString = #fileID, line: UInt = #line) throws -> SearchHits<Value> {
+    try collection.query(.search, fileID, line) { try $0.best(count, of: query, skipping: offset) }
   }
 
   /// Up to `count` records, as fresh as asked for.
   ///
   /// - Throws: as ``best(_:skipping:)``; `stale`.
+  @_disfavoredOverload
   public func best(_ count: Int, skipping offset: Int = 0, _ consistency: ReadConsistency) async throws -> SearchHits<Value> {
-    try await collection.host.query(consistency) { try $0.best(count, of: query, skipping: offset) }
+    try await best(count, skipping: offset, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func best(
+    _ count: Int, skipping offset: Int = 0, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> SearchHits<Value> {
+    let meter: CallMeter? = collection.meter(.search, fileID, line)
+    defer { withExtendedLifetime(collection) { meter?.end() } }
+    return try await collection.host.query(consistency) { db in try meter.run(in: db) { try $0.best(count, of: query, skipping: offset) } }
   }
 }

@@ -23,7 +23,7 @@ struct CommandPolicy: Sendable {
     "sentinel|get-master-addr-by-name", "sentinel|get-primary-addr-by-name", "sentinel|help", "sentinel|info-cache", "sentinel|master",
     "sentinel|masters", "sentinel|myid", "sentinel|pending-scripts", "sentinel|primaries", "sentinel|primary", "sentinel|replicas",
     "sentinel|sentinels", "sentinel|slaves", "slowlog|get", "slowlog|help", "slowlog|len", "tern|doctor", "tern|help", "tern|nodes",
-    "tern|ready", "tern|members", "tern|status",
+    "tern|ready", "tern|members", "tern|status", "records|calls",
     "records|help", "time", "unwatch", "watch",
   ]
 

@@ -15,6 +15,9 @@ static const unsigned char app_js[] = {
 static const unsigned char bytes_js[] = {
 #embed "assets/bytes.js"
 };
+static const unsigned char calls_js[] = {
+#embed "assets/calls.js"
+};
 static const unsigned char chart_js[] = {
 #embed "assets/chart.js"
 };
@@ -86,6 +89,7 @@ static const TernPageFile files[] = {
   {"assets/api.js", JS, api_js, sizeof api_js},
   {"assets/app.js", JS, app_js, sizeof app_js},
   {"assets/bytes.js", JS, bytes_js, sizeof bytes_js},
+  {"assets/calls.js", JS, calls_js, sizeof calls_js},
   {"assets/chart.js", JS, chart_js, sizeof chart_js},
   {"assets/cluster.js", JS, cluster_js, sizeof cluster_js},
   {"assets/console.js", JS, console_js, sizeof console_js},

@@ -42,7 +42,7 @@ enum RecordCommands {
     return [
       CommandSpec(
         "RECORDS", arity: -2, flags: [], group: .generic, since: "7.0.0", summary: "Inspects the program's collections of records.",
-        complexity: "Depends on subcommand.", subcommands: subcommands)
+        complexity: "Depends on subcommand.", subcommands: subcommands + CallCommands.all)
     ]
   }
 
@@ -84,6 +84,8 @@ enum RecordCommands {
     call.reply.help(
       "RECORDS",
       [
+        ("CALLS [CLUSTER] [LIMIT <count>]", ["Lists the places in the program's code whose calls take the most time."]),
+        ("RESETCALLS [CLUSTER]", ["Clears the figures of CALLS."]),
         ("LIST", ["Lists the collections whose keys you may read, with their counts, versions and indexes."]),
         ("FIELDS <collection>", ["Describes the fields that conditions and orders can name."]),
         (

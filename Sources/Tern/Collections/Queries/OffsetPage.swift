@@ -49,12 +49,20 @@ extension RecordSelecting {
   ///
   /// - Throws: ``TernError/Code/invalidQuery`` for a negative number; as ``RecordSelection/page(_:after:)``.
   public func page(_ size: Int, offset: Int, fileID: StaticString = #fileID, line: UInt = #line) throws -> OffsetPage<Value> {
-    try aggregate(fileID, line) { try $0.page(size, offset: offset) }
+    try aggregate(fileID, line, as: .query) { try $0.page(size, offset: offset) }
   }
 
   /// A page by offset, as fresh as asked for. A Redis Cluster counts first, and then sends all records up to the page's end.
+  @_disfavoredOverload
   public func page(_ size: Int, offset: Int, _ consistency: ReadConsistency) async throws -> OffsetPage<Value> {
-    try await aggregate(consistency) { try $0.page(size, offset: offset) }
+    try await page(size, offset: offset, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func page(_ size: Int, offset: Int, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> OffsetPage<Value>
+  {
+    try await aggregate(consistency, fileID, line, as: .query) { try $0.page(size, offset: offset) }
   }
 
   /// A page by offset of this instance's data with related records, all at one moment.
@@ -63,19 +71,30 @@ extension RecordSelecting {
   ) throws -> OffsetPage<(record: Value, related: Related)> {
     let selection: RecordSelection<Value> = self.where(.all)
     selection.collection.noteLocalRead(fileID, line)
-    return try selection.collection.host.query { db in
+    return try selection.collection.query(.query, fileID, line) { db in
       db.exemptCall(of: selection.collection.schema, isSynchronous: true)
       return try db.page(selection.query, size: size, offset: offset, including: relation)
     }
   }
 
   /// A page by offset with related records, as fresh as asked for. On a Redis Cluster, they are read after the page.
+  @_disfavoredOverload
   public func page<Related>(
     _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
   ) async throws -> OffsetPage<(record: Value, related: Related)> {
+    try await page(size, offset: offset, including: relation, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func page<Related>(
+    _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> OffsetPage<(record: Value, related: Related)> {
     let selection: RecordSelection<Value> = self.where(.all)
     let wanted: RecordAggregate<Value, OffsetPage<Value>> = try selection.query.page(size, offset: offset)
-    let found: (page: OffsetPage<Value>, related: [Related]) = try await selection.collection.withStore {
+    let found: (page: OffsetPage<Value>, related: [Related]) = try await selection.collection.withStore(
+      meter: selection.collection.meter(.query, fileID, line)
+    ) {
       try await $0.page(wanted, including: relation, consistency)
     }
     return found.page.joined(with: found.related)

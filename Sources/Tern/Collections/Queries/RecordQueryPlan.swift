@@ -52,7 +52,7 @@ extension RecordSearch {
 }
 
 extension SearchRun {
-  fileprivate func explain(limit: Int) -> RecordQueryPlan {
+  func explain(limit: Int) -> RecordQueryPlan {
     let decodes: Bool = search.shape.sortFields.contains { $0.field == SortField.unindexed }
     func describe(_ plan: CountedPlan) -> RecordQueryPlan { self.describe(plan, sorts: !plan.isOrdered, decodes: decodes) }
     var plan: RecordQueryPlan = describe(query.likeliestPlan(limit: limit))
@@ -61,7 +61,7 @@ extension SearchRun {
     return plan
   }
 
-  fileprivate func explain(selecting field: RecordField) -> RecordQueryPlan {
+  func explain(selecting field: RecordField) -> RecordQueryPlan {
     let plan: CountedPlan = indexedPosition(of: field).flatMap(query.plan(groupedBy:)) ?? query.narrowest
     return describe(plan, sorts: false, decodes: search.schema.position(of: field) == SortField.unindexed)
   }

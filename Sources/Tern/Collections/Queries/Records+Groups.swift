@@ -1,4 +1,5 @@
-// The overloads for elements are disfavored, since a type such as `Bytes` is both one value and a sequence.
+// The overloads for elements are disfavored, since a type such as `Bytes` is both one value and a sequence. Those with a
+// `ReadConsistency` and a place must win against the ones without a place, so a third overload decides for such a type.
 
 extension RecordSelecting {
   /// The different values of a field in this instance's data, in ascending order. O(log n) for each if an index has the condition's fields,
@@ -12,9 +13,15 @@ extension RecordSelecting {
   }
 
   /// The different values of a field, as fresh as asked for.
+  @_disfavoredOverload
   public func distinct<Field: Indexable & Hashable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> [Field]
-  {
-    try await aggregate(consistency) { try $0.distinct(Column(field)) }
+  { try await distinct(field, consistency, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func distinct<Field: Indexable & Hashable>(
+    _ field: KeyPath<Value, Field>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Field] {
+    try await aggregate(consistency, fileID, line) { try $0.distinct(Column(field)) }
   }
 
   /// The different elements of an array or a set in this instance's data, in ascending order.
@@ -30,7 +37,21 @@ extension RecordSelecting {
   public func distinct<Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Elements>, _ consistency: ReadConsistency
   ) async throws -> [Elements.Element] where Elements.Element: Indexable & Hashable {
-    try await aggregate(consistency) { try $0.distinct(Column(elementsOf: field)) }
+    try await distinct(field, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func distinct<Elements: IndexField & Sequence>(
+    _ field: KeyPath<Value, Elements>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Elements.Element] where Elements.Element: Indexable & Hashable {
+    try await aggregate(consistency, fileID, line) { try $0.distinct(Column(elementsOf: field)) }
+  }
+
+  @_documentation(visibility: internal)
+  public func distinct<Both: Indexable & Hashable & Sequence>(
+    _ field: KeyPath<Value, Both>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Both] where Both.Element: Indexable & Hashable {
+    try await aggregate(consistency, fileID, line) { try $0.distinct(Column(field)) }
   }
 
   /// For each element of an array or a set, the number of records in this instance's data that have it.
@@ -46,7 +67,21 @@ extension RecordSelecting {
   public func count<Elements: IndexField & Sequence>(
     by field: KeyPath<Value, Elements>, _ consistency: ReadConsistency
   ) async throws -> [Elements.Element: Int] where Elements.Element: Indexable & Hashable {
-    try await aggregate(consistency) { try $0.counts(by: Column(elementsOf: field)) }
+    try await count(by: field, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func count<Elements: IndexField & Sequence>(
+    by field: KeyPath<Value, Elements>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Elements.Element: Int] where Elements.Element: Indexable & Hashable {
+    try await aggregate(consistency, fileID, line) { try $0.counts(by: Column(elementsOf: field)) }
+  }
+
+  @_documentation(visibility: internal)
+  public func count<Both: Indexable & Hashable & Sequence>(
+    by field: KeyPath<Value, Both>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Both: Int] where Both.Element: Indexable & Hashable {
+    try await aggregate(consistency, fileID, line) { try $0.counts(by: Column(field)) }
   }
 
   /// For each element of an array or a set, the sum of a field in the records that have it, in this instance's data.
@@ -62,7 +97,23 @@ extension RecordSelecting {
   public func sum<Field: Summable, Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, _ consistency: ReadConsistency
   ) async throws -> [Elements.Element: Field.Sum] where Elements.Element: Indexable & Hashable {
-    try await aggregate(consistency) { try $0.sums(field, by: Column(elementsOf: group)) }
+    try await sum(field, by: group, consistency, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func sum<Field: Summable, Elements: IndexField & Sequence>(
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, _ consistency: ReadConsistency, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> [Elements.Element: Field.Sum] where Elements.Element: Indexable & Hashable {
+    try await aggregate(consistency, fileID, line) { try $0.sums(field, by: Column(elementsOf: group)) }
+  }
+
+  @_documentation(visibility: internal)
+  public func sum<Field: Summable, Both: Indexable & Hashable & Sequence>(
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Both>, _ consistency: ReadConsistency, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> [Both: Field.Sum] where Both.Element: Indexable & Hashable {
+    try await aggregate(consistency, fileID, line) { try $0.sums(field, by: Column(group)) }
   }
 }
 

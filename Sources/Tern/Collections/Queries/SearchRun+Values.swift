@@ -1,3 +1,4 @@
+internal import Synchronization
 internal import TernIndex
 
 /// Reads single fields of the matches from the indexes. The methods that return false have done nothing, because a field is in no index.
@@ -5,6 +6,7 @@ extension SearchRun {
   /// nil unless the indexes have the field, and decide the whole condition.
   func indexedPosition(of field: RecordField) -> Int? {
     let position: Int = search.schema.position(of: field)
+    if position == SortField.unindexed { search.tally.unindexedColumn.withLock { $0 = field } }
     return position == SortField.unindexed || search.filters.contains(where: \.hasOpaquePart) ? nil : position
   }
 

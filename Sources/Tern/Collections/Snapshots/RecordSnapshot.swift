@@ -28,6 +28,7 @@ package struct RecordSnapshot: Sendable {
     /// `RecordSchema.Key.id`; nil for an `Int`.
     fileprivate let indexID: [UInt8]?
 
+    var exists: Bool { bytes != nil }
     var copy: Bytes? { withExtendedLifetime(owner) { bytes.map { Bytes(keyspaceBytes: $0) } } }
 
     func record<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws -> Value? {

@@ -9,6 +9,7 @@ internal import TernIndex
 public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
   fileprivate let selection: RecordSelection<Value>
   fileprivate let consistency: ReadConsistency
+  fileprivate let site: CallSite
 
   /// Reads nothing yet.
   public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(state: .unopened(self)) }
@@ -49,7 +50,11 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
     selection.collection.obstacles?.note("a loop over a query", of: Value.collectionName, advice: "use page(_:after:_:)")
     return try await selection.collection.backend.onNode(otherwise: .noCommonMoment) { _ in
       let (search, snapshot): (RecordSearch<Value>, RecordSnapshot) = try await snapshot(for: search)
-      return AsyncIterator(state: .reading(try SnapshotPager(search, snapshot)))
+      let meter: CallMeter? = selection.collection.meter(.stream, site.file, site.line)
+      defer { meter?.end() }
+      var pager: SnapshotPager<Value> = try meter.run { try SnapshotPager(search, snapshot) }
+      if let meter, let places: PlaceTable = selection.collection.places { pager.payer = (meter.place, places.profile) }
+      return AsyncIterator(state: .reading(pager))
     }
   }
 
@@ -64,8 +69,14 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
 
 extension RecordSelecting {
   /// The matching records of one moment, as fresh as asked for, without holding them all in memory.
-  public func stream(_ consistency: ReadConsistency) -> RecordStream<Value> {
-    RecordStream(selection: self.where(.all), consistency: consistency)
+  @_disfavoredOverload
+  public func stream(_ consistency: ReadConsistency) -> RecordStream<Value> { stream(consistency, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func stream<Called>(
+    _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line, called: Called.Type = Void.self
+  ) -> RecordStream<Value> {
+    RecordStream(selection: self.where(.all), consistency: consistency, site: CallSite(fileID, line))
   }
 }
 

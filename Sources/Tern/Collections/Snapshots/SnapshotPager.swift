@@ -19,6 +19,8 @@ struct SnapshotPager<Value: Record>: Sendable {
   private var position: Position
   /// Follows the size of the records.
   private var pageRecords: Int = 16
+  /// Is charged for the pages. A loop may outlive its node, so it keeps the profile.
+  var payer: (place: CallPlace, profile: CallProfile)?
 
   init(_ search: RecordSearch<Value>, _ snapshot: RecordSnapshot) throws {
     self.search = search
@@ -29,6 +31,7 @@ struct SnapshotPager<Value: Record>: Sendable {
 
   private static func start(of search: RecordSearch<Value>, in view: IndexView) -> Position {
     let run = SearchRun(search, in: view)
+    search.assess(run.query, limit: .max)
     let best: CountedPlan = run.query.likeliestPlan(limit: pageRecordsMax)
     if best.isOrdered, max(best.plan.sources.count, run.query.narrowest.plan.sources.count) <= mergedSourcesMax {
       return .index(after: nil)
@@ -39,6 +42,8 @@ struct SnapshotPager<Value: Record>: Sendable {
 
   /// Empty after the last record.
   mutating func nextPage() throws -> [Value] {
+    let began: Int = CallPlace.now
+    defer { charge(since: began) }
     let rows: [RecordRow] = try Node.result(try snapshot.search(search.schema, nextRows))
     switch position {
     case .index(let after): position = .index(after: rows.last?.sortKey ?? after)
@@ -46,7 +51,14 @@ struct SnapshotPager<Value: Record>: Sendable {
     }
     let bytes: Int = rows.reduce(1) { $0 + $1.json.count }
     pageRecords = min(max(1, rows.count * Self.pageBytes / bytes), Self.pageRecordsMax)
+    search.tally.add(returned: rows.count)
     return try rows.map(search.record)
+  }
+
+  private func charge(since began: Int) {
+    guard let place: CallPlace = payer?.place else { return }
+    _ = try? snapshot.search(search.schema) { search.charge(place, in: $0) }
+    place.noteRun(nanoseconds: CallPlace.now &- began)
   }
 
   private func nextRows(in view: IndexView) throws -> [RecordRow]? {

@@ -3,7 +3,7 @@ internal import TernIndex
 internal import TernNode
 internal import TernSharding
 
-/// A leader as one word, so that a `NodeRecordStore` needs no allocation.
+/// A leader as one word, so that a `NodeRecordStore` is cheap to copy.
 final class QueueHandle: Sendable {
   let leader: any NodeLeading
 
@@ -16,6 +16,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
 
   let collection: RecordCollection<Value>
   let queue: QueueHandle
+  let meter: CallMeter?
 
   private var leader: any NodeLeading { queue.leader }
   private var schema: RecordSchema<Value> { collection.schema }
@@ -25,7 +26,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   nonisolated(nonsending) func records(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?] {
     try await collection.host.read(consistency) { db in
       db.exemptCall(of: schema)
-      return try db.records(ids, schema)
+      return try meter.run(in: db) { try $0.records(ids, schema) }
     }
   }
 
@@ -34,7 +35,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   )
     async throws -> RecordPage<Value>
   {
-    try await collection.run(search, consistency) { try $0.page(size, after: cursor, in: $1) }
+    try await collection.run(search, consistency, meter: meter) { try $0.page(size, after: cursor, in: $1) }
   }
 
   nonisolated(nonsending) func latestRows(of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?) async throws
@@ -44,13 +45,13 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   }
 
   nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int {
-    try await collection.run(search, consistency) { try SearchRun($0, in: $1).count() }
+    try await collection.run(search, consistency, meter: meter) { try SearchRun($0, in: $1).count() }
   }
 
   nonisolated(nonsending) func aggregate<Result>(_ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency) async throws
     -> Result
   {
-    try await collection.run(aggregate.query, consistency, aggregate.search)
+    try await collection.run(aggregate.query, consistency, meter: meter, aggregate.search)
   }
 
   nonisolated(nonsending) func page<Page: Collection<Value>, Related>(
@@ -58,8 +59,10 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   ) async throws -> (page: Page, related: [Related]) {
     try await collection.host.query(consistency) { db in
       db.exemptCall(of: schema)
-      let page: Page = try db.aggregate(wanted)
-      return (page, try db.related(to: page, by: relation))
+      return try meter.run(in: db) { db in
+        let page: Page = try db.aggregate(wanted)
+        return (page, try db.related(to: page, by: relation))
+      }
     }
   }
 
@@ -73,7 +76,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     var key: Key = try schema.key(record.id)
     if let spellings: IDSpellings = schema.spellings(of: key) { key = try await locate(spellings) }
     return try await withFinalVersion { final in
-      try await leader.commitChange(of: .nothing, plain: plain) { _, _ in
+      try await leader.commitChange(of: .nothing, plain: plain, meter: meter) { _, _ in
         var change: KeyChange = try change(to: record, at: key, isNew: isNew, lifetime, final: final)
         if let use: IDUse = schema.idUse(of: key) { change.ids = [use] }
         return change
@@ -84,7 +87,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   nonisolated(nonsending) func insert(_ lifetime: Duration?, _ make: (Int) throws -> Value) async throws -> Value {
     try await withFinalVersion { final in
       var made: Value?
-      try await leader.commitChange(of: .newID(counter: schema.counterKey), plain: plain) { _, id in
+      try await leader.commitChange(of: .newID(counter: schema.counterKey), plain: plain, meter: meter) { _, id in
         let record: Value = try make(id)
         made = record
         return try change(to: record, at: try schema.key(record.id), isNew: true, lifetime, final: final)
@@ -99,9 +102,10 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     return try await withFinalVersion { final in
       var result: Value?
       do {
-        try await leader.commitChange(of: .value(of: key.name), plain: plain) { stored, _ in
+        try await leader.commitChange(of: .value(of: key.name), plain: plain, meter: meter) { stored, _ in
           result = nil
           guard let stored else { return KeyChange(key: key.name, action: .nothing) }
+          meter?.place.add(1, to: .found)
           var old: Value?
           let (record, json): (Value, Bytes) = try schema.update(stored, at: key, final: final) { record in
             if schema.hasReferences { old = record }

@@ -48,25 +48,32 @@ protocol RecordStore<Value> {
 
 extension RecordCollection {
   /// The one place that chooses a store. After a switch or a return during the call, `body` runs again with the other one.
-  nonisolated(nonsending) func withStore<Result>(_ body: nonisolated(nonsending) (any RecordStore<Value>) async throws -> Result)
+  ///
+  /// - Parameter meter: ends with the call
+  nonisolated(nonsending) func withStore<Result>(
+    meter: CallMeter? = nil, _ body: nonisolated(nonsending) (any RecordStore<Value>) async throws -> Result
+  )
     async throws -> Result
   {
+    defer { withExtendedLifetime(self) { meter?.end() } }
     // `route` would begin in the same way, with three more asynchronous frames.
     if let queue: QueueHandle = try unswitchedQueue {
-      do { return try await body(NodeRecordStore(collection: self, queue: queue)) } catch let error as TernError where error.isRedirection {
+      do { return try await body(NodeRecordStore(collection: self, queue: queue, meter: meter)) } catch let error as TernError
+        where error.isRedirection
+      {
       }
     }
-    return try await withRoutedStore(body)
+    return try await withRoutedStore(meter, body)
   }
 
   @inline(never)
   private nonisolated(nonsending) func withRoutedStore<Result>(
-    _ body: nonisolated(nonsending) (any RecordStore<Value>) async throws -> Result
+    _ meter: CallMeter?, _ body: nonisolated(nonsending) (any RecordStore<Value>) async throws -> Result
   )
     async throws -> Result
   {
     try await backend.route { leader in
-      try await body(NodeRecordStore(collection: self, queue: QueueHandle(leader)))
+      try await body(NodeRecordStore(collection: self, queue: QueueHandle(leader), meter: meter))
     } there: { cluster in
       try await body(ClusterRecordStore<Value>(records: try await cluster.records(schema)))
     }

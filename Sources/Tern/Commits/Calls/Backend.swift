@@ -56,6 +56,8 @@ enum Backend: Sendable {
     return try await route { host in
       try await host.commitClosure(host.commitOptions, at: site, body).value
     } there: { cluster in
+      let meter: CallMeter? = host?.meter(.transaction, at: site)
+      defer { meter?.end() }
       if isOnce { return try await ClusterTransaction.performOnce(on: cluster, within: host?.commitOptions.limit, body) }
       return try await ClusterTransaction.perform(on: cluster, within: host?.commitOptions.limit, body)
     }
@@ -71,7 +73,9 @@ enum Backend: Sendable {
   ) async throws {
     if case .node(let leader, _) = self, leader.database != 0 { leader.obstacles?.noteDatabase(leader.database, of: .command("update")) }
     try await route { host in
-      _ = try await host.commitChange(of: .value(of: key), plain: PlainLeader(leader: host), prepare)
+      let meter: CallMeter? = host.meter(.update, at: .unknown)
+      defer { meter?.end() }
+      _ = try await host.commitChange(of: .value(of: key), plain: PlainLeader(leader: host), meter: meter, prepare)
     } there: {
       try await ClusterTransaction.perform(on: $0, body)
     }

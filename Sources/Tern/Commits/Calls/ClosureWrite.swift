@@ -198,11 +198,13 @@ extension CommitHost {
     _ options: CommitOptions, at site: CallSite, _ body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, position: HistoryPosition?) {
     let write = ClosureWrite(self, at: site, mayChain: true)
+    let meter: CallMeter? = meter(.transaction, at: site)
+    defer { withExtendedLifetime(self) { meter?.end() } }
     var value: Value?
     var position: HistoryPosition?
     try await commit(options) { call, driver in
       position = call.position
-      return try write.attempt(call, driver) { value = try body($0) }
+      return try write.attempt(call, driver) { value = try meter.run(writing: $0, body) }
     }
     return (try Node.result(value), position)
   }

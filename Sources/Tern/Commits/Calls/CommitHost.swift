@@ -10,6 +10,8 @@ package protocol CommitHost: Sendable {
   /// The instance's present data, if it publishes them.
   var newestSnapshot: RecordSnapshot? { get }
 
+  /// nil in a simulation.
+  func meter(_ kind: CallKind, at site: CallSite) -> CallMeter?
   /// Submits the request, and returns when the call is running again.
   nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async
   /// Runs `body` under the node's lock. If the caller would have to wait for that, it returns a request to wait instead.
@@ -20,6 +22,8 @@ package protocol CommitHost: Sendable {
 }
 
 extension CommitHost {
+  package func meter(_ kind: CallKind, at site: CallSite) -> CallMeter? { nil }
+
   /// The loop of every awaited write.
   ///
   /// - Parameter attempt: looks at the call's outcome, and returns its next request; nil when the call is done

@@ -173,12 +173,14 @@ extension NodeLeading {
   /// - Parameter plain: for a leader without transactions; nil if the call needs them
   @discardableResult
   nonisolated(nonsending) func commitChange(
-    of basis: KeyWrite.Basis, plain: @autoclosure () -> PlainLeader?, _ prepare: KeyWrite.Prepare
+    of basis: KeyWrite.Basis, plain: @autoclosure () -> PlainLeader?, meter: CallMeter? = nil, _ prepare: KeyWrite.Prepare
   ) async throws -> Bool {
     var write = KeyWrite(self, basis)
     defer { write.end() }
     do {
-      try await commit(commitOptions) { try write.attempt($0, $1, prepare) }
+      try await commit(commitOptions) { call, driver in
+        try write.attempt(call, driver) { old, id in try meter.run { try prepare(old, id) } }
+      }
       return write.isWritten
     } catch let error as TernError where error == .noTransactions || error.serverCode == "NOPERM" && !error.isOutcomeUnknown {
       guard write.change?.needsRehearsal != true, let plain: PlainLeader = plain() else { throw error }

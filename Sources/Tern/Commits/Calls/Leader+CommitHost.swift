@@ -15,6 +15,8 @@ extension Leader: CommitHost {
     }
   }
 
+  package func meter(_ kind: CallKind, at site: CallSite) -> CallMeter? { node.places.meter(site, kind) }
+
   package nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async {
     await node.withForwardSpan(of: call, request) { await node.commands.commits.perform(request, of: call) }
     if !node.host.isServing { node.explainTimeout(of: call) }

@@ -1,6 +1,7 @@
 // The frame around the views: which one is shown, whose node it is, and whether that node answers.
 
 import { logIn, onLogin, request, session } from "./api.js";
+import { callsView } from "./calls.js";
 import { arrangement, clusterView } from "./cluster.js";
 import { consoleView } from "./console.js";
 import { notify } from "./dialog.js";
@@ -16,7 +17,7 @@ import { slowView } from "./slow.js";
 
 const views = {
   cluster: clusterView, overview: overviewView, keys: keysView, records: recordsView, search: searchView, slow: slowView, jobs: jobsView,
-  console: consoleView,
+  calls: callsView, console: consoleView,
 };
 const forSentinels = ["cluster", "overview", "console"];
 const main = document.getElementById("main");
@@ -60,7 +61,7 @@ function draw() {
 
 function isOffered(view) {
   if (view === "jobs") return Boolean(live.state?.jobs);
-  if (view === "records") return Boolean(session.hasRecords);
+  if (view === "records" || view === "calls") return Boolean(session.hasRecords);
   if (view === "search") return Boolean(session.modules?.includes("search"));
   return view in views && (session.kind !== "sentinel" || forSentinels.includes(view));
 }

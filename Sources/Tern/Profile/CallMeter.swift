@@ -1,0 +1,102 @@
+internal import TernDrivers
+internal import TernEngine
+internal import TernIndex
+
+/// Measures one call that may wait, or run several times. Its task uses it, and must end it.
+package final class CallMeter: @unchecked Sendable {
+  let place: CallPlace
+  private let table: PlaceTable
+  private let began: Int = CallPlace.now
+  private var runs: Int = 0
+  private var running: Int = 0
+  private var longestRun: Int = 0
+
+  init(_ place: CallPlace, in table: PlaceTable) {
+    self.place = place
+    self.table = table
+  }
+
+  /// Call this without the node's lock.
+  package func end() {
+    place.add(1, to: .calls)
+    if runs > 1 {
+      place.add(runs - 1, to: .reruns)
+      place.add(running - longestRun, to: .time)
+    }
+    place.noteRun(nanoseconds: longestRun)
+    place.noteEnd(since: began, running: running)
+  }
+
+  fileprivate func endRun(since start: Int) {
+    let length: Int = CallPlace.now &- start
+    runs += 1
+    running += length
+    longestRun = max(longestRun, length)
+  }
+
+  fileprivate func holdLock(_ isHeld: Bool) { table.locked.pointee = isHeld ? place : nil }
+}
+
+/// Simulations and Redis Clusters have no meters.
+extension CallMeter? {
+  @inline(__always)
+  func run<Value>(_ body: () throws -> Value) rethrows -> Value {
+    let start: Int = self == nil ? 0 : CallPlace.now
+    defer { self?.endRun(since: start) }
+    return try body()
+  }
+
+  /// A run on a snapshot.
+  package func run<Value>(in db: borrowing Reader, _ body: (borrowing Reader) throws -> Value) rethrows -> Value {
+    guard let meter: CallMeter = self else { return try body(db) }
+    let start: Int = CallPlace.now
+    defer { meter.endRun(since: start) }
+    db.trace?.place = meter.place
+    return try body(db)
+  }
+
+  /// A run under the node's lock.
+  func run<Value>(writing db: borrowing Writer, _ body: (borrowing Writer) throws -> Value) rethrows -> Value {
+    guard let meter: CallMeter = self else { return try body(db) }
+    let start: Int = CallPlace.now
+    meter.holdLock(true)
+    defer {
+      meter.holdLock(false)
+      meter.endRun(since: start)
+    }
+    return try body(db)
+  }
+}
+
+extension PlaceTable {
+  func meter(_ site: CallSite, _ kind: CallKind) -> CallMeter { CallMeter(place(site, kind), in: self) }
+
+  /// Only the name of a command that the node knows is shown, since any other word may be a value.
+  func place(of request: KeyspaceRequest) -> CallPlace {
+    let name: ArraySlice<UInt8> = request.bytes.prefix(Int(request.ends.first ?? 0))
+    return place(
+      request.site ?? .unknown, .command, subjectID: name.reduce(0) { $0 &* 31 &+ UInt($1) },
+      subject: profile.host?.commandTable.find(request.name.lowercased()) == nil ? "" : request.name)
+  }
+}
+
+extension RecordCollection {
+  @inline(__always)
+  func place(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallPlace? {
+    places?.place(CallSite(fileID, line), kind, subjectID: UInt(bitPattern: ObjectIdentifier(schema)), subject: schema.layout.name)
+  }
+
+  package func meter(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallMeter? {
+    guard let places, let place: CallPlace = place(kind, fileID, line) else { return nil }
+    return CallMeter(place, in: places)
+  }
+
+  /// A whole call that queries this instance's data.
+  package func query<Result>(_ kind: CallKind, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Reader) throws -> Result) throws
+    -> Result
+  {
+    let meter: CallMeter? = meter(kind, fileID, line)
+    defer { withExtendedLifetime(self) { meter?.end() } }
+    return try host.query { try meter.run(in: $0, body) }
+  }
+}

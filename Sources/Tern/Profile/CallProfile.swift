@@ -1,0 +1,87 @@
+internal import Synchronization
+internal import TernDrivers
+internal import TernEngine
+internal import TernNode
+
+/// What each place in the program's code has asked of one node. It has names from the source, and never keys or values.
+///
+/// The time that a call runs is kept apart from the time that it waits. Otherwise the many victims of one slow closure would outrank it.
+package final class CallProfile: Sendable {
+  /// Shorter runs never reach the slow log, whose threshold can only be read under the node's lock.
+  static var slowNanosecondsMin: Int { 1_000_000 }
+
+  let table: PlaceTable = PlaceTable()
+  /// Only set by `init`. The host owns this profile, through its node.
+  nonisolated(unsafe) private(set) weak var host: NodeHost?
+  private let closures: ClosureWatch
+  private let rows: Mutex<[PlaceRow]> = Mutex([])
+  /// Counts all further places once the table is full.
+  private let overflow: Atomic<Unmanaged<PlaceRow>?> = Atomic(nil)
+
+  init(_ host: NodeHost, _ closures: ClosureWatch) {
+    self.closures = closures
+    self.host = host
+    table.owner.initialize(to: .passUnretained(self))
+  }
+
+  deinit { table.deallocate() }
+
+  /// nil in a simulation, and for the engine of a snapshot.
+  static func of(_ engine: Engine) -> CallProfile? { ((engine.delegate as? NodeCore)?.program.reads as? ReadContext)?.profile }
+
+  var report: CallReport { CallReport(own: rows.withLock { $0 }.map(PlaceFigures.init)) }
+
+  func reset() {
+    for row in rows.withLock({ $0 }) { row.reset() }
+    closures.forgetSlowPlaces()
+  }
+
+  func addRow(_ key: PlaceTable.Key, _ site: CallSite, _ kind: CallKind, _ subject: String) -> Unmanaged<PlaceRow> {
+    if let row: Unmanaged<PlaceRow> = overflow.load(ordering: .acquiring) { return row }
+    return rows.withLock { rows in
+      if let row: Unmanaged<PlaceRow> = table.search(key).row ?? overflow.load(ordering: .relaxed) { return row }
+      let row: PlaceRow
+      if rows.count < PlaceTable.rowsMax {
+        row = PlaceRow(key, place: site.isInProgram ? "\(site)" : "(no place)", kind: kind, subject: subject, in: self)
+        table.publish(row)
+      } else {
+        row = PlaceRow(key, place: "(other places)", kind: nil, subject: "", in: self)
+        overflow.store(.passUnretained(row), ordering: .releasing)
+      }
+      rows.append(row)
+      return .passUnretained(row)
+    }
+  }
+
+  // MARK: slow calls
+
+  func report(_ row: PlaceRow, ranFor nanoseconds: Int64) {
+    host?.soon { Self.addToSlowLog(row, nanoseconds, $0.engine) }
+    // `ClosureWatch.note` has logged those that hold the lock.
+    guard row.kind != .write, row.kind != .transaction else { return }
+    closures.noteUnlocked(nanoseconds, row.call, at: row.place, advice: row.finding.withLock { $0?.advice })
+  }
+
+  private static func addToSlowLog(_ row: PlaceRow, _ nanoseconds: Int64, _ engine: Engine) {
+    let threshold: Int64 = engine.settings.slowlogMicroseconds
+    guard threshold >= 0, nanoseconds / 1000 >= threshold, let record = engine.table.find("records") else { return }
+    // An entry needs a command, but must not count as a call of that command.
+    let (calls, time): (Int64, Int64) = (record.pointee.calls, record.pointee.nanoseconds)
+    engine.accountForCustom(record, database: 0, nanoseconds: nanoseconds, failure: nil) {
+      ["swift", row.call, row.place].map { Array($0.utf8) }
+    }
+    record.pointee.calls = calls
+    record.pointee.nanoseconds = time
+  }
+}
+
+extension Reader {
+  /// The place that is charged for this reader's records.
+  var place: CallPlace? {
+    if let trace { return trace.place }
+    return CallProfile.of(database.engine)?.table.locked.pointee
+  }
+
+  /// Charges the records of a search by words or vectors.
+  package borrowing func noteHits(_ count: Int) { place?.add(count, to: .found) }
+}

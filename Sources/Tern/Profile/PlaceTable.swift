@@ -1,0 +1,69 @@
+internal import Synchronization
+internal import TernDrivers
+
+/// Finds the row of a place without a lock, an allocation or a reference count.
+///
+/// It uses open addressing, and is at most a quarter full. Rows are never removed, since a program has a fixed number of places. A copy is
+/// valid as long as its `CallProfile`.
+struct PlaceTable: @unchecked Sendable {
+  /// A file's name may have several addresses. `CallReport` joins their rows.
+  struct Key: Equatable {
+    let file: UInt
+    /// The line, the kind and the subject.
+    let rest: UInt
+  }
+
+  private typealias Slot = Atomic<Unmanaged<PlaceRow>?>
+
+  static var rowsMax: Int { 1 << (slotBits - 2) }
+  private static var slotBits: Int { 12 }
+
+  /// The place whose closure holds the node's lock. Used under that lock.
+  let locked: UnsafeMutablePointer<CallPlace?> = .allocate(capacity: 1)
+  private let slots: UnsafeMutablePointer<Slot> = .allocate(capacity: 1 << slotBits)
+  /// Set by the profile when it is initialized.
+  let owner: UnsafeMutablePointer<Unmanaged<CallProfile>> = .allocate(capacity: 1)
+
+  init() {
+    locked.initialize(to: nil)
+    for index in 0..<1 << Self.slotBits { (slots + index).initialize(to: Slot(nil)) }
+  }
+
+  func deallocate() {
+    locked.deallocate()
+    slots.deallocate()
+    owner.deallocate()
+  }
+
+  var profile: CallProfile { owner.pointee.takeUnretainedValue() }
+
+  /// - Parameter subjectID: differs for different subjects
+  @inline(__always)
+  func place(
+    _ site: CallSite, _ kind: CallKind, subjectID: UInt = 0, subject: @autoclosure () -> String = "", thread: UInt = HostThread.current
+  ) -> CallPlace {
+    let key = Key(
+      file: site.file.hasPointerRepresentation ? UInt(bitPattern: site.file.utf8Start) : 0,
+      rest: (site.line &<< 4 | UInt(kind.rawValue)) &+ subjectID &<< 20)
+    let row: Unmanaged<PlaceRow> = search(key).row ?? addRow(key, site, kind, subject())
+    return row._withUnsafeGuaranteedRef { $0.lane(of: thread) }
+  }
+
+  /// The key's row, or the free slot for it.
+  @inline(__always)
+  func search(_ key: Key) -> (row: Unmanaged<PlaceRow>?, slot: Int) {
+    var slot = Int(truncatingIfNeeded: (UInt64(key.file &+ key.rest) &* 0x9E37_79B9_7F4A_7C15) >> (64 - Self.slotBits))
+    while let row: Unmanaged<PlaceRow> = slots[slot].load(ordering: .acquiring) {
+      if row._withUnsafeGuaranteedRef({ $0.key == key }) { return (row, slot) }
+      slot = (slot &+ 1) & (1 << Self.slotBits - 1)
+    }
+    return (nil, slot)
+  }
+
+  func publish(_ row: PlaceRow) { slots[search(row.key).slot].store(.passUnretained(row), ordering: .releasing) }
+
+  @inline(never)
+  private func addRow(_ key: Key, _ site: CallSite, _ kind: CallKind, _ subject: String) -> Unmanaged<PlaceRow> {
+    profile.addRow(key, site, kind, subject)
+  }
+}
