@@ -1,4 +1,5 @@
 import Foundation
+import TernDrivers
 import TernWire
 import TestSupport
 import Testing
