@@ -1,13 +1,13 @@
 internal import TernDrivers
 internal import TernEngine
 internal import TernNode
+internal import TernQuorum
 
 /// RECORDS CALLS and RECORDS RESETCALLS. As with SLOWLOG, they are for administrators, and each member answers for itself.
 enum CallCommands {
   private typealias Answers = [(member: String, reply: RESPValue?)]
 
   private static let defaultLimit: Int = 10
-  private static let withoutMembers: String = "the primary and its replicas are not members of a quorum: ask each of them"
 
   static var all: [CommandSpec] {
     let cluster = CommandArgument("cluster", .pureToken, token: "CLUSTER", optional: true)
@@ -71,6 +71,14 @@ enum CallCommands {
     return options
   }
 
+  private static func unknownInstances(of core: NodeCore) -> [String] {
+    if let cluster: ClusterReport = core.clusterReport {
+      return cluster.hasLeader ? [] : ["this instance reaches no leader, so it may not know all others"]
+    }
+    guard core.isReplica || !core.replicaEndpoints.isEmpty else { return [] }
+    return ["the primary and its replicas are not members of a quorum: ask each of them"]
+  }
+
   /// Blocks the client until the other members have answered.
   ///
   /// - Parameter reply: runs without the lock. It also gets a sentence for any instances that cannot be asked.
@@ -80,7 +88,7 @@ enum CallCommands {
     guard call.mayReadOnSnapshot, let host: NodeHost = profile.host, let core = call.engine.delegate as? NodeCore else {
       throw CommandError("ERR CLUSTER waits for the other members: send it from a client, outside of MULTI")
     }
-    let gaps: [String] = core.clusterReport == nil && (core.isReplica || !core.replicaEndpoints.isEmpty) ? [withoutMembers] : []
+    let gaps: [String] = unknownInstances(of: core)
     call.engine.block(call.session, .host("calls"))
     host.askOtherMembers(words) { [id = call.session.id] answers in
       let value: RESPValue = reply(answers, gaps)
