@@ -49,7 +49,7 @@ enum RecordCommands {
     return [
       CommandSpec(
         "RECORDS", arity: -2, flags: [], group: .generic, since: "7.0.0", summary: "Inspects the program's collections of records.",
-        complexity: "Depends on subcommand.", subcommands: subcommands + [ImportCommand.spec, OpenExports.spec])
+        complexity: "Depends on subcommand.", subcommands: subcommands + CallCommands.all + [ImportCommand.spec, OpenExports.spec])
     ]
   }
 
@@ -100,6 +100,8 @@ enum RecordCommands {
     call.reply.help(
       "RECORDS",
       [
+        ("CALLS [CLUSTER] [LIMIT <count>]", ["Lists the places in the program's code whose calls take the most time."]),
+        ("RESETCALLS [CLUSTER]", ["Clears the figures of CALLS."]),
         ("LIST", ["Lists the collections whose keys you may read, with their counts, versions and indexes."]),
         ("EXPORT <collection> [DECLARED] [AFTER <cursor>]", ["Returns a page of one snapshot. Used by tern-server --export."]),
         ("IMPORT <collection> <name> <argument> ...", ["Stores a batch of rows. Used by tern-server --import."]),
