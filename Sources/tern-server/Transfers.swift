@@ -129,6 +129,6 @@ final class Transfers {
   }
 
   private func say(_ text: String, endsLine: Bool = true) {
-    ProcessLog.write((isTerminal ? "\r\u{1B}[K" : "") + text + (endsLine ? "\n" : ""), to: Descriptor.standardError)
+    ProcessLog.write((isTerminal ? "\r\u{1B}[K" : "") + Credentials.hidden(in: text) + (endsLine ? "\n" : ""), to: Descriptor.standardError)
   }
 }
