@@ -29,6 +29,10 @@ extension Operations {
       try checkNoAccess(of: removed, asynchronously: true)
       world.heal()
       try checkNoAccess(of: removed, asynchronously: true)
+      // A former leader stays ready for a while, even before it has found its successor.
+      try require(.convergence, "\(away.name) does not return", within: 40_000) {
+        away === world.workingLeader || away.core?.isConnectedToPrimary == true
+      }
       try settle()
       if let left = open.first(where: { $0.node.core === $0.core && !$0.session.gates.contains(.closing) }) {
         throw Failure(kind: .access, text: "\(left.node.name) keeps a connection of the removed user '\(name)'")
