@@ -36,6 +36,7 @@ final class ClosureWrite {
 
   /// - Throws: the closure's error, when the leader has confirmed it
   func attempt(_ call: CommitCall, _ driver: any CommitDriver, _ body: Body) throws -> CommitRequest? {
+    let (host, site): (any CommitHost, CallSite) = (host, site)
     switch call.outcome {
     case .verdict(.applied):
       if let ids, ids.hasLargeRequest { driver.state.idHints.shrink(to: ids.hints, at: site) }
@@ -60,7 +61,6 @@ final class ClosureWrite {
       call.reads = ClosureReads(KeyWatch(), Footprint())
       return .line(key)
     }
-    let (host, site): (any CommitHost, CallSite) = (host, site)
     let request: CommitRequest?
     do {
       request = try host.withNode(of: driver, at: site) { pump in
