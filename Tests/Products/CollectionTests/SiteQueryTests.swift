@@ -32,7 +32,8 @@ import VirtualClock
     defer { node.stop() }
     // In units of 64 entries, so that a walk of the whole index takes over 90.
     func work(_ condition: RecordCondition<Post>, finding count: Int, _ body: @Sendable (SearchRun<Post>) throws -> Int) throws -> Int {
-      try posts.run(try RecordSearch(Post.where(condition).order(by: \.day, .descending), .shared)) { search, view in
+      let query = Post.where(condition).order(by: \.day, .descending)
+      return try posts.run(try RecordSearch(query, .shared), as: .query, #fileID, #line) { search, view in
         let run = SearchRun(search, in: view)
         let found = try body(run)
         #expect(found == count)
