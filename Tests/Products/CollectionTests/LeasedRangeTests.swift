@@ -13,6 +13,7 @@ import Testing
   /// - Parameter seats: where the write finds the record and where it leaves it; nil deletes it
   private func goesBackInTime(_ seats: (old: Int, new: Int?), isPlanted: Bool = false) async throws -> Bool {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
+    for name in cluster.nodeNames { try cluster.setLag(.zero, of: name) }
     try await cluster.collection(Slip.self).insert(Slip(id: 1, seat: seats.old))
     let holders = try cluster.awaitReadLeases()
     func count(on holder: SimulatedInstance) async throws -> Int {

@@ -39,7 +39,7 @@ enum DocumentationRules {
         continue
       }
       // Hidden symbols have no page.
-      if text.hasPrefix("@_documentation(visibility: internal)") { isDocumented = true }
+      if text.hasPrefix("@"), text.contains("@_documentation(visibility: internal)") { isDocumented = true }
       // A compiler condition or an attribute may stand between a comment and its declaration.
       if text.hasPrefix("#") { continue }
       if parentheses == 0, !isInBody(scopes), let declaration = Declaration(line.code) {
