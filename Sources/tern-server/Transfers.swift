@@ -80,6 +80,7 @@ final class Transfers {
       guard work.committedRows > 0 else { throw error }
       throw Malformed("\(error)\nThe import has stopped after \(Self.text(work.committedRows)). Run the command again to continue.")
     }
+    if work.headerLine > 1 { say("Skipped everything above the header in line \(work.headerLine).") }
     if work.resumedRows > 0 { say("Continued after \(Self.text(work.resumedRows)) of an earlier run.") }
     if work.skippedRows > 0 { say("Skipped \(Self.text(work.skippedRows)) that existed or had expired.") }
     say("Imported \(Self.text(work.committedRows - work.skippedRows)) into '\(options.collection)'.")

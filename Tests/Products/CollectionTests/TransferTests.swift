@@ -185,6 +185,13 @@ private final class Office: TransferServer {
     #expect(try office.clerks.all().map(\.fullName) == ["a", "b", "d"])
   }
 
+  @Test(arguments: ["skip", "replace"], [0, 600]) func `a generated id never displaces a later row`(mode: String, gap: Int) async throws {
+    let office = try await Office()
+    let file = "id,full_name\n100,a\n,b\n" + String(repeating: ",x\n", count: gap) + "101,c"
+    let outcome = try office.load(file, options: "--existing " + mode)
+    #expect(outcome.hasPrefix("line \(4 + gap): ") && outcome.contains("move the rows without an id"), "\(outcome)")
+  }
+
   @Test func `an old record is migrated once, a new row never, and unknown fields stay`() async throws {
     let office = try await Office()
     for name in ["a.csv", "a.jsonl"] {

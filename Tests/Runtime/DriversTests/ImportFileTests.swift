@@ -51,7 +51,7 @@ import Testing
   @Test(arguments: [
     ("id,x\n1,\"a\n\n", "line 2: a quote is never closed"), ("id,x\n1,\"a\"b", "line 2: column 2 has text after"),
     ("id,x\n1,a\n2", "line 3: the row has 1 columns"), ("id,x\n1,a,b", "line 2: column 3 has a value"), ("1,a", "the file has no header"),
-    (#"{"x":"a\\nb"}"#, "line 1: the doubled backslashes are ambiguous"),
+    (#"{"x":"a\\nb"}"#, "line 1: the doubled backslashes are ambiguous"), ("Product,Kind\nx,a\nid,b\nz,c", "the file has no header"),
   ])
   func `a damaged file is refused with its line`(file: String, message: String) {
     #expect(#expect(throws: Malformed.self) { try rows(file) }?.description.hasPrefix(message) == true)

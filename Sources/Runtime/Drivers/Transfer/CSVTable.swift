@@ -13,16 +13,18 @@ struct CSVTable {
   private let keys: [[UInt8]]
   private let removesGuards: Bool
 
-  /// Takes the row and the delimiter that give the most known names.
+  /// Takes the row and the delimiter that give the most known names. A single one below other rows of a table is only a value.
   init?(findingHeaderIn head: [UInt8], removesGuards: Bool, isKnown: (String) -> Bool) {
     var best: (score: Int, delimiter: UInt8, line: Int, names: [[UInt8]]) = (0, 0, 0, [])
     for delimiter in ",;\t|".utf8 {
       var scanner = RowScanner(head)
+      var isInTable: Bool = false
       for _ in 0...Self.titleRowsMax {
         guard let cells: [RowScanner.Cell] = try? scanner.nextRow(delimiter: delimiter) else { continue }
         let names: [[UInt8]] = cells.map { Array(RowText.trimmed($0.text[...])) }
         let score: Int = Set(names).count { (1...200).contains($0.count) && isKnown(String(decoding: $0, as: UTF8.self)) }
-        if score > best.score { best = (score, delimiter, scanner.line, names) }
+        if score > best.score, score > 1 || !isInTable { best = (score, delimiter, scanner.line, names) }
+        if names.count(where: { !$0.isEmpty }) > 1 { isInTable = true }
       }
     }
     guard best.score > 0 else { return nil }

@@ -39,6 +39,7 @@ package struct CollectionImport {
   private var mark: RESPValue = .null
   /// The rows that earlier runs have committed.
   package private(set) var resumedRows: Int = 0
+  package private(set) var headerLine: Int = 1
 
   package init(_ options: TransferOptions, to server: any TransferServer, progress: @escaping (_ rows: Int, _ bytes: Int) -> Void) {
     self.options = options
@@ -53,6 +54,7 @@ package struct CollectionImport {
   /// - Parameter again: another reader of the same file; nil for a pipe
   package mutating func run(_ source: @escaping ChunkSource, again: ChunkSource? = nil) throws {
     var file = try ImportFile(source, again: again, options, fields: try server.fields(of: options.collection))
+    headerLine = file.table?.headerLine ?? 1
     var row: [UInt8]? = try file.next()
     guard let name: UInt64 = row?.withUnsafeBytes(XXH3.hash) else { return }
     command = ["RECORDS", "IMPORT", options.collection, String(name, radix: 16)]

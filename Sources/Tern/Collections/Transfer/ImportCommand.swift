@@ -11,6 +11,7 @@ struct ImportCommand {
     var deferred: Int = 0
     /// Its absence shows that somebody has deleted the imported records, which a later run must then not skip.
     var lastKey: Bytes?
+    var firstNewID: Int?
   }
 
   static var spec: CommandSpec {
@@ -67,10 +68,12 @@ struct ImportCommand {
     guard mark.rows == start, mark.hash == before else {
       throw CommandError("ERR the batch does not continue the import: a failover has undone rows, or the import runs twice")
     }
+    batch.firstNewID = mark.firstNewID
     while position < call.count { if try !storeRow(in: db) { mark.skipped &+= 1 } }
     batch.raiseCounter(in: db)
     mark.rows += count
     mark.hash = after
+    mark.firstNewID = batch.firstNewID
     mark.deferred &+= batch.deferredCount
     mark.lastKey = batch.lastKey ?? mark.lastKey
     try db.set(key, Bytes(RecordJSON.encode(mark)))

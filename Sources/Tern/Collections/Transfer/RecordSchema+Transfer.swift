@@ -13,6 +13,8 @@ struct ImportBatch {
 
   var mode: StoreMode = .insert
   var references: References = .checked
+  /// The lowest id that this import has generated, also in earlier transactions.
+  var firstNewID: Int?
   fileprivate(set) var deferredCount: Int = 0
   /// The latest record without a lifetime.
   fileprivate(set) var lastKey: Bytes?
@@ -49,6 +51,9 @@ extension RecordSchema: TransferredSchema {
       // This generates a missing id, or explains what is wrong.
       batch.raiseCounter(in: db)
       key = try store(row.json, as: .insert, in: db)
+      if let key, let id: [UInt8] = key.withKeyspaceBytes(layout.id), let use: IDUse = idUse(of: Key(id: id, name: key)) {
+        batch.firstNewID = min(batch.firstNewID ?? .max, use.last)
+      }
       if let key, let lifetime { _ = db.expire(key, in: lifetime) }
     }
     if key != nil, lifetime == nil { batch.lastKey = key }
@@ -59,6 +64,9 @@ extension RecordSchema: TransferredSchema {
     throws -> Bytes?
   {
     let key: Key = try db.reader.key(record.id, self)
+    if let first: Int = batch.firstNewID, let use: IDUse = idUse(of: key), use.last >= first, db.exists(key.name) {
+      throw Malformed("'\(key.name)' was created during this import: move the rows without an id to the end of the file")
+    }
     if batch.mode != .upsert, db.exists(key.name) {
       if batch.mode == .insert { throw TernError.exists(key.name) }
       return nil
