@@ -26,6 +26,13 @@ indirect enum CellKind {
     self = known.first { $0.type == type }?.kind ?? (type is any FixedWidthInteger.Type ? .integer : .other(type as? any Decodable.Type))
   }
 
+  var mayBeJSON: Bool {
+    switch self {
+    case .list, .other: true
+    default: false
+    }
+  }
+
   /// Whether an empty cell is a value of this kind.
   var mayBeEmpty: Bool {
     switch self {

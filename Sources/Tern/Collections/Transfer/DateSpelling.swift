@@ -54,7 +54,9 @@ struct DateSpelling {
 
   private func json(ofUnixTime number: Double) throws -> [UInt8] {
     guard form == .unix || form == .unixMilliseconds else {
-      throw Malformed("is ambiguous, since a number shows neither its unit nor its epoch: write a date, or add --dates unix or unix-ms")
+      throw Malformed(
+        "is ambiguous, since a number shows neither its unit nor its epoch. In a spreadsheet, format the column as dates. "
+          + "For a time since 1970, add --dates unix or unix-ms")
     }
     let seconds: Double = form == .unix ? number : number / 1000
     guard seconds.magnitude < 1e11 else { throw Malformed("is thousands of years away: check its unit") }

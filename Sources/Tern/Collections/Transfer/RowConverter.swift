@@ -102,7 +102,11 @@ struct RowConverter {
       json += field.key
       do { try cells.append(member, of: document, as: field.kind, to: &json) } catch let error as Malformed {
         let text: [UInt8] = (try? Array(document.value(String.self, at: member).utf8)) ?? Array(document.text(at: member))
-        throw Malformed("\(field.column.name): '\(printable(text))' \(error)")
+        // PostgreSQL prints this for the null of a JSON column.
+        guard cells.isCSV, field.column.isOptional, field.kind.mayBeJSON, text.elementsEqual("null".utf8) else {
+          throw Malformed("\(field.column.name): '\(printable(text))' \(error)")
+        }
+        json += text
       }
     }
     json.append(UInt8(ascii: ","))
