@@ -17,7 +17,7 @@ package struct EmbeddingProgram {
   package var auditor: (any RecordAuditor)?
   /// The `TypeRegistry` of the module Tern; nil in a server and in a simulation.
   package var types: AnyObject?
-  /// The driver of its reads, in a simulation.
+  /// Its `ReadContext`, or the driver of its reads in a simulation.
   package var reads: AnyObject?
   /// nil in a server of its own.
   package var obstacles: (any ObstacleSource)?

@@ -57,6 +57,11 @@ package struct BackupView {
     return isKept ? .continues : .ahead
   }
 
+  /// A predicate for the doctor; nil unless the backup fails.
+  var finding: String? {
+    !node.isReplica && node.backup.status.error != nil ? "cannot write its backup. See tern_backup_error in its INFO" : nil
+  }
+
   /// Fields of INFO, with the prefix `tern_backup_`.
   var fields: [(String, String)] {
     guard node.backup.isOn else { return [] }

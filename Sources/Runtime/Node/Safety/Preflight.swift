@@ -80,7 +80,8 @@ struct Preflight {
         nil
       }
     let lease: String? = node.readLeaseStanding.flatMap(LeaseReport.finding)
-    let cautions: [String] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), shortage, lease].compactMap(\.self)
+    let backup: String? = BackupView(node).finding
+    let cautions: [String] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), shortage, lease, backup].compactMap(\.self)
     outlook.caution = cautions.isEmpty ? nil : cautions.joined(separator: ". It ")
   }
 

@@ -70,8 +70,9 @@ package struct NodeStatus {
     let alarms: [String] = [node.quorum?.alarm, node.mixedCompany].compactMap { $0.map { "This member: \($0)." } }
     if let report = node.clusterReport { return report.diagnosis + alarms }
     guard node.loading == nil, node.quorum == nil || node.quorum?.machine != nil else { return ["DOWN: this node is loading its data."] }
-    let waits: [String] = node.housekeeping.writerWaits.finding(now: node.steadyTime).map { ["This node \($0)."] } ?? []
-    return diagnosisWithoutCoordinator(alarms: alarms) + waits + recordReport.notes
+    let findings: [String?] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), BackupView(node).finding]
+    let cautions: [String] = findings.compactMap { $0.map { "This node \($0)." } }
+    return diagnosisWithoutCoordinator(alarms: alarms) + cautions + recordReport.notes
   }
 
   private func diagnosisWithoutCoordinator(alarms: [String]) -> [String] {
