@@ -112,7 +112,7 @@ private final class MemoryStore: BackupStore {
     store.fails.store(true, ordering: .relaxed)
     try node.set("during", "failure")
     try await waitUntil("an alarm") { try info(node).contains("tern_backup_status:err") }
-    #expect(node.health.lines.contains { $0.contains("cannot write its backup") })
+    #expect(try node.health.lines.joined().contains("cannot write its backup"))
     store.hangs.store(true, ordering: .relaxed)
     store.fails.store(false, ordering: .relaxed)
     for _ in 0..<1000 { try node.write { _ = try $0.increment("n") } }
