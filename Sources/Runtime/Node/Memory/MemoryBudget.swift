@@ -21,7 +21,7 @@ internal import TernQuorum
 /// 5. The limit may change at any tick, so callers do not keep answers. An unknown limit restricts nothing.
 ///
 /// `NodeCore+Memory.swift` takes the sample and pauses writers. A new `Reason` needs a step in `Operations+Memory.swift` of the simulator,
-/// and rows in Limits.md and Operating.md. After changing a number, run `Tests/long.sh memory`, which measures real processes.
+/// and a row in Troubleshooting.md. After changing a number, run `Tests/long.sh memory`, which measures real processes.
 package struct MemoryBudget: Sendable {
   /// Why writers wait. The first that applies is reported. INFO and the metrics show the raw values.
   package enum Reason: String, CoveredCase {
@@ -100,6 +100,7 @@ package struct MemoryBudget: Sendable {
     }
   }
 
+  /// If not, writers wait for a member's full sync, other replicas must try again, and the backup takes its snapshot later.
   var affordsSnapshots: Bool { limit == 0 || charged <= limit / 10 * 9 || sample.account.retiredBytes <= limit / 16 }
 
   /// Such a save has no speed limit.
@@ -142,7 +143,7 @@ package struct MemoryBudget: Sendable {
   package var syncPieceBytesMax: Int { share(128) }
   /// A replica that lags by more is served from the files.
   var replicaLogBytesMax: Int { min(16 << 20, share(128)) }
-  /// The input of one client whose command is blocked.
+  /// The input of one client whose command is blocked. The rest stays in the connection.
   package var blockedInputBytesMax: Int { share(32) }
   package var backupPieceBytes: Int { min(8 << 20, max(1 << 20, share(256))) }
   /// The data that a trial restore holds at once.

@@ -1,6 +1,8 @@
 /// Decides when a member takes its next checkpoint, and when it gives them up.
 ///
-/// After each checkpoint, writes must copy the blocks that they change. So large copies postpone the next one.
+/// After each checkpoint, writes must copy the blocks that they change. So large copies postpone the next one: after
+/// `SETBIT` on a string of 256 MB, it waits for 15 MB of log or 25 seconds. A replaced leader that has no usable checkpoint cannot
+/// undo its uncommitted writes in memory, and loads its own files again.
 struct CheckpointPace {
   /// The member at one tick.
   struct Sample {
