@@ -12,14 +12,15 @@ private struct Errand: Record {
 
 extension PageTests {
   @Test func `calls are summed over the cluster, with their index and the missing members`() async throws {
-    let first: Int = try FreePorts.consecutive(3)
+    let first: Int = try FreePorts.consecutive(6)
     let members: [String] = (0..<3).map { "127.0.0.1:\(first + $0)" }
     let folders = try members.map { _ in try TemporaryDirectory() }
     let nodes: [Node] = try (0..<3).map {
-      try Node(
+      var cluster: Node.Configuration.Cluster = .discovering(by: .custom { members })
+      cluster.sentinelPort = first + 3 + $0
+      return try Node(
         configuration: .init(
-          port: first + $0, directory: folders[$0].path, persistence: .appendOnly(.everySecond), password: "secret",
-          cluster: .discovering(by: .custom { members })))
+          port: first + $0, directory: folders[$0].path, persistence: .appendOnly(.everySecond), password: "secret", cluster: cluster))
     }
     defer { withExtendedLifetime(folders) { for node in nodes { node.stop() } } }
     let collections = nodes.map { $0.leader(within: .seconds(60)).collection(Errand.self) }
