@@ -13,6 +13,7 @@ package final class BackupMachine {
   private let node: any BackupNode
   private let place: BackupPlace
   private let takeover: Takeover
+  private let probe: StoreProbe
   private let plants: BackupPlants
   private var writers: Writers?
   private var takeovers: Attempts = Attempts(pauseMax: 10_000)
@@ -37,7 +38,9 @@ package final class BackupMachine {
   package init(_ node: any BackupNode, _ claims: BackupClaims, seed: UInt64, steady: Int64, plants: BackupPlants = []) {
     self.node = node
     self.plants = plants
-    place = BackupPlace(BackupCalls(steady: steady))
+    let calls = BackupCalls(steady: steady)
+    place = BackupPlace(calls)
+    probe = StoreProbe(calls)
     takeover = Takeover(node, claims, seed: seed, plants: plants)
   }
 
@@ -55,6 +58,7 @@ package final class BackupMachine {
     let turn: BackupTurn? = checkedTurn()
     if let writers { advance(writers, turn) }
     if writers == nil, !hasStopped { seek(turn) }
+    if turn == nil, !isStopping { probe.step() } else { probe.postpone() }
     report(turn)
   }
 
@@ -172,6 +176,7 @@ package final class BackupMachine {
     var status: BackupStatus = BackupStatus()
     status.verifiedAt = writers?.keeper.verified?.wall
     status.byteCount = writers?.keeper.byteCount ?? 0
+    status.probeError = probe.error?.description
     if let turn {
       status.isWriting = writers != nil
       status.idleEnd = writers?.shipper.idleEnd ?? -1
@@ -187,6 +192,9 @@ package final class BackupMachine {
     guard status != reported else { return }
     if reported.error == nil, let error = status.error { node.say("ALARM: the backup fails: \(error)", isWarning: true) }
     if reported.error != nil, status.error == nil, turn != nil { node.say("The backup works again", isWarning: false) }
+    if reported.probeError == nil, let error = status.probeError {
+      node.say("This node could not continue the backup as the leader: \(error)", isWarning: true)
+    }
     reported = status
     node.journal { $0.status = status }
   }

@@ -9,12 +9,23 @@ import Testing
     let scene = IdleScene(hasQuorum: hasQuorum)
     scene.ping()
     let requests = scene.wait(seconds: 1200)
-    #expect(requests.uploads == 0 && requests.listings <= 2)
+    #expect(requests.uploads == 0 && requests.listings <= 2 * (hasQuorum ? 3 : 1))
     #expect(scene.status.word == "ok" && scene.lag == 0)
     let before = scene.now - 1
     scene.write()
     #expect(scene.wait(seconds: 2).listings > 0)
     #expect(scene.restored() == [1, 2] && scene.restored(at: before) == [1])
+  }
+
+  @Test func `a follower reports a store that it cannot list, until it can`() {
+    let scene = IdleScene(hasQuorum: true)
+    #expect(scene.followerStatus.probeError == nil)
+    scene.breakStore()
+    scene.wait(seconds: 601)
+    #expect(scene.followerStatus.probeError == "the store fails")
+    scene.repairStore()
+    scene.wait(seconds: 61)
+    #expect(scene.followerStatus.probeError == nil)
   }
 
   @Test(arguments: [true, false])

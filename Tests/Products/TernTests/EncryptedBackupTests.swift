@@ -42,6 +42,19 @@ import Testing
     #expect(try restored.get("key", as: String.self) == "value")
   }
 
+  @Test func `a replica notices a wrong key before it leads`() async throws {
+    try Programs.require("rclone")
+    let primary = try node(remote(Self.key))
+    defer { primary.stop() }
+    let port = try #require(primary.port)
+    let variables = ["TERN_BACKUP": "rclone:" + remote(Self.otherKey), "TERN_REPLICA_OF": "127.0.0.1:\(port)", "TERN_PORT": "0"]
+    let replica = try started(try Node.Configuration(environment: variables))
+    defer { replica.stop() }
+    try await waitUntil("a finding") { try replica.health.lines.joined().contains("could not continue the backup") }
+    let info = try replica.command("INFO", "persistence").as(String.self) ?? ""
+    #expect(info.contains("tern_backup_status:err") && info.contains("cannot decrypt"))
+  }
+
   @Test(arguments: [":", ",directory_name_encryption=false:shop", ",filename_encryption=obfuscate:a/b"])
   func `a wrong key is noticed however the names are encrypted`(rest: String) async throws {
     let source = try TemporaryDirectory()

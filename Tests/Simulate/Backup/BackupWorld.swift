@@ -91,6 +91,11 @@ final class BackupWorld {
     machine.calls.advance(to: time)
     machine.step()
     for (id, request) in machine.calls.takeRequests() {
+      // A follower's listing changes nothing. It draws no random number, so that recorded seeds keep their course.
+      if case .list = request, !node.isLeading {
+        machine.calls.answer(id, weather == .failing ? .failure(BackupError("the store fails", .store)) : request.perform(on: store))
+        continue
+      }
       let delay: Int64 =
         switch (request, weather) {
         case (.compute, _): number(1...200)

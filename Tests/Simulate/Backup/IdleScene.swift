@@ -19,6 +19,7 @@ package final class IdleScene {
 
   package var store: ModelStore { world.store }
   package var status: BackupStatus { trial.owner.record.status }
+  package var followerStatus: BackupStatus { trial.members[1].record.status }
   package var now: Int64 { trial.owner.now }
   package var lag: Int64 { trial.owner.record.lag(now: now) }
 
@@ -49,6 +50,7 @@ package final class IdleScene {
     world.weather = .hanging
   }
 
+  package func breakStore() { world.weather = .failing }
   package func repairStore() { world.weather = .fine }
   package func setMemory(isFull: Bool) { trial.owner.affordsSnapshot = !isFull }
   package func setMemory(freeBytes: Int) { trial.owner.freeBytes = freeBytes }

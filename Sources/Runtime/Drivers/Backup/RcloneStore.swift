@@ -8,7 +8,8 @@ package final class RcloneStore: ObjectStore {
   private let remote: String
   private let fileSystem: any FileSystem
   private let rclone: Rclone
-  private let hasCheckedKey: Atomic<Bool> = Atomic(false)
+  /// Until then, an empty listing is checked each time: a member with another key may have written meanwhile.
+  private let hasWritten: Atomic<Bool> = Atomic(false)
 
   /// For a node that keeps no files.
   package static var sharedTemporaryDirectory: String? {
@@ -40,9 +41,8 @@ package final class RcloneStore: ObjectStore {
       guard let separator = line.firstIndex(of: ";") else { continue }
       sizes[String(line[separator...].dropFirst())] = Int(line[..<separator])
     }
-    if !hasCheckedKey.load(ordering: .relaxed), !sizes.keys.contains(where: { BackupObject(name: $0) != nil }) {
+    if !hasWritten.load(ordering: .relaxed), !sizes.keys.contains(where: { BackupObject(name: $0) != nil }) {
       try CryptCheck(rclone: rclone).confirmEmpty(remote, names: sizes.keys)
-      hasCheckedKey.store(true, ordering: .relaxed)
     }
     return sizes
   }
@@ -59,6 +59,7 @@ package final class RcloneStore: ObjectStore {
       guard error.description.contains("NoSuchBucket") else { throw error }
       try createBucket(byCopying: file.path, to: name)
     }
+    hasWritten.store(true, ordering: .relaxed)
   }
 
   package func remove(_ name: String) throws(BackupError) {

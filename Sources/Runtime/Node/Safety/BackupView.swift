@@ -59,16 +59,20 @@ package struct BackupView {
 
   /// A predicate for the doctor; nil unless the backup fails.
   var finding: String? {
-    !node.isReplica && node.backup.status.error != nil ? "cannot write its backup. See tern_backup_error in its INFO" : nil
+    guard error != nil else { return nil }
+    let problem: String = node.isReplica ? "could not continue the backup as the leader" : "cannot write its backup"
+    return problem + ". See tern_backup_error in its INFO"
   }
+
+  private var error: String? { node.isReplica ? node.backup.status.probeError : node.backup.status.error }
 
   /// Fields of INFO, with the prefix `tern_backup_`.
   var fields: [(String, String)] {
     guard node.backup.isOn else { return [] }
-    guard !node.isReplica else { return [("status", "ok"), ("writing", "0")] }
+    let failure: [(String, String)] = error.map { [("error", oneLine($0))] } ?? []
+    guard !node.isReplica else { return [("status", failure.isEmpty ? "ok" : "err"), ("writing", "0")] + failure }
     let status: BackupStatus = node.backup.status
-    var fields: [(String, String)] = [("status", status.word), ("writing", status.isWriting ? "1" : "0")]
-    if let error = status.error { fields.append(("error", oneLine(error))) }
+    var fields: [(String, String)] = [("status", status.word), ("writing", status.isWriting ? "1" : "0")] + failure
     fields += [("lag_seconds", "\(node.backup.lag(now: node.now) / 1000)"), ("bytes", "\(status.byteCount)")]
     if let verifiedAt = status.verifiedAt { fields.append(("verified_age_seconds", "\(max(0, node.now - verifiedAt) / 1000)")) }
     return fields
