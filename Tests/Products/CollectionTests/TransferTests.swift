@@ -142,6 +142,7 @@ private final class Office: TransferServer {
       ("pay", "0,125", "", ":0.125}"), ("pay", "1,5", "--decimal point", "decimal mark"), ("share", "NaN", "", "not a number"),
       ("boss", "1.2E+15", "", "rounded"), ("boss", "1,5", "", "not a valid Int"), ("isActive", "maybe", "", "neither"),
       ("grade", "chief", "", "'chief'"), ("tags", "{a", "", "not a list"), ("fullName", "b", "", "two columns"),
+      ("Größe", "1", "", "--ignore 'Größe'"), ("grade", "Künstler\u{202E}\u{1B}", "", #"'Künstler\xe2\x80\xae\x1b'"#),
       ("desk", "null", "", "true}"), ("tags", "null", "", "true}"), ("note", "null", "", #""note":"null""#),
       ("remark", "x", "", "no such field"), ("remark", "x", "--rename remark=note", #""note":"x""#), ("pay", "x", "--ignore pay", "true}"),
     ]

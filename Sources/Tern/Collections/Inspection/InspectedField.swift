@@ -71,7 +71,7 @@ struct InspectedField {
     if let day = WrittenValue.day(word, as: valueType) { return ByteRange(lower: encoding(of: day.start), upper: encoding(of: day.end)) }
     guard let value: any Indexable = WrittenValue.parse(word, as: valueType) else {
       let expected: String = WrittenValue.expectation(of: valueType) + (presence.isEmpty ? "" : ", or nil")
-      throw CommandError("ERR '\(printable(word))' is not a value of '\(name)': expected \(expected)")
+      throw CommandError("ERR '\(readable(word))' is not a value of '\(name)': expected \(expected)")
     }
     return ByteRange(value: encoding(of: value))
   }

@@ -51,7 +51,7 @@ extension RecordSchema {
     let name = Bytes(layout.prefix + word)
     guard name.withKeyspaceBytes(layout.id) != nil, db.exists(name) else {
       throw CommandError(
-        "ERR '\(printable(word))' is not an id of '\(layout.name)': expected \(WrittenValue.expectation(of: Value.ID.self))")
+        "ERR '\(readable(word))' is not an id of '\(layout.name)': expected \(WrittenValue.expectation(of: Value.ID.self))")
     }
     return RecordAddress(schema: self, id: String(decoding: word, as: UTF8.self), key: name)
   }

@@ -65,7 +65,7 @@ struct WrittenQuery {
     }
     let names: String = fields.map(\.name).joined(separator: ", ")
     let hint: String = columns.isEmpty ? "RECORDS SCAN can filter by other fields" : "Conditions can also name those of RECORDS COLUMNS"
-    throw CommandError("ERR '\(printable(name))' is neither an indexed field (\(names)) nor an option (see RECORDS HELP). \(hint)")
+    throw CommandError("ERR '\(readable(name))' is neither an indexed field (\(names)) nor an option (see RECORDS HELP). \(hint)")
   }
 
   private mutating func readOrder() throws(CommandError) {
@@ -92,7 +92,7 @@ struct WrittenQuery {
       value = Array(word[end...].drop(while: "=!<>".utf8.contains))
     }
     guard let comparison: Comparison = sign.flatMap({ Comparison(word: $0) }), let value else {
-      throw CommandError("ERR '\(printable(name))' must be followed by an operator and a value. The operators are \(Comparison.summary)")
+      throw CommandError("ERR '\(readable(name))' must be followed by an operator and a value. The operators are \(Comparison.summary)")
     }
     if let column, subject == nil || comparison == .contains {
       filters.append(try ColumnFilter(column, comparison, value))

@@ -30,7 +30,7 @@ struct DateSpelling {
     } else if let named = TimeZone(identifier: name) {
       zone = { Int64(named.secondsFromGMT(for: Date(timeIntervalSince1970: Double($0)))) }
     } else {
-      throw Malformed("the program does not know the time zone '\(printable(name.utf8))': name an offset such as +01:00")
+      throw Malformed("the program does not know the time zone '\(readable(name.utf8))': name an offset such as +01:00")
     }
   }
 

@@ -77,7 +77,7 @@ struct RowConverter {
       case .field(let number) where !isStored || renames.contains(where: { $0.column == name }):
         try append(member, of: document, toField: number, &row.json)
       case .field, .unknown:
-        guard isStored else { throw unknown(printable(name.utf8)) }
+        guard isStored else { throw unknown(readable(name.utf8)) }
         row.json += Array(document.text(at: member - 1)) + ":".utf8
         row.json += Array(document.text(at: member)) + ",".utf8
       }
@@ -104,7 +104,7 @@ struct RowConverter {
         let text: [UInt8] = (try? Array(document.value(String.self, at: member).utf8)) ?? Array(document.text(at: member))
         // PostgreSQL prints this for the null of a JSON column.
         guard cells.isCSV, field.column.isOptional, field.kind.mayBeJSON, text.elementsEqual("null".utf8) else {
-          throw Malformed("\(field.column.name): '\(printable(text))' \(error)")
+          throw Malformed("\(field.column.name): '\(readable(text))' \(error)")
         }
         json += text
       }
