@@ -80,6 +80,8 @@ final class Transfers {
       guard work.committedRows > 0 else { throw error }
       throw Malformed("\(error)\nThe import has stopped after \(Self.text(work.committedRows)). Run the command again to continue.")
     }
+    guard work.committedRows > 0 else { return say("Warning: the file has no rows, so nothing was imported.") }
+    for column in work.absentColumns { say("Warning: no row had the column '\(column)' of --rename or --ignore.") }
     if work.headerLine > 1 { say("Skipped everything above the header in line \(work.headerLine).") }
     if work.resumedRows > 0 { say("Continued after \(Self.text(work.resumedRows)) of an earlier run.") }
     if work.skippedRows > 0 { say("Skipped \(Self.text(work.skippedRows)) that existed or had expired.") }
@@ -89,7 +91,9 @@ final class Transfers {
   private func exportFile() throws {
     let export: CollectionExport = try options.address == nil ? readBackup() : CollectionExport(options, from: connect())
     let count: Int = try withOutput { file in
-      try export.run(write: { try Descriptor.writeAll(file, $0) }, progress: { show($0, done: $0, of: $1) })
+      try export.run(
+        write: { try Descriptor.writeAll(file, $0) },
+        progress: { pass, done, total in show(done, done: done, of: total, step: pass == .findingColumns ? "Finding the columns: " : "") })
     }
     say("Exported \(Self.text(count)) of '\(options.collection)'.")
   }
@@ -122,11 +126,11 @@ final class Transfers {
 
   private static func text(_ records: Int) -> String { records == 1 ? "1 record" : "\(records) records" }
 
-  private func show(_ records: Int, done: Int, of total: Int) {
+  private func show(_ records: Int, done: Int, of total: Int, step: String = "") {
     guard shownAt.duration(to: .now) >= .milliseconds(isTerminal ? 200 : 3000) else { return }
     shownAt = .now
     let share: String = total > 0 ? ", \(min(100, done * 100 / total)) %" : ""
-    say("\(Self.text(records))\(share) after \(began.duration(to: shownAt).components.seconds) s", endsLine: !isTerminal)
+    say("\(step)\(Self.text(records))\(share) after \(began.duration(to: shownAt).components.seconds) s", endsLine: !isTerminal)
   }
 
   private func say(_ text: String, endsLine: Bool = true) {

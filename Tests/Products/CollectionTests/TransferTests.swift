@@ -48,6 +48,8 @@ private final class Office: TransferServer {
   let clerks: RecordCollection<Clerk>
   let fares: RecordCollection<Fare>
   private let connection: ToolConnection
+  private(set) var passes: Set<CollectionExport.Pass> = []
+  private(set) var absentColumns: [String] = []
   var fault: () -> (isSent: Bool, isAnswered: Bool) = { (true, true) }
 
   init() async throws {
@@ -73,6 +75,7 @@ private final class Office: TransferServer {
     let words = [collection, "-"] + options.split(separator: " ").map(String.init)
     var work = CollectionImport(try TransferOptions(words, isImport: true), to: self) { _, _ in }
     do { try work.run { exchange(&rest, with: []) } } catch { return "\(error)" }
+    absentColumns = work.absentColumns
     return "ok"
   }
 
@@ -80,7 +83,7 @@ private final class Office: TransferServer {
     let export = try CollectionExport(TransferOptions(words, isImport: false), from: self)
     try meanwhile()
     var file: [UInt8] = []
-    _ = try export.run(write: { file += $0 }, progress: { _, _ in })
+    _ = try export.run(write: { file += $0 }, progress: { pass, _, _ in passes.insert(pass) })
     return String(decoding: file, as: UTF8.self)
   }
 }
@@ -106,6 +109,7 @@ private final class Office: TransferServer {
     for clerk in all { try source.node.set("clerk:\(clerk.id)", Bytes(RecordJSON.encode(clerk))) }
     try await source.clerks.expire(599, in: .seconds(3600))
     let file = try source.export("clerk", name) { try source.node.write { _ = $0.delete("clerk:598") } }
+    #expect(source.passes.contains(.findingColumns) == name.hasSuffix(".csv"))
     #expect(try target.load(file) == "ok")
     #expect(try target.clerks.all() == all)
     #expect(try target.export("clerk", name) == file && file.contains("tern:expires"))
@@ -152,6 +156,15 @@ private final class Office: TransferServer {
       let result = outcome == "ok" ? try office.export("clerk", "-", "--id", "1") : outcome
       #expect(result.contains(expected))
     }
+  }
+
+  @Test func `a column that an option names, and the file lacks, is reported`() async throws {
+    let office = try await Office()
+    #expect(try office.load("full_name,note\na,secret", options: "--ignore notes").contains("no column 'notes', only full_name, note"))
+    #expect(try office.clerks.count() == 0)
+    let lines = #"{"full_name":"a"}"# + "\n" + #"{"full_name":"b","x":1}"#
+    #expect(try office.load(lines, options: "--ignore x --rename y=note") == "ok")
+    #expect(office.absentColumns == ["y"])
   }
 
   @Test func `an import continues after a bad row and lost requests, and stores no row twice`() async throws {

@@ -33,7 +33,7 @@ import Testing
     func export(_ options: String...) throws -> [Substring] {
       var file: [UInt8] = []
       let export = try CollectionExport(TransferOptions(["u", "-"] + options, isImport: false), from: backup, at: 2000)
-      _ = try export.run(write: { file += $0 }, progress: { _, _ in })
+      _ = try export.run(write: { file += $0 }, progress: { _, _, _ in })
       return String(decoding: file, as: UTF8.self).split(separator: "\n")
     }
     #expect(try export() == [#"{"id":9,"tern:version":1}"#, #"{"id":10,"tern:version":1,"tern:expires":"1970-01-01T00:00:03.000Z"}"#])

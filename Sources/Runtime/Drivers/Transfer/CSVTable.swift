@@ -9,6 +9,7 @@ struct CSVTable {
 
   let delimiter: UInt8
   let headerLine: Int
+  let columns: [String]
   /// The start of each column's member: `"name":`. Empty for a column without a name.
   private let keys: [[UInt8]]
   private let removesGuards: Bool
@@ -30,6 +31,7 @@ struct CSVTable {
     guard best.score > 0 else { return nil }
     delimiter = best.delimiter
     headerLine = best.line
+    columns = best.names.map { String(decoding: $0, as: UTF8.self) }
     self.removesGuards = removesGuards
     keys = best.names.map { name in
       var key: [UInt8] = []

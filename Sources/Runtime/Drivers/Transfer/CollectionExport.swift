@@ -2,6 +2,8 @@ package import TernEngine
 
 /// Writes the records of one moment as lines of JSON or as CSV.
 package struct CollectionExport {
+  package enum Pass { case findingColumns, writing }
+
   private typealias Visitor = (_ key: [UInt8], _ line: [UInt8], _ total: Int) throws -> Void
 
   private let options: TransferOptions
@@ -54,8 +56,8 @@ package struct CollectionExport {
   }
 
   /// Returns the number of records.
-  package func run(write: ([UInt8]) throws -> Void, progress: (_ records: Int, _ total: Int) -> Void) throws -> Int {
-    let columns: [String]? = options.format == .csv ? try columns() : nil
+  package func run(write: ([UInt8]) throws -> Void, progress: (Pass, _ records: Int, _ total: Int) -> Void) throws -> Int {
+    let columns: [String]? = options.format == .csv ? try columns { progress(.findingColumns, $0, $1) } : nil
     var output: [UInt8] = columns.map(CSVTable.header) ?? []
     var count: Int = 0
     try visitWanted { _, line, total in
@@ -63,19 +65,22 @@ package struct CollectionExport {
       count += 1
       guard output.count >= 1 << 16 else { return }
       try write(exchange(&output, with: []))
-      progress(count, total)
+      progress(.writing, count, total)
     }
     try write(output)
     return count
   }
 
   /// Takes a pass of its own, since any record may have a member that the others lack, such as a lifetime.
-  private func columns() throws -> [String] {
+  private func columns(progress: (_ records: Int, _ total: Int) -> Void) throws -> [String] {
     var names: Set<String> = []
-    try visitWanted { key, line, _ in
+    var count: Int = 0
+    try visitWanted { key, line, total in
       let own: [String] = RowText.members(of: line).map(\.name)
       guard !own.isEmpty else { throw Malformed("'\(printable(key))' has no named fields: export it as JSON lines") }
       names.formUnion(own)
+      count += 1
+      if count.isMultiple(of: 256) { progress(count, total) }
     }
     return fields + names.subtracting(fields).sorted { ($0 == "id" ? "" : $0) < ($1 == "id" ? "" : $1) }
   }

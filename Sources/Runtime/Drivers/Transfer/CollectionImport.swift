@@ -40,6 +40,8 @@ package struct CollectionImport {
   /// The rows that earlier runs have committed.
   package private(set) var resumedRows: Int = 0
   package private(set) var headerLine: Int = 1
+  /// The columns of `--rename` and `--ignore` that no row has had so far. Lines of JSON have no header to check them against.
+  package private(set) var absentColumns: [String] = []
 
   package init(_ options: TransferOptions, to server: any TransferServer, progress: @escaping (_ rows: Int, _ bytes: Int) -> Void) {
     self.options = options
@@ -55,6 +57,7 @@ package struct CollectionImport {
   package mutating func run(_ source: @escaping ChunkSource, again: ChunkSource? = nil) throws {
     var file = try ImportFile(source, again: again, options, fields: try server.fields(of: options.collection))
     headerLine = file.table?.headerLine ?? 1
+    try checkRenames(against: file.table)
     var row: [UInt8]? = try file.next()
     guard let name: UInt64 = row?.withUnsafeBytes(XXH3.hash) else { return }
     command = ["RECORDS", "IMPORT", options.collection, String(name, radix: 16)]
@@ -80,11 +83,26 @@ package struct CollectionImport {
   private func number(_ name: String) -> Int { Int(mark[name]?.integerValue ?? 0) }
   private func ask(_ verb: String) throws(Malformed) -> RESPValue { try server.reply(to: RESPCommand.encode(words: command + [verb])) }
 
+  /// With a misspelt `--ignore`, a column that must stay out would be imported.
+  private mutating func checkRenames(against table: CSVTable?) throws(Malformed) {
+    let named: [String] = options.renames.map(\.column)
+    guard let table else { return absentColumns = named }
+    guard let absent: String = named.first(where: { !table.columns.contains($0) }) else { return }
+    throw Malformed("the header in line \(table.headerLine) has no column '\(absent)', only \(table.columns.joined(separator: ", "))")
+  }
+
+  private mutating func pass(_ row: [UInt8]) {
+    position.advance(over: row)
+    guard !absentColumns.isEmpty else { return }
+    let present: [String] = RowText.members(of: row).map(\.name)
+    absentColumns.removeAll(where: present.contains)
+  }
+
   private mutating func resume(_ file: inout ImportFile, at row: inout [UInt8]?) throws {
     mark = try ask(options.restarts ? "RESET" : "STATUS")
     resumedRows = committedRows
     while position.rows < resumedRows, let done: [UInt8] = row {
-      position.advance(over: done)
+      pass(done)
       row = try file.next()
     }
     guard !isAtMark || number("gone") > 0 else { return }
@@ -101,7 +119,7 @@ package struct CollectionImport {
       rows.append(Array(String(file.line).utf8))
       rows.append(next)
       bytes += next.count
-      position.advance(over: next)
+      pass(next)
       row = try file.next()
     }
     let words: [[String]] = [command, ["AFTER"], start.words, [String(position.hash)], rules, ["ROWS"]]

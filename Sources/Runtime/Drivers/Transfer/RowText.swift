@@ -72,7 +72,9 @@ package enum RowText {
   static func members(of json: [UInt8]) -> [(name: String, value: ArraySlice<UInt8>)] {
     var members: [(name: String, value: ArraySlice<UInt8>)] = []
     var name: String?
-    var (depth, start, index): (Int, Int, Int) = (0, 0, 0)
+    var depth: Int = 0
+    var start: Int = 0
+    var index: Int = 0
     var isInString: Bool = false
     while index < json.count {
       let character = Unicode.Scalar(json[index])
