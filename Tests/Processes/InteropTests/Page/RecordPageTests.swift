@@ -118,6 +118,7 @@ extension PageTests {
     try await browser.click(".records tbody button")
     try await browser.click(".editor .delete:enabled")
     try await browser.shows("Deletes 1,101 records of memo", in: "dialog[open] li")
+    #expect(try await browser.run("document.activeElement.textContent") == "Cancel")
     try await browser.click("dialog[open] button[value=yes]")
     try await browser.shows("Nothing matches", in: ".pager span")
     #expect(try memos.count() == 0)

@@ -20,10 +20,10 @@ export function ask({ title, text, items = [], action, fields = [], isDangerous 
         text && h("p", null, text),
         items.length > 0 && h("ul", null, items.map((item) => h("li", null, item))),
         fields.map(input),
-        // The Enter key presses the first button; the style shows it last.
+        // In a field, the Enter key presses the first button; the style shows it last. A stray Enter must not confirm a deletion.
         h("div", { class: "buttons" },
           h("button", { value: "yes", class: isDangerous ? "danger" : "main" }, action),
-          h("button", { value: "no", formnovalidate: true }, "Cancel")))));
+          h("button", { value: "no", formnovalidate: true, autofocus: isDangerous && fields.length === 0 }, "Cancel")))));
   });
 }
 
