@@ -12,7 +12,7 @@ final class PlaceRow: @unchecked Sendable {
   let kind: CallKind?
   /// A collection or a command; empty for a closure.
   let subject: String
-  /// That of the costliest query so far.
+  /// The finding of the costliest query so far.
   let finding: Mutex<QueryFinding?> = Mutex(nil)
   /// A query of this cost replaces the finding.
   let nextFindingCost: Atomic<Int> = Atomic(0)

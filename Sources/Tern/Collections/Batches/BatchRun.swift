@@ -31,7 +31,7 @@ struct BatchRun {
   /// The value of the migration's key when this run last read or wrote it.
   private var stored: Bytes?
   private var pace: BatchPace = BatchPace()
-  /// The caller does the work in another way on a Redis Cluster, so it is no obstacle to a mirror's switch.
+  /// The caller does the work in another way on a Redis Cluster, so this does not block a mirror's switch.
   var hasClusterFallback: Bool = false
 
   var completed: Int { mark.completed }

@@ -55,7 +55,7 @@ struct CellReader {
     "f": false, "false": false, "0": false, "n": false, "no": false, "off": false,
   ]
 
-  /// Appends a value of a document. What needs no conversion is left to the record's decoder.
+  /// Appends a value of a document. The record's decoder checks values that need no conversion.
   func append(_ index: Int, of document: JSONDocument, as kind: CellKind, to json: inout [UInt8]) throws {
     switch (document.tokens[index].kind, kind) {
     case (.string, .text): json += document.text(at: index)

@@ -18,7 +18,7 @@ extension RecordCollection {
     try await insert(NumberedLines(lines.makeAsyncIterator()) { Array($0.utf8) }, migration, progress, at: CallSite(fileID, line))
   }
 
-  /// The same for a file, which it reads in small pieces on the caller's thread.
+  /// Imports a file of JSON lines, which it reads in small pieces on the caller's thread.
   @discardableResult
   public nonisolated(nonsending) func importJSONLines(
     fromFile path: String, migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID,
