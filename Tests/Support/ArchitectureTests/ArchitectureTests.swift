@@ -256,7 +256,7 @@ import Testing
 
   @Test(arguments: [
     "README.md", "Sources/README.md", "Tests/README.md", "Tests/Simulation.md", "Benchmarks/README.md", "Benchmarks/Measurements.md",
-    "Samples/README.md", "Samples/Conduit/README.md", ".github/CONTRIBUTING.md",
+    "Samples/README.md", "Samples/Conduit/README.md", "Sources/Cluster/QuorumRules.md", ".github/CONTRIBUTING.md",
   ])
   func `links between the repository's pages lead to files`(page: String) throws {
     let folder = page.split(separator: "/").dropLast().map { $0 + "/" }.joined()
