@@ -12,9 +12,9 @@ let node = try Node(configuration: .init(port: 6380, directory: "data", persiste
 let tickets = node.collection(Ticket.self)
 try node.start()
 
-// The same two calls work on each instance of a cluster. A local query needs no network.
+// The same two calls work on each instance of a cluster. With .leader, a query sees every acknowledged write.
 try await tickets.insert { id in Ticket(id: id, owner: "ada", title: "The printer jams") }
-let latest = try await tickets.where(\.owner == "ada").order(by: \.id, .descending).page(20, .local)
+let latest = try await tickets.where(\.owner == "ada").order(by: \.id, .descending).page(20, .leader)
 print("Ada has the tickets \(latest.map(\.id)); look inside: redis-cli -p 6380 get ticket:1")
 
 // Runs until Ctrl-C, then saves and stops.

@@ -68,15 +68,15 @@ import Testing
     try await tickets.delete(ticket.id)
     #expect(try await overview(node, Ticket(id: 7, owner: "ada", state: .open, opened: .now, tags: ["urgent"])).count == 1)
     let newest = tickets.where(\.owner == "ada").order(by: \.opened, .descending)
-    let page = try newest.page(20)
-    if let cursor = page.next { print(try newest.page(20, after: cursor).records) }
-    let urgent = try tickets.where(\.state == .open && .contains(\.tags, "urgent")).count()
+    let page = try await newest.page(20, .leader)
+    if let cursor = page.next { print(try await newest.page(20, after: cursor, .leader).records) }
+    let urgent = try await tickets.where(\.state == .open && .contains(\.tags, "urgent")).count(.leader)
     let latest = try await tickets.get(7, .leader)
     #expect(page.map(\.id) == [7] && urgent == 1 && latest?.id == 7)
     let byState = try tickets.where(\.owner == "ada").count(by: \.state)
     let oldest = try tickets.minimum(\.opened)
     #expect(byState == [.open: 1] && oldest == latest?.opened)
-    let list = try await tickets.where(\.owner == "ada").page(20, .local)
+    let list = try await tickets.where(\.owner == "ada").page(20, .leader)
     let current = try await tickets.get(7, .leader)
     #expect(list.map(\.id) == [7] && current?.id == 7)
     let closed = try await tickets.where(\.owner == "ada").update { $0.state = .closed }
@@ -92,8 +92,8 @@ import Testing
     let (projects, issues, id, amount) = (node.collection(Project.self), node.collection(Issue.self), 1, 5)
     try await projects.insert(Project(id: id, name: "Tern"))
     try await issues.insert(Issue(id: 1, project: id, title: "Docs"))
-    let rows = try issues.page(20, including: .one(Project.self, by: \.project))
-    let tree = try projects.page(20, including: .many { Issue.where(\.project == $0.id) })
+    let rows = try await issues.page(20, including: .one(Project.self, by: \.project), .leader)
+    let tree = try await projects.page(20, including: .many { Issue.where(\.project == $0.id) }, .leader)
     for (issue, project) in rows { print(issue.title, project?.name as Any) }
     #expect(rows.map(\.related?.name) == ["Tern"] && tree.flatMap(\.related).map(\.title) == ["Docs"])
     try await node.transaction { db in
@@ -118,7 +118,7 @@ import Testing
     try await members.insert(Member(id: 7, name: "Ada", login: "ada"))
     try await projects.insert(Project(id: 12, name: "Engine"))
     let isNew = try await stars.insertIfAbsent(Star(member: 7, project: 12))
-    let starCount = try stars.where(\.project == 12).count()
+    let starCount = try await stars.where(\.project == 12).count(.leader)
     try await stars.delete(PairID(7, 12))
     #expect(try isNew && starCount == 1 && stars.count() == 0 && stars.key(of: PairID(7, 12)) == "star:7,12")
 
@@ -154,7 +154,7 @@ import Testing
     let notes = node.collection(Note.self)
     let note = try await notes.insert { id in Note(id: id, author: "ada", text: "Hello") }
     try await notes.update(note.id) { $0.text += ", world" }
-    let page = try await notes.where(\.author == "ada").page(20, .local)
+    let page = try await notes.where(\.author == "ada").page(20, .leader)
     try await node.leader.set("greeting", "Hello", expiresIn: .seconds(3600))
     let visits = try await node.leader.increment("visits")
     let greeting = try await node.leader.get("greeting", as: String.self)

@@ -30,9 +30,9 @@ import Testing
 
     try node.write { try $0.insert(Article(id: 1, author: "ada", title: "Trails", body: "", embedding: vector)) }
     let articles = node.collection(Article.self)
-    let hits = try articles.search(typed, completesLastWord: true).best(10)  // .record, .score
+    let hits = try await articles.search(typed, completesLastWord: true).best(10, .leader)  // .record, .score
     let similar = try await articles.nearest(\.embedding, to: vector).where(\.author == "ada").best(5, .leader)  // .distance
-    let first = try node.read { db in try db.best(1, of: Article.search(typed, matching: .anyWord, typos: 1)) }
+    let first = try await node.read(.leader) { db in try db.best(1, of: Article.search(typed, matching: .anyWord, typos: 1)) }
     #expect([hits, similar, first].map(\.count) == [1, 1, 1])
   }
 }
