@@ -134,6 +134,8 @@ let samplesAndBenchmarks: [Target] = [
   program("Shop", "Samples/Shop", "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle"),
   program("Trio", "Samples/Trio", "Tern TernServices Logging ServiceLifecycle UnixSignals"),
   program("CounterService", "Samples/CounterService/Sources/CounterService", "Tern Hummingbird Logging", [.swiftLanguageMode(.v6)]),
+  program(
+    "Theater", "Samples/Theater/Sources/Theater", "Tern TernHummingbird Hummingbird Logging ServiceLifecycle", [.swiftLanguageMode(.v6)]),
   // For the tests: all of that package except main.swift, whose swift-crypto would add minutes to the build.
   library(
     "ConduitApp", "Samples/Conduit/Sources/App", "Tern TernServices TernHummingbird Hummingbird HTTPTypes NIOCore Logging ServiceLifecycle"),
@@ -165,6 +167,8 @@ let testTargets: [Target] = [
       + "RouterClient VirtualClock NIOCore NIOPosix Logging ServiceLifecycle HTTPTypes Hummingbird"),
   tests(
     "Products/ConduitTests", "ConduitApp Tern TernServices TestSupport RouterClient HTTPTypes Hummingbird NIOCore Logging ServiceLifecycle"),
+  // Has a link to the test of Samples/Theater.
+  tests("Products/TheaterTests", "Theater Tern TernTesting RouterClient HTTPTypes Hummingbird", [.swiftLanguageMode(.v6)]),
   tests("Products/OptimizedTests", "Tern", hot),
   tests("Products/TernSearchTests", "TernJSON TernSearch TernTesting Tern TestSupport"),
   tests(

@@ -1,0 +1,56 @@
+import Foundation
+import Hummingbird
+import ServiceLifecycle
+import Tern
+import TernHummingbird
+
+struct ShowForm: Decodable { var title: String, seats: Int }
+struct BookingForm: Decodable { var guest: String }
+
+extension Show: ResponseEncodable {}
+extension Booking: ResponseEncodable {}
+extension ShowPage: ResponseEncodable {}
+
+func routes(on node: Node) -> Router<BasicRequestContext> {
+  let office = BoxOffice(store: node)
+  let router = Router()
+  router.add(middleware: TernErrorMiddleware())
+
+  router.post("shows") { request, context in
+    let form = try await request.decode(as: ShowForm.self, context: context)
+    guard !form.title.isEmpty, form.seats > 0 else { throw HTTPError(.badRequest, message: "a show needs a title and seats") }
+    return EditedResponse(status: .created, response: try await office.addShow(form.title, seats: form.seats))
+  }
+
+  router.post("shows/:id/bookings") { request, context in
+    let id = try context.parameters.require("id", as: Int.self)
+    let form = try await request.decode(as: BookingForm.self, context: context)
+    guard !form.guest.isEmpty else { throw HTTPError(.badRequest, message: "a booking needs a guest") }
+    return EditedResponse(status: .created, response: try await office.book(id, for: form.guest))
+  }
+
+  router.get("shows/:id") { _, context in
+    try await office.page(of: context.parameters.require("id", as: Int.self))
+  }
+
+  // Sends server-sent events until the client leaves or the service stops.
+  router.get("shows/:id/live") { request, context in
+    let id = try context.parameters.require("id", as: Int.self)
+    _ = try await office.page(of: id)  // Throws before the status is sent.
+    let body = ResponseBody { writer in
+      try await request.body.consumeWithCancellationOnInboundClose { _ in
+        for try await page in office.livePage(of: id).cancelOnGracefulShutdown() {
+          let json = String(decoding: try JSONEncoder().encode(page), as: UTF8.self)
+          try await writer.write(ByteBuffer(string: "data: \(json)\n\n"))
+        }
+      }
+      try await writer.finish(nil)
+    }
+    return Response(status: .ok, headers: [.contentType: "text/event-stream", .cacheControl: "no-store"], body: body)
+  }
+
+  // The probes of a load balancer or of Kubernetes.
+  router.get("ready") { _, _ -> HTTPResponse.Status in try node.health.isReady ? .ok : .serviceUnavailable }
+  router.get("alive") { _, _ -> HTTPResponse.Status in node.isAlive ? .ok : .serviceUnavailable }
+  return router
+}

@@ -1,0 +1,1 @@
+../../../Samples/Theater/Tests/TheaterTests/BoxOfficeTests.swift
