@@ -1,4 +1,5 @@
-# Three instances of Samples/CounterService, which is its own database. See Deploying.md in the documentation.
+# Three instances of a Swift service that is its own database, such as Samples/Theater or Samples/CounterService.
+# See Deploying.md in the documentation.
 #
 #   kubectl create secret generic counter --from-literal=password="$(openssl rand -hex 16)"
 #   kubectl apply -f swift-service.yaml
@@ -18,8 +19,8 @@ spec:
     metadata:
       labels: {app: counter}
     spec:
-      # Enough for Tern's defaults. Raise it if your requests or a worker's grace period take longer.
-      terminationGracePeriodSeconds: 30
+      # The pause of preStop, and 30 seconds for Tern's defaults. Raise it if your requests or a worker's grace period take longer.
+      terminationGracePeriodSeconds: 35
       # Kubernetes would add variables such as TERN_PORT for a service that is called tern.
       enableServiceLinks: false
       securityContext:
@@ -69,6 +70,10 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 6
             failureThreshold: 5
+          # A stopping pod gets new requests until all proxies have learned of it. This delays SIGTERM, so that none meets a closed port.
+          # It needs Kubernetes 1.30 or later.
+          lifecycle:
+            preStop: {sleep: {seconds: 5}}
           resources:
             requests: {cpu: 500m, memory: 512Mi}
             # Without a limit, Tern plans with the whole machine's memory. Keep the data below three quarters of it.

@@ -18,8 +18,8 @@ spec:
     metadata:
       labels: {app: tern}
     spec:
-      # A handover takes up to shutdown-timeout, which is 10 seconds. The files are synced after it.
-      terminationGracePeriodSeconds: 30
+      # Includes the pause of preStop. A handover then takes up to shutdown-timeout, which is 10 seconds. The files are synced after it.
+      terminationGracePeriodSeconds: 35
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -64,6 +64,10 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 6
             failureThreshold: 5
+          # A stopping pod gets new connections until all proxies have learned of it. This delays SIGTERM, so that none meets a closed port.
+          # It needs Kubernetes 1.30 or later.
+          lifecycle:
+            preStop: {sleep: {seconds: 5}}
           resources:
             requests: {cpu: 500m, memory: 512Mi}
             # Without a limit, Tern plans with the whole machine's memory. Keep the data below three quarters of it.
