@@ -37,6 +37,7 @@ thread        release  thread    15       0       1       any
 debug         release  debug     24       0       1       any
 library       release  library   8        0       1       any
 swiftbuild    release  none      8        0       1       any
+tutorial      release  none      20       0       1       any
 debian        release  none      25       0       1       root
 image         release  none      25       0       1       root
 macos         release  tests     3        0       1       any
@@ -167,6 +168,7 @@ check_thread() { Tests/Scripts/sanitizers.sh thread; }
 # The tests of the modules in the plain debug build, where the standard library checks unsafe buffers.
 check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=7200 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
 check_swiftbuild() { Tests/Scripts/readme.sh --path --build-system swiftbuild; }
+check_tutorial() { Tests/Scripts/tutorial.sh; }
 
 unstable() { Tests/Scripts/Platforms/unstable.sh "$@"; }
 check_macos() { Tests/Scripts/Platforms/macos.py; }

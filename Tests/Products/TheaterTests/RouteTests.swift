@@ -38,7 +38,9 @@ import Testing
   }
 
   @Test func `an instance is not ready before its node runs`() async throws {
-    let client = RouterClient(routes(on: try Node()))
+    let node = try Node()
+    defer { node.stop() }
+    let client = RouterClient(routes(on: node))
     let answer = try await client.execute(uri: "/ready", method: .get)
     #expect(answer.status == .serviceUnavailable)
   }
