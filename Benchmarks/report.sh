@@ -74,7 +74,7 @@ first=${b%%,*} programs=$(dirname "$a")
 mkdir -p "$out"
 
 compare=() light=(--pipelines "1 16 64") commands=() memory=() persistence=() replication=(--only fullsync) stress=(--locks --awake --rounds 5) scale=() scripts=()
-large=(--tests "set get" --pipelines "1 16" --sizes "65536 1048576" --keys 200 --rounds 5) loops=() service=() variants=() faults=(--minutes 4) sweep=() failover=(--durability quorum)
+large=(--tests "set get" --pipelines "1 16" --sizes "65536 1048576" --keys 200 --rounds 5) loops=() service=() sizing=() variants=() faults=(--minutes 4) sweep=() failover=(--durability quorum)
 if [ "$full" = yes ]; then stress+=(--keys 10000000 --elements 10000000); fi
 if [ "$short" = yes ]; then
   compare=(--tests "set get incr lpush rpop sadd hset spop zadd zpopmin xadd lrange_100 mset" --pipelines "1 16 64" --rounds 5 --seconds 0.3)
@@ -85,7 +85,7 @@ if [ "$short" = yes ]; then
 fi
 if [ "$quick" = yes ]; then
   compare=(--quick) light=(--quick --tests "set get" --pipelines 16) stress+=(--quick --rounds 1) scale=(--quick) memory=(--only "string, 16 + 32 B" "small hash") persistence=(--keys 50000 --rounds 1)
-  service=(--rounds 1 --seconds 0.5 --rows A B E T --records 2000) faults=(--minutes 0.2) sweep=(--counts 1 --sizes 65)
+  service=(--rounds 1 --seconds 0.5 --rows A B E T --records 2000) sizing=(--records 10000) faults=(--minutes 0.2) sweep=(--counts 1 --sizes 65)
   replication+=(--size 32mb --rounds 1) commands=(--only "^[GS]ET " --rounds 1)
   large+=(--rounds 1 --seconds 0.1) loops=(--rounds 1) failover+=(--rounds 1) durable+=(--rounds 1 --seconds 1.5) scripts=(--rounds 1)
 fi
@@ -127,6 +127,7 @@ if [ -x "$programs/tern-service" ]; then
   part "A service with rich records" "" "${variants[@]}" --valkey "$first" --rich
   part "A service with uniform keys" "" "${variants[@]}" --valkey "$first" --uniform
   part "A service with ten times the records" "" "${variants[@]}" --tenfold
+  part "Sizing" "" python3 Benchmarks/Scripts/sizing.py --service "$programs/tern-service" "${sizing[@]}"
 fi
 part "Throughput, CPU and latency" "compare.svg compare-settings.svg" python3 Benchmarks/Scripts/compare.py --a "$a" --b "$b" --out "$out" "${compare[@]}"
 part "Large values" "" python3 Benchmarks/Scripts/compare.py --a "$a" --b "$b" "${large[@]}"

@@ -191,6 +191,11 @@ All records are equally likely, so updates rarely conflict.
 {last_tables(parts["A service with ten times the records"], 2)}
 Bytes per record include the index and a share of fixed costs, so compare equal numbers of records.
 """,
+    "Memory, disk and start time of a member": lambda parts: f"""
+A start lasts from the launch of a killed follower until it is ready, with its index. Its files are in the system's cache.
+
+{whole(parts["Sizing"])}
+""",
     "Throughput": lambda parts: f"""
 {method(parts[USUAL])}
 
