@@ -1,7 +1,7 @@
 package import TernQuorum
 import TernWire
 
-/// One member of a group that acknowledges by quorum: rules 1 to 7 and 9 of Sources/README.md, without I/O.
+/// One member of a group that acknowledges by quorum: rules 1 to 7 and 9 of Sources/Cluster/QuorumRules.md, without I/O.
 ///
 ///     idle ── follow E ──▶ following E ─┐
 ///      ▲  └── promote E ─▶ leading E ───┤
