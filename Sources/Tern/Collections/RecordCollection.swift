@@ -24,7 +24,7 @@ extension KeyspaceLeading {
 /// ```swift
 /// let tickets = node.collection(Ticket.self)
 /// try await tickets.insert(ticket)
-/// let page = try tickets.where(\.owner == "ada").order(by: \.opened, .descending).page(20)
+/// let page = try await tickets.where(\.owner == "ada").order(by: \.opened, .descending).page(20, .leader)
 /// ```
 ///
 /// Writes go to the leader, and return when they are durable and this instance shows them. Reads without a ``ReadConsistency`` are
@@ -342,7 +342,8 @@ extension Reader {
   borrowing func exemptCall<Value>(of schema: RecordSchema<Value>, isSynchronous: Bool = false) {
     direct.watch?.isExempt = true
     guard isSynchronous else { return }
-    direct.watch?.note(obstacle: "a read of '\(schema.layout.name)' without a ReadConsistency cannot wait for a Redis Cluster: pass .local")
+    direct.watch?.note(
+      obstacle: "a read of '\(schema.layout.name)' without a ReadConsistency cannot wait for a Redis Cluster: pass .leader")
   }
 }
 

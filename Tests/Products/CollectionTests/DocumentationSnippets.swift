@@ -43,7 +43,7 @@ import Testing
   private func overview(_ node: Node, _ ticket: Ticket) async throws -> RecordPage<Ticket> {
     let tickets = node.collection(Ticket.self)
     try await tickets.insert(ticket)
-    let page = try tickets.where(\.owner == "ada").order(by: \.opened, .descending).page(20)
+    let page = try await tickets.where(\.owner == "ada").order(by: \.opened, .descending).page(20, .leader)
     return page
   }
 

@@ -52,7 +52,7 @@ extension ObstacleNotes {
 
   @inline(never)
   func noteLocalRead(of collection: String, at site: CallSite) {
-    var text: String { "a read of '\(collection)' without a ReadConsistency cannot wait for the target: await it, and pass .local" }
+    var text: String { "a read of '\(collection)' without a ReadConsistency cannot wait for the target: await it, and pass .leader" }
     guard site.isInProgram else { return add(at: .named("read " + collection), text) }
     add(at: Place(site.file, site.line), "\(site): \(text)")
   }
