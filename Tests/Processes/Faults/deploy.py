@@ -298,6 +298,21 @@ def scale_down(platform):
         platform.deploy(*leaving, is_strict=True)
 
 
+def blue_green(platform):
+    blue, green = (0, 1, 2), (3, 4, 5)
+    trio(platform)
+    yield "start"
+    platform.deploy(*green, is_strict=True)
+    platform.stop(*green, loses_volume=True)
+    platform.settle(3)
+    yield "three green pods added, and rolled back"
+    for old, new in (blue, green), (green, blue), (blue, green):
+        platform.deploy(*new, is_strict=True)
+        platform.stop(*old, loses_volume=True)
+        platform.settle(3)
+        yield "three new pods added, and all old ones stopped at once"
+
+
 def password(platform):
     trio(platform)
     yield "start"
@@ -397,7 +412,8 @@ def fixed_list(platform):
     yield "a list of one name for all instances is refused"
 
 
-SCENES = {scene.__name__: scene for scene in (ordered_start, parallel_start, life, scale_down, password, probes, faults, fixed_list)}
+SCENES = {scene.__name__: scene
+          for scene in (ordered_start, parallel_start, life, scale_down, blue_green, password, probes, faults, fixed_list)}
 
 
 def play(scene, platform):
