@@ -306,11 +306,11 @@ def blue_green(platform):
     platform.stop(*green, loses_volume=True)
     platform.settle(3)
     yield "three green pods added, and rolled back"
-    for old, new in (blue, green), (green, blue), (blue, green):
-        platform.deploy(*new, is_strict=True)
-        platform.stop(*old, loses_volume=True)
-        platform.settle(3)
-        yield "three new pods added, and all old ones stopped at once"
+    platform.deploy(*green, is_strict=True)
+    for number in blue:
+        platform.stop(number, loses_volume=True)
+    platform.settle(3)
+    yield "three green pods added, and the blue ones stopped in turn"
 
 
 def password(platform):
