@@ -83,7 +83,7 @@ enum DocumentationSnippets {
     configuration.users = [
       Node.User("shop", password: secret, .keys("shop:*"), .channels("shop:*"), .allow(.all), .refuse(.dangerous))
     ]
-    configuration.tls = .init(certificate: "server.crt", key: "server.key", authority: "ca.crt")
+    configuration.tls = .init(certificate: "/etc/tern/server.crt", key: "/etc/tern/server.key", authority: "/etc/tern/ca.crt")
     return configuration
   }
 
