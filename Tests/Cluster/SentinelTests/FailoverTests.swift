@@ -170,6 +170,19 @@ struct FailoverTests {
     #expect(!world.hasLogged(0, "+try-failover"))
   }
 
+  @Test func `a member's sentinel neither kills a long script nor replaces its leader`() {
+    var world: SentinelWorld = settled(sentinels: 1, quorum: 1)
+    var view: GroupView = GroupView()
+    (view.membersElect, view.own) = (true, ServerAddress(host: "10.0.1.0", port: 6379))
+    world.cores[0].adopt(view, ofMaster: "mymaster", now: world.now)
+    world.perform(0)
+    world.nodes["10.0.1.0"]?.pong = .error(Array("BUSY Redis is busy running a script".utf8))
+    world.run(milliseconds: 10_000)
+    #expect(world.hasLogged(0, "+sdown master"))
+    #expect(world.nodes["10.0.1.0"]?.received.contains(["SCRIPT", "KILL"]) == false)
+    #expect(!world.hasLogged(0, "+try-failover"))
+  }
+
   @Test func `a member's sentinel forgets the address that its node had before the others reached it`() {
     var world: SentinelWorld = settled(sentinels: 1, quorum: 1)
     var view: GroupView = GroupView()

@@ -40,6 +40,8 @@ extension MonitoredGroup {
   /// An instance that is busy with a script replies to PING, but does not serve its clients.
   mutating func takeRefusedPing(_ value: RESPValue, from ref: InstanceRef, _ context: inout SentinelContext) {
     logError(value, to: "PING", from: ref, &context)
+    // Members that elect wait for a busy leader, and the node stops a script at its own limit.
+    guard !context.settings.ownGroup.membersElect else { return }
     guard (value.text ?? "").hasPrefix("BUSY"), self[ref].isSubjectivelyDown, !self[ref].down.isScriptKillSent else { return }
     self[ref].down.isScriptKillSent = send(["SCRIPT", "KILL"], to: ref, .unattended(what: "SCRIPT KILL"), &context)
   }
