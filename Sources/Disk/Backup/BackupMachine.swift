@@ -64,7 +64,7 @@ package final class BackupMachine {
 
   private func checkedTurn() -> BackupTurn? {
     let turn: BackupTurn? = node.turn()
-    let before: Int64? = exchange(&clockOffset, with: turn.map { $0.now - calls.steady })
+    let before: Int64? = exchange(&clockOffset, with: turn.map { $0.now - $0.steady })
     guard let before, let clockOffset, !(-BackupCatalog.clockTolerance...Self.clockStepMax).contains(clockOffset - before) else {
       return turn
     }

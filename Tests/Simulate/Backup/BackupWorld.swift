@@ -63,6 +63,12 @@ final class BackupWorld {
     }
   }
 
+  /// Time passes, and all events are postponed.
+  func stall(for milliseconds: Int64) {
+    time += milliseconds
+    for index in events.indices { events[index].time += milliseconds }
+  }
+
   func end() {
     for node in nodes { node.kill() }
     for calls in readers { calls.close() }

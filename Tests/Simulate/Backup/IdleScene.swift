@@ -50,6 +50,13 @@ package final class IdleScene {
     world.weather = .hanging
   }
 
+  /// A step of the leader's machine gets the node's lock late, as after a long script.
+  package func holdLock(seconds: Int64) {
+    world.stall(for: seconds * 1000)
+    trial.owner.machine?.step()
+  }
+
+  package func moveClock(seconds: Int64) { trial.owner.clockOffset += seconds * 1000 }
   package func breakStore() { world.weather = .failing }
   package func repairStore() { world.weather = .fine }
   package func setMemory(isFull: Bool) { trial.owner.affordsSnapshot = !isFull }

@@ -96,6 +96,7 @@ final class ModelNode: BackupNode {
     (turn.epoch, turn.committed, turn.formerReplid) = (epoch, committed, former?.replid ?? "")
     turn.affordsSnapshot = affordsSnapshot
     turn.freeBytes = freeBytes
+    turn.steady = world.time
     return turn
   }
 

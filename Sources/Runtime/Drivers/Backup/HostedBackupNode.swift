@@ -15,7 +15,16 @@ final class HostedBackupNode: BackupNode {
     self.index = index
   }
 
-  func turn() -> BackupTurn? { core.get(nil) { $0.backupTurn(now: core.now()) } }
+  func turn() -> BackupTurn? {
+    core.get(nil) { (node: NodeCore) -> BackupTurn? in
+      // Both clocks are read under the lock. Otherwise the wait for a long script would look like a step of the wall clock.
+      let steady: Int64 = FileClock.monotonicMilliseconds
+      var turn: BackupTurn? = node.backupTurn(now: core.now())
+      turn?.steady = steady
+      return turn
+    }
+  }
+
   func journal<Value>(_ body: (inout BackupJournal) -> Value) -> Value? { core.get(nil) { .some(body(&$0.backup)) } }
   func relation(to tip: BackupObject, _ origin: BackupOrigin) -> BackupRelation {
     core.get(.unrelated) { BackupView($0).relation(to: tip, origin) }
