@@ -40,7 +40,7 @@ package final class BackupMachine {
     self.plants = plants
     let calls = BackupCalls(steady: steady)
     place = BackupPlace(calls)
-    probe = StoreProbe(calls)
+    probe = StoreProbe(place)
     takeover = Takeover(node, claims, seed: seed, plants: plants)
   }
 
@@ -52,6 +52,9 @@ package final class BackupMachine {
 
   /// Whether a node that leads has writes that the backup lacks.
   package var owesWrites: Bool { node.turn().map { turn in writers.map { $0.session.cursor < turn.committed } ?? !hasFinished } ?? false }
+
+  /// The object that is being read to check the store, so that a simulator can tell that request from the writer's.
+  package var probedName: String? { probe.sample?.name }
 
   package func step() {
     guard !hasStopped else { return }

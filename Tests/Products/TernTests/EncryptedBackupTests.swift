@@ -42,17 +42,18 @@ import Testing
     #expect(try restored.get("key", as: String.self) == "value")
   }
 
-  @Test func `a replica notices a wrong key before it leads`() async throws {
+  @Test(arguments: [true, false]) func `a replica notices a wrong key before it leads`(encryptsNames: Bool) async throws {
     try Programs.require("rclone")
-    let primary = try node(remote(Self.key))
+    let rest: String = encryptsNames ? ":shop" : ",filename_encryption=off:shop"
+    let primary = try node(remote(Self.key, rest))
     defer { primary.stop() }
     let port = try #require(primary.port)
-    let variables = ["TERN_BACKUP": "rclone:" + remote(Self.otherKey), "TERN_REPLICA_OF": "127.0.0.1:\(port)", "TERN_PORT": "0"]
+    let variables = ["TERN_BACKUP": "rclone:" + remote(Self.otherKey, rest), "TERN_REPLICA_OF": "127.0.0.1:\(port)", "TERN_PORT": "0"]
     let replica = try started(try Node.Configuration(environment: variables))
     defer { replica.stop() }
     try await waitUntil("a finding") { try replica.health.lines.joined().contains("could not continue the backup") }
     let info = try replica.command("INFO", "persistence").as(String.self) ?? ""
-    #expect(info.contains("tern_backup_status:err") && info.contains("cannot decrypt"))
+    #expect(info.contains("tern_backup_status:err") && info.contains(encryptsNames ? "cannot decrypt" : "check the key"))
   }
 
   @Test(arguments: [":", ",directory_name_encryption=false:shop", ",filename_encryption=obfuscate:a/b"])

@@ -97,8 +97,14 @@ final class BackupWorld {
     machine.calls.advance(to: time)
     machine.step()
     for (id, request) in machine.calls.takeRequests() {
-      // A follower's listing changes nothing. It draws no random number, so that recorded seeds keep their course.
-      if case .list = request, !node.isLeading {
+      // A follower's probe changes nothing. It draws no random number, so that recorded seeds keep their course.
+      let isProbe: Bool =
+        switch request {
+        case .list: !node.isLeading
+        case .read(let name): name == machine.probedName
+        default: false
+        }
+      if isProbe {
         machine.calls.answer(id, weather == .failing ? .failure(BackupError("the store fails", .store)) : request.perform(on: store))
         continue
       }

@@ -14,6 +14,10 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
   var cut: Double?
   package var refusesRemovals = false
   package var readsNothing = false
+  /// As with a wrong key, if the names are not encrypted.
+  package var refusesReads: Bool = false
+  /// Each object disappears just before it is read.
+  package var removesBeforeReads: Bool = false
 
   package init() {}
 
@@ -35,6 +39,8 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
   }
 
   package func read(_ name: String) throws(BackupError) -> [UInt8] {
+    if refusesReads { throw BackupError("unexpected EOF") }
+    if removesBeforeReads { objects[name] = nil }
     guard let bytes = objects[name] else { throw BackupError("\(name) is not there") }
     return readsNothing ? [] : bytes
   }

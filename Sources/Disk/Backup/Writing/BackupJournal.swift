@@ -158,7 +158,7 @@ package struct BackupStatus: Hashable, Sendable {
   /// The backup can be restored up to this node's recent writes.
   package var isCurrent: Bool = false
   package var error: String?
-  /// Why a node that does not lead cannot list the store.
+  /// Why a node that does not lead cannot list or read the store.
   package var probeError: String?
   /// Milliseconds since 1970.
   package var verifiedAt: Int64?
