@@ -57,6 +57,29 @@ import Testing
     #expect(#expect(throws: Malformed.self) { try rows(file) }?.description.hasPrefix(message) == true)
   }
 
+  @Test(arguments: ["--ignroe", "--from", "--restore-too"])
+  func `an unknown option is refused by its name`(option: String) {
+    let error = #expect(throws: Malformed.self) { try TransferOptions(["c", "-", option, "x"], isImport: true) }
+    #expect(error?.description == "'\(option)' is not an option of --import")
+  }
+
+  @Test func `directives are not unknown options`() throws {
+    let words: [String] = ["--masteruser", "ada", "--tls-replication yes", "--include", "login.conf", "--restore-to", "10m ago"]
+    let options = try TransferOptions(["c", "-"] + words, isImport: false)
+    #expect(options.directives == words)
+  }
+
+  @Test(arguments: ["id,Größe\n1,2\n", "Größe,Höhe\n1,2\n"])
+  func `a header in Latin-1 is refused with a hint at UTF-8`(text: String) throws {
+    let options = try TransferOptions(["c", "-"], isImport: true)
+    func openFile() throws {
+      var rest: [UInt8] = text.unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
+      _ = try ImportFile({ exchange(&rest, with: []) }, again: nil, options, fields: ["id", "größe"])
+    }
+    let error = #expect(throws: Malformed.self) { try openFile() }
+    #expect(error?.description.hasSuffix("is not UTF-8: save the file in that encoding") == true)
+  }
+
   @Test func `a later line shows whether COPY has doubled the backslashes`() throws {
     let first = #"{"x":"a\\nb"}"# + "\n"
     #expect(try rows(first + #"{"x":"\\"hi\\""}"#) == [#"1 {"x":"a\nb"}"#, #"2 {"x":"\"hi\""}"#])

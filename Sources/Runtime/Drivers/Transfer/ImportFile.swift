@@ -39,11 +39,23 @@ struct ImportFile {
     }
     let known: [String] = fields + options.renames.map(\.column)
     guard let found = CSVTable(findingHeaderIn: head, removesGuards: hasMark, isKnown: { RowText.field(for: $0, among: known) != nil })
-    else { throw Malformed("the file has no header that names any of the fields \(fields.joined(separator: ", "))") }
+    else {
+      let hint: String = Self.isUTF8(head, isWhole: isWhole) ? "" : ". Its text is not UTF-8: save the file in that encoding"
+      throw Malformed("the file has no header that names any of the fields \(fields.joined(separator: ", "))\(hint)")
+    }
     table = found
     for _ in 1..<found.headerLine { _ = try scanner.nextLine() }
     let header: [RowScanner.Cell] = try scanner.nextRow(delimiter: found.delimiter) ?? []
+    guard header.allSatisfy({ Self.isUTF8($0.text, isWhole: true) }) else {
+      throw Malformed("line \(found.headerLine): the header is not UTF-8: save the file in that encoding")
+    }
     scanner.skipsSpace = header.dropFirst().allSatisfy { $0.text.first == .space }
+  }
+
+  /// - Parameter isWhole: false if the text may end within a character
+  private static func isUTF8(_ text: [UInt8], isWhole: Bool) -> Bool {
+    let end: Int = isWhole ? text.count : (text.lastIndex(where: { $0 < 0x80 }) ?? 0)
+    return String(validating: text[..<end], as: UTF8.self) != nil
   }
 
   var offset: Int { scanner.offset }

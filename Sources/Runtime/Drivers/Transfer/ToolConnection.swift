@@ -70,6 +70,8 @@ package final class ToolConnection: TransferServer {
   private let address: ServerAddress
   private let access: ServerAccess
   private var link: ServerLink
+  /// TLS is on without a certificate for this end, and the server has not answered yet.
+  private var mayNeedCertificate: Bool
 
   /// - Parameter configuration: has the login and the certificates, as for a replica
   package init(to address: ServerAddress, _ configuration: Configuration, tls: (any TLSLibrary)?) throws(Malformed) {
@@ -80,6 +82,7 @@ package final class ToolConnection: TransferServer {
     }
     self.loop = loop
     self.address = address
+    mayNeedCertificate = configuration.tls.replication && configuration.tls.certFile == nil && configuration.tls.clientCertFile == nil
     access = ServerAccess(
       name: "tern-transfer", user: configuration.masteruser, password: configuration.masterauth, identity: security?.linkIdentity)
     link = ServerLink(loop, address, access)
@@ -94,7 +97,16 @@ package final class ToolConnection: TransferServer {
     let outcome: Outcome<Result<RESPValue, LeaderLinkFailure>> = Outcome()
     let pending = LinkRequest(request, replies: 1) { outcome.set($0.map { $0.first ?? .null }) }
     loop.execute { [link] in link.send(pending, withinMilliseconds: 120_000, else: "\(link.address) did not answer in time") }
-    return { outcome.wait() }
+    return { self.addingHint(to: outcome.wait()) }
+  }
+
+  /// A server that requires a certificate fails the handshake of TLS 1.2. With TLS 1.3, it closes the connection after the handshake.
+  private func addingHint(to result: Result<RESPValue, LeaderLinkFailure>) -> Result<RESPValue, LeaderLinkFailure> {
+    if case .success = result { mayNeedCertificate = false }
+    guard mayNeedCertificate, case .failure(.notSent(let reason)) = result,
+      reason.contains("closed the connection") || reason.contains("handshake failure")
+    else { return result }
+    return .failure(.notSent("\(reason). The server may require a client certificate: add --tls-cert-file and --tls-key-file"))
   }
 
   package func reconnect(to leader: ServerAddress?) {

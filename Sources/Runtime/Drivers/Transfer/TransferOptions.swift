@@ -1,4 +1,5 @@
 package import TernEngine
+internal import TernNode
 
 /// The arguments of `tern-server --import` and `--export`.
 package struct TransferOptions {
@@ -7,6 +8,8 @@ package struct TransferOptions {
     /// Lines of JSON in the text format of PostgreSQL's COPY.
     case copy
   }
+
+  private static let directivesOutsideTable: Set<String> = ["include", "user", "loadmodule", "rename-command"]
 
   package let collection: String
   /// nil for the standard input or output.
@@ -54,8 +57,19 @@ package struct TransferOptions {
       case ("--zone", true): rules += ["ZONE", try value()]
       case ("--defer-references", true): rules.append("DEFER")
       case ("--restart", true): restarts = true
-      default: directives.append(option)
+      default:
+        if option.hasPrefix("--") { try Self.checkDirective(option, isImport: isImport) }
+        directives.append(option)
       }
     }
+  }
+
+  /// The parser of directives would report an unknown name as an error in a configuration file, which the user has not written.
+  private static func checkDirective(_ option: String, isImport: Bool) throws(Malformed) {
+    // One argument may have both the name and the value.
+    let name: String = String(option.dropFirst(2).prefix(while: { $0 != " " }))
+    let directive: String = name.hasPrefix("restore") ? "tern-" + name : name
+    if Directive.named(directive.utf8) != nil || directivesOutsideTable.contains(name.lowercased()) { return }
+    throw Malformed("'--\(name)' is not an option of \(isImport ? "--import" : "--export")")
   }
 }
