@@ -191,7 +191,8 @@ let testTargets: [Target] = [
   tests("Cluster/RedisClusterTests", "TernServices TernTesting Tern TernEngine TernNode TernSharding TestSupport MirrorTrials"),
   tests("Runtime/NodeTests", "TernSimulation TernEngine TernFormats TernNode TernQuorum TernReplication TestSupport"),
   tests(
-    "Runtime/SimulationTests", "TernEngine TernFormats TernNode TernQuorum TernReplication TernSimulation SimulationTrials TestSupport"),
+    "Runtime/SimulationTests",
+    "TernBackup TernEngine TernFormats TernNode TernQuorum TernReplication TernSimulation SimulationTrials TestSupport"),
   tests(
     "Runtime/DriversTests",
     "TernDrivers TernBackup TernEngine TernFormats TernNode TernQuorum TernReplication TernSentinel "

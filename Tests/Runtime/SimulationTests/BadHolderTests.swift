@@ -34,7 +34,7 @@ import Testing
     #expect(cluster.holder.holdsReadLease)
   }
 
-  @Test(arguments: [(LeaseStanding.distant, "too far from the leader"), (.slow, "has delayed writes")])
+  @Test(arguments: [(LeaseStanding.distant, "too far from the leader, or its processor is busy"), (.slow, "has delayed writes")])
   func `a distant or throttled holder asks the leader instead, and the doctor says why`(standing: LeaseStanding, cause: String) throws {
     let cluster = try LeaseCluster()
     if standing == .slow { cluster.holder.throttle(for: 5000) } else { cluster.world.lags[cluster.holder.host] = 9 }

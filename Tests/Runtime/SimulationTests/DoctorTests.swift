@@ -1,3 +1,4 @@
+import TernBackup
 import TernEngine
 import TernNode
 import TernQuorum
@@ -95,6 +96,22 @@ import Testing
     core.process.memory.residentBytes = 0
     core.process.memory.systemBytes = (core.engine.usedMemory - core.engine.uncountedMemory) * 10 / 8
     expect("AT RISK", "has too little memory")
+  }
+
+  @Test func `the first line of every doctor mentions a failing backup, and still says SAFE`() throws {
+    let core = try #require(leader.core)
+    let safe: String = "SAFE: the cluster takes writes, and it can lose 1 of 3 voters now."
+    func allSay(_ line: String) -> Bool {
+      for _ in 0..<60 {
+        if world.nodes.allSatisfy({ $0.core?.status.diagnosis.first == line }) { return true }
+        world.run(for: 250)
+      }
+      return false
+    }
+    core.backup.status.error = "the store fails"
+    #expect(allSay(safe + " Its backup is failing."))
+    core.backup.status.error = nil
+    #expect(allSay(safe))
   }
 
   @Test func `settings and users that differ are named`() {

@@ -13,6 +13,7 @@ extension PeerStatus {
       ("pressed", outlook.hasSavePressure), ("nonvoting", !instance.votes), ("keeping", instance.keepsSeat), ("changing", isChangingVoters),
       ("mirroring", outlook.hasMirror), ("unsharded", outlook.isTargetUnsharded), ("bare", outlook.lacksProgram),
       ("committed", state.report.knowsCommit), ("vote-committed", vote?.answer?.knowsCommit == true),
+      ("backup-failing", outlook.hasBackupFailure),
     ]
     var words: [String] = [
       "run=\(run)", "sequence=\(sequence)", "uptime=\(uptime)", "group=\(instance.group)", "port=\(instance.port)",
@@ -104,6 +105,7 @@ extension PeerStatus {
     outlook.lacksProgram = flags.contains("bare")
     outlook.exceedsLimit = flags.contains("exceeding")
     outlook.hasSavePressure = flags.contains("pressed")
+    outlook.hasBackupFailure = flags.contains("backup-failing")
     outlook.caution = text("caution").map { printable($0.utf8, count: 200) }
     if let parts = fields["lockout"]?.split(separator: " ", maxSplits: 1), parts.count == 2 {
       lockout = Lockout(runs: Array(parts[0].parts(",").prefix(PeerTable.linksMax)), reason: printable(parts[1].utf8, count: 200))

@@ -73,6 +73,8 @@ package struct Outlook: Hashable, Sendable {
   package var exceedsLimit: Bool = false
   /// It has no memory for more writes until its save has ended.
   package var hasSavePressure: Bool = false
+  /// It leads, and cannot write its backup. An earlier release says so only in `caution`.
+  package var hasBackupFailure: Bool = false
   /// A finding that is not a defect yet, as a predicate.
   package var caution: String?
   /// As `CollectionStatus.text` returns them; nil if it does not say.

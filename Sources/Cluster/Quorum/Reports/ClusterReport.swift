@@ -42,6 +42,8 @@ package struct ClusterReport: Hashable, Sendable {
   var margin: Int = 0
   /// A risk other than a stop of writes.
   var hazard: String?
+  /// The leader cannot write its backup. This does not change the verdict, which is about writes.
+  var hasBackupFailure: Bool = false
   /// Other findings.
   var notes: [String] = []
 
@@ -77,7 +79,8 @@ package struct ClusterReport: Hashable, Sendable {
     case .up(let tolerance):
       let margin: String =
         tolerance == 0 ? "the next failure of a voter can stop them" : "it can lose \(tolerance) of \(voters.count) voters now"
-      lines = ["\(tolerance == 0 ? "AT RISK" : "SAFE"): the cluster takes writes, and \(hazard ?? margin)."]
+      let backup: String = hasBackupFailure ? " Its backup is failing." : ""
+      lines = ["\(tolerance == 0 ? "AT RISK" : "SAFE"): the cluster takes writes, and \(hazard ?? margin).\(backup)"]
       for voter in voters where !voter.isUp && voter.problem == nil {
         let remedy: String =
           size == 0 ? "Start it again." : standbys > 0 ? "A stand-by will replace it." : "Start it or a new instance, or lower tern-size."

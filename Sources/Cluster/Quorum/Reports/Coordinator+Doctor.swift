@@ -27,6 +27,7 @@ extension Coordinator {
     if let leading, leading.state.isWorking {
       let margin: Int = mayElectUnfitLeader ? 0 : max(0, connected - copiesNeeded)
       report.margin = margin
+      report.hasBackupFailure = leading.outlook.hasBackupFailure
       if !rivals.isEmpty {
         report.hazard = "there are instances under its name that are not part of it"
       } else if margin > 0, !evictingVoters.isEmpty {

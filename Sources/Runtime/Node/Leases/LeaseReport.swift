@@ -26,7 +26,7 @@ package enum LeaseReport {
       switch standing {
       case .held, .unasked, .disabled, .unsteadyLeader: nil
       case .unawaitedWrites: "some writes return before their commit. Await them"
-      case .distant: "it is too far from the leader"
+      case .distant: "it is too far from the leader, or its processor is busy"
       case .slow: "it has delayed writes. Check its processor limit"
       case .silent: "it was silent while writes waited for it"
       case .silentStandBy: "a stand-by was silent while writes waited for it"
