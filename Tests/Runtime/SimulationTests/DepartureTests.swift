@@ -62,6 +62,38 @@ import Testing
     #expect(world.ledger.violations == [])
   }
 
+  /// Stops all voters beside three stand-bys, on slow machines. Returns what was logged until they have ended.
+  private func replaceVoters(in world: World, shutdownTimeout: Int = 10, followersAfter delay: Int64 = 0) throws -> [String] {
+    for node in world.nodes { node.configuration.shutdownTimeout = shutdownTimeout }
+    for host in 0..<3 { world.restart(host) }
+    let (leader, others) = try world.settle()
+    for host in 3..<6 { world.restart(host) }
+    try world.settle()
+    world.faults.latency = 100...120
+    world.faults.diskLatency = 300...400
+    world.run(for: 2000)
+    let start = world.transcript.count
+    world.stop(leader)
+    world.run(for: delay)
+    for node in others { world.stop(node) }
+    #expect(world.run(for: 15_000) { _ in !leader.isUp && !others.contains(where: \.isUp) })
+    return Array(world.transcript[start...])
+  }
+
+  @Test(arguments: [0, 400] as [Int64])
+  func `voters that stop together elect a stand-by, and none of themselves`(delay: Int64) throws {
+    let world: World = .discovering(0)
+    let lines = try replaceVoters(in: world, followersAfter: delay)
+    #expect(lines.count { $0.contains("is elected") } == 1, "\(lines.joined(separator: "\n"))")
+    #expect(world.run(for: 5000) { $0.workingLeader != nil } && world.ledger.violations == [])
+  }
+
+  @Test func `a voter that runs out of time does not claim to have handed over`() throws {
+    let lines = try replaceVoters(in: .discovering(0), shutdownTimeout: 1)
+    #expect(lines.contains { $0.contains("has not ended within shutdown-timeout") })
+    #expect(!lines.contains { $0.contains("is handed over") })
+  }
+
   @Test(arguments: [0, 1], [0, 3000] as [Int64])
   func `the last voter to stop restarts with either of the others`(other: Int, pause: Int64) throws {
     let world: World = .discovering(3)

@@ -147,6 +147,10 @@ extension Coordinator {
       endCampaign(failure: "this member no longer leads")
       return true
     }
+    if favourite != state.name, !spares.isEmpty, status(of: favourite)?.state.isLeaving == true {
+      endCampaign(failure: "\(favourite) is stopping")
+      return true
+    }
     guard candidacy.isDraining else {
       let voters: [MemberState] = eligible.map(\.state).filter { state.voters.contains($0.name) }
       guard age > 2000 || voters.allSatisfy({ $0.stored >= campaign.epoch || $0.isImpaired || $0.isStopping }) else { return false }

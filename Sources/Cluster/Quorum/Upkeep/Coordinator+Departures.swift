@@ -70,7 +70,7 @@ extension Coordinator {
   // MARK: the instance that stops
 
   /// Another voter may not know yet that this one stops. Of two that stop together, at least one thus learns of the other.
-  private var owesNotice: Bool {
+  var owesNotice: Bool {
     let voters: [Peer] = present.filter { state.voters.contains($0.name) && !$0.status.state.isStopping }
     guard let leavingSince else { return !voters.isEmpty }
     return now - leavingSince < Self.noticeMillisecondsMax + 2 * roundTrip && voters.contains { $0.askedAt < leavingSince }

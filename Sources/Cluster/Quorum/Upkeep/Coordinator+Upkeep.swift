@@ -29,6 +29,8 @@ extension Coordinator {
     upkeep.impairedSince = state.isImpaired ? upkeep.impairedSince ?? now : nil
     let isImpaired: Bool = upkeep.impairedSince.map { now - $0 >= Self.graceMilliseconds } ?? false
     if state.isLeaving || isImpaired || own.barred.contains(own.run), let successor = successors.first {
+      // If the voters are replaced together, an election of one of them would use up time that the stand-bys need.
+      if state.isLeaving, !spares.isEmpty, owesNotice { return }
       log(.notice, "Handing over to \(successor): " + (isImpaired ? "this member's disk fails" : "this member is leaving"))
       return beginCampaign(favourite: successor)
     }

@@ -68,9 +68,14 @@ extension NodeCore {
     switch shutdown.phase {
     case .none, .saving, .over: return
     case .resigning(let until, let latest) where membersElect:
-      guard coordination?.coordinator.awaitsRelief != true || now >= latest else { return }
+      let isNeeded: Bool = coordination?.coordinator.awaitsRelief == true
+      guard !isNeeded || now >= latest else { return }
       guard coordination?.coordinator.expectsSuccessor != true || now >= until else { return }
-      log(.notice, leads ? "No other member has taken over." : "This member's role is handed over.")
+      if isNeeded {
+        log(.warning, "The handover has not ended within shutdown-timeout. If the others lack a majority, start this instance again.")
+      } else {
+        log(.notice, leads ? "No other member has taken over." : "This member's role is handed over.")
+      }
       coordination?.nextStep = .min
       return proceedToShutdown(save: shutdown.saves, now: false, force: shutdown.isForced, session: nil)
     case .resigning(let until, _):
