@@ -14,7 +14,7 @@ jobs:
       fail-fast: false
       matrix:
         # Without a name, the checks come in the order of their table, which has the platforms last. Their builds need the time of two more jobs.
-        names: ["", "macos swift62 swiftbuild image debian library", "arm64_cluster arm64_engine arm64_faults arm64_api arm64_rest"]
+        names: ["", "macos swift62 swiftbuild image debian library", "arm64_cluster arm64_api"]
     runs-on: ubuntu-24.04
     timeout-minutes: 355
     container:

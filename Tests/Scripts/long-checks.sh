@@ -43,10 +43,7 @@ image         release  none      25       0       1       root
 macos         release  tests     3        0       1       any
 swift62       release  unstable  30       0       1       root
 arm64_cluster release  arm64     3        0       1       root
-arm64_engine  release  arm64     25       0       1       root
-arm64_faults  release  arm64     55       0       1       root
 arm64_api     release  arm64     40       0       1       root
-arm64_rest    release  arm64     40       0       1       root
 '
 
 # `long.sh due` runs these when they have not passed within that many commits.
@@ -70,6 +67,9 @@ library    25       .build/plain-tests/.build/release/ternPackageTests.xctest
 none       0        Package.swift
 '
 
+# Under qemu, only the generated code, the C, the switch of stacks and Lua's numbers differ from x86-64. These tests reach all of them.
+arm64_tests='TernTests TernServicesTests TernTestingTests RedisClusterTests LuaTests'
+
 need_tools() { need_swift && need_build_packages; }
 
 build() {
@@ -78,7 +78,7 @@ build() {
     debug) swift build --build-tests ;;
     address | thread) Tests/Scripts/sanitizers.sh "$1" --build ;;
     unstable) unstable bash -c '. Tests/Scripts/build.sh && test_build --build-tests' ;;
-    arm64) unstable Tests/Scripts/Platforms/arm64.sh build ;;
+    arm64) TERN_TEST_TARGETS=$arm64_tests unstable Tests/Scripts/Platforms/arm64.sh build ;;
     library) Tests/Scripts/Platforms/plain.sh build ;;
   esac
 }
@@ -175,18 +175,7 @@ check_macos() { Tests/Scripts/Platforms/macos.py; }
 check_compile62() { unstable Tests/Scripts/Platforms/oldest-swift.py; }
 check_swift62() { unstable Tests/run.sh && unstable Tests/Scripts/Platforms/macos.py; }
 check_arm64_cluster() { unstable Tests/Scripts/Platforms/arm64.sh failover --down-after 5000; }
-# qemu is ten times slower, so random tests take one seed. One test starts its own program again, which qemu cannot follow. ArchitectureTests
-# only read the sources, and the search for planted mistakes tests the trials.
-arm64_tests() {
-  TERN_SEEDS=1-1 unstable Tests/Scripts/Platforms/arm64.sh test \
-    --skip '^(Interop|Architecture)Tests\.|a process that ends without stop|a trial finds the mistakes' "$@"
-}
-api_tests='TernTests|TernServicesTests|TernTestingTests|RedisClusterTests'
-data_tests='DifferentialTests|EngineTests|LuaTests|StructuresTests'
-fault_tests='SimulationTests|SentinelTests|ReplicationTests|BackupTests'
-check_arm64_engine() { arm64_tests --filter "^($data_tests)\\."; }
-check_arm64_faults() { arm64_tests --filter "^($fault_tests)\\."; }
-check_arm64_api() { arm64_tests --filter "^($api_tests)\\."; }
-check_arm64_rest() { arm64_tests --skip "^($data_tests|$fault_tests|$api_tests)\\."; }
+# qemu is ten times slower, so random tests take one seed. One test starts its own program again, which qemu cannot follow.
+check_arm64_api() { TERN_SEEDS=1-1 unstable Tests/Scripts/Platforms/arm64.sh test --skip 'a process that ends without stop'; }
 check_image() { Tests/Scripts/Platforms/image.sh; }
 check_library() { Tests/Scripts/Platforms/plain.sh test && Benchmarks/budget.sh --program .build/plain-tests/.build/release/tern-budget; }
