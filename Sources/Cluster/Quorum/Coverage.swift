@@ -1,5 +1,5 @@
 /// The transitions or reasons of a state machine. The simulator reports which of them its seeds have reached.
-package protocol CoveredCase: CaseIterable, Hashable, Sendable {}
+@usableFromInline package protocol CoveredCase: CaseIterable, Hashable, Sendable {}
 
 #if TERN_PLANTED_BUGS
   /// Passes `point` to the listener of `Coverage.watch`.

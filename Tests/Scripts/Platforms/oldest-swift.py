@@ -4,7 +4,8 @@
     Tests/Scripts/Platforms/unstable.sh Tests/Scripts/Platforms/oldest-swift.py
 
 It emits modules without machine code. Unlike a type check, that includes the diagnostics of ownership, initialization and data races.
-Function bodies of other packages are skipped, and a module is compiled again only if its inputs have changed.
+Function bodies of other packages are skipped, and a module is compiled again only if its inputs have changed. The conditions are
+those of a plain release build, whose branches neither the test build nor a debug build compiles.
 """
 import concurrent.futures
 import graphlib
@@ -21,6 +22,7 @@ from modules import frontend_arguments, planned
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 SCRATCH = ROOT / ".build/oldest-swift"
 MODULES = SCRATCH / "modules"
+DEBUG_ONLY = {"-DDEBUG", "-DTERN_PLANTED_BUGS"}
 
 
 def is_ours(command):
@@ -37,7 +39,8 @@ def compile_module(command, version, plugins):
     stamp = module.with_suffix(".stamp")
     line = ["swiftc", "-frontend", "-emit-module", "-o", module, "-I", MODULES, "-module-cache-path", SCRATCH / "cache",
             "-plugin-path", plugins / "plugins", "-in-process-plugin-server-path", plugins / "libSwiftInProcPluginServer.so",
-            "-suppress-warnings", "-diagnostic-style", "llvm", "-sil-verify-none", *frontend_arguments(command)]
+            "-suppress-warnings", "-diagnostic-style", "llvm", "-sil-verify-none",
+            *(word for word in frontend_arguments(command) if word not in DEBUG_ONLY)]
     headers = sorted(ROOT.glob("Sources/**/*.h")) if is_ours(command) else []
     # SwiftPM lists the traits in another order each time.
     digest = hashlib.sha256(repr((version, sorted(map(str, line)))).encode())
