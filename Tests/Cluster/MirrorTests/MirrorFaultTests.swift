@@ -165,6 +165,18 @@ import Testing
     #expect(scene.switchOver() && scene.targetValue == "1" && !shard.has(Array("{3}stray".utf8)))
   }
 
+  @Test(arguments: [
+    ["RPUSH {3}k a b", "LMOVE {3}k {3}k LEFT RIGHT", "LRANGE {3}k 0 -1"], ["SADD {3}k a b", "SADD {3}k c", "SORT {3}k ALPHA"],
+    ["ZADD {3}k 1 a 2 b", "ZADD {3}k 3 b", "ZRANGEBYSCORE {3}k 1 2"],
+  ])
+  func `a switch repairs a collection whose order, members or scores differ`(commands: [String]) {
+    scene.write(commands[0])
+    scene.time.run(for: 1000)
+    shard.call([words(commands[1])])
+    #expect(scene.switchOver(), "\(scene.refusal)")
+    #expect(shard.call([words(commands[2])]).first?.elements?.compactMap(\.text) == ["a", "b"])
+  }
+
   @Test(arguments: ["allkeys-lru", "volatile-ttl"])
   func `a switch to a shard that may evict must be forced`(policy: String) {
     scene.cluster.shards[2].call([words("CONFIG SET maxmemory-policy \(policy)")])

@@ -183,24 +183,13 @@ final class Audit: @unchecked Sendable {
     guard let entry else { return value.payload == nil }
     let theirTime: Int64 = context.wallMilliseconds + leadMilliseconds
     guard let payload: [UInt8] = value.payload else {
-      return entry.isExpired(at: theirTime) || entry.nextFieldExpiry != nil && Self.fields(of: entry, after: theirTime).isEmpty
+      return entry.isExpired(at: theirTime) || entry.nextFieldExpiry != nil && entry.fieldHashes(after: theirTime).isEmpty
     }
     guard abs(value.expiry - (entry.expiry ?? 0)) <= (path.reading.usesRemainingTime ? Self.skewMillisecondsMax : 0) else { return false }
     // Most values are there as they were sent, but for the version and the checksum.
     if ValuePayload.encode(entry, with: &writer).dropLast(10) == payload.dropLast(10) { return true }
-    return reading(value) { theirs in
-      guard entry.type == .hash, theirs.type == .hash else { return theirs.valueDigest == entry.valueDigest }
-      return Self.fields(of: theirs, after: theirTime) == Self.fields(of: entry, after: theirTime)
-    } ?? (entry.nextFieldExpiry != nil && Self.fields(of: entry, after: theirTime).isEmpty)
-  }
-
-  /// A hash of each field that lives longer than `time`. Either side removes the others when it finds them.
-  private static func fields(of entry: Entry, after time: Int64) -> Set<[UInt64]> {
-    var fields: Set<[UInt64]> = []
-    entry.forEachField { field, value, expiry in
-      if expiry ?? .max > time { fields.insert([XXH3.hash(field), XXH3.hash(value), UInt64(bitPattern: expiry ?? 0)]) }
-    }
-    return fields
+    return reading(value) { $0.hasSameValue(as: entry, after: theirTime) }
+      ?? (entry.nextFieldExpiry != nil && entry.fieldHashes(after: theirTime).isEmpty)
   }
 
   /// Returns nil for a missing or unreadable value.
