@@ -60,8 +60,10 @@ final class Runner {
       for preparation in Self.consumerCreation(before: step) {
         if let mismatch = try perform(preparation) { return mismatch }
       }
-      if let mismatch = try perform(step) { return mismatch }
-      if hasDiverged { return nil }
+      let expiredBefore = drawsKey(step) ? try expiredKeys() : nil
+      let found = try perform(step)
+      if let expiredBefore, try expiredKeys() != expiredBefore { return nil }
+      if found != nil || hasDiverged { return found }
     }
     index = script.steps.count
     if countersAgree, let mismatch = try compareCounters(before) { return mismatch }
@@ -175,6 +177,15 @@ final class Runner {
     let ask = ["INFO", "everything"].map { Array($0.utf8) }
     let (theirs, ours) = (InfoText(try real.control.ask(ask)), InfoText(node.ask(ask)))
     return Self.counterNames.map { (theirs.integer($0) ?? -1, ours.integer($0) ?? -1) }
+  }
+
+  /// RANDOMKEY removes the expired keys that it happens to draw. If either server has done so, the rest cannot be compared.
+  private func drawsKey(_ step: Step) -> Bool {
+    step.name == "randomkey" || step.name == "exec" && held[step.client]?.contains { $0.step.name == "randomkey" } == true
+  }
+
+  private func expiredKeys() throws -> [Int64] {
+    try zip(Self.counterNames, counters()).filter { $0.0 == "expired_keys" }.flatMap { [$0.1.theirs, $0.1.ours] }
   }
 
   private func compareCounters(_ before: [(theirs: Int64, ours: Int64)]) throws -> Mismatch? {
