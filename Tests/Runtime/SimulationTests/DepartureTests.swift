@@ -69,6 +69,8 @@ import Testing
     let (leader, others) = try world.settle()
     for host in 3..<6 { world.restart(host) }
     try world.settle()
+    let usual = world.faults
+    defer { world.faults = usual }
     world.faults.latency = 100...120
     world.faults.diskLatency = 300...400
     world.run(for: 2000)

@@ -103,7 +103,7 @@ import Testing
     let safe: String = "SAFE: the cluster takes writes, and it can lose 1 of 3 voters now."
     func allSay(_ line: String) -> Bool {
       for _ in 0..<60 {
-        if world.nodes.allSatisfy({ $0.core?.status.diagnosis.first == line }) { return true }
+        if world.nodes.filter(\.isUp).allSatisfy({ $0.core?.status.diagnosis.first == line }) { return true }
         world.run(for: 250)
       }
       return false
