@@ -159,14 +159,16 @@ The first table has the greatest rate that the tasks reach, and the second the l
 
 {whole(parts["A service"])}
 
-With equal shares, the slowest instance sets the rate. A follower's linearizable read waits for a round trip to the leader, as a read from
-Valkey does. The instances take turns at the hottest record, which lengthens its p99.
+With equal shares, the slowest instance sets the rate. Followers hold read leases, so their linearizable reads need no network. The instances
+take turns at the hottest record, which lengthens its p99.
 """,
     "The service's round trips": lambda parts: f"""
 The time of a call, divided by a long round trip. Meanwhile the third instance makes 100 transfers a second, or in the last row 100 calls of a
 rate limiter. Syncs and rounding add a tenth or two; larger fractions are waits for other calls. Tern's reads are linearizable.
 
 {whole(parts[ROUND_TRIPS])}
+
+While another instance inserts, a follower cannot guess the next id. That costs its inserts and transfers a third round trip.
 """,
     "The service on loopback": lambda parts: f"""
 There is no delay and no relay. A row that names the leader or a follower has all its tasks on that instance.
