@@ -141,10 +141,10 @@ check_restore() { Tests/Processes/Faults/restore.py --tern "$server" --seed "$1"
 check_versions() {
   local release=c48d2730
   local folder=.build/older/$release
-  local older=${TERN_OLDER_TICKETS:-$folder/.build/release/Tickets}
+  local older=${TERN_OLDER_TICKETS:-$folder/.build/plain/debug/Tickets}
   if [ -z "${TERN_OLDER_TICKETS:-}" ] && [ ! -x "$older" ]; then
     mkdir -p "$folder" && git archive "$release" | tar -x -C "$folder" &&
-      (cd "$folder" && bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs Tickets') || return
+      (cd "$folder" && bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs debug Tickets') || return
   fi
   Tests/Processes/Faults/versions.py --old "$older" --new .build/release/Tickets --seed "$1"
 }
