@@ -171,7 +171,7 @@ rate limiter. Syncs and rounding add a tenth or two; larger fractions are waits 
 While another instance inserts, a follower cannot guess the next id. That costs its inserts and transfers a third round trip.
 """,
     "The service on loopback": lambda parts: f"""
-There is no delay and no relay. A row that names the leader or a follower has all its tasks on that instance.
+There is no delay and no relay. In rows with `leader` or `follower` in their names, all tasks run on that instance.
 
 {whole(parts["A service on loopback"])}
 """,
