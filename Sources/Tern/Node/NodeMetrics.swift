@@ -33,7 +33,7 @@ enum NodeMetrics {
     ("tern.cluster.has_leader", "tern_has_leader"), ("tern.cluster.is_leader", "tern_is_leader"), ("tern.cluster.voters", "tern_voters"),
     ("tern.cluster.failure_tolerance", "tern_failure_tolerance"), ("tern.cluster.leader_changes", "tern_leader_changes"),
     ("tern.commits.count", "tern_commit_count"), ("tern.commits.seconds", "tern_commit_seconds"), ("tern.commits.slow", "tern_commit_slow"),
-    ("tern.commits.uncertain", "tern_unacknowledged_replies"),
+    ("tern.commits.uncertain", "tern_unacknowledged_replies"), ("tern.commits.lease_stalls", "tern_read_lease_stalls"),
     ("tern.syncs.count", "tern_sync_count"), ("tern.syncs.seconds", "tern_sync_seconds"), ("tern.syncs.slow", "tern_sync_slow"),
     ("tern.transactions.conflicts", "tern_conflicts"), ("tern.records.unreadable", "tern_unreadable_records"),
   ]

@@ -65,6 +65,20 @@ import Testing
     #expect(world.run(for: 2000) { _ in cluster.holder.holdsReadLease })
   }
 
+  @Test(arguments: [false, true]) func `the leader counts and logs a silent holder only if a write has waited for it`(writes: Bool) {
+    var messages: [String] = []
+    cluster.leader.intercept = { effect in
+      if case .log(.notice, let text) = effect, text.contains("read lease") { messages.append(text) }
+      return false
+    }
+    world.putToSleep(cluster.holder.host)
+    if writes { #expect(cluster.duration(of: "SET k new", by: writer) > 10) }
+    world.run(for: 300)
+    #expect(InfoText(cluster.leader.core?.info(InfoSections(["tern"])) ?? "")["tern_read_lease_stalls"] == (writes ? "1" : "0"))
+    let name = cluster.holder.core?.quorum?.configuration.own ?? "missing"
+    #expect(messages.map { $0.hasPrefix("\(name) was silent, so commits waited ") } == (writes ? [true] : []))
+  }
+
   @Test func `an asynchronous message keeps the leases`() {
     #expect(writer.pipeline("CLIENT DURABILITY async", "PUBLISH news 1") == ["OK", "0"])
     world.run(for: 100)

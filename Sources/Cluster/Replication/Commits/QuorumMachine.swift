@@ -380,7 +380,8 @@ package struct QuorumMachine {
   private var pingPeriod: Int64 { max(1, min(configuration.leaseMilliseconds, holders.isEmpty ? .max : LeaseHolders.millisecondsMax) / 3) }
 
   package mutating func tick(now: Int64) -> [QuorumAction] {
-    var actions: [QuorumAction] = holders.expire(now: now) ? commit() : []
+    let (hasExpired, stalls): (Bool, [String]) = holders.expire(now: now)
+    var actions: [QuorumAction] = hasExpired ? commit() + stalls.map { .log(.notice, $0) } : []
     if isLeading, leadership.lastPingAt.map({ now - $0 >= pingPeriod }) ?? true {
       leadership.lastPingAt = now
       actions.append(.sendHeartbeats)

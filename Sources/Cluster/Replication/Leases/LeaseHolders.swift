@@ -56,6 +56,8 @@ package struct LeaseHolders {
   /// Why the leader grants nothing at present.
   private var obstacle: LeaseStanding?
   private var activeAt: Int64 = .min / 2
+  /// How many leases have run out while commits waited for their holders.
+  package private(set) var stallCount: Int = 0
 
   package var isEmpty: Bool { holders.isEmpty }
   /// All holders have the log up to here; `.max` without any.
@@ -98,21 +100,24 @@ package struct LeaseHolders {
 
   package mutating func noteUnawaitedWrite(now: Int64) { unawaitedUntil = now + Self.unawaitedMilliseconds }
 
-  /// Returns whether a lease has run out.
-  mutating func expire(now: Int64) -> Bool {
+  /// Returns whether a lease has run out, and a message for the log about each one that commits have waited for.
+  mutating func expire(now: Int64) -> (hasExpired: Bool, stalls: [String]) {
     noteActivity(now: now)
     var hasExpired: Bool = false
+    var stalls: [String] = []
     for place in holders.indices where now >= holders[place].end ?? .max {
       holders[place].endLease()
       hasExpired = true
       guard let lag = holders[place].lag, now - lag.since > HolderRecord.toleratedDelay else { continue }
       reach(LeaseStanding.silent)
+      stallCount += 1
+      stalls.append("\(holders[place].name) was silent, so commits waited \(now - lag.since) ms for the end of its read lease")
       records[holders[place].name, default: HolderRecord()].suspend(because: .silent, now: now)
       if !holders[place].votes { standBys.suspend(because: .silentStandBy, now: now) }
     }
     holders.removeAll { $0.end == nil && now - $0.askedAt > Self.askingMilliseconds }
     if records.values.contains(where: { $0.isForgiven(now: now) }) { records = records.filter { !$0.value.isForgiven(now: now) } }
-    return hasExpired
+    return (hasExpired, stalls)
   }
 
   /// Only the leases remain, until they run out.

@@ -25,7 +25,7 @@ package enum LeaseReport {
     let cause: String? =
       switch standing {
       case .held, .unasked, .disabled, .unsteadyLeader: nil
-      case .unawaitedWrites: "some writes return before their commit. Await them"
+      case .unawaitedWrites: "some writes return before their commit. Avoid synchronous writes and the durability async"
       case .distant: "it is too far from the leader, or its processor is busy"
       case .slow: "it has delayed writes. Check its processor limit"
       case .silent: "it was silent while writes waited for it"

@@ -29,6 +29,7 @@ extension NodeStatus {
       info.field("tern_has_leader", report?.hasLeader ?? (node.isReplica ? node.upstream.isConnected : !node.lacksLease(node.steadyTime)))
       info.field("tern_is_leader", node.leads && !node.lacksLease(node.steadyTime))
       info.field("tern_leader_changes", vitals.leaderChanges)
+      info.field("tern_read_lease_stalls", quorum.machine?.holders.stallCount ?? 0)
       info.field("tern_voters", quorum.machine?.membership.names.count ?? 0)
       // A gauge keeps its last value, so the field must not vanish with the leader.
       if let report { info.field("tern_failure_tolerance", report.tolerance ?? 0) }

@@ -99,6 +99,6 @@ enum MetricNames {
     "acl_access_denied_auth": "acl_access_denied_auth_total", "acl_access_denied_cmd": "acl_access_denied_cmd_total",
     "acl_access_denied_key": "acl_access_denied_key_total", "acl_access_denied_channel": "acl_access_denied_channel_total",
     "tern_leader_changes": "tern_leader_changes_total", "tern_conflicts": "tern_conflicts_total",
-    "tern_unacknowledged_replies": "tern_uncertain_replies_total",
+    "tern_unacknowledged_replies": "tern_uncertain_replies_total", "tern_read_lease_stalls": "tern_read_lease_stalls_total",
   ]
 }
