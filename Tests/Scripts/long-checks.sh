@@ -40,6 +40,7 @@ swiftbuild    release  none      8        0       1       any
 tutorial      release  none      20       0       1       any
 debian        release  none      25       0       1       root
 image         release  none      25       0       1       root
+theater_image release  none      25       0       1       root
 macos         release  tests     3        0       1       any
 swift62       release  unstable  30       0       1       root
 arm64_cluster release  arm64     3        0       1       root
@@ -178,4 +179,5 @@ check_arm64_cluster() { unstable Tests/Scripts/Platforms/arm64.sh failover --dow
 # qemu is ten times slower, so random tests take one seed. One test starts its own program again, which qemu cannot follow.
 check_arm64_api() { TERN_SEEDS=1-1 unstable Tests/Scripts/Platforms/arm64.sh test --skip 'a process that ends without stop'; }
 check_image() { Tests/Scripts/Platforms/image.sh; }
+check_theater_image() { Tests/Scripts/Platforms/tutorial-image.sh; }
 check_library() { Tests/Scripts/Platforms/plain.sh test && Benchmarks/budget.sh --program .build/plain-tests/.build/release/tern-budget; }
