@@ -188,6 +188,15 @@ wait_until is_safe
 wait_until answers 1 /ready 200
 compare "the page of instance 1" "${events##*data: }" "$(curl -s -m 60 "127.0.0.1:${http}1/shows/1")"
 
+note "A member's directory is refused without its cluster"
+crash 3
+result=0
+HTTP_PORT=${http}3 TERN_PORT=${node}3 TERN_DIRECTORY=data/3 time_limited 60 .build/debug/Theater >"$work/refusal" 2>&1 || result=$?
+{ [ "$result" = 1 ] && grep -q TERN_CLUSTER_JOIN "$work/refusal"; } || broken "it has ended with status $result" "$(cat "$work/refusal")"
+start 3 "Run three"
+wait_until answers 3 /ready 200
+wait_until is_safe
+
 note "A live page does not hold up a stop"
 kill -TERM "${pids[2]}"
 expect_clean_end 2

@@ -11,7 +11,7 @@ import VirtualClock
   private final class Fleet: Sendable {
     let clock: VirtualClock = VirtualClock()
     let nodes: Mutex<[Int: Node]> = Mutex([:])
-    private let folder: TemporaryDirectory
+    let folder: TemporaryDirectory
     private let firstPort: Int
 
     init() throws { (folder, firstPort) = (try TemporaryDirectory(), try FreePorts.consecutive(12)) }
@@ -19,7 +19,7 @@ import VirtualClock
     var all: [Node] { nodes.withLock { $0.sorted { $0.key < $1.key }.map(\.value) } }
 
     @discardableResult
-    func start(_ number: Int, size: Int = 3, password: String = "secret", secondPassword: String? = nil, portOffset: Int = 0) async throws
+    func start(_ number: Int, size: Int = 3, password: String? = "secret", secondPassword: String? = nil, portOffset: Int = 0) async throws
       -> Node
     {
       var cluster: Node.Configuration.Cluster = .discovering(
@@ -87,6 +87,38 @@ import VirtualClock
       try node.health.lines.contains { $0.contains("not reachable") && $0.contains("WRONGPASS") }
     }
     for number in 0...2 { await fleet.stop(number) }
+  }
+
+  @Test func `both sides say so when only one has a password`() async throws {
+    let fleet: Fleet = try Fleet()
+    let (open, closed) = (try await fleet.start(0, password: nil), try await fleet.start(1))
+    for (node, reason) in [(open, "it has a password, and this instance has none"), (closed, "it has no password")] {
+      try await fleet.clock.wait(for: reason) { try node.health.lines.contains { $0.contains(reason) } }
+    }
+    for number in 0...1 { await fleet.stop(number) }
+  }
+
+  @Test func `a member's directory opens as a single node only without its quorum state`() async throws {
+    let fleet: Fleet = try Fleet()
+    for number in 0...2 { try await fleet.start(number) }
+    try await fleet.settle()
+    try await fleet.all[0].leader.set("a", 1)
+    #expect(try await fleet.all[0].leader.get("a", as: Int.self) == 1)
+    await fleet.stop(0)
+
+    for persistence: Node.Configuration.Persistence in [.appendOnly(.everySecond), .snapshots] {
+      let error = await #expect(throws: TernError.self) { try await fleet.runAlone(0, persistence) { _ in } }
+      #expect(error?.code == .storage && error?.message.contains("TERN_CLUSTER_JOIN") == true)
+    }
+    try await fleet.start(0)
+    try await fleet.settle()
+    for number in 0...2 { await fleet.stop(number) }
+
+    try FileManager.default.removeItem(atPath: fleet.folder.path + "/0/tern-quorum.state")
+    try await fleet.runAlone(0, .appendOnly(.everySecond)) { node in
+      let next = try await node.leader.incr("a")
+      #expect(next == 2)
+    }
   }
 
   @Test func `the leader counts the conflicts of transactions`() async throws {

@@ -5,13 +5,19 @@ import Tern
 
 let environment: [String: String] = ProcessInfo.processInfo.environment
 let logger = Logger(label: "theater")
-
-var configuration = try Node.Configuration(environment: environment)
-// Redis clients must obey the records' references, too.
-configuration.text = "tern-record-rules yes\n" + configuration.text
-let node = try Node(configuration: configuration, logger: logger)
-
 let address = BindAddress.hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: Int(environment["HTTP_PORT"] ?? "") ?? 8080)
-// The application starts the node, and stops it after the last request.
-let app = Application(router: routes(on: node), configuration: .init(address: address), services: [node], logger: logger)
-try await app.runService()
+
+do {
+  var configuration = try Node.Configuration(environment: environment)
+  // Redis clients must obey the records' references, too.
+  configuration.text = "tern-record-rules yes\n" + configuration.text
+  let node = try Node(configuration: configuration, logger: logger)
+
+  // The application starts the node, and stops it after the last request.
+  let app = Application(router: routes(on: node), configuration: .init(address: address), services: [node], logger: logger)
+  try await app.runService()
+} catch {
+  // An error that leaves main.swift would crash the program.
+  logger.critical("\(error)")
+  exit(1)
+}

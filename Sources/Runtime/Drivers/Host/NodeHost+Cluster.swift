@@ -1,3 +1,4 @@
+internal import TernFormats
 package import TernNode
 internal import TernQuorum
 
@@ -31,6 +32,17 @@ extension NodeHost {
     throw StartError(
       "tern-members: \(own.host) stands for several machines (\(found.compactMap(\.ip).joined(separator: ", "))), and each would be a store "
         + "of its own. Use 'tern-join \(own.host)', or in Swift 'cluster: .discovering(\"\(own.host)\")'")
+  }
+
+  /// A single node would acknowledge writes that the cluster undoes when the directory returns to it. Blocks.
+  func refuseMemberDirectory(_ configuration: Configuration) throws(StartError) {
+    guard persistence != nil, configuration.appendonly || !configuration.savePoints.points.isEmpty,
+      !configuration.isMember, configuration.replicaof.address == nil, (try? fileSystem.status(of: configuration.quorumStatePath)) != nil
+    else { return }
+    throw StartError(
+      "The directory belongs to a member of a cluster, but this node has no cluster, so its writes would be lost when it rejoins. "
+        + "Set tern-join (TERN_CLUSTER_JOIN) or tern-members again. If that cluster is gone for good, delete this file",
+      file: configuration.quorumStatePath)
   }
 
   /// Its port, for connections inside the process.

@@ -24,6 +24,7 @@ extension NodeHost {
   /// Loads the data from disk. Then the node follows its primary, if it has one. Blocks.
   package func load() throws(StartError) {
     let configuration: Configuration = withCore { $0.configuration }
+    try refuseMemberDirectory(configuration)
     let backupStore: (any ObjectStore)? = try backupStore(configuration)
     let claims: BackupClaims? = try persistence?.loadAtStart(restoring: try restoration(configuration))
     try refuseSharedName(configuration)
