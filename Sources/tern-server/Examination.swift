@@ -32,6 +32,10 @@ enum Examination {
     case .failure(let error): return fail("\(address): \(error)\n")
     }
     let lines: [String] = (reply.elements ?? [reply]).compactMap(\.text)
+    if reply.isError, lines.first?.hasPrefix("NOAUTH") == true {
+      let remedy: String = configuration.masterauth == nil ? "needs a password. Put it in" : "refuses the password. Check --masterauth or"
+      return fail("\(address) answers NOAUTH: it \(remedy) REDISCLI_AUTH\n")
+    }
     guard !reply.isError || lines.first?.hasPrefix("NOTREADY") == true else { return fail("\(address) answers: \(lines.joined())\n") }
     ProcessLog.write(lines.map { $0 + "\n" }.joined(), to: Descriptor.standardOutput)
     return lines.first.map { $0 == "OK" || $0.hasPrefix("SAFE") } == true ? 0 : 1

@@ -100,13 +100,21 @@ extension Coordinator {
 
   static let outsiderReason: String = "it has no tern-join, and holds no elections of its own"
 
+  /// Explains the errors whose own words would mislead.
+  private static func reason(forRefusal text: String) -> String {
+    // REPLCONF counts its arguments before it looks at them.
+    if text == "ERR syntax error" || text.hasPrefix("ERR Unrecognized REPLCONF option") { return outsiderReason }
+    // A status is longer than the commands that a server reads before a login.
+    if text.hasPrefix("ERR Protocol error: unauthenticated") { return "NOAUTH it has a password, and this instance has none" }
+    if text.hasPrefix("ERR AUTH <password> called without") { return "it has no password, and this instance has one" }
+    return text
+  }
+
   private mutating func take(_ reply: RESPValue, _ at: Int) {
     if reply.isError {
       let text: String = printable((reply.text ?? "").utf8, count: 120)
       let isBusy: Bool = Self.meansBusy(text)
-      // REPLCONF counts its arguments before it looks at them.
-      let isOutsider: Bool = text == "ERR syntax error" || text.hasPrefix("ERR Unrecognized REPLCONF option")
-      return drop(at, isBusy ? .busy : .stranger(isOutsider ? Self.outsiderReason : text), retryIn: isBusy ? 50 : 1000)
+      return drop(at, isBusy ? .busy : .stranger(Self.reason(forRefusal: text)), retryIn: isBusy ? 50 : 1000)
     }
     if table.links[at].connection?.awaitsLogin == true {
       table.links[at].connection?.awaitsLogin = false
