@@ -119,7 +119,8 @@ import Testing
 
   private func expectVersions(in store: any KeyspaceLeading) async throws {
     let (holders, clerks) = (store.collection(Holder.self), store.collection(Clerk.self))
-    #expect(try await [holders.storedVersion(), clerks.storedVersion()] == [1, 2])
+    #expect(try await holders.storedVersion() == 1)
+    #expect(try await clerks.storedVersion() == 2)
     #expect(try await holders.get(1, .leader)?.names == ["Ada", "King"])
     #expect(try await clerks.all(.leader).map(\.login) == ["before", "after"])
   }

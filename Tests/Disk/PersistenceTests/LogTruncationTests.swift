@@ -48,7 +48,7 @@ import Testing
     try store.sync()
     #expect(store.index?.readToEnd(from: 0) == log(0..<kept + 1))
     disk.powerLoss()
-    #expect(try [restart(disk), restart(disk)] == [kept + 1, kept + 1])
+    for _ in 1...2 { #expect(try restart(disk) == kept + 1) }
   }
 
   @Test(arguments: [3, 4], [false, true]) func `a power failure at any step leaves the whole log or the kept part`(kept: Int, keeps: Bool)

@@ -67,7 +67,7 @@ private struct Tile: Record {
     try await leader.transaction { db in for id in 1...300 { try db.set("tile:\(id)", #"{"turns": 0, "id": \#(id)}"#) } }
     let before: Double = try #require(try leader.figures["tern.commits.count"])
     let tiles: RecordCollection<Tile> = trio.all[(number + 1) % 3].collection(Tile.self)
-    #expect(try await [tiles.rewriteOldRecords(), tiles.rewriteOldRecords()] == [300, 0])
+    for count in [300, 0] { #expect(try await tiles.rewriteOldRecords() == count) }
     #expect(try leader.figures["tern.commits.count", default: .infinity] - before < 30)
     await trio.stopAll()
   }

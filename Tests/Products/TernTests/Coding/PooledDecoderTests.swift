@@ -161,7 +161,8 @@ private struct Parallel: Decodable {
       typealias CodingKeys = Keys
       @Default var size: Int = 2
     }
-    #expect(try [read(Small.self, json: "{}").size, read(Large.self, json: "{}").size] == [1, 2])
+    #expect(try read(Small.self, json: "{}").size == 1)
+    #expect(try read(Large.self, json: "{}").size == 2)
   }
 
   @Test func `a kept container reads its own text, and frees it in the end`() throws {
