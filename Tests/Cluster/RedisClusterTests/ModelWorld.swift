@@ -1,3 +1,4 @@
+import Synchronization
 import Tern
 import TernEngine
 import TernNode
@@ -100,16 +101,22 @@ final class ModelWorld: TaskExecutor, @unchecked Sendable {
   }
 
   func run(_ body: @escaping @Sendable (ModelWorld) async throws -> Void) throws {
-    nonisolated(unsafe) var result: Result<Void, any Error>?
+    let result: Mutex<Result<Void, any Error>?> = Mutex(nil)
     Task(executorPreference: self) {
-      do { result = .success(try await body(self)) } catch { result = .failure(error) }
+      do {
+        try await body(self)
+        result.withLock { $0 = .success(()) }
+      } catch {
+        result.withLock { $0 = .failure(error) }
+      }
     }
-    time.run(for: 3_600_000) { result != nil }
+    time.run(for: 3_600_000) { result.withLock { $0 != nil } }
     for connection in cluster.shards.flatMap(\.connections) { connection.endAtServer() }
     for process in processes { process.connections = [] }
     processes = []
     time.end()
-    try #require(result).get()
+    let outcome: Result<Void, any Error>? = result.withLock { $0 }
+    try #require(outcome).get()
   }
 
   func connect(limit: Duration = .seconds(15), warn: @escaping @Sendable (String) -> Void = { _ in }) async throws -> (

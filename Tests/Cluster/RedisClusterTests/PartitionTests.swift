@@ -1,3 +1,4 @@
+import Synchronization
 import Tern
 import TernEngine
 import TestSupport
@@ -180,12 +181,12 @@ private enum Bookings {
           return true
         }
       }
-      nonisolated(unsafe) var hasRun = false
+      let hasRun = Mutex(false)
       async let late = book(1, in: slow.store) {
         slow.process.delay = (slow.process.requestsLeft, 2000)
-        hasRun = true
+        hasRun.withLock { $0 = true }
       }
-      while !hasRun { await world.wait(milliseconds: 5) }
+      while !hasRun.withLock({ $0 }) { await world.wait(milliseconds: 5) }
       #expect(try await book(2, in: other))
       #expect(try await !late)
     }
