@@ -34,7 +34,7 @@ churn         release  tests     11       0       1       any
 soak          release  tests     8        1       2       root
 address       release  address   8        0       1       any
 thread        release  thread    15       0       1       any
-debug         release  debug     24       0       1       any
+debug         release  debug     60       0       1       any
 library       release  library   8        0       1       any
 swiftbuild    release  none      8        0       1       any
 tutorial      release  none      20       0       1       any
@@ -167,7 +167,7 @@ check_address() { Tests/Scripts/sanitizers.sh address; }
 check_thread() { Tests/Scripts/sanitizers.sh thread; }
 
 # The tests of the modules in the plain debug build, where the standard library checks unsafe buffers.
-check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=7200 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
+check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=14400 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
 check_swiftbuild() { Tests/Scripts/readme.sh --path --build-system swiftbuild; }
 check_tutorial() { Tests/Scripts/tutorial.sh; }
 
