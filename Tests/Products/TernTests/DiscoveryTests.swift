@@ -28,6 +28,7 @@ import VirtualClock
       var configuration: Node.Configuration = .init(
         port: firstPort + number + portOffset, directory: folder.path + "/\(number)", password: password, cluster: cluster)
       configuration.secondPassword = secondPassword
+      if password == nil { configuration.text = "protected-mode no" }
       let node: Node = try await Self.onThread { [clock, configuration] in Result { try clock.startNode(configuration) } }.get()
       nodes.withLock { $0[number] = node }
       return node
