@@ -9,13 +9,15 @@
 # for hashing, SwiftPM passes the traits in another order each time. It also plans the build again whenever the environment changes, so the
 # scripts' own variables are left out.
 test_build() {
-  local linker=()
+  local flags=()
   [ -z "${TERN_SKIP_BUILD:-}" ] || return 0
-  [ "$(uname -s)" != Linux ] || linker=(-Xswiftc "-ld-path=$tern_root/Tests/Scripts/link.sh")
+  [ "$(uname -s)" != Linux ] || flags=(-Xswiftc "-ld-path=$tern_root/Tests/Scripts/link.sh")
+  # Unlike the compilers of swift.org, Debian's verifies its own intermediate code, which takes long.
+  [ ! "$(command -v swift)" -ef /usr/libexec/swift/bin/swift ] || flags+=(-Xswiftc -Xfrontend -Xswiftc -sil-verify-none)
   env -u TERN_BEGAN -u TERN_PHASES -u TERN_INVARIANT_LOG TERN_TEST_BUILD=1 SWIFT_DETERMINISTIC_HASHING=1 \
     swift build --package-path "$tern_root" --build-system native -c release --enable-all-traits \
     -debug-info-format none -Xswiftc -Onone -Xswiftc -assert-config -Xswiftc Release -Xswiftc -enable-testing \
-    -Xswiftc -no-emit-module-separately-wmo ${linker[@]+"${linker[@]}"} "$@"
+    -Xswiftc -no-emit-module-separately-wmo ${flags[@]+"${flags[@]}"} "$@"
 }
 
 # test_program NAME: builds one program of the test build, and prints its path.

@@ -57,9 +57,8 @@ case ${1:-} in
   build)
     unpack
     export PKG_CONFIG_PATH=$system/usr/lib/aarch64-linux-gnu/pkgconfig
-    # Unlike the compilers of swift.org, Debian's verifies its own intermediate code, which takes long.
     TERN_LINKER=/usr/libexec/swift/bin/ld.lld test_build --scratch-path "$work/build" --triple aarch64-unknown-linux-gnu --sdk "$system" \
-      -Xswiftc -sdk -Xswiftc "$system" -Xswiftc -resource-dir -Xswiftc "$resources" -Xswiftc -Xfrontend -Xswiftc -sil-verify-none --build-tests
+      -Xswiftc -sdk -Xswiftc "$system" -Xswiftc -resource-dir -Xswiftc "$resources" --build-tests
     wrap ;;
   test) PATH=$work/bin:$PATH "$work/bin/ternPackageTests.xctest" --testing-library swift-testing --no-parallel "${@:2}" ;;
   failover) "$work/bin/ThreeNodeCluster" --kill-master "${@:2}" ;;
