@@ -11,9 +11,6 @@ struct Ticket: Record {
 
 let environment: [String: String] = ProcessInfo.processInfo.environment
 let logger = Logger(label: "tickets")
-let node = try Node(configuration: .init(environment: environment), logger: logger)
-let tickets = node.collection(Ticket.self)
-try node.start()
 
 /// Stands in for your request handlers.
 struct Desk: Service {
@@ -39,8 +36,18 @@ struct Desk: Service {
   }
 }
 
-let interval: Duration = .milliseconds(Int(environment["INTERVAL_MS"] ?? "") ?? 1000)
-let desk = Desk(tickets: tickets, owner: environment["OWNER"] ?? "ada", interval: interval)
-// Services stop in reverse order, so the node stops last.
-let services = ServiceGroup(services: [node, desk], gracefulShutdownSignals: [.sigint, .sigterm], logger: logger)
-try await services.run()
+do {
+  let node = try Node(configuration: .init(environment: environment), logger: logger)
+  let tickets = node.collection(Ticket.self)
+  try node.start()
+
+  let interval: Duration = .milliseconds(Int(environment["INTERVAL_MS"] ?? "") ?? 1000)
+  let desk = Desk(tickets: tickets, owner: environment["OWNER"] ?? "ada", interval: interval)
+  // Services stop in reverse order, so the node stops last.
+  let services = ServiceGroup(services: [node, desk], gracefulShutdownSignals: [.sigint, .sigterm], logger: logger)
+  try await services.run()
+} catch {
+  // An error that leaves main.swift would crash the program.
+  logger.critical("\(error)")
+  exit(1)
+}

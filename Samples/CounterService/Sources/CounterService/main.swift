@@ -26,15 +26,27 @@ let directory = environment.get("DATA") ?? "data"
 var logger = Logger(label: "counter")
 logger.logLevel = environment.get("LOG_LEVEL").flatMap { Logger.Level(rawValue: $0) } ?? .info
 
-var configuration = try Node.Configuration(environment: ProcessInfo.processInfo.environment)
-configuration.port = configuration.port ?? nodePort
-configuration.directory = configuration.directory ?? directory
-if members.count > 1 {
-  var cluster = Node.Configuration.Cluster(name: "counters", members: members)
-  cluster.downAfter = .seconds(2)
-  configuration.cluster = cluster
+/// An error that leaves main.swift would crash the program.
+@MainActor func exitOnError<Value>(_ body: () async throws -> Value) async -> Value {
+  do {
+    return try await body()
+  } catch {
+    logger.critical("\(error)")
+    exit(1)
+  }
 }
-let node = try Node(configuration: configuration, logger: logger)
+
+let node: Node = await exitOnError {
+  var configuration = try Node.Configuration(environment: ProcessInfo.processInfo.environment)
+  configuration.port = configuration.port ?? nodePort
+  configuration.directory = configuration.directory ?? directory
+  if members.count > 1 {
+    var cluster = Node.Configuration.Cluster(name: "counters", members: members)
+    cluster.downAfter = .seconds(2)
+    configuration.cluster = cluster
+  }
+  return try Node(configuration: configuration, logger: logger)
+}
 
 let counters = Namespace("counter")
 
@@ -97,4 +109,4 @@ router.get("/ready") { request, _ -> String in
 let app = Application(
   router: router, configuration: .init(address: .hostname(environment.get("HTTP_HOST") ?? "127.0.0.1", port: httpPort)), services: [node],
   logger: logger)
-try await app.runService()
+await exitOnError { try await app.runService() }
