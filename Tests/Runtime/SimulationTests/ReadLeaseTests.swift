@@ -65,6 +65,20 @@ import Testing
     #expect(world.run(for: 2000) { _ in cluster.holder.holdsReadLease })
   }
 
+  /// A sentinel's hello is such a message, and shares its connection with PING and INFO.
+  @Test(arguments: [
+    (["PUBLISH news 1"], true), (["PUBLISH news 1", "PING"], true), (["SET k new", "PUBLISH news 1"], false),
+    (["EVAL redis.call('SET','k','new') 0"], false),
+  ])
+  func `an asynchronous message leaves the leases alone, wherever it is in a pipeline`(commands: [String], keepsLease: Bool) {
+    writer("CLIENT DURABILITY async")
+    writer.send(commands)
+    #expect(writer.replies(commands.count, within: 1000).count == commands.count)
+    reader("GET k")
+    world.run(for: 400)
+    #expect(cluster.holder.leaseStanding == (keepsLease ? .held : .unawaitedWrites))
+  }
+
   @Test(arguments: [false, true]) func `the leader counts and logs a silent holder only if a write has waited for it`(writes: Bool) {
     var messages: [String] = []
     cluster.leader.intercept = { effect in

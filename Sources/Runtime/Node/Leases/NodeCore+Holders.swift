@@ -94,7 +94,8 @@ extension NodeCore {
     guard session.reply.count > 0, session.deferral != nil || session.gates.contains(.forwarded), !session.gates.contains(.program)
     else { return }
     if session.isAsynchronous, session.mayHaveWritten {
-      if session.lastCommand?.pointee.fullName != "publish" { _ = recallLeases() }
+      // Sentinels publish all the time.
+      if session.hasRunWrite { _ = recallLeases() }
       return holdForHolders(session)
     }
     guard !session.hasTouchedData || session.isAsynchronous else { return }

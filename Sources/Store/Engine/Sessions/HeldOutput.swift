@@ -149,6 +149,8 @@ extension Session {
   }
   /// The same for a command that may have written.
   package var mayHaveWritten: Bool { hot.pointee.commandFlags & (CommandFlags.write.rawValue | CommandFlags.mayReplicate.rawValue) != 0 }
+  /// Unlike `mayHaveWritten`, this leaves out commands that only reach the log, such as PUBLISH. A script counts if it has called a write.
+  package var hasRunWrite: Bool { hot.pointee.commandFlags & CommandFlags.write.rawValue != 0 }
   /// None of those commands can have changed the data or the server.
   package var hasOnlyRead: Bool { !mayHaveWritten && hot.pointee.commandFlags & CommandFlags.admin.rawValue == 0 }
   package func forgetCommands() { hot.pointee.commandFlags = 0 }
