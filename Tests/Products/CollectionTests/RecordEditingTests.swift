@@ -188,7 +188,7 @@ private struct Kitchen {
     try node.write { db in for id in 3...1200 { try db.insert(Cook(id: id, mail: "m\(id)")) } }
     try kitchen.say("MSET cook:1200 {'id':1200,'mail':'m1001'} tern:ids:cook 5 tern:ids:dish x")
     try kitchen.say("DEL cook:1")
-    #expect(try kitchen.say("TERN DOCTOR").contains("still running"))
+    #expect(try kitchen.say("TERN DOCTOR").contains(#/still running, at record \d+ of 'cook'\. The last complete check began \d+ s ago/#))
     let report = try kitchen.say("TERN DOCTOR")
     for finding in [
       "'cook' has 2 records with a duplicate", "'cook' has 1 record with a dangling", "'dish' has 2 records with a dangling",

@@ -37,10 +37,13 @@ final class RecordAudit: RecordAuditor {
   private var stamp: (writes: Int64, keys: Int, generation: Int, collections: Int) = (0, 0, 0, 0)
   /// Since the start of the latest pass.
   private var hasChanges: Bool = true
-  private var tallies: [ObjectIdentifier: Tally] = [:]
+  /// Of each collection's latest complete walk.
+  private var results: [ObjectIdentifier: (tally: Tally, startedAt: Int64)] = [:]
+  private var advancedAt: Int64 = 0
   private var counters: [ObjectIdentifier: (finding: String, failsInserts: Bool)] = [:]
 
   func advance(in engine: Engine, now: Int64, isAsked: Bool) {
+    advancedAt = now
     let due: Int64 = dueAt ?? now + Self.pauseMilliseconds
     dueAt = due
     let present = (engine.dirty, engine.database(0).count, engine.derived.generation, engine.derived.followers.count)
@@ -74,7 +77,7 @@ final class RecordAudit: RecordAuditor {
         }
       }
       guard budget > 0 else { return }
-      tallies[ObjectIdentifier(schema)] = pass.tally
+      results[ObjectIdentifier(schema)] = (pass.tally, pass.startedAt)
       pass = Pass(startedAt: pass.startedAt, remaining: pass.remaining.dropFirst())
     }
   }
@@ -106,7 +109,8 @@ final class RecordAudit: RecordAuditor {
 
   func describe(_ schema: any DocumentSchema, in status: inout CollectionStatus) {
     let name: String = status.name
-    let earlier: Tally = tallies[ObjectIdentifier(schema)] ?? Tally()
+    let result: (tally: Tally, startedAt: Int64)? = results[ObjectIdentifier(schema)]
+    let earlier: Tally = result?.tally ?? Tally()
     let running: Tally? = pass?.remaining.first === schema ? pass?.tally : nil
     func add(_ count: Int, _ fault: String) {
       guard count > 0 else { return }
@@ -120,7 +124,10 @@ final class RecordAudit: RecordAuditor {
       status.breaksRules = status.breaksRules || counter.failsInserts
     }
     if isAwaited, let running {
-      status.findings.append("The check of the records is still running, at record \(running.examined) of '\(name)'. Ask again later.")
+      // Beside writes, each question begins another pass, so only the age of the last one tells whether to ask again.
+      let advice: String =
+        result.map { "The last complete check began \(max(0, advancedAt - $0.startedAt) / 1000) s ago." } ?? "Ask again later."
+      status.findings.append("The check of the records is still running, at record \(running.examined) of '\(name)'. \(advice)")
     }
   }
 }
