@@ -111,8 +111,7 @@ final class FieldIdentity: Sendable {
   /// The optimizer may have left the key path's own function without a name, or replaced it by an equal one of another property.
   private static func getter(_ part: Reflection.Getter, asWhole path: AnyKeyPath?) -> Getter {
     let own: Getter = getter(at: part.address)
-    // Key paths through the standard library's protocols are not marked as requirements.
-    var targets: [Getter?] = part.targets.map(symbol).filter { !$0.hasPrefix("protocol witness for Swift.") }.map(realGetter)
+    var targets: [Getter?] = part.targets.map(symbol).map(realGetter)
     if targets.count > 1, let kind: AnyKeyPath.Type = path.map({ type(of: $0) }) {
       targets.removeAll {
         $0.flatMap { Reflection.type(ofStoredProperty: $0.name[...], in: kind.rootType) } ?? kind.valueType != kind.valueType

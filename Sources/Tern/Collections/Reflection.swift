@@ -53,6 +53,8 @@ enum Reflection {
     var tables: [WitnessTable] = arguments.dropFirst().compactMap(WitnessTable.init)
     var found: [UInt] = []
     while let table: WitnessTable = tables.popLast() {
+      // Key paths through the standard library's protocols are not marked as requirements.
+      if table.isOfStandardLibrary { continue }
       tables += table.inherited
       if let getter: UInt = table.getter(at: position), !found.contains(getter) { found.append(getter) }
     }
@@ -122,6 +124,8 @@ private struct WitnessTable {
   static let isRecognizable: Bool = unsafeBitCast(FieldIdentity.self, to: UnsafePointer<UInt>.self).pointee == 0
 
   private let words: UnsafePointer<UInt>
+  /// The protocol's.
+  private let descriptor: UnsafeRawPointer
   private let requirements: UnsafeRawPointer
   private let count: Int
 
@@ -130,12 +134,24 @@ private struct WitnessTable {
     guard address % 8 == 0, address > 1 << 22, let words = UnsafePointer<UInt>(bitPattern: address), words[0] > 0xFFFF,
       let conformance = UnsafeRawPointer(bitPattern: words[0])
     else { return nil }
-    let distance = Int(conformance.load(as: Int32.self))
-    let descriptor: UnsafeRawPointer =
-      distance & 1 == 0 ? conformance + distance : (conformance + (distance - 1)).load(as: UnsafeRawPointer.self)
+    descriptor = Self.target(of: conformance)
     self.words = words
     requirements = descriptor + 24 + 12 * Int(descriptor.load(fromByteOffset: 12, as: UInt32.self))
     count = Int(descriptor.load(fromByteOffset: 16, as: UInt32.self))
+  }
+
+  /// Follows a relative pointer. An odd one leads to an absolute pointer.
+  private static func target(of field: UnsafeRawPointer) -> UnsafeRawPointer {
+    let distance = Int(field.load(as: Int32.self))
+    return distance & 1 == 0 ? field + distance : (field + (distance - 1)).load(as: UnsafeRawPointer.self)
+  }
+
+  /// Symbols cannot tell, since Debian strips that library. A descriptor has its kind, its parent and its name, and a module's kind is 0.
+  var isOfStandardLibrary: Bool {
+    let parent: UnsafeRawPointer = Self.target(of: descriptor + 4)
+    guard parent.load(as: UInt32.self) & 0x1F == 0 else { return false }
+    let name: UnsafeRawPointer = parent + 8 + Int(parent.load(fromByteOffset: 8, as: Int32.self))
+    return String(cString: name.assumingMemoryBound(to: CChar.self)) == "Swift"
   }
 
   private func kind(at position: Int) -> UInt32 { requirements.load(fromByteOffset: 8 * position, as: UInt32.self) & 0x1F }
