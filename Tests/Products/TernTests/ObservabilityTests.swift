@@ -64,7 +64,10 @@ import Testing
       try await waitUntil("no gauge has five hits") {
         (try? metrics.expectGauge("tern.keys.hits", [("node", "observed")]))?.lastValue == 5
       }
-      #expect(try metrics.expectGauge("tern.memory.used.bytes", [("node", "observed")]).lastValue.map { $0 > 0 } == true)
+      // The gauges are set one after the other.
+      try await waitUntil("no gauge has the memory") {
+        (try? metrics.expectGauge("tern.memory.used.bytes", [("node", "observed")]))?.lastValue ?? 0 > 0
+      }
     }
 
     @Test func `a node that no longer writes the backup clears its gauges`() async throws {
