@@ -42,7 +42,16 @@ static short close_the_rest(posix_spawn_file_actions_t *actions) {
 #endif
 }
 
-int tern_spawn(const char *path, const char *arguments, int count, int input, const char *output, const char *errors, bool has_own_session) {
+/// The descriptor is above the standard ones, which the child replaces one after the other.
+static int open_output(const char *path) {
+  int opened = RESULT(open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  if (opened < 0 || opened > STDERR_FILENO) return opened;
+  int moved = RESULT(fcntl(opened, F_DUPFD_CLOEXEC, STDERR_FILENO + 1));
+  close(opened);
+  return moved;
+}
+
+static int spawn(const char *path, const char *arguments, int count, int input, int output, int errors, bool has_own_session) {
   char **words = split(arguments, count);
   if (words == NULL) return -ENOMEM;
   posix_spawn_file_actions_t actions;
@@ -52,8 +61,8 @@ int tern_spawn(const char *path, const char *arguments, int count, int input, co
   } else {
     posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
   }
-  posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, output, O_WRONLY | O_CREAT | O_TRUNC, 0600);
-  posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, errors, O_WRONLY | O_CREAT | O_TRUNC, 0600);
+  posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO);
 
   posix_spawnattr_t attributes;
   posix_spawnattr_init(&attributes);
@@ -71,6 +80,17 @@ int tern_spawn(const char *path, const char *arguments, int count, int input, co
   posix_spawn_file_actions_destroy(&actions);
   free(words);
   return code == 0 ? process : -code;
+}
+
+// The caller may remove the files' names at once. The child must not open them, since under qemu it can begin after `posix_spawn` returns.
+int tern_spawn(const char *path, const char *arguments, int count, int input, const char *output, const char *errors, bool has_own_session) {
+  int first = open_output(output);
+  if (first < 0) return first;
+  int second = open_output(errors);
+  int result = second < 0 ? second : spawn(path, arguments, count, input, first, second, has_own_session);
+  close(first);
+  if (second >= 0) close(second);
+  return result;
 }
 
 int tern_execute(const char *path, const char *arguments, int count, int input) {
