@@ -4,8 +4,8 @@ A server is killed again and again while several clients write, with each `appen
 must be what that client's commands make up to some point, at or behind the last one that was answered: nothing acknowledged is lost,
 nothing is torn apart or out of order. The first violation ends the program with status 1; the data stay in the folder that is named.
 
-Under `everysec` and `no` a server may answer before it has written while the disk makes writes wait. It says so in its log; what is lost then is
-counted, and no violation.
+Under `everysec` and `no`, Tern may answer before it has written while the disk makes writes wait, and says so in its log. Under `everysec`,
+Redis does that for up to two seconds without a word. The last writes may then be lost, and are counted. The others must be whole and in order.
 """
 
 import os
@@ -102,12 +102,12 @@ class Writer:
             "keys": {i: value for i, value in keys.items() if value is not None},
         }
 
-    def check(self, connection):
-        """Finds the point up to which the server has this client's commands."""
+    def check(self, connection, may_lose):
+        """Finds the point up to which the server has this client's commands. Returns how far it is beyond the last answer."""
         found = self.found(connection)
-        for n in range(self.checked + 1, self.acknowledged + 1):
+        last = self.checked if may_lose else self.acknowledged
+        for n in range(self.checked + 1, last + 1):
             self.apply(n)
-        last = self.acknowledged
         while self.model != found:
             if last >= self.sent:
                 different = [part for part in found if found[part] != self.model[part]]
@@ -135,13 +135,14 @@ def stalled(directory):
 
 
 def check_all(clients, control, policy, directory):
-    """Returns how many writes were found that had not been answered; None if some that had been answered are lost, and may be."""
+    """Returns how many writes were found that had not been answered, and how many answered ones are lost, and may be."""
+    is_tern = "tern_version" in control.info("server")
+    may_lose = (policy != "always" and stalled(directory)) if is_tern else policy == "everysec"
     try:
-        return sum(client.check(control) for client in clients)
+        distances = [client.check(control, may_lose) for client in clients]
     except Lost as lost:
-        if policy == "always" or not stalled(directory):
-            raise SystemExit("%s (appendfsync %s)" % (lost, policy))
-        return None
+        raise SystemExit("appendfsync %s: %s" % (policy, lost))
+    return sum(max(distance, 0) for distance in distances), sum(max(-distance, 0) for distance in distances)
 
 
 def main():
@@ -153,19 +154,15 @@ def main():
     clients = [Writer(number) for number in range(CLIENTS)]
     server, policy = None, "always"
     # An ephemeral port, because other tests run at the same time and use the lower ones.
-    total, beyond, rewriting, stalls, slowest, port = 0, 0, 0, 0, 0.0, free_port([0])
+    total, beyond, rewriting, excused, slowest, port = 0, 0, 0, 0, 0.0, free_port([0])
     try:
         for number in range(1, rounds + 1):
             options = rng.choice([[], [], ["--aof-use-rdb-preamble", "no"], ["--aof-timestamp-enabled", "yes"]])
             next_policy = ["always", "everysec", "no"][number % 3]
             server = start(program, directory, port, options + ["--appendfsync", next_policy])
             control, slowest = Client(port, 30), max(slowest, server.start_seconds)
-            found = check_all(clients, control, policy, directory)
-            if found is None:
-                stalls += 1
-                control("FLUSHALL")
-                clients = [Writer(number) for number in range(CLIENTS)]
-            beyond += found or 0
+            unanswered, unwritten = check_all(clients, control, policy, directory)
+            beyond, excused = beyond + unanswered, excused + unwritten
             policy = next_policy
             before, stopped = sum(client.acknowledged for client in clients), threading.Event()
             threads = [
@@ -193,9 +190,8 @@ def main():
             if number % 10 == 0 or rounds < 10:
                 print("round %d: %d writes were acknowledged before the kill" % (number, written), flush=True)
         server = start(program, directory, port, [])
-        found = check_all(clients, Client(port, 30), policy, directory)
-        stalls += found is None
-        beyond += found or 0
+        unanswered, unwritten = check_all(clients, Client(port, 30), policy, directory)
+        beyond, excused = beyond + unanswered, excused + unwritten
         server.kill()
     except BaseException:
         if server:
@@ -209,8 +205,8 @@ def main():
         "%d rounds: %d writes acknowledged, 0 lost; %d more were on disk and not answered yet; "
         "%d kills came during a rewrite; the slowest start took %.2f s" % (rounds, total, beyond, rewriting, slowest)
     )
-    if stalls:
-        print("%d times the disk kept writes waiting, and answers that had not been written were lost (not under always)" % stalls)
+    if excused:
+        print("Not counted as lost: %d writes that were answered while the disk kept them waiting (never under always)" % excused)
 
 
 main()
