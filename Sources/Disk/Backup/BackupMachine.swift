@@ -24,6 +24,8 @@ package final class BackupMachine {
   /// The wall clock minus the steady one, at the last step.
   private var clockOffset: Int64?
   private var isStopping: Bool = false
+  /// A takeover has found the backup gone, and the status does not say so yet.
+  private var loss: BackupError?
   private var reported: BackupStatus = BackupStatus()
   /// The last run has written everything, and ended with the node.
   private var hasFinished: Bool = false
@@ -110,6 +112,7 @@ package final class BackupMachine {
     node.journal { $0.endRun() }
     self.writers = nil
     place.anchor = nil
+    if session.hasSnapshot { place.hasHadSnapshot = true }
     takeovers.note(nil, at: calls.steady, nextAfter: calls.steady - session.beganAt < 1000 ? 500 : 0)
     hasFinished = isStopping && session.isLeading && session.hasSnapshot && session.cursor >= session.turn.committed
     hasStopped = isStopping && (hasFinished || writers.shipper.attempts.error ?? writers.keeper.error != nil)
@@ -132,7 +135,9 @@ package final class BackupMachine {
       isAsking = false
       guard let turn = node.turn(), turn.hasLease else { return hasStopped = isStopping }
       do throws(BackupError) {
-        switch try takeover.decide(try answer.get(), turn, place, askedAt: askedAt) {
+        let catalog: BackupCatalog = try answer.get()
+        if exchange(&place.hasHadSnapshot, with: catalog.hasSnapshot), !catalog.hasSnapshot { loss = .replacedPlace }
+        switch try takeover.decide(catalog, turn, place, askedAt: askedAt) {
         case .wait: takeovers.note(nil, at: calls.steady, nextAfter: 500)
         case .wake(let token, let advice): wakeWriter(token, advice: advice)
         case .refuse(let reason): throw BackupError(reason)
@@ -184,7 +189,7 @@ package final class BackupMachine {
       status.isWriting = writers != nil
       status.idleEnd = writers?.shipper.idleEnd ?? -1
       status.waitingMilliseconds = writers == nil ? seeking.map { (calls.steady - $0.since) / 1000 * 1000 } ?? 0 : 0
-      status.error = problem(turn)
+      status.error = loss.take()?.description ?? problem(turn)
       if let writers, writers.session.hasSnapshot, writers.shipper.hasReachedMark {
         status.isCurrent = true
         seeking = nil

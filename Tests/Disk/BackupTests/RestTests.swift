@@ -82,6 +82,18 @@ import Testing
     #expect(scene.restored() == [1])
   }
 
+  @Test(arguments: [(hasQuorum: true, failsOver: false), (true, true), (false, false)])
+  func `an idle backup that is emptied raises one alarm`(hasQuorum: Bool, failsOver: Bool) {
+    let scene = IdleScene(hasQuorum: hasQuorum)
+    #expect(scene.alarms == [])
+    if failsOver { scene.kill() }
+    scene.store.objects = [:]
+    if failsOver { scene.electSuccessor() }
+    scene.wait(seconds: 30)
+    #expect(scene.alarms.map { $0.hasSuffix("its place has been replaced or emptied") } == [true])
+    #expect(scene.status.word == "ok" && scene.restored() == [1])
+  }
+
   @Test func `a backup that loses its last segment and its heartbeats is repaired`() {
     let scene = IdleScene(hasQuorum: true)
     scene.store.objects = scene.store.objects.filter { !$0.key.hasSuffix(".log") && !$0.key.hasSuffix(".heartbeat") }

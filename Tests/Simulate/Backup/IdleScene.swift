@@ -20,6 +20,8 @@ package final class IdleScene {
   package var store: ModelStore { world.store }
   package var status: BackupStatus { trial.owner.record.status }
   package var followerStatus: BackupStatus { trial.members[1].record.status }
+  /// The lines that the nodes have logged as alarms.
+  package var alarms: [String] { world.transcript.filter { $0.contains("ALARM") } }
   package var now: Int64 { trial.owner.now }
   package var lag: Int64 { trial.owner.record.lag(now: now) }
 

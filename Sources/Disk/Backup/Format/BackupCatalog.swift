@@ -39,6 +39,8 @@ package struct BackupCatalog: Sendable {
       .compactMap { BackupTimeline($0, damaged: damaged) }.sorted { $0.run.precedes($1.run) }
   }
 
+  var hasSnapshot: Bool { objects.keys.contains { $0.kind == .snapshot } }
+
   /// Without the objects of other nodes and clusters.
   package func only(_ source: String) -> BackupCatalog {
     let ownTemporaries: [BackupObject] = temporaries.filter { $0.run.source == source }

@@ -16,6 +16,8 @@ package final class BackupPlace {
   private var damaged: [BackupObject: Int] = [:]
   /// An object that must still be there when the next one is written.
   var anchor: String?
+  /// This process has written or listed a snapshot here, and has not missed it since.
+  var hasHadSnapshot: Bool = false
   private var serial: Int64 = 0
 
   /// How late a listing may be.

@@ -16,6 +16,8 @@ package struct BackupError: Error, Hashable, Sendable, CustomStringConvertible {
   package let description: String
   package let kind: Kind
 
+  static let replacedPlace: BackupError = BackupError("its place has been replaced or emptied", .moved)
+
   package init(_ description: String, _ kind: Kind = .refusal) {
     self.description = description
     self.kind = kind
@@ -57,7 +59,7 @@ package enum BackupRequest: Sendable {
       case .list: return .success(try store.list())
       case .read(let name): return .success(try store.read(name))
       case .write(let name, let bytes, let beside):
-        if let beside, store.lacks(beside) { throw BackupError("its place has been replaced or emptied", .moved) }
+        if let beside, store.lacks(beside) { throw .replacedPlace }
         return .success(try store.write(name, bytes))
       case .remove(let name): return .success(try store.remove(name))
       case .compute(let body): return .success(try body())

@@ -32,6 +32,7 @@ final class StoreProbe {
     isAsking = true
     list { [self] (listing: [String: Int]) in
       let catalog: BackupCatalog = BackupCatalog(listing)
+      if catalog.hasSnapshot { place.hasHadSnapshot = true }
       read(Self.samples(in: catalog), in: catalog, failures: [:])
     }
   }

@@ -53,10 +53,9 @@ final class Takeover {
   ///   - turn: as it is after the listing, with a lease. A later leader then sees at least as much.
   ///   - askedAt: when the listing was requested
   func decide(_ whole: BackupCatalog, _ turn: BackupTurn, _ place: BackupPlace, askedAt: Int64) throws(BackupError) -> Verdict {
-    let hasSnapshot: Bool = whole.objects.keys.contains { $0.kind == .snapshot }
     let known: String? = [claims.source, turn.origin.cluster].compactMap(\.self).first { whole.only($0).newest != nil }
     let catalog: BackupCatalog = (known ?? whole.newest?.run.source).map(whole.only) ?? whole
-    guard hasSnapshot, let newest = catalog.newest, let tip = newest.tip, let proof = place.proofs[tip] else {
+    guard whole.hasSnapshot, let newest = catalog.newest, let tip = newest.tip, let proof = place.proofs[tip] else {
       let source: String = claims.source ?? (turn.origin.cluster.count == 16 ? turn.origin.cluster : randomName())
       return .begin(try begin(source, whole.only(source), turn, after: nil, isFellow: false, place))
     }
