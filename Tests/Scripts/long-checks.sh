@@ -177,11 +177,13 @@ check_compile62() { unstable Tests/Scripts/Platforms/oldest-swift.py; }
 check_swift62() { unstable Tests/run.sh && unstable Tests/Scripts/Platforms/macos.py; }
 check_arm64_cluster() { unstable Tests/Scripts/Platforms/arm64.sh failover --down-after 5000; }
 # qemu is ten times slower, so random tests take one seed. One test starts its own program again, which qemu cannot follow, and one
-# needs IP_MINTTL, which it lacks. The search for planted mistakes belongs to `seeds`, and would take half as long as all the rest.
-check_arm64_api() {
-  TERN_SEEDS=1-1 unstable Tests/Scripts/Platforms/arm64.sh test \
-    --skip 'a process that ends without stop|a packet that must be sent again|a trial finds the mistakes'
+# needs IP_MINTTL, which it lacks. Two search many seeds for planted bugs: they judge the tests, not the platform, and take too long.
+arm64_half() {
+  local choices=(--filter --skip)
+  TERN_SEEDS=1-1 unstable Tests/Scripts/Platforms/arm64.sh test "${choices[$1]}" '^Tern(Testing)?Tests\.' \
+    --skip 'a process that ends without stop|a packet that must be sent again|a trial finds the mistakes|planted in the relay'
 }
+check_arm64_api() { in_halves arm64_half 0 1; }
 check_image() { Tests/Scripts/Platforms/image.sh; }
 check_theater_image() { Tests/Scripts/Platforms/tutorial-image.sh; }
 check_library() { Tests/Scripts/Platforms/plain.sh test && Benchmarks/budget.sh --program .build/plain-tests/.build/release/tern-budget; }
