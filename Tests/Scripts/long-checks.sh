@@ -42,7 +42,7 @@ debian        release  none      25       0       1       root
 image         release  none      25       0       1       root
 theater_image release  none      25       0       1       root
 macos         release  tests     3        0       1       any
-swift62       release  unstable  30       0       1       root
+swift62       release  unstable  40       0       1       root
 arm64_cluster release  arm64     3        0       1       root
 arm64_api     release  arm64     40       0       1       root
 '
