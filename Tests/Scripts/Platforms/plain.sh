@@ -14,7 +14,8 @@ case ${1:-} in
   build)
     need_packages rsync
     mkdir -p "$copy"
-    grep -rl '@testable import' Tests/Products Tests/Compatibility/APITests | sed 's|^|/|' |
+    # The files of other targets stay, since DocumentationTests reads them.
+    grep -rl '@testable import' Tests | grep -E "/($(IFS='|' && echo "${targets[*]}"))/" | sed 's|^|/|' |
       rsync -a --delete --exclude '.build*' --exclude .git --exclude Package.resolved --exclude-from - ./ "$copy"
     for product in ternPackageTests tern-budget; do
       TERN_TEST_TARGETS="${targets[*]}" swift build --package-path "$copy" -c release --product "$product"
