@@ -121,6 +121,24 @@ import Testing
     #expect(wait(of: world.nodes[2]).hasPrefix("discovery leads to 2 clusters with one name"))
   }
 
+  @Test func `beside another cluster, the doctor of a lone member suspects its directory and does not suggest a recovery`() throws {
+    let world: World = .discovering(0)
+    world.discovery = { $0.host < 3 ? [0, 1, 2] : [3, 4, 5] }
+    for host in 0...5 { world.restart(host) }
+    world.run(for: 5000)
+    for host in [0, 3] { #expect(Terminal(world, to: world.nodes[host])("SET owner \(host)") == "OK") }
+    for host in 0...2 { world.crash(host) }
+    world.discovery = { _ in [0, 3, 4, 5] }
+    world.restart(0)
+    world.run(for: 8000)
+    let advice = Terminal(world, to: world.nodes[0])("TERN DOCTOR")
+    #expect(advice.hasPrefix("[DOWN") && advice.contains("the wrong directory") && !advice.contains("TERN RECOVER"), "\(advice)")
+
+    for host in 3...5 { world.crash(host) }
+    world.run(for: 8000)
+    #expect(Terminal(world, to: world.nodes[0])("TERN DOCTOR").contains("see TERN RECOVER"))
+  }
+
   @Test func `an absent voter keeps its seat until a stand-by is ready, and returns as a stand-by`() throws {
     let world: World = .discovering(3)
     let gone: SimulatedNode = try world.settle().others[0]

@@ -42,6 +42,8 @@ package struct ClusterReport: Hashable, Sendable {
   var margin: Int = 0
   /// A risk other than a stop of writes.
   var hazard: String?
+  /// Instances under the cluster's name are not part of it. The `notes` name them.
+  var hasRivals: Bool = false
   /// The leader cannot write its backup. This does not change the verdict, which is about writes.
   var hasBackupFailure: Bool = false
   /// Other findings.
@@ -73,7 +75,12 @@ package struct ClusterReport: Hashable, Sendable {
     case .down(let reason): lines = ["DOWN: the cluster takes no writes: \(reason)."]
     case .leaderless(let reason):
       lines = ["DOWN: the cluster takes no writes: \(reason)."]
-      if !voters.isEmpty {
+      // TERN RECOVER would make a second leader under the name, perhaps from the wrong data.
+      if !voters.isEmpty, hasRivals {
+        lines.append(
+          "Instances that are not part of it run under its name. If this one has the wrong directory, restart it with the right one or an "
+            + "empty one. Otherwise stop those, and ask again.")
+      } else if !voters.isEmpty {
         lines.append("Start the missing instances with their directories. If most are lost for good, see TERN RECOVER.")
       }
     case .up(let tolerance):

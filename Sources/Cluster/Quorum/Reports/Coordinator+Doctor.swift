@@ -24,11 +24,12 @@ extension Coordinator {
     }
     let (connected, cuts): (Int, [String]) = largestGroup(among: sound)
     let rivals: [String] = rivals + strays
+    report.hasRivals = !rivals.isEmpty
     if let leading, leading.state.isWorking {
       let margin: Int = mayElectUnfitLeader ? 0 : max(0, connected - copiesNeeded)
       report.margin = margin
       report.hasBackupFailure = leading.outlook.hasBackupFailure
-      if !rivals.isEmpty {
+      if report.hasRivals {
         report.hazard = "there are instances under its name that are not part of it"
       } else if margin > 0, !evictingVoters.isEmpty {
         report.hazard = "the next failover can evict keys"
