@@ -2,23 +2,27 @@
 # Counts the instructions of some micro-benchmarks (see Operations) with valgrind's callgrind, and compares them with the recorded budget.
 # Other load on the machine does not matter.
 #
-#   Benchmarks/budget.sh [--record] [--program PATH]
+#   Benchmarks/budget.sh [--test-build] [--record] [--program PATH]
 #
 # Benchmarks/budget.txt has the instructions per operation and the benchmark's name. An operation that needs more than `tolerance` percent
 # above that is an error; one that needs less is reported, so that the new count can be recorded. --record writes the file for this system
 # and compiler, with the benchmarks that it already names. --program is an existing build of tern-budget.
 #
+# --test-build uses the build of the tests, and budget-test-build.txt. Its counts differ from those of the release build, because
+# -enable-testing lets the compiler inline more across modules.
+#
 # An operation that should not allocate must not call malloc, whatever the file says.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-. Samples/setup.sh
+. Tests/Scripts/build.sh
 answer_help "${1:-}" "$tern_root/Benchmarks/budget.sh"
 
 file=Benchmarks/budget.txt
-record=no program=
+record=no program= build=release
 while [ $# -gt 0 ]; do
   case "$1" in
     --record) record=yes && shift ;;
+    --test-build) build='test' file=Benchmarks/budget-test-build.txt && shift ;;
     --program) program=$2 && shift 2 ;;
     *) fail "unknown option: $1" ;;
   esac
@@ -35,7 +39,9 @@ fi
 command -v valgrind >/dev/null 2>&1 || need_packages valgrind
 command -v valgrind >/dev/null 2>&1 || fail "valgrind is missing: instructions cannot be counted"
 
-if [ -z "$program" ]; then
+if [ -z "$program" ] && [ "$build" = test ]; then
+  program=$(test_program tern-budget)
+elif [ -z "$program" ]; then
   need_build_packages
   build_programs release tern-budget
   program=$binaries/tern-budget
@@ -102,6 +108,11 @@ note "allocations: $free benchmarks must have none"
 [ "$status" = 0 ] || exit 1
 
 if [ "$record" = yes ]; then
+  # The lowest of four counts, since a high one would hide a later increase.
+  for _ in 1 2 3; do
+    count "${names[@]}" | paste - "$work/counts" | awk '{ printf "%10.1f\n", ($1 < $2 ? $1 : $2) }' >"$work/lowest"
+    mv "$work/lowest" "$work/counts"
+  done
   echo "# $here" >"$work/new"
   paste -d '\t' "$work/counts" <(printf '%s\n' "${names[@]}") | sed 's/\t/  /' >>"$work/new"
   mv "$work/new" "$file"
@@ -129,6 +140,6 @@ for i in "${!names[@]}"; do
     'BEGIN { printf "%10.1f  budget %8.1f  %+6.1f %%  %s\n", count, budget, 100 * (count / budget - 1), name }'
 done
 if [ "$status" != 0 ]; then
-  fail "More instructions than Benchmarks/budget.txt allows. If that is meant, or comes of another compiler (recorded: $recorded; this is" \
-    "$here), say why in the commit, and record it: Benchmarks/budget.sh --record"
+  fail "More instructions than $file allows. If that is meant, or comes of another compiler (recorded: $recorded; this is" \
+    "$here), say why in the commit, and record it: Benchmarks/budget.sh $([ "$build" = release ] || echo '--test-build ')--record"
 fi
