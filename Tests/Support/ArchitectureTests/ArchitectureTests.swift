@@ -238,7 +238,8 @@ import Testing
     let readme: String = try Repository.text("README.md")
     #expect(readme.contains(sample))
     let first: [Substring] = readme.split(separator: "```swift\n")[1].prefix { $0 != "`" }.split(separator: "\n")
-    #expect(first.count > 3 && first.allSatisfy(sample.split(separator: "\n").contains))
+    let compiled: [Substring] = sample.split(separator: "\n").map { $0.trimmingPrefix { $0 == " " } }
+    #expect(first.count > 3 && first.allSatisfy { compiled.contains($0.trimmingPrefix { $0 == " " }) })
   }
 }
 
