@@ -23,61 +23,68 @@ import TernServices
 //   GET  /health               `ok` when this instance can serve
 
 let (environment, logger) = (ProcessInfo.processInfo.environment, Logger(label: "shop"))
-var background: [any Service] = []
-let store: any KeyspaceLeading
-if let servers = environment["SHOP_SERVERS"] {
-  store = try await RedisClusterKeyspace([servers])
-} else {
-  var configuration = try Node.Configuration(environment: environment)
-  configuration.text = "tern-record-rules yes\n" + configuration.text
-  let node = try Node(configuration: configuration, logger: logger)
-  node.register(Buy.self)
-  background.append(node)
-  store = node.leader
-}
-let (orders, services) = (store.collection(Order.self), Services(store, logger: logger))
-let worker = services.jobs(Delivery.self).worker(concurrency: 8) { delivery, job in
-  // Both happen or neither, so a delivery is counted once even if its job runs twice.
-  try await store.transaction { db in
-    try db.complete(job.ticket)
-    try db.update(Order.self, id: delivery.order) { $0.deliveries += 1 }
-  }
-}
 
-let (router, limiter) = (Router(), services.rateLimiter("shop", .slidingWindow(100, per: .seconds(1))))
-router.add(middleware: TernErrorMiddleware())
-router.add(middleware: RateLimitMiddleware(limiter) { request, _ in request.headers[.authorization] })
-router.post("stock/:item") { request, context in
-  let count = try request.uri.queryParameters.require("count", as: Int.self)
-  return "\(try await store.increment(Partition(context.parameters.require("item"))["stock"], by: count))\n"
-}
-router.post("buy/:item") { request, context in
-  let item = try context.parameters.require("item")
-  let key = request.uri.queryParameters["key"].map(String.init) ?? UUID().uuidString
-  guard let order = try await store.run(Buy(item: item), once: Partition(item)[key]) else {
-    throw HTTPError(.conflict, message: "sold out")
+do {
+  var background: [any Service] = []
+  let store: any KeyspaceLeading
+  if let servers = environment["SHOP_SERVERS"] {
+    store = try await RedisClusterKeyspace([servers])
+  } else {
+    var configuration = try Node.Configuration(environment: environment)
+    configuration.text = "tern-record-rules yes\n" + configuration.text
+    let node = try Node(configuration: configuration, logger: logger)
+    node.register(Buy.self)
+    background.append(node)
+    store = node.leader
   }
-  return "\(order)\n"
-}
-router.get("orders/:id") { _, context in
-  guard let order = try await orders.get(context.parameters.require("id", as: Int.self), .leader) else { throw HTTPError(.notFound) }
-  return "\(order.item), deliveries: \(order.deliveries)\n"
-}
-router.get("orders") { request, _ in
-  let item = try request.uri.queryParameters.require("item")
-  return "\(try await orders.where(\.item == item).order(by: \.id, .descending).page(20, .leader).map(\.id))\n"
-}
-router.get("waiting") { _, _ in
-  let lines = orders.where(\.deliveries == 0).observe(limit: 20).map { ByteBuffer(string: "\($0.map(\.id))\n") }
-  return Response(status: .ok, body: ResponseBody(asyncSequence: lines.cancelOnGracefulShutdown()))
-}
-router.get("health") { [node = background.first as? Node] _, _ in
-  guard try node?.health.isReady != false else { throw HTTPError(.serviceUnavailable) }
-  _ = try await store.exists("health")
-  return "ok\n"
-}
+  let (orders, services) = (store.collection(Order.self), Services(store, logger: logger))
+  let worker = services.jobs(Delivery.self).worker(concurrency: 8) { delivery, job in
+    // Both happen or neither, so a delivery is counted once even if its job runs twice.
+    try await store.transaction { db in
+      try db.complete(job.ticket)
+      try db.update(Order.self, id: delivery.order) { $0.deliveries += 1 }
+    }
+  }
 
-let address = BindAddress.hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: Int(environment["HTTP_PORT"] ?? "") ?? 8001)
-// On SIGTERM, the node hands over its leadership at once, and serves until the web server and the worker have ended.
-let app = Application(router: router, configuration: .init(address: address), services: background + [worker], logger: logger)
-try await app.runService()
+  let (router, limiter) = (Router(), services.rateLimiter("shop", .slidingWindow(100, per: .seconds(1))))
+  router.add(middleware: TernErrorMiddleware())
+  router.add(middleware: RateLimitMiddleware(limiter) { request, _ in request.headers[.authorization] })
+  router.post("stock/:item") { request, context in
+    let count = try request.uri.queryParameters.require("count", as: Int.self)
+    return "\(try await store.increment(Partition(context.parameters.require("item"))["stock"], by: count))\n"
+  }
+  router.post("buy/:item") { request, context in
+    let item = try context.parameters.require("item")
+    let key = request.uri.queryParameters["key"].map(String.init) ?? UUID().uuidString
+    guard let order = try await store.run(Buy(item: item), once: Partition(item)[key]) else {
+      throw HTTPError(.conflict, message: "sold out")
+    }
+    return "\(order)\n"
+  }
+  router.get("orders/:id") { _, context in
+    guard let order = try await orders.get(context.parameters.require("id", as: Int.self), .leader) else { throw HTTPError(.notFound) }
+    return "\(order.item), deliveries: \(order.deliveries)\n"
+  }
+  router.get("orders") { request, _ in
+    let item = try request.uri.queryParameters.require("item")
+    return "\(try await orders.where(\.item == item).order(by: \.id, .descending).page(20, .leader).map(\.id))\n"
+  }
+  router.get("waiting") { _, _ in
+    let lines = orders.where(\.deliveries == 0).observe(limit: 20).map { ByteBuffer(string: "\($0.map(\.id))\n") }
+    return Response(status: .ok, body: ResponseBody(asyncSequence: lines.cancelOnGracefulShutdown()))
+  }
+  router.get("health") { [node = background.first as? Node] _, _ in
+    guard try node?.health.isReady != false else { throw HTTPError(.serviceUnavailable) }
+    _ = try await store.exists("health")
+    return "ok\n"
+  }
+
+  let address = BindAddress.hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: Int(environment["HTTP_PORT"] ?? "") ?? 8001)
+  // On SIGTERM, the node hands over its leadership at once, and serves until the web server and the worker have ended.
+  let app = Application(router: router, configuration: .init(address: address), services: background + [worker], logger: logger)
+  try await app.runService()
+} catch {
+  // An error that leaves main.swift would crash the program.
+  logger.critical("\(error)")
+  exit(1)
+}

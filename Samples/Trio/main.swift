@@ -45,24 +45,10 @@ struct Count: CustomCommand {
   }
 }
 
-let configuration = try Node.Configuration(environment: ProcessInfo.processInfo.environment)
-let logger = Logger(label: "trio")
-let node = try Node(configuration: configuration, logger: logger)
-let services = Services(node, logger: logger)
-node.register(Tick.self, Look.self, Count.self)
-
-let ticks = try services.recurring("tick", .cron("* * * * * *"), missed: .runAll) { second, job in
-  try await node.leader.run(Tick(second: Int(second.timeIntervalSince1970), job: job.ticket))
-}
-
-let lookout = services.leading("lookout") { fence in
-  while true {
-    try await node.leader.run(Look(fence: fence))
-    try await Task.sleep(for: .milliseconds(200))
-  }
-}
-
 struct Counting: Service {
+  let node: Node
+  let services: Services
+
   func run() async throws {
     await cancelWhenGracefulShutdown {
       while !Task.isCancelled {
@@ -76,6 +62,30 @@ struct Counting: Service {
   }
 }
 
-let group = ServiceGroup(
-  services: [node, ticks, lookout, Counting()], gracefulShutdownSignals: [.sigint, .sigterm], logger: logger)
-try await group.run()
+let logger = Logger(label: "trio")
+
+do {
+  let configuration = try Node.Configuration(environment: ProcessInfo.processInfo.environment)
+  let node = try Node(configuration: configuration, logger: logger)
+  let services = Services(node, logger: logger)
+  node.register(Tick.self, Look.self, Count.self)
+
+  let ticks = try services.recurring("tick", .cron("* * * * * *"), missed: .runAll) { second, job in
+    try await node.leader.run(Tick(second: Int(second.timeIntervalSince1970), job: job.ticket))
+  }
+
+  let lookout = services.leading("lookout") { fence in
+    while true {
+      try await node.leader.run(Look(fence: fence))
+      try await Task.sleep(for: .milliseconds(200))
+    }
+  }
+
+  let counting = Counting(node: node, services: services)
+  let group = ServiceGroup(services: [node, ticks, lookout, counting], gracefulShutdownSignals: [.sigint, .sigterm], logger: logger)
+  try await group.run()
+} catch {
+  // An error that leaves main.swift would crash the program.
+  logger.critical("\(error)")
+  exit(1)
+}

@@ -1,6 +1,7 @@
 import Crypto
 import CryptoExtras
 import Foundation
+import Logging
 
 /// A password takes a thread and 32 MB, so the actor hashes one at a time.
 actor CryptoHasher: SecretHasher {
@@ -13,4 +14,10 @@ actor CryptoHasher: SecretHasher {
   nonisolated func hash(token: String) -> String { Data(SHA256.hash(data: Data(token.utf8))).base64EncodedString() }
 }
 
-try await Site.serve(environment: ProcessInfo.processInfo.environment, hasher: CryptoHasher())
+do {
+  try await Site.serve(environment: ProcessInfo.processInfo.environment, hasher: CryptoHasher())
+} catch {
+  // An error that leaves main.swift would crash the program.
+  Logger(label: "conduit").critical("\(error)")
+  exit(1)
+}

@@ -25,6 +25,20 @@ import Testing
     try await run("Shop", ["0.7"], check: "deploy")
   }
 
+  @Test(arguments: ["Shop", "Trio"])
+  func `a taken port is reported, and does not crash the program`(sample: String) async throws {
+    let program = try #require(ChildProcess.sibling(sample), "\(sample) was not built")
+    let (directory, port) = (try TemporaryDirectory(), try FreePorts.consecutive(2))
+    let squatter = try await ServerProcess.start(.redis, port: port)
+    defer { withExtendedLifetime((squatter, directory)) {} }
+    let settings = ["TERN_PORT=\(port)", "HTTP_PORT=\(port + 1)", "TERN_DIRECTORY=\(directory.file("data"))"]
+    let child = try ChildProcess(executable: "/usr/bin/env", arguments: settings + [program], log: directory.file("output"))
+    let status = await child.waitForExit(within: .seconds(60))
+    if status == nil { await child.terminate(grace: .seconds(10)) }
+    let output = try String(contentsOfFile: directory.file("output"), encoding: .utf8)
+    #expect(status == .exited(1) && output.contains("\(port)"), "\(output)")
+  }
+
   private func run(_ sample: String, _ arguments: [String], check: String? = nil) async throws {
     let program = try #require(ChildProcess.sibling(sample), "\(sample) was not built")
     let python = try Programs.require("python3")
