@@ -35,6 +35,16 @@ import Testing
     }
   }
 
+  @Test func `without a leader, the doctor tells the running voter from the missing ones`() throws {
+    let other = try world.settle().others[1]
+    for node in [leader, other] { world.crash(node.host) }
+    world.run(for: 8000)
+    let voters = try #require(follower.core).status.diagnosis.filter { $0.hasPrefix("voter ") }
+    let name = try #require(follower.memberName)
+    #expect(voters.filter { $0.contains(name) }.map { $0.hasSuffix(", running") } == [true], "\(voters)")
+    #expect(voters.count { $0.hasSuffix(", not working") } == 2, "\(voters)")
+  }
+
   @Test func `a cluster is down if its last follower answers but stores nothing`() throws {
     let other = try world.settle().others[1]
     world.crash(other.host)

@@ -102,8 +102,14 @@ package struct ClusterReport: Hashable, Sendable {
       lines += zoneAdvice(voters)
     }
     lines += members.compactMap { member in member.problem.map { "\(member.title) \($0)." } }
-    return lines + notes
-      + members.map { "\($0.role.rawValue) \($0.title)" + ($0.zone.isEmpty ? "" : " in \($0.zone)") + ($0.isUp ? "" : ", not working") }
+    return lines + notes + members.map(line)
+  }
+
+  private func line(about member: Member) -> String {
+    let zone: String = member.zone.isEmpty ? "" : " in \(member.zone)"
+    // Without a leader no member works, and the reader needs to know which ones to start.
+    let condition: String = member.isUp ? "" : !hasLeader && member.offset != nil ? ", running" : ", not working"
+    return "\(member.role.rawValue) \(member.title)\(zone)\(condition)"
   }
 
   private func zoneAdvice(_ voters: [Member]) -> [String] {
