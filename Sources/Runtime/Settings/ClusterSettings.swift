@@ -73,7 +73,11 @@ extension Configuration {
   /// Announces this node by its name in the list, whatever address its connections come from, and chooses defaults that suit a member.
   /// Returns a warning about settings that are ignored.
   package mutating func announceMember() -> String? {
-    guard discovers || cluster != nil else { return nil }
+    guard discovers || cluster != nil else {
+      // An unset variable in a script has this effect. An empty value is valid, since CONFIG GET prints it.
+      let isAlone: Bool = givenDirectives.contains("tern-join") && ternMembers.names.isEmpty
+      return isAlone ? "tern-join is empty, so this node joins no cluster" : nil
+    }
     var warning: String?
     // CONFIG REWRITE may have saved this before the node became a member.
     if let address = replicaof.address {

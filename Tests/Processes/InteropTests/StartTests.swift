@@ -39,6 +39,11 @@ import Testing
     #expect(!server.log.contains("TERN_PERSISTENCE"))
   }
 
+  @Test func `the server warns that an empty tern-join joins no cluster`() async throws {
+    let server: ServerProcess = try await ServerProcess.start(.tern, configuration: ["tern-join \"\""])
+    try await server.waitForLog("tern-join is empty")
+  }
+
   @Test(arguments: Mistake.all) func `a mistake in the configuration ends the start as redis-server's does`(mistake: Mistake) async throws {
     let directory = try TemporaryDirectory()
     try mistake.file.write(toFile: directory.file("server.conf"), atomically: true, encoding: .utf8)
