@@ -48,6 +48,7 @@ import Testing
   @Test func `a cluster is down if its last follower answers but stores nothing`() throws {
     let other = try world.settle().others[1]
     world.crash(other.host)
+    expect("AT RISK", "does not follow. Start it or a new instance.")
     world.fillDisk(of: follower, true)
     Terminal(world, to: leader).send(["SET k " + String(repeating: "x", count: 100_000)])
     expect("DOWN", "waits for a majority to store its writes")

@@ -89,8 +89,9 @@ package struct ClusterReport: Hashable, Sendable {
       let backup: String = hasBackupFailure ? " Its backup is failing." : ""
       lines = ["\(tolerance == 0 ? "AT RISK" : "SAFE"): the cluster takes writes, and \(hazard ?? margin).\(backup)"]
       for voter in voters where !voter.isUp && voter.problem == nil {
-        let remedy: String =
-          size == 0 ? "Start it again." : standbys > 0 ? "A stand-by will replace it." : "Start it or a new instance, or lower tern-size."
+        // Fewer than three voters survive no failure.
+        let start: String = "Start it or a new instance" + (size > 3 ? ", or lower tern-size." : ".")
+        let remedy: String = size == 0 ? "Start it again." : standbys > 0 ? "A stand-by will replace it." : start
         lines.append("\(voter.title) does not follow. \(remedy)")
       }
       if voters.count < size {

@@ -24,7 +24,9 @@ package struct DirectoryCheck: Sendable {
   package func run(on fileSystem: any FileSystem, isWritable: Bool, room: Int64?) -> String? {
     do throws(FileSystemError) {
       for path in files where try fileSystem.status(of: path) == nil {
-        return "has lost \(path.split(separator: "/").last ?? "") from its directory. Restart it, so that it gets its data from the others"
+        let name: Substring = path.split(separator: "/").last ?? ""
+        return "has lost \(name) from its directory. Restart it, so that it gets its data from the others. "
+          + "If it cannot save, stop it with SHUTDOWN NOSAVE"
       }
     } catch {
       return "cannot use its directory: \(error.reason)"
