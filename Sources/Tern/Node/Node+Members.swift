@@ -122,7 +122,8 @@ extension Leader {
 extension Node {
   /// Says in a few sentences what ``recoverAlone()`` would keep, and what it may lose. Changes nothing.
   ///
-  /// - Throws: ``TernError/Code/refused`` if this node is not a member of a quorum, or if it leads one or follows a leader.
+  /// - Throws: ``TernError/Code/refused`` if this node is not a member of a quorum, if it leads one or follows a leader, or if it is empty
+  ///   and reaches an instance that has data.
   public func recoveryReport() throws(TernError) -> String {
     try enterCoreTyped(refuses: false) { core throws(TernError) in
       do throws(CommandError) { return try core.status.recoveryReport().joined(separator: "\n") } catch {

@@ -20,6 +20,7 @@ import Testing
     status.instance.copiesMin = 3
     status.instance.keepsSeat = true
     status.isChangingVoters = true
+    status.isNewcomer = true
     status.outlook.commands = "SHOP.A SHOP.B"
     status.outlook.settings = "maxmemory=100 users=#ab"
     status.outlook.exceedsLimit = true

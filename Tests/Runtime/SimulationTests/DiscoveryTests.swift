@@ -217,6 +217,36 @@ import Testing
     #expect(Terminal(world, to: standby)("TERN MEMBERS REMOVE 0123456789ab") == "-ERR 0123456789ab is not a member")
   }
 
+  @Test(arguments: [false, true]) func `empty instances do not make the survivor of a lost majority ready`(hasLed: Bool) throws {
+    let (world, survivor, _) = try survivorBesideEmptyInstances(hasLed: hasLed)
+    #expect(Terminal(world, to: survivor)("TERN READY").hasPrefix("-NOTREADY"))
+  }
+
+  @Test func `an empty instance recovers only when it reaches none with data`() throws {
+    let (world, survivor, empty) = try survivorBesideEmptyInstances(hasLed: false)
+    for order in ["TERN RECOVER", "TERN RECOVER FORCE"] {
+      #expect(Terminal(world, to: empty)(order).hasPrefix("-ERR this member is empty, and \(survivor.address):6379 has data"))
+    }
+    world.crash(survivor.host)
+    world.run(for: 3000)
+    #expect(Terminal(world, to: empty)("TERN RECOVER").contains("the other members have will be lost"))
+  }
+
+  private func survivorBesideEmptyInstances(hasLed: Bool) throws -> (world: World, survivor: SimulatedNode, empty: SimulatedNode) {
+    let world: World = .discovering(3)
+    let (leader, others) = try world.settle()
+    #expect(Terminal(world, to: leader)("SET k v") == "OK")
+    let (survivor, lost) = hasLed ? (leader, others) : (others[0], [leader, others[1]])
+    for node in lost { world.crash(node.host) }
+    world.run(for: 3000)
+    for node in lost {
+      node.wipe()
+      world.restart(node.host)
+    }
+    world.run(for: 5000)
+    return (world, survivor, lost[0])
+  }
+
   @Test func `the survivor of a lost majority recovers, restarts by itself, and gets new voters`() throws {
     let world: World = .discovering(3)
     let (leader, others): (SimulatedNode, [SimulatedNode]) = try world.settle()

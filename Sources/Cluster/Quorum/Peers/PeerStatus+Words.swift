@@ -13,7 +13,7 @@ extension PeerStatus {
       ("pressed", outlook.hasSavePressure), ("nonvoting", !instance.votes), ("keeping", instance.keepsSeat), ("changing", isChangingVoters),
       ("mirroring", outlook.hasMirror), ("unsharded", outlook.isTargetUnsharded), ("bare", outlook.lacksProgram),
       ("committed", state.report.knowsCommit), ("vote-committed", vote?.answer?.knowsCommit == true),
-      ("backup-failing", outlook.hasBackupFailure),
+      ("backup-failing", outlook.hasBackupFailure), ("newcomer", isNewcomer),
     ]
     var words: [String] = [
       "run=\(run)", "sequence=\(sequence)", "uptime=\(uptime)", "group=\(instance.group)", "port=\(instance.port)",
@@ -100,6 +100,7 @@ extension PeerStatus {
     outlook.collections = text("collections")
     outlook.commands = text("commands")
     outlook.obstacles = text("obstacles")
+    isNewcomer = flags.contains("newcomer")
     outlook.hasMirror = flags.contains("mirroring")
     outlook.isTargetUnsharded = flags.contains("unsharded")
     outlook.lacksProgram = flags.contains("bare")

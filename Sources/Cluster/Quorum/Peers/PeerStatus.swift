@@ -145,6 +145,8 @@ struct PeerStatus: Hashable, Sendable {
   var isOrphaned: Bool = false
   /// It leads an even number of voters, and its marker or its latest change of them is not committed yet.
   var isChangingVoters: Bool = false
+  /// It has started empty, and no majority has answered its leader since it got data. Earlier releases do not say.
+  var isNewcomer: Bool = false
   /// A digest of the instances with which it would found a cluster, or continue one without persistence; 0 if it would not.
   var view: UInt64 = 0
   var campaign: Campaign?
@@ -157,12 +159,13 @@ struct PeerStatus: Hashable, Sendable {
   var outlook: Outlook = Outlook()
   var lockout: Lockout?
 
-  /// Without the parts that change all the time. Other changes are sent at once.
+  /// Without the parts that change all the time, or can wait. Other changes are sent at once.
   var news: PeerStatus {
     var news: PeerStatus = self
     news.sequence = 0
     news.uptime = 0
     news.sought = []
+    news.isNewcomer = false
     news.state.report.keys = 0
     news.state.report.knowsCommit = false
     news.state.silence = 0

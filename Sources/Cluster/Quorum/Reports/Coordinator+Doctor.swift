@@ -1,4 +1,4 @@
-import TernWire
+package import TernWire
 
 /// The doctor's verdict. The simulator holds it to this: if it says that the cluster can lose N voters, writes go on without any N; if it
 /// says that the cluster is down, no instance takes writes.
@@ -46,6 +46,9 @@ extension Coordinator {
     report.notes = cuts + rivals + failoverNotes + notes
     return report
   }
+
+  /// An instance that answers and has the cluster's data, if this one has none.
+  package var holderOfMissingData: ServerAddress? { state.isBlank ? present.first { !$0.status.state.isBlank }?.address : nil }
 
   /// Why the cluster cannot count on an instance that answers.
   private func problem(of other: PeerStatus) -> String? {

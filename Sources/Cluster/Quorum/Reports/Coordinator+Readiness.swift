@@ -44,6 +44,7 @@ extension Coordinator {
     } else if let emptyAt = catchUp.emptyAt, hasMajorityAnswered(since: emptyAt) {
       catchUp.emptyAt = nil
     }
+    own.isNewcomer = catchUp.emptyAt != nil
     if !catchUp.hasSettled { catchUp.hasSettled = unfitness == nil && unsettledness == nil }
   }
 
@@ -111,6 +112,9 @@ extension Coordinator {
     let absent: [PeerLink] = namedLinks.filter { !isAlive($0) }
     // A voter that this instance has lost must have left discovery, as a deleted pod does.
     guard absent.allSatisfy({ !watch.hasHadLeader && ($0.trouble == .gone || !discovers && $0.trouble == .silent) }) else { return false }
-    return !absent.isEmpty || eligible.count < size || newestMembership.names.contains { status(of: $0) == nil }
+    if !absent.isEmpty || eligible.count < size { return true }
+    // Newcomers have taken the places of the voters that this instance has lost, so no further start is due.
+    if watch.hasHadLeader, eligible.contains(where: \.isNewcomer) { return false }
+    return newestMembership.names.contains { status(of: $0) == nil }
   }
 }

@@ -137,10 +137,13 @@ package struct NodeStatus {
     guard !machine.holdsLease(now: node.steadyTime), !node.upstream.isConnected else {
       throw CommandError("ERR this member leads a quorum or follows a leader, so there is nothing to recover from here")
     }
+    if let holder = node.coordination?.coordinator.holderOfMissingData {
+      throw CommandError("ERR this member is empty, and \(holder) has data: recover there, or stop that instance to go on without its data")
+    }
     let others: String = machine.membership.names.filter { $0 != quorum.configuration.own }.joined(separator: " ")
     var lines: [String] = [
       "This member has \(quorum.keyCount) keys, up to offset \(machine.logEnd) of epoch \(machine.historyEpoch).",
-      "Writes that only the other members have (\(others)) will be lost, even if they were acknowledged.",
+      "Writes that only the other members have \(others.isEmpty ? "" : "(\(others)) ")will be lost, even if they were acknowledged.",
     ]
     if let owed = machine.promise.owed {
       lines.append(
