@@ -1,6 +1,9 @@
 # Sourced by Tests/run.sh, Tests/long.sh and .ci/run: runs checks as named phases, and prints how long each took.
 . "$(dirname "${BASH_SOURCE[0]}")/build.sh"
 
+# redis-cli and the probes would send this password to the servers of the tests.
+unset REDISCLI_AUTH
+
 status=0
 background=()
 scratch=$(mktemp -d)
