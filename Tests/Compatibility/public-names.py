@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks that programs which use the public API of commits b95f921, 0161af38, 2de9dd34, 929bcfcd and c48d2730 still compile.
+"""Checks that programs which use the public API of commits b95f921, 0161af38, 2de9dd34, 929bcfcd, c48d2730 and ede58a99 still compile.
 
     Tests/Compatibility/public-names.py MODULE FOLDER             FOLDER: the module's symbol graphs
     Tests/Compatibility/public-names.py MODULE FOLDER --record    adds the module's present API to the record
