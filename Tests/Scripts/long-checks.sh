@@ -24,7 +24,7 @@ fuzz          release  tests     3        500000  1       any
 lua           release  tests     3        34      1       any
 crash         release  tests     5        1       1       any
 restore       release  tests     4        1       1       any
-versions      release  tests     12       1       1       any
+versions      release  tests     24       1       1       any
 balancer      release  tests     3        1       1       any
 libraries     release  tests     4        0       1       any
 cluster       release  tests     5        0       1       any
@@ -138,16 +138,19 @@ check_rounds() {
 check_program() { Tests/Processes/Faults/program.py --worker .build/release/tern-worker --seed "$1"; }
 check_crash() { Tests/Scripts/crash.sh 34 "$1"; }
 check_restore() { Tests/Processes/Faults/restore.py --tern "$server" --seed "$1"; }
-# The older release is built once, by its own scripts. TERN_OLDER_TICKETS names an existing build instead.
+# Each older release is built once, by its own scripts. TERN_OLDER_TICKETS names an existing build instead.
 check_versions() {
-  local release=c48d2730
-  local folder=.build/older/$release
-  local older=${TERN_OLDER_TICKETS:-$folder/.build/plain/debug/Tickets}
-  if [ -z "${TERN_OLDER_TICKETS:-}" ] && [ ! -x "$older" ]; then
-    mkdir -p "$folder" && git archive "$release" | tar -x -C "$folder" &&
-      (cd "$folder" && bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs debug Tickets') || return
-  fi
-  Tests/Processes/Faults/versions.py --old "$older" --new .build/release/Tickets --seed "$1"
+  local release folder older
+  for release in ede58a99 c48d2730; do
+    folder=.build/older/$release
+    older=${TERN_OLDER_TICKETS:-$folder/.build/plain/debug/Tickets}
+    if [ -z "${TERN_OLDER_TICKETS:-}" ] && [ ! -x "$older" ]; then
+      mkdir -p "$folder" && git archive "$release" | tar -x -C "$folder" &&
+        (cd "$folder" && bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs debug Tickets') || return
+    fi
+    Tests/Processes/Faults/versions.py --old "$older" --new .build/release/Tickets --seed "$1" || return
+    [ -z "${TERN_OLDER_TICKETS:-}" ] || break
+  done
 }
 check_cluster() { Tests/Scripts/cluster.sh; }
 check_deploy() { need_packages python3-yaml iproute2 && Tests/Processes/Faults/deploy.py --tern "$server"; }
