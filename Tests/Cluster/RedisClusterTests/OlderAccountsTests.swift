@@ -6,7 +6,7 @@ import TernServices
 import TestSupport
 import Testing
 
-/// A program continues with what commit c48d2730 left: Tests/Compatibility/DataFiles/accounts.swift wrote it.
+/// A program continues with what earlier versions left: Tests/Compatibility/DataFiles/accounts.swift wrote it.
 @Suite(.timeLimit(.minutes(5))) struct OlderAccountsTests {
   private typealias Decimal = Foundation.Decimal
 
@@ -59,14 +59,21 @@ import Testing
 
   enum Subject: CaseIterable { case ids, indexes, versions, results, jobs }
 
+  private static let versions = ["c48d2730", "ede58a99"]
+
   private let decomposed = "e\u{301}"
   private let time = Date(timeIntervalSince1970: 1_780_000_000.25)
   private let amount = Decimal(sign: .plus, exponent: -2, significand: 150)
 
   private func card(_ number: UInt8) -> UUID { UUID(uuid: (0xAB, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, number)) }
 
-  private func withNode(_ body: (Node) async throws -> Void) async throws {
-    let folder = try TemporaryDirectory(dataFiles: "c48d2730/accounts")
+  /// Later releases store a new id with composed characters, which sort after "f".
+  private func sortedIDs(of version: String) -> [String] {
+    version == "c48d2730" ? [decomposed, "f", "\u{F6}"] : ["f", decomposed, "\u{F6}"]
+  }
+
+  private func withNode(_ version: String, _ body: (Node) async throws -> Void) async throws {
+    let folder = try TemporaryDirectory(dataFiles: "\(version)/accounts")
     let node = try Node(configuration: .init(port: 0, directory: folder.path, persistence: .appendOnly(.everySecond)))
     node.register(Pay.self)
     try node.start()
@@ -74,31 +81,32 @@ import Testing
     try await body(node)
   }
 
-  private func expect(_ subject: Subject, in store: any KeyspaceLeading) async throws {
+  private func expect(_ subject: Subject, of version: String, in store: any KeyspaceLeading) async throws {
     switch subject {
-    case .ids: try await expectIDs(in: store)
-    case .indexes: try await expectIndexes(in: store)
+    case .ids: try await expectIDs(of: version, in: store)
+    case .indexes: try await expectIndexes(of: version, in: store)
     case .versions: try await expectVersions(in: store)
     case .results: try await expectResults(in: store)
     case .jobs: try await expectJobs(in: store)
     }
   }
 
-  private func expectIDs(in store: any KeyspaceLeading) async throws {
+  private func expectIDs(of version: String, in store: any KeyspaceLeading) async throws {
     let (accounts, postings, branches) = (store.collection(Account.self), store.collection(Posting.self), store.collection(Branch.self))
     #expect(try await accounts.get(decomposed, .leader)?.card == card(1))
     try await accounts.update(decomposed) { $0.bonus = 7 }
-    #expect(try await accounts.all(.leader).map(\.bonus).sorted() == [0, 0, 7])
+    #expect(try await accounts.all(.leader).map { $0.bonus == 7 } == sortedIDs(of: version).map { $0 == decomposed })
     #expect(try await postings.get(card(9), .leader)?.account == decomposed)
     #expect(try await postings.where(\.account == decomposed).count(.leader) == 1)
     #expect(try await store.get(Partition(decomposed)["limit"], as: Int.self) == 500)
-    // These two ids are equal in Swift, but were stored as two records.
-    #expect(try await branches.all(.leader).map(\.form).sorted() == ["composed", "decomposed"])
-    for id in [decomposed, "\u{E9}"] { #expect(try await branches.delete(id)) }
+    // These two ids are equal in Swift, but c48d2730 stored them as two records.
+    let forms = version == "c48d2730" ? ["composed", "decomposed"] : ["decomposed"]
+    #expect(try await branches.all(.leader).map(\.form).sorted() == forms)
+    for id in [decomposed, "\u{E9}"].prefix(forms.count) { #expect(try await branches.delete(id)) }
     #expect(try await branches.count(.leader) == 0)
   }
 
-  private func expectIndexes(in store: any KeyspaceLeading) async throws {
+  private func expectIndexes(of version: String, in store: any KeyspaceLeading) async throws {
     let accounts = store.collection(Account.self)
     let queries = [
       accounts.where(\.owner == "Zoe\u{308}"), accounts.where(\.owner == "Zo\u{EB}"), accounts.where(\.rate == Double.zero),
@@ -107,7 +115,8 @@ import Testing
     for (number, query) in queries.enumerated() { #expect(try await query.all(.leader).map(\.id) == [decomposed], "query \(number)") }
     for (name, query) in [("id", accounts.where(.all)), ("rate", accounts.order(by: \.rate)), ("balance", accounts.order(by: \.balance))] {
       let cursor = try #require(try await store.get("cursor:" + name, as: String.self).flatMap(RecordCursor.init))
-      #expect(try await query.page(9, after: cursor, .leader).map(\.id) == ["f", "\u{F6}"], "by \(name)")
+      let rest = name == "id" ? Array(sortedIDs(of: version).dropFirst()) : ["f", "\u{F6}"]
+      #expect(try await query.page(9, after: cursor, .leader).map(\.id) == rest, "by \(name)")
     }
     let taken: [(String, Decimal, UUID)] = [("Zo\u{EB}", 9, card(9)), ("new", 1.5, card(9)), ("new", 9, card(1))]
     for (owner, balance, card) in taken {
@@ -162,19 +171,20 @@ import Testing
     #expect(sent.withLock { $0 } == [decomposed: time, "f": time])
   }
 
-  @Test(arguments: Subject.allCases) func `stored values keep their meaning on a node`(subject: Subject) async throws {
-    try await withNode { try await expect(subject, in: $0.leader) }
+  @Test(arguments: versions, Subject.allCases)
+  func `stored values keep their meaning on a node`(version: String, subject: Subject) async throws {
+    try await withNode(version) { try await expect(subject, of: version, in: $0.leader) }
   }
 
-  @Test func `stored values keep their meaning in a Redis Cluster`() async throws {
-    let cluster = try RedisCluster.restoring(dataFiles: "c48d2730/redis-cluster")
+  @Test(arguments: versions) func `stored values keep their meaning in a Redis Cluster`(version: String) async throws {
+    let cluster = try RedisCluster.restoring(dataFiles: "\(version)/redis-cluster")
     let store = try await RedisClusterKeyspace(cluster.addresses)
-    for subject in Subject.allCases { try await expect(subject, in: store) }
+    for subject in Subject.allCases { try await expect(subject, of: version, in: store) }
     withExtendedLifetime(cluster) {}
   }
 
-  @Test func `migrations continue where they stopped`() async throws {
-    try await withNode { node in
+  @Test(arguments: versions) func `migrations continue where they stopped`(version: String) async throws {
+    try await withNode(version) { node in
       let (accounts, loans) = (node.collection(Account.self), node.collection(Loan.self))
       #expect(try await node.migrate("finished") { _ in throw RanAgain() } == false)
       #expect(try accounts.sum(\.bonus) == 1)
@@ -186,8 +196,8 @@ import Testing
     }
   }
 
-  @Test func `a reference to a decomposed id still holds`() async throws {
-    try await withNode { node in
+  @Test(arguments: versions) func `a reference to a decomposed id still holds`(version: String) async throws {
+    try await withNode(version) { node in
       let (accounts, loans) = (node.collection(Account.self), node.collection(Loan.self))
       let problems = try accounts.problems() + loans.problems()
       #expect(problems.isEmpty)
@@ -196,8 +206,9 @@ import Testing
     }
   }
 
-  @Test(arguments: ["inquiry", "batch"]) func `a receipt answers for its batch, which is not applied again`(request: String) async throws {
-    try await withNode { node in
+  @Test(arguments: versions, ["inquiry", "batch"])
+  func `a receipt answers for its batch, which is not applied again`(version: String, request: String) async throws {
+    try await withNode(version) { node in
       let packed = try #require(try node.get(request, as: Bytes.self))
       let client = try TestClient(port: try #require(node.port))
       let reply = try client.command([Array("TERN.COMMIT".utf8), Array("BATCH".utf8), Array(packed)])

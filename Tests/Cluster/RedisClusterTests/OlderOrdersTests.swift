@@ -24,7 +24,7 @@ import Testing
 
   private struct Mail: Job { var to: String }
 
-  private static let versions = ["929bcfcd", "c48d2730"]
+  private static let versions = ["929bcfcd", "c48d2730", "ede58a99"]
 
   private func continueWork(on store: any KeyspaceLeading) async throws {
     let (customers, orders, services) = (store.collection(Customer.self), store.collection(Order.self), Services(store))

@@ -71,7 +71,8 @@ func fillRecords(_ store: any KeyspaceLeading) async throws {
   try await store.collection(Posting.self).insert(Posting(id: card(9), account: decomposed))
   try await store.set(Partition(decomposed)["limit"], 500)
   try await store.collection(Branch.self).insert(Branch(id: decomposed, form: "decomposed"))
-  try await store.collection(Branch.self).insert(Branch(id: "\u{E9}", form: "composed"))
+  // Only releases up to c48d2730 take this for another id.
+  try? await store.collection(Branch.self).insert(Branch(id: "\u{E9}", form: "composed"))
 
   try await store.collection(Holder.self).insert(Holder(migrating: Named(id: 1, name: "Ada King")))
   let clerks: RecordCollection<Clerk> = store.collection(Clerk.self)
@@ -124,7 +125,7 @@ func beginMigrations(_ node: Node) async throws {
 
 /// Commits a batch as a follower does, and keeps its bytes and those of its inquiry.
 func commitBatch(_ node: Node) throws {
-  let receipt = Receipt(key: "__tern:commit:recorded", number: 7, milliseconds: Int(lifetime / .milliseconds(1)))
+  let receipt = Receipt(key: "__tern:commit:recorded", number: 7)
   let entries: [CommitEntry] = (1...2).map { _ in CommitEntry(.commands(Array("*2\r\n$4\r\nINCR\r\n$6\r\nvisits\r\n".utf8))) }
   let batch = Bytes(CommitBatch(sender: 1, receipt: receipt, entries: entries).packed)
   try node.set("batch", batch)

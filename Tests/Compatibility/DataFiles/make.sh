@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Writes the files of small servers into a folder, from where OlderFilesTests start servers again.
 #
-#   Tests/Compatibility/DataFiles/make.sh TERN_SERVER FOLDER [SERVICES [RECORDS [ORDERS [ACCOUNTS]]]]
+#   Tests/Compatibility/DataFiles/make.sh TERN_SERVER FOLDER [SERVICES [RECORDS [ORDERS [ACCOUNTS [PROJECTS]]]]]
 #
 # Each folder was written by the programs of its commit. SERVICES is services.swift, built there as the main file of Samples/Trio. Without it,
 # only the files that b95f921 had are written. RECORDS is records.swift, built as the main file of Samples/Embedding. Without it, only the
 # files that 0161af38 had are written. ORDERS is orders.swift, built like SERVICES, for the files that 929bcfcd has added.
 # ACCOUNTS is accounts.swift, built like SERVICES, for those that c48d2730 has added.
+# PROJECTS is projects.swift, built like SERVICES, for those that ede58a99 has added.
 #
 #   git worktree add ../old 2de9dd34
 #   cp Tests/Compatibility/DataFiles/services.swift ../old/Samples/Trio/main.swift && cp Tests/Compatibility/DataFiles/records.swift ../old/Samples/Embedding/main.swift
@@ -17,6 +18,7 @@ services=${3:+$(realpath "$3")}
 records=${4:+$(realpath "$4")}
 orders=${5:+$(realpath "$5")}
 accounts=${6:+$(realpath "$6")}
+projects=${7:+$(realpath "$7")}
 server=$(realpath "$1")
 mkdir -p "$2"
 folder=$(cd "$2" && pwd)
@@ -238,6 +240,7 @@ if [ -n "$orders" ]; then
   until ask cluster info | grep -q cluster_state:ok; do sleep 0.1; done
   "$orders" "127.0.0.1:$port"
   [ -z "$accounts" ] || "$accounts" "127.0.0.1:$port"
+  [ -z "$projects" ] || "$projects" "127.0.0.1:$port"
   must shutdown save
   wait "${pids[-1]}" || true
   rm nodes.conf server.conf
@@ -247,6 +250,27 @@ if [ -n "$accounts" ]; then
   rm -rf "$folder/accounts"
   mkdir "$folder/accounts"
   (cd "$folder/accounts" && "$accounts")
+fi
+
+if [ -n "$projects" ]; then
+  rm -rf "$folder/projects"
+  mkdir "$folder/projects"
+  (cd "$folder/projects" && "$projects")
+
+  # Three voters and a non-voter stop one after the other. The first voter loses its seat, and the last returns it.
+  members=("127.0.0.1:$((port + 1))" "127.0.0.1:$((port + 2))" "127.0.0.1:$((port + 3))")
+  for number in 0 1 2; do
+    start "seats-$number" $'save ""\nappendonly yes\ntern-forward yes' --tern-join "${members[@]}"
+  done
+  until [ "$(ask set founded 1)" = OK ]; do sleep 0.1; done
+  start non-voter $'save ""\nappendonly yes\ntern-forward yes\ntern-votes no' --tern-join "${members[@]}"
+  until [ "$(ask set joined 1)" = OK ]; do sleep 0.1; done
+  sleep 2
+  for pid in "${pids[-1]}" "${pids[@]: -4:3}"; do
+    kill -TERM "$pid"
+    wait "$pid" || true
+  done
+  grep -q 'gets the seat of' "$folder/seats-2.log"
 fi
 cd "$folder"
 # With its origin, a member would notice that the tests have copied its directory. They start it as an upgrade in place does.

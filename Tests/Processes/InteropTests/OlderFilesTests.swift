@@ -6,7 +6,7 @@ import Testing
 
 /// Servers start from the files that earlier versions wrote: Tests/Compatibility/DataFiles/make.sh wrote them.
 @Suite struct OlderFilesTests {
-  private static let versions: [String] = ["b95f921", "0161af38", "2de9dd34", "929bcfcd", "c48d2730"]
+  private static let versions: [String] = ["b95f921", "0161af38", "2de9dd34", "929bcfcd", "c48d2730", "ede58a99"]
   /// Those with users, mirrors and names.
   private static let laterVersions: [String] = Array(versions.dropFirst())
   /// Those with checksums, modules, backups and discovery.
@@ -209,6 +209,29 @@ import Testing
       }
       if Self.sharingVersions.contains(version) { try await expectSharedUsers(member) }
     }
+    try await ServerProcess.kill(members)
+  }
+
+  /// The first voter has stopped before its seat was removed, and the second before it was returned.
+  @Test(arguments: [0, 1])
+  func `the voter that stopped last goes on with either other, and a non-voter follows them`(other: Int) async throws {
+    let names = ["seats-2", "seats-\(other)", "non-voter", "seats-\(1 - other)"]
+    let directories = try names.map { try TemporaryDirectory(dataFiles: "ede58a99/\($0)") }
+    let ids = try directories.map { try line("tern-quorum.state", in: $0, after: "member ") }
+    let ports = try FreePorts.find(3)
+    var members: [ServerProcess] = []
+    for (directory, port) in zip(directories, ports) {
+      members.append(try await startMember(directory, on: port, joining: ports))
+    }
+    let nonVoter = members[2]
+    try await nonVoter.wait("a write", within: .seconds(60)) {
+      let reply = try await nonVoter.ask("SET", "later", "1").text
+      return reply == "OK" ? nil : reply ?? "no text"
+    }
+    #expect(try await nonVoter.ask("EXISTS", "founded", "joined", "later") == .integer(3))
+    #expect(try await nonVoter.info()["tern_member"] == ids[2])
+    let voters = try await members[0].info()["tern_members"].split(separator: ",").map(String.init)
+    #expect(Set(voters) == [ids[0], ids[1], ids[3]])
     try await ServerProcess.kill(members)
   }
 

@@ -11,7 +11,11 @@ import VirtualClock
     var to: String
   }
 
-  private static let versions: [String] = ["0161af38", "2de9dd34", "929bcfcd", "c48d2730"]
+  private struct Export: Job {
+    var project: String
+  }
+
+  private static let versions: [String] = ["0161af38", "2de9dd34", "929bcfcd", "c48d2730", "ede58a99"]
 
   private let clock: VirtualClock = VirtualClock()
   /// Keeps the files until the test has ended.
@@ -45,8 +49,9 @@ import VirtualClock
   }
 
   /// accounts.swift ended during the slot at `written-at`.
-  @Test func `a recurring task repeats its interrupted slot, and runs those that it has missed`() async throws {
-    let (node, services) = try start("c48d2730", folder: "accounts")
+  @Test(arguments: versions.suffix(2))
+  func `a recurring task repeats its interrupted slot, and runs the missed ones`(version: String) async throws {
+    let (node, services) = try start(version, folder: "accounts")
     defer { node.stop() }
     let interrupted = try #require(try node.get("written-at", as: Int.self))
     // The lease of the interrupted run is over.
@@ -59,6 +64,35 @@ import VirtualClock
     defer { task.cancel() }
     try await clock.wait(for: "the slots") { slots.value.contains(0) && slots.value.contains(6) }
     #expect(slots.value.filter { $0 <= 6 }.sorted() == Array(0...6))
+  }
+
+  /// projects.swift ran the task every two seconds, and ended after the slot at `written-at`.
+  @Test func `a recurring task with a new schedule has missed only the slots of both`() async throws {
+    let (node, services) = try start("ede58a99", folder: "projects")
+    defer { node.stop() }
+    let last = try #require(try node.get("written-at", as: Int.self))
+    clock.moveWallClock(by: .seconds(20))
+    let slots = Shared<[Int]>([])
+    let report = services.recurring("report", .every(.seconds(1)), missed: .runAll) { slot, _ in
+      slots.change { $0.append(Int(slot.timeIntervalSince1970) - last) }
+    }
+    let task = Task { try await report.run() }
+    defer { task.cancel() }
+    try await clock.wait(for: "the slots") { slots.value.contains(6) }
+    #expect(slots.value.filter { $0 <= 6 }.sorted() == [2, 4, 6])
+  }
+
+  @Test func `a recurring task stays paused, and an aborted job does not return`() async throws {
+    let (node, services) = try start("ede58a99", folder: "projects")
+    defer { node.stop() }
+    #expect(try await services.recurring("cleanup", .every(.seconds(1))) { _, _ in }.isPaused())
+    let exports = services.jobs(Export.self)
+    let done = Shared<[String]>([])
+    let worker = exports.worker(concurrency: 1) { export, _ in done.change { $0.append(export.project) } }
+    let task = Task { try await worker.run() }
+    defer { task.cancel() }
+    try await clock.wait(for: "the jobs") { try await exports.counts() == JobCounts() }
+    #expect(done.value == ["waiting"])
   }
 
   @Test(arguments: versions) func `a lock is respected for its lease, and the next token is greater`(version: String) async throws {
