@@ -80,7 +80,7 @@ let sources: [Target] = [
   module("TernTesting", "Tern TernNode TernSimulation TernEngine"),
   server,
 
-  module("Store/Engine", "CTern TernWire TernLua", hot),
+  module("Store/Engine", "CTern TernWire TernLua", hot + plants),
   module("Store/Lua", "CTern", hot),
   module("Store/DataTypes", "CTern TernEngine", hot),
   module("Store/ServerCommands", "TernEngine"),

@@ -28,14 +28,9 @@ extension SimulatedInstance {
     return outcome ?? .failure(.lost("\(name) has ended"))
   }
 
-  /// The present data, if they are published.
-  var localSnapshot: RecordSnapshot? {
-    cluster.turn.withLock {
-      guard !cluster.isInClosure, cluster.slotCheck == .off, let node: SimulatedNode = try? cluster.running(name),
-        let board: SnapshotBoard = node.core?.program.snapshots.board, case .found(let basis) = board.find(.local, at: 0)
-      else { return nil }
-      return cluster.world.perform(in: node) { RecordSnapshot(basis.snapshot, on: board, now: $1, isLocal: true) }
-    }
+  /// Asks its reads for a snapshot. Returns nil while it is down or suspended.
+  func snapshot(_ find: (SimulatedReads) -> RecordSnapshot?) -> RecordSnapshot? {
+    cluster.turn.withLock { (try? SimulatedReads.of(try cluster.running(name), in: cluster)).flatMap(find) }
   }
 
   /// One attempt to read on the leader.

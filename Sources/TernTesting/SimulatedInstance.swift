@@ -101,7 +101,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
       while true {
         let reads: SimulatedReads = try .of(try cluster.running(name), in: cluster)
         let call: ReadCall = reads.begin(consistency, within: limit ?? cluster.commandLimit, elapsed: cluster.world.now - began, target)
-        if let value: Value = try reads.finish(call, body) { return value }
+        if let value: Value = try reads.perform(call, body) { return value }
       }
     }
   }

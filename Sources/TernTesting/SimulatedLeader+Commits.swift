@@ -11,7 +11,9 @@ extension SimulatedLeader: CommitHost {
   var timeLimit: Duration { limit ?? cluster.commandLimit }
   package var commitOptions: CommitOptions { CommitOptions(database: database, limit: timeLimit, durability: durability) }
   package var checksSlots: Bool { cluster.slotCheck != .off }
-  package var newestSnapshot: RecordSnapshot? { sender.flatMap { SimulatedInstance(cluster: cluster, name: $0).localSnapshot } }
+  package var newestSnapshot: RecordSnapshot? {
+    sender.flatMap { name in SimulatedInstance(cluster: cluster, name: name).snapshot { $0.newest } }
+  }
   package var commitDriver: any CommitDriver { get throws { try cluster.commitDriver(of: instance) } }
 
   package nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async {
@@ -38,7 +40,7 @@ extension SimulatedLeader: CommitHost {
     while let request: CommitRequest = try write.attempt(call) {
       driver.submit(request, of: call)
       while !isRunning() { cluster.stepQueues(until: isRunning) }
-      try call.check()
+      try driver.check(call)
     }
     return write.outcome
   }
@@ -63,6 +65,11 @@ extension SimulatedLeader: CommitHost {
 }
 
 extension SimulatedCluster {
+  /// nil until the present run of the node has begun a write.
+  func commitState(of node: SimulatedNode) -> CommitState? {
+    deployments.queues.last { $0.instance === node && !$0.hasEnded }?.state
+  }
+
   /// - Parameter instance: nil for the calls of the cluster itself
   fileprivate func commitDriver(of instance: String?) throws -> SimulatedCommitDriver {
     try turn.withLock {

@@ -77,12 +77,12 @@ public struct SimulatedLeader: KeyspaceLeading {
     batch.wantsToken = wantsToken
     if batch.writes { return try write(batch, requests) }
     let end: Int64 = cluster.turn.withLock { cluster.world.now } + timeLimit.wholeMilliseconds
-    if !wantsToken, requests.allSatisfy({ $0.isSameOnAllMembers(cluster.commands) }),
-      let replies: [Result<Reply, TernError>] = try readHere({ requests.replies(in: $0) })
-    {
+    var route = CommandRead(batch, cluster.commands)
+    if route.triesOwnData, let replies: [Result<Reply, TernError>] = try readHere({ requests.replies(in: $0) }) {
       return ForwardedBatch.Outcome(replies: replies, token: nil)
     }
-    return try read(until: end) { core in
+    if let commits: CommitState = sendersCommits { route.willAskLeader(commits, durability: durability) }
+    let outcome: ForwardedBatch.Outcome = try read(until: end) { core in
       ForwardedBatch.Outcome(replies: try execute(requests, in: core.engine), token: nil)
     } after: { core, outcome in
       ForwardedBatch.Outcome(replies: outcome.replies, token: wantsToken ? ConsistencyToken(core.notePosition()) : nil)
@@ -90,6 +90,12 @@ public struct SimulatedLeader: KeyspaceLeading {
       try cluster.slotRule.check(requests, in: cluster.commands) { cluster.warnings.append($0.message) }
       return try sender.forward(batch, database: database, durability: durability, until: end)
     }
+    route.take(outcome)
+    return outcome
+  }
+
+  private var sendersCommits: CommitState? {
+    cluster.turn.withLock { (try? sender.map(cluster.running)).flatMap(cluster.commitState) }
   }
 
   private func write(_ batch: ForwardedBatch, _ requests: [KeyspaceRequest]) throws -> ForwardedBatch.Outcome {
@@ -143,15 +149,16 @@ extension SimulatedLeader: NodeLeading {
   package func makeBatch(of requests: [KeyspaceRequest]) -> ForwardedBatch { ForwardedBatch(requests, cluster.commands) }
 
   package func readHere<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value? {
-    guard let sender, durability == nil, !checksSlots else { return nil }
+    guard let sender else { return nil }
     return try cluster.turn.withLock {
       if cluster.isInClosure { throw SimulatedCluster.reentrant }
-      try cluster.countRead()
       let reads: SimulatedReads = try .of(try cluster.running(sender), in: cluster)
-      guard reads.context.board.servesCommands else { return nil }
+      let board: SnapshotBoard = reads.context.board
+      guard CommandRead.mayUse(board, durability: durability, checksSlots: checksSlots) else { return nil }
+      try cluster.countRead()
       var call: ReadCall = reads.begin(.leader, within: timeLimit, ReadTarget(database: database))
       call.mayDecline = true
-      do { return try reads.finish(call, body) } catch let error as TernError where error.code == .stale { return nil }
+      do { return try reads.perform(call, body) } catch let error as TernError where error.code == .stale { return nil }
     }
   }
 }

@@ -4,8 +4,15 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// Drives the reads of one run of a simulated node, with the same `ReadCall` as a real one. Virtual time passes while they wait.
+/// Drives the reads of one run of a simulated node, with the same `ReadCall` and shortcuts as a real one. Virtual time
+/// passes while they wait.
 final class SimulatedReads: ReadHost, @unchecked Sendable {
+  /// A read that waits for the answer to a question.
+  private final class Waiter {
+    var isAnswered: Bool = false
+    var basis: ReadBasis?
+  }
+
   let context: ReadContext
   // The core owns this object, and an observer may outlive all three.
   private weak var cluster: SimulatedCluster?
@@ -13,6 +20,7 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   private weak var core: NodeCore?
   private let name: String
   private var checksSlots: Bool = true
+  private var questions: QuestionRounds<Waiter> = QuestionRounds()
 
   /// The caller has the cluster's turn.
   static func of(_ node: SimulatedNode, in cluster: SimulatedCluster) throws -> SimulatedReads {
@@ -34,6 +42,10 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   var steadyTime: Int64 { cluster?.turn.withLock { core?.steadyTime } ?? 0 }
   var wallTime: Int64 { (try? withNode { $1 }) ?? 0 }
   var thread: UInt { 0 }
+  var admitsCaller: Bool { isCurrent && cluster?.isInClosure == false }
+  var hasSlotCheck: Bool { cluster?.slotCheck != .off }
+  var hasOpenOutcomes: Bool { commits?.hasOpenOutcomes == true }
+  private var commits: CommitState? { node.flatMap { cluster?.commitState(of: $0) } }
   private var notRunning: TernError { TernError(.notRunning, "\(name) is down or suspended") }
 
   func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws {
@@ -57,8 +69,7 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   ///
   /// - Parameter elapsed: the part of the limit that is already used, in milliseconds
   func begin(_ consistency: ReadConsistency, within limit: Duration, elapsed: Int64 = 0, _ target: ReadTarget) -> ReadCall {
-    let commits: CommitState? = cluster?.deployments.queues.last { $0.instance === node && !$0.hasEnded }?.state
-    return ReadCall(consistency, within: ReadCall.Limit(limit), target, context, commits, now: steadyTime - elapsed)
+    ReadCall(consistency, within: ReadCall.Limit(limit), target, context, commits, now: steadyTime - elapsed)
   }
 
   /// A read of the test. It includes the writes that are under way, since the test may have sent them through any instance.
@@ -70,15 +81,26 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
     return call
   }
 
+  /// As `finish`, for a read of the instance's program, which first tries the shortcut.
+  func perform<Value>(_ call: ReadCall, _ body: (borrowing Reader) throws -> Value) throws -> Value? {
+    var call: ReadCall = call
+    var value: Value?
+    if try finishAtOnce(&call, { value = .some(try body($0)) }) { return value }
+    return try finish(call, after: value, body)
+  }
+
   /// Returns nil if the call has declined, the node has ended, or the caller has lost interest. The caller has the cluster's turn.
+  ///
+  /// - Parameter earlier: the result of a run that has yet to be confirmed
   func finish<Value>(
-    _ call: ReadCall, checksSlots: Bool = true, while isWanted: () -> Bool = { true }, _ body: (borrowing Reader) throws -> Value
+    _ call: ReadCall, after earlier: Value? = nil, checksSlots: Bool = true, while isWanted: () -> Bool = { true },
+    _ body: (borrowing Reader) throws -> Value
   ) throws -> Value? {
     guard let cluster else { throw notRunning }
     let instance = SimulatedInstance(cluster: cluster, name: name)
     let world: World = cluster.world
     var call: ReadCall = call
-    var value: Value?
+    var value: Value? = earlier
     while isCurrent, isWanted() {
       _ = try cluster.running(name)
       let end: Int64 = world.now + min(max(1, call.deadline - steadyTime), .max / 2)
@@ -94,10 +116,14 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
       case .wait(let signal): wait { signal.isSet }
       case .pause: world.run(for: ReadCall.pauseMilliseconds)
       case .askForSnapshot:
-        var answer: ReadBasis??
-        try withNode { core, _ in core.relay?.askForSnapshot { answer = .some($0) } }
-        wait { answer != nil }
-        call.take(answer ?? nil)
+        let waiter = Waiter()
+        _ = questions.add(waiter)
+        wait {
+          if questions.isDue { sendQuestion() }
+          return waiter.isAnswered
+        }
+        _ = questions.remove { $0 === waiter }
+        call.take(waiter.basis)
       case .askPrimary:
         let askedAt: Int64 = steadyTime
         do {
@@ -110,5 +136,20 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
       }
     }
     return nil
+  }
+
+  private func sendQuestion() {
+    try? withNode { core, _ in
+      guard questions.send() else { return }
+      guard let relay: Relay = core.relay else { return answer(nil) }
+      relay.askForSnapshot { [weak self] in self?.answer($0) }
+    }
+  }
+
+  private func answer(_ basis: ReadBasis?) {
+    for waiter in questions.answer() {
+      waiter.isAnswered = true
+      waiter.basis = basis
+    }
   }
 }

@@ -59,7 +59,17 @@ struct SimulatedRecordHost: RecordHost {
 
   private var instance: SimulatedInstance? { name.map { SimulatedInstance(cluster: cluster, name: $0) } }
 
-  var localSnapshot: RecordSnapshot? { instance?.localSnapshot }
+  var localSnapshot: RecordSnapshot? { instance?.snapshot { $0.settled(.local) } }
+
+  /// The test's own collections have no instance, and no shortcut: their reads include the writes that are under way.
+  func settled(_ consistency: ReadConsistency) -> RecordSnapshot? {
+    instance?.snapshot { reads in
+      guard let snapshot: RecordSnapshot = reads.settled(consistency) else { return nil }
+      // A loop that lets no time pass gets its error from the whole read.
+      do { try cluster.countRead() } catch { return nil }
+      return snapshot
+    }
+  }
 
   func wait(for signal: WakeSignal?, round: Int) async throws -> Bool {
     if round < Self.rounds { cluster.advance(by: .milliseconds(10)) } else { try await Task.sleep(for: .milliseconds(5)) }

@@ -128,7 +128,8 @@ extension Engine {
     } else if writes {
       noteMemory()
     }
-    return gates.isDisjoint(with: writes ? .hostWrites : .hostReads) ? database : nil
+    let isOpen: Bool = gates.isDisjoint(with: writes ? .hostWrites : .hostReads)
+    return isOpen || OperationPlants.has(.operationIgnoresGates) ? database : nil
   }
 
   /// Whether the finished operation needs no further work: it had no effects, and nothing observes it.

@@ -210,11 +210,12 @@ public struct RecordCollection<Value: Record>: Sendable {
     try await withStore(meter: meter(.get, fileID, line)) { try await $0.records(ids, consistency) }
   }
 
-  /// See `NodeReads.settled`. The asynchronous calls of a whole read would be a third of a `get`.
+  /// See `ReadHost.settled`. The asynchronous calls of a whole read would be a third of a `get`.
   @inline(__always)
   func settled(_ consistency: ReadConsistency) -> RecordSnapshot? {
     guard state.database == 0, state.refusal == nil, schema.isUsable, state.successor?.cluster == nil else { return nil }
-    return state.reads?.settled(consistency)
+    guard let reads: NodeReads = state.reads else { return state.settledOnInstance(consistency) }
+    return reads.settled(consistency)
   }
 
   private var localData: any RecordHost {
@@ -374,6 +375,10 @@ private final class CollectionState: Sendable {
     database = backend.host?.commitOptions.database ?? 0
     queue = backend.host.map(QueueHandle.init)
   }
+
+  /// For an instance without `reads`. Not inlined, so that a node's reads do not pay for the existential.
+  @inline(never)
+  func settledOnInstance(_ consistency: ReadConsistency) -> RecordSnapshot? { instance?.settled(consistency) }
 
   func check() throws(TernError) {
     guard database == 0 else { throw .collectionOutsideDatabase0 }

@@ -16,6 +16,8 @@ package protocol RecordHost: Sendable {
   func string(at key: Bytes) throws -> Bytes?
   /// The instance's present data, if they are published.
   var localSnapshot: RecordSnapshot? { get }
+  /// See `ReadHost.settled`.
+  func settled(_ consistency: ReadConsistency) -> RecordSnapshot?
 
   /// In a simulation, it changes when the instance restarts or another one leads.
   var reads: any ReadHost { get throws }
@@ -93,6 +95,7 @@ struct NodeRecordHost: RecordHost {
   var leads: Bool { (try? node.enterCoreTyped(refuses: false) { $0.leaderPlace == .here }) ?? false }
 
   var localSnapshot: RecordSnapshot? { node.reads.settled(.local) }
+  func settled(_ consistency: ReadConsistency) -> RecordSnapshot? { node.reads.settled(consistency) }
 
   func wait(for signal: WakeSignal?, round: Int) async throws -> Bool {
     guard !node.ending.ended.isFinished else { return false }

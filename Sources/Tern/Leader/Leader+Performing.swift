@@ -28,28 +28,30 @@ extension Leader {
 
   private func read(_ batch: ForwardedBatch) async throws -> ForwardedBatch.Outcome {
     let end: ContinuousClock.Instant = node.clock.after(limit)
-    let table: CommandTable = node.host.commandTable
-    let readsKeys: Bool = batch.commands.allSatisfy { $0.isSameOnAllMembers(table) }
-    if readsKeys, !batch.wantsToken, let replies: [Result<Reply, TernError>] = try await readHere({ batch.commands.replies(in: $0) }) {
+    var read = CommandRead(batch, node.host.commandTable)
+    if read.triesOwnData,
+      let replies: [Result<Reply, TernError>] = try await readHere({ batch.commands.replies(in: $0) })
+    {
       return ForwardedBatch.Outcome(replies: replies, token: nil)
     }
-    let open: OpenOutcomes = node.commands.commits.state.openOutcomes
-    let mark: Int = open.mark
+    read.willAskLeader(node.commands.commits.state, durability: durability)
     let outcome: ForwardedBatch.Outcome = try await attempt(wantsToken: batch.wantsToken, until: end) { end in
       try await here(batch, until: end)
     } there: { route, end in
       try node.checkSlots(batch.commands)
       return try await there(batch, route, until: end)
     }
-    // Only the reply to a read of data waits for the leader's whole log.
-    if readsKeys, durability == nil, case .success? = outcome.replies.first { open.close(upTo: mark) }
+    read.take(outcome)
     return outcome
   }
 
   /// A linearizable read of this instance's data. Returns nil if the caller should ask the leader, since this instance is not up to date, or
   /// the leader must see each command.
   package nonisolated(nonsending) func readHere<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value? {
-    guard durability == nil, !node.closures.watchesKeys, !node.isStarting, node.reads.context.board.servesCommands else { return nil }
+    let board: SnapshotBoard = node.reads.context.board
+    guard !node.isStarting, CommandRead.mayUse(board, durability: durability, checksSlots: checksSlots) else {
+      return nil
+    }
     var value: Value?
     var call: ReadCall = node.reads.begin(.leader, within: limit, ReadTarget(database: database))
     call.mayDecline = true

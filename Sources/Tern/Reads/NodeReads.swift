@@ -26,7 +26,9 @@ final class NodeReads: ReadHost {
   var steadyTime: Int64 { host.clock.monotonicNanoseconds() / 1_000_000 }
   var wallTime: Int64 { host.clock.wallMilliseconds() }
   var thread: UInt { HostThread.current }
-  private var admitsCaller: Bool { host.isServing && !host.isInUse(by: HostThread.current) }
+  var admitsCaller: Bool { host.isServing && !host.isInUse(by: HostThread.current) }
+  @inline(__always) var hasSlotCheck: Bool { closures.slotCheck != .off }
+  @inline(__always) var hasOpenOutcomes: Bool { commits.hasOpenOutcomes }
 
   func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws {
     // The conditions of a collection's own queries may call the node.
@@ -73,13 +75,6 @@ final class NodeReads: ReadHost {
     }
   }
 
-  /// Takes the steps that need no wait, without the cost of an asynchronous call. Returns false if `finish` must follow.
-  func finishAtOnce(_ call: inout ReadCall, _ body: (borrowing Reader) throws -> Void) throws -> Bool {
-    guard admitsCaller, !Task.isCancelled, call.startsAtOnce(at: steadyTime) else { return false }
-    try call.run(on: self, body)
-    return try call.endsAtOnce()
-  }
-
   nonisolated(nonsending) func finish(_ call: inout ReadCall, on node: Node, _ body: (borrowing Reader) throws -> Void) async throws {
     let place: CallPlace? = context.place(of: call.target, thread: thread)
     let began: Int = place == nil ? 0 : CallPlace.now &- call.nanoseconds
@@ -120,23 +115,5 @@ final class NodeReads: ReadHost {
 
   private func end(of call: ReadCall) -> ContinuousClock.Instant? {
     call.deadline == .max ? nil : TaskClock(host.clock).after(.milliseconds(timeLeft(of: call)))
-  }
-
-  // MARK: the shortest reads
-
-  /// For a write, which does not keep the publisher active.
-  var newest: RecordSnapshot? {
-    guard admitsCaller, closures.slotCheck == .off else { return nil }
-    return context.board.newest.map { RecordSnapshot($0, on: context.board, now: wallTime, isLocal: false) }
-  }
-
-  /// The snapshot that a `ReadCall` would use, if it would neither wait nor need a footprint.
-  @inline(__always)
-  func settled(_ consistency: ReadConsistency) -> RecordSnapshot? {
-    let isLocal: Bool = if case .local = consistency { true } else { false }
-    guard admitsCaller, closures.slotCheck == .off, isLocal || !Task.isCancelled && commits.openOutcomes.isEmpty,
-      case .found(let basis) = context.board.find(for: consistency, at: isLocal ? 0 : steadyTime), case .nothing = basis.uncommitted
-    else { return nil }
-    return RecordSnapshot(basis.snapshot, on: context.board, now: wallTime &+ basis.clockMargin, isLocal: isLocal)
   }
 }

@@ -155,14 +155,15 @@ package struct ReadCall {
 
   /// A cheaper first call of `next`. Returns whether `run` is due; otherwise call `next`.
   mutating func startsAtOnce(at now: Int64) -> Bool {
-    guard unsettled == nil, case .found(let basis) = context.board.find(for: consistency, at: now) else { return false }
+    guard unsettled == nil || ShortcutPlants.has(.startsDespiteOpenOutcomes) else { return false }
+    guard case .found(let basis) = context.board.find(for: consistency, at: now) else { return false }
     phase = .running(basis)
     return true
   }
 
   /// A cheaper call of `next` after that run. Returns whether the read is done; otherwise call `next`.
   func endsAtOnce() throws -> Bool {
-    guard case .done = phase else { return false }
+    guard case .done = phase else { return ShortcutPlants.has(.endsBeforeCommit) }
     if let thrown { throw thrown }
     return true
   }

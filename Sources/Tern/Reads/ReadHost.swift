@@ -9,6 +9,12 @@ package protocol ReadHost: AnyObject, Sendable {
   var wallTime: Int64 { get }
   /// Identifies the calling thread. A simulation has only one.
   var thread: UInt { get }
+  /// The node serves, and the caller is not within one of its calls.
+  var admitsCaller: Bool { get }
+  /// The program's keys are checked for their slots, which needs a `Reader`.
+  var hasSlotCheck: Bool { get }
+  /// See `OpenOutcomes`.
+  var hasOpenOutcomes: Bool { get }
 
   /// Runs the program's closure, which must not call the node. `body` gets a watch if slots are checked.
   func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws

@@ -1,9 +1,8 @@
 internal import Synchronization
 internal import TernDrivers
 internal import TernNode
-internal import TernQuorum
 
-/// A follower has one question to its leader open at a time, and all reads that arrive meanwhile share the next.
+/// Drives the `QuestionRounds` of a `Node`: suspends its reads, and sends their questions from the main loop.
 final class SnapshotQuestions: Sendable {
   private struct Waiter {
     let id: Int
@@ -12,10 +11,7 @@ final class SnapshotQuestions: Sendable {
   }
 
   private struct State {
-    var asked: [Waiter] = []
-    var next: [Waiter] = []
-    /// A question is open, or about to be sent.
-    var isAsking: Bool = false
+    var rounds: QuestionRounds<Waiter> = QuestionRounds()
     var isClosed: Bool = false
   }
 
@@ -54,43 +50,31 @@ final class SnapshotQuestions: Sendable {
   }
 
   private func add(_ waiter: Waiter) {
-    let wasAsking: Bool? = state.withLock { state in
+    let isDue: Bool? = state.withLock { state in
       guard !state.isClosed, !Task.isCancelled else { return nil }
-      state.next.append(waiter)
-      return exchange(&state.isAsking, with: true)
+      return state.rounds.add(waiter)
     }
-    guard let wasAsking else { return waiter.continuation.resume(returning: nil) }
+    guard let isDue else { return waiter.continuation.resume(returning: nil) }
     gatherer.noteCaller()
-    if !wasAsking { gatherer.gather(send) }
+    if isDue { gatherer.gather(send) }
     alarm.set(for: waiter.deadline, expire)
   }
 
-  private func dismiss(where isOver: (Waiter) -> Bool) {
-    let dismissed: [Waiter] = state.withLock { state in
-      let dismissed: [Waiter] = state.asked.filter(isOver) + state.next.filter(isOver)
-      state.asked.removeAll(where: isOver)
-      state.next.removeAll(where: isOver)
-      return dismissed
-    }
+  private func dismiss(where isOver: @Sendable (Waiter) -> Bool) {
+    let dismissed: [Waiter] = state.withLock { $0.rounds.remove(where: isOver) }
     for waiter in dismissed { waiter.continuation.resume(returning: nil) }
   }
 
   @Sendable private func expire() {
     dismiss { [now] in $0.deadline <= now }
-    if let next: Int64 = state.withLock({ ($0.asked + $0.next).map(\.deadline).min() }) { alarm.set(for: next, expire) }
+    if let next: Int64 = state.withLock({ $0.rounds.waiters.map(\.deadline).min() }) { alarm.set(for: next, expire) }
   }
 
   // MARK: the node
 
   /// On the main loop.
   @Sendable private func send() {
-    let isWanted: Bool = state.withLock { state in
-      invariant(state.isAsking && state.asked.isEmpty, "no read gets the answer to a question that was asked before it began")
-      state.asked = exchange(&state.next, with: [])
-      state.isAsking = !state.asked.isEmpty
-      return state.isAsking
-    }
-    guard isWanted else { return }
+    guard state.withLock({ $0.rounds.send() }) else { return }
     host.withCore { core in
       guard let relay: Relay = core.relay else { return answer(nil) }
       relay.askForSnapshot { [weak self] in self?.answer($0) }
@@ -101,8 +85,8 @@ final class SnapshotQuestions: Sendable {
   private func answer(_ basis: ReadBasis?) {
     gatherer.resumeTasks { [self] in
       let (asked, asksAgain): ([Waiter], Bool) = state.withLock { state in
-        state.isAsking = !state.next.isEmpty
-        return (exchange(&state.asked, with: []), state.isAsking)
+        let asked: [Waiter] = state.rounds.answer()
+        return (asked, state.rounds.isDue)
       }
       if asksAgain { gatherer.gather(send) }
       board.count(reads: asked.count)

@@ -30,7 +30,9 @@ extension KeyspaceReading where Self: ~Copyable {
     if let tags = try hget(name, field: "tags", as: String.self) {
       for tag in tags.split(separator: " ") {
         let parts = tag.split(separator: ":", maxSplits: 1)
-        guard parts.count == 2, try get(keys.tag(parts[1]), as: Int.self) ?? 0 == Int(parts[0]) else { return nil }
+        guard parts.count == 2 else { return nil }
+        let isCurrent: Bool = try get(keys.tag(parts[1]), as: Int.self) ?? 0 == Int(parts[0])
+        guard isCurrent || ShortcutPlants.has(.cacheIgnoresTags) else { return nil }
       }
     }
     return CacheEntry(value: value, refresh: try hget(name, field: "refresh", as: Int.self) ?? 0)

@@ -71,7 +71,9 @@ extension Services {
 
   /// The committed state of a lock. A mark that a failover can undo might return later, and would then seem older than it is.
   func holder(of lock: Bytes) async throws -> LockRecord? {
-    try await store.keyspace.get(LockKeys.held(lock), as: Bytes.self).flatMap { LockRecord($0) }
+    let key: Bytes = LockKeys.held(lock)
+    if ShortcutPlants.has(.lockTrustsOwnData) { return try await store.string(at: key).flatMap { LockRecord($0) } }
+    return try await store.keyspace.get(key, as: Bytes.self).flatMap { LockRecord($0) }
   }
 
   /// Runs the request for a lock, for a caller that sends another command along.

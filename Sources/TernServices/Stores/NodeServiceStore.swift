@@ -32,8 +32,11 @@ struct NodeServiceStore: ServiceStore {
 
   nonisolated(nonsending) func use(_ session: UseSession) async throws -> Bytes? {
     let leader: (any NodeLeading)? = node?.leader ?? Self.leader(of: store, nil, nil) as? any NodeLeading
-    if case .final(let value)? = try await leader?.readHere({ try session.look(in: $0) }) { return value }
-    return try await run(session, within: nil, durability: nil)
+    switch try await leader?.readHere({ try session.look(in: $0) }) {
+    case .final(let value)?: return value
+    case .needsRenewal(let value)? where ShortcutPlants.has(.sessionSkipsRenewal): return value
+    case .needsRenewal?, nil: return try await run(session, within: nil, durability: nil)
+    }
   }
 
   nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueSight {

@@ -23,7 +23,9 @@ package struct SharedKeyspace {
     guard let entry: Entry = table.locate(table.hash(bytes, name.count), bytes, name.count)?.entry else {
       return hot.pointee.notifies ? .needsEngine : .missing
     }
-    if entry.hasExpiry, entry.isExpired(at: max(clock(), hot.pointee.now) &+ hot.pointee.leaderClockOffset) { return .needsEngine }
+    if entry.hasExpiry, entry.isExpired(at: max(clock(), hot.pointee.now) &+ hot.pointee.leaderClockOffset) {
+      return OperationPlants.has(.sharedReadShowsExpired) ? .found(entry) : .needsEngine
+    }
     guard let type else { return .found(entry) }
     guard entry.type == type, !entry.holdsTimedFields else { return .needsEngine }
     entry.noteSharedAccess(hot.pointee.accessClock)

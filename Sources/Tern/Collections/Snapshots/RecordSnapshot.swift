@@ -49,7 +49,10 @@ package struct RecordSnapshot: Sendable {
     trace?.note(name)
     var bytes: RawBytes?
     if let entry: Entry = published.data.reader(of: 0).entry(name), !isLocal || !entry.isExpired(at: now) {
-      guard case .bytes(let string)? = entry.string, !entry.isExpired(at: now) else { return nil }
+      guard case .bytes(let string)? = entry.string, !entry.isExpired(at: now) else {
+        let isHidden: Bool = entry.isExpired(at: now) && ShortcutPlants.has(.getHidesExpired)
+        return isHidden ? Stored(bytes: nil, owner: published, indexID: indexID) : nil
+      }
       bytes = string
     }
     if bytes == nil { board.count(misses: 1) } else { board.count(hits: 1) }
@@ -81,6 +84,7 @@ package struct RecordSnapshot: Sendable {
     defer { withExtendedLifetime(published) {} }
     guard let view = IndexView(published.data, schema: schema, now: now), view.progress == nil else { return nil }
     let result: Result? = try search(view)
-    return !isLocal && view.notes?.expired.isEmpty == false ? nil : result
+    let hasDoubts: Bool = !isLocal && view.notes?.expired.isEmpty == false
+    return hasDoubts && !ShortcutPlants.has(.pageHidesExpired) ? nil : result
   }
 }

@@ -131,6 +131,7 @@ final class ClosureWrite {
       referee.turns.endBatch()
       if failure != nil, call.options.runsOnce { return nil }
       if let unreadiness { return .pause(unreadiness) }
+      if !hasEffects, ShortcutPlants.has(.leaderReturnsUncommitted) { return nil }
       departure = pump.driver.withQueue { $0.adopt(call, hasEffects: hasEffects, pump.holds) }
       try referee.keep([.applied([])], as: departure?.batch.receipt, in: db)
       return .commit

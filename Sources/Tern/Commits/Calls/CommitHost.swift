@@ -77,8 +77,9 @@ extension CommitDriver {
     return withQueue { $0.begin(options) }
   }
 
+  /// As `CommitCall.check`, and notes an unknown outcome for later reads.
   @inline(__always)
-  fileprivate func check(_ call: CommitCall) throws {
+  package func check(_ call: CommitCall) throws {
     do { try call.check() } catch let error as TernError where error.isOutcomeUnknown {
       state.openOutcomes.add()
       throw error

@@ -44,6 +44,8 @@ package final class CommitState: @unchecked Sendable {
   /// - Parameter name: no other process may have it, now or later
   package init(name: String) { queue = CommitQueue(name: name) }
 
+  @inline(__always) package var hasOpenOutcomes: Bool { !openOutcomes.isEmpty }
+
   /// For work on a call or a flight that needs neither the queue nor the time.
   @inline(__always)
   func locked<Value>(_ body: () -> Value) -> Value { lock.withLock(body) }

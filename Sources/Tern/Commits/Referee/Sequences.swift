@@ -76,7 +76,9 @@ final class Sequences {
 
   /// Whether nobody else can have got these ids.
   func accepts(_ use: IDUse, in db: borrowing Writer) throws(TernError) -> Bool {
-    if use.breaks != nil, use.granted?.term == term { return ranges.isIntact(use, stored: stored(use.counter, in: db)) }
+    if use.breaks != nil, use.granted?.term == term {
+      return ranges.isIntact(use, stored: stored(use.counter, in: db)) || ShortcutPlants.has(.trustsReservedIDs)
+    }
     let foreign: Int? = use.granted.flatMap { $0.term == term ? nil : $0.id }
     guard let first: Int = foreign ?? use.guessed, !TransactionPlants.has(.trustsIDs) else { return true }
     return try advance(use.counter, in: db) { $0 } < first

@@ -1,0 +1,35 @@
+package import TernEngine
+package import TernNode
+
+/// Decides whether an instance answers read-only commands for its leader, and what the leader's reply proves otherwise.
+package struct CommandRead {
+  /// All members give the same replies for the same data.
+  private let readsKeys: Bool
+  private let wantsToken: Bool
+  /// The unknown outcomes that a reply of the leader settles.
+  private var unsettled: (outcomes: OpenOutcomes, mark: Int)?
+
+  package init(_ batch: ForwardedBatch, _ table: CommandTable) {
+    readsKeys = batch.commands.allSatisfy { $0.isSameOnAllMembers(table) }
+    wantsToken = batch.wantsToken
+  }
+
+  /// Whether the driver first tries `NodeLeading.readHere`.
+  package var triesOwnData: Bool { (readsKeys || ShortcutPlants.has(.answersAnyCommand)) && !wantsToken }
+
+  /// Whether a snapshot may stand in for the leader, for a handle with these options.
+  package static func mayUse(_ board: SnapshotBoard, durability: Node.Durability?, checksSlots: Bool) -> Bool {
+    durability == nil && !checksSlots && board.servesCommands
+  }
+
+  /// Precedes the first attempt on the leader. Only the reply to a read of data waits for the leader's whole log.
+  package mutating func willAskLeader(_ commits: CommitState, durability: Node.Durability?) {
+    guard readsKeys, durability == nil || ShortcutPlants.has(.anyReplySettles) else { return }
+    unsettled = (commits.openOutcomes, commits.openOutcomes.mark)
+  }
+
+  package func take(_ outcome: ForwardedBatch.Outcome) {
+    guard let unsettled, case .success? = outcome.replies.first else { return }
+    unsettled.outcomes.close(upTo: unsettled.mark)
+  }
+}
