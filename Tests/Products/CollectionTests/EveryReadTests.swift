@@ -26,7 +26,7 @@ private struct Answer: Error { let version: Int? }
 /// Reads three registers in every public way, beside writes that are under way or will be undone. The reads are linearizable if no version is
 /// below one that was returned earlier, and all are in the final histories.
 private final class Registers: @unchecked Sendable {
-  static let closureWays = 9, ways = 26
+  static let closureWays = 9, ways = 27
   let cluster: SimulatedCluster
   var random: SplitMix64
   var violations: [String] = []
@@ -122,6 +122,7 @@ private final class Registers: @unchecked Sendable {
     case 22: return try cluster.read(anyClosure)
     case 23: return try await instance.transaction { try anyClosure($0.reader) }
     case 24: return try instance.leader().run(.command("HVALS", "copy:\(id)")).elements?.first?.bytes?.as(Int.self) ?? 0
+    case 25: return try await one.order(by: \.version).page(1, .leader).first?.version
     default: return try instance.leader().run(.command("HGET", "copy:\(id)", "version")).bytes?.as(Int.self) ?? 0
     }
   }
@@ -164,6 +165,14 @@ private final class Registers: @unchecked Sendable {
     if cached != [version, version] { violations.append("the cache of \(instance.name) has \(cached) after \(version)") }
   }
 
+  /// After a write without a transaction, an instance that is up to date shows it to a read without the lock.
+  func writeAndReadAlone(on instance: SimulatedInstance) async throws {
+    version += 1
+    try #require(cluster.instances.first { $0.isLeader }).setAlone("alone", to: version)
+    let found = [try await instance.read(.leader) { try $0.get("alone", as: Int.self) }, try instance.getAlone("alone")]
+    if found != [version, version] { violations.append("\(instance.name) has \(found) after setting \(version)") }
+  }
+
   /// Follows a register until it has a version. Gives up after some virtual seconds.
   ///
   /// - Parameter act: runs within the closure's first run, and returns that version
@@ -200,6 +209,7 @@ private final class Registers: @unchecked Sendable {
       }
       let id = draw(3)
       try await readWeakly(id, on: cluster.instances[draw(3)])
+      try await writeAndReadAlone(on: cluster.instances[draw(3)])
       if await !observe(id, on: cluster.instances[draw(3)], { self.write(id, isAwaited: true) }) {
         violations.append("an observer missed a write")
       }
