@@ -25,6 +25,8 @@ package enum TransactionPlants {
     case trustsErrors
     /// A query leaves out the records that its instance cannot read.
     case skipsUnreadable
+    /// A closure that reads an expired key on a follower removes it there, although the leader may have prolonged it.
+    case expiresOnFollower
   }
 
   @TaskLocal package static var planted: Plant?

@@ -102,7 +102,10 @@ package struct Database {
   }
 
   /// Whether reading removes expired keys. Replicas do not, and nothing may change during CLIENT PAUSE.
-  var expiresOnRead: Bool { hot.pointee.expiresKeys && !engine.gates.contains(.paused) }
+  /// A rehearsal only hides them, too: the leader may have prolonged the key, and a removal by a read is not undone.
+  var expiresOnRead: Bool {
+    hot.pointee.expiresKeys && !engine.gates.contains(.paused) && !engine.hostTransaction.isRehearsal
+  }
 
   /// Whether the entry has expired. If this node decides about expiry, the key is removed.
   @inline(never)

@@ -35,6 +35,8 @@ struct HostTransaction {
   var loans: Int = 0
   /// The closure can throw, so changes must be undoable.
   var isUndoable = false
+  /// The transaction is a `Rehearsal`, and must leave the data as they were.
+  var isRehearsal: Bool = false
   /// Nothing had been written when the script within the closure began.
   var scriptBeganFirst = false
   /// A script had to be undone after the closure had written. There is only one savepoint, so everything is undone.

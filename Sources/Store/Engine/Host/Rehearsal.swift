@@ -1,13 +1,19 @@
 /// A transaction of the embedding program that runs on a follower, and takes effect on the leader.
 package enum Rehearsal {
   /// Runs `body` as a primary would, and undoes it. Returns its effects as encoded commands.
-  package static func run(in engine: Engine, database: Int, _ body: () -> Void) -> [UInt8] {
+  ///
+  /// - Parameter removesExpiredOnRead: a planted bug, for the tests that must find it
+  package static func run(
+    in engine: Engine, database: Int, removesExpiredOnRead: Bool = false, _ body: () -> Void
+  ) -> [UInt8] {
     let wasReadOnly: Bool = engine.gates.contains(.readOnlyReplica)
     let wasExpiring: Bool = engine.expiresKeys
     engine.gates.remove(.readOnlyReplica)
     engine.expiresKeys = true
     engine.beginHostTransaction(isUndoable: true)
+    engine.hostTransaction.isRehearsal = !removesExpiredOnRead
     defer {
+      engine.hostTransaction.isRehearsal = false
       engine.expiresKeys = wasExpiring
       if wasReadOnly { engine.gates.insert(.readOnlyReplica) }
     }

@@ -174,7 +174,8 @@ final class ClosureWrite {
     var pendingByteCount: Int = 0
     var writes: PendingWrites?
     var needsOwnSavepoint: Bool = false
-    var effects: [UInt8] = Rehearsal.run(in: engine, database: call.options.database) {
+    let isPlanted: Bool = TransactionPlants.has(.expiresOnFollower)
+    var effects: [UInt8] = Rehearsal.run(in: engine, database: call.options.database, removesExpiredOnRead: isPlanted) {
       let start: Int = engine.effects.pendingBytes.count
       if let keys: [Bytes] = pending?.keys { pending?.store(keys, in: database) }
       pendingByteCount = engine.effects.pendingBytes.count - start
