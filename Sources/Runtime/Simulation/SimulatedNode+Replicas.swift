@@ -23,8 +23,8 @@ extension SimulatedNode {
         core.diskReadFailed(session, from: start, "it no longer exists", now: now)
         return nil
       }
-      let end: Int64 = start + Int64(bytes.count)
-      return core.tookFromDisk(session, &bytes, from: start) == nil ? nil : (bytes, end)
+      guard core.tookFromDisk(session, &bytes, from: start) != nil else { return nil }
+      return (bytes, start + Int64(bytes.count))
     }
   }
 

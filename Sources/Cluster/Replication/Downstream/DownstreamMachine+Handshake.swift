@@ -31,6 +31,7 @@ extension DownstreamMachine {
         case Self.emptyCapability: candidate.holdsNothing = true
         case Self.returningCapability: candidate.isReturning = true
         case Self.heartbeatCapability: candidate.takesHeartbeats = true
+        case Self.comparisonCapability: candidate.comparesData = true
         case Self.reclaimCapability: candidate.reclaims = true
         case let name where name.hasPrefix(Self.usersCapability) && configuration.sharesUsers:
           candidate.users.digest = UInt64(name.dropFirst(Self.usersCapability.count))

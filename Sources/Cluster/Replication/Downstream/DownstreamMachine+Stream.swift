@@ -22,9 +22,10 @@ extension DownstreamMachine {
 
   /// The next part of the log to write to this replica; nil when it has everything, or may not have anything yet.
   package mutating func takeRange(for id: Int, bytesMax: Int) -> Range<Int64>? {
-    guard let index = index(of: id), replicas[index].streams, replicas[index].handed < logEnd, bytesMax > 0 else { return nil }
+    guard let index = index(of: id), replicas[index].streams else { return nil }
     let start = replicas[index].handed
-    let end = min(logEnd, start + Int64(bytesMax))
+    let end = min(streamEnd(at: index), start + Int64(bytesMax))
+    guard start < end else { return nil }
     replicas[index].handed = end
     checkCursors(at: index)
     return start..<end
@@ -32,16 +33,15 @@ extension DownstreamMachine {
 
   /// The next position to give to this replica, wherever it is read from; nil when it has everything, or may not have anything yet.
   package func nextPosition(for id: Int) -> Int64? {
-    guard let index = index(of: id), replicas[index].streams, replicas[index].handed < logEnd else { return nil }
-    return replicas[index].handed
+    guard let index = index(of: id), replicas[index].streams else { return nil }
+    return replicas[index].handed < streamEnd(at: index) ? replicas[index].handed : nil
   }
 
   /// The log from `start` up to `end` was read from a file for this replica. False when it may no longer be sent: the replica is gone, or
   /// its cursor is elsewhere.
   package mutating func tookFromDisk(_ id: Int, _ range: Range<Int64>) -> Bool {
-    guard let index = index(of: id), replicas[index].streams, replicas[index].handed == range.lowerBound, range.upperBound <= logEnd else {
-      return false
-    }
+    guard let index = index(of: id), replicas[index].streams else { return false }
+    guard replicas[index].handed == range.lowerBound, range.upperBound <= streamEnd(at: index) else { return false }
     replicas[index].handed = range.upperBound
     return true
   }

@@ -79,6 +79,7 @@ package struct DownstreamMachine {
     var isReturning: Bool = false
     var reclaims: Bool = false
     var takesHeartbeats: Bool = false
+    var comparesData: Bool = false
     /// Its name in the quorum, once this leader has welcomed it.
     var member: String?
     var users: UserExchange = UserExchange()
@@ -114,6 +115,8 @@ package struct DownstreamMachine {
     /// The time since which its lag has exceeded the soft limit.
     var overSoftLimitSince: Int64?
     var isHeartbeatDue: Bool = false
+    /// In the order of their offsets, which are never before `handed`.
+    var inserts: [Insert] = []
     /// Only pings in the log keep its link alive.
     var needsPings: Bool = true
 
@@ -134,7 +137,8 @@ package struct DownstreamMachine {
     package var name: String { candidate.name(at: address) }
     package var version: String? { candidate.version }
     package var isOnline: Bool { if case .online = phase { true } else { false } }
-    var streams: Bool { phase == .online(streams: true) }
+    package var streams: Bool { phase == .online(streams: true) }
+    package var comparesData: Bool { candidate.comparesData }
     package var group: Int? {
       switch phase {
       case .preparing(let group), .transferring(let group, _): group

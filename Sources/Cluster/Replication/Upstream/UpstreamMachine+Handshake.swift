@@ -121,7 +121,8 @@ extension UpstreamMachine {
       ["eof", "psync2", DownstreamMachine.fieldExpiryCapability] + (configuration.understandsLZ4 ? ["lz4"] : [])
       + (holdsNothing ? [DownstreamMachine.emptyCapability] : []) + (reclaims ? [DownstreamMachine.reclaimCapability] : [])
       + (hasFollowedPrimary && !configuration.isMember ? [DownstreamMachine.returningCapability] : [])
-    let ofMember: [String] = configuration.isMember ? [DownstreamMachine.heartbeatCapability] : []
+    let ofMember: [String] =
+      configuration.isMember ? [DownstreamMachine.heartbeatCapability, DownstreamMachine.comparisonCapability] : []
     let users: [String] = configuration.usersDigest.map { [DownstreamMachine.usersCapability + String($0)] } ?? []
     bytes += Self.command(["REPLCONF"] + [capabilities, ofMember, modules, users].joined().flatMap { ["capa", $0] })
     handshake.expected.append(.capabilities)

@@ -106,10 +106,9 @@ extension ClientConnection {
       reactor.schedule(inMilliseconds: ReplicaStream.readAgainMilliseconds) { [weak self] in self?.pump() }
       return
     }
-    let end = position + Int64(bytes.count)
     // As in `pump`.
     guard let isCompressed = host.lock.withLock({ host.core.tookFromDisk(session, &bytes, from: position) }) else { return }
-    write(bytes, upTo: end, isCompressed: isCompressed, session)
+    write(bytes, upTo: position + Int64(bytes.count), isCompressed: isCompressed, session)
     pump()
   }
 

@@ -168,7 +168,7 @@ extension NodeCore {
   /// Returns at most `limit` bytes of the log for a replica, or a heartbeat, and the offset after them; nil if there are none.
   package func takeStream(for session: Session, limit: Int) -> (bytes: [UInt8], upTo: Int64)? {
     guard let range = downstream.takeRange(for: Int(session.id), bytesMax: limit) else {
-      return takeHeartbeat(for: Int(session.id))
+      return takeUnlogged(for: Int(session.id))
     }
     guard var bytes = engine.log.bytes(from: range.lowerBound, limit: Int(range.upperBound - range.lowerBound)) else {
       // The log keeps everything that replicas need. If bytes are missing nevertheless, the replica must not get a stream with a gap.
@@ -178,6 +178,11 @@ extension NodeCore {
     }
     users?.conceal(&bytes, from: range.lowerBound, for: Int(session.id))
     return (bytes, range.upperBound)
+  }
+
+  /// The next message in a replica's stream that is not part of the log, if one is due.
+  private func takeUnlogged(for id: Int) -> (bytes: [UInt8], upTo: Int64)? {
+    downstream.takeInsert(for: id) ?? takeHeartbeat(for: id)
   }
 
   /// The next part of a replica's stream.
@@ -192,7 +197,7 @@ extension NodeCore {
   package func nextStream(for session: Session, limit: Int) -> StreamPart? {
     let id = Int(session.id)
     guard let position = inPlace(&downstream, { $0.nextPosition(for: id) }) else {
-      return takeHeartbeat(for: id).map { .bytes($0.bytes, upTo: $0.upTo, isCompressed: downstream.isCompressed(id)) }
+      return takeUnlogged(for: id).map { .bytes($0.bytes, upTo: $0.upTo, isCompressed: downstream.isCompressed(id)) }
     }
     if quorum?.plants.has(.grantOvertakesLog) == true, case let notice = takeLeaseNotice(for: id), !notice.isEmpty {
       return .bytes(notice, upTo: position, isCompressed: downstream.isCompressed(id))
@@ -203,8 +208,10 @@ extension NodeCore {
   }
 
   /// Reports that bytes of the log were read for this replica, and blanks those that it may not see. Returns nil if they must not be sent,
-  /// and otherwise whether the link is compressed.
+  /// and otherwise whether the link is compressed. The bytes are shortened if they pass the position of an insert.
   package func tookFromDisk(_ session: Session, _ bytes: inout [UInt8], from start: Int64) -> Bool? {
+    let excess: Int64 = start + Int64(bytes.count) - downstream.streamEnd(for: Int(session.id))
+    if excess > 0, excess < bytes.count { bytes.removeLast(Int(excess)) }
     guard downstream.tookFromDisk(Int(session.id), start..<start + Int64(bytes.count)) else { return nil }
     users?.conceal(&bytes, from: start, for: Int(session.id))
     return downstream.isCompressed(Int(session.id))
