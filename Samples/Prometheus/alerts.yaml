@@ -17,6 +17,14 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: The cluster cannot spare a voter. Run tern-server --doctor.}
+      - alert: TernMembersDiffer
+        expr: redis_tern_check_differing_members > 0
+        labels: {severity: critical}
+        annotations: {summary: The members have different data. Run tern-server --doctor.}
+      - alert: TernCheckFoundProblem
+        expr: increase(redis_tern_check_problems[1h]) > 0
+        labels: {severity: warning}
+        annotations: {summary: A check has found damaged files or different data. See the log.}
       - alert: TernFrequentElections
         expr: increase(redis_tern_leader_changes_total[15m]) > 5
         labels: {severity: warning}

@@ -110,7 +110,7 @@ check_plants() {
 
 collection_tests() {
   TERN_SEEDS=$1-$2 Tests/run.sh --no-parallel --skip 'the test finds' --filter 'ModelRecordTests|ClosureCopyTests|RedisClusterTests.(Partition|Refusal|Duplicate)Tests' \
-    --filter '^(Collection|Search|Document)Tests\.((Site)?QueryModel|MissingReceipt|Serializability|SnapshotLinearizability|EveryRead|Shortcut|PublishedSnapshot|IndexBuild|Deploy|ByteTree|ScanModel|EditModel|Parser)Tests'
+    --filter '^(Collection|Search|Document)Tests\.((Site)?QueryModel|MissingReceipt|ProlongedLifetime|Serializability|SnapshotLinearizability|EveryRead|Shortcut|PublishedSnapshot|IndexBuild|Deploy|ByteTree|ScanModel|EditModel|Parser)Tests'
 }
 check_collections() { in_halves collection_tests "$@"; }
 # The fixed seeds that Tests/run.sh leaves out, in two halves.
@@ -123,7 +123,7 @@ other_seeds() {
   fi
 }
 check_seeds() { in_halves other_seeds 0 1; }
-check_places() { TERN_SEEDS=$1-$2 Tests/run.sh --filter EveryPlaceTests; }
+check_places() { TERN_SEEDS=$1-$2 Tests/run.sh --filter 'EveryPlaceTests|ReplayedDigestTests'; }
 check_differential() { Tests/Scripts/differential.sh 3 "$1"; }
 check_fuzz() { Tests/Scripts/fuzz.sh $(($2 - $1 + 1)) "$1"; }
 check_lua() { Tests/Scripts/lua.sh $(($2 - $1 + 1)) "$1"; }

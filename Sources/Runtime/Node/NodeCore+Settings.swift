@@ -93,7 +93,8 @@ extension NodeCore {
     if hasMadeRoom { set(.loading, data.answersLoading) }
     // Without data there is nothing stale to serve. While new data arrive, clients get LOADING.
     let servesStale = hasMadeRoom ? isReceivingSync : configuration.replicaServeStaleData
-    set(.stale, isReplica && !servesStale && !upstream.isConnected && !gates.contains(.notLeader))
+    let refusesStale: Bool = isReplica && !servesStale && !upstream.isConnected && !gates.contains(.notLeader)
+    set(.stale, refusesStale || syncs.hidesData)
     let isIsolated: Bool = leads && quorum?.reviewIsolation(electionTimeout: Int64(configuration.electionTimeout), now: steadyTime) == true
     set(.tooFewReplicas, isIsolated || !isReplica && !inPlace(&downstream) { $0.mayWrite(now: steadyTime) })
     let saveFailed = persistence.refusesWrites

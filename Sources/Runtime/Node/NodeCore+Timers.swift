@@ -96,6 +96,7 @@ extension NodeCore {
       rewriteAOFIfDue()
       advanceChecks()
     }
+    advanceComparison()
     advanceRejoining()
     if let quorum { syncs.rejoining.checkpoints.tick(self, quorum) }
     users?.tick()

@@ -22,7 +22,7 @@ package class NodePart {
 
   /// See `NodeCore.steadyTime`.
   final var steadyTime: Int64 { engine.monotonicNanoseconds() / 1_000_000 }
-  final var keyCount: Int { (0..<engine.databaseCount).reduce(0) { $0 + engine.database($1).count } }
+  package final var keyCount: Int { (0..<engine.databaseCount).reduce(0) { $0 + engine.database($1).count } }
 
   final func log(_ level: LogLevel, _ text: String) { effects.append(.log(level, text)) }
 

@@ -12,6 +12,7 @@ import TernReplication
 /// - a member with a valid read lease has all that anybody takes for committed, and nobody leads a later epoch;
 /// - an instance with `tern-votes no` neither leads nor gets a seat;
 /// - a node whose disk has everything that it acknowledged starts trusted;
+/// - only the log changes a follower's data, and no comparison finds a difference (`DataWatch`);
 /// - no member has committed writes that its leader lacks, unless more have forgotten than the protocol survives.
 package struct QuorumLedger {
   /// The leader of each epoch, and its incarnation.
@@ -26,6 +27,8 @@ package struct QuorumLedger {
   package private(set) var disasters = 0
   /// Nodes that refused to start, or whose files failed, although no disk was damaged.
   package private(set) var refusedStarts = 0
+  /// A test has changed a member's data outside the log, so comparisons are expected to find differences.
+  var hasDamagedData: Bool = false
   /// The identity of the cluster that has committed, with discovery.
   var cluster: String?
 
@@ -91,6 +94,7 @@ extension World {
     guard let machine = core.quorum?.machine else { return }
     watchLog(of: node, core)
     node.watchReadLeases()
+    node.watchData(core)
     if node.watched.role != machine.role {
       node.watched.role = machine.role
       ambush(node)

@@ -32,6 +32,7 @@ package final class SimulatedNode: SimulatedProcess {
   /// Which committed data of this run of the node were checked.
   var watched = QuorumWatch()
   var logWatch: LogWatch = LogWatch()
+  var dataWatch: DataWatch = DataWatch()
   /// The memory of its machine; nil: no limit.
   var memoryBytes: Int?
   /// Otherwise it only believes in the limit.
@@ -141,6 +142,7 @@ package final class SimulatedNode: SimulatedProcess {
     log = nil
     watched = QuorumWatch()
     logWatch = LogWatch()
+    dataWatch = DataWatch()
     var random = SplitMix64(seed: world.random.next())
     let world = self.world
     let runID = (0..<5).map { _ in String(random.next() & 0xffff_ffff | 0x1_0000_0000, radix: 16).dropFirst() }.joined()
@@ -441,7 +443,7 @@ package final class SimulatedNode: SimulatedProcess {
         let failure = fails ? "No space left on device" : node.disk.store(promise: bytes)
         node.core?.quorumStateStored(failure: failure, now: node.now)
       }
-    case .inspect(.digest(let id, let snapshot)): later { $0.core?.dataDigested(id: id, snapshot, digest: snapshot.digest(), now: $0.now) }
+    case .inspect(.digest(let job)): later { $0.core?.digestEnded(job, answer: job.run(), now: $0.now) }
     case .inspect(.files): later { $0.core?.filesChecked(log: nil, snapshot: nil, failure: nil, now: $0.now) }
     case .inspect(.setAside), .inspect(.setAsideTail): break
     case .reloadLog(let end): later(extra: 20) { $0.log?.reload(core, upTo: end, now: $0.now) }

@@ -8,7 +8,7 @@ extension World {
     guard node.isUp, asleep[node.host] == nil, let core = node.core else { return nil }
     // An unknown timer: the node only checks for pending work.
     defer { node.timer(-1) }
-    return try body(core, wall(node.host))
+    return try node.checkingFollowerData(core) { try body(core, wall(node.host)) }
   }
 
   /// An operator asks a sentinel for a coordinated failover, or the leader if the members elect it. Returns false if nobody can be asked.

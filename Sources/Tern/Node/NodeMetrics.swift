@@ -28,6 +28,7 @@ enum NodeMetrics {
     ("tern.replication.full_syncs", "sync_full"), ("tern.replication.partial_syncs", "sync_partial_ok"),
     ("tern.persistence.unsaved_changes", "rdb_changes_since_last_save"), ("tern.persistence.log.bytes", "aof_current_size"),
     ("tern.check.problems", "tern_check_problems"), ("tern.backup.lag.seconds", "tern_backup_lag_seconds"),
+    ("tern.check.differing_members", "tern_check_differing_members"),
     ("tern.backup.verified_age.seconds", "tern_backup_verified_age_seconds"), ("tern.backup.bytes", "tern_backup_bytes"),
     ("tern.cpu.user.seconds", "used_cpu_user"), ("tern.cpu.system.seconds", "used_cpu_sys"),
     ("tern.cluster.has_leader", "tern_has_leader"), ("tern.cluster.is_leader", "tern_is_leader"), ("tern.cluster.voters", "tern_voters"),
@@ -50,6 +51,9 @@ enum NodeMetrics {
     let info: InfoText = InfoText(core.info(InfoSections(sections)))
     for (name, field) in list { figures[name] = info.number(field) }
     for reason in MemoryBudget.Reason.allCases { figures["tern.writers.waited.\(reason.rawValue).seconds"] = info.number(reason.infoField) }
+    for difference in core.quorum?.comparison.findings.unresolved?.differences ?? [] {
+      figures["tern.check.differs.\(difference.member)"] = 1
+    }
     if core.quorum != nil {
       for name in LeaseReport.names { figures["tern.read_lease.\(name)"] = info[LeaseReport.infoField] == name ? 1 : 0 }
     }

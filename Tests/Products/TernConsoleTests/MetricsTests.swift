@@ -1,5 +1,6 @@
 import Foundation
 import Tern
+import TernEngine
 import Testing
 
 @testable import TernWeb
@@ -59,6 +60,14 @@ import Testing
     for name in try String(contentsOf: rules, encoding: .utf8).matches(of: /redis_([a-z_]+)/).map({ String($0.1) }) {
       #expect(known.contains(name) || page.contains("\nredis_\(name){"), "\(name)")
     }
+  }
+
+  @Test(arguments: [0, 1]) func `a member whose data differ is named with its keys`(differingCount: Int) {
+    let fields = "tern_check_differing_members:\(differingCount)\r\ntern_check_difference0:ab12 'a b' (missing)\r\n"
+    var page = MetricsPage()
+    page.add(InfoText("# Persistence\r\n" + fields), now: 0)
+    #expect(page.text.contains("\nredis_tern_check_differing_members \(differingCount)\n"))
+    #expect(page.text.contains("_check_difference{member=\"ab12\",keys=\"'a b' (missing)\"} \(differingCount)\n"))
   }
 
   @Test func `labels are escaped`() {

@@ -1,6 +1,7 @@
 import TernEngine
 import TernQuorum
 import TernReplication
+import TernSimulation
 import Testing
 
 @testable import TernNode
@@ -64,25 +65,22 @@ import Testing
     #expect(cluster.members.map(\.setAsideCount) == [1, 0, 0])
   }
 
-  @Test(arguments: [0, 1])
-  func `a member whose data differ from the majority's is replaced`(_ odd: Int) throws {
+  @Test func `a follower whose data differ is replaced without a sentinel's order`() throws {
     let cluster: QuorumCluster = try cluster()
-    func check(_ leader: Int) -> String {
-      let session: Session = cluster.connect(leader)
-      _ = cluster.ask(leader, session, "TERN", "CHECK")
-      cluster.pass(500)
-      return cluster.output(leader, session)
+    func check() -> String {
+      let session: Session = cluster.connect(0)
+      _ = cluster.ask(0, session, "TERN", "CHECK")
+      cluster.pass(1000)
+      return cluster.output(0, session)
     }
-    #expect(check(0).hasSuffix("members\r\n$2\r\nok\r\n"))
-    // As if a bit had flipped in memory: the log knows nothing of it.
-    let core: NodeCore = cluster[odd].core
-    #expect(core.load(["SET", "balance", "900"].map { Array($0.utf8) }, core.openLoader()) == nil)
-    #expect(check(0).contains("\(QuorumCluster.name(odd)) differed from the majority"))
-    #expect(core.quorum?.machine?.isTrusted == false && core.isReplica)
-    let leader: Int = try #require(cluster.elect(2))
+    #expect(check().contains("members\r\n$2\r\nok\r\n"))
+    cluster[1].node.damage(by: "SET", "balance", "900")
+    #expect(check().contains("\(QuorumCluster.name(1)) differed from the leader"))
     cluster.pass(2000)
-    #expect(leader != odd && value(cluster, odd, "balance") == "$3\r\n100\r\n" && core.quorum?.machine?.isTrusted == true)
-    #expect(check(leader).hasSuffix("members\r\n$2\r\nok\r\n"))
+    #expect(value(cluster, 1, "balance") == "$3\r\n100\r\n")
+    #expect(cluster[1].core.quorum?.machine?.isTrusted == true)
+    #expect(cluster.members.map(\.setAsideCount) == [0, 1, 0])
+    #expect(check().contains("members\r\n$2\r\nok\r\n"))
   }
 
   @Test func `TERN RECOVER says what may be lost, and with FORCE one member goes on alone`() throws {

@@ -26,6 +26,7 @@ enum NodeHolderRules {
     // The node and its parts
     "bytes", "committedKeyCounts", "continues", "describeCollections", "followers", "getsUsers", "has", "holdsLease", "includes", "lacks",
     "finding", "lacksLease", "obstacleReport", "recordReport", "unreadiness", "usersDigest", "withBytes",
+    "fields", "notes",
     // These fill in their argument, for INFO.
     "tell", "write",
   ]

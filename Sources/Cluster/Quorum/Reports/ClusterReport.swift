@@ -61,6 +61,14 @@ package struct ClusterReport: Hashable, Sendable {
   /// The other instances may be working without this one.
   package var isUnknown: Bool { if case .unknown = verdict { true } else { false } }
 
+  /// Adds what the comparisons of the members' data have found.
+  package mutating func add(comparisonNotes: [String], dataDiffer: Bool) {
+    notes = comparisonNotes + notes
+    guard dataDiffer, tolerance != nil else { return }
+    hazard = "the data of its members differ"
+    verdict = .up(tolerance: 0)
+  }
+
   /// The verdict, and then one line for each finding. The first word is SAFE, AT RISK, DOWN or UNKNOWN.
   package var diagnosis: [String] {
     let voters: [Member] = members.filter(\.votes)

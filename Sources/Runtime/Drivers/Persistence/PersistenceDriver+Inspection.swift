@@ -17,11 +17,11 @@ extension PersistenceDriver {
     case .files(let bytesPerSecond):
       guard !inspect({ self.checkFiles(bytesPerSecond: bytesPerSecond) }) else { return }
       core { $0.filesChecked(log: nil, snapshot: nil, failure: "there is no thread for it", now: core.now()) }
-    case .digest(let id, let snapshot):
-      let report: @Sendable (UInt64?) -> Void = { [core] digest in
-        core { $0.dataDigested(id: id, snapshot, digest: digest, now: core.now()) }
+    case .digest(let job):
+      let report: @Sendable (ComparisonMessage?) -> Void = { [core] answer in
+        core { $0.digestEnded(job, answer: answer, now: core.now()) }
       }
-      if !inspect({ [isCancelled] in report(snapshot.digest { !isCancelled.isUp }) }) { report(nil) }
+      if !inspect({ [digestPace, isCancelled] in report(digestPace.run(job, isStopping: isCancelled)) }) { report(nil) }
     }
   }
 

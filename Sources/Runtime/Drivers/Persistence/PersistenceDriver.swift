@@ -24,6 +24,7 @@ package final class PersistenceDriver: @unchecked Sendable {
   let written = WrittenOffset()
   /// Set when the driver stops. Long operations then end early.
   let isCancelled = Flag()
+  let digestPace: DigestPace = DigestPace()
 
   struct Threads {
     let saver: Worker

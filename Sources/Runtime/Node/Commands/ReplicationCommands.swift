@@ -76,6 +76,9 @@ enum ReplicationCommands {
 
   static func replconf(_ call: Call) throws(CommandError) {
     let node = call.node
+    if call.count == 3, call.is(1, ComparisonMessage.option), node.quorum != nil {
+      return try node.takeComparisonMessage(call)
+    }
     if call.session.gates.contains(.primaryLink) {
       // GETACK follows the writes that it asks about in the stream. It is answered after the whole batch is counted.
       if call.count >= 2, call.is(1, "GETACK") { node.stream.needsAcknowledgement = true }
@@ -84,9 +87,8 @@ enum ReplicationCommands {
       return
     }
     if call.session.gates.contains(.loader) { return }
-    if node.quorum != nil, call.count == 4, call.is(1, "TERN-DIGEST") {
-      return node.checks.note(UInt64(call.text(3)), id: Int64(call.text(2)), of: node.quorum?.leadership.members[Int(call.session.id)])
-    }
+    // A follower of an earlier release sends this when it meets a former leader's request in the log.
+    if node.quorum != nil, call.count == 4, call.is(1, "TERN-DIGEST") { return }
     if call.count == 5, call.is(1, "TERN-BEAT"), node.quorum != nil { return try node.takeHeartbeatAnswer(call) }
     if call.count >= 4, call.is(1, "TERN-HOLD"), node.quorum != nil { return try node.takeHolderMessage(call) }
     let id = Int(call.session.id)

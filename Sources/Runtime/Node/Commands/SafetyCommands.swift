@@ -7,7 +7,7 @@ enum SafetyCommands {
   static let specs: [CommandSpec] = [
     CommandSpec(
       "CHECK", arity: 2, flags: flags, categories: [.dangerous], group: .server, since: "7.0.0",
-      summary: "Verifies this node's files. A leader also compares the data of its members.",
+      summary: "Verifies this node's files, and has the members of its cluster compare their data.",
       complexity: "O(N) with N being the size of the data",
       handler: check),
     CommandSpec(
@@ -16,19 +16,18 @@ enum SafetyCommands {
       arguments: [CommandArgument("force", .pureToken, token: "FORCE", optional: true)], handler: recover),
     CommandSpec(
       "DISCARD", arity: 2, flags: flags, categories: [.dangerous], group: .server, since: "7.0.0",
-      summary: "Sets aside the data that keep this member from following its leader.", complexity: "O(1)",
+      summary: "Sets aside the data of a member with an alarm, and copies its leader's.", complexity: "O(1)",
       handler: { call throws(CommandError) in try QuorumCommands.enqueue(call, .discard) }),
   ]
 
   static let help: [String] = [
-    "CHECK", "    Verify the files, compare the members' data if this is the leader, repair what differs, and return the result.",
+    "CHECK", "    Verify the files, compare the members' data, repair what differs, and return the result.",
     "RECOVER [FORCE]", "    After the majority is lost for good: say what may be lost. FORCE continues with this member alone.", "DISCARD",
     "    On a member with tern_alarm: set its data aside, and follow the leader.",
   ]
 
   private static func check(_ call: Call) throws(CommandError) {
-    call.node.checks.wait(call.session)
-    call.node.beginCheck(bytesPerSecond: 0)
+    call.node.check(for: call.session)
   }
 
   private static func recover(_ call: Call) throws(CommandError) {

@@ -216,5 +216,11 @@ extension NodeCore {
   }
 
   /// nil unless the members elect.
-  package var clusterReport: ClusterReport? { coordination?.coordinator.report(own: status.collections) }
+  package var clusterReport: ClusterReport? {
+    guard let quorum, let coordination else { return nil }
+    var report: ClusterReport = coordination.coordinator.report(own: status.collections)
+    let findings: ComparisonFindings = quorum.comparison.findings
+    report.add(comparisonNotes: findings.notes(steadyTime: steadyTime), dataDiffer: findings.unresolved != nil)
+    return report
+  }
 }

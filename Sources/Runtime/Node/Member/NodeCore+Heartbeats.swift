@@ -65,13 +65,13 @@ extension NodeCore {
     effects.append(.sendPrimary(link: upstream.link, answer + makeLeaseRequest()))
   }
 
-  /// Appends whole commands of the stream to the log, except for the heartbeats among them.
+  /// Appends whole commands of the stream to the log, except for heartbeats and messages of a comparison.
   func logWithoutHeartbeats(_ commands: UnsafeRawBufferPointer) {
     var start: Int = 0
     while start < commands.count {
       let end: Int = ReplyScan.end(of: commands, from: start) ?? commands.count
       let command: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: commands[start..<end])
-      if command.starts(with: Self.heartbeatPrefix) {
+      if command.starts(with: Self.heartbeatPrefix) || command.starts(with: ComparisonMessage.prefix) {
         upstream.streamExpanded(wire: command.count, raw: 0, link: upstream.link)
       } else {
         engine.log.append(command)

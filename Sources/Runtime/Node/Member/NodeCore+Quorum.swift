@@ -74,6 +74,7 @@ extension NodeCore {
   package func resignFromQuorum() {
     if leads { holdNewOutput() }
     stepQuorum { $0.resign("the node is ending") }
+    if let quorum { quorum.comparison.close(as: quorum.configuration.own) }
     coordination?.hasResigned = true
     coordination?.handedOver?("UNCERTAIN the node is ending; the handover may or may not succeed")
     coordination?.handedOver = nil

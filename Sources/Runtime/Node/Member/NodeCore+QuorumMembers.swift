@@ -116,7 +116,9 @@ extension NodeCore {
     case .order(let order): perform(order, answering(session))
     case .status: answerStatus(session)
     case .recover: recover(now: now, answering(session))
-    case .discard: answering(session)(discardOwnData() ? nil : "ERR this member has no alarm, and nothing to discard")
+    case .discard:
+      let isDiscarded: Bool = discardOwnData() || discardDifferingData()
+      answering(session)(isDiscarded ? nil : "ERR this member has no alarm about its own data, and nothing to discard")
     case .replicaOf(let host, let port):
       let isSame = upstream.isReplica(of: host, port)
       followWithoutEpoch(host, port, session.address)
@@ -162,9 +164,6 @@ extension NodeCore {
     if channel.elementsEqual(Self.timeChannel.utf8) {
       if !configuration.backup.directory.isEmpty { noteStamp(message) }
       return
-    }
-    if channel.elementsEqual(Self.checkChannel.utf8), session.gates.contains(.primaryLink), !isMixed {
-      return checks.note(message: String(decoding: message, as: UTF8.self), as: quorum.configuration.own)
     }
     if channel.elementsEqual(QuorumNode.membersChannel.utf8) {
       guard let membership = QuorumMembership(text: String(decoding: message, as: UTF8.self)) else { return }

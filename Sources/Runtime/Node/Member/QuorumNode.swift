@@ -21,6 +21,7 @@ package final class QuorumNode: NodePart {
   @exclusivity(unchecked) var holderWaits: HolderWaits = HolderWaits()
   var markers = EpochMarkers()
   @exclusivity(unchecked) package var busyTime: BusyTime = BusyTime()
+  package let comparison: MemberComparison
   var ancestry: Ancestry = Ancestry()
   /// Why this member keeps its data instead of following its leader.
   package var alarm: String? { ancestry.alarm }
@@ -49,6 +50,7 @@ package final class QuorumNode: NodePart {
 
   init(_ configuration: QuorumConfiguration, _ engine: Engine, _ effects: EffectList) {
     self.configuration = configuration
+    comparison = MemberComparison(engine, effects)
     super.init(engine, effects)
   }
 
@@ -101,6 +103,7 @@ struct Leadership {
   var barrierAt: Int64 = .min
   var needsBarrier = false
   var isolation: Isolation = Isolation()
+  var comparison: ComparisonLeader = ComparisonLeader()
 }
 
 /// The state of a follower around the machine.

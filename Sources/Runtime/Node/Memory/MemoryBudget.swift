@@ -103,6 +103,9 @@ package struct MemoryBudget: Sendable {
   /// If not, writers wait for a member's full sync, other replicas must try again, and the backup takes its snapshot later.
   var affordsSnapshots: Bool { limit == 0 || charged <= limit / 10 * 9 || sample.account.retiredBytes <= limit / 16 }
 
+  /// If not, a comparison of the members' data gives up its snapshot. Writers never wait for one.
+  var affordsComparison: Bool { limit == 0 || sample.account.retiredBytes <= limit / (isShort ? 32 : 8) }
+
   /// Such a save has no speed limit.
   var saveOverfills: Bool {
     sample.isSaving && sample.account.retiredBytes > limit / 32 && isNearlyFull(reusable: sample.account.sparedBytes)

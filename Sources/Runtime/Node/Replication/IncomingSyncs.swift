@@ -4,7 +4,9 @@ internal import TernReplication
 /// The full syncs that this node receives, one after the other.
 package struct IncomingSyncs {
   /// Why the data differ from the primary's until the next full sync; see `NodeCore.streamCommandFailed`.
-  package internal(set) var divergence: String?
+  package internal(set) var divergence: String? { didSet { if divergence == nil { hidesData = false } } }
+  /// A comparison has proved the data wrong, so not even stale reads get them. This ends with the `divergence`.
+  var hidesData: Bool = false
   /// How a member avoids them.
   var rejoining: RejoiningState = RejoiningState()
   /// The present or last one.

@@ -298,7 +298,7 @@ extension NodeCore {
     diverge(because: reason)
   }
 
-  private func diverge(because reason: String) {
+  func diverge(because reason: String) {
     syncs.divergence = reason
     log(.warning, "This replica has diverged: \(reason). It is not promoted before a full sync has replaced its data.")
     // Its files must not claim the primary's history: after a restart it would continue from them.

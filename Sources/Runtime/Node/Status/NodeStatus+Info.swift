@@ -187,7 +187,9 @@ extension NodeStatus {
       info.field("aof_delayed_fsync", aof.delayedSyncs)
       info.field("tern_aof_fsynced_offset", aof.syncedOffset)
     }
-    for (name, value) in node.checks.fields { info.field("tern_check_" + name, value) }
+    for (name, value) in node.checks.fields(with: node.quorum?.comparison.findings) {
+      info.field("tern_check_" + name, value)
+    }
     for (name, value) in BackupView(node).fields { info.field("tern_backup_" + name, value) }
     if let loading {
       let progress = loading.progress

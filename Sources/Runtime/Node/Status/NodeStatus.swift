@@ -47,7 +47,7 @@ package struct NodeStatus {
     if let refusal = quorum.refusals.text { fields.append(("refusal", oneLine(refusal))) }
     if let cluster = quorum.ancestry.lineage?.cluster { fields.append(("cluster_id", cluster)) }
     if let owed = machine?.promise.owed { fields.append(("owed", "epoch=\(owed.historyEpoch),offset=\(owed.offset)")) }
-    if let alarm = quorum.alarm { fields.append(("alarm", alarm)) }
+    if let alarm = quorum.alarm ?? quorum.comparison.findings.alarm { fields.append(("alarm", alarm)) }
     if let mixedCompany = node.mixedCompany { fields.append(("mixed_company", oneLine(mixedCompany))) }
     return fields
   }
@@ -72,7 +72,8 @@ package struct NodeStatus {
     guard node.loading == nil, node.quorum == nil || node.quorum?.machine != nil else { return ["DOWN: this node is loading its data."] }
     let findings: [String?] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), BackupView(node).finding]
     let cautions: [String] = findings.compactMap { $0.map { "This node \($0)." } }
-    return diagnosisWithoutCoordinator(alarms: alarms) + cautions + recordReport.notes
+    let differences: [String] = node.quorum?.comparison.findings.notes(steadyTime: node.steadyTime) ?? []
+    return diagnosisWithoutCoordinator(alarms: alarms) + differences + cautions + recordReport.notes
   }
 
   private func diagnosisWithoutCoordinator(alarms: [String]) -> [String] {
@@ -106,6 +107,7 @@ package struct NodeStatus {
   package func unreadiness(isStrict: Bool) -> String? {
     if node.loading != nil || node.quorum?.isReady == false { return "this node is loading its data" }
     if node.shutdown.isLeaving { return "this node is stopping" }
+    if node.syncs.hidesData { return "the data of this node differed from its leader's, and it copies them again" }
     if let coordinator = node.coordination?.coordinator, coordinator.membersElect {
       if let reason = coordinator.unreadiness(isStrict: isStrict, at: node.steadyTime) { return reason }
     } else if node.engine.gates.contains(.emptyStart) {

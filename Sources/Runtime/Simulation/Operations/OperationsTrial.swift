@@ -33,6 +33,8 @@ package struct OperationsTrial: Sendable {
     case badHolders
     /// See `LeaseRace`.
     case leaseRaces
+    /// The data of one or two members are changed outside the log.
+    case damagedData
   }
 
   package let seed: UInt64
@@ -42,7 +44,9 @@ package struct OperationsTrial: Sendable {
   package init(seed: UInt64) {
     self.seed = seed
     // Recorded seeds depend on the rotation of the others.
-    let periods: KeyValuePairs<Scenario, UInt64> = [.scarceMemory: 13, .badHolders: 14, .leaseRaces: 15]
+    let periods: KeyValuePairs<Scenario, UInt64> = [
+      .scarceMemory: 13, .badHolders: 14, .leaseRaces: 15, .damagedData: 16,
+    ]
     let others: [Scenario] = Scenario.allCases.filter { !periods.map(\.key).contains($0) }
     scenario = periods.first { seed.isMultiple(of: $0.value) }?.key ?? others[Int(seed % UInt64(others.count))]
   }
@@ -77,6 +81,7 @@ package struct OperationsTrial: Sendable {
     case .scaleToOne: try operations.scaleToOne()
     case .badHolders: try operations.troubleHolders()
     case .leaseRaces: try operations.run(operations.shuffled(LeaseRace.allCases))
+    case .damagedData: try operations.damageData()
     }
   }
 }

@@ -50,7 +50,9 @@ struct Warning: Sendable {
 
   private static func safety(_ info: InfoText) -> [Warning] {
     var warnings: [Warning] = []
-    if let alarm = info["tern_alarm"] {
+    if let alarm = info["tern_alarm"], info.number("tern_check_differing_members") ?? 0 > 0 {
+      warnings.append(Warning(id: "alarm", text: "Alarm: \(alarm).", remedy: "TERN DOCTOR"))
+    } else if let alarm = info["tern_alarm"] {
       warnings.append(
         Warning(id: "alarm", text: "This member does not follow its leader: \(alarm).", remedy: "TERN DISCARD or TERN RECOVER"))
     }

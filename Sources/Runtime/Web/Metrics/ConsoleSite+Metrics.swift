@@ -98,6 +98,8 @@ extension MetricsPage {
       if let value = Self.number(field.value) { gauge(gaugeName, value) }
     } else if name == "latest_fork_usec" {
       if let value = Self.number(field.value) { gauge("latest_fork_seconds", value / 1_000_000) }
+    } else if name.hasPrefix("tern_check_difference") {
+      addDifference(field.value, isResolved: info.number("tern_check_differing_members") == 0)
     } else if name.isReplicaField {
       addReplica(InfoText.parts(field.value))
     } else if ["master_link_status", "master_last_io_seconds_ago", "master_sync_in_progress", "slave_repl_offset"].contains(name) {
@@ -110,6 +112,13 @@ extension MetricsPage {
     } else if name.hasPrefix("master"), name.dropFirst(6).allSatisfy(\.isNumber), field.value.hasPrefix("name=") {
       addMaster(InfoText.parts(field.value))
     }
+  }
+
+  /// - Parameter text: the member, a space, and its keys
+  private mutating func addDifference(_ text: String, isResolved: Bool) {
+    let member: Substring = text.prefix { $0 != " " }
+    let keys: Substring = text.dropFirst(member.count + 1)
+    gauge("tern_check_difference", isResolved ? 0 : 1, [("member", String(member)), ("keys", String(keys))])
   }
 
   private mutating func addReplica(_ parts: [String: String]) {

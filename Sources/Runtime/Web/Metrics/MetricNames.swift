@@ -66,6 +66,7 @@ enum MetricNames {
 
     "tern_check_status": "tern_check_status", "tern_check_time": "tern_check_timestamp_seconds",
     "tern_check_problems": "tern_check_problems", "tern_backup_status": "tern_backup_status",
+    "tern_check_differing_members": "tern_check_differing_members",
     "tern_backup_lag_seconds": "tern_backup_lag_seconds", "tern_backup_verified_age_seconds": "tern_backup_verified_age_seconds",
     "tern_backup_bytes": "tern_backup_bytes", "tern_has_leader": "tern_has_leader", "tern_is_leader": "tern_is_leader",
     "tern_voters": "tern_voters", "tern_failure_tolerance": "tern_failure_tolerance", "tern_unreadable_records": "tern_unreadable_records",

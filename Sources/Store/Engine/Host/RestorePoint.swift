@@ -46,20 +46,11 @@ package struct RestorePoint {
 
   /// The keys of database 0 that may differ from the snapshot; nil if there are too many.
   private func changedKeys(in engine: Engine) -> [[UInt8]]? {
-    let (old, new): (KeyReader, KeyReader) = (snapshot.reader(of: 0), KeyReader(tree: engine.tables[0].tree, hash: snapshot.hash, now: 0))
     var keys: [[UInt8]] = []
-    for (side, other, wantsReplaced) in [(old, new, true), (new, old, false)] {
-      var next: UInt64? = 0
-      while let position: UInt64 = next, let found: (segment: Block, next: UInt64?) = side.tree.segment(at: position) {
-        next = found.next
-        guard found.segment != other.tree.segment(at: position)?.segment else { continue }
-        KeyTable.forEachEntry(in: found.segment) { entry in
-          let counterpart: Entry? = other.entry(entry.keyBytes)
-          if counterpart == nil || wantsReplaced && counterpart != entry { keys.append(Array(entry.keyBytes)) }
-        }
-        guard keys.count <= Self.correctedKeysMax else { return nil }
-      }
+    let isComplete: Bool = snapshot.forEachTouchedKey(of: 0, in: engine) { old, new in
+      if let entry: Entry = old ?? new { keys.append(Array(entry.keyBytes)) }
+      return keys.count <= Self.correctedKeysMax
     }
-    return keys
+    return isComplete ? keys : nil
   }
 }
