@@ -325,8 +325,18 @@ class Cluster:
                 return replies
             time.sleep(0.2)
 
+    def data_alarms(self) -> list[str]:
+        """The log lines with which the members' own comparison has reported different data."""
+        alarms: list[str] = []
+        for name in sorted(name for name in os.listdir(self.directory) if name.endswith(".log")):
+            with open(os.path.join(self.directory, name), errors="replace") as log:
+                alarms += [line.strip() for line in log if "ALARM: the members' data differ" in line]
+        return alarms
+
     def stop(self, keep):
         kill(*self.processes.values())
+        if alarms := self.data_alarms():
+            sys.exit("\n".join([*alarms, "The members' data have differed. The files are in " + self.directory]))
         if keep:
             print("logs, files and the times of the faults are in %s" % self.directory, flush=True)
         else:

@@ -5,7 +5,8 @@
 
 Each instance inserts tickets through its collection. The sample does nothing else, so a client on each instance's port updates and deletes
 them. In a round, the leadership passes from each release to the other, by a handover and by kill -9. Instances are upgraded and downgraded
-on their files in between. Exits with 1 if anything differs, or if an instance stops writing.
+on their files in between. The members also compare their data, while the releases are mixed and after all are upgraded.
+Exits with 1 if anything differs, or if an instance stops writing.
 """
 import argparse
 import contextlib
@@ -20,7 +21,7 @@ from collections.abc import Callable
 from typing import Any, NamedTuple, Optional
 
 import lab  # Also puts Benchmarks on the import path.
-from resp import ReplyError
+from resp import ReplyError, pairs
 from servers import spawn, wait_until
 
 # Not idempotent, so that a repeated update shows.
@@ -85,6 +86,13 @@ class TicketCluster(lab.Cluster):
             reply = self.ask(leader, "TERN", "HANDOVER", "%s:%d" % self.node(host), timeout=30)
             wait_for(lambda: self.primary() == host, f"{host} does not lead after the handover: {reply}")
 
+    def compare(self) -> str:
+        """Has the members compare their data, and returns the result."""
+        reply = pairs(self.ask(self.leader(), "TERN", "CHECK", timeout=120))
+        if reply["status"] != "ok":
+            sys.exit(f"TERN CHECK has found a problem: {reply}")
+        return str(reply["members"])
+
 
 class Editor(threading.Thread):
     """Updates and deletes the tickets of `source` through the port of `host`."""
@@ -141,6 +149,7 @@ def change_leaders(cluster: TicketCluster, editors: list[Editor], rng: random.Ra
     for host in (first, others[0], first):
         cluster.make_leader(host)
         write()
+        cluster.compare()
     cluster.make_leader(first)
     cluster.signal("node", first, signal.SIGKILL)
     wait_for(cluster.primary, "no leader is elected")
@@ -194,6 +203,10 @@ def main() -> None:
             editor.start()
         for source, target in [("old", "new"), ("new", "old")] * options.rounds:
             change_leaders(cluster, editors, rng, source, target)
+        for host in cluster.nodes:
+            cluster.deploy(host, "new")
+        if (result := cluster.compare()) != "ok":
+            sys.exit(f"after the upgrade, the members were not all compared: {result}")
         for editor in editors:
             editor.is_over.set()
             editor.join()
