@@ -48,7 +48,7 @@ for sanitizer in ${sanitizers:-address thread}; do
     skipped+='|^LuaTests\.(Limit|Corpus|RandomProgram)|^EngineTests\.(Script|Compaction)|^QueryLanguageTests\.'
     skipped+='|^(Structures|Document|Search|Vector)Tests\.|^TernTests\.(Rollback|RecordJSON|EpochRenewal)Tests'
     # So do simulated clusters.
-    skipped+='|^CollectionTests\.(CommitQueue|ConcurrentInsert|Deploy|EveryRead|FinalVersion|MissingReceipt|Rollback|Serializability|SnapshotLinearizability)Tests'
+    skipped+='|^CollectionTests\.(CommitQueue|ConcurrentInsert|Deploy|EveryRead|FinalVersion|MissingReceipt|ProlongedLifetime|Rollback|Serializability|Shortcut|SnapshotLinearizability)Tests'
     skipped+='|^TernTests\.(SessionCache|RateLimiter|Leaderboard)Tests'
     # Unoptimized and instrumented, a change feed needs six seconds for a megabyte, and these would exceed their time limits.
     skipped+='|changes that have left the memory|a command of many parts'
