@@ -90,7 +90,9 @@ final class Watchdog: Sendable {
       Descriptor.close(try SystemFile.open(output, .append))
       // The shell appends, where `tern_spawn` would empty the log of a program that starts again.
       let words: [String] = ["sh", "-c", #"exec "$@" >>"$0" 2>&1"#, output, executable] + arguments
-      let pid: Int32 = tern_spawn("/bin/sh", words.joined(separator: "\0"), Int32(words.count), input ?? -1, "/dev/null", "/dev/null", true)
+      let pid: Int32 = tern_spawn(
+        "/bin/sh", words.joined(separator: "\0"), Int32(words.count), nil, -1, input ?? -1,
+        "/dev/null", "/dev/null", true)
       guard pid > 0 else { throw SystemError(-pid) }
       return pid
     } catch {

@@ -51,9 +51,9 @@ static int open_output(const char *path) {
   return moved;
 }
 
-static int spawn(const char *path, const char *arguments, int count, int input, int output, int errors, bool has_own_session) {
-  char **words = split(arguments, count);
-  if (words == NULL) return -ENOMEM;
+static int spawn(
+  const char *path, char **words, char **variables, int input, int output, int errors, bool has_own_session
+) {
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
   if (input >= 0) {
@@ -75,22 +75,45 @@ static int spawn(const char *path, const char *arguments, int count, int input, 
   posix_spawnattr_setsigdefault(&attributes, &signals);
 
   pid_t process;
-  int code = posix_spawn(&process, path, &actions, &attributes, words, environ);
+  int code = posix_spawn(&process, path, &actions, &attributes, words, variables);
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&actions);
-  free(words);
   return code == 0 ? process : -code;
 }
 
 // The caller may remove the files' names at once. The child must not open them, since under qemu it can begin after `posix_spawn` returns.
-int tern_spawn(const char *path, const char *arguments, int count, int input, const char *output, const char *errors, bool has_own_session) {
+static int spawn_with_files(
+  const char *path, char **words, char **variables, int input, const char *output, const char *errors,
+  bool has_own_session
+) {
   int first = open_output(output);
   if (first < 0) return first;
   int second = open_output(errors);
-  int result = second < 0 ? second : spawn(path, arguments, count, input, first, second, has_own_session);
+  int result = second < 0 ? second : spawn(path, words, variables, input, first, second, has_own_session);
   close(first);
   if (second >= 0) close(second);
   return result;
+}
+
+int tern_spawn(
+  const char *path, const char *arguments, int count, const char *variables, int variable_count, int input,
+  const char *output, const char *errors, bool has_own_session
+) {
+  char **words = split(arguments, count);
+  char **given = split(variables, variable_count < 0 ? 0 : variable_count);
+  int result = -ENOMEM;
+  if (words != NULL && given != NULL) {
+    char **environment = variable_count < 0 ? environ : given;
+    result = spawn_with_files(path, words, environment, input, output, errors, has_own_session);
+  }
+  free(words);
+  free(given);
+  return result;
+}
+
+int tern_variables(tern_visitor visit, void *context) {
+  for (char **next = environ; next && *next; next++) visit(*next, context);
+  return 0;
 }
 
 int tern_execute(const char *path, const char *arguments, int count, int input) {

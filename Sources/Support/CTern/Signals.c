@@ -25,6 +25,8 @@ void tern_ignore_broken_pipes(void) { signal(SIGPIPE, SIG_IGN); }
 void tern_signals_prepare(void) {
   tern_ignore_broken_pipes();
   signal(SIGHUP, SIG_IGN);
+  // If the parent ignored it, so does this process, and the system would discard the exit status of every child.
+  signal(SIGCHLD, SIG_DFL);
   sigset_t set = awaited();
   pthread_sigmask(SIG_BLOCK, &set, NULL);
 }

@@ -1,26 +1,29 @@
 internal import CTernSystem
 internal import Synchronization
 
-/// Starts programs. A child inherits the environment, and no open file.
+/// Starts programs. A child inherits no open file.
 package enum ChildProcess {
   /// Children of `spawn` whose status has not been read.
   private static let own: Mutex<Set<Int32>> = Mutex([])
 
   /// - Parameters:
   ///   - arguments: the program's name first
+  ///   - variables: its environment, as `NAME=VALUE`; nil for that of this process
   ///   - input: for the standard input; nil for /dev/null. With it, this blocks until the child has read enough, and the process ignores
   ///     SIGPIPE from then on.
   ///   - outputs: the files for the standard output and the standard error
   package static func spawn(
-    _ path: String, arguments: [String], input: [UInt8]? = nil, outputs: (String, String) = ("/dev/null", "/dev/null"),
-    newSession: Bool = false
+    _ path: String, arguments: [String], variables: [String]? = nil, input: [UInt8]? = nil,
+    outputs: (String, String) = ("/dev/null", "/dev/null"), newSession: Bool = false
   ) throws(SystemError) -> Int32 {
     var ends: [Int32] = [-1, -1]
     if input != nil { try checked(tern_pipe(&ends, true, true)) }
     defer { if input != nil { Descriptor.close(ends[1]) } }
     // Under the lock, so that `reapOrphans` can't take the status of a child that ends at once.
     let process: Int32 = own.withLock { own in
-      let process: Int32 = tern_spawn(path, joined(arguments), Int32(arguments.count), ends[0], outputs.0, outputs.1, newSession)
+      let process: Int32 = tern_spawn(
+        path, joined(arguments), Int32(arguments.count), joined(variables ?? []), Int32(variables?.count ?? -1),
+        ends[0], outputs.0, outputs.1, newSession)
       if process > 0 { own.insert(process) }
       return process
     }
@@ -62,6 +65,9 @@ package enum ChildProcess {
 
   /// SIGKILL. Call this before `status` has reported the end.
   package static func kill(_ process: Int32) { tern_kill(process) }
+
+  /// Like `kill`, for a child with a session of its own. Also ends the processes that the child has started.
+  package static func killGroup(of process: Int32) { tern_kill(-process) }
 
   /// Reaps ended processes that this one has inherited. The system gives every process whose parent has ended to process 1, which in a
   /// container is the server. Children that `spawn` has started keep their status until `status` reads it.

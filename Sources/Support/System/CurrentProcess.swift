@@ -17,6 +17,9 @@ package enum CurrentProcess {
   /// Of the environment.
   package static func variable(_ name: String) -> String? { tern_get_variable(name).map { String(cString: $0) } }
 
+  /// The whole environment, as `NAME=VALUE`.
+  package static var variables: [String] { (try? texts(tern_variables)) ?? [] }
+
   /// nil removes it.
   package static func setVariable(_ name: String, to value: String?) { tern_set_variable(name, value) }
 

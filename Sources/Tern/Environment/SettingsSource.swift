@@ -20,6 +20,7 @@ struct EnvironmentSettings: SettingsSource {
   /// Other parts of Tern read these.
   private static let others: [String] = [
     "TERN_OPENSSL_LIBRARY", "TERN_STEMMER_LIBRARY", "TERN_POLLER", "TERN_CONSOLE_PAGE", "TERN_INVARIANT_LOG",
+    "TERN_RCLONE_VARIABLES",
   ]
 
   func value(of key: SettingKey) -> String? { variables[key.variable] }

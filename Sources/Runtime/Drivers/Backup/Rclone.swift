@@ -25,10 +25,9 @@ struct Rclone {
 
   private static let millisecondsMax: Int64 = 1_800_000
   private static let limits: [String] = ["--retries", "1", "--low-level-retries", "2", "--contimeout", "10s", "--timeout", "60s"]
-  /// These override variables such as `RCLONE_LOG_FILE`, which would hide errors or mix other text into the data.
-  private static let plainOutput: [String] = [
-    "--verbose=0", "--quiet=false", "--log-file=", "--syslog=false", "--use-json-log=false", "--progress=false", "--ask-password=false",
-  ]
+  private static let lostStatus: BackupError = BackupError(
+    "the result of rclone is unknown. It was killed, or this process handles SIGCHLD itself and cannot use /bin/sh, "
+      + "which must exist, and only passes on variables whose names have letters, digits and underscores")
 
   /// Throws with rclone's message unless it succeeds.
   @discardableResult
@@ -41,26 +40,39 @@ struct Rclone {
 
   func attempt(_ command: String, _ operands: [String], options: [String] = [], isVerbose: Bool) throws(BackupError) -> Outcome {
     let (output, log): (PrivateFile, PrivateFile) = (try temporaryFile(), try temporaryFile())
-    let flags: [String] = Self.limits + Self.plainOutput + options + ["--log-level", isVerbose ? "DEBUG" : "ERROR", "--"]
+    let level: String = isVerbose ? "DEBUG" : "ERROR"
+    let flags: [String] = Self.limits + options + ["--ask-password=false", "--log-level", level]
+    let variables: [String] = RcloneEnvironment.variables(from: CurrentProcess.variables)
+    let words: [String] = Self.arguments(running: ["rclone", command] + flags + ["--"] + operands, with: variables)
     let process: Int32
     do throws(SystemError) {
       process = try ChildProcess.spawn(
-        "/usr/bin/env", arguments: ["env", "rclone", command] + flags + operands, outputs: (output.path, log.path), newSession: true)
+        words[0], arguments: words, variables: variables, outputs: (output.path, log.path), newSession: true)
     } catch {
       throw BackupError("rclone cannot be started: \(error)")
     }
     for file in [output, log] { file.removeName() }
-    let status: Int32 = try Self.awaitEnd(of: process)
-    return try FolderStore.fs { () throws(FileSystemError) in
-      Outcome(status: status, output: try output.contents(), log: String(decoding: try log.contents(), as: UTF8.self))
-    }
+    let awaited: Int32? = Self.awaitEnd(of: process)
+    var errors: [UInt8] = try FolderStore.fs { () throws(FileSystemError) in try log.contents() }
+    // Taken for a success, a failed listing would look like an empty backup.
+    guard let status: Int32 = StatusReport.take(from: &errors) ?? awaited else { throw Self.lostStatus }
+    let bytes: [UInt8] = try FolderStore.fs { () throws(FileSystemError) in try output.contents() }
+    return Outcome(status: status, output: bytes, log: String(decoding: errors, as: UTF8.self))
   }
 
   func temporaryFile(_ contents: [UInt8] = []) throws(BackupError) -> PrivateFile {
     try FolderStore.fs { () throws(FileSystemError) in try PrivateFile(stem: scratch, contents: contents) }
   }
 
-  private static func awaitEnd(of process: Int32) throws(BackupError) -> Int32 {
+  /// The path and the arguments of the process to start.
+  private static func arguments(running command: [String], with variables: [String]) -> [String] {
+    let hasShell: Bool = (try? SystemFile.checkExecutable(StatusReport.shell)) != nil
+    let isPreserved: Bool = variables.map(RcloneEnvironment.name).allSatisfy(StatusReport.preserves)
+    return hasShell && isPreserved ? StatusReport.arguments(running: command) : ["/usr/bin/env"] + command
+  }
+
+  /// Returns nil if the program has taken the status, or has told the system to discard it.
+  private static func awaitEnd(of process: Int32) -> Int32? {
     let began: Int64 = FileClock.monotonicMilliseconds
     let silence: Mailbox<Bool> = Mailbox()
     do throws(SystemError) {
@@ -68,12 +80,11 @@ struct Rclone {
         if let status: Int32 = try ChildProcess.knownStatus(of: process) { return status }
         let elapsed: Int64 = FileClock.monotonicMilliseconds - began
         // rclone's own limits only cover the network.
-        if elapsed > millisecondsMax { ChildProcess.kill(process) }
+        if elapsed > millisecondsMax { ChildProcess.killGroup(of: process) }
         _ = silence.wait(milliseconds: min(2 + elapsed / 16, 250))
       }
     } catch {
-      // Taken for a success, a failed listing would look like an empty backup.
-      throw BackupError("the result of rclone is unknown, because this process ignores SIGCHLD or waits for children that are not its own")
+      return nil
     }
   }
 

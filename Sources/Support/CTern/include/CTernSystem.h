@@ -204,6 +204,8 @@ uint32_t tern_user_id(void);
 /// Raises the soft limit on open files as far as possible towards `wanted`, and returns it.
 int64_t tern_raise_descriptor_limit(int64_t wanted);
 const char *tern_get_variable(const char *name);
+/// Visits each variable of the environment, as NAME=VALUE.
+int tern_variables(tern_visitor visit, void *context);
 /// NULL removes it.
 void tern_set_variable(const char *name, const char *value);
 int tern_change_directory(const char *path);
@@ -221,14 +223,19 @@ void tern_system_log(int severity, const char *text);
 
 // MARK: other programs
 
-/// `arguments` has `count` texts, each with its NUL. `input` is a descriptor, or -1 for /dev/null.
-int tern_spawn(const char *path, const char *arguments, int count, int input, const char *output, const char *errors, bool has_own_session);
+/// `arguments` and `variables` have so many texts, each with its NUL. With a `variable_count` of -1, the child inherits
+/// the environment. `input` is a descriptor, or -1 for /dev/null.
+int tern_spawn(
+  const char *path, const char *arguments, int count, const char *variables, int variable_count, int input,
+  const char *output, const char *errors, bool has_own_session
+);
 /// Replaces the process. `input` is a descriptor, or -1 to keep the present one.
 int tern_execute(const char *path, const char *arguments, int count, int input);
 /// The status as waitpid(2) reports it, or -EAGAIN while the child runs.
 int tern_child_status(int process, bool blocks);
 /// A child that has ended, whose status stays to be read; 0 if there is none.
 int tern_ended_child(void);
+/// A negative number stands for a process group.
 void tern_kill(int process);
 
 // MARK: the program's code
