@@ -3,6 +3,8 @@ package import TernEngine
 /// Rewrites a configuration file so that the next start has the present settings and users, even if it includes other files. Those are
 /// never changed: they usually belong to somebody else.
 package struct ConfigurationFile {
+  package static let missingText: String = "ERR The server is running without a config file"
+
   private let environment: ConfigurationEnvironment
   private let commands: [CommandSpec]
   private let isSentinel: Bool

@@ -43,6 +43,8 @@ package enum NodeEffect {
   case inspect(Inspection)
   /// Rewrite the configuration file, then call `completeHostWait`.
   case rewriteConfiguration(Session)
+  /// Write `settledRole` to the node's directory, for its next start.
+  case saveRole
   /// Save the data and load them again, then call `completeHostWait`.
   case reload(Session, DebugReload)
 

@@ -448,6 +448,7 @@ package final class SimulatedNode: SimulatedProcess {
     case .inspect(.setAside), .inspect(.setAsideTail): break
     case .reloadLog(let end): later(extra: 20) { $0.log?.reload(core, upTo: end, now: $0.now) }
     case .rewriteConfiguration(let session): core.completeHostWait(session, failure: nil, now: now)
+    case .saveRole: break
     case .listen(let relisten): core.listened(relisten, succeeded: true, now: now)
     case .startAOF where core.pendingTruncation != nil: later { if core.pendingTruncation != nil { $0.rewriteLog(anew: true) } }
     case .startAOF: rewriteLog(anew: true)

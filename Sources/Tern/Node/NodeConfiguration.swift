@@ -116,6 +116,9 @@ extension Node {
     /// Data for a node that starts empty.
     public var restore: Restore?
     /// The primary that this node follows; nil: this node is a primary.
+    ///
+    /// The node keeps the role that a failover or `REPLICAOF` gives it in its ``directory``. At later starts, that role
+    /// overrides this setting, until you change the setting.
     public var replicaOf: Endpoint?
     /// The cluster that this node belongs to. This requires a port, and `replicaOf` must be nil.
     public var cluster: Cluster?

@@ -8,6 +8,7 @@ package final class EffectRunner: @unchecked Sendable {
   package let ticker: Ticker
   let threads: ThreadPool = ThreadPool(threadsMax: 4)
   let quorumStore: QuorumStore = QuorumStore()
+  let roleFile: RoleFile = RoleFile()
   let readers: SnapshotReaders = SnapshotReaders()
   /// Connections to the leader, for forwarded commands.
   let leaderLinks: LeaderLinks = LeaderLinks()
@@ -106,6 +107,7 @@ package final class EffectRunner: @unchecked Sendable {
     case .measure(let group, let job): measure(group: group, job)
     case .storeQuorumState(let bytes): host.storeQuorumState(bytes)
     case .rewriteConfiguration(let session): host.rewriteConfiguration(for: session)
+    case .saveRole: roleFile.saveSoon(host)
     case .configurationChanged(let names): adoptConfiguration(names)
     case .listen(let relisten): host.listeners.relisten(relisten)
 

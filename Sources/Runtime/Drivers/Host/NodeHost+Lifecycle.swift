@@ -23,10 +23,12 @@ extension NodeHost {
 
   /// Loads the data from disk. Then the node follows its primary, if it has one. Blocks.
   package func load() throws(StartError) {
+    try effects.roleFile.restore(self)
     let configuration: Configuration = withCore { $0.configuration }
     try refuseMemberDirectory(configuration)
     let backupStore: (any ObjectStore)? = try backupStore(configuration)
     let claims: BackupClaims? = try persistence?.loadAtStart(restoring: try restoration(configuration))
+    effects.roleFile.removeIfOutdated(self)
     try refuseSharedName(configuration)
     try startQuorum()
     try enterCluster()
@@ -73,6 +75,7 @@ extension NodeHost {
   }
 
   private func closeFiles() {
+    effects.roleFile.close(self)
     companions.endBackup()
     withCore { $0.resignFromQuorum() }
     persistence?.shutdown()

@@ -155,17 +155,25 @@ extension NodeHost {
   func rewriteConfiguration(for session: TernEngine.Session) {
     let (configuration, path) = withCore { ($0.rewritableConfiguration, $0.process.identity.configurationFile) }
     let reference = UncheckedTransfer(session)
+    // Now, so that a shutdown that overtakes the work below still saves the role.
+    effects.roleFile.requestSave()
     inBackground { [self] in
-      let failure = ConfigurationFiles.rewrite(path, for: configuration, environment: options.environment, modules: modules)
-      if let failure {
-        log(.warning, "CONFIG REWRITE failed: \(failure)")
-      } else {
-        log(.notice, "CONFIG REWRITE executed with success.")
-      }
+      let error: String? = path.isEmpty ? ConfigurationFile.missingText : rewrite(path, for: configuration)
+      effects.roleFile.saveIfDue(self)
       let now = clock.wallMilliseconds()
-      withCore {
-        $0.completeHostWait(reference.value, failure: failure.map { "ERR Rewriting config file: \($0)" }, now: now)
-      }
+      withCore { $0.completeHostWait(reference.value, failure: error, now: now) }
     }
+  }
+
+  /// Returns the error for the client. Blocks.
+  private func rewrite(_ path: String, for configuration: Configuration) -> String? {
+    let environment: ConfigurationEnvironment = options.environment
+    if let failure = ConfigurationFiles.rewrite(path, for: configuration, environment: environment, modules: modules) {
+      log(.warning, "CONFIG REWRITE failed: \(failure)")
+      return "ERR Rewriting config file: \(failure)"
+    }
+    log(.notice, "CONFIG REWRITE executed with success.")
+    effects.roleFile.noteConfigured(configuration.replicaof.address)
+    return nil
   }
 }

@@ -76,10 +76,15 @@ enum ConfigurationCommands {
 
   static func rewrite(_ call: Call) throws(CommandError) {
     let node = call.node
-    if node.process.identity.configurationFile.isEmpty { throw CommandError("ERR The server is running without a config file") }
+    let hasFile: Bool = !node.process.identity.configurationFile.isEmpty
+    // Without a file, the role is still saved. The other settings are not, so the reply is an error in any case.
+    guard hasFile || node.process.roleSaving != .never else { throw CommandError(ConfigurationFile.missingText) }
     node.effects.append(.rewriteConfiguration(call.session))
     // Sentinels send it within MULTI. The file is written after the transaction, and a failure is logged.
-    if call.engine.isExecutingTransaction { return call.reply.ok() }
+    if call.engine.isExecutingTransaction {
+      guard hasFile else { throw CommandError(ConfigurationFile.missingText) }
+      return call.reply.ok()
+    }
     call.session.gates.insert(.blocked)
     call.session.blocked = .host("config rewrite")
   }

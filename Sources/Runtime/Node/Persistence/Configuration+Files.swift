@@ -7,6 +7,13 @@ extension Configuration {
   package var rdbPath: String { FilePaths.join(dataDirectory, dbfilename) }
   package var quorumStatePath: String { FilePaths.join(dataDirectory, QuorumState.fileName) }
 
+  /// The file of the `SavedRole`; nil for a node that has no use for a directory, and was given none. Servers may
+  /// share a directory if their data files have different names, or if they have no data files.
+  package var savedRolePath: String? {
+    if keepsData { return rdbPath + ".role" }
+    return givenDirectives.contains("dir") ? FilePaths.join(dataDirectory, "tern-\(ports.main).role") : nil
+  }
+
   /// - Parameter tag: part of the names of temporary files
   package func logFiles(tag: String) -> AOFStore.Configuration {
     var files: AOFStore.Configuration = .init(

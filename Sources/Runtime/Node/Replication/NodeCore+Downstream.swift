@@ -37,6 +37,7 @@ extension NodeCore {
       logGrew()
     case .promote(let id):
       becomePrimary(requestedBy: replicas[id].map { $0.address } ?? "failover")
+      noteNewRole(isHandover: true)
     }
   }
 

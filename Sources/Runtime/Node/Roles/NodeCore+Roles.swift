@@ -46,6 +46,7 @@ extension NodeCore {
     }
     guard !isSame else { return afterEvent() }
     configuration.replicaof = ReplicationSource(.init(host: host, port: port))
+    noteNewRole()
     holding.ownTail = -1 ..< -1
     safeStart.noteNewPrimary(keepsWaiters: reclaims)
     updateGates()
@@ -107,6 +108,7 @@ extension NodeCore {
   /// The log continues with this node's own writes, under a new name.
   private func takeWrites(as role: NodeRole) {
     configuration.replicaof = ReplicationSource()
+    noteNewRole()
     closeStream()
     enter(role)
     if !offersQuorum { program.subscriptions.noteFailover() }
@@ -160,6 +162,7 @@ extension NodeCore {
     case .abort(let reason): abortFailover(reason)
     case .complete:
       (failover, upstream.handover) = (nil, .none)
+      noteNewRole(isHandover: true)
       if let successor = upstream.primary { nameSuccessor(successor) }
       // Waiting writes now get the error of a replica.
       engine.endPause(.failover)
