@@ -189,7 +189,9 @@ let testTargets: [Target] = [
   tests("Cluster/SentinelTests", "TernSentinel TernQuorum TernWire"),
   tests("Cluster/MirrorTests", "TernEngine TernMirror TernNode TernSharding MirrorTrials"),
   tests("Cluster/RedisClusterTests", "TernServices TernTesting Tern TernEngine TernNode TernSharding TestSupport MirrorTrials"),
-  tests("Runtime/NodeTests", "TernSimulation TernEngine TernFormats TernNode TernQuorum TernReplication TestSupport"),
+  tests(
+    "Runtime/NodeTests",
+    "TernSimulation TernBackup TernEngine TernFormats TernNode TernQuorum TernReplication TestSupport"),
   tests(
     "Runtime/SimulationTests",
     "TernBackup TernEngine TernFormats TernNode TernQuorum TernReplication TernSimulation SimulationTrials TestSupport"),

@@ -318,7 +318,7 @@ extension SimulatedCluster {
         return .refused(error.message)
       }
       if writes, WriteTokens.current != nil { ending.token = ConsistencyToken(core.notePosition()) }
-      let limit = now + max(0, end - world.now)
+      let limit = core.steadyTime + max(0, end - world.now)
       guard wait.quorum(core) else {
         if waitsForDisk { core.awaitDisk(until: limit) { ending.outcome = $0 } } else { ending.outcome = .durable }
         if writes, core.recallLeases() {

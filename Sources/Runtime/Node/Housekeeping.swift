@@ -9,6 +9,7 @@ final class Housekeeping: NodePart {
   private var segmentsLeft = 0
   /// When the next HTTP request may be logged, since they often come in series.
   private var nextHTTPWarning: Int64 = 0
+  private var idleTimes: IdleTimes = IdleTimes()
   private var nextMemoryWarning: Int64 = .min
   /// `DerivedData.generation` when the node last served with complete indexes.
   private var indexedGeneration: Int?
@@ -74,19 +75,21 @@ final class Housekeeping: NodePart {
 
   /// Acts at every tenth tick.
   func closeIdleClients(after seconds: Int, besides replicas: ReplicaConnections, now: Int64) {
-    guard ticks % 10 == 0, seconds > 0 else { return }
+    guard ticks % 10 == 0 else { return }
+    guard seconds > 0 else { return idleTimes = IdleTimes() }
+    idleTimes.update(engine.sessions.values.lazy.map { ($0.id, $0.lastInteraction) }, now: now, steadyTime: steadyTime)
     let limit = Int64(seconds) * 1000
     let idle = engine.sessions.values.filter { session in
-      now - session.lastInteraction > limit && session.origin == nil
+      idleTimes.milliseconds(of: session.id) > limit && session.origin == nil
         && session.gates.isDisjoint(with: [.replica, .primaryLink, .monitor, .blocked, .loader, .forwarded])
         && session.subscriptions.count == 0 && !replicas.contains(session)
     }
     for session in idle.sorted(by: { $0.id < $1.id }) { disconnect(session) }
   }
 
-  func warnOfHTTP(_ session: Session, now: Int64) {
-    guard now >= nextHTTPWarning else { return }
-    nextHTTPWarning = now + 60_000
+  func warnOfHTTP(_ session: Session) {
+    guard steadyTime >= nextHTTPWarning else { return }
+    nextHTTPWarning = steadyTime + 60_000
     log(
       .warning,
       "Possible SECURITY ATTACK detected: an HTTP request was sent to this port. A web page may be trying to run commands. "

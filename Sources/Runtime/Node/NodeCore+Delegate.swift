@@ -10,7 +10,7 @@ extension NodeCore: EngineDelegate {
     case .reservedMessage(let session, let channel, let message): noteReserved(session, channel, message)
     case .streamError(let command, let error): streamCommandFailed(command, error)
     case .replicaCommand(let session, let command, let error): replicaSent(session, command, error)
-    case .httpRequest(let session): housekeeping.warnOfHTTP(session, now: now)
+    case .httpRequest(let session): housekeeping.warnOfHTTP(session)
     case .flushedAll(let session): keyspaceFlushed(by: session)
     }
   }

@@ -3,30 +3,26 @@ internal import TernReplication
 
 /// All timers. A driver calls `tick` ten times a second, and `meetDeadlines` at `nextDeadline` if that is earlier.
 extension NodeCore {
-  /// Milliseconds of a monotonic clock, for links and the quorum. If someone sets the wall clock, no acknowledgement is delayed, and no
-  /// working link times out.
-  package var steadyTime: Int64 { engine.monotonicNanoseconds() / 1_000_000 }
+  /// Milliseconds of a monotonic clock, for every timer. If someone sets the wall clock, no wait ends early or late.
+  package var steadyTime: Int64 { engine.steadyTime }
 
-  /// Converts a deadline for the driver, which uses the wall clock.
-  func wallTime(ofSteady deadline: Int64) -> Int64 { now + max(0, deadline - steadyTime) }
-
-  /// The deadline and the action of every timer. To add a timer, add a line here.
+  /// The deadline in `steadyTime` and the action of every timer. To add a timer, add a line here.
   ///
   /// Inlined into both callers, since `nextDeadline` is read after every event with effects.
   @inline(__always)
   private func forEachTimer(_ timer: (_ deadline: @autoclosure () -> Int64?, _ advance: @autoclosure () -> Void) -> Void) {
     timer(replicas.backpressure.deadline, checkBackpressure())
     timer(engine.gates.contains(.paused) ? engine.pause.nextEnd : nil, engine.endOverduePauses())
-    timer(releasesStream ? now + 1 : nil, releaseStream())
-    timer(engine.derived.needsBuilding ? now + 1 : nil, housekeeping.buildDerivedData())
+    timer(releasesStream ? steadyTime + 1 : nil, releaseStream())
+    timer(engine.derived.needsBuilding ? steadyTime + 1 : nil, housekeeping.buildDerivedData())
     timer(waits.nextDeadline, advanceWaits())
     timer(failover?.nextDeadline(upstream.handover), advanceFailover())
-    timer(engine.nextWaitDeadline, engine.endOverdueWaits())
+    timer(engine.blocking.nextDeadline, engine.endOverdueWaits())
     timer(failover == nil || shutdown.isUnderWay ? shutdown.nextDeadline : nil, advanceShutdown())
-    timer(quorum?.nextDeadline(oldestHeld: holding.queue.oldest, leads: leads).map(wallTime), advanceQuorum())
+    timer(quorum?.nextDeadline(oldestHeld: holding.queue.oldest, leads: leads), advanceQuorum())
     timer(coordinationDeadline, advanceCoordination())
-    timer(relay?.follower.nextDeadline.map(wallTime), ())
-    timer(relay?.leader.hasPostponed == true ? now + 1 : nil, relay?.leader.resumePostponed() ?? ())
+    timer(relay?.follower.nextDeadline, ())
+    timer(relay?.leader.hasPostponed == true ? steadyTime + 1 : nil, relay?.leader.resumePostponed() ?? ())
   }
 
   /// Links come first, as everything else depends on their news.
@@ -37,7 +33,7 @@ extension NodeCore {
 
   private func advanceWaits() {
     checkWaits()
-    waits.wakeSleepers(now: now)
+    waits.wakeSleepers()
   }
 
   package func tick(now: Int64) {
@@ -59,16 +55,18 @@ extension NodeCore {
     afterEvent()
   }
 
-  /// The latest time for calling `meetDeadlines`. `tick` handles everything else.
+  /// The latest time for calling `meetDeadlines`, converted to the clock of `now`. `tick` handles everything else.
   package var nextDeadline: Int64? {
     var next: Int64?
     // `.max` marks a pause without an end, which the driver must not wait for.
     func consider(_ deadline: Int64?) { if let deadline, deadline < next ?? .max { next = deadline } }
-    consider(inPlace(&downstream) { $0.nextDeadline }.map(wallTime))
-    consider(inPlace(&upstream) { $0.nextDeadline }.map(wallTime))
-    if engine.isEvicting || housekeeping.isUnfinished { consider(now + 1) }
+    consider(inPlace(&downstream) { $0.nextDeadline })
+    consider(inPlace(&upstream) { $0.nextDeadline })
+    if engine.isEvicting || housekeeping.isUnfinished { consider(steadyTime + 1) }
     forEachTimer { deadline, _ in consider(deadline()) }
-    return next
+    guard let next else { return nil }
+    let clock: Int64 = steadyTime
+    return now + min(max(next, clock) - clock, .max / 2)
   }
 
   /// Ten times a second.
@@ -86,8 +84,8 @@ extension NodeCore {
     housekeeping.tidyKeyspace(effort: configuration.activeExpireEffort, isMemoryShort: isMemoryShort, now: now)
     tickMemory()
     aof.noteBoundary(engine)
-    program.positions.checkDisk(durable: aof.durableOffset, now: now)
-    program.positions.checkLimits(now: now)
+    program.positions.checkDisk(durable: aof.durableOffset)
+    program.positions.checkLimits()
     program.positions.wakeAll()
     if loading == nil {
       reviewRelocation()
@@ -100,6 +98,7 @@ extension NodeCore {
     advanceRejoining()
     if let quorum { syncs.rejoining.checkpoints.tick(self, quorum) }
     users?.tick()
+    watchBackup()
     trimLog()
     reviewSafeStart()
     updateGates()

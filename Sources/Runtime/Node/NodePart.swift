@@ -21,7 +21,7 @@ package class NodePart {
   init(_ engine: Engine, _ effects: EffectList) { (self.engine, self.effects) = (engine, effects) }
 
   /// See `NodeCore.steadyTime`.
-  final var steadyTime: Int64 { engine.monotonicNanoseconds() / 1_000_000 }
+  final var steadyTime: Int64 { engine.steadyTime }
   package final var keyCount: Int { (0..<engine.databaseCount).reduce(0) { $0 + engine.database($1).count } }
 
   final func log(_ level: LogLevel, _ text: String) { effects.append(.log(level, text)) }

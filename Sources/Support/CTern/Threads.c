@@ -75,11 +75,39 @@ void tern_thread_detach(uintptr_t thread) { pthread_detach((pthread_t)thread); }
 
 void tern_mutex_create(void *mutex) { pthread_mutex_init(mutex, NULL); }
 void tern_mutex_destroy(void *mutex) { pthread_mutex_destroy(mutex); }
-void tern_condition_create(void *condition) { pthread_cond_init(condition, NULL); }
 void tern_condition_destroy(void *condition) { pthread_cond_destroy(condition); }
 void tern_condition_broadcast(void *condition) { pthread_cond_broadcast(condition); }
 
-bool tern_condition_wait(void *condition, void *mutex, int64_t deadline) {
-  struct timespec end = {deadline / 1000000000, deadline % 1000000000};
-  return (deadline == 0 ? pthread_cond_wait(condition, mutex) : pthread_cond_timedwait(condition, mutex, &end)) == 0;
+// By default, a timed wait ends at a time of day, so it lasts longer by as much as the clock is set back.
+#if defined(__APPLE__)
+void tern_condition_create(void *condition) { pthread_cond_init(condition, NULL); }
+
+static void wait_at_most(void *condition, void *mutex, int64_t nanoseconds) {
+  struct timespec duration = {nanoseconds / 1000000000, nanoseconds % 1000000000};
+  pthread_cond_timedwait_relative_np(condition, mutex, &duration);
+}
+#else
+void tern_condition_create(void *condition) {
+  pthread_condattr_t attributes;
+  pthread_condattr_init(&attributes);
+  pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+  pthread_cond_init(condition, &attributes);
+  pthread_condattr_destroy(&attributes);
+}
+
+static void wait_at_most(void *condition, void *mutex, int64_t nanoseconds) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  int64_t total = now.tv_nsec + nanoseconds;
+  struct timespec end = {now.tv_sec + total / 1000000000, total % 1000000000};
+  pthread_cond_timedwait(condition, mutex, &end);
+}
+#endif
+
+void tern_condition_wait(void *condition, void *mutex, int64_t nanoseconds) {
+  if (nanoseconds < 0) {
+    pthread_cond_wait(condition, mutex);
+  } else {
+    wait_at_most(condition, mutex, nanoseconds);
+  }
 }

@@ -63,14 +63,18 @@ package final class FlagLock: @unchecked Sendable {
   /// Waits until the flag is set, and takes the lock.
   package func lockWhenSet() {
     mutex.lock()
-    while !flag { tern_condition_wait(condition, mutex.mutex, 0) }
+    while !flag { tern_condition_wait(condition, mutex.mutex, -1) }
   }
 
   /// Returns false, without the lock, if the flag is not set in time.
   package func lockWhenSet(withinMilliseconds limit: Double) -> Bool {
-    let deadline: Int64 = SystemClock.wall.nanoseconds + Int64(min(max(0, limit), 1e9) * 1e6)
+    let deadline: Int64 = SystemClock.steady.nanoseconds + Int64(min(max(0, limit), 1e9) * 1e6)
     mutex.lock()
-    while !flag, tern_condition_wait(condition, mutex.mutex, deadline) {}
+    while !flag {
+      let left: Int64 = deadline - SystemClock.steady.nanoseconds
+      guard left > 0 else { break }
+      tern_condition_wait(condition, mutex.mutex, left)
+    }
     if flag { return true }
     mutex.unlock()
     return false

@@ -56,7 +56,7 @@ extension Node {
     do throws(Failure) {
       result = .success(try body(engine))
       do throws(CommandError) { try core.commitTransaction() } catch { undone = error }
-      if isLogged { sync = .begin(on: core, now: now) }
+      if isLogged { sync = .begin(on: core) }
     } catch {
       result = .failure(error)
       core.rollBackTransaction()

@@ -108,7 +108,7 @@ extension Node {
         do {
           if let refusal: CommandError = core.hostRefusal(writes: false, now: now) { throw refusal }
           let value: Value = try body(core, now)
-          let limit: Int64 = end.map { now + max(0, ($0 - clock.now).wholeMilliseconds) } ?? .max
+          let limit: Int64 = end.map { core.steadyTime + max(0, ($0 - clock.now).wholeMilliseconds) } ?? .max
           if waitsForQuorum { core.awaitDurability(until: limit) { outcome.finish($0) } } else { outcome.finish(.durable) }
           return value
         } catch let error as CommandError {

@@ -276,10 +276,10 @@ package struct ReadCall {
       }
       phase = .catchingUp
     }
-    if case .catchingUp = phase { try catchUp(core, now: now) }
+    if case .catchingUp = phase { try catchUp(core) }
     if case .reaching(let sight) = phase { reach(sight, core) }
     if pending == nil, case .caughtUp = phase { try proceed(core, now: now) }
-    if case .confirming = phase { confirm(core, now: now) }
+    if case .confirming = phase { confirm(core) }
     invariant(!returnsUncommitted(on: core), "a result counts only after the commit of what it has seen")
   }
 
@@ -288,7 +288,7 @@ package struct ReadCall {
     return core.hasCommitted(position) != true
   }
 
-  private mutating func catchUp(_ core: NodeCore, now: Int64) throws {
+  private mutating func catchUp(_ core: NodeCore) throws {
     let leads: Bool = core.leaderPlace == .here
     var age: Int64 = 0
     switch consistency {
@@ -306,7 +306,7 @@ package struct ReadCall {
     }
     if leads {
       phase = .caughtUp
-      if core.offersQuorum, !core.holdsLease { awaitQuorum(of: core, now: now) }
+      if core.offersQuorum, !core.holdsLease { awaitQuorum(of: core) }
     } else if core.relay?.carriesProgram == true {
       phase = .caughtUp
       pending = .relay(.catchUp(behind: age))
@@ -348,7 +348,7 @@ package struct ReadCall {
     }
   }
 
-  private mutating func confirm(_ core: NodeCore, now: Int64) {
+  private mutating func confirm(_ core: NodeCore) {
     guard let position: HistoryPosition = doubts?.position else { return phase = .done }
     invariant(isLinearizable, "only a linearizable read waits for a commit")
     guard core.offersQuorum, let isCommitted: Bool = core.hasCommitted(position) else {
@@ -358,7 +358,7 @@ package struct ReadCall {
       phase = .done
     } else if core.leaderPlace == .here {
       phase = .done
-      awaitQuorum(of: core, now: now)
+      awaitQuorum(of: core)
     } else if core.relay?.carriesProgram == true {
       phase = .done
       pending = .relay(.commit(position))
@@ -367,11 +367,11 @@ package struct ReadCall {
     }
   }
 
-  private mutating func awaitQuorum(of core: NodeCore, now: Int64) {
+  private mutating func awaitQuorum(of core: NodeCore) {
     if let refusal: CommandError = core.quorumRefusal { return restart(because: refusal.line) }
     let outcome = FirstOutcome<WriteOutcome>()
     let signal = WakeSignal()
-    core.awaitDurability(until: now + min(max(0, deadline - core.steadyTime), .max / 2)) { result in
+    core.awaitDurability(until: deadline) { result in
       outcome.finish(result)
       signal.set()
     }

@@ -192,7 +192,7 @@ import VirtualClock
     try await leader.read(.leader) { _ in }
     // Paused followers acknowledge nothing.
     for node in trio.all where node !== leader {
-      node.host.withCore { $0.engine.startPause(.client, until: $0.now + 100, allCommands: false) }
+      node.host.withCore { $0.engine.startPause(.client, until: $0.steadyTime + 100, allCommands: false) }
     }
     let write = Task { try await leader.leader.set("k", 1) }
     while try leader.read({ !$0.exists("k") }) { await Task.yield() }

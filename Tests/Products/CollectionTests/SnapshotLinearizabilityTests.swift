@@ -127,7 +127,7 @@ private final class Journal {
       case 6:
         // It gets its leader's answers, but holds back the stream.
         let follower = cluster.world.nodes.first { $0.core?.isConnectedToPrimary == true }
-        follower?.core.map { $0.engine.startPause(.client, until: $0.now + 300, allCommands: false) }
+        follower?.core.map { $0.engine.startPause(.client, until: $0.steadyTime + 300, allCommands: false) }
       case 7: occupyLeader(for: Int64(200 + draw(600)))
       case 8:
         // It is replaced, and asks for a lease again before it can notice that.

@@ -70,9 +70,11 @@ final class PersistenceNode: @unchecked Sendable {
     configuration.dir.path = directory
     configuration.savePoints = SavePoints([])
     edit(&configuration)
+    let clock = FollowingClock(start: PersistenceNode.clock())
     let core = NodeCore(
       configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)), random: SystemRandomNumberGenerator(),
-      now: PersistenceNode.clock(), monotonicNanoseconds: { 0 })
+      now: PersistenceNode.clock(), monotonicNanoseconds: clock.reader)
+    clock.engine = core.engine
     let shared = Shared(core)
     disk = MortalDisk(fileSystem)
     self.shared = shared

@@ -45,9 +45,11 @@ final class SteppedNode: @unchecked Sendable {
     configuration.savePoints = SavePoints([])
     configuration.enableDebugCommand = .yes
     edit(&configuration)
+    let clock = FollowingClock(start: now)
     let core = NodeCore(
       configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)), random: SplitMix64(seed: seed),
-      now: now, monotonicNanoseconds: { 0 })
+      now: now, monotonicNanoseconds: clock.reader)
+    clock.engine = core.engine
     let shared = Shared(core, now: now)
     self.shared = shared
     driver = PersistenceDriver(

@@ -11,7 +11,9 @@ struct FailoverTests {
   final class Host {
     let core: NodeCore
     let clock = Clock()
-    var now: Int64 { 1_700_000_000_000 + clock.milliseconds }
+    /// By how much the time of day was set forward.
+    var wallStep: Int64 = 0
+    var now: Int64 { 1_700_000_000_000 + clock.milliseconds + wallStep }
 
     init(_ change: (inout Configuration) -> Void = { _ in }) {
       var configuration = Configuration()
@@ -173,7 +175,8 @@ struct FailoverTests {
     #expect(host.send(writer, "SET", "a", "3") == "")
     host.clock.milliseconds += 79
     host.core.meetDeadlines(now: host.now)
-    #expect(writer.reply.bytes.isEmpty && host.core.failover?.nextDeadline(host.core.upstream.handover) == host.now + 1)
+    #expect(writer.reply.bytes.isEmpty)
+    #expect(host.core.failover?.nextDeadline(host.core.upstream.handover) == host.core.steadyTime + 1)
     host.clock.milliseconds += 1
     host.core.meetDeadlines(now: host.now)
     #expect(String(decoding: writer.reply.bytes, as: UTF8.self) == "+OK\r\n")

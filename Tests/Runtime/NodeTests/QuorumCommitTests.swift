@@ -219,7 +219,7 @@ import Testing
         let database = engine.database(0)
         Array(key.utf8).withUnsafeBytes { database.setString(database.key($0), $0, expiry: nil) }
       }
-      core.awaitDurability(until: cluster.wall + limit) { outcomes[key, default: []].append($0) }
+      core.awaitDurability(until: core.steadyTime + limit) { outcomes[key, default: []].append($0) }
     }
     try write("held", within: 1000)
     cluster.settle()

@@ -1,4 +1,5 @@
 import TernEngine
+import TestSupport
 import Testing
 
 @testable import TernNode
@@ -15,9 +16,11 @@ import Testing
       var configuration = Configuration()
       if !isPersistent { configuration.savePoints.points = [] }
       let identity = NodeCore.Identity(runID: String(repeating: start, count: 32) + String(repeating: machine, count: 8))
+      let clock = FollowingClock(start: now)
       core = NodeCore(
         configuration: configuration, identity: identity, random: SplitMix64(seed: UInt64(start.asciiValue ?? 0)), now: now,
-        monotonicNanoseconds: { 0 })
+        monotonicNanoseconds: clock.reader)
+      clock.engine = core.engine
       core.beginLoading(totalBytes: 0, now: now)
       core.finishLoading(now: now)
     }

@@ -46,7 +46,7 @@ import Testing
     host.core.beginLeaving(now: host.now)
     host.tick(15_000)
     host.core.beginShutdown(save: nil, now: false, force: false, session: nil, at: host.now)
-    #expect(host.core.shutdown.phase == .waitingForReplicas(until: host.now + 1000))
+    #expect(host.core.shutdown.phase == .waitingForReplicas(until: host.core.steadyTime + 1000))
   }
 
   @Test func `a node with only snapshots saves while it waits for its stop`() {

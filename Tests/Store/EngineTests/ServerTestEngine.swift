@@ -12,6 +12,7 @@ final class ServerTestEngine {
 
   init(databases: Int = 16, extra: [CommandSpec] = []) {
     let ticks = Mutex<Int64>(0)
+    let clock = FollowingClock(start: now)
     // The server that replies are compared with has no modules, which HELLO would list.
     let commands: [CommandSpec] = TestEngine.commands.filter { $0.group.moduleName == nil }
     engine = Engine(
@@ -19,9 +20,10 @@ final class ServerTestEngine {
       monotonicNanoseconds: {
         ticks.withLock {
           $0 += 1000
-          return $0
+          return clock.reader() + $0
         }
       })
+    clock.engine = engine
     engine.delegate = delegate
     // As the server that replies are compared with.
     engine.settings.serverVersion = ServerRelease.current?.version ?? "7.0.15"

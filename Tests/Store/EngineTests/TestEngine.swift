@@ -1,5 +1,6 @@
 import TernDataTypes
 import TernServerCommands
+import TestSupport
 import Testing
 
 @testable import TernEngine
@@ -16,9 +17,11 @@ final class TestEngine {
   private var effectsOffset: Int64 = 0
 
   init(seed: UInt64 = 1, logging: Bool = true) {
+    let clock = FollowingClock(start: now)
     engine = Engine(
       commands: TestEngine.commands, random: SplitMix64(seed: seed), now: now,
-      monotonicNanoseconds: { 0 })
+      monotonicNanoseconds: clock.reader)
+    clock.engine = engine
     engine.log.isActive = logging
     session = engine.openSession(address: "127.0.0.1:1", localAddress: "127.0.0.1:2")
   }

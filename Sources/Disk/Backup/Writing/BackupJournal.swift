@@ -13,6 +13,7 @@ package struct BackupJournal: Sendable {
   /// Milliseconds since 1970. The node's own time may be a tick old when the embedding program writes.
   package var clock: (@Sendable () -> Int64)?
   package var status: BackupStatus = BackupStatus()
+  package var watchdog: BackupWatchdog = BackupWatchdog()
   /// The time of the leader's last stamp, and how far the log has that time.
   package var stamp: LogMark = LogMark(offset: 0, time: 0)
   /// Changes with the role, the data and the clock. A run ends then.
@@ -124,7 +125,9 @@ package struct BackupJournal: Sendable {
 
   /// The age of the oldest write that the backup lacks, in milliseconds.
   package func lag(now: Int64) -> Int64 {
-    guard let shipped = cursor.map({ max($0, status.idleEnd) }) else { return status.waitingMilliseconds }
+    guard let shipped = cursor.map({ max($0, status.idleEnd) }) else {
+      return status.waitingMilliseconds + (watchdog.stall ?? 0)
+    }
     return marks.dropFirst(firstMark { $0.offset > shipped }).first.map { max(0, now - $0.time) } ?? 0
   }
 

@@ -144,7 +144,7 @@ extension NodeHost {
   @inline(never)
   private func endConsequentialOperation(writes: Bool) -> WriteWait? {
     core.endHostOperation()
-    let wait: WriteWait? = writes ? .begin(on: core, now: core.now) : nil
+    let wait: WriteWait? = writes ? .begin(on: core) : nil
     if lock.sharedReads.isPaused { openToReaders() }
     leave()
     logAdvanced()

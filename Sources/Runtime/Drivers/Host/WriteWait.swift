@@ -7,13 +7,14 @@ package final class WriteWait: Sendable {
   package static let millisecondsMax: Int64 = 10_000
 
   /// Call this under the lock, after the write was logged. Returns nil if there is nothing to wait for.
-  package static func begin(on core: NodeCore, now: Int64) -> WriteWait? {
+  package static func begin(on core: NodeCore) -> WriteWait? {
     let (awaitsHolders, awaitsDisk): (Bool, Bool) = (core.recallLeases(), core.syncsAlways)
     guard awaitsHolders || awaitsDisk else { return nil }
     let wait = WriteWait()
+    let deadline: Int64 = core.steadyTime + millisecondsMax
     core.awaitHolders { [unowned core, outcome = wait.outcome] in
       guard awaitsDisk else { return outcome.set(.durable) }
-      core.awaitDisk(until: now + millisecondsMax) { outcome.set($0) }
+      core.awaitDisk(until: deadline) { outcome.set($0) }
     }
     return wait
   }

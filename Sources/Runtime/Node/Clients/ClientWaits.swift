@@ -38,8 +38,9 @@ final class ClientWaits: NodePart {
   }
 
   /// Answers clients of WAIT and WAITAOF whose condition is met or whose timeout has passed.
-  func check(now: Int64, hasFile: Bool, copies: (_ offset: Int64, _ onDisk: Bool) -> Copies) {
+  func check(hasFile: Bool, copies: (_ offset: Int64, _ onDisk: Bool) -> Copies) {
     guard !clients.isEmpty else { return }
+    let now: Int64 = steadyTime
     clients.removeAll { session in
       guard case .wait(let offset, let local, let replicas, let deadline)? = session.blocked else { return true }
       if let local, local > 0, !hasFile {
@@ -53,15 +54,15 @@ final class ClientWaits: NodePart {
     }
   }
 
-  func sleep(_ session: Session, milliseconds: Int64, now: Int64) {
+  func sleep(_ session: Session, milliseconds: Int64) {
     engine.block(session, .host("debug sleep"))
-    sleepers.append((session, now + milliseconds))
+    sleepers.append((session, steadyTime + milliseconds))
     effects.append(.sleep(milliseconds: milliseconds))
   }
 
-  func wakeSleepers(now: Int64) {
+  func wakeSleepers() {
     sleepers.removeAll { sleeper in
-      guard now >= sleeper.until else { return false }
+      guard steadyTime >= sleeper.until else { return false }
       engine.unblock(sleeper.session) { $0.ok() }
       return true
     }

@@ -4,7 +4,7 @@ internal import TernEngine
 enum DebugCommands {
   static func sleep(_ engine: Engine, _ session: Session, microseconds: Int64) {
     guard let node = engine.delegate as? NodeCore else { return }
-    node.waits.sleep(session, milliseconds: microseconds / 1000, now: node.now)
+    node.waits.sleep(session, milliseconds: microseconds / 1000)
   }
 
   /// Returns false for a subcommand that the node does not implement.

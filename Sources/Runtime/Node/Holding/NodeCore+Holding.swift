@@ -68,14 +68,14 @@ extension NodeCore {
 
   /// Reports when the embedding program's latest write or read is durable, which is immediately if no durability is promised.
   ///
-  /// - Parameter deadline: ms since 1970. Then the outcome is uncertain, or earlier if the quorum's timeout ends before.
+  /// - Parameter deadline: in `steadyTime`. Then the outcome is uncertain, or earlier if the quorum's timeout ends.
   package func awaitDurability(until deadline: Int64 = .max, _ completion: @escaping (WriteOutcome) -> Void) {
     let clock = steadyTime
     // As for clients' replies in `holdOutput`.
     let lacksLease = lacksLease(clock)
     let offset = lacksLease ? engine.log.endOffset + 1 : dataEnd
     guard offset > holding.releasedOffset else { return completion(.durable) }
-    if let quorum, deadline - now < quorum.configuration.timeoutMilliseconds {
+    if let quorum, deadline - clock < quorum.configuration.timeoutMilliseconds {
       holding.wait(for: offset, since: clock, program.positions.limit(completion, until: deadline))
     } else {
       holding.wait(for: offset, since: clock, completion)

@@ -39,6 +39,7 @@ extension NodeCore {
   /// `appendfsync always`: acknowledged writes are on disk.
   package var syncsAlways: Bool { aof.isOn && AppendFsync(of: self) == .always }
 
+  /// - Parameter deadline: in `steadyTime`
   package func awaitDisk(until deadline: Int64, _ completion: @escaping (WriteOutcome) -> Void) {
     program.positions.awaitDisk(until: deadline, durable: aof.durableOffset, completion)
   }

@@ -17,14 +17,14 @@ package struct HistoryPosition: Hashable, Sendable {
 package final class PositionWaits: NodePart {
   private struct Disk {
     let offset: Int64
-    /// ms since 1970
+    /// In `steadyTime`.
     let deadline: Int64
     let completion: (WriteOutcome) -> Void
   }
 
   /// A wait for a quorum that is shorter than the quorum's own timeout. The first result counts.
   private final class Limited {
-    /// ms since 1970
+    /// In `steadyTime`.
     let deadline: Int64
     private var completion: ((WriteOutcome) -> Void)?
 
@@ -66,8 +66,9 @@ package final class PositionWaits: NodePart {
   }
 
   /// - Parameter durable: `AOFState.durableOffset`
-  func checkDisk(durable: Int64?, now: Int64) {
+  func checkDisk(durable: Int64?) {
     guard !disk.isEmpty else { return }
+    let now: Int64 = steadyTime
     let waiting = disk
     disk = []
     for wait in waiting {
@@ -89,8 +90,9 @@ package final class PositionWaits: NodePart {
   }
 
   /// Ends waits for a quorum whose deadline has passed.
-  func checkLimits(now: Int64) {
+  func checkLimits() {
     guard !limited.isEmpty else { return }
+    let now: Int64 = steadyTime
     let waiting = limited
     limited = []
     for wait in waiting where !wait.isOver {

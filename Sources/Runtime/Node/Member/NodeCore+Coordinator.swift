@@ -61,7 +61,7 @@ extension NodeCore {
 
   // MARK: steps
 
-  var coordinationDeadline: Int64? { quorum?.isReady == true ? coordination.map { wallTime(ofSteady: max($0.nextStep, 0)) } : nil }
+  var coordinationDeadline: Int64? { quorum?.isReady == true ? coordination?.nextStep : nil }
 
   func advanceCoordination() { if let coordination, steadyTime >= coordination.nextStep { coordination.nextStep = .min } }
 

@@ -19,7 +19,9 @@ extension NodeCore {
     sample.areWritersWaiting = engine.pause.isOn(.budget)
     guard let quorum else { return MemoryBudget(sample) }
     let savedAt: Int64 = max(persistence.progress?.movedAt ?? .min, aof.rewriting.progress?.movedAt ?? .min)
-    sample.isSaving = savedAt > now - SavePressure.stallMilliseconds
+    // After the clock was set back, the last progress of a stalled save is in the future.
+    let stall: Int64 = SavePressure.stallMilliseconds
+    sample.isSaving = savedAt > now - stall && savedAt < now + stall
     sample.isBehind = quorum.following.pressure.isBehind
     sample.loggedBytes = Int(engine.log.endOffset - quorum.following.pressure.tickEnd)
     sample.plants = quorum.plants

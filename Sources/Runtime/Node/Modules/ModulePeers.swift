@@ -95,7 +95,7 @@ final class ModulePeers: NodePart {
   private func noteWrite(_ number: Int, _ node: NodeCore) {
     let bit: Mask = 1 << number
     written |= bit
-    uses[number].seenAt = engine.now
+    uses[number].seenAt = steadyTime
     for i in peers.indices.reversed() where peers[i].unproven & bit != 0 {
       // Its RDB may yet be the proof. Under steady writes, no other one could be completed.
       if !peers[i].isTern, let missed = peers[i].missed { peers[i].missed = missed | bit } else { drop(at: i, for: bit, node) }
@@ -130,10 +130,10 @@ final class ModulePeers: NodePart {
     let needed: Mask = unproven & mask(where: isPresent)
     if isTern, needed != 0 {
       let reason: String = "does not have \(names(needed)), which the data need: upgrade it, or add the module"
-      refusedAt = refusedAt.filter { engine.now - $0.value < Self.presenceMilliseconds }
+      refusedAt = refusedAt.filter { steadyTime - $0.value < Self.presenceMilliseconds }
       if refusedAt[name] == nil {
         log(.warning, "Replica \(name) is refused: it \(reason).")
-        refusedAt[name] = engine.now
+        refusedAt[name] = steadyTime
       }
       // With this code, a replica keeps its data and asks again.
       throw CommandError("NOMASTERLINK the replica at \(name) \(reason)")
@@ -144,7 +144,7 @@ final class ModulePeers: NodePart {
 
   /// An earlier release of Tern would skip definitions in a full sync, so the answer for those must be exact.
   private func isPresent(_ number: Int) -> Bool {
-    !modules[number].types.isEmpty && engine.now - uses[number].seenAt < Self.presenceMilliseconds
+    !modules[number].types.isEmpty && steadyTime - uses[number].seenAt < Self.presenceMilliseconds
       || modules[number].definitions?.items(of: engine.derived.followers).isEmpty == false
   }
 
@@ -159,7 +159,7 @@ final class ModulePeers: NodePart {
   func noteTransfer(to session: Session, _ contents: RDBEncoder?, isComplete: Bool, _ node: NodeCore) {
     guard let index = peers.firstIndex(where: { $0.id == session.id }) else { return }
     let (peer, sent): (Peer, Mask) = (peers[index], mask { contents?.hasData(of: modules[$0]) == true })
-    for i in uses.indices where sent >> i & 1 == 1 { uses[i].seenAt = engine.now }
+    for i in uses.indices where sent >> i & 1 == 1 { uses[i].seenAt = steadyTime }
     if peer.unproven & sent != 0 {
       log(.notice, "The RDB for replica \(peer.name) needs \(names(peer.unproven & sent)). A replica without that refuses it.")
     }

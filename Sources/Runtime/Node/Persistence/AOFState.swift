@@ -167,7 +167,7 @@ package struct AOFState {
     var lastSucceeded = true
     var lastSeconds: Int64 = -1
     private(set) var failuresInARow = 0
-    /// After failures, no automatic rewrite begins before this time, in ms since 1970.
+    /// After failures, no automatic rewrite begins before this time, in `steadyTime`.
     private(set) var nextAutomaticAt: Int64 = 0
 
     mutating func begin(now: Int64) {

@@ -149,7 +149,7 @@ extension NodeCore {
         log(.notice, "Background AOF rewrite given up: \(failure)")
       } else {
         log(.warning, "Background AOF rewrite failed: \(failure)")
-        aof.rewriting.noteFailure(now: now)
+        aof.rewriting.noteFailure(now: steadyTime)
       }
       if !canGoOn || aof.isStarting { giveUpAOF() }
     } else {
@@ -205,7 +205,8 @@ extension NodeCore {
     }
     // A member without a quorum may have to cut its log, which it cannot do within a base.
     guard !lacksQuorum else { return }
-    guard let growth = aof.growth(above: configuration.autoAofRewriteMinSize, now: now), configuration.autoAofRewritePercentage > 0,
+    guard let growth = aof.growth(above: configuration.autoAofRewriteMinSize, now: steadyTime),
+      configuration.autoAofRewritePercentage > 0,
       growth >= configuration.autoAofRewritePercentage
     else { return }
     log(.notice, "Starting automatic rewriting of AOF on \(growth)% growth")
@@ -225,6 +226,6 @@ extension NodeCore {
     let synced = aof.isOn && aof.syncedOffset >= 0 ? aof.syncedOffset : nil
     if synced != upstream.fsyncedOffset { perform(upstream.fsynced(to: synced, now: steadyTime)) }
     checkWaits()
-    program.positions.checkDisk(durable: aof.durableOffset, now: now)
+    program.positions.checkDisk(durable: aof.durableOffset)
   }
 }

@@ -78,7 +78,7 @@ extension NodeCore {
 
   /// Starts a scheduled save, or one that a save point requires.
   func saveIfDue() {
-    if !persistence.isSaving, loading == nil, !shutdown.isUnderWay, persistence.takeDueSave(now: now) { startSave() }
+    if !persistence.isSaving, loading == nil, !shutdown.isUnderWay, persistence.takeDueSave() { startSave() }
   }
 
   /// CONFIG RESETSTAT.

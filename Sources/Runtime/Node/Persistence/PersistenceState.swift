@@ -57,6 +57,7 @@ package final class PersistenceState: NodePart {
   init(_ engine: Engine, _ effects: EffectList, now: Int64) {
     // Save points count from the start, as if the data had just been saved.
     last.time = now / 1000
+    last.savedAt = engine.steadyTime
     super.init(engine, effects)
   }
 
@@ -78,14 +79,15 @@ package final class PersistenceState: NodePart {
   func waitForFlush(_ session: Session) { waiting.append(.flush(session)) }
 
   /// Whether a scheduled save, or one that a save point requires, must start now.
-  func takeDueSave(now: Int64) -> Bool {
+  func takeDueSave() -> Bool {
     if isScheduled {
       isScheduled = false
       return true
     }
-    guard last.succeeded || now / 1000 - last.attemptedAt > 5 else { return false }
+    let seconds: Int64 = steadyTime / 1000
+    guard last.succeeded || seconds - last.attemptedAt / 1000 > 5 else { return false }
     for point in savePoints.points
-    where engine.dirty >= Int64(point.changes) && now / 1000 - last.time > Int64(point.seconds) {
+    where engine.dirty >= Int64(point.changes) && seconds - last.savedAt / 1000 > Int64(point.seconds) {
       log(.notice, "\(point.changes) changes in \(point.seconds) seconds. Saving...")
       return true
     }
@@ -97,7 +99,7 @@ package final class PersistenceState: NodePart {
 
   /// Starts the save that everything in `waiting` waits for.
   func begin(_ kind: SaveKind, _ job: RDBJob, now: Int64) {
-    if kind == .background { last.attemptedAt = now / 1000 }
+    if kind == .background { last.attemptedAt = steadyTime }
     current = Save(kind: kind, job: job, startedAt: now, changes: engine.dirty, waiters: waiting)
     (needsFlush, waiting) = (false, [])
     effects.append(.save(job))
@@ -122,6 +124,7 @@ package final class PersistenceState: NodePart {
     }
     engine.dirty = max(0, engine.dirty - save.changes)
     (last.succeeded, last.time, last.bytes) = (true, now / 1000, bytes)
+    last.savedAt = steadyTime
     last.logOffset = job.snapshot.logOffset
     last.megabytesPerSecond = Double(bytes) / Double(max(1, now - save.startedAt)) / 1000
     if save.kind != .flush { saves += 1 }
@@ -167,7 +170,9 @@ package final class PersistenceState: NodePart {
 package struct LastSave {
   /// When the last one succeeded, in seconds since 1970.
   package var time: Int64 = 0
-  /// When the last one in the background began, in seconds since 1970.
+  /// When the last one succeeded, in `steadyTime`.
+  var savedAt: Int64 = 0
+  /// When the last one in the background began, in `steadyTime`.
   var attemptedAt: Int64 = 0
   /// The result of the last save in the background.
   package var succeeded = true

@@ -263,7 +263,8 @@ extension NodeCore {
   @inline(__always)
   func checkBackpressure() {
     guard replicas.backpressure.limit > 0 || replicas.backpressure.since != nil else { return }
-    replicas.backpressure.review(lag: replicas.backpressure.limit > 0 && !isReplica ? downstream.onlineLagBytesMax : 0, now: now)
+    let lag: Int64 = replicas.backpressure.limit > 0 && !isReplica ? downstream.onlineLagBytesMax : 0
+    replicas.backpressure.review(lag: lag, now: steadyTime)
   }
 
   var logBounds: LogBounds? {
@@ -295,7 +296,7 @@ extension NodeCore {
     return Copies(isOnDisk: onDisk ? offset <= aof.durableOffset ?? .min : nil, replicas: count)
   }
 
-  func checkWaits() { waits.check(now: now, hasFile: configuration.appendonly, copies: copies) }
+  func checkWaits() { waits.check(hasFile: configuration.appendonly, copies: copies) }
 }
 
 extension RDBWriter.FieldExpiries {

@@ -7,7 +7,7 @@ extension NodeCore {
   func noteStart() {
     signHistory()
     let isEmpty: Bool = quorum == nil && holdsNothing && engine.log.endOffset == 0 && configuration.replicaof.address == nil
-    safeStart.noteStart(isEmpty: isEmpty, expectsFiles: configuration.appendonly || !configuration.savePoints.points.isEmpty, now: now)
+    safeStart.noteStart(isEmpty: isEmpty, expectsFiles: configuration.keepsData, now: steadyTime)
   }
 
   /// Called before another node learns the name of the history. Loading may have replaced the first one.
@@ -24,7 +24,7 @@ extension NodeCore {
     guard configuration.ternSafeStart, !isReplica, request.count >= 2, let id = ReplicationID(request[0]),
       let offset = Decimal.parse(request[1]), offset > 1,
       history.isOfEarlierStart(id, isSameAddress: downstream.saysItReturns(Int(session.id))),
-      let reason = safeStart.keepWaiting(session, history: request[0], offset: offset, downstream, now: now)
+      let reason = safeStart.keepWaiting(session, history: request[0], offset: offset, downstream, now: steadyTime)
     else { return nil }
     reviewSafeStart(mayReclaim: false)
     // With this error, Redis's replicas keep their data and ask again.
@@ -36,12 +36,13 @@ extension NodeCore {
     // The next handshake reports this.
     if isReplica, !upstream.isConnected { upstream.holdsNothing = holdsNothing }
     guard safeStart.reclaim == nil else { return advanceReclaim() }
-    guard let (hasChanged, source) = safeStart.review(isOn: configuration.ternSafeStart && !isReplica, now: now) else { return }
+    let isOn: Bool = configuration.ternSafeStart && !isReplica
+    guard let (hasChanged, source) = safeStart.review(isOn: isOn, now: steadyTime) else { return }
     if hasChanged { updateGates() }
     // Otherwise INFO gets the reason from the gate.
     downstream.refusal = safeStart.reason == nil ? safeStart.waitingReason : nil
     guard let source, mayReclaim else { return }
-    safeStart.beginReclaim(from: source, now: now)
+    safeStart.beginReclaim(from: source, now: steadyTime)
     (upstream.reclaims, upstream.holdsNothing) = (true, true)
     replicate(source.host, source.port, reclaims: true, requestedBy: nil, now: now)
     // A rewritten configuration must not keep this.
@@ -49,7 +50,7 @@ extension NodeCore {
   }
 
   func advanceReclaim() {
-    guard let source = safeStart.reclaim?.source, safeStart.endReclaim(upstream, now: now) else { return }
+    guard let source = safeStart.reclaim?.source, safeStart.endReclaim(upstream, now: steadyTime) else { return }
     upstream.reclaims = false
     guard upstream.isReplica(of: source.host, source.port) else { return updateGates() }
     log(.warning, upstream.isConnected ? "The data are back." : "The replica \(source) does not give the data back.")

@@ -274,7 +274,7 @@ extension NodeCore {
   func streamCommandFailed(_ command: String, _ error: String) {
     noteDivergence(command, error)
     let panics = configuration.propagationErrorBehavior != .ignore && configuration.replicaReadOnly
-    if let more = stream.noteError(now: now, isLogged: panics) {
+    if let more = stream.noteError(now: steadyTime, isLogged: panics) {
       log(
         .warning,
         "== CRITICAL == This replica is sending an error to its master: '\(LoggedCommand.logText(error))' after processing the command '\(command)'\(more)"

@@ -25,7 +25,7 @@ internal import TernReplication
 /// To take its data back, the primary is for one full sync a replica of the replica that has the most. Only Tern's replicas serve a sync
 /// while their own link is down.
 final class SafeStart: NodePart {
-  /// When this node started without data, in ms since 1970; nil if it had some.
+  /// When this node started without data, in `steadyTime`; nil if it had some.
   private var emptySince: Int64?
   private var isNoted = false
   /// Persistence was on at that start, but there was no file.
@@ -33,7 +33,7 @@ final class SafeStart: NodePart {
   /// Replicas that have the lost data, by name. A replica stays in the list while it is disconnected, so that it is not emptied when it
   /// returns.
   private var waiting: [String: Waiter] = [:]
-  /// When a sentinel was last subscribed here, in ms since 1970. Refused sentinels reconnect from time to time.
+  /// When a sentinel was last subscribed here, in `steadyTime`. Refused sentinels reconnect from time to time.
   private var watchedAt: Int64 = .min / 2
   /// The error for replicas while one of them asks.
   private(set) var waitingReason: String?
@@ -44,7 +44,7 @@ final class SafeStart: NodePart {
   private var hasReclaimFailed: Bool = false
 
   private struct Waiter {
-    /// Milliseconds since 1970.
+    /// In `steadyTime`.
     var askedAt: Int64
     /// The replica has not reported that it is empty, and its history has more than keepalives.
     var hasData: Bool

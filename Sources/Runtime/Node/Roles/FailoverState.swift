@@ -37,7 +37,7 @@ struct FailoverState {
   /// How long writes may wait before the replica is asked to take over. With `isForced`, it is then asked even if it has not caught up.
   /// Connecting and catching up have the same limit. nil is no limit.
   private let timeout: Int64?
-  /// The end of the present phase, in ms since 1970.
+  /// The end of the present phase, in `steadyTime`.
   private var deadline: Int64?
   private let isForced: Bool
 

@@ -128,13 +128,13 @@ extension NodeCore {
     failover = FailoverState(target: target, timeout: timeout, isForced: isForced)
     // A forced failover does not need an answer from the replica, and members of a quorum have another handshake.
     guard let target, !isForced, quorum == nil else { return holdWritesBack() }
-    failover?.enter(.approaching, now: now)
+    failover?.enter(.approaching, now: steadyTime)
     perform(upstream.prepareHandover(target.host, target.port, now: steadyTime))
   }
 
   /// Stops writes, so that the replica can reach the end of the log.
   private func holdWritesBack() {
-    failover?.enter(.waitingForSync, now: now)
+    failover?.enter(.waitingForSync, now: steadyTime)
     engine.startPause(.failover, until: .max, allCommands: false)
     askHowFar()
     advanceFailover()
@@ -149,7 +149,7 @@ extension NodeCore {
 
   /// Called with every acknowledgement, every event of the link and every tick.
   func advanceFailover() {
-    switch failover?.step(upstream.handover, downstream.replicas, logEnd: engine.log.endOffset, now: now) {
+    switch failover?.step(upstream.handover, downstream.replicas, logEnd: engine.log.endOffset, now: steadyTime) {
     case nil: break
     case .ask:
       askHowFar()
@@ -177,7 +177,7 @@ extension NodeCore {
     upstream.handover = .none
     if state.phase == .handingOver { becomePrimary(requestedBy: "failover") }
     engine.endPause(.failover)
-    shutdown.prolongResignation(now: now)
+    shutdown.prolongResignation(now: steadyTime)
   }
 
   // MARK: idle

@@ -64,7 +64,9 @@ package struct BackupView {
     return problem + ". See tern_backup_error in its INFO"
   }
 
-  private var error: String? { node.isReplica ? node.backup.status.probeError : node.backup.status.error }
+  private var error: String? {
+    node.backup.watchdog.error ?? (node.isReplica ? node.backup.status.probeError : node.backup.status.error)
+  }
 
   /// Fields of INFO, with the prefix `tern_backup_`.
   var fields: [(String, String)] {
@@ -72,7 +74,8 @@ package struct BackupView {
     let failure: [(String, String)] = error.map { [("error", oneLine($0))] } ?? []
     guard !node.isReplica else { return [("status", failure.isEmpty ? "ok" : "err"), ("writing", "0")] + failure }
     let status: BackupStatus = node.backup.status
-    var fields: [(String, String)] = [("status", status.word), ("writing", status.isWriting ? "1" : "0")] + failure
+    let word: String = failure.isEmpty ? status.word : "err"
+    var fields: [(String, String)] = [("status", word), ("writing", status.isWriting ? "1" : "0")] + failure
     fields += [("lag_seconds", "\(node.backup.lag(now: node.now) / 1000)"), ("bytes", "\(status.byteCount)")]
     if let verifiedAt = status.verifiedAt { fields.append(("verified_age_seconds", "\(max(0, node.now - verifiedAt) / 1000)")) }
     return fields

@@ -45,8 +45,14 @@ extension NodeCore {
     markForBackup()
   }
 
-  /// nil unless this node should write the backup.
+  /// Called at each tick.
+  func watchBackup() {
+    if let line: String = backup.watchdog.tick(now: steadyTime) { log(.warning, line) }
+  }
+
+  /// nil unless this node should write the backup. The backup's machine asks at each of its steps.
   package func backupTurn(now: Int64) -> BackupTurn? {
+    backup.watchdog.noteStep()
     guard BackupView(self).mayWrite else { return nil }
     setTime(now)
     startLogging()

@@ -7,7 +7,7 @@ extension NodeCore {
   package func beginLeaving(now: Int64) {
     guard shutdown.notice == nil else { return }
     setTime(now)
-    shutdown.notice = Shutdown.Notice(time: now)
+    shutdown.notice = Shutdown.Notice(time: steadyTime)
     coordination?.nextStep = .min
     afterEvent()
   }
@@ -18,8 +18,8 @@ extension NodeCore {
   /// Where the members elect, the coordinator moves the leadership and the seat.
   func tickLeaving() {
     guard let notice: Shutdown.Notice = shutdown.notice, shutdown.phase == .none else { return }
-    if !membersElect, failover == nil, now < notice.time + shutdownMilliseconds { _ = seekSuccessor() }
-    guard !persistence.isSaving, shutdown.notice?.takeDueSave(now: now) == true else { return }
+    if !membersElect, failover == nil, steadyTime < notice.time + shutdownMilliseconds { _ = seekSuccessor() }
+    guard !persistence.isSaving, shutdown.notice?.takeDueSave(now: steadyTime) == true else { return }
     if !configuration.appendonly, !configuration.savePoints.points.isEmpty, engine.dirty > 0 { startSave() }
   }
 }

@@ -49,8 +49,10 @@ extension NodeCore {
     shutdown.saves = loading == nil && (save ?? !configuration.savePoints.points.isEmpty)
     shutdown.isForced = force
     let waits = !skipsWait && configuration.shutdownTimeout > 0
-    let until: Int64 = shutdown.endOfPhase(timeout: shutdownMilliseconds, now: now)
-    shutdown.phase = !waits ? .waitingForSave : isReplica ? .answering(until: until, quietAt: now) : .waitingForReplicas(until: until)
+    let until: Int64 = shutdown.endOfPhase(timeout: shutdownMilliseconds, now: steadyTime)
+    let wait: Shutdown.Phase =
+      isReplica ? .answering(until: until, quietAt: steadyTime) : .waitingForReplicas(until: until)
+    shutdown.phase = waits ? wait : .waitingForSave
     // From here on, no write is acknowledged that the final save would miss.
     engine.startPause(.shutdown, until: .max, allCommands: false)
     if waits, !isReplica, laggingReplicas > 0 {
@@ -69,8 +71,8 @@ extension NodeCore {
     case .none, .saving, .over: return
     case .resigning(let until, let latest) where membersElect:
       let isNeeded: Bool = coordination?.coordinator.awaitsRelief == true
-      guard !isNeeded || now >= latest else { return }
-      guard coordination?.coordinator.expectsSuccessor != true || now >= until else { return }
+      guard !isNeeded || steadyTime >= latest else { return }
+      guard coordination?.coordinator.expectsSuccessor != true || steadyTime >= until else { return }
       if isNeeded {
         log(.warning, "The handover has not ended within shutdown-timeout. If the others lack a majority, start this instance again.")
       } else {
@@ -81,19 +83,21 @@ extension NodeCore {
     case .resigning(let until, _):
       guard failover == nil else { return }
       // Repeated, as a sentinel may just have subscribed.
-      guard isReplica || now >= until else { return _ = askForSuccessor() }
+      guard isReplica || steadyTime >= until else { return _ = askForSuccessor() }
       log(.notice, isReplica ? "The primary's role is handed over." : "No sentinel has found a successor.")
       return proceedToShutdown(save: shutdown.saves, now: false, force: shutdown.isForced, session: nil)
     case .waitingForReplicas(let until):
-      guard laggingReplicas == 0 || now >= until else { return }
+      guard laggingReplicas == 0 || steadyTime >= until else { return }
       for line in Shutdown.report(downstream.replicas, logEnd: engine.log.endOffset, now: steadyTime) { effects.append(line) }
-      let end: Int64 = shutdown.endOfPhase(timeout: shutdownMilliseconds, now: now)
-      shutdown.phase = .answering(until: end, quietAt: now)
+      let end: Int64 = shutdown.endOfPhase(timeout: shutdownMilliseconds, now: steadyTime)
+      shutdown.phase = .answering(until: end, quietAt: steadyTime)
       return advanceShutdown()
     case .answering(let until, let quietAt):
       endForwardedWaits()
-      if now < until, awaitsLastAnswers { return shutdown.phase = .answering(until: until, quietAt: now + Shutdown.quietMilliseconds) }
-      guard now >= min(until, quietAt) else { return }
+      if steadyTime < until, awaitsLastAnswers {
+        return shutdown.phase = .answering(until: until, quietAt: steadyTime + Shutdown.quietMilliseconds)
+      }
+      guard steadyTime >= min(until, quietAt) else { return }
       shutdown.phase = .waitingForSave
     case .waitingForSave: break
     }
@@ -154,8 +158,8 @@ extension NodeCore {
       guard seekSuccessor() else { return false }
       log(.notice, "Asking the sentinels for a successor before shutting down.")
     }
-    let latest: Int64 = shutdown.endOfPhase(timeout: shutdownMilliseconds, now: now)
-    shutdown.resign(saves: save, isForced: force, latest: latest, now: now)
+    let latest: Int64 = shutdown.endOfPhase(timeout: shutdownMilliseconds, now: steadyTime)
+    shutdown.resign(saves: save, isForced: force, latest: latest, now: steadyTime)
     return true
   }
 

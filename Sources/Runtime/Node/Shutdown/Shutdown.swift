@@ -7,6 +7,7 @@ internal import TernReplication
 ///      ▲          └─────────────────┴─ SHUTDOWN ABORT, a save that fails ──────────────┘
 ///
 /// The phases before the save share one `shutdown-timeout`. It counts from the notice, if there was one: see `beginLeaving`.
+/// All times are in `steadyTime`.
 struct Shutdown {
   enum Phase: Hashable {
     case none

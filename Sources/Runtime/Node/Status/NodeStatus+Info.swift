@@ -114,7 +114,7 @@ extension NodeStatus {
     info.field("config_file", identity.configurationFile)
     info.field("io_threads_active", node.configuration.ioThreads > 1 ? 1 : 0)
     if case .waitingForReplicas(let until) = node.shutdown.phase {
-      info.field("shutdown_in_milliseconds", max(0, until - node.now))
+      info.field("shutdown_in_milliseconds", max(0, until - node.steadyTime))
     }
     if !node.configuration.availabilityZone.isEmpty { info.field("availability_zone", node.configuration.availabilityZone) }
     if !node.configuration.ternConsole.isEmpty { info.field("tern_console", node.configuration.ternConsole) }

@@ -22,7 +22,7 @@ struct Viewer: Sendable {
 extension ConsoleSite {
   func viewer(of request: WebRequest) throws(WebError) -> Viewer {
     if case .open = settings.entry { return Viewer(user: .server, name: "", csrfToken: csrfToken, address: request.peer) }
-    let now = host.clock.wallMilliseconds()
+    let now: Int64 = host.clock.monotonicNanoseconds() / 1_000_000
     if let token = request.cookie(Self.cookieName(request)), let login = logins.find(token, now: now) {
       guard host.mayLogIn(login.name, passwordHash: login.passwordHash, needsPassword: !isTrusted(request)) else {
         logins.end(token)
@@ -124,7 +124,7 @@ extension ConsoleSite {
     guard let password = body["password"]?.string else { throw .badRequest("The password is missing.") }
     let name = Array((body["user"]?.string ?? "").utf8)
     let user = name.isEmpty ? AccessControl.defaultName : name
-    let now = host.clock.wallMilliseconds()
+    let now: Int64 = host.clock.monotonicNanoseconds() / 1_000_000
     let attempt: Logins.Attempt = Logins.Attempt(user: user, peer: Self.hostName(request.peer), isBasic: false)
     guard !logins.isBarred(attempt, now: now) else {
       throw WebError(status: 429, text: "There were too many wrong passwords. Try again in a minute.", headers: [("Retry-After", "60")])
@@ -164,7 +164,7 @@ extension ConsoleSite {
         throw WebError(status: 401, text: error.text, headers: [("WWW-Authenticate", "Basic realm=\"Tern\", charset=\"UTF-8\"")])
       }
     }
-    let now = host.clock.wallMilliseconds()
+    let now: Int64 = host.clock.monotonicNanoseconds() / 1_000_000
     let parts = Base64.decode(words[1].utf8)?.split(separator: UInt8(ascii: ":"), maxSplits: 1, omittingEmptySubsequences: false) ?? []
     guard parts.count == 2 else { throw .mustLogIn }
     let name = parts[0].isEmpty ? AccessControl.defaultName : Array(parts[0])

@@ -53,7 +53,9 @@ final class ClientMemory {
     for session in walk.sessions.suffix(limit) where sessions[session.id] != nil {
       walk.sums.add(session)
       count(session)
-      if now - session.lastInteraction >= Self.quietMilliseconds, shrinkBuffers(of: session) { shrunk.append(session) }
+      // After the clock was set back, the last request is in the future.
+      let isQuiet: Bool = abs(now - session.lastInteraction) >= Self.quietMilliseconds
+      if isQuiet, shrinkBuffers(of: session) { shrunk.append(session) }
     }
     // The driver must replace its buffers as well. It sends replies in this order, so the order of a dictionary must not decide it.
     for session in shrunk.sorted(by: { $0.id < $1.id }) { sessions.touch(session) }

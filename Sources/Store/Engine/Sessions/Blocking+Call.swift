@@ -44,8 +44,8 @@ extension Call {
     }
   }
 
-  /// Converts a timeout in seconds, with fractions, to a deadline in ms since 1970; nil for 0, which means no timeout. Rounds up, so that a
-  /// short timeout does not become 0.
+  /// Converts a timeout in seconds, with fractions, to a deadline in `Engine.steadyTime`; nil for 0, which means no
+  /// timeout. Rounds up, so that a short timeout does not become 0.
   package func deadline(seconds index: Int) throws(CommandError) -> Int64? {
     guard self[index].count <= 255, let seconds: ExtendedFloat = ExtendedFloat(self[index].buffer) else {
       throw CommandError("ERR timeout is not a float or out of range")
@@ -62,9 +62,16 @@ extension Call {
   private func deadline(in milliseconds: Int64) throws(CommandError) -> Int64? {
     guard milliseconds >= 0 else { throw CommandError("ERR timeout is negative") }
     guard milliseconds > 0 else { return nil }
-    let (deadline, overflow) = engine.now.addingReportingOverflow(milliseconds)
-    guard !overflow else { throw CommandError("ERR timeout is out of range") }
-    return deadline
+    return try steadyTime(after: milliseconds)
+  }
+
+  /// The end of a timeout that is not negative, in `Engine.steadyTime`.
+  package func steadyTime(after milliseconds: Int64) throws(CommandError) -> Int64 {
+    // Redis adds the timeout to the time of day, and refuses a sum that overflows.
+    guard !engine.now.addingReportingOverflow(milliseconds).overflow else {
+      throw CommandError("ERR timeout is out of range")
+    }
+    return engine.steadyTime + min(milliseconds, .max / 2)
   }
 }
 

@@ -188,13 +188,14 @@ extension Engine {
     wait.completion?(.closed)
   }
 
-  /// When `endOverdueWaits` has something to do.
-  package var nextWaitDeadline: Int64? { blocking.nextDeadline }
+  /// Milliseconds of the monotonic clock, for all timeouts and pauses. Setting the time of day does not change it.
+  package var steadyTime: Int64 { monotonicNanoseconds() / 1_000_000 }
 
   /// Ends waits whose deadline has passed, and repeats attempts that depend on time.
   package func endOverdueWaits() {
-    while let wait = blocking.due(at: now) {
-      if let deadline = wait.deadline, deadline <= now {
+    let clock: Int64 = steadyTime
+    while let wait = blocking.due(at: clock) {
+      if let deadline = wait.deadline, deadline <= clock {
         end(wait, .timedOut)
         continue
       }

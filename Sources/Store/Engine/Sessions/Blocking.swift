@@ -24,10 +24,10 @@ package final class KeyWait: @unchecked Sendable {
   let type: ValueType
   /// Also tries again when a key is removed or gets another type, for which XREADGROUP has errors.
   let wakesOnRemoval: Bool
-  /// Ms since 1970; nil: for ever.
+  /// In `Engine.steadyTime`; nil: for ever.
   package let deadline: Int64?
   let attempt: Attempt
-  /// When to try again even if no key has changed, in ms since 1970. For results that depend on time.
+  /// When to try again even if no key has changed, in `Engine.steadyTime`. For results that depend on time.
   let nextTry: (() -> Int64?)?
   /// Called with the result, under the node's lock. Then the session gets no reply, as the typed API has no connection.
   let completion: ((Outcome) -> Void)?
@@ -127,6 +127,7 @@ package struct BlockedKeys {
   var mustWaitOn = false
 
   package var timedCount: Int { heap.count }
+  /// When `Engine.endOverdueWaits` has something to do.
   package var nextDeadline: Int64? { heap.first?.due }
 
   private static func slot(_ hash: UInt64, _ database: Int) -> UInt64 {

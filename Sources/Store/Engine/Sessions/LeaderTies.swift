@@ -30,7 +30,7 @@ package struct LeaderTies {
   /// Notes a command that the leader of `epoch` is about to run. Returns false if it continues a cursor of an earlier leader.
   package mutating func keepsCursor(for call: Call, in epoch: UInt64) -> Bool {
     guard call.movesCursor || call.opensCursor else { return true }
-    let now: Int64 = call.engine.now
+    let now: Int64 = call.engine.steadyTime
     if call.movesCursor, let cursor, cursor.epoch != epoch, now - cursor.usedAt <= Self.cursorMilliseconds { return false }
     cursor = (epoch, now)
     return true

@@ -21,7 +21,7 @@ package struct Pause {
   }
 
   private struct Order {
-    /// Ms since 1970. `.max` means until `endPause`.
+    /// In `Engine.steadyTime`. `.max` means until `endPause`.
     var until: Int64
     var allCommands: Bool
   }
@@ -78,7 +78,7 @@ extension Engine {
     return !flags(of: call).any.isDisjoint(with: [.write, .mayReplicate])
   }
 
-  /// - Parameter until: ms since 1970. An existing pause for the same purpose becomes neither shorter nor weaker
+  /// - Parameter until: in `steadyTime`. An existing pause for the same purpose becomes neither shorter nor weaker
   package func startPause(_ purpose: Pause.Purpose = .client, until: Int64, allCommands: Bool) {
     pause.start(purpose, until: until, allCommands: allCommands)
     gates.insert(.paused)
@@ -132,8 +132,8 @@ extension Engine {
 
   /// Ends pauses whose time has passed.
   package func endOverduePauses() {
-    guard gates.contains(.paused), now >= pause.nextEnd else { return }
-    for purpose in pause.overdue(at: now) { endPause(purpose) }
+    guard gates.contains(.paused), case let clock = steadyTime, clock >= pause.nextEnd else { return }
+    for purpose in pause.overdue(at: clock) { endPause(purpose) }
   }
 
   @inline(never)

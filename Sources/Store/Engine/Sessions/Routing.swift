@@ -207,7 +207,7 @@ package struct Routing {
       return true
     }
     arguments.withCall(of: engine, session, command) { Self.encode($0.arguments, $0.count, into: &deferral.run) }
-    if let deadline: Int64 = wait.deadline { deferral.changeTimeout { _ in deadline - engine.now } }
+    if let deadline: Int64 = wait.deadline { deferral.changeTimeout { _ in deadline - engine.steadyTime } }
     engine.abandonWait(of: session)
     session.unfinished = nil
     session.onWake = nil

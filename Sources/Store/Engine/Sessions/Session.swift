@@ -230,7 +230,7 @@ extension Session {
 /// The reason why a session waits. Whatever unblocks it writes the reply.
 package enum BlockedState: Sendable {
   /// WAIT: until `replicas` have the log up to `offset`. With `local`, WAITAOF: until this number of local files, 0 or 1, and those of
-  /// `replicas` have it on disk. `deadline` is in ms since 1970, or nil for none.
+  /// `replicas` have it on disk. `deadline` is in `Engine.steadyTime`, or nil for none.
   case wait(offset: Int64, local: Int?, replicas: Int, deadline: Int64?)
   /// BLPOP and similar commands: until one of the keys can serve it.
   case keys(KeyWait)

@@ -84,9 +84,7 @@ extension ClientCommands {
     }
     let milliseconds = try call.integer(2, or: CommandError("ERR timeout is not an integer or out of range"))
     guard milliseconds >= 0 else { throw CommandError("ERR timeout is negative") }
-    let (until, overflow) = call.engine.now.addingReportingOverflow(milliseconds)
-    guard !overflow else { throw CommandError("ERR timeout is out of range") }
-    call.engine.startPause(until: until, allCommands: all)
+    call.engine.startPause(until: try call.steadyTime(after: milliseconds), allCommands: all)
     call.reply.ok()
   }
 

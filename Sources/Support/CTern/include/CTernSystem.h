@@ -178,8 +178,8 @@ int tern_mutex_unlock(void *mutex) TERN_ALIAS(pthread_mutex_unlock);
 void tern_condition_create(void *condition);
 void tern_condition_destroy(void *condition);
 void tern_condition_broadcast(void *condition);
-/// Returns false at the deadline, in nanoseconds of TERN_WALL; 0 is none.
-bool tern_condition_wait(void *condition, void *mutex, int64_t deadline);
+/// Waits at most so long (-1: for ever), whatever happens to the time of day. It may also return early.
+void tern_condition_wait(void *condition, void *mutex, int64_t nanoseconds);
 
 // MARK: this machine and this process
 

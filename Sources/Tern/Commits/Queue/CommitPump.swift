@@ -167,7 +167,7 @@ package struct CommitPump {
     }
     // The end of the transaction may have served a fence.
     guard core.leaderPlace == .here else { return finish(.lost("this node no longer leads")) }
-    let diskDeadline: Int64 = time + min(departure.times.deadline - driver.now, diskMillisecondsMax)
+    let diskDeadline: Int64 = core.steadyTime + min(departure.times.deadline - driver.now, diskMillisecondsMax)
     let next: (WriteOutcome) -> Void = { [unowned core] outcome in
       if case .uncertain(let line) = outcome { return finish(.lost(line)) }
       guard awaitsDisk else { return finish(answer) }

@@ -85,7 +85,7 @@ final class Turns {
       return nil
     }
     pause = (name, engine.now...end(of: claim))
-    engine.startPause(.turn, until: end(of: claim), allCommands: false)
+    engine.startPause(.turn, until: engine.steadyTime + milliseconds(of: claim), allCommands: false)
     return engine.now
   }
 
@@ -102,5 +102,6 @@ final class Turns {
     leaving.removeAll(keepingCapacity: true)
   }
 
-  private func end(of claim: Claim) -> Int64 { engine.now + min(max(1, Int64(claim.milliseconds)), Self.millisecondsMax) }
+  private func end(of claim: Claim) -> Int64 { engine.now + milliseconds(of: claim) }
+  private func milliseconds(of claim: Claim) -> Int64 { min(max(1, Int64(claim.milliseconds)), Self.millisecondsMax) }
 }

@@ -282,7 +282,8 @@ extension StreamCommands {
       { reply($0, 0, 0) })
   }
 
-  /// When an entry may have been pending long enough. Entries that become pending later need `minIdleTime` from then on.
+  /// When an entry may have been pending long enough, in `Engine.steadyTime`. Entries that become pending later need
+  /// `minIdleTime` from then on.
   private static func nextIdleTime(of call: Call, _ options: ReadOptions, _ minIdleTime: Int64) -> Int64 {
     let now = call.database.now
     var oldest = now
@@ -294,8 +295,10 @@ extension StreamCommands {
       }
     }
     let (time, overflow) = oldest.addingReportingOverflow(minIdleTime)
+    guard !overflow else { return .max }
     // Limits the number of attempts without a result.
-    return overflow ? .max : max(time, now + (oldest < now ? 1 : 100))
+    let delay: Int64 = max(time, now + (oldest < now ? 1 : 100)) - now
+    return call.engine.steadyTime + min(delay, .max / 2)
   }
 
   private static func redeliver(_ call: Call, _ key: KeyView, _ options: ReadOptions, behind id: StreamID) throws(CommandError) {
