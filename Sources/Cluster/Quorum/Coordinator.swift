@@ -89,12 +89,14 @@ package struct Coordinator: Sendable {
     return own.isOrphaned && wait == nil || table.isRetrying(now: now) || state.isLeaving ? 10 : min(100, max(10, timeout / 8))
   }
 
-  /// false while a voter is of an earlier release, or has left the epochs (rule 11). The sentinels decide then.
+  /// false while a voter of a fixed list is of an earlier release, or has left the epochs (rule 11). The sentinels
+  /// decide then. With discovery, only a member of an earlier release can leave the epochs, and the others go on.
   package var membersElect: Bool {
+    if discovers { return true }
     guard state.role != .mixed, !present.contains(where: { $0.status.state.role == .mixed && $0.status.instance.votes }) else {
       return false
     }
-    return discovers || !table.links.contains { $0.trouble?.isStranger == true && state.voters.contains($0.memberName) }
+    return !table.links.contains { $0.trouble?.isStranger == true && state.voters.contains($0.memberName) }
   }
 
   mutating func log(_ level: LogLevel, _ text: String) { actions.append(.log(level, text)) }

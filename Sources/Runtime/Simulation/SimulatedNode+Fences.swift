@@ -4,6 +4,9 @@ internal import TernReplication
 
 /// Checks the answers to fences of sentinels.
 extension SimulatedNode {
+  /// The command by which a sentinel names its connection.
+  static var sentinelGreeting: [String] { ["CLIENT", "SETNAME", "sentinel-simulated-cmd"] }
+
   /// The epoch of `TERN FENCE`, if a sentinel has sent this command.
   static func fencedEpoch(_ bytes: [UInt8]) -> UInt64? {
     guard bytes.count < 100, bytes.starts(with: "*3\r\n$4\r\nTERN\r\n$5\r\nFENCE".utf8) || bytes.starts(with: "*5\r\n$4\r\nTERN".utf8)

@@ -123,9 +123,12 @@ package final class SimulatedNode: SimulatedProcess {
   }
 
   /// Sends a command without waiting for the reply.
-  package func take(_ order: [String]) {
+  ///
+  /// - Parameter asSentinel: members that elect take the orders of an election only from sentinels
+  package func take(_ order: [String], asSentinel: Bool = false) {
     guard let core, case .success(let session) = core.openSession(address: "10.0.255.2:1", localAddress: "\(address):\(port)", now: now)
     else { return }
+    if asSentinel { core.execute(session, Self.sentinelGreeting.map { Array($0.utf8) }, now: now) }
     core.execute(session, order.map { Array($0.utf8) }, now: now)
     settle()
   }

@@ -185,7 +185,7 @@ extension World {
       guard let node = members.first(where: { $0.host == host }) else { return }
       count(.strayOrder)
       noteFault("late order to \(node.name): \(order.joined(separator: " "))")
-      return node.take(order)
+      return node.take(order, asSentinel: true)
     }
     let leading = members.compactMap { node -> (SimulatedNode, UInt64)? in
       guard case .leading(let epoch, _)? = node.core?.quorum?.machine?.role else { return nil }
@@ -195,7 +195,7 @@ extension World {
     else { return }
     count(.strayOrder)
     noteFault("order to \(node.name): follow \(leader.name) in epoch \(epoch)")
-    node.take(["TERN", "FOLLOW", "\(epoch)", leader.address, "\(leader.port)"])
+    node.take(["TERN", "FOLLOW", "\(epoch)", leader.address, "\(leader.port)"], asSentinel: true)
   }
 
   /// Again and again, every `period` in the mean.

@@ -47,10 +47,10 @@ extension World {
     // A new member first has to follow, as the documentation says. For one that already does, the order changes nothing.
     isChangingMembers = true
     note("\(spare.name) is to follow \(leader.name) in epoch \(epoch), and to be a member")
-    spare.take(["TERN", "FENCE", "\(epoch)"])
+    spare.take(["TERN", "FENCE", "\(epoch)"], asSentinel: true)
     after(Int64.random(in: 20...300, using: &random)) { world in
       guard world.faults.memberOrderPeriod > 0, spare.isUp, world.asleep[spare.host] == nil else { return world.isChangingMembers = false }
-      spare.take(["TERN", "FOLLOW", "\(epoch)", leader.address, "\(leader.port)"])
+      spare.take(["TERN", "FOLLOW", "\(epoch)", leader.address, "\(leader.port)"], asSentinel: true)
       world.after(Int64.random(in: 100...1_500, using: &world.random)) { world in
         world.isChangingMembers = false
         if world.faults.memberOrderPeriod > 0 { world.change(.add(name), epoch) }

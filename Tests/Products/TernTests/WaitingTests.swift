@@ -142,6 +142,7 @@ import Testing
       tern-member \(name)
       tern-quorum-timeout 500
       tern-election-timeout 600000
+      tern-elections sentinels
       repl-diskless-sync-delay 0
       """
     return try started(.init(port: 0, directory: folder.path, text: text))

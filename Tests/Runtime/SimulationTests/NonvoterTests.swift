@@ -31,7 +31,7 @@ import Testing
     for order in ["HANDOVER \(worker.address):6379", "MEMBERS ADD \(worker.address):6379", "RECOVER FORCE"] {
       #expect(terminal("TERN " + order).contains("has tern-votes no"))
     }
-    #expect(terminal("REPLICAOF NO ONE").contains("has tern-votes no"))
+    #expect(terminal("REPLICAOF NO ONE").hasPrefix("-ERR REPLICAOF is not allowed"))
     #expect(world.ledger.violations == [])
   }
 

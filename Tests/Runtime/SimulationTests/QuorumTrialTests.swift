@@ -186,7 +186,7 @@ import Testing
     world.restart(lost.host)
     world.run(for: 500)
     let epoch = try #require(world.ledger.leaders.keys.max())
-    lost.take(["TERN", "FOLLOW", "\(epoch)", leader.address, "6379"])
+    lost.take(["TERN", "FOLLOW", "\(epoch)", leader.address, "6379"], asSentinel: true)
     world.run(for: 300)
     #expect(lost.core?.upstream.isConnected == false, describe(world))
     #expect(world.run(for: 60_000) { $0.settledPrimary != nil && lost.remembers }, describe(world))

@@ -153,7 +153,7 @@ import Testing
     if getsLateFence {
       let empty = try #require(world.nodes.first { $0.isUnmounted })
       world.run(for: 100)
-      empty.take(["TERN", "FENCE", "\(epoch)"])
+      empty.take(["TERN", "FENCE", "\(epoch)"], asSentinel: true)
       #expect(world.run(for: 300) { _ in empty.storedPromise?.owed?.historyEpoch == epoch }, describe(world))
     }
     #expect(world.nodes.count(where: \.isUnmounted) == 2)

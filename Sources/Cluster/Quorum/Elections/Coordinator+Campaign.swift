@@ -172,7 +172,7 @@ extension Coordinator {
   private mutating func count(_ campaign: Campaign) -> Bool {
     let isFounding: Bool = !campaign.founders.isEmpty
     func reply(of name: MemberName) -> Ballot.Reply? {
-      guard let voter = status(of: name), !voter.state.isStopping else { return nil }
+      guard let voter = status(of: name), !voter.state.isStopping, voter.state.role != .mixed else { return nil }
       guard let vote = voter.vote, vote.epoch == campaign.epoch else {
         let hesitates: Bool = isFounding && voter.view == 0
         return voter.state.promise < campaign.epoch && !hesitates ? .awaited : .refused("it does not take part")

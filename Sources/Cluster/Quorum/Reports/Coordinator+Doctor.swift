@@ -57,6 +57,7 @@ extension Coordinator {
       return defect
     }
     if state.isLeaving { return "is stopping" }
+    if discovers, state.role == .mixed { return "has left the cluster by REPLICAOF, and has data of its own. Restart it" }
     if !other.instance.votes { return newestMembership.names.contains(state.name) ? Self.seatedNonvoterText : nil }
     guard state.isWorking, !state.isLearner, !state.report.isTrusted else { return nil }
     return "is catching up. Do not stop another voter before it has"

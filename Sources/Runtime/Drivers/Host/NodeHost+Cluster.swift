@@ -34,14 +34,15 @@ extension NodeHost {
         + "of its own. Use 'tern-join \(own.host)', or in Swift 'cluster: .discovering(\"\(own.host)\")'")
   }
 
-  /// A single node would acknowledge writes that the cluster undoes when the directory returns to it. Blocks.
+  /// A node without a quorum would change the data, and the member would vouch for them when it returns. Blocks.
   func refuseMemberDirectory(_ configuration: Configuration) throws(StartError) {
     guard persistence != nil, configuration.appendonly || !configuration.savePoints.points.isEmpty,
-      !configuration.isMember, configuration.replicaof.address == nil, (try? fileSystem.status(of: configuration.quorumStatePath)) != nil
+      configuration.ternDurability != .quorum, (try? fileSystem.status(of: configuration.quorumStatePath)) != nil
     else { return }
     throw StartError(
-      "The directory belongs to a member of a cluster, but this node has no cluster, so its writes would be lost when it rejoins. "
-        + "Set tern-join (TERN_CLUSTER_JOIN) or tern-members again. If that cluster is gone for good, delete this file",
+      "The directory belongs to a member of a cluster, but this node has no quorum, so its writes would be lost "
+        + "when it rejoins. Set tern-join (TERN_CLUSTER_JOIN) again, or tern-members with tern-durability quorum. "
+        + "If this node has left that cluster for good, delete this file",
       file: configuration.quorumStatePath)
   }
 

@@ -33,6 +33,7 @@ enum DebugCommands {
       return true
     }
     if call.is(1, "CHANGE-REPL-ID") {
+      try call.refuseOnMember("CHANGE-REPL-ID", advice: "Each election changes the id: use \(call.node.handoverCommand)")
       call.node.log(.warning, "Changing replication IDs after receiving change-repl-id")
       call.node.renewHistory()
       call.reply.ok()
@@ -64,6 +65,8 @@ enum DebugCommands {
   }
 
   private static func reload(_ call: Call, _ what: NodeEffect.DebugReload) throws(CommandError) -> Bool {
+    // Even a reload of a new snapshot would drop the keys that have expired, and the followers would keep them.
+    try call.refuseOnMember(call.text(1).uppercased(), advice: "Restart the member to load its files")
     if call.engine.isExecutingTransaction {
       throw CommandError("ERR DEBUG RELOAD and LOADAOF wait for the disk, which a transaction cannot")
     }

@@ -47,7 +47,8 @@ extension ReplicationCommands {
     guard node.failover == nil else { throw CommandError("ERR FAILOVER already in progress.") }
     guard !node.offersQuorum else {
       throw CommandError(
-        "ERR FAILOVER changes the primary without a vote, which 'tern-durability quorum' does not allow; use SENTINEL FAILOVER.")
+        "ERR FAILOVER changes the primary without a vote, which 'tern-durability quorum' does not allow; "
+          + "use \(node.handoverCommand).")
     }
     guard !node.isReplica else { throw CommandError("ERR FAILOVER is not valid when server is a replica.") }
     guard !node.downstream.replicas.isEmpty else { throw CommandError("ERR FAILOVER requires connected replicas.") }

@@ -58,22 +58,26 @@ enum QuorumCommands {
   ]
 
   static func prepare(_ call: Call) throws(CommandError) {
+    try call.node.checkElectionOrder(from: call.session)
     try enqueue(call, .prepare(try number(call, 2, "epoch", min: 1)))
   }
 
   static func fence(_ call: Call) throws(CommandError) {
+    try call.node.checkElectionOrder(from: call.session)
     guard call.count == 3 || call.count == 5 && call.is(3, "RELEASED") else { throw .syntax }
     let released = call.count == 5 ? try number(call, 4, "released epoch", min: 1) : nil
     try enqueue(call, .fence(try number(call, 2, "epoch", min: 1), released: released))
   }
 
   static func promote(_ call: Call) throws(CommandError) {
+    try call.node.checkElectionOrder(from: call.session)
     let position = QuorumPosition(
       historyEpoch: try number(call, 3, "history epoch"), offset: Int64(clamping: try number(call, 4, "offset")))
     try enqueue(call, .promote(try number(call, 2, "epoch", min: 1), position, boots: try number(call, 5, "boots")))
   }
 
   static func follow(_ call: Call) throws(CommandError) {
+    try call.node.checkElectionOrder(from: call.session)
     let epoch = try number(call, 2, "epoch", min: 1)
     let port = try call.integer(4, in: 1...65535, or: CommandError("ERR Invalid master port"))
     try enqueue(call, .follow(epoch, host: call.text(3), port: Int(port)))
@@ -118,7 +122,7 @@ enum QuorumCommands {
         "    clients here again, with what they have written there; for HOLD, writes there wait. It needs ACCEPTLOSS if",
         "    the target may have lost data. RETURN FORCE does without the target, which is lost, and ends the mirror.",
         "STATUS", "    Returns this member's role, position and promise.",
-        "    (The others are for sentinels: an election by hand must be the only one with its epoch.)",
+        "    (PREPARE, FENCE, PROMOTE and FOLLOW are for sentinels. Members that elect refuse them from others.)",
       ] + ClusterCommands.help + SafetyCommands.help + ["HELP", "    Prints this help."]
     call.reply.array(lines.count)
     for line in lines { call.reply.simple(line) }
@@ -141,12 +145,12 @@ enum QuorumCommands {
     try enqueue(call, .memberArrived(name, promise: try number(call, 4, "promise"), list: list))
   }
 
-  /// REPLICAOF for a member. It works as in Redis, with a warning in the log. In a transaction, as real Sentinels send it, the reply comes
-  /// first.
+  /// REPLICAOF for a member. Where sentinels elect, it works as in Redis, with a warning in the log. In a transaction,
+  /// as real Sentinels send it, the reply comes first.
   static func replicaOf(_ call: Call) throws(CommandError) {
+    try call.node.checkReplicaOf()
     if call.is(1, "NO"), call.is(2, "ONE") {
       guard call.node.isReplica else { return call.reply.ok() }
-      guard call.node.configuration.membership.votes else { throw CommandError("ERR this instance has tern-votes no, so it never leads") }
       return try enqueue(call, .replicaOfNobody, isTransactional: true)
     }
     let port = try call.integer(2, in: 0...65535, or: CommandError("ERR Invalid master port"))

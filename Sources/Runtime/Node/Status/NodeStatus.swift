@@ -108,6 +108,8 @@ package struct NodeStatus {
     if node.loading != nil || node.quorum?.isReady == false { return "this node is loading its data" }
     if node.shutdown.isLeaving { return "this node is stopping" }
     if node.syncs.hidesData { return "the data of this node differed from its leader's, and it copies them again" }
+    if let reason: String = node.mixedCompany { return "this member has left its quorum: \(reason)" }
+    if let alarm: String = node.quorum?.alarm { return alarm }
     if let coordinator = node.coordination?.coordinator, coordinator.membersElect {
       if let reason = coordinator.unreadiness(isStrict: isStrict, at: node.steadyTime) { return reason }
     } else if node.engine.gates.contains(.emptyStart) {

@@ -89,11 +89,18 @@ extension Operations {
   private func elect(among electors: [SimulatedNode]) {
     let epoch: String = String((world.ledger.leaders.keys.max() ?? 0) + 10)
     let votes: [(node: SimulatedNode, answer: FenceAnswer)] = electors.compactMap { node in
-      guard let reply: RESPValue = node.ask(RESPCommand.encode("TERN", "FENCE", epoch), replies: 1)?.first else { return nil }
+      guard let reply: RESPValue = askAsSentinel(node, ["TERN", "FENCE", epoch]) else { return nil }
       return FenceAnswer(reply).map { (node, $0) }
     }
     guard votes.count == electors.count, let (node, answer) = votes.max(by: { $0.answer.position < $1.answer.position }) else { return }
-    _ = ask(node, "TERN", "PROMOTE", epoch, "\(answer.position.historyEpoch)", "\(answer.position.offset)", "\(answer.boots)")
+    let position: [String] = ["\(answer.position.historyEpoch)", "\(answer.position.offset)", "\(answer.boots)"]
+    _ = askAsSentinel(node, ["TERN", "PROMOTE", epoch] + position)
+  }
+
+  private func askAsSentinel(_ node: SimulatedNode, _ words: [String]) -> RESPValue? {
+    guard !world.isAsleep(node.host) else { return nil }
+    let request: [UInt8] = RESPCommand.encode(words: SimulatedNode.sentinelGreeting) + RESPCommand.encode(words: words)
+    return node.ask(request, replies: 2)?.last
   }
 
   private func delayStream(from leader: SimulatedNode, to holder: SimulatedNode) throws(Failure) {

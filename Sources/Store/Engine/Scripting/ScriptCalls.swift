@@ -101,7 +101,8 @@ extension Scripts {
     if run.isLogged, flags.contains(.direct), hot.pointee.gates.isEmpty, own.pointee.gates.isSubset(of: .restricted) {
       own.pointee.commandFlags |= flags.rawValue
       engine.performBriefly(call)
-    } else if run.isLogged {
+    } else if run.isLogged || engine.settings.offersQuorum {
+      // The members of a quorum must have the same data, whatever the script has asked for.
       engine.perform(call)
     } else {
       engine.effects.suspended { engine.perform(call) }

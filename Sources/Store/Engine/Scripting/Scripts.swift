@@ -301,7 +301,8 @@ struct ScriptRun {
   var hasWritten = false
   /// The script was stopped, or has failed with `undo-on-error`. Its writes will be undone.
   var isUndone = false
-  /// false after redis.set_repl(redis.REPL_NONE). The script's writes are then neither replicated nor appended to the AOF.
+  /// false after redis.set_repl(redis.REPL_NONE). Without a quorum, the script's writes are then neither replicated nor
+  /// appended to the AOF.
   var isLogged = true
   /// Other clients get BUSY.
   var isBusy = false

@@ -124,6 +124,7 @@ extension DebugCommands {
 
   /// Creates missing keys `prefix:0` … with values `value:0` …. As in Redis, they are not logged.
   private static func populate(_ call: Call) throws(CommandError) {
+    try call.refuseOnMember("POPULATE", advice: "Write the keys with MSET or a script")
     let error = CommandError("ERR value is out of range, must be positive")
     guard call.count <= 5 else { throw .subcommandSyntax(call) }
     let count = try call.integer(2, or: error)

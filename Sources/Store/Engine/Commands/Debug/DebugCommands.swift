@@ -8,3 +8,13 @@ package enum DebugCommands {
       handler: debug)
   ]
 }
+
+extension Call {
+  /// Throws on a member of a quorum, for a subcommand of DEBUG that changes data or their history without the log.
+  package func refuseOnMember(_ subcommand: String, advice: String) throws(CommandError) {
+    guard engine.settings.offersQuorum else { return }
+    throw CommandError(
+      "ERR DEBUG \(subcommand) is not allowed on a member of a quorum, since the other members would not get the "
+        + "change. \(advice)")
+  }
+}
