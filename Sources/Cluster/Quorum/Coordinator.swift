@@ -18,6 +18,7 @@ package struct Coordinator: Sendable {
   var table: PeerTable = PeerTable()
   /// The instances of this cluster that answer, without this one.
   var present: [Peer] = []
+  var placement: Placement = Placement()
   var watch: LeaderWatch = LeaderWatch()
   var candidacy: Candidacy = Candidacy()
   var founding: Founding = Founding()
@@ -59,6 +60,7 @@ package struct Coordinator: Sendable {
     own.uptime = now
     own.outlook = local.outlook
     findPeers()
+    reviewPlacement()
     tryLogins()
     watchLeader()
     reviewFounding()

@@ -64,6 +64,8 @@ package enum CoordinatorAction: Hashable, Sendable {
   case fence(epoch: UInt64, released: UInt64?)
   case promote(epoch: UInt64, FenceAnswer)
   case follow(epoch: UInt64, ServerAddress)
+  /// Stop leading or following, for this reason.
+  case resign(String)
   /// Close the link to the leader, and connect again.
   case relink
   /// While this is on, writes wait and the log does not grow.

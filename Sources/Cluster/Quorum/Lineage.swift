@@ -9,6 +9,9 @@ package struct Lineage: Hashable, Sendable {
 
   /// The text is part of a line of the handshake, which may have 1024 bytes.
   private static let startsMax: Int = 16
+  /// A leader that no quorum has elected skips this many epochs. Its epoch is then above any that it has missed, and
+  /// the gap tells returning members that it may lack acknowledged writes.
+  package static let recoveryEpochs: UInt64 = 1_000_000
 
   /// - Parameters:
   ///   - previous: of the leader's data
@@ -44,6 +47,11 @@ package struct Lineage: Hashable, Sendable {
   /// Whether a later leadership began before `position`, so that this log does not contain it.
   package func lacks(_ position: QuorumPosition) -> Bool {
     starts.contains { $0.historyEpoch > position.historyEpoch && $0.offset < position.offset }
+  }
+
+  /// Whether a leader after this epoch was appointed by a recovery.
+  package func hasRecovery(after epoch: UInt64) -> Bool {
+    starts.contains { $0.historyEpoch > epoch && $0.historyEpoch - epoch >= Self.recoveryEpochs }
   }
 
   /// The end of the part that data with this lineage share with another log; nil if the two have no epoch in common.

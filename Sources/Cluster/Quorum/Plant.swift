@@ -90,6 +90,10 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case isReadyWhileEmpty
   /// A member that is cut off serves asynchronous reads to all users that it knows.
   case trustsStaleUsers
+  /// An instance with another cluster's directory leads beside the cluster that its discovery names.
+  case ignoresRivals
+  /// A member trusts a leader that a recovery has appointed like one that was elected.
+  case trustsRecovery
 
   // Read leases (rule 19). Tests/Simulation.md describes each one.
 
@@ -101,7 +105,7 @@ package enum Plant: UInt64, CaseIterable, Sendable {
 
 /// The planted bugs of a member, a coordinator or a sentinel. They have an effect only in builds with `TERN_PLANTED_BUGS`.
 package struct QuorumPlants: ExpressibleByArrayLiteral, Hashable, Sendable {
-  private let bits: UInt64
+  private let bits: UInt128
 
   package init(arrayLiteral plants: Plant...) { bits = plants.reduce(0) { $0 | 1 << $1.rawValue } }
 

@@ -31,6 +31,8 @@ package struct QuorumLedger {
   var hasDamagedData: Bool = false
   /// The identity of the cluster that has committed, with discovery.
   var cluster: String?
+  /// The scene causes alarms on purpose, and answers them itself.
+  var expectsAlarms: Bool = false
 
   package var committedEnd: Int64 { start + Int64(bytes.count) }
 
@@ -99,7 +101,7 @@ extension World {
       node.watched.role = machine.role
       ambush(node)
     }
-    if let alarm = core.quorum?.alarm, !node.watched.isAlarmed {
+    if let alarm = core.quorum?.alarm, !node.watched.isAlarmed, !ledger.expectsAlarms {
       if ledger.disasters == 0 { ledger.note("\(node.name) raises an alarm: \(alarm)") }
       // An operator accepts the loss.
       after(100) { _ in node.take(["TERN", "DISCARD"]) }

@@ -24,7 +24,7 @@ struct DataWatch {
   fileprivate var isAlarmed: Bool = false
 }
 
-/// Checks quorum rule 21: only the log changes a follower's data.
+/// Checks quorum rule 23: only the log changes a follower's data.
 extension SimulatedNode {
   /// After each event of a member. It only counts the keys, since comparing them would take too long here.
   func watchData(_ core: NodeCore) {

@@ -140,7 +140,7 @@ extension Node {
 
     /// Takes the clients back without the target, because that is lost: with everything that had come from there. Ends the mirror.
     ///
-    /// - Throws: ``TernError/Code/refused`` if clients are served here.
+    /// - Throws: ``TernError/Code/refused`` if clients are served here, or on a member that does not lead.
     public func returnWithoutTarget() async throws {
       try await node.awaitStart()
       let outcome = await withCheckedContinuation { continuation in

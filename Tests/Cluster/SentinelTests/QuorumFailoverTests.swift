@@ -196,6 +196,7 @@ struct QuorumFailoverTests {
     #expect(world.run(limit: 10_000) { Self.hasLeader($0) })
     #expect(world.leaderships.last?.hasPrefix("10.0.1.2 ") == true)
     #expect(world.hasLogged(0, "forced; acknowledged writes may be lost"))
+    #expect(world.hasLogged(0, "+new-epoch 100000"), "the gap warns the members that return")
   }
 
   @Test(arguments: ["", "COORDINATED"])

@@ -12,7 +12,7 @@ import VirtualClock
     let clock: VirtualClock = VirtualClock()
     let nodes: Mutex<[Int: Node]> = Mutex([:])
     let folder: TemporaryDirectory
-    private let firstPort: Int
+    let firstPort: Int
 
     init() throws { (folder, firstPort) = (try TemporaryDirectory(), try FreePorts.consecutive(12)) }
 
@@ -35,9 +35,13 @@ import VirtualClock
     }
 
     /// A node without a cluster, in the directory of that member.
-    func runAlone(_ number: Int, _ persistence: Node.Configuration.Persistence, _ work: (Node) async throws -> Void) async throws {
+    func runAlone(
+      _ number: Int, _ persistence: Node.Configuration.Persistence, replicaOf: Node.Configuration.Endpoint? = nil,
+      _ work: (Node) async throws -> Void
+    ) async throws {
       let configuration: Node.Configuration = .init(
-        port: firstPort + number, directory: folder.path + "/\(number)", persistence: persistence, password: "secret")
+        port: firstPort + number, directory: folder.path + "/\(number)", persistence: persistence, replicaOf: replicaOf,
+        password: "secret")
       let node: Node = try await Self.onThread { [clock] in Result { try clock.startNode(configuration) } }.get()
       nodes.withLock { $0[number] = node }
       try await work(node)
@@ -111,6 +115,11 @@ import VirtualClock
       let error = await #expect(throws: TernError.self) { try await fleet.runAlone(0, persistence) { _ in } }
       #expect(error?.code == .storage && error?.message.contains("TERN_CLUSTER_JOIN") == true)
     }
+    let primary = Node.Configuration.Endpoint(host: "127.0.0.1", port: fleet.firstPort + 1)
+    let asReplica = await #expect(throws: TernError.self) {
+      try await fleet.runAlone(0, .snapshots, replicaOf: primary) { _ in }
+    }
+    #expect(asReplica?.code == .storage)
     try await fleet.start(0)
     try await fleet.settle()
     for number in 0...2 { await fleet.stop(number) }

@@ -4,7 +4,7 @@ import Testing
 @testable import TernNode
 @testable import TernSimulation
 
-/// The comparison of the members' data (quorum rule 21), in clusters with discovery.
+/// The comparison of the members' data (quorum rule 23), in clusters with discovery.
 @Suite struct ComparisonTests {
   private let world = World.discovering(3)
   private let leader: SimulatedNode

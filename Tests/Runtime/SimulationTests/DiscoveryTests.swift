@@ -123,6 +123,7 @@ import Testing
 
   @Test func `beside another cluster, the doctor of a lone member suspects its directory and does not suggest a recovery`() throws {
     let world: World = .discovering(0)
+    world.ledger.expectsAlarms = true
     world.discovery = { $0.host < 3 ? [0, 1, 2] : [3, 4, 5] }
     for host in 0...5 { world.restart(host) }
     world.run(for: 5000)

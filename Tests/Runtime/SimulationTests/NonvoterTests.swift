@@ -99,6 +99,7 @@ import Testing
   }
 
   @Test func `the doctor names an unlisted non-voter that was away at the new founding, until it stops`() throws {
+    world.ledger.expectsAlarms = true
     try loseVoters()
     world.crash(4)
     start(0, 1, 2)

@@ -9,7 +9,7 @@ import Testing
 /// What probes and the doctor say, and what a cluster does without an operator.
 @Suite struct OperationsTests {
   @Test(arguments: 1...UInt64(OperationsTrial.Scenario.allCases.count))
-  func `an ordinary day needs no operator`(seed: UInt64) {
+  func `every scenario keeps its promises`(seed: UInt64) {
     let report = OperationsTrial(seed: seed).run()
     #expect(report.violations.isEmpty, "tern-simulate --operations --seed \(seed): \(report.violations)")
   }

@@ -20,6 +20,8 @@ extension Plant {
     case .ignoresFullFollowers: .scarceMemory
     case .isReadyWhileEmpty: .deployWithoutVoter
     case .trustsStaleUsers: .removedUsers
+    case .ignoresRivals: .foreignDirectory
+    case .trustsRecovery: .recovery
     case .countsLeaseFromGrant, .outlivesLeadersLease, .grantOvertakesLog, .commitSkipsHolders, .forgetsStandBy, .tellsStoredOffset,
       .holderIgnoresChanges, .holderShowsUncommitted, .overlooksRemovedKeys, .closedLinkEndsLease, .leaderVotesAtOnce, .restartVotesAtOnce,
       .handsOverWithoutRecall:
@@ -35,7 +37,8 @@ extension Plant {
     case .forgetsPromise, .answersBeforeDisk, .isReadyWhileEmpty, .trustsStaleUsers: 2
     case .resumesLeadership, .skipsFence, .servesWithoutLease, .promotesRestarted, .acknowledgesUnsynced: 4
     case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease, .ignoresLostDisks: 6
-    case .forgetsFreedData: 3
+    case .forgetsFreedData, .trustsRecovery: 3
+    case .ignoresRivals: 1
     case .choosesFromMinority, .servesWithoutLeading, .cutsCommitted: 12
     case .releasesAtTimeout, .answersReadsAtOnce, .forgetsDistrust, .trustsRepaired: 25
     case .keepsHeldReplies, .choosesByOffset, .countsObservers, .countsByOldMembership, .countsLeaseFromAnswer, .trustsAmnesiac,

@@ -26,12 +26,17 @@ extension Coordinator {
         status.run == present[at].status.run ? link.address.host == status.instance.host : status.isOlder(than: present[at].status)
       if isBetter { present[at] = peer }
     }
+    // An instance with the wrong directory must not keep a new one from joining the cluster that it has given way to.
+    if state.isBlank, present.contains(where: { !$0.status.state.isBlank && !$0.status.isMisplaced }) {
+      present.removeAll(where: \.status.isMisplaced)
+    }
   }
 
-  /// Why the instance belongs to another cluster. With a fixed list the names decide, and foreign data raise an alarm (rule 12).
+  /// Why the instance belongs to another cluster. With a fixed list the names decide, unless both have committed data.
   func difference(from status: PeerStatus) -> String? {
     guard status.instance.group == settings.instance.group else { return "is in the cluster '\(printable(status.instance.group.utf8))'" }
-    guard discovers, !status.state.isBlank else { return nil }
+    let haveCommits: Bool = state.report.knowsCommit && status.state.report.knowsCommit
+    guard discovers || haveCommits, !status.state.isBlank else { return nil }
     guard !state.isBlank else { return mayJoin(status) ? nil : "is in a cluster that tern-join does not name" }
     if let ours = state.report.cluster, let theirs = status.state.report.cluster {
       return ours == theirs ? nil : "has the data of another cluster (\(theirs), here \(ours))"
@@ -42,6 +47,11 @@ extension Coordinator {
 
   /// Whether this instance must neither vote nor follow. Sets `wait`, or takes a new id.
   mutating func isHeldBack() -> Bool {
+    if let objection: String = placement.objection {
+      wait = objection
+      if state.role != .idle { actions.append(.resign(objection)) }
+      return true
+    }
     if let twin = present.first(where: { $0.name == state.name }) {
       present.removeAll { $0.name == twin.name }
       guard twin.status.isOlder(than: own) else { return false }

@@ -148,7 +148,10 @@ extension Coordinator {
       actions.append(.discover)
     }
     // In a fixed list, the names are addresses.
-    let listed: [MemberName] = discovers ? [] : (state.report.membership.version > .configured ? [] : settings.listed) + state.voters
+    // The only voter of its data asks the configured members first, since its directory may be another cluster's.
+    let mayBeMisplaced: Bool = state.voters.count == 1 && !placement.hasServed
+    let asksList: Bool = state.report.membership.version == .configured || mayBeMisplaced
+    let listed: [MemberName] = discovers ? [] : (asksList ? settings.listed : []) + state.voters
     var named: [ServerAddress] = (table.discovered ?? []) + listed.filter { $0 != state.name }.compactMap { ServerAddress($0) }
     let reached: [String] = present.map(\.status.run) + [own.run]
     for peer in present { named += peer.status.sightings.filter { !reached.contains($0.run) }.map(\.address) }
@@ -187,7 +190,8 @@ extension Coordinator {
   /// Sends the status where it is due, and tells the sentinel of changes.
   mutating func publish() {
     own.sightings = present.map { Sighting(name: $0.name, run: $0.status.run, address: $0.address) }
-    own.sought = state.isBlank || state.isWorking ? [] : Array((table.discovered ?? []).prefix(PeerStatus.soughtMax))
+    let seeks: Bool = !state.isBlank && (!state.isWorking || state.voters.count == 1)
+    own.sought = !seeks ? [] : Array((table.discovered ?? []).prefix(PeerStatus.soughtMax))
     let news: PeerStatus = own.news
     let isNews: Bool = news != published.status
     published.status = news

@@ -12,6 +12,7 @@ extension PeerStatus {
       ("refusing", state.refusesWrites), ("volatile", !instance.keepsData), ("exceeding", outlook.exceedsLimit),
       ("pressed", outlook.hasSavePressure), ("nonvoting", !instance.votes), ("keeping", instance.keepsSeat), ("changing", isChangingVoters),
       ("mirroring", outlook.hasMirror), ("unsharded", outlook.isTargetUnsharded), ("bare", outlook.lacksProgram),
+      ("misplaced", isMisplaced),
       ("committed", state.report.knowsCommit), ("vote-committed", vote?.answer?.knowsCommit == true),
       ("backup-failing", outlook.hasBackupFailure), ("newcomer", isNewcomer),
     ]
@@ -89,6 +90,7 @@ extension PeerStatus {
     state.isLeaving = flags.contains("leaving")
     state.isStopping = flags.contains("stopping")
     instance.keepsSeat = flags.contains("keeping")
+    isMisplaced = flags.contains("misplaced")
     isOrphaned = flags.contains("orphaned")
     isChangingVoters = flags.contains("changing")
     instance.votes = !flags.contains("nonvoting")

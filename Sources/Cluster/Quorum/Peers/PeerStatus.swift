@@ -154,8 +154,10 @@ struct PeerStatus: Hashable, Sendable {
   /// Runs that an operator has removed. They do not become voters again by themselves.
   var barred: [String] = []
   var sightings: [Sighting] = []
-  /// While it has data but no leader: the first addresses that its discovery names.
+  /// While it has data but no leader, or is the only voter: the first addresses that its discovery names.
   var sought: [ServerAddress] = []
+  /// It has found that its directory is another cluster's, and takes no part. Earlier releases do not say.
+  var isMisplaced: Bool = false
   var outlook: Outlook = Outlook()
   var lockout: Lockout?
 

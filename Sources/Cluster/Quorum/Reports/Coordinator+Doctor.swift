@@ -57,7 +57,7 @@ extension Coordinator {
       return defect
     }
     if state.isLeaving { return "is stopping" }
-    if discovers, state.role == .mixed { return "has left the cluster by REPLICAOF, and has data of its own. Restart it" }
+    if discovers, state.role == .mixed { return "has left the cluster by REPLICAOF. Restart it" }
     if !other.instance.votes { return newestMembership.names.contains(state.name) ? Self.seatedNonvoterText : nil }
     guard state.isWorking, !state.isLearner, !state.report.isTrusted else { return nil }
     return "is catching up. Do not stop another voter before it has"
@@ -89,7 +89,8 @@ extension Coordinator {
         return "\(link.address) refuses this instance, and may be in another cluster: \(reason)"
       }
       guard isAlive(link), let status = link.status, status.instance.group == settings.instance.group else { return nil }
-      return difference(from: status).map { "\(link.address) \($0). Check tern-join." }
+      let advice: String = status.isMisplaced || !discovers ? "Check its directory" : "Check tern-join"
+      return difference(from: status).map { "\(link.address) \($0). \(advice)." }
     }
   }
 

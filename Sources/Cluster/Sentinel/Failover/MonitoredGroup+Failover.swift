@@ -1,3 +1,4 @@
+import TernQuorum
 import TernWire
 
 /// The course of a failover: how it begins, the steps of each phase and their conditions, and how it is aborted.
@@ -9,7 +10,9 @@ extension MonitoredGroup {
     let promised = fences(context) ? nodes.compactMap { self[$0].quorum?.promise }.max() ?? 0 : 0
     let latest = max(context.currentEpoch, promised)
     guard latest < SentinelEpoch.max else { return false }
-    context.currentEpoch = latest + 1
+    // A forced failover may pass acknowledged writes by, as a recovery does.
+    let step: UInt64 = mode == .forced ? TernQuorum.Lineage.recoveryEpochs : 1
+    context.currentEpoch = min(latest + step, SentinelEpoch.max)
     var failover = Failover(epoch: context.currentEpoch, mode: mode, now: context.now)
     failover.pause = pause
     self.failover = failover

@@ -125,6 +125,9 @@ package final class MirrorDriver: @unchecked Sendable {
   /// Serves clients here again without the target, with what has come from there, and ends the mirror.
   package func abandonTarget(_ host: NodeHost, _ completion: @escaping @Sendable (Result<Void, ServerFailure>) -> Void) {
     host.elsewhere { [self] in
+      guard host.withCore({ $0.ownWriteRefusal == nil }) else {
+        return completion(.failure(ServerFailure(description: "this member does not lead: ask the leader")))
+      }
       let hasSwitched: Bool = host.withCore { core in
         guard core.engine.relocation != nil else { return false }
         core.setMirror(to: "", user: nil, password: nil)

@@ -33,7 +33,7 @@ enum DebugCommands {
       return true
     }
     if call.is(1, "CHANGE-REPL-ID") {
-      try call.refuseOnMember("CHANGE-REPL-ID", advice: "Each election changes the id: use \(call.node.handoverCommand)")
+      try call.refuseOnMember("CHANGE-REPL-ID", advice: "For a new id, use \(call.node.handoverCommand)")
       call.node.log(.warning, "Changing replication IDs after receiving change-repl-id")
       call.node.renewHistory()
       call.reply.ok()

@@ -31,7 +31,7 @@ struct ComparisonFacts {
   var now: Int64
 }
 
-/// The leader's side of the comparison of the members' data (quorum rule 21): a state machine without I/O, which
+/// The leader's side of the comparison of the members' data (quorum rule 23): a state machine without I/O, which
 /// starts over with each leadership. `MemberComparison` is the other side.
 ///
 /// It runs one `ComparisonRound` at a time, when a member has asked for one or the `ComparisonSchedule` says so.

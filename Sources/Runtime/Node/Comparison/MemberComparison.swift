@@ -1,7 +1,7 @@
 internal import TernEngine
 internal import TernQuorum
 
-/// A member's side of the comparison of the members' data (quorum rule 21). It holds the snapshot of the present
+/// A member's side of the comparison of the members' data (quorum rule 23). It holds the snapshot of the present
 /// round, has the driver digest it, and answers those who have asked for a comparison. The leader has one, too.
 package final class MemberComparison: NodePart {
   private static let signOfLifeMilliseconds: Int64 = 1000

@@ -14,6 +14,8 @@ struct Ancestry {
   var leader: Lineage?
   /// Why this member does not follow its leader.
   var alarm: String?
+  /// The member has started with keys that belong to no epoch, such as those of a single node.
+  var hasOutsideData: Bool = false
 
   /// For an RDB file.
   func text(settled: Int64) -> String? {
@@ -31,6 +33,7 @@ struct Ancestry {
 
   mutating func noteMarker(of epoch: UInt64, _ replid: ReplicationID?, _ new: Lineage?) {
     lineage = new
+    hasOutsideData = false
     replids[epoch] = replid
     replids = replids.filter { $0.key >= new?.firstEpoch ?? .max }
   }
@@ -64,24 +67,47 @@ extension QuorumNode {
     point.adopt(settled: new.savedCommit)
   }
 
-  /// Why following a leader with this lineage would destroy committed writes; nil if it would not.
+  /// Why following a leader with this lineage may destroy acknowledged writes; nil if it would not.
   func objection(toLeaderWith lineage: Lineage?) -> String? {
     ancestry.leader = lineage
-    let known: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: point.settled)
-    var reason: String?
-    if let lineage, known.historyEpoch > 0, known.offset >= 0 {
-      if lineage.isForeign(to: ancestry.lineage?.cluster, historyEpoch: known.historyEpoch) {
-        reason =
-          "this member has the data of the cluster \(ancestry.lineage?.cluster ?? ""), and the leader those of \(lineage.cluster)"
-      } else if lineage.lacks(known) {
-        reason = "this member has committed writes that the leader lacks, up to offset \(known.offset) of epoch \(known.historyEpoch)"
-      }
-    }
+    let reason: String? = lineage.flatMap(loss)
     let alarm: String? = reason.map {
       "\($0). It keeps them and does not follow. TERN DISCARD sets them aside and follows; TERN RECOVER continues the cluster from them"
     }
     if let alarm, alarm != ancestry.alarm { log(.warning, "ALARM: \(alarm)") }
     ancestry.alarm = alarm
     return alarm
+  }
+
+  private func loss(under leader: Lineage) -> String? {
+    guard historyEpoch > 0 else {
+      guard ancestry.hasOutsideData, !isUnsyncedFounder else { return nil }
+      return "this member has data that were written outside of the cluster \(leader.cluster), as by a single node"
+    }
+    let end: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: engine.log.endOffset)
+    let known: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: point.settled)
+    if known.offset >= 0, leader.isForeign(to: ancestry.lineage?.cluster, historyEpoch: historyEpoch) {
+      let own: String = ancestry.lineage?.cluster ?? ""
+      return "this member has the data of the cluster \(own), and the leader those of \(leader.cluster)"
+    }
+    let shared: QuorumPosition? = ancestry.lineage?.fork(ofDataUpTo: end, from: leader)
+    let fork: QuorumPosition? = plants.has(.trustsRecovery) ? end : shared
+    // The leader may have missed whole epochs, and its log may be the longer one nevertheless.
+    let forksEarlier: Bool = fork.map { $0.offset < min(known.offset, end.offset) } ?? false
+    if forksEarlier || leader.lacks(known) {
+      return "this member has committed writes that the leader lacks, up to offset \(known.offset) of epoch "
+        + "\(historyEpoch)"
+    }
+    // The files learn of a commit after its acknowledgement. Only an election proves that the rest was not committed.
+    guard leader.hasRecovery(after: (fork ?? end).historyEpoch), !leader.continues(end),
+      fork.map({ Rollback.mayUndoWrites(after: $0.offset, in: engine) }) ?? true
+    else { return nil }
+    return "the cluster was recovered without this member, whose writes up to offset \(end.offset) of epoch "
+      + "\(historyEpoch) may have been acknowledged"
+  }
+
+  /// The founders of a cluster may all start from one snapshot, and the election chooses one of these copies.
+  private var isUnsyncedFounder: Bool {
+    loaded.membership == nil && machine?.promise.roster?.names.contains(configuration.own) == true
   }
 }

@@ -1,4 +1,4 @@
-internal import TernEngine
+package import TernEngine
 
 /// The commands that would change a member's role without an election, or its data without the log (rule 21).
 ///
@@ -9,6 +9,11 @@ extension NodeCore {
 
   /// The command that moves the leadership of this member's quorum.
   var handoverCommand: String { holdsOwnElections ? "TERN HANDOVER" : "SENTINEL FAILOVER" }
+
+  /// The error for a write that passes the gates, such as a mirror's. A member that does not lead would not log it.
+  package var ownWriteRefusal: CommandError? {
+    quorum != nil && isReplica ? CommandError("READONLY this member does not lead: ask the leader") : nil
+  }
 
   /// A member that obeyed REPLICAOF would leave the epochs, and no sentinel might be there to bring it back.
   func checkReplicaOf() throws(CommandError) {

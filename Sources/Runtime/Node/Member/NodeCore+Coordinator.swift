@@ -112,6 +112,7 @@ extension NodeCore {
       coordination.hasLed = false
       stepQuorum { $0.follow(epoch, host: address.host, port: address.port, request: nil) }
       if hasLed, !configuration.membership.forwards { dismissClients() }
+    case .resign(let reason): stepQuorum { $0.resign(reason) }
     case .relink:
       perform(upstream.relink(now: steadyTime))
       updateSource()

@@ -34,6 +34,9 @@ extension NodeCore {
     if !downstream.backlogIsActive { downstream.activateBacklog(now: steadyTime) }
     users?.endReplay(isComplete: true)
     users?.logWasReplaced()
+    if configuration.discovers, !quorum.loaded.isRestored {
+      quorum.ancestry.hasOutsideData = quorum.loaded.epoch == 0 && quorum.ancestry.lineage == nil && quorum.keyCount > 0
+    }
     quorum.start(stored, replid: history.replid)
     if let warning = configuration.leaseWarning { log(.warning, warning) }
     beginCoordination()

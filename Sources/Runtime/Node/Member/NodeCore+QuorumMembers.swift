@@ -218,15 +218,13 @@ extension NodeCore {
 
   /// `TERN DISCARD`. Returns false if there is no alarm.
   func discardOwnData() -> Bool {
-    guard let quorum, quorum.ancestry.alarm != nil else { return false }
+    guard let quorum, quorum.alarm != nil else { return false }
     log(.warning, "TERN DISCARD: this member's data will be replaced by its leader's")
     quorum.adopt(Ancestry())
     stepQuorum { $0.leaveHistory("its data were discarded") }
+    coordination?.nextStep = .min
     return true
   }
-
-  /// The other members may have held elections that this one has missed. Its epoch must be above them all.
-  private static let recoveryEpochs: UInt64 = 1_000_000
 
   /// `TERN RECOVER`: one member continues the cluster alone, after the majority is lost for good.
   ///
@@ -236,7 +234,8 @@ extension NodeCore {
     do throws(CommandError) { _ = try status.recoveryReport() } catch { return completion(error.line) }
     guard let quorum, let machine = quorum.machine else { return }
     let request: QuorumRequest = quorum.requests.open(for: .recovery(completion))
-    stepQuorum { $0.fence(min(machine.promise.epoch + Self.recoveryEpochs, UInt64(Int64.max)), now: steadyTime, request: request) }
+    let epoch: UInt64 = min(machine.promise.epoch + Lineage.recoveryEpochs, UInt64(Int64.max))
+    stepQuorum { $0.fence(epoch, now: steadyTime, request: request) }
     afterEvent()
   }
 

@@ -24,7 +24,7 @@ package final class QuorumNode: NodePart {
   package let comparison: MemberComparison
   var ancestry: Ancestry = Ancestry()
   /// Why this member keeps its data instead of following its leader.
-  package var alarm: String? { ancestry.alarm }
+  package var alarm: String? { ancestry.alarm ?? coordination?.coordinator.alarm }
 
   var loaded = Loaded()
   /// Facts from the files that were loaded at the start.
@@ -39,6 +39,8 @@ package final class QuorumNode: NodePart {
     /// How far the files once went.
     var sealed: QuorumPosition?
     var point: CommitPoint = CommitPoint()
+    /// The data come from a backup, so they are not the only copy.
+    var isRestored: Bool = false
   }
 
   package internal(set) var refusals = Refusals()

@@ -39,6 +39,8 @@ extension NodeCore {
   /// - Parameter abandons: remembers that the target was given up, so that no later mirror sends clients there again
   package func relocate(to relocation: Relocation?, abandons: Bool = false, now: Int64) {
     setTime(now)
+    // This member has lost the leadership meanwhile. The next leader's mirror goes on from what the log has.
+    guard ownWriteRefusal == nil else { return resumeWrites(now: now) }
     let database = engine.database(0)
     engine.beginHostTransaction(isUndoable: false)
     Relocation.recordKey.withUnsafeBytes { _ = database.remove(database.key($0)) }
@@ -113,6 +115,7 @@ extension NodeCore {
   package func execute(forMirror words: [[UInt8]], in database: Int = 0, now: Int64) throws(CommandError) -> [UInt8] {
     setTime(now)
     defer { afterEvent() }
+    if let refusal: CommandError = ownWriteRefusal { throw refusal }
     let session = mirrorSession ?? engine.openOwnSession(address: "mirror")
     mirrorSession = session
     guard (0..<engine.databaseCount).contains(database) else { throw CommandError("ERR this node has no database \(database)") }

@@ -84,7 +84,8 @@ extension NodeCore {
     let database: Int = session.databaseIndex
     closeLoader(session)
     endReplay(failure: failure)
-    if failure == nil { cut(at: fork, database: database, mayUndoWrites: rollback.mayUndoWrites) }
+    guard failure == nil else { return true }
+    cut(at: fork, database: database, mayUndoWrites: Rollback.mayUndoWrites(after: fork.offset, in: engine))
     return true
   }
 

@@ -18,17 +18,17 @@ struct Rollback {
   }
 
   /// False if the log after the offset has only messages.
-  var mayUndoWrites: Bool {
+  static func mayUndoWrites(after offset: Int64, in engine: Engine) -> Bool {
     let tail: Range<Int64> = offset..<engine.log.endOffset
-    return tail.count > Self.pieceBytes
-      || !allCommands(in: tail) { ["PUBLISH", "SPUBLISH", "PING", "REPLCONF", "SELECT"].contains(Self.name(of: $0)) }
+    let messages: Set<String> = ["PUBLISH", "SPUBLISH", "PING", "REPLCONF", "SELECT"]
+    return tail.count > pieceBytes || !allCommands(in: tail, of: engine) { messages.contains(name(of: $0)) }
   }
 
   /// Returns why it has failed, if it has. `execute` runs a command, and returns its error.
   func run(_ execute: ([[UInt8]]) -> String?) -> String? {
     guard checkpoint.point.restore(in: engine) else { return "its checkpoint is gone" }
     var failure: String? = execute([Array("SELECT".utf8), Array("\(checkpoint.database)".utf8)])
-    let isComplete: Bool = allCommands(in: checkpoint.offset..<offset) { command in
+    let isComplete: Bool = Self.allCommands(in: checkpoint.offset..<offset, of: engine) { command in
       failure = failure ?? execute(command)
       return failure == nil
     }
@@ -38,7 +38,7 @@ struct Rollback {
   private static func name(of command: [[UInt8]]) -> String { String(decoding: command.first ?? [], as: UTF8.self).uppercased() }
 
   /// Whether the range consists of whole commands, and `body` returns true for all but MULTI and EXEC.
-  private func allCommands(in range: Range<Int64>, _ body: ([[UInt8]]) -> Bool) -> Bool {
+  private static func allCommands(in range: Range<Int64>, of engine: Engine, _ body: ([[UInt8]]) -> Bool) -> Bool {
     var parser: RESPReplyParser = RESPReplyParser(limits: .trusted)
     for start in stride(from: range.lowerBound, to: range.upperBound, by: Self.pieceBytes) {
       let count: Int = min(Self.pieceBytes, Int(range.upperBound - start))

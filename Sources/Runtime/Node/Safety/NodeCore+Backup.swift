@@ -76,7 +76,7 @@ extension NodeCore {
 
   /// Restored data belong to no history and to no cluster.
   package func forgetRestoredOrigin() {
-    quorum?.loaded = QuorumNode.Loaded()
+    quorum?.loaded = QuorumNode.Loaded(isRestored: true)
     quorum?.adopt(Ancestry())
     backup.forgetMarks()
     if persistence.loaded.position.take() != nil { renewHistory() }

@@ -141,6 +141,7 @@ package struct NodeStatus {
     guard !machine.holdsLease(now: node.steadyTime), !node.upstream.isConnected else {
       throw CommandError("ERR this member leads a quorum or follows a leader, so there is nothing to recover from here")
     }
+    if let alarm: String = node.coordination?.coordinator.alarm { throw CommandError("ERR \(alarm)") }
     if let holder = node.coordination?.coordinator.holderOfMissingData {
       throw CommandError("ERR this member is empty, and \(holder) has data: recover there, or stop that instance to go on without its data")
     }

@@ -2,7 +2,7 @@ internal import TernEngine
 internal import TernNode
 package import TernQuorum
 
-/// One seed for an ordinary day of a cluster with discovery: one scenario that must need no operator.
+/// One seed for an ordinary day of a cluster with discovery: one scenario that must need no operator, or call for one.
 package struct OperationsTrial: Sendable {
   package enum Scenario: CaseIterable, Sendable {
     /// Machines are replaced by a platform that trusts the strict probe.
@@ -33,6 +33,10 @@ package struct OperationsTrial: Sendable {
     case badHolders
     /// See `LeaseRace`.
     case leaseRaces
+    /// A voter restarts with the directory of another cluster.
+    case foreignDirectory
+    /// A voter with acknowledged writes returns after the cluster was recovered without them.
+    case recovery
     /// The data of one or two members are changed outside the log.
     case damagedData
   }
@@ -45,7 +49,7 @@ package struct OperationsTrial: Sendable {
     self.seed = seed
     // Recorded seeds depend on the rotation of the others.
     let periods: KeyValuePairs<Scenario, UInt64> = [
-      .scarceMemory: 13, .badHolders: 14, .leaseRaces: 15, .damagedData: 16,
+      .scarceMemory: 13, .badHolders: 14, .leaseRaces: 15, .foreignDirectory: 16, .recovery: 17, .damagedData: 18,
     ]
     let others: [Scenario] = Scenario.allCases.filter { !periods.map(\.key).contains($0) }
     scenario = periods.first { seed.isMultiple(of: $0.value) }?.key ?? others[Int(seed % UInt64(others.count))]
@@ -79,6 +83,8 @@ package struct OperationsTrial: Sendable {
     case .deployWithoutVoter: try operations.deployWithoutVoter()
     case .removedUsers: try operations.removeUsers()
     case .scaleToOne: try operations.scaleToOne()
+    case .foreignDirectory: try operations.mountForeignDirectory()
+    case .recovery: try operations.returnAfterRecovery()
     case .badHolders: try operations.troubleHolders()
     case .leaseRaces: try operations.run(operations.shuffled(LeaseRace.allCases))
     case .damagedData: try operations.damageData()

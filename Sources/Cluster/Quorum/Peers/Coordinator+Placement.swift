@@ -1,0 +1,51 @@
+import TernWire
+
+/// Gives `Placement` the facts from the latest statuses.
+extension Coordinator {
+  /// Why this instance keeps out of the cluster that its configuration names.
+  package var alarm: String? { placement.alarm }
+
+  mutating func reviewPlacement() {
+    let formerAlarm: String? = placement.alarm
+    if state.isBlank || settings.plants.has(.ignoresRivals) {
+      placement = Placement()
+    } else if !placement.isConfirmed {
+      let loading: ServerAddress? = namedLinks.first { $0.trouble == .busy }?.address
+      placement.review(
+        own: ownCamp, others: otherCamps, size: configuredSize, isSettled: table.isSettled, loading: loading)
+    }
+    own.isMisplaced = placement.alarm != nil
+    if formerAlarm == nil, let alarm: String = placement.alarm { log(.warning, "ALARM: \(alarm)") }
+  }
+
+  private var configuredSize: Int { discovers ? settings.instance.size : settings.listed.count }
+
+  private var ownCamp: Placement.Camp {
+    let fellows: [Peer] = present.filter { !$0.status.state.isBlank && $0.name != state.name }
+    return Placement.Camp(
+      cluster: state.report.cluster ?? "unnamed", addresses: [ownAddress] + fellows.map(\.address),
+      voters: state.voters.count, isWorking: state.isWorking)
+  }
+
+  /// Only the addresses that discovery or the list names count, and no instance that has given way already.
+  private var otherCamps: [Placement.Camp] {
+    let ownAddresses: [ServerAddress] = [ownAddress] + table.links.filter { $0.status?.run == own.run }.map(\.address)
+    var camps: [Placement.Camp] = []
+    var counted: Set<MemberName> = []
+    for link in namedLinks where isAlive(link) {
+      guard let status: PeerStatus = link.status, status.instance.group == settings.instance.group,
+        !status.isMisplaced, difference(from: status) != nil, counted.insert(status.state.name).inserted
+      else { continue }
+      let cluster: String = status.state.report.cluster ?? "unnamed"
+      let at: Int = camps.firstIndex { $0.cluster == cluster } ?? camps.count
+      if at == camps.count {
+        camps.append(Placement.Camp(cluster: cluster, addresses: [], voters: 0, isWorking: false))
+      }
+      camps[at].addresses.append(link.address)
+      camps[at].voters = max(camps[at].voters, status.state.voters.count)
+      if status.state.isWorking { camps[at].isWorking = true }
+      if status.sought.contains(where: ownAddresses.contains) { camps[at].claimsAddress = true }
+    }
+    return camps
+  }
+}
