@@ -76,7 +76,10 @@ final class Housekeeping: NodePart {
   /// Acts at every tenth tick.
   func closeIdleClients(after seconds: Int, besides replicas: ReplicaConnections, now: Int64) {
     guard ticks % 10 == 0 else { return }
-    guard seconds > 0 else { return idleTimes = IdleTimes() }
+    guard seconds > 0 else {
+      idleTimes = IdleTimes()
+      return
+    }
     idleTimes.update(engine.sessions.values.lazy.map { ($0.id, $0.lastInteraction) }, now: now, steadyTime: steadyTime)
     let limit = Int64(seconds) * 1000
     let idle = engine.sessions.values.filter { session in

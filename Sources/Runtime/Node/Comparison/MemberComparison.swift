@@ -24,7 +24,7 @@ package final class MemberComparison: NodePart {
   var outbox: [ComparisonMessage] = []
   /// The connection over which a leader that compares has sent a message.
   private var connection: Connection?
-  /// The snapshot of the present round, which is released when it is no longer here and no job reads it.
+  /// The present round's snapshot. It is released once this property has dropped it and no job reads it.
   private var subject: DigestJob.Subject?
   private var job: DigestJob?
   /// Steady time.

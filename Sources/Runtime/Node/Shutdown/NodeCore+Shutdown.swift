@@ -83,7 +83,10 @@ extension NodeCore {
     case .resigning(let until, _):
       guard failover == nil else { return }
       // Repeated, as a sentinel may just have subscribed.
-      guard isReplica || steadyTime >= until else { return _ = askForSuccessor() }
+      guard isReplica || steadyTime >= until else {
+        _ = askForSuccessor()
+        return
+      }
       log(.notice, isReplica ? "The primary's role is handed over." : "No sentinel has found a successor.")
       return proceedToShutdown(save: shutdown.saves, now: false, force: shutdown.isForced, session: nil)
     case .waitingForReplicas(let until):
@@ -95,7 +98,8 @@ extension NodeCore {
     case .answering(let until, let quietAt):
       endForwardedWaits()
       if steadyTime < until, awaitsLastAnswers {
-        return shutdown.phase = .answering(until: until, quietAt: steadyTime + Shutdown.quietMilliseconds)
+        shutdown.phase = .answering(until: until, quietAt: steadyTime + Shutdown.quietMilliseconds)
+        return
       }
       guard steadyTime >= min(until, quietAt) else { return }
       shutdown.phase = .waitingForSave
