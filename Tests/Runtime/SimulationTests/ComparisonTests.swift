@@ -62,7 +62,7 @@ import Testing
     #expect(reply.hasPrefix("[status err problems 1"))
     #expect(reply.contains("difference0 \(name) 'balance' (missing), 'stray' (extra)"))
     try #require(world.run(for: 1000) { _ in odd.core?.syncs.hidesData == true })
-    #expect(odd.core?.status.unreadiness?.contains("copies them again") == true)
+    #expect(odd.core?.status.unreadiness?.contains("is copying") == true)
     #expect(odd.core?.engine.hostRefusal(writes: false) != nil)
     let diagnosis = leader.core?.status.diagnosis ?? []
     #expect(diagnosis.first == "AT RISK: the cluster takes writes, and the data of its members differ.")
@@ -98,6 +98,18 @@ import Testing
     #expect(check(on: leader).hasPrefix("[status err"))
     world.restart(followers[1].host)
     #expect(world.run(for: 30_000) { _ in findings(of: leader)?.alarm == nil })
+  }
+
+  @Test func `a later difference of another member does not displace the member that is away`() throws {
+    let away = try #require(followers[1].memberName)
+    for follower in followers { follower.damage(by: "DEL", "balance") }
+    #expect(check(on: leader).contains("differing_members 2"))
+    world.crash(followers[1].host)
+    world.run(for: 500)
+    #expect(check(on: leader).contains("differing_members 2"))
+    followers[0].damage(by: "SET", "balance", "100")
+    #expect(check(on: leader).hasPrefix("[status err"))
+    #expect(findings(of: leader)?.alarm?.contains(away) == true)
   }
 
   @Test func `a member is compared soon after its restart, also in an idle cluster`() throws {

@@ -26,8 +26,13 @@ package struct ComparisonFindings {
       unresolved = nil
       return "The members' data agree again"
     }
-    let isKnown: Bool = !result.replacesData && unresolved?.differences == result.differences
+    let isKnown: Bool = !result.replacesData && lastDifference?.result.differences == result.differences && alarm != nil
+    // A member that differed stays in the alarm while it is absent, since it has not been compared again.
+    let unchecked: [ComparisonResult.Difference] = (unresolved?.differences ?? []).filter { earlier in
+      result.absences.contains { $0.member == earlier.member }
+    }
     unresolved = result
+    unresolved?.differences += unchecked
     lastDifference = (result, steadyTime)
     guard !isKnown else { return nil }
     alarmCount += 1
@@ -45,7 +50,8 @@ package struct ComparisonFindings {
       unresolved.replacesData
       ? "A member that differs sets its files aside, and copies the leader's data"
       : "No majority agrees with that leader, so nothing is erased. To keep its data, send TERN DISCARD to the members "
-        + "that differ. To keep theirs, TERN HANDOVER to one of them"
+        + "that differ. To keep theirs, TERN HANDOVER to one of them. Decide soon: any other change of the leader "
+        + "has the effect of that handover"
     return "the members' data differ: \(unresolved.differencesText). \(consequence)"
   }
 
