@@ -52,7 +52,7 @@ enum DirectiveDocument {
     "tern-backup-replaces": ("The timeline that this node may supersede", "Backups"),
     "tern-backup-size": ("Bytes beyond which the oldest history is removed; 0: no limit", "Backups"),
     "tern-backup-verify-interval": ("Seconds between verifications of the backup; 0: only after each snapshot", "Backups"),
-    "tern-check-interval": ("Most seconds between checks of files and members; 0: never", "Persistence"),
+    "tern-check-interval": ("Maximum seconds between checks of the data; 0: never", "Persistence"),
     "tern-check-rate": ("Bytes that a check reads per second; 0: no limit", "Persistence"),
     "tern-cluster": ("The cluster's name; with it, each member runs a sentinel", "Clusters"),
     "tern-console": ("Port, or address and port, of the web console", "Console"),

@@ -1,7 +1,8 @@
 package import TernEngine
 package import TernNode
 
-/// Decides whether an instance answers read-only commands for its leader, and what the leader's reply proves otherwise.
+/// Decides whether this instance can answer read-only commands itself. If the leader answers, decides whether its reply
+/// settles earlier writes with an unknown outcome.
 package struct CommandRead {
   /// All members give the same replies for the same data.
   private let readsKeys: Bool

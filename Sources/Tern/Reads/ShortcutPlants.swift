@@ -1,5 +1,5 @@
 /// Mistakes in the shortcuts beside the machines of reads and commits, which `ShortcutTests` must find. Only a build
-/// with `TERN_PLANTED_BUGS` has them. Ask only off the usual path, since the instruction budget measures that build.
+/// with `TERN_PLANTED_BUGS` has them. Ask outside the fast path, since the instruction budget measures that build.
 package enum ShortcutPlants {
   package enum Plant: CaseIterable, Sendable {
     /// A snapshot with uncommitted changes counts as settled.

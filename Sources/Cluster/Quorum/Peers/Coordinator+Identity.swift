@@ -26,7 +26,7 @@ extension Coordinator {
         status.run == present[at].status.run ? link.address.host == status.instance.host : status.isOlder(than: present[at].status)
       if isBetter { present[at] = peer }
     }
-    // An instance with the wrong directory must not keep a new one from joining the cluster that it has given way to.
+    // An empty instance ignores misplaced peers, so that they cannot keep it from joining the right cluster.
     if state.isBlank, present.contains(where: { !$0.status.state.isBlank && !$0.status.isMisplaced }) {
       present.removeAll(where: \.status.isMisplaced)
     }

@@ -2,10 +2,10 @@ import TernWire
 
 /// Decides whether an instance has started with the directory of another cluster (rule 22).
 ///
-/// When one name leads to two clusters, each sees the other as a stranger, and only the weaker one may stop. So an
+/// If the configured addresses belong to two clusters, each sees the other as foreign, and only one may stop. So an
 /// instance compares the instances that have its data with those of each other cluster at its addresses.
 ///
-/// A cluster that works with most of its configured size is never the weaker one, however many strangers appear.
+/// A cluster that works with more than half of its configured size never stops, however many others appear.
 struct Placement: Sendable {
   /// The instances that have the data of one cluster, and answer.
   struct Camp: Sendable {
@@ -32,7 +32,7 @@ struct Placement: Sendable {
   private(set) var verdict: Verdict = .inPlace
   /// The instance has led or followed since its start.
   private(set) var hasServed: Bool = false
-  /// The instance has served in a cluster with most of its configured size. The verdict is then final.
+  /// The instance has served in a cluster with more than half of its configured size. The verdict is then final.
   private(set) var isConfirmed: Bool = false
 
   var alarm: String? { if case .misplaced(_, let alarm) = verdict { alarm } else { nil } }
@@ -51,39 +51,43 @@ struct Placement: Sendable {
   ///   - isSettled: each address has been tried
   ///   - loading: an instance that has data, but cannot say yet of which cluster
   mutating func review(own: Camp, others: [Camp], size: Int, isSettled: Bool, loading: ServerAddress?) {
-    let fillsSize: Bool = own.count * 2 > size
+    let hasQuorum: Bool = own.count * 2 > size
     if own.isWorking, objection == nil {
       hasServed = true
-      isConfirmed = isConfirmed || fillsSize
+      isConfirmed = isConfirmed || hasQuorum
     }
-    guard !isConfirmed, own.count == 1 || !fillsSize else { return verdict = .inPlace }
+    guard !isConfirmed, own.count == 1 || !hasQuorum else {
+      verdict = .inPlace
+      return
+    }
     var rivals: [Camp] = others
-    // Otherwise an instance that can elect itself would take writes whenever the other cluster restarts.
+    // Remember the stronger cluster while it is down. Otherwise an instance that can elect itself would take writes
+    // whenever that cluster restarts.
     if case .misplaced(let former, _) = verdict, own.count * 2 > own.voters { rivals.append(former) }
-    let stronger: Camp? = rivals.first { isStronger($0, than: own, fillsSize: fillsSize) }
+    let stronger: Camp? = rivals.first { isStronger($0, than: own, hasQuorum: hasQuorum) }
     if let stronger, alarm != nil || isSettled && loading == nil {
       verdict = .misplaced(stronger, alarm: alarm ?? Self.describe(own, beside: stronger))
     } else if let stronger {
       verdict = .undecided("\(Self.list(stronger)) may be this instance's cluster, and has other data")
-    } else if let loading, own.voters == 1, !fillsSize, !hasServed {
+    } else if let loading, own.voters == 1, !hasQuorum, !hasServed {
       verdict = .undecided("\(loading) is loading data, which may be those of another cluster")
     } else {
       verdict = .inPlace
     }
   }
 
-  private func isStronger(_ other: Camp, than own: Camp, fillsSize: Bool) -> Bool {
+  private func isStronger(_ other: Camp, than own: Camp, hasQuorum: Bool) -> Bool {
     if hasServed { return other.isWorking && other.count > own.count }
     if other.count != own.count { return other.count > own.count }
     // A cluster of size 1 is complete, and the other address may simply have been reused.
-    if fillsSize { return other.isWorking && other.claimsAddress }
+    if hasQuorum { return other.isWorking && other.claimsAddress }
     return other.voters > own.voters || other.voters == own.voters && other.isWorking
   }
 
   private static func describe(_ own: Camp, beside other: Camp) -> String {
-    "this instance has the data of another cluster (\(own.cluster)) than \(list(other)) (\(other.cluster)), so it "
-      + "takes no part. Restart it with the right directory or an empty one, or send TERN DISCARD, which sets its data "
-      + "aside and joins the others. If its data are the right ones, stop the others and restart it"
+    "this instance has the data of another cluster (\(own.cluster)), so it takes no part. Its peers at \(list(other)) "
+      + "belong to \(other.cluster). Restart it with the right directory or an empty one, or send TERN DISCARD, which "
+      + "sets its data aside and joins the others. If its data are the right ones, stop the others and restart it"
   }
 
   private static func list(_ camp: Camp) -> String {

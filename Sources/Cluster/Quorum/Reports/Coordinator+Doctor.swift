@@ -57,7 +57,9 @@ extension Coordinator {
       return defect
     }
     if state.isLeaving { return "is stopping" }
-    if discovers, state.role == .mixed { return "has left the cluster by REPLICAOF. Restart it" }
+    if discovers, state.role == .mixed {
+      return "has left the cluster by REPLICAOF. Restart it, after you have copied the keys that only it has"
+    }
     if !other.instance.votes { return newestMembership.names.contains(state.name) ? Self.seatedNonvoterText : nil }
     guard state.isWorking, !state.isLearner, !state.report.isTrusted else { return nil }
     return "is catching up. Do not stop another voter before it has"

@@ -10,7 +10,7 @@ extension MonitoredGroup {
     let promised = fences(context) ? nodes.compactMap { self[$0].quorum?.promise }.max() ?? 0 : 0
     let latest = max(context.currentEpoch, promised)
     guard latest < SentinelEpoch.max else { return false }
-    // A forced failover may pass acknowledged writes by, as a recovery does.
+    // A forced failover may lose acknowledged writes, so it skips epochs as a recovery does.
     let step: UInt64 = mode == .forced ? TernQuorum.Lineage.recoveryEpochs : 1
     context.currentEpoch = min(latest + step, SentinelEpoch.max)
     var failover = Failover(epoch: context.currentEpoch, mode: mode, now: context.now)

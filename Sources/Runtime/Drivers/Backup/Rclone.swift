@@ -26,8 +26,9 @@ struct Rclone {
   private static let millisecondsMax: Int64 = 1_800_000
   private static let limits: [String] = ["--retries", "1", "--low-level-retries", "2", "--contimeout", "10s", "--timeout", "60s"]
   private static let lostStatus: BackupError = BackupError(
-    "the result of rclone is unknown. It was killed, or this process handles SIGCHLD itself and cannot use /bin/sh, "
-      + "which must exist, and only passes on variables whose names have letters, digits and underscores")
+    "the result of rclone is unknown. Either rclone was killed, or this program handles SIGCHLD and rclone could not "
+      + "run through /bin/sh. Check that /bin/sh exists, and that the names of rclone's variables have only letters, "
+      + "digits and underscores")
 
   /// Throws with rclone's message unless it succeeds.
   @discardableResult

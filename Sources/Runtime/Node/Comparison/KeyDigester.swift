@@ -155,7 +155,7 @@ final class KeyDigester {
       }
     }
     stream.forEachGroup { group in
-      // This group is only a container, whose contents are in its consumers.
+      // This internal group stores its data in its consumers, and digests leave all consumers out.
       guard !group.name.elementsEqual(StreamRecords.producersGroup) else { return }
       add(group.name, to: &hasher)
       add(group.lastID, to: &hasher)

@@ -93,7 +93,7 @@ package final class MemberComparison: NodePart {
     guard connection != nil, connection != present else { return }
     connection = nil
     outbox = []
-    // The verdict of a former leader must not cost the next election a trusted voter. The next leader compares again.
+    // Discarding the data now would leave the election one voter short. The next leader compares again.
     isOutvoted = false
     endRound()
   }
@@ -116,7 +116,7 @@ package final class MemberComparison: NodePart {
   }
 
   /// Returns true once after the leader has told this member to replace its data.
-  func takeOutvoting() -> Bool { exchange(&isOutvoted, with: false) }
+  func takeResyncOrder() -> Bool { exchange(&isOutvoted, with: false) }
 
   // MARK: steps
 

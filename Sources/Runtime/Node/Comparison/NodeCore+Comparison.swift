@@ -55,7 +55,9 @@ extension NodeCore {
     guard let quorum, !engine.isExecutingTransaction else { return }
     let member: MemberComparison = quorum.comparison
     member.review(connection: comparisonConnection)
-    if member.takeOutvoting() { copyLeadersData(because: "its data differ from those of the leader and the majority") }
+    if member.takeResyncOrder() {
+      copyLeadersData(because: "its data differ from those of the leader and the majority")
+    }
     if member.holdsSnapshot, !memoryBudget.affordsComparison { member.decline(reason: "is short of memory") }
     member.tick(as: quorum.configuration.own)
     sendComparisonAnswers()
@@ -124,7 +126,7 @@ extension NodeCore {
     guard let leader: ServerAddress = upstream.primary, let epoch: UInt64 = quorum?.machine?.epoch else { return }
     diverge(because: reason)
     syncs.hidesData = true
-    // Its log may have writes that only the leader has besides, so it owes its position (rule 12).
+    // This member and the leader may hold the only copies of some writes, so it owes its position (rule 12).
     quorum?.machine?.dataDropped(trustedAgainAt: nil)
     stepQuorum { $0.resign(reason) }
     stepQuorum { $0.follow(epoch, host: leader.host, port: leader.port, request: nil) }

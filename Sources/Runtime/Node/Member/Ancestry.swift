@@ -98,7 +98,8 @@ extension QuorumNode {
       return "this member has committed writes that the leader lacks, up to offset \(known.offset) of epoch "
         + "\(historyEpoch)"
     }
-    // The files learn of a commit after its acknowledgement. Only an election proves that the rest was not committed.
+    // A commit is recorded on disk only after it is acknowledged. So only an election proves that the rest of the log
+    // was not committed.
     guard leader.hasRecovery(after: (fork ?? end).historyEpoch), !leader.continues(end),
       fork.map({ Rollback.mayUndoWrites(after: $0.offset, in: engine) }) ?? true
     else { return nil }

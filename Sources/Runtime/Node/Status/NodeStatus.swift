@@ -107,7 +107,7 @@ package struct NodeStatus {
   package func unreadiness(isStrict: Bool) -> String? {
     if node.loading != nil || node.quorum?.isReady == false { return "this node is loading its data" }
     if node.shutdown.isLeaving { return "this node is stopping" }
-    if node.syncs.hidesData { return "the data of this node differed from its leader's, and it copies them again" }
+    if node.syncs.hidesData { return "this node's data differed from the leader's, so it is copying the leader's data" }
     if let reason: String = node.mixedCompany { return "this member has left its quorum: \(reason)" }
     if let alarm: String = node.quorum?.alarm { return alarm }
     if let coordinator = node.coordination?.coordinator, coordinator.membersElect {
