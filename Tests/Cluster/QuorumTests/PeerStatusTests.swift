@@ -24,6 +24,7 @@ import Testing
     status.outlook.commands = "SHOP.A SHOP.B"
     status.outlook.settings = "maxmemory=100 users=#ab"
     status.outlook.exceedsLimit = true
+    status.outlook.outsideDigest = .max
     status.outlook.caution = "uses much memory"
     status.lockout = Lockout(runs: ["own", "other"], reason: "WRONGPASS invalid password")
     status.sightings = [Sighting(name: "a", run: "other", address: ServerAddress(host: "fe80::1", port: 7))]

@@ -149,6 +149,31 @@ import Testing
     #expect(ask(3, "GET site") == "production")
   }
 
+  @Test(arguments: [true, false])
+  func `founders with data raise the alarm unless these are the leader's`(areEqual: Bool) throws {
+    world.discovery = { _ in [0, 1, 2] }
+    for host in 0...1 {
+      let node: SimulatedNode = world.nodes[host]
+      let asMember: Configuration = node.configuration
+      node.configuration = try .parse("dir /data\nappendonly yes\nappendfsync always".utf8, environment: .init())
+      world.restart(host)
+      #expect(ask(host, "SET site \(areEqual ? 0 : host)") == "OK")
+      #expect(ask(host, "SET session 1 EX \(100 + host)") == "OK")
+      world.crash(host)
+      node.configuration = asMember
+    }
+    for host in 0...2 {
+      world.deploy(size: 3, on: world.nodes[host])
+      world.restart(host)
+    }
+    world.run(for: 8000)
+    let alarmed: [Int] = (0...2).filter { alarm(of: $0) != nil }
+    #expect(alarmed.count == (areEqual ? 0 : 1))
+    #expect(world.transcript.contains { $0.contains("ALARM") } == !areEqual)
+    for host in alarmed { #expect(ask(host, "TERN DISCARD") == "OK") }
+    try awaitReady([0, 1, 2])
+  }
+
   @Test func `after a recovery, a member without further writes joins without the alarm`() throws {
     try found("production", on: [0, 1, 2])
     for host in 1...2 { world.crash(host) }

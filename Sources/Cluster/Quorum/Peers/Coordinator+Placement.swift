@@ -5,6 +5,9 @@ extension Coordinator {
   /// Why this instance keeps out of the cluster that its configuration names.
   package var alarm: String? { placement.alarm }
 
+  /// `Outlook.outsideDigest` of the leader that this instance was last told to follow.
+  package var leadersOutsideDigest: UInt64? { watch.leader.flatMap(status(of:))?.outlook.outsideDigest }
+
   mutating func reviewPlacement() {
     let formerAlarm: String? = placement.alarm
     if state.isBlank || settings.plants.has(.ignoresRivals) {

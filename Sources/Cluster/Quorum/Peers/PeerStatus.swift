@@ -89,6 +89,8 @@ package struct Outlook: Hashable, Sendable {
   package var obstacles: String?
   /// It is a server of its own, and so has no obstacles. Only set while a mirror runs.
   package var lacksProgram: Bool = false
+  /// A digest of the keys with which it has started, if these belonged to no cluster.
+  package var outsideDigest: UInt64?
 
   package init() {}
 

@@ -81,7 +81,7 @@ extension QuorumNode {
 
   private func loss(under leader: Lineage) -> String? {
     guard historyEpoch > 0 else {
-      guard ancestry.hasOutsideData, !isUnsyncedFounder else { return nil }
+      guard ancestry.hasOutsideData, !hasStartedLikeLeader else { return nil }
       return "this member has data that were written outside of the cluster \(leader.cluster), as by a single node"
     }
     let end: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: engine.log.endOffset)
@@ -107,8 +107,8 @@ extension QuorumNode {
       + "\(historyEpoch) may have been acknowledged"
   }
 
-  /// The founders of a cluster may all start from one snapshot, and the election chooses one of these copies.
-  private var isUnsyncedFounder: Bool {
-    loaded.membership == nil && machine?.promise.roster?.names.contains(configuration.own) == true
+  /// The founders of a cluster may all start from one snapshot. The leader's data then include this member's.
+  private var hasStartedLikeLeader: Bool {
+    outsideDigest != nil && outsideDigest == coordination?.coordinator.leadersOutsideDigest
   }
 }

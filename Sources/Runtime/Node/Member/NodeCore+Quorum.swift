@@ -37,6 +37,11 @@ extension NodeCore {
     if configuration.discovers, !quorum.loaded.isRestored {
       quorum.ancestry.hasOutsideData = quorum.loaded.epoch == 0 && quorum.ancestry.lineage == nil && quorum.keyCount > 0
     }
+    if quorum.ancestry.hasOutsideData {
+      let snapshot: Snapshot = engine.takeSnapshot()
+      quorum.outsideDigest = DigestJob.digestLastingKeys(of: snapshot)
+      engine.release(snapshot)
+    }
     quorum.start(stored, replid: history.replid)
     if let warning = configuration.leaseWarning { log(.warning, warning) }
     beginCoordination()

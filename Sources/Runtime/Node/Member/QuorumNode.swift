@@ -27,6 +27,8 @@ package final class QuorumNode: NodePart {
   package var alarm: String? { ancestry.alarm ?? coordination?.coordinator.alarm }
 
   var loaded = Loaded()
+  /// `Outlook.outsideDigest`. It stays when this member leads, so that the other founders can compare theirs.
+  var outsideDigest: UInt64?
   /// Facts from the files that were loaded at the start.
   struct Loaded {
     var epoch: UInt64 = 0

@@ -31,6 +31,7 @@ struct Preflight {
 
   mutating func advance(_ node: NodeCore) {
     MirrorObstacles(node).describe(in: &outlook)
+    outlook.outsideDigest = node.quorum?.outsideDigest
     outlook.hasSavePressure = node.isMemoryShort && node.memoryBudget.asksWritersToWait
     saveProblem = node.quorum?.following.pressure.defect(now: node.steadyTime)
     if node.steadyTime >= dueAt || followerCount != node.engine.derived.followers.count {
