@@ -75,8 +75,8 @@ private struct Hold: Record {
     #expect(try await play(seed: seed) == [])
   }
 
-  @Test(.enabled(if: TransactionPlants.areCompiledIn)) func `the simulator finds a removal by a follower`() async throws
-  {
+  @Test(.enabled(if: TransactionPlants.areCompiledIn))
+  func `the simulator finds a removal by a follower`() async throws {
     let violations = try await TransactionPlants.$planted.withValue(.expiresOnFollower) { try await play(seed: 1) }
     #expect(violations.contains { $0.contains("a call has changed its key 'hold:") })
     #expect(violations.contains { $0.contains("a call has changed its key 'seats'") })
