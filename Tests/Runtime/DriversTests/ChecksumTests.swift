@@ -201,7 +201,7 @@ import Testing
 
   @Test func `a check finds damage while the node runs, and the files are written again from memory`() throws {
     let (disk, digests): (MemoryFileSystem, [String]) = try files()
-    let node: SteppedNode = try start(disk) { $0.ternCheckInterval = 1 }
+    let node: SteppedNode = try start(disk)
     let client: SteppedNode.Client = try SteppedNode.Client(node)
     client.send([["TERN", "CHECK"]])
     node.settle()

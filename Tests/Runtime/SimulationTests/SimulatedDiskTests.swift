@@ -147,6 +147,8 @@ import Testing
     let world: World = cluster(64)
     #expect(world.run(for: 20_000) { $0.settledPrimary != nil }, describe(world))
     world.run(for: 3_000)
+    // A sentinel that has missed the founding may have begun another election.
+    #expect(world.run(for: 20_000) { $0.settledPrimary != nil }, describe(world))
     let leaderships: Int = world.ledger.leaders.count
     let epoch = try #require(world.settledPrimary?.storedPromise?.epoch)
     world.loseMajorityOfDisks()
