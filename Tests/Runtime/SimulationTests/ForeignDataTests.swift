@@ -157,8 +157,8 @@ import Testing
       let asMember: Configuration = node.configuration
       node.configuration = try .parse("dir /data\nappendonly yes\nappendfsync always".utf8, environment: .init())
       world.restart(host)
-      #expect(ask(host, "SET site \(areEqual ? 0 : host)") == "OK")
-      #expect(ask(host, "SET session 1 EX \(100 + host)") == "OK")
+      #expect(ask(host, "SET site single") == "OK")
+      #expect(ask(host, "SET session \(areEqual ? 0 : host) EXAT 4000000000") == "OK")
       world.crash(host)
       node.configuration = asMember
     }

@@ -43,11 +43,10 @@ package final class DigestJob: Sendable {
     return digester.isCancelled ? nil : answer
   }
 
-  /// One digest of all keys and fields without a lifetime, which is equal whenever the same files are loaded.
-  static func digestLastingKeys(of snapshot: Snapshot) -> UInt64 {
-    let afterAllLifetimes: Int64 = .max - 1
-    let job: DigestJob = DigestJob(Subject(round: 0, snapshot: snapshot, time: afterAllLifetimes, bucketCount: 1))
-    return job.sumBuckets(KeyDigester(time: afterAllLifetimes) { true }).reduce(0, &+)
+  /// One digest of all keys. It includes expired ones, so that it is equal whenever members load the same files.
+  static func digestAllKeys(of snapshot: Snapshot) -> UInt64 {
+    let job: DigestJob = DigestJob(Subject(round: 0, snapshot: snapshot, time: .min, bucketCount: 1))
+    return job.sumBuckets(KeyDigester(time: .min) { true }).reduce(0, &+)
   }
 
   private func sumBuckets(_ digester: KeyDigester) -> [UInt64] {

@@ -39,7 +39,7 @@ extension NodeCore {
     }
     if quorum.ancestry.hasOutsideData {
       let snapshot: Snapshot = engine.takeSnapshot()
-      quorum.outsideDigest = DigestJob.digestLastingKeys(of: snapshot)
+      quorum.outsideDigest = DigestJob.digestAllKeys(of: snapshot)
       engine.release(snapshot)
     }
     quorum.start(stored, replid: history.replid)
