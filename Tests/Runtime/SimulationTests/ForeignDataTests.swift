@@ -144,8 +144,11 @@ import Testing
       world.run(for: 3000)
       #expect(alarm(of: 3)?.contains("outside of the cluster") == true)
     }
+    #expect(ask(3, "TERN RECOVER").contains("has the data of a cluster"))
+    #expect(single.core?.engine.settings.notLeaderText.contains("raised an alarm") == true)
     #expect(ask(3, "TERN DISCARD") == "OK")
     try awaitReady([3])
+    #expect(single.core?.engine.settings.notLeaderText.contains("raised an alarm") == false)
     #expect(ask(3, "GET site") == "production")
   }
 

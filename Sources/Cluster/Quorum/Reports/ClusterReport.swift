@@ -88,7 +88,7 @@ package struct ClusterReport: Hashable, Sendable {
         lines.append(
           "Instances that are not part of it run under its name. If this one has the wrong directory, restart it with the right one or an "
             + "empty one. Otherwise stop those, and ask again.")
-      } else if !voters.isEmpty {
+      } else if voters.contains(where: { $0.offset == nil }) {
         lines.append("Start the missing instances with their directories. If most are lost for good, see TERN RECOVER.")
       }
     case .up(let tolerance):

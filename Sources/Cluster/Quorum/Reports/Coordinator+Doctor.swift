@@ -50,6 +50,9 @@ extension Coordinator {
   /// An instance that answers and has the cluster's data, if this one has none.
   package var holderOfMissingData: ServerAddress? { state.isBlank ? present.first { !$0.status.state.isBlank }?.address : nil }
 
+  /// The address at which this instance reaches another one.
+  package func address(of name: MemberName) -> ServerAddress? { present.first { $0.name == name }?.address }
+
   /// Why the cluster cannot count on an instance that answers.
   private func problem(of other: PeerStatus) -> String? {
     let state: MemberState = other.state

@@ -104,7 +104,9 @@ extension NodeCore {
       if !replica.comparesData {
         facts.olderMembers.insert(member)
       } else if !facts.links.contains(where: { $0.member == member }) {
-        facts.links.append(ComparisonLink(id: replica.id, member: member, address: replica.name))
+        // The connection may come from another address than the one on which the member listens.
+        let address: String = coordination?.coordinator.address(of: member)?.description ?? replica.name
+        facts.links.append(ComparisonLink(id: replica.id, member: member, address: address))
       }
     }
     return facts

@@ -72,7 +72,8 @@ extension QuorumNode {
     ancestry.leader = lineage
     let reason: String? = lineage.flatMap(loss)
     let alarm: String? = reason.map {
-      "\($0). It keeps them and does not follow. TERN DISCARD sets them aside and follows; TERN RECOVER continues the cluster from them"
+      "\($0). It keeps them and does not follow. TERN DISCARD sets them aside and follows. To continue the cluster "
+        + "from them instead, stop the others and use TERN RECOVER"
     }
     if let alarm, alarm != ancestry.alarm { log(.warning, "ALARM: \(alarm)") }
     ancestry.alarm = alarm

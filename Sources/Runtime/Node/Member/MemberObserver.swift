@@ -50,7 +50,7 @@ struct MemberObserver {
       } else if isStalled {
         ("waits for a majority to store its writes. Check the disks of the followers", true)
       } else if node.quorum?.alarm != nil {
-        ("keeps data that its leader lacks. Ask its doctor", false)
+        ("keeps data that its leader lacks. Its log and its tern_alarm say why", false)
       } else {
         nil
       }

@@ -11,6 +11,7 @@ extension NodeCore {
     // The machine refuses a deposed leader.
     if epoch >= quorum.machine?.promise.epoch ?? 0, let objection = quorum.objection(toLeaderWith: lineage) {
       quorum.refusals.latest = objection
+      updateGates()
       return perform(upstream.turnedAway(link: link, reason: objection, now: steadyTime))
     }
     let budget: MemoryBudget = memoryBudget

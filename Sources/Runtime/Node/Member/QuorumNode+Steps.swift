@@ -207,6 +207,12 @@ extension QuorumNode {
 
   /// The reply of a node that does not lead.
   func updateNotLeaderText(leader: ServerAddress?) {
+    guard alarm == nil else {
+      following.namedLeader = nil
+      engine.settings.notLeaderText =
+        "NOLEADER this member has raised an alarm, and does not follow the leader. See tern_alarm in INFO"
+      return
+    }
     let epoch = leader == nil ? 0 : machine?.epoch ?? 0
     // Everything that the leader sends can change it.
     if let named = following.namedLeader, named.leader == leader, named.epoch == epoch { return }

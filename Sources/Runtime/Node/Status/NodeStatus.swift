@@ -143,6 +143,9 @@ package struct NodeStatus {
     }
     if let alarm: String = node.coordination?.coordinator.alarm { throw CommandError("ERR \(alarm)") }
     if let holder = node.coordination?.coordinator.holderOfMissingData {
+      guard !quorum.ancestry.hasOutsideData else {
+        throw CommandError("ERR \(holder) has the data of a cluster. To continue from this member's, stop that cluster")
+      }
       throw CommandError("ERR this member is empty, and \(holder) has data: recover there, or stop that instance to go on without its data")
     }
     let others: String = machine.membership.names.filter { $0 != quorum.configuration.own }.joined(separator: " ")
@@ -150,7 +153,9 @@ package struct NodeStatus {
       "This member has \(quorum.keyCount) keys, up to offset \(machine.logEnd) of epoch \(machine.historyEpoch).",
       "Writes that only the other members have \(others.isEmpty ? "" : "(\(others)) ")will be lost, even if they were acknowledged.",
     ]
-    if let owed = machine.promise.owed {
+    if quorum.ancestry.hasOutsideData {
+      lines.append("Its keys were written outside of the cluster, and it has none of the cluster's writes.")
+    } else if let owed = machine.promise.owed {
       lines.append(
         "This member is empty or has lost data itself: it may have had up to offset \(owed.offset) of epoch \(owed.historyEpoch).")
     } else if !machine.isTrusted {
