@@ -131,7 +131,10 @@ private struct Missing: Error {}
   @Test(
     .enabled(if: TransactionPlants.areCompiledIn),
     .enabled(if: ProcessInfo.processInfo.environment["TERN_SEEDS"] != nil, "run by Tests/long.sh seeds"),
-    arguments: TransactionPlants.Plant.allCases.filter { ![.skipsUnreadable, .expiresReceipts].contains($0) })
+    // The hotel never reaches these three. Other suites plant them.
+    arguments: TransactionPlants.Plant.allCases.filter {
+      ![.skipsUnreadable, .expiresReceipts, .expiresOnFollower].contains($0)
+    })
   func `the test finds a planted bug`(plant: TransactionPlants.Plant) async throws {
     let bookings = [.ignoresPhantoms, .ignoresRemovals, .trustsErrors].contains(plant) ? 100 : 0
     // The rarest bugs show in about one run of five.
