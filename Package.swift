@@ -1,245 +1,27 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-// Sources/README.md explains the modules, and the builds.
-let features: [String] = ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"]
-let plain: [SwiftSetting] = [.swiftLanguageMode(.v6)] + features.map { .enableUpcomingFeature($0) }
-func when(_ variable: String, _ settings: SwiftSetting...) -> [SwiftSetting] { Context.environment[variable] == nil ? [] : settings }
-/// For AddressSanitizer, which sees a load from a raw pointer only in optimized code.
-let poison: [SwiftSetting] = when("TERN_POISON_HEAP", .define("TERN_POISON_HEAP"), .unsafeFlags(["-Xfrontend", "-O"]))
-/// Invariants, and the bugs that tests must find, which only `package` code can turn on. A plain release build has neither.
-let plants: [SwiftSetting] = [
-  .define("TERN_PLANTED_BUGS", Context.environment["TERN_TEST_BUILD"] == nil ? .when(configuration: .debug) : nil)
-]
-/// The test build (Tests/Scripts/build.sh) optimizes only these modules. Its -Onone follows a target's options, so these go to the frontend.
-let hot: [SwiftSetting] = plain + poison + when("TERN_TEST_BUILD", .unsafeFlags(["-Xfrontend", "-O", "-Xfrontend", "-enable-default-cmo"]))
-/// Without this, a debug build needs four times as long to index its records at the start.
-let alwaysHot: [SwiftSetting] = hot + [.unsafeFlags(["-Xfrontend", "-O"], .when(configuration: .debug))]
-// In Swift 6.3, this pass lets a `nonisolated(nonsending)` function throw without returning to its caller's actor,
-// also in debug builds (swiftlang/swift#88259). The caller would then use its actor's state from another thread.
-#if compiler(>=6.3) && compiler(<6.4)
-  let keepsActor: [SwiftSetting] = [.unsafeFlags(["-Xllvm", "-sil-disable-pass=optimize-hop-to-executor"])]
-#else
-  let keepsActor: [SwiftSetting] = []
-#endif
-
-/// The products of other packages, and the trait that each needs.
-let external: [String: (package: String, trait: String?)] = [
-  "NIOCore": ("swift-nio", nil), "NIOPosix": ("swift-nio", nil), "NIOHTTP1": ("swift-nio", nil), "NIOEmbedded": ("swift-nio", nil),
-  "NIOConcurrencyHelpers": ("swift-nio", nil), "Hummingbird": ("hummingbird", nil), "ArgumentParser": ("swift-argument-parser", nil),
-  "Logging": ("swift-log", nil), "ServiceLifecycle": ("swift-service-lifecycle", nil), "UnixSignals": ("swift-service-lifecycle", nil),
-  "Metrics": ("swift-metrics", "Metrics"), "MetricsTestKit": ("swift-metrics", "Metrics"),
-  "Tracing": ("swift-distributed-tracing", "Tracing"), "InMemoryTracing": ("swift-distributed-tracing", "Tracing"),
-  "Instrumentation": ("swift-distributed-tracing", "Tracing"), "Configuration": ("swift-configuration", "Configuration"),
-  "HTTPTypes": ("swift-http-types", nil),
-]
-func uses(_ names: String) -> [Target.Dependency] {
-  names.split(separator: " ").map(String.init).map { name in
-    guard let other = external[name] else { return .byName(name: name) }
-    return .product(name: name, package: other.package, condition: other.trait.flatMap { .when(traits: [$0]) })
-  }
-}
-func folder(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
-/// `Store/Engine` is the module TernEngine.
-func module(_ path: String, _ names: String, _ settings: [SwiftSetting] = plain, exclude: [String] = []) -> Target {
-  let isProduct: Bool = !path.contains("/")
-  return .target(
-    name: isProduct ? path : "Tern" + folder(path), dependencies: uses(names), path: "Sources/" + path, exclude: exclude,
-    swiftSettings: isProduct ? settings + keepsActor : settings)
-}
-func library(_ name: String, _ path: String, _ names: String, _ settings: [SwiftSetting] = plain) -> Target {
-  .target(name: name, dependencies: uses(names), path: path, swiftSettings: settings)
-}
-func program(_ name: String, _ path: String, _ names: String, _ settings: [SwiftSetting] = plain) -> Target {
-  .executableTarget(name: name, dependencies: uses(names), path: path, swiftSettings: settings)
-}
-func tests(_ path: String, _ names: String, _ settings: [SwiftSetting] = plain, exclude: [String] = [], packageAccess: Bool = true)
-  -> Target
-{
-  .testTarget(
-    name: folder(path), dependencies: uses(names) + uses("InvariantWatch"), path: "Tests/" + path, exclude: exclude,
-    packageAccess: packageAccess, swiftSettings: settings)
-}
-
-let server: Target = program(
-  "tern-server", "Sources/tern-server",
-  "TernDrivers TernTLS TernWeb TernDocuments TernQueryEngine TernBackup TernEngine TernFormats TernNode TernSentinel")
-// It runs where Swift is not installed. --static-swift-stdlib would compile all modules again, with options that tests cannot use.
-server.linkerSettings = [.unsafeFlags(["-static-stdlib"], .when(platforms: [.linux], configuration: .release))]
-
-let sources: [Target] = [
-  module(
-    "Tern",
-    "TernDrivers TernIndex TernTLS TernBackup TernEngine TernFormats TernMirror TernNode TernQuorum TernSharding TernSystem TernWire "
-      + "Logging Metrics Tracing Configuration ServiceLifecycle", hot + plants),
-  module("TernServices", "Tern TernSharding TernWire Logging Metrics ServiceLifecycle", hot),
-  module("TernHummingbird", "Tern TernServices Hummingbird Logging HTTPTypes"),
-  module("TernConsole", "TernServices TernWeb TernDrivers TernNode Tern TernEngine Hummingbird ServiceLifecycle HTTPTypes NIOCore"),
-  module("TernJSON", "Tern TernDocuments", hot),
-  module("TernSearch", "Tern TernEngine TernIndex TernVectors TernQueryLanguage TernQueryEngine", hot),
-  module("TernTesting", "Tern TernNode TernSimulation TernEngine"),
-  server,
-
-  module("Store/Engine", "CTern TernWire TernLua", hot + plants),
-  module("Store/Lua", "CTern", hot),
-  module("Store/DataTypes", "CTern TernEngine", hot),
-  module("Store/ServerCommands", "TernEngine"),
-  module("Store/Index", "CTern TernEngine", alwaysHot + plants),
-
-  module("Search/Documents", "CTern TernEngine", hot),
-  module("Search/Vectors", "CTernVectors TernEngine TernIndex", hot, exclude: ["Kernels"]),
-  module("Search/QueryLanguage", "CTern TernEngine", hot),
-  module("Search/QueryEngine", "CTern TernEngine TernDataTypes TernIndex TernDocuments TernVectors TernQueryLanguage", hot),
-  .target(name: "CTernVectors", path: "Sources/Search/Vectors/Kernels"),
-
-  module("Disk/Files", "TernWire CLZ4", hot),
-  module("Disk/Formats", "TernEngine TernDataTypes TernFiles", hot),
-  module("Disk/Backup", "TernWire TernFiles CLZ4", hot + plants),
-
-  module("Cluster/Quorum", "TernWire", hot + plants),
-  module("Cluster/Replication", "TernWire TernQuorum", hot + plants),
-  module("Cluster/Sentinel", "TernWire TernQuorum", plain + plants),
-  module("Cluster/Sharding", "TernEngine TernIndex TernFormats", hot),
-  module("Cluster/Mirror", "TernEngine TernIndex TernFormats TernNode TernSharding", hot),
-
-  module("Runtime/Settings", "TernWire TernQuorum TernReplication"),
-  module(
-    "Runtime/Node", "TernEngine TernDataTypes TernServerCommands TernSettings TernFormats TernReplication TernBackup TernQuorum",
-    hot + plants),
-  module("Runtime/Simulation", "TernEngine TernFormats TernQuorum TernReplication TernNode TernSentinel", hot),
-  module(
-    "Runtime/Drivers",
-    "TernNode TernQuorum TernSentinel TernSharding TernMirror TernSystem CTern TernBackup TernEngine TernFormats TernReplication", hot),
-  module("Runtime/TLS", "TernDrivers CTernOpenSSL TernEngine TernFormats TernNode", hot, exclude: ["Loader"]),
-  // Without Hummingbird, which would add two minutes of processor time to the build of tern-server.
-  module(
-    "Runtime/Web", "TernDrivers CTernPage TernEngine TernFormats TernNode TernQuorum TernSentinel NIOCore NIOPosix NIOHTTP1",
-    exclude: ["Page"]),
-  .target(name: "CTernOpenSSL", path: "Sources/Runtime/TLS/Loader"),
-  .target(name: "CTernPage", path: "Sources/Runtime/Web/Page", exclude: ["assets"]),
-
-  module("Support/Wire", "", hot),
-  module("Support/System", "CTern", hot),
-  .target(name: "CTern", path: "Sources/Support/CTern"),
-  .systemLibrary(name: "CLZ4", path: "Sources/Support/CLZ4", pkgConfig: "liblz4", providers: [.apt(["liblz4-dev"]), .brew(["lz4"])]),
-  program("tern-generate", "Sources/Support/Generator", "TernEngine TernNode TernDocuments TernQueryEngine"),
-]
-
-let samplesAndBenchmarks: [Target] = [
-  library("SampleSupport", "Samples/Support", "CTern TernSystem TernDrivers TernWire"),
-  program("ThreeNodeCluster", "Samples/ThreeNodeCluster", "SampleSupport TernWire ArgumentParser UnixSignals"),
-  program("Counter", "Samples/Counter", "SampleSupport TernWire ArgumentParser UnixSignals"),
-  program("Embedding", "Samples/Embedding", "Tern Logging ServiceLifecycle UnixSignals"),
-  program("Tickets", "Samples/Tickets", "Tern Logging ServiceLifecycle UnixSignals"),
-  program("Shop", "Samples/Shop", "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle"),
-  program("Trio", "Samples/Trio", "Tern TernServices Logging ServiceLifecycle UnixSignals"),
-  program("CounterService", "Samples/CounterService/Sources/CounterService", "Tern Hummingbird Logging", [.swiftLanguageMode(.v6)]),
-  program(
-    "Theater", "Samples/Theater/Sources/Theater", "Tern TernHummingbird Hummingbird Logging ServiceLifecycle", [.swiftLanguageMode(.v6)]),
-  // For the tests: all of that package except main.swift, whose swift-crypto would add minutes to the build.
-  library(
-    "ConduitApp", "Samples/Conduit/Sources/App", "Tern TernServices TernHummingbird Hummingbird HTTPTypes NIOCore Logging ServiceLifecycle"),
-  // These need `package` access. The rest of Benchmarks is a package of its own.
-  library("TernMicro", "Benchmarks/Programs/Operations", "TernEngine TernFormats TernDataTypes", hot),
-  program("tern-budget", "Benchmarks/Programs/Budget", "TernMicro Tern", hot),
-  program("tern-jobs", "Benchmarks/Programs/Jobs", "Tern TernServices"),
-  program("tern-writer", "Benchmarks/Programs/Writer", "Tern", hot),
-  program("tern-service", "Benchmarks/Programs/Service", "Tern TernServices TernDrivers TernWire", hot),
-]
-
-let testTargets: [Target] = [
-  tests(
-    "Products/TernTests",
-    "TernTesting Tern TernDataTypes TernDrivers TernEngine TernNode "
-      + "VirtualClock Metrics MetricsTestKit Tracing InMemoryTracing Configuration Instrumentation Logging ServiceLifecycle TestSupport"),
-  tests(
-    "Products/CollectionTests",
-    "TernTesting Tern TernDrivers TernEngine TernIndex TernNode TernQuorum TernSharding TernWire VirtualClock "
-      + "Logging TestSupport TernSearch TernServices TernSimulation"
-  ),
-  tests("Products/TernServicesTests", "Tern TernServices TernTesting ServiceTrials VirtualClock Logging ServiceLifecycle TestSupport"),
-  tests(
-    "Products/TernHummingbirdTests",
-    "TernHummingbird TernTesting Tern TernServices TernIndex TestSupport RouterClient HTTPTypes Hummingbird NIOCore ServiceLifecycle"),
-  tests(
-    "Products/TernConsoleTests",
-    "TernConsole Tern TernDrivers TernEngine TernNode TernQuorum TernServices TernWeb "
-      + "RouterClient VirtualClock NIOCore NIOPosix Logging ServiceLifecycle HTTPTypes Hummingbird"),
-  tests(
-    "Products/ConduitTests", "ConduitApp Tern TernServices TestSupport RouterClient HTTPTypes Hummingbird NIOCore Logging ServiceLifecycle"),
-  // Has a link to the test of Samples/Theater.
-  tests("Products/TheaterTests", "Theater Tern TernTesting RouterClient HTTPTypes Hummingbird", [.swiftLanguageMode(.v6)]),
-  tests("Products/OptimizedTests", "Tern", hot),
-  tests("Products/TernSearchTests", "TernJSON TernSearch TernTesting Tern TestSupport"),
-  tests(
-    "Products/TernTestingTests", "TernTesting TernQueryEngine Tern TernDocuments TernNode TernQuorum TernSimulation TernWire TestSupport"),
-  tests("Store/RESPTests", "TernEngine"),
-  tests("Store/StructuresTests", "TernEngine", plain + poison),
-  tests("Store/EngineTests", "TernDataTypes TernServerCommands TernEngine TernWire TestSupport"),
-  tests("Store/LuaTests", "TernLua TestSupport", exclude: ["Programs"]),
-  tests("Store/DifferentialTests", "TernNode TernQueryEngine TernDocuments TernEngine TestSupport"),
-  tests("Search/DocumentTests", "TernDocuments TernEngine TestSupport"),
-  tests("Search/VectorTests", "TernVectors CTernVectors TernEngine TernIndex TestSupport"),
-  tests("Search/QueryLanguageTests", "TernQueryLanguage TernEngine TernWire TestSupport"),
-  tests("Search/SearchTests", "TernServerCommands TernQueryEngine TernDocuments TernEngine TernQueryLanguage TernWire TestSupport"),
-  tests("Disk/PersistenceTests", "TernSystem TernDataTypes TernEngine TernFiles TernFormats FuzzTargets TestSupport"),
-  tests("Disk/BackupTests", "TernBackup TernWire BackupTrials"),
-  tests("Cluster/QuorumTests", "TernQuorum TernWire"),
-  tests("Cluster/ReplicationTests", "TernReplication TernEngine TernQuorum TestSupport", plain + plants),
-  tests("Cluster/SentinelTests", "TernSentinel TernQuorum TernWire"),
-  tests("Cluster/MirrorTests", "TernEngine TernMirror TernNode TernSharding MirrorTrials"),
-  tests("Cluster/RedisClusterTests", "TernServices TernTesting Tern TernEngine TernNode TernSharding TestSupport MirrorTrials"),
-  tests(
-    "Runtime/NodeTests",
-    "TernSimulation TernBackup TernEngine TernFormats TernNode TernQuorum TernReplication TestSupport"),
-  tests(
-    "Runtime/SimulationTests",
-    "TernBackup TernEngine TernFormats TernNode TernQuorum TernReplication TernSimulation SimulationTrials TestSupport"),
-  tests(
-    "Runtime/DriversTests",
-    "TernDrivers TernBackup TernEngine TernFormats TernNode TernQuorum TernReplication TernSentinel "
-      + "CRaces TestSupport NIOConcurrencyHelpers"),
-  tests("Runtime/TLSTests", "TernTLS TernDrivers TernEngine TernNode TestSupport"),
-  tests("Processes/InteropTests", "TernServices Tern TernEngine TernQuorum TernWeb TernWire SampleSupport TestSupport NIOCore NIOPosix"),
-  tests("Support/ArchitectureTests", "TestSupport"),
-  // Compiled as somebody else's program: it sees only what is public.
-  tests("Compatibility/APITests", "Tern TernJSON TernSearch TernServices TernTesting", packageAccess: false),
-
-  library("TestSupport", "Tests/Support/TestSupport", "TernEngine CRaces"),
-  .target(name: "CRaces", path: "Tests/Support/CRaces"),
-  // Linked into all tests.
-  library("InvariantWatch", "Tests/Support/Invariants/Watch", "TernQuorum CInvariantWatch"),
-  .target(name: "CInvariantWatch", path: "Tests/Support/Invariants/Start"),
-  library("VirtualClock", "Tests/Support/VirtualClock", "Tern TernDrivers TestSupport"),
-  // Instead of HummingbirdTesting, which would add an HTTP client and BoringSSL to the build.
-  library("RouterClient", "Tests/Support/RouterClient", "Hummingbird NIOEmbedded HTTPTypes Logging NIOCore"),
-  library("FuzzTargets", "Tests/Disk/Fuzz/Targets", "TernFormats TernDocuments TernQueryLanguage TernDataTypes TernEngine"),
-  library("SimulationTrials", "Tests/Simulate/Trials", "TernSimulation TernEngine TernNode TernQuorum TernReplication"),
-  library("MirrorTrials", "Tests/Simulate/Mirror", "TernMirror TernSimulation TernEngine TernFormats TernIndex TernNode TernSharding", hot),
-  library("BackupTrials", "Tests/Simulate/Backup", "TernBackup TernWire"),
-  library("ServiceTrials", "Tests/Simulate/Services", "TernServices TernTesting Tern TernEngine TernQuorum"),
-  program("tern-fuzz", "Tests/Disk/Fuzz/Run", "FuzzTargets"),
-  program("tern-simulate", "Tests/Simulate/Run", "TernQuorum TernSimulation SimulationTrials MirrorTrials"),
-  program("tern-backup-trials", "Tests/Simulate/BackupRun", "TernBackup BackupTrials"),
-  program("tern-service-trials", "Tests/Simulate/ServiceRun", "ServiceTrials"),
-  program("tern-member", "Tests/Processes/Member", "Tern Logging ServiceLifecycle UnixSignals"),
-  program("tern-worker", "Tests/Processes/Worker", "Tern TernServices Logging ServiceLifecycle UnixSignals"),
-  program("tern-violator", "Tests/Processes/Violator", "TernDrivers TernNode TernQuorum"),
-  program("NextShop", "Tests/Processes/NextShop", "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle"),
-]
-
-let libraries: [String] = ["Tern", "TernTesting", "TernServices", "TernHummingbird", "TernConsole", "TernJSON", "TernSearch"]
+// The products come first, and then the modules that they consist of. Sources/README.md explains each module.
 let package = Package(
   name: "tern",
   platforms: [.macOS(.v15)],
-  products: libraries.map { .library(name: $0, targets: [$0]) }
-    + ["tern-server", "ThreeNodeCluster", "Counter"].map { .executable(name: $0, targets: [$0]) }
-    // For the package in Benchmarks; not part of the API.
-    + [.library(name: "_TernMicro", targets: ["TernMicro"])],
+  products: [
+    .library(name: "Tern", targets: ["Tern"]),  // the node, its commands and records
+    .library(name: "TernServices", targets: ["TernServices"]),  // jobs, locks, caches, rate limits and sessions
+    .library(name: "TernHummingbird", targets: ["TernHummingbird"]),  // storage and middleware for Hummingbird
+    .library(name: "TernConsole", targets: ["TernConsole"]),  // the web console
+    .library(name: "TernJSON", targets: ["TernJSON"]),  // the JSON commands
+    .library(name: "TernSearch", targets: ["TernSearch"]),  // text and vector search
+    .library(name: "TernTesting", targets: ["TernTesting"]),  // simulated clusters for your tests
+    .executable(name: "tern-server", targets: ["tern-server"]),  // replaces redis-server and redis-sentinel
+    .library(name: "_TernMicro", targets: ["TernMicro"]),  // for the package in Benchmarks; not part of the API
+  ],
   traits: [
     .default(enabledTraits: ["Metrics"]),
     .trait(name: "Metrics", description: "Figures go to swift-metrics."),
-    .trait(name: "Tracing", description: "Spans of what is forwarded, and of full syncs, go to swift-distributed-tracing."),
+    .trait(
+      name: "Tracing",
+      description: "Spans of what is forwarded, and of full syncs, go to swift-distributed-tracing."),
     .trait(name: "TLS", description: "Has no effect: TLS is always available."),
     .trait(name: "Configuration", description: "A node is set up from swift-configuration's ConfigReader."),
   ],
@@ -255,31 +37,523 @@ let package = Package(
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.8.0"),
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.5.0"),
   ],
-  targets: sources + samplesAndBenchmarks + testTargets
+  // No package that depends on Tern can have a target with one of these names, so each has Tern's prefix.
+  targets: [
+    .target(
+      name: "Tern",
+      dependencies: [
+        "TernBackup", "TernDrivers", "TernEngine", "TernFormats", "TernIndex", "TernMirror", "TernNode", "TernQuorum",
+        "TernSharding", "TernSystem", "TernTLS", "TernWire", .configuration, .logging, .metrics, .serviceLifecycle,
+        .tracing,
+      ]),
+    .target(
+      name: "TernServices", dependencies: ["Tern", "TernSharding", "TernWire", .logging, .metrics, .serviceLifecycle]),
+    .target(name: "TernHummingbird", dependencies: ["Tern", "TernServices", .httpTypes, .hummingbird, .logging]),
+    .target(
+      name: "TernConsole",
+      dependencies: [
+        "Tern", "TernDrivers", "TernEngine", "TernNode", "TernServices", "TernWeb", .httpTypes, .hummingbird, .nioCore,
+        .serviceLifecycle,
+      ]),
+    .target(name: "TernJSON", dependencies: ["Tern", "TernDocuments"]),
+    .target(
+      name: "TernSearch",
+      dependencies: ["Tern", "TernEngine", "TernIndex", "TernQueryEngine", "TernQueryLanguage", "TernVectors"]),
+    .target(name: "TernTesting", dependencies: ["Tern", "TernEngine", "TernNode", "TernSimulation"]),
+    .executableTarget(
+      name: "tern-server",
+      dependencies: [
+        "TernBackup", "TernDocuments", "TernDrivers", "TernEngine", "TernFormats", "TernNode", "TernQueryEngine",
+        "TernSentinel", "TernTLS", "TernWeb",
+      ]),
+
+    // The keyspace of one node
+    .target(name: "TernEngine", dependencies: ["CTern", "TernLua", "TernWire"], path: "Sources/Store/Engine"),
+    .target(name: "TernLua", dependencies: ["CTern"], path: "Sources/Store/Lua"),
+    .target(name: "TernDataTypes", dependencies: ["CTern", "TernEngine"], path: "Sources/Store/DataTypes"),
+    .target(name: "TernServerCommands", dependencies: ["TernEngine"], path: "Sources/Store/ServerCommands"),
+    .target(name: "TernIndex", dependencies: ["CTern", "TernEngine"], path: "Sources/Store/Index"),
+
+    // JSON and search
+    .target(name: "TernDocuments", dependencies: ["CTern", "TernEngine"], path: "Sources/Search/Documents"),
+    .target(
+      name: "TernVectors",
+      dependencies: ["CTernVectors", "TernEngine", "TernIndex"],
+      path: "Sources/Search/Vectors",
+      exclude: ["Kernels"]),
+    .target(name: "TernQueryLanguage", dependencies: ["CTern", "TernEngine"], path: "Sources/Search/QueryLanguage"),
+    .target(
+      name: "TernQueryEngine",
+      dependencies: [
+        "CTern", "TernDataTypes", "TernDocuments", "TernEngine", "TernIndex", "TernQueryLanguage", "TernVectors",
+      ],
+      path: "Sources/Search/QueryEngine"),
+    .target(name: "CTernVectors", path: "Sources/Search/Vectors/Kernels"),
+
+    // What a node writes to disk
+    .target(name: "TernFiles", dependencies: ["CTernLZ4", "TernWire"], path: "Sources/Disk/Files"),
+    .target(
+      name: "TernFormats", dependencies: ["TernDataTypes", "TernEngine", "TernFiles"], path: "Sources/Disk/Formats"),
+    .target(name: "TernBackup", dependencies: ["CTernLZ4", "TernFiles", "TernWire"], path: "Sources/Disk/Backup"),
+
+    // The protocols between servers
+    .target(name: "TernQuorum", dependencies: ["TernWire"], path: "Sources/Cluster/Quorum"),
+    .target(name: "TernReplication", dependencies: ["TernQuorum", "TernWire"], path: "Sources/Cluster/Replication"),
+    .target(name: "TernSentinel", dependencies: ["TernQuorum", "TernWire"], path: "Sources/Cluster/Sentinel"),
+    .target(
+      name: "TernSharding", dependencies: ["TernEngine", "TernFormats", "TernIndex"], path: "Sources/Cluster/Sharding"),
+    .target(
+      name: "TernMirror",
+      dependencies: ["TernEngine", "TernFormats", "TernIndex", "TernNode", "TernSharding"],
+      path: "Sources/Cluster/Mirror"),
+
+    // A node, in real or in virtual time
+    .target(
+      name: "TernSettings",
+      dependencies: ["TernQuorum", "TernReplication", "TernWire"],
+      path: "Sources/Runtime/Settings"),
+    .target(
+      name: "TernNode",
+      dependencies: [
+        "TernBackup", "TernDataTypes", "TernEngine", "TernFormats", "TernQuorum", "TernReplication",
+        "TernServerCommands", "TernSettings",
+      ],
+      path: "Sources/Runtime/Node"),
+    .target(
+      name: "TernSimulation",
+      dependencies: ["TernEngine", "TernFormats", "TernNode", "TernQuorum", "TernReplication", "TernSentinel"],
+      path: "Sources/Runtime/Simulation"),
+    .target(
+      name: "TernDrivers",
+      dependencies: [
+        "CTern", "TernBackup", "TernEngine", "TernFormats", "TernMirror", "TernNode", "TernQuorum", "TernReplication",
+        "TernSentinel", "TernSharding", "TernSystem",
+      ],
+      path: "Sources/Runtime/Drivers"),
+    .target(
+      name: "TernTLS",
+      dependencies: ["CTernOpenSSL", "TernDrivers", "TernEngine", "TernFormats", "TernNode"],
+      path: "Sources/Runtime/TLS",
+      exclude: ["Loader"]),
+    // Without Hummingbird, which would add two minutes of processor time to the build of tern-server.
+    .target(
+      name: "TernWeb",
+      dependencies: [
+        "CTernPage", "TernDrivers", "TernEngine", "TernFormats", "TernNode", "TernQuorum", "TernSentinel", .nioCore,
+        .nioHTTP1, .nioPosix,
+      ],
+      path: "Sources/Runtime/Web",
+      exclude: ["Page"]),
+    .target(name: "CTernOpenSSL", path: "Sources/Runtime/TLS/Loader"),
+    .target(name: "CTernPage", path: "Sources/Runtime/Web/Page", exclude: ["assets"]),
+
+    // Support
+    .target(name: "TernWire", path: "Sources/Support/Wire"),
+    .target(name: "TernSystem", dependencies: ["CTern"], path: "Sources/Support/System"),
+    .target(name: "CTern", path: "Sources/Support/CTern"),
+    .systemLibrary(
+      name: "CTernLZ4", path: "Sources/Support/CTernLZ4", pkgConfig: "liblz4",
+      providers: [.apt(["liblz4-dev"]), .brew(["lz4"])]),
+  ]
 )
 
-// `TERN_TARGETS="tern-server Counter"` leaves out everything that these targets do not need, including other packages. One `swift build` then
-// builds them all, whereas --product takes a single name.
-if let wanted: [Substring] = Context.environment["TERN_TARGETS"]?.split(separator: " ") {
-  var targets: [String] = wanted.map(String.init)
+// MARK: - Samples, tools and benchmarks
+// These are not products, so their names stay free for users. In this package, `swift run NAME` starts a program.
+
+package.targets += [
+  .executableTarget(
+    name: "ThreeNodeCluster",
+    dependencies: ["SampleSupport", "TernWire", .argumentParser, .unixSignals],
+    path: "Samples/ThreeNodeCluster"),
+  .executableTarget(
+    name: "SampleNode", dependencies: ["Tern", .logging, .serviceLifecycle, .unixSignals], path: "Samples/SampleNode"),
+  .executableTarget(
+    name: "Counter",
+    dependencies: ["SampleSupport", "TernWire", .argumentParser, .unixSignals],
+    path: "Samples/Counter"),
+  .target(
+    name: "SampleSupport", dependencies: ["CTern", "TernDrivers", "TernSystem", "TernWire"], path: "Samples/Support"),
+  .executableTarget(
+    name: "Tickets", dependencies: ["Tern", .logging, .serviceLifecycle, .unixSignals], path: "Samples/Tickets"),
+  .executableTarget(
+    name: "Theater",
+    dependencies: ["Tern", "TernHummingbird", .hummingbird, .logging, .serviceLifecycle],
+    path: "Samples/Theater/Sources/Theater"),
+  // For the tests: all of that package except main.swift, whose swift-crypto would add minutes to the build.
+  .target(
+    name: "ConduitApp",
+    dependencies: [
+      "Tern", "TernHummingbird", "TernServices", .httpTypes, .hummingbird, .logging, .nioCore, .serviceLifecycle,
+    ],
+    path: "Samples/Conduit/Sources/App"),
+
+  .executableTarget(
+    name: "tern-generate",
+    dependencies: ["TernDocuments", "TernEngine", "TernNode", "TernQueryEngine"],
+    path: "Sources/Support/Generator"),
+
+  // These need `package` access. The rest of Benchmarks is a package of its own.
+  .target(
+    name: "TernMicro",
+    dependencies: ["TernDataTypes", "TernEngine", "TernFormats"],
+    path: "Benchmarks/Programs/Operations"),
+  .executableTarget(name: "tern-budget", dependencies: ["Tern", "TernMicro"], path: "Benchmarks/Programs/Budget"),
+  .executableTarget(name: "tern-jobs", dependencies: ["Tern", "TernServices"], path: "Benchmarks/Programs/Jobs"),
+  .executableTarget(name: "tern-writer", dependencies: ["Tern"], path: "Benchmarks/Programs/Writer"),
+  .executableTarget(
+    name: "tern-service",
+    dependencies: ["Tern", "TernDrivers", "TernServices", "TernWire"],
+    path: "Benchmarks/Programs/Service"),
+]
+
+// MARK: - Tests
+// Tests/README.md says what each folder tests.
+
+package.targets += [
+  .testTarget(name: "RESPTests", dependencies: ["TernEngine"], path: "Tests/Store/RESPTests"),
+  .testTarget(name: "StructuresTests", dependencies: ["TernEngine"], path: "Tests/Store/StructuresTests"),
+  .testTarget(
+    name: "EngineTests",
+    dependencies: ["TernDataTypes", "TernEngine", "TernServerCommands", "TernWire", "TestSupport"],
+    path: "Tests/Store/EngineTests"),
+  .testTarget(
+    name: "LuaTests", dependencies: ["TernLua", "TestSupport"], path: "Tests/Store/LuaTests", exclude: ["Programs"]),
+  .testTarget(
+    name: "DifferentialTests",
+    dependencies: ["TernDocuments", "TernEngine", "TernNode", "TernQueryEngine", "TestSupport"],
+    path: "Tests/Store/DifferentialTests"),
+  .testTarget(
+    name: "DocumentTests",
+    dependencies: ["TernDocuments", "TernEngine", "TestSupport"],
+    path: "Tests/Search/DocumentTests"),
+  .testTarget(
+    name: "VectorTests",
+    dependencies: ["CTernVectors", "TernEngine", "TernIndex", "TernVectors", "TestSupport"],
+    path: "Tests/Search/VectorTests"),
+  .testTarget(
+    name: "QueryLanguageTests",
+    dependencies: ["TernEngine", "TernQueryLanguage", "TernWire", "TestSupport"],
+    path: "Tests/Search/QueryLanguageTests"),
+  .testTarget(
+    name: "SearchTests",
+    dependencies: [
+      "TernDocuments", "TernEngine", "TernQueryEngine", "TernQueryLanguage", "TernServerCommands", "TernWire",
+      "TestSupport",
+    ],
+    path: "Tests/Search/SearchTests"),
+  .testTarget(
+    name: "PersistenceTests",
+    dependencies: [
+      "FuzzTargets", "TernDataTypes", "TernEngine", "TernFiles", "TernFormats", "TernSystem", "TestSupport",
+    ],
+    path: "Tests/Disk/PersistenceTests"),
+  .testTarget(
+    name: "BackupTests", dependencies: ["BackupTrials", "TernBackup", "TernWire"], path: "Tests/Disk/BackupTests"),
+  .testTarget(name: "QuorumTests", dependencies: ["TernQuorum", "TernWire"], path: "Tests/Cluster/QuorumTests"),
+  .testTarget(
+    name: "ReplicationTests",
+    dependencies: ["TernEngine", "TernQuorum", "TernReplication", "TestSupport"],
+    path: "Tests/Cluster/ReplicationTests"),
+  .testTarget(
+    name: "SentinelTests",
+    dependencies: ["TernQuorum", "TernSentinel", "TernWire"],
+    path: "Tests/Cluster/SentinelTests"),
+  .testTarget(
+    name: "MirrorTests",
+    dependencies: ["MirrorTrials", "TernEngine", "TernMirror", "TernNode", "TernSharding"],
+    path: "Tests/Cluster/MirrorTests"),
+  .testTarget(
+    name: "RedisClusterTests",
+    dependencies: [
+      "MirrorTrials", "Tern", "TernEngine", "TernNode", "TernServices", "TernSharding", "TernTesting", "TestSupport",
+    ],
+    path: "Tests/Cluster/RedisClusterTests"),
+  .testTarget(
+    name: "NodeTests",
+    dependencies: [
+      "TernBackup", "TernEngine", "TernFormats", "TernNode", "TernQuorum", "TernReplication", "TernSimulation",
+      "TestSupport",
+    ],
+    path: "Tests/Runtime/NodeTests"),
+  .testTarget(
+    name: "SimulationTests",
+    dependencies: [
+      "SimulationTrials", "TernBackup", "TernEngine", "TernFormats", "TernNode", "TernQuorum", "TernReplication",
+      "TernSimulation", "TestSupport",
+    ],
+    path: "Tests/Runtime/SimulationTests"),
+  .testTarget(
+    name: "DriversTests",
+    dependencies: [
+      "CRaces", "TernBackup", "TernDrivers", "TernEngine", "TernFormats", "TernNode", "TernQuorum", "TernReplication",
+      "TernSentinel", "TestSupport", .nioConcurrencyHelpers,
+    ],
+    path: "Tests/Runtime/DriversTests"),
+  .testTarget(
+    name: "TLSTests",
+    dependencies: ["TernDrivers", "TernEngine", "TernNode", "TernTLS", "TestSupport"],
+    path: "Tests/Runtime/TLSTests"),
+  .testTarget(
+    name: "TernTests",
+    dependencies: [
+      "Tern", "TernDataTypes", "TernDrivers", "TernEngine", "TernNode", "TernTesting", "TestSupport", "VirtualClock",
+      .configuration, .inMemoryTracing, .instrumentation, .logging, .metrics, .metricsTestKit, .serviceLifecycle,
+      .tracing,
+    ],
+    path: "Tests/Products/TernTests"),
+  .testTarget(
+    name: "CollectionTests",
+    dependencies: [
+      "Tern", "TernDrivers", "TernEngine", "TernIndex", "TernNode", "TernQuorum", "TernSearch", "TernServices",
+      "TernSharding", "TernSimulation", "TernTesting", "TernWire", "TestSupport", "VirtualClock", .logging,
+    ],
+    path: "Tests/Products/CollectionTests"),
+  .testTarget(
+    name: "TernServicesTests",
+    dependencies: [
+      "ServiceTrials", "Tern", "TernServices", "TernTesting", "TestSupport", "VirtualClock", .logging,
+      .serviceLifecycle,
+    ],
+    path: "Tests/Products/TernServicesTests"),
+  .testTarget(
+    name: "TernHummingbirdTests",
+    dependencies: [
+      "RouterClient", "Tern", "TernHummingbird", "TernIndex", "TernServices", "TernTesting", "TestSupport", .httpTypes,
+      .hummingbird, .nioCore, .serviceLifecycle,
+    ],
+    path: "Tests/Products/TernHummingbirdTests"),
+  .testTarget(
+    name: "TernConsoleTests",
+    dependencies: [
+      "RouterClient", "Tern", "TernConsole", "TernDrivers", "TernEngine", "TernNode", "TernQuorum", "TernServices",
+      "TernWeb", "VirtualClock", .httpTypes, .hummingbird, .logging, .nioCore, .nioPosix, .serviceLifecycle,
+    ],
+    path: "Tests/Products/TernConsoleTests"),
+  .testTarget(
+    name: "TernSearchTests",
+    dependencies: ["Tern", "TernJSON", "TernSearch", "TernTesting", "TestSupport"],
+    path: "Tests/Products/TernSearchTests"),
+  .testTarget(
+    name: "TernTestingTests",
+    dependencies: [
+      "Tern", "TernDocuments", "TernNode", "TernQueryEngine", "TernQuorum", "TernSimulation", "TernTesting", "TernWire",
+      "TestSupport",
+    ],
+    path: "Tests/Products/TernTestingTests"),
+  .testTarget(name: "OptimizedTests", dependencies: ["Tern"], path: "Tests/Products/OptimizedTests"),
+  .testTarget(
+    name: "ConduitTests",
+    dependencies: [
+      "ConduitApp", "RouterClient", "Tern", "TernServices", "TestSupport", .httpTypes, .hummingbird, .logging, .nioCore,
+      .serviceLifecycle,
+    ],
+    path: "Tests/Products/ConduitTests"),
+  // Has a link to the test of Samples/Theater.
+  .testTarget(
+    name: "TheaterTests",
+    dependencies: ["RouterClient", "Tern", "TernTesting", "Theater", .httpTypes, .hummingbird],
+    path: "Tests/Products/TheaterTests"),
+  .testTarget(
+    name: "InteropTests",
+    dependencies: [
+      "SampleSupport", "Tern", "TernEngine", "TernQuorum", "TernServices", "TernWeb", "TernWire", "TestSupport",
+      .nioCore, .nioPosix,
+    ],
+    path: "Tests/Processes/InteropTests"),
+  .testTarget(name: "ArchitectureTests", dependencies: ["TestSupport"], path: "Tests/Support/ArchitectureTests"),
+  // Compiled as somebody else's program: it sees only what is public.
+  .testTarget(
+    name: "APITests",
+    dependencies: ["Tern", "TernJSON", "TernSearch", "TernServices", "TernTesting"],
+    path: "Tests/Compatibility/APITests",
+    packageAccess: false),
+]
+
+// What the tests share
+package.targets += [
+  .target(name: "TestSupport", dependencies: ["CRaces", "TernEngine"], path: "Tests/Support/TestSupport"),
+  .target(name: "CRaces", path: "Tests/Support/CRaces"),
+  .target(
+    name: "InvariantWatch", dependencies: ["CInvariantWatch", "TernQuorum"], path: "Tests/Support/Invariants/Watch"),
+  .target(name: "CInvariantWatch", path: "Tests/Support/Invariants/Start"),
+  .target(
+    name: "VirtualClock", dependencies: ["Tern", "TernDrivers", "TestSupport"], path: "Tests/Support/VirtualClock"),
+  // Instead of HummingbirdTesting, which would add an HTTP client and BoringSSL to the build.
+  .target(
+    name: "RouterClient",
+    dependencies: [.httpTypes, .hummingbird, .logging, .nioCore, .nioEmbedded],
+    path: "Tests/Support/RouterClient"),
+  .target(
+    name: "FuzzTargets",
+    dependencies: ["TernDataTypes", "TernDocuments", "TernEngine", "TernFormats", "TernQueryLanguage"],
+    path: "Tests/Disk/Fuzz/Targets"),
+  .target(
+    name: "SimulationTrials",
+    dependencies: ["TernEngine", "TernNode", "TernQuorum", "TernReplication", "TernSimulation"],
+    path: "Tests/Simulate/Trials"),
+  .target(
+    name: "MirrorTrials",
+    dependencies: [
+      "TernEngine", "TernFormats", "TernIndex", "TernMirror", "TernNode", "TernSharding", "TernSimulation",
+    ],
+    path: "Tests/Simulate/Mirror"),
+  .target(name: "BackupTrials", dependencies: ["TernBackup", "TernWire"], path: "Tests/Simulate/Backup"),
+  .target(
+    name: "ServiceTrials",
+    dependencies: ["Tern", "TernEngine", "TernQuorum", "TernServices", "TernTesting"],
+    path: "Tests/Simulate/Services"),
+]
+
+// The programs that tests start
+package.targets += [
+  .executableTarget(name: "tern-fuzz", dependencies: ["FuzzTargets"], path: "Tests/Disk/Fuzz/Run"),
+  .executableTarget(
+    name: "tern-simulate",
+    dependencies: ["MirrorTrials", "SimulationTrials", "TernQuorum", "TernSimulation"],
+    path: "Tests/Simulate/Run"),
+  .executableTarget(
+    name: "tern-backup-trials", dependencies: ["BackupTrials", "TernBackup"], path: "Tests/Simulate/BackupRun"),
+  .executableTarget(name: "tern-service-trials", dependencies: ["ServiceTrials"], path: "Tests/Simulate/ServiceRun"),
+  .executableTarget(
+    name: "tern-member",
+    dependencies: ["Tern", .logging, .serviceLifecycle, .unixSignals],
+    path: "Tests/Processes/Member"),
+  .executableTarget(
+    name: "tern-worker",
+    dependencies: ["Tern", "TernServices", .logging, .serviceLifecycle, .unixSignals],
+    path: "Tests/Processes/Worker"),
+  .executableTarget(
+    name: "tern-violator", dependencies: ["TernDrivers", "TernNode", "TernQuorum"], path: "Tests/Processes/Violator"),
+  .executableTarget(name: "Example", dependencies: ["Tern"], path: "Tests/Processes/Example"),
+  .executableTarget(name: "Embedding", dependencies: ["Tern"], path: "Tests/Processes/Embedding"),
+  .executableTarget(
+    name: "CounterService",
+    dependencies: ["Tern", .hummingbird, .logging],
+    path: "Tests/Processes/CounterService",
+    exclude: ["rolling-restart.sh"]),
+  .executableTarget(
+    name: "Shop",
+    dependencies: ["Tern", "TernHummingbird", "TernServices", .hummingbird, .logging, .serviceLifecycle],
+    path: "Tests/Processes/Shop"),
+  .executableTarget(
+    name: "NextShop",
+    dependencies: ["Tern", "TernHummingbird", "TernServices", .hummingbird, .logging, .serviceLifecycle],
+    path: "Tests/Processes/NextShop"),
+  .executableTarget(
+    name: "Trio",
+    dependencies: ["Tern", "TernServices", .logging, .serviceLifecycle, .unixSignals],
+    path: "Tests/Processes/Trio"),
+]
+
+for test in package.targets where test.isTest {
+  test.dependencies.append("InvariantWatch")
+}
+
+// MARK: - The products of other packages
+
+extension Target.Dependency {
+  static var argumentParser: Self { .product(name: "ArgumentParser", package: "swift-argument-parser") }
+  static var httpTypes: Self { .product(name: "HTTPTypes", package: "swift-http-types") }
+  static var hummingbird: Self { .product(name: "Hummingbird", package: "hummingbird") }
+  static var logging: Self { .product(name: "Logging", package: "swift-log") }
+  static var nioConcurrencyHelpers: Self { .product(name: "NIOConcurrencyHelpers", package: "swift-nio") }
+  static var nioCore: Self { .product(name: "NIOCore", package: "swift-nio") }
+  static var nioEmbedded: Self { .product(name: "NIOEmbedded", package: "swift-nio") }
+  static var nioHTTP1: Self { .product(name: "NIOHTTP1", package: "swift-nio") }
+  static var nioPosix: Self { .product(name: "NIOPosix", package: "swift-nio") }
+  static var serviceLifecycle: Self { .product(name: "ServiceLifecycle", package: "swift-service-lifecycle") }
+  static var unixSignals: Self { .product(name: "UnixSignals", package: "swift-service-lifecycle") }
+
+  static var configuration: Self { optional("Configuration", package: "swift-configuration", trait: "Configuration") }
+  static var metrics: Self { optional("Metrics", package: "swift-metrics", trait: "Metrics") }
+  static var metricsTestKit: Self { optional("MetricsTestKit", package: "swift-metrics", trait: "Metrics") }
+  static var tracing: Self { tracingProduct("Tracing") }
+  static var inMemoryTracing: Self { tracingProduct("InMemoryTracing") }
+  static var instrumentation: Self { tracingProduct("Instrumentation") }
+
+  private static func tracingProduct(_ name: String) -> Self {
+    optional(name, package: "swift-distributed-tracing", trait: "Tracing")
+  }
+
+  private static func optional(_ name: String, package: String, trait: String) -> Self {
+    .product(name: name, package: package, condition: .when(traits: [trait]))
+  }
+}
+
+// MARK: - Compiler settings
+
+@MainActor func add(_ setting: SwiftSetting, to names: some Collection<String>) {
+  for target in package.targets where names.contains(target.name) {
+    target.swiftSettings = (target.swiftSettings ?? []) + [setting]
+  }
+}
+
+let swiftTargets: Set<String> = Set(package.targets.map(\.name)).subtracting([
+  "CTern", "CTernLZ4", "CTernOpenSSL", "CTernPage", "CTernVectors", "CRaces", "CInvariantWatch",
+])
+// These are compiled with the defaults of a new package, as the reader of the tutorial has them.
+let beginnerTargets: Set<String> = ["Theater", "TheaterTests", "CounterService"]
+for feature in ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"] {
+  add(.enableUpcomingFeature(feature), to: swiftTargets.subtracting(beginnerTargets))
+}
+
+// Compiles the invariants, and the bugs that tests must find. Only `package` code can turn them on.
+add(.define("TERN_PLANTED_BUGS", .when(configuration: .debug)), to: swiftTargets)
+
+// Without this, a debug build needs four times as long to index its records at the start.
+add(.unsafeFlags(["-Xfrontend", "-O"], .when(configuration: .debug)), to: ["TernIndex"])
+
+// In Swift 6.3, this pass lets a `nonisolated(nonsending)` function throw without returning to its caller's actor,
+// also in debug builds (swiftlang/swift#88259). The caller would then use its actor's state from another thread.
+#if compiler(>=6.3) && compiler(<6.4)
+  add(
+    .unsafeFlags(["-Xllvm", "-sil-disable-pass=optimize-hop-to-executor"]),
+    to: ["Tern", "TernServices", "TernHummingbird", "TernConsole", "TernJSON", "TernSearch", "TernTesting"])
+#endif
+
+// tern-server runs where Swift is not installed. --static-swift-stdlib would compile all modules again, with options
+// that tests cannot use.
+package.targets.first { $0.name == "tern-server" }?.linkerSettings = [
+  .unsafeFlags(["-static-stdlib"], .when(platforms: [.linux], configuration: .release))
+]
+
+// MARK: - For this repository's scripts
+// Two variables do what SwiftPM's options cannot. Each has names of targets, separated by spaces.
+
+func targetNames(in variable: String) -> [String] {
+  Context.environment[variable]?.split(separator: " ").map(String.init) ?? []
+}
+
+// Optimizes these targets in a build that is otherwise unoptimized. That build's -Onone follows a target's own options,
+// so this option goes to the frontend.
+add(.unsafeFlags(["-Xfrontend", "-O"]), to: targetNames(in: "TERN_OPTIMIZED_TARGETS"))
+add(
+  .unsafeFlags(["-Xfrontend", "-enable-default-cmo"], .when(configuration: .release)),
+  to: targetNames(in: "TERN_OPTIMIZED_TARGETS"))
+
+/// Removes the targets and the packages that `roots` do not need, so that they are neither fetched nor built.
+@MainActor func keepOnly(_ roots: [String]) {
+  var pending: [String] = roots
+  var targets: Set<String> = []
   var packages: Set<String> = []
-  var visited: Set<String> = []
-  while let name: String = targets.popLast() {
-    guard visited.insert(name).inserted else { continue }
+  while let name: String = pending.popLast() {
+    guard targets.insert(name).inserted else { continue }
     for dependency in package.targets.first(where: { $0.name == name })?.dependencies ?? [] {
-      if case .byNameItem(let name, _) = dependency { targets.append(name) }
-      if case .productItem(_, let name?, _, _) = dependency { packages.insert(name) }
+      if case .byNameItem(let target, _) = dependency { pending.append(target) }
+      if case .productItem(_, let owner?, _, _) = dependency { packages.insert(owner) }
     }
   }
-  package.targets.removeAll { !visited.contains($0.name) }
-  package.products.removeAll { !($0 is Product.Executable && visited.contains($0.name)) }
+  package.targets.removeAll { !targets.contains($0.name) }
+  package.products.removeAll { !($0 is Product.Executable && targets.contains($0.name)) }
   package.dependencies.removeAll { dependency in
     guard case .sourceControl(_, let location, _) = dependency.kind else { return false }
     return !packages.contains { location.hasSuffix("/" + $0) }
   }
 }
 
-// `TERN_TEST_TARGETS="LuaTests EngineTests"` leaves out the other tests, and so everything that only they need.
-if let wanted: [Substring] = Context.environment["TERN_TEST_TARGETS"]?.split(separator: " ") {
-  package.targets.removeAll { $0.isTest && !wanted.contains($0.name[...]) }
+// Builds only these targets. Names with a minus sign, as in `-LuaTests`, are left out instead.
+let selection: [String] = targetNames(in: "TERN_TARGETS")
+package.targets.removeAll { selection.contains("-" + $0.name) }
+if selection.contains(where: { !$0.hasPrefix("-") }) {
+  keepOnly(selection)
 }

@@ -10,6 +10,7 @@ if [ $# -gt 0 ]; then
   case $1 in -h | --help) exit 0 ;; *) exit 2 ;; esac
 fi
 . "$(dirname "${BASH_SOURCE[0]}")/setup.sh"
+require_port BASE_PORT
 
 command -v redis-cli >/dev/null 2>&1 || need_packages redis-tools
 command -v redis-cli >/dev/null 2>&1 || fail "redis-cli is missing; this script reads the tickets with it."

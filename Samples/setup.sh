@@ -23,6 +23,14 @@ answer_help() {
   exit 0
 }
 
+# require_port VARIABLE: fails if that variable is set, but is not a port. Arithmetic would take a word for 0.
+require_port() {
+  local value=${!1:-}
+  [ -n "$value" ] || return 0
+  [[ $value =~ ^[1-9][0-9]{0,4}$ ]] && [ "$value" -le 65535 ] ||
+    fail "$1 must be a number from 1 to 65535, not '$value'."
+}
+
 is_macos() { [ "$(uname -s)" = Darwin ]; }
 
 # is_at_least VERSION MINIMUM
@@ -137,6 +145,9 @@ ROOT
 # Every build needs liblz4, pkg-config to find it, and git to fetch the dependencies.
 need_build_packages() { need_packages liblz4-dev pkg-config git ca-certificates; }
 
+# The programs of run-cluster.sh. Tests/run.sh builds them too, in the same folder.
+cluster_sample=(ThreeNodeCluster SampleNode tern-server Counter)
+
 # build_programs CONFIGURATION PROGRAM…: a plain `debug` or `release` build of these and nothing else. Sets `binaries` to their folder. Shows
 # the progress, and the compiler's output only if the build fails.
 #
@@ -145,16 +156,19 @@ build_programs() { TERN_TARGETS="${*:2}" build_package "$tern_root" "$tern_root/
 
 # build_package PACKAGE FOLDER CONFIGURATION NAME [OPTION…]: builds any package in that way, into FOLDER.
 build_package() {
-  local log status=0 configuration=$3 options=(-debug-info-format none --disable-index-store "${@:5}")
+  local log status=0 configuration=$3 options=(-debug-info-format none "${@:5}")
   # Compiling each module as a whole takes 0.6 of the processor time. A release build does so anyway.
   [ "$configuration" != debug ] ||
     options+=(-Xswiftc -whole-module-optimization -Xswiftc -no-emit-module-separately-wmo -Xswiftc -num-threads -Xswiftc 2)
+  # SwiftPM finds tests by their index, so a debug build that tests share must have one. The system's modules need none.
+  [ "$configuration" != debug ] || options+=(-Xswiftc -index-ignore-system-modules)
   note "building $4 ($configuration)"
   log=$(mktemp)
   env -u TERN_BEGAN -u TERN_PHASES swift build --package-path "$1" --scratch-path "$2" \
     -c "$configuration" "${options[@]}" 2>&1 | tee "$log" | show_progress || status=$?
   [ "$status" = 0 ] || cat "$log" >&2
-  rm -f "$log"
+  # .ci/run looks for warnings there.
+  if [ -d "$2" ]; then mv "$log" "$2/build.log"; else rm -f "$log"; fi
   [ "$status" = 0 ] || fail "The build failed."
   binaries=$2/$configuration
 }

@@ -11,6 +11,8 @@ set -euo pipefail
 answer_help "${1:-}" "${BASH_SOURCE[0]}"
 [ $# = 0 ] || fail "This script has no arguments; see --help."
 
+require_port HTTP_PORT
+require_port BASE_PORT
 http=${HTTP_PORT:-8001} base=${BASE_PORT:-7401}
 for i in 0 1 2; do
   for port in $((http + i)) $((base + i)) $((base + 20000 + i)); do

@@ -1,4 +1,4 @@
-# Three instances of a Swift service that is its own database, such as Samples/Theater or Samples/CounterService.
+# Three instances of a Swift service that is its own database, such as Samples/Theater.
 # See Deploying.md in the documentation.
 #
 #   kubectl create secret generic counter --from-literal=password="$(openssl rand -hex 16)"

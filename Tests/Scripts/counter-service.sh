@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds Samples/CounterService and restarts its three instances one by one while clients count.
+# Builds CounterService and restarts its three instances one by one while clients count.
 # No acknowledged increment may be lost.
 #
 #   Tests/Scripts/counter-service.sh [rounds]

@@ -5,12 +5,12 @@
 #   Tests/Scripts/sanitizers.sh [address | thread] [--build]        --build: no tests
 #
 # Each has its own build, which takes several minutes. Under AddressSanitizer, Tern's own heap poisons what it frees, and the hot modules
-# are optimized: see Package.swift.
+# are optimized, since it sees a load from a raw pointer only in optimized code.
 #
 # Each sanitizer must also report a planted fault. Tests/Support/CRaces teaches ThreadSanitizer about Swift's `Mutex` and continuations.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-. Samples/setup.sh
+. Tests/Scripts/build.sh
 need_swift
 need_build_packages
 need_packages redis-server lua5.1
@@ -25,7 +25,7 @@ for argument in "$@"; do
 done
 
 whole="LuaTests StructuresTests DocumentTests CollectionTests QueryLanguageTests SearchTests VectorTests TernSearchTests TernTests"
-export TERN_TEST_TARGETS="$whole EngineTests DriversTests"
+export TERN_TARGETS="$whole EngineTests DriversTests"
 # Otherwise SwiftPM passes the traits in another order each time, and builds everything again.
 export SWIFT_DETERMINISTIC_HASHING=1
 # Swift's own metadata is never freed, which the leak checker would report.
@@ -34,9 +34,13 @@ log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 status=0
 for sanitizer in ${sanitizers:-address thread}; do
-  if [ "$sanitizer" = address ]; then export TERN_POISON_HEAP=1; else unset TERN_POISON_HEAP; fi
   flags=(--sanitize "$sanitizer" --scratch-path ".build/sanitize-$sanitizer" -j 2 -Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2
     -Xswiftc -no-emit-module-separately-wmo -Xswiftc -gline-tables-only)
+  export TERN_OPTIMIZED_TARGETS=
+  if [ "$sanitizer" = address ]; then
+    flags+=(-Xswiftc -DTERN_POISON_HEAP)
+    TERN_OPTIMIZED_TARGETS="$hot_targets StructuresTests"
+  fi
   note "building for the $sanitizer sanitizer"
   swift build --product ternPackageTests "${flags[@]}"
   [ -z "$builds_only" ] || continue

@@ -4,7 +4,7 @@ and parallel starts, new addresses, rolling updates, scaling, a drained node, a 
 
     Tests/Processes/Faults/deploy.py --tern .build/release/tern-server [--service PROGRAM] [SCENE…]
 
---service is Samples/CounterService; its pods are then used for the scenes of a deploy. Clients write to every ready pod all the time. A
+--service is Tests/Processes/CounterService; its pods are then used for the scenes of a deploy. Clients write to every ready pod all the time. A
 scene fails if an acknowledged write is lost, or if none is acknowledged for 2 s. Needs root, iproute2 and PyYAML.
 """
 import argparse, http.client, os, shutil, signal, socket, struct, subprocess, sys, tempfile, threading, time

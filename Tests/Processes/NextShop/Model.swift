@@ -1,7 +1,7 @@
 import Tern
 import TernServices
 
-// The second version of Samples/Shop: new fields in its record and its job, and a new index. `Tests/Processes/samples.py deploy` runs it.
+// The second version of Shop: new fields in its record and its job, and a new index. `Tests/Processes/samples.py deploy` runs it.
 
 struct Order: Record {
   static let indexes: [RecordIndex<Self>] = [

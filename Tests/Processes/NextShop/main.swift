@@ -1,1 +1,1 @@
-../../../Samples/Shop/main.swift
+../Shop/main.swift

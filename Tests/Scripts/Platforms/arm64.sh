@@ -2,7 +2,7 @@
 # Compiles Tern for arm64 Linux, and runs it under qemu. That shows faults of the generated code, of the C and of the switch of stacks, but not
 # those of weak memory order (memory-order.py). It needs Debian's Swift for arm64:
 #
-#   Tests/Scripts/Platforms/unstable.sh Tests/Scripts/Platforms/arm64.sh build             TERN_TEST_TARGETS="A B" leaves out the other tests
+#   Tests/Scripts/Platforms/unstable.sh Tests/Scripts/Platforms/arm64.sh build             TERN_TARGETS="A B" leaves out the other targets
 #   Tests/Scripts/Platforms/unstable.sh Tests/Scripts/Platforms/arm64.sh test ARGUMENT…    the arguments go to the test runner
 #   Tests/Scripts/Platforms/unstable.sh Tests/Scripts/Platforms/arm64.sh failover          the README's cluster, whose master is killed
 set -euo pipefail
@@ -60,7 +60,7 @@ case ${1:-} in
     TERN_LINKER=/usr/libexec/swift/bin/ld.lld test_build --scratch-path "$work/build" --triple aarch64-unknown-linux-gnu --sdk "$system" \
       -Xswiftc -sdk -Xswiftc "$system" -Xswiftc -resource-dir -Xswiftc "$resources" --build-tests
     wrap ;;
-  test) PATH=$work/bin:$PATH "$work/bin/ternPackageTests.xctest" --testing-library swift-testing --no-parallel "${@:2}" ;;
+  test) TERN_LONG_TESTS=1 PATH=$work/bin:$PATH "$work/bin/ternPackageTests.xctest" --testing-library swift-testing --no-parallel "${@:2}" ;;
   failover) "$work/bin/ThreeNodeCluster" --kill-master "${@:2}" ;;
   *) fail "Say build, test or failover." ;;
 esac

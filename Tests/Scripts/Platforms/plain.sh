@@ -18,8 +18,8 @@ case ${1:-} in
     grep -rl '@testable import' Tests | grep -E "/($(IFS='|' && echo "${targets[*]}"))/" | sed 's|^|/|' |
       rsync -a --delete --exclude '.build*' --exclude .git --exclude Package.resolved --exclude-from - ./ "$copy"
     for product in ternPackageTests tern-budget; do
-      TERN_TEST_TARGETS="${targets[*]}" swift build --package-path "$copy" -c release --product "$product"
+      TERN_TARGETS="${targets[*]} tern-budget" swift build --package-path "$copy" -c release --product "$product"
     done ;;
-  test) "$copy/.build/release/ternPackageTests.xctest" --testing-library swift-testing --no-parallel "${@:2}" ;;
+  test) TERN_LONG_TESTS=1 "$copy/.build/release/ternPackageTests.xctest" --testing-library swift-testing --no-parallel "${@:2}" ;;
   *) fail "Say build or test." ;;
 esac

@@ -30,8 +30,8 @@ enum ImportRules {
       "CTern", "TernEngine", "TernDataTypes", "TernIndex", "TernDocuments", "TernVectors", "TernQueryLanguage", "Synchronization",
     ],
     "ServerCommands": ["TernEngine"],
-    "Files": ["TernWire", "CLZ4", "Synchronization"],
-    "Backup": ["TernWire", "TernFiles", "CLZ4"],
+    "Files": ["TernWire", "CTernLZ4", "Synchronization"],
+    "Backup": ["TernWire", "TernFiles", "CTernLZ4"],
     "Formats": ["TernEngine", "TernDataTypes", "TernFiles", "Synchronization"],
     "Quorum": ["TernWire", "Synchronization"],
     "Replication": ["TernWire", "TernQuorum", "Synchronization"],
@@ -68,7 +68,7 @@ enum ImportRules {
   ]
 
   /// C targets, which have no Swift.
-  static let foldersWithoutSwift: Set<String> = ["CTern", "CLZ4"]
+  static let foldersWithoutSwift: Set<String> = ["CTern", "CTernLZ4"]
 
   static func violations(in source: SourceText) -> [Violation] {
     let folder = source.folder
@@ -143,7 +143,9 @@ enum HouseRules {
 /// A target declares each module that it imports. SwiftPM also finds the others, but does not rebuild the target when they change.
 enum DependencyRules {
   struct Target: Equatable {
+    var name: String
     var folder: String
+    /// In lower case.
     var dependencies: Set<String>
   }
 
@@ -153,17 +155,23 @@ enum DependencyRules {
   /// Modules whose target has another name.
   static let owners = ["CTernSystem": "CTern"]
 
-  /// The Swift targets of Package.swift, which declares each by one of four functions.
+  /// The targets of Package.swift. A product of another package, such as `.nioCore`, counts as its module.
   static func targets(inManifest text: String) -> [Target] {
-    text.replacing(/"\s+\+ "/, with: "").matches(of: /(?:(module|tests)\(|(?:library|program)\(\s*"[^"]*",)\s*"([^"]*)",\s*"([^"]*)"/).map {
-      let root = ["module": "Sources/", "tests": "Tests/"][$0.1 ?? ""] ?? ""
-      return Target(folder: root + $0.2 + "/", dependencies: Set($0.3.split(separator: " ").map(String.init)))
+    let declaration = /\.(?:target|executableTarget|testTarget)\(\s*name: "([^"]*)"([^)]*)\)/
+    return text.matches(of: declaration).map { target in
+      let path = target.2.firstMatch(of: /path: "([^"]*)"/)?.1 ?? "Sources/" + target.1
+      let list = target.2.firstMatch(of: /dependencies: \[([^\]]*)\]/)?.1 ?? ""
+      let dependencies = Set(list.matches(of: /\w+/).map { $0.output.lowercased() })
+      return Target(name: String(target.1), folder: path + "/", dependencies: dependencies)
     }
   }
 
   static func violations(in source: SourceText, of target: Target) -> [Violation] {
-    source.imports.filter { !toolchain.contains($1) && !target.dependencies.contains(owners[$1] ?? $1) }.map {
-      Violation(path: source.path, line: $0, reason: "Package.swift does not declare \($1) for this target")
+    let undeclared = source.imports.filter { _, module in
+      !toolchain.contains(module) && !target.dependencies.contains((owners[module] ?? module).lowercased())
+    }
+    return undeclared.map { line, module in
+      Violation(path: source.path, line: line, reason: "Package.swift does not declare \(module) for this target")
     }
   }
 }

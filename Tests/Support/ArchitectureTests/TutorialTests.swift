@@ -37,7 +37,7 @@ import Testing
   @Test func `the Kubernetes sample probes routes that both services have`() throws {
     let manifest: String = try Repository.text("Samples/Kubernetes/swift-service.yaml")
     let theater: String = try Repository.text(sample + "Sources/Theater/Routes.swift")
-    let counter: String = try Repository.text("Samples/CounterService/Sources/CounterService/main.swift")
+    let counter: String = try Repository.text("Tests/Processes/CounterService/main.swift")
     let paths: [String] = manifest.matches(of: #/httpGet: \{path: /(\w+),/#).map { String($0.1) }
     #expect(paths.count == 3)
     for path in paths { #expect(theater.contains("get(\"\(path)\")") && counter.contains("get(\"/\(path)\")"), "\(path)") }

@@ -22,13 +22,18 @@ struct Site {
     _ = (node.collection(Article.self), node.collection(Comment.self), node.collection(Follow.self), node.collection(Favorite.self))
   }
 
+  struct InvalidPort: Error, CustomStringConvertible {
+    let description: String = "HTTP_PORT must be a number from 1 to 65535"
+  }
+
   static func serve(environment: [String: String], hasher: any SecretHasher) async throws {
+    guard let port = Int(environment["HTTP_PORT"] ?? "8001"), (1...65535).contains(port) else { throw InvalidPort() }
     let logger = Logger(label: "conduit")
     var configuration = try Node.Configuration(environment: environment)
     configuration.text = "tern-record-rules yes\n" + configuration.text
     let node = try Node(configuration: configuration, logger: logger)
     let site = Site(node: node, hasher: hasher, logger: logger)
-    let address: BindAddress = .hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: Int(environment["HTTP_PORT"] ?? "") ?? 8001)
+    let address: BindAddress = .hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: port)
     let app = Application(router: site.router(), configuration: .init(address: address), services: [node, site.mailer()], logger: logger)
     try await app.runService()
   }

@@ -5,7 +5,11 @@ import Tern
 
 let environment: [String: String] = ProcessInfo.processInfo.environment
 let logger = Logger(label: "theater")
-let address = BindAddress.hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: Int(environment["HTTP_PORT"] ?? "") ?? 8080)
+guard let port = Int(environment["HTTP_PORT"] ?? "8080"), (1...65535).contains(port) else {
+  logger.critical("HTTP_PORT must be a number from 1 to 65535")
+  exit(1)
+}
+let address = BindAddress.hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: port)
 
 do {
   var configuration = try Node.Configuration(environment: environment)

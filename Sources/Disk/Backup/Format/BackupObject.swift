@@ -1,4 +1,4 @@
-internal import CLZ4
+internal import CTernLZ4
 internal import TernFiles
 
 /// One object of a backup. Objects never change, and their names say everything that choosing among them needs:

@@ -1,4 +1,4 @@
-internal import CLZ4
+internal import CTernLZ4
 
 /// Valkey 9.2's envelope around a whole RDB file: seven bytes, then one LZ4 frame with a checksum for each block.
 ///

@@ -1,4 +1,4 @@
-internal import CLZ4
+internal import CTernLZ4
 
 /// Compresses the live stream to one replica as Valkey 9.2 does: an envelope of kind 2, then one endless LZ4 frame, with linked blocks of
 /// at most 256 KB and a checksum after each. All input is sent at once; nothing waits for more.

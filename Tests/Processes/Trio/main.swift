@@ -8,7 +8,7 @@ import UnixSignals
 // Three instances of a program share their work: a task that one of them runs every second, a lookout that only one keeps, and a number
 // that only one may change at a time.
 //
-//   TERN_PORT=7001 TERN_DIRECTORY=data/1 TERN_CLUSTER_MEMBERS=127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003 Trio
+//   TERN_PORT=7001 TERN_DIRECTORY=data/1 TERN_CLUSTER_JOIN=127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003 Trio
 //
 // redis-cli shows what they did: LRANGE ticks 0 -1, LRANGE lookouts 0 -1, MGET number steps.
 

@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
 # Restarts three instances of CounterService one after the other, while clients count through all of them.
 #
-#   Samples/CounterService/rolling-restart.sh [rounds]          each round restarts all three; 1 unless given
+#   Tests/Processes/CounterService/rolling-restart.sh [rounds]    each round restarts all three; 1 unless given
 #
 # Exit status 0: no acknowledged increment was lost, and none was counted twice. CONFIGURATION=debug builds faster;
 # KILL=1 ends each instance with SIGKILL instead of SIGTERM; CLIENTS=4 is the number of clients; PROGRAM is an existing build.
 set -euo pipefail
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+# Samples/CounterService is a link to this folder.
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
+. "$here/../../../Samples/setup.sh"
+require_port BASE_PORT
 rounds=${1:-1}
 clients=${CLIENTS:-4}
 signal=TERM
@@ -15,8 +18,10 @@ configuration=${CONFIGURATION:-release}
 
 program=${PROGRAM:-}
 if [ -z "$program" ]; then
-  swift build --package-path "$here" -c "$configuration" -j 2 --product CounterService
-  program=$(swift build --package-path "$here" -c "$configuration" --show-bin-path)/CounterService
+  need_swift
+  need_build_packages
+  build_programs "$configuration" CounterService
+  program=$binaries/CounterService
 fi
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/counter-service.XXXXXX")

@@ -19,12 +19,23 @@ import Tern
 //   GET  /alive               200 unless the node hangs
 
 let environment = Environment()
-let httpPort = environment.get("HTTP_PORT", as: Int.self) ?? 8001
-let nodePort = environment.get("NODE_PORT", as: Int.self) ?? 7001
 let members = (environment.get("MEMBERS") ?? "").split(separator: ",").map(String.init)
 let directory = environment.get("DATA") ?? "data"
 var logger = Logger(label: "counter")
 logger.logLevel = environment.get("LOG_LEVEL").flatMap { Logger.Level(rawValue: $0) } ?? .info
+
+/// Ends the program if the variable is set, but is not a port.
+@MainActor func port(in variable: String, default port: Int) -> Int {
+  guard let text: String = environment.get(variable) else { return port }
+  guard let given = Int(text), (1...65535).contains(given) else {
+    logger.critical("\(variable) must be a number from 1 to 65535")
+    exit(1)
+  }
+  return given
+}
+
+let httpPort: Int = port(in: "HTTP_PORT", default: 8001)
+let nodePort: Int = port(in: "NODE_PORT", default: 7001)
 
 /// An error that leaves main.swift would crash the program.
 @MainActor func exitOnError<Value>(_ body: () async throws -> Value) async -> Value {

@@ -9,7 +9,7 @@ import TernServices
 // A shop. It is also its own database, job queue and rate limiter, so it needs no other server. One variable decides where the data are:
 //
 //   Shop                                                                    in this process
-//   TERN_CLUSTER_MEMBERS=10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001 Shop     in three instances of the shop
+//   TERN_CLUSTER_JOIN=10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001 Shop        in three instances of the shop
 //   SHOP_SERVERS=10.0.0.1:6379,10.0.0.2:6379 Shop                           on a Valkey or Redis Cluster
 //
 // The data of an instance are in TERN_DIRECTORY; HTTP_PORT and TERN_PORT are its ports. Running instances follow their data to a Redis
@@ -79,7 +79,11 @@ do {
     return "ok\n"
   }
 
-  let address = BindAddress.hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: Int(environment["HTTP_PORT"] ?? "") ?? 8001)
+  guard let port = Int(environment["HTTP_PORT"] ?? "8001"), (1...65535).contains(port) else {
+    logger.critical("HTTP_PORT must be a number from 1 to 65535")
+    exit(1)
+  }
+  let address = BindAddress.hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: port)
   // On SIGTERM, the node hands over its leadership at once, and serves until the web server and the worker have ended.
   let app = Application(router: router, configuration: .init(address: address), services: background + [worker], logger: logger)
   try await app.runService()

@@ -1,0 +1,23 @@
+import Foundation
+import Tern
+
+struct Ticket: Record {
+  var id: Int, owner: String
+  static let indexes = [index(\.owner)]
+}
+
+do {
+  let node = try Node(configuration: .init(environment: ProcessInfo.processInfo.environment))
+  let tickets = node.collection(Ticket.self)
+  try node.start()
+
+  let starts = try await node.leader.increment("starts")
+  try await tickets.insert { id in Ticket(id: id, owner: "ada") }
+  // With .leader, a read on any instance sees every acknowledged write.
+  let latest = try await tickets.where(\.owner == "ada").order(by: \.id, .descending).page(20, .leader)
+  print("Start \(starts); Ada has the tickets \(latest.map(\.id))")
+  try await node.run()
+} catch {
+  print(error)
+  exit(1)
+}
