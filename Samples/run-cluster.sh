@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs three tern-servers, three sentinels and a counter on this machine. Arguments go to the program:
+# Runs three Swift programs that embed a node (Samples/SampleNode), three sentinels, and a client that counts.
 #
-#   Samples/run-cluster.sh                  the live view, until Ctrl-C
+#   Samples/run-cluster.sh                  the live view, until Ctrl-C; kill any of the six processes meanwhile
 #   Samples/run-cluster.sh --kill-master    kills the master while the counter counts
 #   Samples/run-cluster.sh --kill-master --rounds 10 --base-port 7000 --sentinel-base-port 7010 --directory /tmp/cluster
 #   Samples/run-cluster.sh --help           all options
@@ -25,6 +25,6 @@ done
 need_swift
 need_build_packages
 
-build_programs debug tern-server Counter ThreeNodeCluster
+build_programs debug "${cluster_sample[@]}"
 # With exec, Ctrl-C and SIGTERM reach the program itself. A relative --directory refers to the caller's directory.
 exec "$binaries/ThreeNodeCluster" "$@"

@@ -30,9 +30,11 @@ package final class ChildProcess: Sendable {
   private let life: Life
 
   /// Starts `executable` (a path) with `arguments`. Standard input is empty; output and errors are appended to the file `log`.
-  package init(executable: String, arguments: [String], log: String) throws(LaunchError) {
+  ///
+  /// - Parameter output: another file for the output, so that `log` gets only the errors
+  package init(executable: String, arguments: [String], log: String, output: String? = nil) throws(LaunchError) {
     guard access(executable, X_OK) == 0 else { throw LaunchError("cannot run '\(executable)': \(String(cString: strerror(errno)))") }
-    pid = try Watchdog.shared.spawn(executable: executable, arguments: arguments, input: nil, output: log)
+    pid = try Watchdog.shared.spawn(executable: executable, arguments: arguments, output: output ?? log, errors: log)
     let life = Life(pid: pid)
     self.life = life
     Thread.detachNewThread { life.reap() }
@@ -42,6 +44,9 @@ package final class ChildProcess: Sendable {
 
   package var exitStatus: ExitStatus? { life.state.withLock { $0.status } }
   package var isRunning: Bool { exitStatus == nil }
+
+  /// Whether a signal such as SIGSTOP has suspended the child.
+  package var isFrozen: Bool { life.isFrozen }
 
   /// False when the child had already ended.
   @discardableResult
@@ -69,6 +74,8 @@ package final class ChildProcess: Sendable {
   package func terminate(grace: Duration) async -> ExitStatus {
     await Task.detached { [life, self] in
       life.signal(SIGTERM)
+      // A frozen child would not act on that signal.
+      life.signal(SIGCONT)
       if let status = await self.waitForExit(within: grace) { return status }
       life.signal(SIGKILL)
       while true {
@@ -92,6 +99,16 @@ package final class ChildProcess: Sendable {
 
     @discardableResult
     func signal(_ number: Int32) -> Bool { state.withLock { $0.status == nil && kill(pid, number) == 0 } }
+
+    var isFrozen: Bool {
+      state.withLock { state in
+        guard state.status == nil else { return false }
+        // WNOWAIT leaves the report in place for the next call. Without a report, the fields stay zero.
+        var information = siginfo_t()
+        let result: Int32 = waitid(P_PID, id_t(pid), &information, WSTOPPED | WNOHANG | WNOWAIT)
+        return result == 0 && information.si_signo == SIGCHLD
+      }
+    }
 
     func reap() {
       // Wait without reaping first: the pid stays ours until `status` is set under the lock that `signal` takes.

@@ -43,12 +43,14 @@ final class Watchdog: Sendable {
     exit 0
     """
 
-  /// `input` is a descriptor to read from (nil: nothing to read), `output` a file to append to.
-  func spawn(executable: String, arguments: [String], input: Int32?, output: String) throws(ChildProcess.LaunchError) -> Int32 {
+  /// `output` and `errors` are files to append to. The program has nothing to read.
+  func spawn(
+    executable: String, arguments: [String], output: String, errors: String
+  ) throws(ChildProcess.LaunchError) -> Int32 {
     let result: Result<Int32, ChildProcess.LaunchError> = state.withLock { state in
       Result { () throws(ChildProcess.LaunchError) in
         if case .notStarted = state { state = .watching(pipe: try Self.start()) }
-        let pid = try Self.posixSpawn(executable, arguments, input: input, output: output)
+        let pid = try Self.posixSpawn(executable, arguments, input: nil, output: output, errors: errors)
         if case .watching(let pipe) = state { Self.tell(pipe, "start \(pid)\n") }
         return pid
       }
@@ -75,7 +77,7 @@ final class Watchdog: Sendable {
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
     defer { close(ends[0]) }
     do throws(ChildProcess.LaunchError) {
-      _ = try posixSpawn("/bin/sh", ["-c", script], input: ends[0], output: "/dev/null")
+      _ = try posixSpawn("/bin/sh", ["-c", script], input: ends[0], output: "/dev/null", errors: "/dev/null")
     } catch {
       close(ends[1])
       throw error
@@ -83,13 +85,14 @@ final class Watchdog: Sendable {
     return ends[1]
   }
 
-  private static func posixSpawn(_ executable: String, _ arguments: [String], input: Int32?, output: String)
-    throws(ChildProcess.LaunchError) -> Int32
-  {
+  private static func posixSpawn(
+    _ executable: String, _ arguments: [String], input: Int32?, output: String, errors: String
+  ) throws(ChildProcess.LaunchError) -> Int32 {
     do throws(SystemError) {
       Descriptor.close(try SystemFile.open(output, .append))
       // The shell appends, where `tern_spawn` would empty the log of a program that starts again.
-      let words: [String] = ["sh", "-c", #"exec "$@" >>"$0" 2>&1"#, output, executable] + arguments
+      let script: String = #"errors=$1; shift; exec "$@" >>"$0" 2>>"$errors""#
+      let words: [String] = ["sh", "-c", script, output, errors, executable] + arguments
       let pid: Int32 = tern_spawn(
         "/bin/sh", words.joined(separator: "\0"), Int32(words.count), nil, -1, input ?? -1,
         "/dev/null", "/dev/null", true)

@@ -15,6 +15,8 @@ struct ClusterSession: Sendable {
   let duration: Double?
   let requireNoLoss: Bool
   let electionLimit: Duration
+  /// How long a member that the user has broken stays out.
+  let downTime: Duration
 
   private let processes: ClusterProcesses
   private let observer: ClusterObserver
@@ -25,11 +27,14 @@ struct ClusterSession: Sendable {
   private static let returnLimit = Duration.seconds(120)
   /// How long each server may take to save its data before `kill -9`.
   private static let stopGrace = Duration.seconds(10)
+  private static let bookkeepingEvents: Set<Substring> = [
+    "sentinel", "slave", "role-change", "new-epoch", "config-update-from", "selected-slave",
+  ]
 
   init(
     layout: ClusterLayout, programs: [ClusterLayout.Member: String], consoles: ClusterConsoles, console: Console, rate: Int,
     roundCount: Int, stay: Bool,
-    duration: Double?, requireNoLoss: Bool, electionLimit: Duration
+    duration: Double?, requireNoLoss: Bool, electionLimit: Duration, downTime: Duration
   ) {
     self.layout = layout
     self.consoles = consoles
@@ -40,6 +45,7 @@ struct ClusterSession: Sendable {
     self.duration = duration
     self.requireNoLoss = requireNoLoss
     self.electionLimit = electionLimit
+    self.downTime = downTime
     processes = ClusterProcesses(layout: layout, programs: programs, consoles: consoles)
     observer = ClusterObserver(layout: layout, processes: processes)
     workload = CounterWorkload(directory: layout.sentinelDirectory, key: ClusterLayout.counterKey, rate: rate) {
@@ -78,9 +84,15 @@ struct ClusterSession: Sendable {
         for await _ in interrupts { break }
         return .signal
       }
-      group.addTask {
-        for await failure in processes.failures { return .failure(failure) }
-        return .signal
+      for member in layout.members {
+        group.addTask {
+          var keeper = MemberKeeper(
+            member: member, processes: processes, observer: observer, console: console, downTime: downTime)
+          do {
+            try await keeper.run()
+            return .storyOver
+          } catch { return .failure(error) }
+        }
       }
       let first = await group.next() ?? .signal
       group.cancelAll()
@@ -106,9 +118,10 @@ struct ClusterSession: Sendable {
   /// Runs the session next to its helper tasks (the view, the counter, the sentinels' events), and cancels them when it ends.
   private func story() async throws {
     console.event("starting \(layout.members.map(\.name).joined(separator: ", "))")
-    for member in layout.redis { try await processes.start(member) }
-    for member in layout.sentinels { try await processes.start(member) }
+    let outputs: [FileTail] = layout.redis.map { FileTail(path: layout.outputFile(of: $0)) }
+    try await startMembers()
     try await withThrowingTaskGroup(of: Void.self) { group in
+      for (member, output) in zip(layout.redis, outputs) { group.addTask { await follow(output, of: member) } }
       for sentinel in layout.sentinels { group.addTask { await followEvents(of: sentinel) } }
       if console.isLive { group.addTask { await refreshView() } }
       let whole = try await observer.waitUntilWhole(within: Self.startLimit)
@@ -129,6 +142,25 @@ struct ClusterSession: Sendable {
         group.cancelAll()
         if !(error is CancellationError) { throw error }
       }
+    }
+  }
+
+  /// Starts each member when the ones that it needs are there. A replica that finds no master waits a second before it
+  /// tries again, and a sentinel asks the master for its replicas only every ten seconds.
+  private func startMembers() async throws {
+    for member in layout.redis {
+      try await processes.start(member)
+      if member.index == 0 { try await waitBriefly { await observer.answers(member) } }
+    }
+    try await waitBriefly { await observer.areReplicasAttached() }
+    for member in layout.sentinels { try await processes.start(member) }
+  }
+
+  /// Gives up without an error: after a run that ended during a failover, only the sentinels can settle the roles.
+  private func waitBriefly(until condition: () async -> Bool) async throws {
+    let deadline: ContinuousClock.Instant = .now + .seconds(3)
+    while ContinuousClock.now < deadline, await !condition() {
+      try await Task.sleep(for: .milliseconds(20))
     }
   }
 
@@ -158,7 +190,7 @@ struct ClusterSession: Sendable {
   private func view(_ snapshot: ClusterSnapshot) async -> ClusterView {
     ClusterView(
       layout: layout, consoles: consoles, snapshot: snapshot, ledger: await workload.ledger, rate: rate,
-      upTime: ContinuousClock.now - startedAt,
+      upTime: ContinuousClock.now - startedAt, downTime: downTime,
       activity: snapshot.missing ?? "whole")
   }
 
@@ -173,13 +205,30 @@ struct ClusterSession: Sendable {
     }
   }
 
+  /// Prints the lines that an embedding program prints.
+  private func follow(_ output: FileTail, of member: ClusterLayout.Member) async {
+    var output: FileTail = output
+    while !Task.isCancelled {
+      for line in output.newLines() { console.event("\(member.name) says: \(line)") }
+      try? await Task.sleep(for: .milliseconds(100))
+    }
+  }
+
+  /// Leaves out a sentinel's bookkeeping, which is in its log, and would push the failover off the screen.
+  private static func isWorthShowing(event: String) -> Bool {
+    guard event.hasPrefix("+") || event.hasPrefix("-") else { return false }
+    let name: Substring = event.dropFirst()
+    let isMinorStep: Bool = name.hasPrefix("failover-state-") || name.hasPrefix("slave-reconf-")
+    return !isMinorStep && !bookkeepingEvents.contains(name)
+  }
+
   /// Prints the events that a sentinel publishes. Returns when the connection breaks.
   private func followEvents(of sentinel: ClusterLayout.Member) async {
     while !Task.isCancelled {
       do {
         let connection = try await RedisConnection.connect(to: sentinel.endpoint)
         for try await message in try await connection.subscribe(patterns: ["*"])
-        where message.channel.hasPrefix("+") || message.channel.hasPrefix("-") {
+        where Self.isWorthShowing(event: message.channel) {
           console.event("\(sentinel.name) \(message.channel) \(message.payload)")
         }
       } catch {}

@@ -64,6 +64,28 @@ struct ClusterSnapshot: Sendable {
     return nil
   }
 
+  /// The master that a majority of the sentinels name.
+  private var electedMaster: ServerAddress? {
+    let named: [ServerAddress] = sentinels.compactMap { $0.status?.master }
+    return named.first { master in named.count(where: { $0 == master }) >= ClusterLayout.quorum }
+  }
+
+  /// Describes the member's role if it agrees with the sentinels' majority, whatever the other members do; else nil.
+  func settledRole(of member: ClusterLayout.Member) -> String? {
+    guard let elected: ServerAddress = electedMaster else { return nil }
+    let masterName: String = redis.first { $0.member.port == elected.port }?.member.name ?? elected.description
+    if member.kind == .sentinel {
+      let named: ServerAddress? = sentinels.first { $0.member == member }?.status?.master
+      return named == elected ? "a sentinel, and names \(masterName) as the master" : nil
+    }
+    guard let status: RedisStatus = redis.first(where: { $0.member == member })?.status, !status.isLoading else {
+      return nil
+    }
+    if member.port == elected.port { return status.role == "master" ? "the master" : nil }
+    let isInSync: Bool = status.masterLinkIsUp && !status.syncInProgress
+    return isInSync && status.masterPort == elected.port ? "a replica of \(masterName)" : nil
+  }
+
   /// All three data servers are at the same offset of the stream.
   var offsetsAreEqual: Bool { Set(redis.map { $0.status?.offset }).count == 1 && redis.allSatisfy { $0.status != nil } }
 
@@ -71,75 +93,5 @@ struct ClusterSnapshot: Sendable {
   func lag(of row: Row<RedisStatus>) -> Int64? {
     guard let master = master?.status, let replica = master.replicas.first(where: { $0.port == row.member.port }) else { return nil }
     return max(0, master.offset - replica.offset)
-  }
-}
-
-/// Asks all members.
-struct ClusterObserver: Sendable {
-  let processes: ClusterProcesses
-  private let redisProbes: [Probe]
-  private let sentinelProbes: [Probe]
-
-  init(layout: ClusterLayout, processes: ClusterProcesses) {
-    self.processes = processes
-    redisProbes = layout.redis.map { Probe(member: $0) }
-    sentinelProbes = layout.sentinels.map { Probe(member: $0) }
-  }
-
-  func snapshot() async -> ClusterSnapshot {
-    async let redis = gather(redisProbes) { probe async throws(RedisClientError) in try await probe.redisStatus() }
-    async let sentinels = gather(sentinelProbes) { probe async throws(RedisClientError) in try await probe.sentinelStatus() }
-    return await ClusterSnapshot(redis: redis, sentinels: sentinels)
-  }
-
-  private func gather<Status: Sendable>(
-    _ probes: [Probe], _ ask: @escaping @Sendable (Probe) async throws(RedisClientError) -> Status
-  ) async -> [ClusterSnapshot.Row<Status>] {
-    await withTaskGroup(of: ClusterSnapshot.Row<Status>.self) { group in
-      for probe in probes {
-        group.addTask {
-          let pid = await processes.pid(of: probe.member)
-          do throws(RedisClientError) {
-            return .init(member: probe.member, pid: pid, answer: .success(try await ask(probe)))
-          } catch {
-            return .init(member: probe.member, pid: pid, answer: .failure(error))
-          }
-        }
-      }
-      var rows: [ClusterSnapshot.Row<Status>] = []
-      for await row in group { rows.append(row) }
-      return rows.sorted { $0.member.index < $1.member.index }
-    }
-  }
-
-  /// Waits for a whole cluster (see `ClusterSnapshot.missing`) whose sentinels can reach a quorum.
-  @discardableResult
-  func waitUntilWhole(within limit: Duration) async throws -> ClusterSnapshot {
-    try await waitUntil("one master, two connected replicas and three sentinels that know each other", within: limit) {
-      let snapshot = await snapshot()
-      if let missing = snapshot.missing { return .missing(missing) }
-      for probe in sentinelProbes {
-        do {
-          if let trouble = try await probe.quorumTrouble() { return .missing("\(probe.member.name): \(trouble)") }
-        } catch { return .missing("\(probe.member.name): \(error)") }
-      }
-      return .done(snapshot)
-    }
-  }
-
-  /// The one digest that all three data servers have.
-  func commonDigest(within limit: Duration) async throws -> String {
-    try await waitUntil("equal offsets and digests on all three servers", within: limit) {
-      let snapshot = await snapshot()
-      guard snapshot.offsetsAreEqual else {
-        return .missing("offsets " + snapshot.redis.map { "\($0.member.name) \($0.status?.offset ?? -1)" }.joined(separator: ", "))
-      }
-      var digests: [String] = []
-      for probe in redisProbes { digests.append(try await probe.digest()) }
-      guard let first = digests.first, Set(digests).count == 1 else {
-        return .missing("digests " + zip(redisProbes, digests).map { "\($0.member.name) \($1)" }.joined(separator: ", "))
-      }
-      return .done(first)
-    }
   }
 }

@@ -9,6 +9,8 @@ struct ClusterView {
   var ledger: CounterLedger
   var rate: Int
   var upTime: Duration
+  /// How long a broken member stays out.
+  var downTime: Duration
   /// The current activity, shown in the first line.
   var activity: String
 
@@ -16,6 +18,7 @@ struct ClusterView {
     var lines = ["\(ClusterLayout.masterName) in \(layout.directory) · up \(upTime.seconds(0)) · \(activity)", ""]
     lines += table
     lines += ["", counterLine, ""]
+    lines += breakIt
     lines += lookInside
     return lines
   }
@@ -68,11 +71,20 @@ struct ClusterView {
     return line
   }
 
+  private var masterPort: Int { snapshot.master?.member.port ?? layout.redis.first?.port ?? 0 }
+
+  private var breakIt: [String] {
+    let pid: String = snapshot.master?.pid.map { "\($0)" } ?? "PID"
+    return [
+      "break it:     kill -9 \(pid)  ·  kill -STOP \(pid)  ·  shutdown in redis-cli",
+      "              or any other of the six; it comes back after \(downTime.seconds(0))",
+    ]
+  }
+
   private var lookInside: [String] {
-    let port = snapshot.master?.member.port ?? layout.redis.first?.port ?? 0
     let sentinel = layout.sentinels.first?.port ?? 0
     return [
-      "look inside:  redis-cli -p \(port)     then type:",
+      "look inside:  redis-cli -p \(masterPort)     then type:",
       "                auth \(ClusterLayout.password)  ·  keys *  ·  get \(ClusterLayout.counterKey)  ·  info replication",
       "              redis-cli -p \(sentinel) sentinel master \(ClusterLayout.masterName)",
     ] + consoles.lines(layout)

@@ -3,7 +3,7 @@ import SampleSupport
 import TernWire
 
 /// The six configuration files. Existing files are kept, because the servers rewrite them: sentinels store all their state, and data
-/// servers store whom they follow since the last failover.
+/// servers store whom they follow since the last failover. An embedded node stores that in its directory instead.
 struct ConfigurationFiles {
   let layout: ClusterLayout
   /// nil: the default in a new file; an existing file keeps its value.
@@ -41,9 +41,12 @@ struct ConfigurationFiles {
       "",
       "# DEBUG DIGEST compares the three datasets after each failover",
       "enable-debug-command local",
+      "",
+      "# replication; a full sync begins without waiting for more replicas",
+      "repl-diskless-sync-delay 0",
     ]
     if member.index != 0, let first = layout.redis.first {
-      lines += ["", "# replication", "slaveof 127.0.0.1 \(first.port)"]
+      lines.append("slaveof 127.0.0.1 \(first.port)")
     }
     return lines.joined(separator: "\n") + "\n"
   }
@@ -86,7 +89,7 @@ struct ConfigurationFiles {
       let path = layout.configurationFile(of: member)
       do {
         if fresh {
-          var owned = [path, layout.logFile(of: member)]
+          var owned = [path, layout.logFile(of: member), layout.outputFile(of: member)]
           if member.kind == .redis { owned.append(layout.dataDirectory(of: member)) }
           for item in owned where files.fileExists(atPath: item) { try files.removeItem(atPath: item) }
         }

@@ -26,25 +26,26 @@ struct KillRound {
   let console: Console
   let rate: Int
   let electionLimit: Duration
+  /// Also covers a member that the user breaks during the round.
   let returnLimit: Duration
 
   func run() async throws -> Outcome {
     let clock = ContinuousClock()
     // A round that begins before the counter runs would measure nothing.
     let before = await workload.ledger
-    _ = try await waitUntil("the counter to run", within: .seconds(30)) { () -> Attempt<Bool> in
+    _ = try await waitUntil("the counter to run", within: returnLimit) { () -> Attempt<Bool> in
       let ledger = await workload.ledger
       if ledger.currentTrouble == nil && ledger.acknowledged >= before.acknowledged + max(3, rate / 2) { return .done(true) }
       return .missing(ledger.currentTrouble?.reason ?? "\(ledger.acknowledged - before.acknowledged) increments acknowledged so far")
     }
-    let whole = try await observer.waitUntilWhole(within: .seconds(30))
+    let whole = try await observer.waitUntilWhole(within: returnLimit)
     guard let oldMaster = whole.master?.member else { throw ClusterFailure("there is no master to kill") }
 
     let outagesBefore = await workload.ledger.outages.count
     let pid = await processes.pid(of: oldMaster) ?? 0
     console.event("kill -9 \(pid)  (\(oldMaster.name), the master)")
     let killedAt = clock.now
-    try await processes.kill(oldMaster)
+    try await processes.killAndHoldDown(oldMaster)
 
     let newMaster = try await waitUntil("the sentinels to agree on another master", within: electionLimit) {
       () -> Attempt<ClusterLayout.Member> in
@@ -59,7 +60,7 @@ struct KillRound {
     let electionTime = clock.now - killedAt
     console.event("all sentinels name \(newMaster.name) as the master, \(electionTime.seconds(2)) after the kill")
 
-    let outage = try await waitUntil("writes to succeed again", within: .seconds(30)) {
+    let outage = try await waitUntil("writes to succeed again", within: returnLimit) {
       let ledger = await workload.ledger
       if ledger.currentTrouble == nil, let outage = ledger.outages.dropFirst(outagesBefore).first { return .done(outage) }
       return .missing(ledger.currentTrouble?.reason ?? "the counter has not noticed the kill")
@@ -75,12 +76,11 @@ struct KillRound {
     // There are no writes while the three servers are compared. The value itself is compared with the acknowledged increments.
     await workload.pause()
     defer { Task { await workload.resume() } }
-    let digest = try await observer.commonDigest(within: .seconds(30))
-    guard await workload.readFinalValue(within: .seconds(5)) != nil else {
+    let digest = try await observer.commonDigest(within: returnLimit)
+    guard await workload.readFinalValue(within: returnLimit) != nil else {
       throw ClusterFailure("the counter cannot be read from the master")
     }
-    let end = await observer.snapshot()
-    if let missing = end.missing { throw ClusterFailure("at the end of the round: \(missing)") }
+    let end = try await observer.waitUntilWhole(within: returnLimit)
     var masters = [oldMaster, newMaster]
     if let last = end.master?.member, last != newMaster { masters.append(last) }
     return Outcome(

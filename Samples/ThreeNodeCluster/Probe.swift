@@ -87,6 +87,8 @@ actor Probe {
     }
   }
 
+  func answersPing() async -> Bool { (try? await pipeline([["PING"]])) != nil }
+
   func redisStatus() async throws(RedisClientError) -> RedisStatus {
     let replies = try await pipeline([["INFO", "replication"], ["INFO", "persistence"], ["GET", ClusterLayout.counterKey]])
     for reply in replies.prefix(2) where reply.isError { throw RedisClientError(reply: reply.text ?? "", from: member.endpoint) }

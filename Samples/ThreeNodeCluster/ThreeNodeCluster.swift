@@ -12,6 +12,8 @@ struct ThreeNodeCluster: AsyncParsableCommand {
     discussion: """
       Configuration, data and logs are in --directory and stay for the next run. Ctrl-C ends all processes.
 
+      Kill, freeze or SHUTDOWN any of the six processes: it comes back after --down-after and four more seconds.
+
       With --kill-master the master is killed (-9) while the counter counts, once for each of --rounds; the program ends after the last \
       one. Exit status 0: after each round there was one master, there were two connected replicas, and DEBUG DIGEST was the same on all \
       three. 1: it was not, or the cluster could not be started.
@@ -23,19 +25,24 @@ struct ThreeNodeCluster: AsyncParsableCommand {
   var basePort = 6379
   @Option(help: "sentinel-0 listens on this port, sentinel-1 and sentinel-2 on the next two. (default: 5000, or 26379 if that is taken)")
   var sentinelBasePort: Int?
-  @Option(help: "The web consoles listen on this port and the next five; 0: there are none. A port that is taken is left out.")
+  @Option(
+    help: """
+      The web consoles of the members that run tern-server listen on this port and the next five; 0: there are none. \
+      A port that is taken is left out.
+      """)
   var consoleBasePort = 8080
   @Option(
     help: ArgumentHelp(
       """
-      The data servers' program: tern-server or redis-server, a path or a name in PATH. Once for all three, or three times, one for \
-      each. (default: the tern-server next to this program)
+      The data servers' program: SampleNode, tern-server or redis-server, by its name or path. Once for all three, or \
+      three times, one for each. (default: SampleNode, a Swift program that embeds a node)
       """,
       valueName: "program"))
   var server: [String] = []
   @Option(
     help: ArgumentHelp(
-      "The sentinels' program, once or three times, as for --server. (default: the same as --server)", valueName: "program"))
+      "The sentinels' program, once or three times. (default: the same as --server; tern-server beside SampleNode)",
+      valueName: "program"))
   var sentinelServer: [String] = []
   @Flag(help: "Remove the folder's old files first.")
   var fresh = false
@@ -87,7 +94,7 @@ struct ThreeNodeCluster: AsyncParsableCommand {
       let sentinelPort: Int =
         if let sentinelBasePort { sentinelBasePort } else { await LoopbackPorts.forSentinels(in: directory, isFresh: fresh) }
       let layout = ClusterLayout(directory: directory, basePort: basePort, sentinelBasePort: sentinelPort)
-      let programs = try programs(for: layout)
+      let programs = try ClusterPrograms.paths(for: layout, servers: server, sentinels: sentinelServer)
       // Held until the process ends, so that two runs never write the same files.
       let lock = try DirectoryLock(layout.directory)
       defer { lock.release() }
@@ -103,7 +110,9 @@ struct ThreeNodeCluster: AsyncParsableCommand {
         stay: stay || roundCount == 0,
         duration: roundCount == 0 ? duration : nil, requireNoLoss: requireNoLoss,
         // A split vote is tried again after twice the failover timeout (as Redis does); two of those are allowed for.
-        electionLimit: preparation.downAfter + preparation.failoverTimeout * 4 + .seconds(30))
+        electionLimit: preparation.downAfter + preparation.failoverTimeout * 4 + .seconds(30),
+        // Long enough for an election, so that a killed master returns as a replica.
+        downTime: preparation.downAfter + .seconds(4))
       try await session.run()
     } catch let exit as ExitCode {
       throw exit
@@ -111,25 +120,5 @@ struct ThreeNodeCluster: AsyncParsableCommand {
       StandardOutput.writeError("ThreeNodeCluster: \(error)\n")
       throw ExitCode(1)
     }
-  }
-
-  private func programs(for layout: ClusterLayout) throws -> [ClusterLayout.Member: String] {
-    var servers = server
-    if servers.isEmpty {
-      guard let tern = ChildProcess.sibling("tern-server") else {
-        throw ClusterFailure("there is no tern-server next to this program; build it (swift build --product tern-server), or use --server")
-      }
-      servers = [tern]
-    }
-    let sentinelServers = sentinelServer.isEmpty ? servers : sentinelServer
-    var programs: [ClusterLayout.Member: String] = [:]
-    for (members, list, option) in [(layout.redis, servers, "--server"), (layout.sentinels, sentinelServers, "--sentinel-server")] {
-      for member in members {
-        let name = list[min(member.index, list.count - 1)]
-        guard let path = ChildProcess.locate(name) else { throw ClusterFailure("\(option) \(name): there is no such program") }
-        programs[member] = path
-      }
-    }
-    return programs
   }
 }

@@ -6,15 +6,18 @@ import Testing
 
 /// The programs of a cluster under test.
 struct ClusterPairing: Sendable, CustomTestStringConvertible {
+  /// Empty: the sample's default, a Swift program that embeds a node.
   var servers: [ServerProgram]
   var sentinels: [ServerProgram]
 
   var testDescription: String {
-    "servers " + servers.map(\.rawValue).joined(separator: "+") + ", sentinels " + sentinels.map(\.rawValue).joined(separator: "+")
+    let names = servers.isEmpty ? ["embedded"] : servers.map(\.rawValue)
+    return "servers " + names.joined(separator: "+") + ", sentinels " + sentinels.map(\.rawValue).joined(separator: "+")
   }
 
   /// Each of these survives a kill of its master. A single program is used for all three.
   static let tested = [
+    ClusterPairing(servers: [], sentinels: [.redis]),
     ClusterPairing(servers: [.tern], sentinels: [.tern]),
     ClusterPairing(servers: [.tern], sentinels: [.redis]),
     ClusterPairing(servers: [.redis], sentinels: [.tern]),
@@ -28,38 +31,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
 }
 
 /// `ThreeNodeCluster` as a user runs it. Six or seven processes each.
-@Suite(.timeLimit(.minutes(15))) struct ClusterSampleTests {
-  /// The sample, in its own folder and on its own ports.
-  private struct Run {
-    let child: ChildProcess
-    let logFile: String
-    var log: String { (try? String(contentsOfFile: logFile, encoding: .utf8)) ?? "" }
-
-    init(_ arguments: [String], in directory: TemporaryDirectory, port: Int, log name: String = "log") throws {
-      logFile = directory.file(name)
-      child = try ChildProcess(
-        executable: try BuildProducts.path("ThreeNodeCluster"),
-        arguments: ["--directory", directory.file("cluster"), "--base-port", "\(port)", "--sentinel-base-port", "\(port + 3)"]
-          + ["--console-base-port", "\(try FreePorts.consecutive(6))"] + arguments,
-        log: logFile)
-    }
-
-    func exit(within limit: Duration) async throws -> ChildProcess.ExitStatus {
-      guard let status = await child.waitForExit(within: limit) else {
-        throw TestFailure("it still runs after \(limit). It wrote:\n\(log)")
-      }
-      return status
-    }
-
-    func wrote(_ text: String, within limit: Duration) async throws {
-      _ = try await waitUntil("'\(text)' in the output", within: limit) { () -> Attempt<Bool> in
-        if log.contains(text) { return .done(true) }
-        if let status = child.exitStatus { throw TestFailure("it ended with \(status). It wrote:\n\(log)") }
-        return .missing("it wrote:\n\(log)")
-      }
-    }
-  }
-
+@Suite(.long, .timeLimit(.minutes(15))) struct ClusterSampleTests {
   /// All six ports are free again, so no process is left.
   private func expectNobodyListens(on port: Int, within limit: Duration) async throws {
     _ = try await waitUntil("six free ports", within: limit) { () -> Attempt<Bool> in
@@ -76,14 +48,15 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
   ) async throws {
     let directory = try TemporaryDirectory()
     let port = try FreePorts.consecutive(6)
-    let first = try Run(try pairing.arguments() + ["--kill-master", "--failover-timeout", "5000"], in: directory, port: port)
+    let first = try SampleRun(
+      try pairing.arguments() + ["--kill-master", "--failover-timeout", "5000"], in: directory, port: port)
     #expect(try await first.exit(within: .seconds(200)) == .exited(0), "\(first.log)")
     #expect(first.log.contains("6 written, 0 kept"))
     #expect(first.log.contains("round 1 of 1 passed: redis-0 → "), "\(first.log)")
     #expect(first.log.contains("+switch-master"))
     try await expectNobodyListens(on: port, within: .seconds(5))
 
-    let second = try Run(try pairing.arguments() + ["--duration", "1"], in: directory, port: port, log: "log2")
+    let second = try SampleRun(try pairing.arguments() + ["--duration", "1"], in: directory, port: port, log: "log2")
     #expect(try await second.exit(within: .seconds(150)) == .exited(0), "\(second.log)")
     #expect(second.log.contains("0 written, 6 kept"))
     #expect(second.log.contains("acknowledged and lost      none"), "\(second.log)")
@@ -93,7 +66,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
   @Test func `SIGINT ends the sample and its six processes`() async throws {
     let directory = try TemporaryDirectory()
     let port = try FreePorts.consecutive(6)
-    let run = try Run(["--server", ServerProgram.redis.path()], in: directory, port: port)
+    let run = try SampleRun(["--server", ServerProgram.redis.path()], in: directory, port: port)
     try await run.wrote("the cluster is complete", within: .seconds(120))
     run.child.signal(SIGINT)
     #expect(try await run.exit(within: .seconds(60)) == .exited(0), "\(run.log)")
@@ -105,7 +78,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
   @Test func `kill -9 of the sample leaves no process either`() async throws {
     let directory = try TemporaryDirectory()
     let port = try FreePorts.consecutive(6)
-    let run = try Run(["--server", ServerProgram.redis.path()], in: directory, port: port)
+    let run = try SampleRun(["--server", ServerProgram.redis.path()], in: directory, port: port)
     _ = try await waitUntil("six listeners", within: .seconds(30)) { () -> Attempt<Bool> in
       for port in port..<port + 6 {
         // By connecting: a trial to listen there could take the port from the server that is about to.
@@ -124,29 +97,29 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
     let directory = try TemporaryDirectory()
     let port = try FreePorts.consecutive(6)
     let squatter = try await ServerProcess.start(.redis, port: port + 1)
-    let taken = try Run(["--server", ServerProgram.redis.path()], in: directory, port: port)
+    let taken = try SampleRun(["--server", ServerProgram.redis.path()], in: directory, port: port)
     #expect(try await taken.exit(within: .seconds(30)) == .exited(1))
     #expect(taken.log.contains("port \(port + 1) (redis-1): another program is using it"), "\(taken.log)")
     #expect(taken.log.contains("--base-port"))
     await squatter.stop()
 
-    let absent = try Run(["--server", "/no/such/program"], in: directory, port: port, log: "log2")
+    let absent = try SampleRun(["--server", "/no/such/program"], in: directory, port: port, log: "log2")
     #expect(try await absent.exit(within: .seconds(30)) == .exited(1))
     #expect(absent.log.contains("/no/such/program"), "\(absent.log)")
 
     try FileManager.default.createDirectory(atPath: directory.file("cluster"), withIntermediateDirectories: true)
     try "port 1\n".write(toFile: directory.file("cluster/redis-0.conf"), atomically: true, encoding: .utf8)
-    let moved = try Run(["--server", ServerProgram.redis.path()], in: directory, port: port, log: "log3")
+    let moved = try SampleRun(["--server", ServerProgram.redis.path()], in: directory, port: port, log: "log3")
     #expect(try await moved.exit(within: .seconds(30)) == .exited(1))
     #expect(moved.log.contains("redis-0.conf' is for port 1, not \(port)"), "\(moved.log)")
   }
 
-  @Test func `a server that dies by itself ends the sample with its log`() async throws {
+  @Test func `a server that cannot start ends the sample with its log`() async throws {
     let directory = try TemporaryDirectory()
     let port = try FreePorts.consecutive(6)
     try FileManager.default.createDirectory(atPath: directory.file("cluster"), withIntermediateDirectories: true)
     try "port \(port + 2)\nno-such-directive 1\n".write(toFile: directory.file("cluster/redis-2.conf"), atomically: true, encoding: .utf8)
-    let run = try Run(["--server", ServerProgram.redis.path()], in: directory, port: port)
+    let run = try SampleRun(["--server", ServerProgram.redis.path()], in: directory, port: port)
     #expect(try await run.exit(within: .seconds(60)) == .exited(1))
     #expect(run.log.contains("redis-2 (pid ") && run.log.contains("with exit status 1"), "\(run.log)")
     #expect(run.log.contains("no-such-directive"), "\(run.log)")
