@@ -1,125 +1,123 @@
 #!/usr/bin/env bash
-# Creates the package of the README's section "In your own process", runs its program twice, and compares the output with the README.
-# It depends on a repository with the files of this checkout, in one of the README's two ways.
+# Follows the README's section on three instances: creates its package, starts the cluster by its commands, and checks
+# the shared counter, also after kill -9 of an instance. The package depends on a repository with this checkout's files.
 #
-#   Tests/Scripts/readme.sh [OPTION…]           by a git URL and a version; options go to `swift build`, such as --build-system swiftbuild
-#   Tests/Scripts/readme.sh --path [OPTION…]    by the path of a copy without tags
+#   Tests/Scripts/readme.sh [OPTION…]           by a git URL and a branch; the options go to `swift build`
+#   Tests/Scripts/readme.sh --path [OPTION…]    by a path
+#   Tests/Scripts/readme.sh --built PRODUCTS    by a git URL and a version, but SwiftPM only plans the build
+#
+# PRODUCTS is the folder of a build of Tern's own package, which has both programs of the README. Then it also runs the
+# first one.
 set -euo pipefail
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-. "$root/Samples/setup.sh"
-broken() { fail "error: the README's program: $1" "${@:2}"; }
-origin=$root/.build/readme-origin/tern
-version=$(sed -n 's/.*static let current = "\(.*\)"/\1/p' "$root/Sources/Runtime/Node/TernVersion.swift")
-dependency=".package(url: \"file://$origin\", from: \"$version\")"
-if [ "${1:-}" = --path ]; then
-  dependency=".package(name: \"tern\", path: \"$origin\")"
-  shift
-fi
+# shellcheck source=Samples/setup.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../../Samples/setup.sh"
+answer_help "${1:-}" "${BASH_SOURCE[0]}"
+
+folder=$tern_root/.build/readme-release
+origin=$tern_root/.build/readme-origin/tern
+version=$(sed -n 's/.*static let current = "\(.*\)"/\1/p' "$tern_root/Sources/Runtime/Node/TernVersion.swift")
+dependency=".package(url: \"file://$origin\", branch: \"main\")"
+products=
+case ${1:-} in
+  --path)
+    dependency=".package(name: \"tern\", path: \"$origin\")"
+    shift ;;
+  --built)
+    dependency=".package(url: \"file://$origin\", from: \"$version\")"
+    products=$(cd "$2" && pwd)
+    shift 2 ;;
+esac
+
+broken() { fail "error: the README's program: $1" "$(cat "$folder/output" 2>/dev/null)"; }
 
 # block KIND NUMBER: that code block of the section.
 block() {
   awk -v fence="\`\`\`$1" -v wanted="$2" '
-    /^## / { inside = $0 == "## In your own process" }
+    /^## / { inside = $0 ~ /^## Records, on three instances/ }
     inside && /^```/ { if (open) open = 0; else { open = 1; mine = $0 == fence && ++count == wanted; next } }
-    inside && open && mine' "$root/README.md"
+    inside && open && mine' "$tern_root/README.md"
 }
 
-# write FOLDER
-write() {
-  local folder=$1 manifest port free
-  mkdir -p "$folder/Sources/Example"
+write_package() {
+  local manifest local_copy='.package(name: "tern", path: "../tern")'
+  rm -rf "$folder"
+  mkdir -p "$folder/Sources/Example" "$folder/.build/debug"
   manifest=$(block swift 1)
+  [[ $manifest == *"$local_copy"* ]] || broken "its Package.swift does not depend on Tern by a path"
+  printf '%s\n' "${manifest%%"$local_copy"*}$dependency${manifest#*"$local_copy"}" >"$folder/Package.swift"
   block swift 2 >"$folder/Sources/Example/main.swift"
-  block text 1 >"$folder/expected"
-  [ "$(head -n 1 <<<"$manifest")" = '// swift-tools-version: 6.2' ] || broken "the section's first block is not a Package.swift"
-  grep -q '^import Tern$' "$folder/Sources/Example/main.swift" || broken "the section's second block is not a program"
-  [ -s "$folder/expected" ] || broken "the section does not say what it prints"
-  grep -qxF '    .package(name: "tern", path: "../tern"),' <<<"$manifest" || broken "its Package.swift does not depend on Tern by a path"
-  grep -qE "\.package\(url: \"https://[^\"]*/tern(\.git)?\", from: \"$version\"\)" "$root/README.md" ||
-    broken "the section does not say how to depend on version $version of Tern by URL"
-  # The path of this checkout may contain anything but a quote or a line break.
-  DEPENDENCY=$dependency awk '/path: "\.\.\/tern"/ { $0 = "    " ENVIRON["DEPENDENCY"] "," } 1' <<<"$manifest" >"$folder/Package.swift"
-
-  # Its port, unless it is taken.
-  port=$(sed -n 's/.*port: \([0-9][0-9]*\),.*/\1/p' "$folder/Sources/Example/main.swift" | head -n 1)
-  [ -n "$port" ] || broken "it opens no port"
-  free=$port
-  while (exec 3<>"/dev/tcp/127.0.0.1/$free") 2>/dev/null; do free=$((free + 1)); done
-  if [ "$free" != "$port" ]; then
-    note "port $port is taken; the README's program gets port $free"
-    sed -i "s/$port/$free/g" "$folder/Sources/Example/main.swift" "$folder/expected"
-  fi
-  echo "$free" >"$folder/port"
 }
 
-# release FOLDER: creates the repository, whose tag is the version, and makes FOLDER forget the last one.
+# Creates the repository, whose tag is the version, and makes the build forget the last one.
 release() {
-  local folder=$1
-  rm -rf "$origin" "$folder/Package.resolved" "$root/.build/readme"/{workspace-state.json,{checkouts,repositories}/tern*}
+  rm -rf "$origin" "$tern_root/.build/readme"/{workspace-state.json,{checkouts,repositories}/tern*}
   mkdir -p "$origin"
-  (cd "$root" && git ls-files -z --cached --others --exclude-standard | tar c --null --ignore-failed-read -T - 2>/dev/null) | tar x -C "$origin"
-  git -C "$origin" init -q
+  (cd "$tern_root" && git ls-files -z --cached --others --exclude-standard |
+    tar c --null --no-recursion --ignore-failed-read -T - 2>/dev/null) | tar x -C "$origin"
+  git -C "$origin" init -q -b main
   git -C "$origin" add -A
   git -C "$origin" -c user.name=Tern -c user.email=tern@localhost -c commit.gpgsign=false commit -q -m "Version $version"
-  [[ $dependency == *path:* ]] || git -C "$origin" tag "$version"
-}
-# The tag is another commit each time.
-options=(--scratch-path "$root/.build/readme" --disable-dependency-cache --resolver-fingerprint-checking warn "$@")
-
-pid=
-end() { [ -z "$pid" ] || kill -KILL "$pid" 2>/dev/null || true; }
-
-# Whether the program has come to its last line. Before, SIGINT would kill it.
-handles_interrupt() {
-  [ -r "/proc/$pid/status" ] || { sleep 1 && return; }
-  grep -qE '^SigCgt:.*[2367abef]$' "/proc/$pid/status"
+  git -C "$origin" tag "$version"
 }
 
-# run_once TICKET: starts the program in its folder, reads its data with redis-cli, and stops it as Ctrl-C does.
-run_once() {
-  local deadline ticket
-  # With job control, since a background process of a script ignores SIGINT otherwise.
-  set -m
-  (cd "$folder" && exec "$program" >"$folder/printed" 2>"$folder/errors") &
-  pid=$!
-  set +m
-  deadline=$((SECONDS + 60))
-  until ticket=$(redis-cli -p "$port" get "ticket:$1" 2>/dev/null) && [[ $ticket == *'"owner":"ada"'* ]] && handles_interrupt; do
-    kill -0 "$pid" 2>/dev/null || broken "it has ended" "$(cat "$folder/errors" "$folder/printed")"
-    [ "$SECONDS" -lt "$deadline" ] || broken "redis-cli sees '$ticket' at ticket:$1" "$(cat "$folder/errors")"
+is_taken() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
+
+# expect REPLY PORT WORD…: waits for that reply to a command. The deadline only ends a hang.
+expect() {
+  local reply deadline=$((SECONDS + 120))
+  until reply=$(time_limited 30 redis-cli -p "$2" "${@:3}" 2>&1) && [ "$reply" = "$1" ]; do
+    [ "$SECONDS" -lt "$deadline" ] || broken "port $2 answers '${*:3}' with '$reply' instead of '$1'"
     sleep 0.1
   done
-  kill -INT "$pid"
-  deadline=$((SECONDS + 60))
-  while kill -0 "$pid" 2>/dev/null; do
-    [ "$SECONDS" -lt "$deadline" ] || broken "it does not end at Ctrl-C" "$(cat "$folder/errors")"
-    sleep 0.1
-  done
-  wait "$pid" || broken "its exit status is $?" "$(cat "$folder/errors")"
-  pid=
 }
 
-# run FOLDER PROGRAM
-run() {
-  folder=$1 program=$2 port=$(cat "$1/port")
-  trap end EXIT
-  rm -rf "$folder/data"
-  note "the README's program"
-  run_once 1
-  diff -u "$folder/expected" "$folder/printed" >&2 || broken "it does not print what the README says"
-  cat "$folder/printed"
-  # The second start finds the data of the first.
-  run_once 2
-  sed 's/\[1\]/[2, 1]/' "$folder/expected" | diff -u - "$folder/printed" >&2 || broken "it has lost its ticket after a restart"
-  cat "$folder/printed"
+run_first_program() {
+  if is_taken 6380; then
+    note "port 6380 is taken, so the README's first program does not run"
+    return
+  fi
+  "$products/Embedding" >>output 2>&1 &
+  expect Hello 6380 get greeting
+  kill "$!"
+  wait "$!" || true
+  rm -r data
+}
+
+run_cluster() {
+  # The README's ports are this number, followed by 1 to 3.
+  local prefix=700 commands instance
+  while is_taken "${prefix}1" || is_taken "${prefix}2" || is_taken "${prefix}3"; do prefix=$((prefix + 1)); done
+  commands=$(block sh 1 | grep -v '^swift build$')
+  eval "${commands//700/$prefix}" >>output 2>&1
+  for instance in 1 2 3; do
+    expect 3 "$prefix$instance" get starts
+    expect 3 "$prefix$instance" exists ticket:1 ticket:2 ticket:3
+  done
+  # The instance that was started last.
+  kill -KILL "$!"
+  wait "$!" 2>/dev/null || true
+  expect OK "${prefix}1" set starts 4
+  expect 4 "${prefix}2" get starts
 }
 
 need_swift
 need_build_packages
 need_packages redis-tools
-folder=$root/.build/readme-release
-write "$folder"
-release "$folder"
+write_package
+release
+# The tag is another commit each time.
+build=(swift build --package-path "$folder" --scratch-path "$tern_root/.build/readme" --disable-dependency-cache)
+build+=(--resolver-fingerprint-checking warn "$@")
 note "the README's program: building"
-swift build --package-path "$folder" "${options[@]}"
-run "$folder" "$(swift build --package-path "$folder" "${options[@]}" --show-bin-path)/Example"
+if [ -n "$products" ]; then
+  "${build[@]}" --quiet --print-manifest-job-graph >/dev/null
+else
+  "${build[@]}"
+fi
+ln -s "${products:-$("${build[@]}" --show-bin-path)}/Example" "$folder/.build/debug/Example"
+
+cd "$folder"
+trap 'jobs -p | xargs kill -KILL 2>/dev/null || true' EXIT
+[ -z "$products" ] || run_first_program
+run_cluster
+note "three instances of the README's program share their counter"
