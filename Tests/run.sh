@@ -1,28 +1,24 @@
 #!/usr/bin/env bash
-# Installs missing packages, builds everything once, and runs all tests, the sample service, the container image and the Debian package.
-# With arguments, runs only the tests that they select: they go to the test runner (--filter NAME, …). Tests/long.sh has the long checks.
+# Installs missing packages, builds the tests, and runs them.
 #
-# TERN_TEST_TARGETS="A B" builds only those test targets and what they need. TERN_TEST_DEBUG=1 selects the plain debug build.
-# The tests compare Tern with the installed redis-server. TERN_REDIS_SERVER=/absolute/path selects another Redis or Valkey; see Tests/README.md.
+#   Tests/run.sh                  the core and one failover, in the debug build of the sample: about ten minutes
+#   Tests/run.sh --all            every test, the samples, the container image and the Debian package
+#   Tests/run.sh --filter NAME    the tests that these arguments of the test runner select
+#
+# With arguments, it uses the test build; TERN_TEST_DEBUG=1 selects the plain debug build. TERN_TEST_TARGETS="A B"
+# builds only those test targets. TERN_REDIS_SERVER=/absolute/path compares Tern with another Redis or Valkey than the
+# installed one. Tests/README.md has more, also about the long checks.
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/Scripts/phases.sh"
+[ $# -gt 0 ] || exec bash "$(dirname "${BASH_SOURCE[0]}")/Scripts/core-tests.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/Scripts/runner.sh"
+answer_help "$1" "${BASH_SOURCE[0]}"
+[ "$1" != --all ] || shift
 cd "$tern_root"
-
-# macOS begins with 256 open files.
-[ "$(ulimit -n)" = unlimited ] || [ "$(ulimit -n)" -ge 1024 ] || ulimit -n 10240
 
 need_swift
 need_build_packages
-need_packages redis-server redis-sentinel redis-tools lua5.1 curl openssl libssl-dev libstemmer0d iproute2 rclone
-for program in redis-server redis-sentinel redis-cli; do
-  command -v "$program" >/dev/null 2>&1 || fail "$program is missing; see https://redis.io/docs/latest/operate/oss_and_stack/install/"
-done
-redis_version=$("${TERN_REDIS_SERVER:-redis-server}" --version | sed -n 's/.*v=\([0-9][0-9.]*\).*/\1/p')
-if ! is_at_least "$redis_version" 7.0; then
-  fail "The tests need Redis 7.0 or later, and ${TERN_REDIS_SERVER:-redis-server} is ${redis_version:-of an unknown version}." \
-    "See https://redis.io/docs/latest/operate/oss_and_stack/install/"
-fi
-
+need_redis
+need_packages lua5.1 curl openssl libssl-dev libstemmer0d iproute2 rclone
 need_python_client "$tern_root/.build/python"
 
 # For the tests of the console's page, which are skipped without a browser. Ubuntu has Chromium as a snap only, but its runners have Chrome.
@@ -34,6 +30,8 @@ goal=(--build-tests)
 if [ -n "${TERN_TEST_TARGETS:-}" ]; then
   [ $# -gt 0 ] || fail "TERN_TEST_TARGETS leaves out tests, so select some with --filter."
   goal=(--product ternPackageTests)
+  # These two are not built, but need all other packages. SwiftPM would remove an unused one, and later build it again.
+  export TERN_TARGETS="$TERN_TEST_TARGETS TernConsole Counter"
 fi
 products=$tern_root/.build/release
 build() { test_build "${goal[@]}" 2>&1 | tee "$scratch/build"; }
@@ -42,45 +40,14 @@ if [ -n "${TERN_TEST_DEBUG:-}" ]; then
   build() { swift build "${goal[@]}" 2>&1 | tee "$scratch/build"; }
 fi
 
-# Warnings are errors here, and not in the manifest, where a newer compiler's would stop every user. APITests uses deprecated names on purpose.
-no_warnings() {
-  local warnings
-  warnings=$(sed $'s/\x1b\\[[0-9;]*m//g' "$scratch/build" | grep -F "$(pwd -P)/" | grep -E '^/.*:[0-9]+:[0-9]+: warning: ' |
-    grep -v -e '/\.build/' -e '/Tests/Compatibility/APITests/.*deprecated' | sort -u || true)
-  [ -n "$warnings" ] || return 0
-  sed 's/: warning: /: error: /' <<<"$warnings"
-  # So that the next build reports them again.
-  sed 's/:[0-9]*:[0-9]*: warning: .*//' <<<"$warnings" | while IFS= read -r file; do touch -c "$file"; done
-  return 1
-}
-
 phase "building" build
 [ "$status" = 0 ] || exit "$status"
-no_warnings || status=1
+no_warnings "$scratch/build" || status=1
 
-# A test that lacks a program fails, where `swift test` would skip it.
-export TERN_REQUIRE_PROGRAMS=1
-
-skipped=()
-if [ -n "${TERN_REDIS_SERVER:-}" ]; then
-  release=$("$TERN_REDIS_SERVER" --version | sed -n 's/^\([A-Za-z]*\) server v=\([0-9]*\.[0-9]*\).*/\1 \2/p')
-  while IFS= read -r suite; do
-    skipped+=(--skip "$suite")
-  done < <(sed -n "s/^| [^|]*$release[,; ][^|]*| \`\([^\`]*\)\` |.*/\1/p" Tests/README.md)
-  note "against $release, without $((${#skipped[@]} / 2)) tests that Tests/README.md lists"
-fi
-# tests ARGUMENT…: the limit ends a hang. On Linux the bundle is a program, and several can run at a time; `swift test` would wait for another.
-tests() {
-  local run=("$products/ternPackageTests.xctest" --testing-library swift-testing) limit=${TERN_TEST_SECONDS_MAX:-1800} result=0
-  [ -f "${run[0]}" ] || run=(swift test --skip-build --disable-xctest --scratch-path "$(dirname "$products")" -c "$(basename "$products")")
-  time_limited "$limit" "${run[@]}" ${skipped[@]+"${skipped[@]}"} "$@" || result=$?
-  case $result in
-    0 | 1) ;; # The summary says what failed.
-    124 | 137 | 142) echo "error: the tests did not end within $limit s, or were killed" ;;
-    *) echo "error: the tests ended with status $result" ;;
-  esac
-  return "$result"
-}
+export TERN_LONG_TESTS=1
+# Without --no-parallel, this many tests run at a time; see Tests/Support/Invariants/Start.
+export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=7
+tests() { run_tests "$products" "$@"; }
 if [ $# -gt 0 ]; then
   phase "testing" tests "$@"
   exit "$status"
@@ -104,7 +71,7 @@ beside "failover of Tickets" env PROGRAM="$products/Tickets" bash Samples/run-ti
 phase "planted violations" tests --filter '^InteropTests\.InvariantTests'
 skipped+=(--skip '^InteropTests\.InvariantTests')
 if is_at_least "$swift_version" 6.3; then
-  phase "whole processes" tests --experimental-maximum-parallelization-width 7 --filter '^InteropTests\.'
+  phase "whole processes" tests --filter '^InteropTests\.'
 else
   # This runner has no such limit, and would start a hundred servers at once.
   for suites in '[A-C]' '[D-G]' '[H-P]' 'Q|Replication[A-F]' R .; do

@@ -36,7 +36,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: Tests/run.sh
+      - run: Tests/run.sh --all
 
   macos:
     runs-on: macos-26

@@ -30,7 +30,7 @@ jobs:
           docker run --rm --privileged -v "$PWD:/checkout:ro" build bash -euc '
             cp .build/plain/release/tern-server /tmp/released
             cp -rn /checkout/. .
-            TERN_SERVER=/tmp/released Tests/run.sh'
+            TERN_SERVER=/tmp/released Tests/run.sh --all'
       - name: Try the image and the package
         run: |
           docker run -d --name server server

@@ -36,6 +36,7 @@ address       release  address   8        0       1       any
 thread        release  thread    15       0       1       any
 debug         release  debug     60       0       1       any
 library       release  library   8        0       1       any
+readme        release  none      5        0       1       any
 swiftbuild    release  none      8        0       1       any
 tutorial      release  none      20       0       1       any
 debian        release  none      25       0       1       root
@@ -79,7 +80,7 @@ build() {
     debug) swift build --build-tests ;;
     address | thread) Tests/Scripts/sanitizers.sh "$1" --build ;;
     unstable) unstable bash -c '. Tests/Scripts/build.sh && test_build --build-tests' ;;
-    arm64) TERN_TEST_TARGETS=$arm64_tests unstable Tests/Scripts/Platforms/arm64.sh build ;;
+    arm64) TERN_TARGETS="$arm64_tests ${cluster_sample[*]}" unstable Tests/Scripts/Platforms/arm64.sh build ;;
     library) Tests/Scripts/Platforms/plain.sh build ;;
   esac
 }
@@ -113,7 +114,7 @@ collection_tests() {
     --filter '^(Collection|Search|Document)Tests\.((Site)?QueryModel|MissingReceipt|ProlongedLifetime|Serializability|SnapshotLinearizability|EveryRead|Shortcut|PublishedSnapshot|IndexBuild|Deploy|ByteTree|ScanModel|EditModel|Parser)Tests'
 }
 check_collections() { in_halves collection_tests "$@"; }
-# The fixed seeds that Tests/run.sh leaves out, in two halves.
+# The fixed seeds that `Tests/run.sh --all` leaves out, in two halves.
 other_seeds() {
   if [ "$1" = 0 ]; then
     TERN_SEEDS=1-1 Tests/run.sh --no-parallel --filter 'a trial finds the mistakes|SerializabilityTests.*the test finds'
@@ -171,13 +172,14 @@ check_thread() { Tests/Scripts/sanitizers.sh thread; }
 
 # The tests of the modules in the plain debug build, where the standard library checks unsafe buffers.
 check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=14400 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
+check_readme() { Tests/Scripts/readme.sh; }
 check_swiftbuild() { Tests/Scripts/readme.sh --path --build-system swiftbuild; }
 check_tutorial() { Tests/Scripts/tutorial.sh; }
 
 unstable() { Tests/Scripts/Platforms/unstable.sh "$@"; }
 check_macos() { Tests/Scripts/Platforms/macos.py; }
-check_compile62() { unstable Tests/Scripts/Platforms/oldest-swift.py; }
-check_swift62() { unstable Tests/run.sh && unstable Tests/Scripts/Platforms/macos.py; }
+check_compile62() { unstable Tests/Scripts/Platforms/shipped.py --oldest; }
+check_swift62() { unstable Tests/run.sh --all && unstable Tests/Scripts/Platforms/macos.py; }
 check_arm64_cluster() { unstable Tests/Scripts/Platforms/arm64.sh failover --down-after 5000; }
 # qemu is ten times slower, so random tests take one seed. One test starts its own program again, which qemu cannot follow, and one
 # needs IP_MINTTL, which it lacks. Two search many seeds for planted bugs: they judge the tests, not the platform, and take too long.

@@ -1,4 +1,5 @@
 # Sourced by Tests/run.sh, Tests/long.sh and .ci/run: runs checks as named phases, and prints how long each took.
+# shellcheck source=Tests/Scripts/build.sh
 . "$(dirname "${BASH_SOURCE[0]}")/build.sh"
 
 # redis-cli and the probes would send this password to the servers of the tests.

@@ -1,4 +1,5 @@
 import TernEngine
+import TestSupport
 import Testing
 
 @testable import TernFiles
@@ -83,7 +84,8 @@ import Testing
     }
   }
 
-  @Test(arguments: [false, true]) func `large values of every type are written in small pieces, and are the same bytes`(compression: Bool)
+  @Test(.long, arguments: [false, true])
+  func `large values of every type are written in small pieces, and are the same bytes`(compression: Bool)
     throws
   {
     let loaded = LoadedEngine()
@@ -151,7 +153,7 @@ import Testing
     }
   }
 
-  @Test func `a long string whose compressed text is wrong is refused with its key`() throws {
+  @Test(.long) func `a long string whose compressed text is wrong is refused with its key`() throws {
     var writer = RDBWriter()
     writer.string(key: Array("k".utf8), value: Self.text(900_000, seed: 1))
     let record = writer.takeChunk()

@@ -68,7 +68,8 @@ extension LoadedEngine {
 
 /// Files that are read into batches by one thread and taken from them by another.
 @Suite struct RDBBatchTests {
-  @Test(arguments: 0..<4) func `a file of Redis read in batches has Redis's digest, whatever the pieces`(index: Int) throws {
+  @Test(.long, arguments: 0..<4)
+  func `a file of Redis read in batches has Redis's digest, whatever the pieces`(index: Int) throws {
     let directory = try TemporaryDirectory()
     let server = try ValueCrossTests.server(UInt64(350 + index), directory, RDBTypesTests.settings[index])
     try server.pipeline(Dataset.generated(seed: UInt64(index), count: 400).commands)

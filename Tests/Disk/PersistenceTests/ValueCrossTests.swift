@@ -212,7 +212,7 @@ final class LoadedEngine {
   }
 
   /// Data from a peer or a file must never trap, nor create a structure that traps when it is read.
-  @Test func `payloads with any byte changed are refused, or give a value that can be read`() throws {
+  @Test(.long) func `payloads with any byte changed are refused, or give a value that can be read`() throws {
     let directory = try TemporaryDirectory()
     let server = try Self.server(81, directory, ["--rdbcompression", "no"])
     var random = SplitMix64(seed: 9)

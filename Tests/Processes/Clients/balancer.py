@@ -4,7 +4,7 @@
 
 haproxy works in plain TCP mode, round robin. Every third kill -9 takes a follower too, until the last member has refused a write.
 Exits with 1 if an acknowledged write or job is lost, a refused one is applied, a read is wrong, or a SCAN ends without all stable keys.
-Needs haproxy, and the libraries that Tests/run.sh installs in .build/python.
+Needs haproxy, and the libraries that `Tests/run.sh --all` installs in .build/python.
 """
 
 import argparse

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Three server processes whose files are damaged or lost. `Tests/Processes/Faults/restore.py` does more of it under load.
-@Suite(.timeLimit(.minutes(10))) struct BadDiskTests {
+@Suite(.long, .timeLimit(.minutes(10))) struct BadDiskTests {
   @Test func `two members that are damaged at different places repair themselves from the third`() async throws {
     let cluster: EmbeddedCluster = try await EmbeddedCluster("quorum")
     try await cluster.write("first", "EUR 0100")

@@ -8,7 +8,7 @@ import Testing
 @testable import Tern
 
 /// Real processes tell a leader that works from one that hangs.
-@Suite(.timeLimit(.minutes(5))) struct BusyLeaderTests {
+@Suite(.long, .timeLimit(.minutes(5))) struct BusyLeaderTests {
   @Test func `a long script sees that a replica has gone`() async throws {
     let primary = try await ServerProcess.start(.tern, configuration: ["busy-reply-threshold 10", "tern-script-time-limit 60000"])
     let replica = try await ServerProcess.start(.tern)

@@ -5,7 +5,7 @@ import SampleSupport
 import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(15))) struct ChildProcessTests {
+@Suite(.long, .timeLimit(.minutes(15))) struct ChildProcessTests {
   private func shell(_ script: String, log: String) throws -> ChildProcess {
     try ChildProcess(executable: "/bin/sh", arguments: ["-c", script], log: log)
   }

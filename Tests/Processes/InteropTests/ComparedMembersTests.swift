@@ -6,7 +6,7 @@ import Testing
 @testable import Tern
 
 /// Two programs in processes of their own, and this one as the third member, compare their data.
-@Suite(.timeLimit(.minutes(5))) struct ComparedMembersTests {
+@Suite(.long, .timeLimit(.minutes(5))) struct ComparedMembersTests {
   @Test(.enabled(if: TransactionPlants.areCompiledIn))
   func `a follower that has removed a key outside the log is found, and copies the data again`() async throws {
     let first = try FreePorts.consecutive(6)

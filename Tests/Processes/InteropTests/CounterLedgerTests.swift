@@ -1,8 +1,9 @@
 import SampleSupport
 import TernWire
+import TestSupport
 import Testing
 
-@Suite struct CounterLedgerTests {
+@Suite(.long) struct CounterLedgerTests {
   private let start = ContinuousClock.now
   private func at(_ milliseconds: Int) -> ContinuousClock.Instant { start + .milliseconds(milliseconds) }
 

@@ -1,10 +1,11 @@
 import Foundation
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// Data directories that change hands between the two servers.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct DataFilesTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct DataFilesTests {
   enum Way: String, CaseIterable, Sendable {
     case save, backgroundSave, shutdown, log, logWithoutPreamble, rewrittenLog
 

@@ -4,7 +4,7 @@ import TernEngine
 import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(5))) struct DeposedLeaderTests {
+@Suite(.long, .timeLimit(.minutes(5))) struct DeposedLeaderTests {
   @Test(arguments: [false, true])
   func `its last writes leave its data and its Redis replica, and are set aside`(restarts: Bool) async throws {
     var (old, others) = try await BusyLeaderTests.startCluster(["tern-election-timeout 3000"])

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Features of redis-server that production setups rely on, besides its start and its commands.
-@Suite(.serialized, .timeLimit(.minutes(10))) struct DropInTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(10))) struct DropInTests {
   @Test(arguments: ServerProgram.allCases)
   func `commands have the names that the configuration gives them, and the data outlive that`(program: ServerProgram) async throws {
     let renames = ["rename-command FLUSHALL \"\"", "rename-command CONFIG cfg-7f3a", "rename-command SET put", "rename-command GET set"]

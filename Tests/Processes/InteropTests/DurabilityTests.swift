@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Processes that use each other's files, and WAITAOF between them.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct DurabilityTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct DurabilityTests {
   @Test func `a server on the files of another is refused with its pid, and kill -9 leaves nothing in the way`() async throws {
     let first = try await ServerProcess.start(.tern, configuration: ["appendonly yes", "appendfsync always"])
     _ = try await first.ask("SET", "a", "1")

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// The Swift API during elections by sentinels. A busy machine may have more elections than a test requests.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct ElectionTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ElectionTests {
   /// The key of a list that only grows.
   private static let key = "values"
 

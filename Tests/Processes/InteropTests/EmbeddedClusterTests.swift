@@ -1,9 +1,10 @@
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// Three processes that each run a node with its sentinel, and nothing else.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct EmbeddedClusterTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct EmbeddedClusterTests {
   @Test(arguments: ["async", "quorum"])
   func `three empty processes become a cluster that survives a kill of its leader, and of all processes`(durability: String) async throws {
     let trio = try await EmbeddedCluster(durability)

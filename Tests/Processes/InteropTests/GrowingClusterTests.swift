@@ -1,10 +1,11 @@
 import SampleSupport
 import Synchronization
 import TernEngine
+import TestSupport
 import Testing
 
 /// Clusters that grow as the articles about them say, from a single node that has data already.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct GrowingClusterTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct GrowingClusterTests {
   @Test(arguments: ["async", "quorum"])
   func `one node becomes three members, and five, two die, and no acknowledged write is lost`(durability: String) async throws {
     let isQuorum = durability == "quorum"

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Sentinels admit the right users: in a member those of its node, and alone those that ACL SETUSER has left. The lines are the manual's.
-@Suite(.timeLimit(.minutes(10))) struct GuardedPortTests {
+@Suite(.long, .timeLimit(.minutes(10))) struct GuardedPortTests {
   private static let users: [String] = [
     "user default off", "user admin on >a ~* &* +@all", "user app on >p ~app:* resetchannels &app:* +@all -@admin -@dangerous",
     "user replica on >r resetchannels -@all +ping +psync +replconf", "masteruser replica", "masterauth r", "save ''",

@@ -1,10 +1,11 @@
 import SampleSupport
 import Synchronization
 import TernEngine
+import TestSupport
 import Testing
 
 /// Planned failovers of real processes, under a writer that counts.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct HandoverTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct HandoverTests {
   private final class Flag: Sendable {
     private let value = Atomic(false)
     var isSet: Bool { value.load(ordering: .relaxed) }

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// A server whose time of day or signals are not what it expects.
-@Suite struct InheritedStateTests {
+@Suite(.long) struct InheritedStateTests {
   #if os(Linux)
     /// Returns the variable that preloads a library with this source.
     private func preloading(_ code: String, in folder: TemporaryDirectory) async throws -> String {

@@ -4,7 +4,7 @@ import TernQuorum
 import TestSupport
 import Testing
 
-@Suite(.enabled(if: QuorumPlants.areCompiledIn)) struct InvariantTests {
+@Suite(.long, .enabled(if: QuorumPlants.areCompiledIn)) struct InvariantTests {
   /// Returns the output, and whether the command has succeeded.
   private static func run(_ words: String...) async throws -> (output: String, succeeded: Bool) {
     let directory = try TemporaryDirectory()

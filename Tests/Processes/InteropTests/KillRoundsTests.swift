@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Three rounds of Tests/Scripts/crash.sh, which has a hundred.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct KillRoundsTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct KillRoundsTests {
   private static let script = Repository.path("Tests/Processes/Clients/crash.py")
 
   @Test(arguments: ServerProgram.allCases) func `acknowledged writes survive repeated kill -9 under load`(program: ServerProgram)

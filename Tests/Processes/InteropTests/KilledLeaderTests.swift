@@ -6,7 +6,7 @@ import Testing
 
 /// Programs that are members of a quorum, each with its sentinel. Their own tasks write through the Swift API: with closures
 /// (`write(durability: .quorum)`), which succeed on the leader, and through `leader`, which works on every node.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct KilledLeaderTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct KilledLeaderTests {
   private func makeMembers() async throws -> [MemberProcess] {
     let first = try FreePorts.consecutive(6)
     let ports = Array(first..<first + 3)

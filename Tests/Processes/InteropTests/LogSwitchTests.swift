@@ -1,9 +1,10 @@
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// Switching the append-only file on never ends in an empty server.
-@Suite(.timeLimit(.minutes(5))) struct LogSwitchTests {
+@Suite(.long, .timeLimit(.minutes(5))) struct LogSwitchTests {
   @Test func `INFO shows the rewrite as soon as CONFIG SET is answered`() async throws {
     var server: ServerProcess = try await ServerProcess.start(.tern, configuration: ["save ''"])
     let connection: RedisConnection = try await server.connect(commandTimeout: .seconds(60))

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// A group that grows from three members to five, loses two, and continues with three, with separate sentinels and a writer that counts.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct MembershipTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct MembershipTests {
   private struct Group {
     var nodes: [ServerProcess] = []
     var sentinels: [ServerProcess] = []

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Servers start from the files that earlier versions wrote: Tests/Compatibility/DataFiles/make.sh wrote them.
-@Suite struct OlderFilesTests {
+@Suite(.long) struct OlderFilesTests {
   private static let versions: [String] = ["b95f921", "0161af38", "2de9dd34", "929bcfcd", "c48d2730", "ede58a99"]
   /// Those with users, mirrors and names.
   private static let laterVersions: [String] = Array(versions.dropFirst())

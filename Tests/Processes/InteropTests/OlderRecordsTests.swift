@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Collections continue with the records that earlier versions left: Tests/Compatibility/DataFiles/records.swift wrote them.
-@Suite struct OlderRecordsTests {
+@Suite(.long) struct OlderRecordsTests {
   private struct Ticket: Record {
     enum State: String, Codable, Indexable { case open, closed }
     var id: Int, owner: String, state: State, opened: Date, tags: [String]

@@ -18,7 +18,7 @@ private struct Order: Delivered {
 }
 
 /// NextShop leads, and this program follows it.
-@Suite(.timeLimit(.minutes(5))) struct OtherBuildTests {
+@Suite(.long, .timeLimit(.minutes(5))) struct OtherBuildTests {
   @Test func `a leader of another build checks the ranges of the indexes that both have`() async throws {
     let (directory, ports) = (try TemporaryDirectory(), try FreePorts.find(2))
     let settings = ["TERN_PORT=\(ports[0])", "HTTP_PORT=\(ports[1])", "TERN_DIRECTORY=\(directory.file("data"))"]

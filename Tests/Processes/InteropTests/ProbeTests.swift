@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `tern-server --doctor` and its probes, as programs.
-@Suite struct ProbeTests {
+@Suite(.long) struct ProbeTests {
   @Test func `the doctor tells a missing password from a wrong one`() async throws {
     let server = try await ServerProcess.start(.tern, configuration: ["requirepass secret"], password: "secret")
     let directory = try TemporaryDirectory()

@@ -5,8 +5,8 @@ import Testing
 
 /// redis-py with hiredis, and libraries that are built on it, used like in applications: the programs in Tests/Processes/Clients. They also pass with
 /// redis-server, so a failure is Tern's.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct PythonClientTests {
-  /// Made by Tests/run.sh.
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct PythonClientTests {
+  /// Made by `Tests/run.sh --all`.
   private static let python = Repository.path(".build/python/bin/python")
 
   @Test(arguments: ServerProgram.allCases, ["2", "3"])

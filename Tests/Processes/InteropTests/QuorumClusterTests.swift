@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Three real processes with `tern-durability quorum`, elected by hand: the commands of a sentinel, one by one.
-@Suite(.serialized) struct QuorumClusterTests {
+@Suite(.long, .serialized) struct QuorumClusterTests {
   /// The processes, by index; one is replaced when it starts again.
   final class Group {
     var servers: [ServerProcess] = []

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// A script stands in for rclone, with the errors that rclone 1.60 prints for S3.
-@Suite struct RcloneTests {
+@Suite(.long) struct RcloneTests {
   /// - Parameters:
   ///   - upload: the error of an upload, or an empty text
   ///   - creation: the error of an upload that first creates the bucket

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// The samples' client, tested with a real redis-server.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct RedisConnectionTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct RedisConnectionTests {
   @Test func `pipelined commands get their replies in order, errors in their place`() async throws {
     let server = try await ServerProcess.start(.redis, password: "password")
     let connection = try await server.connect()

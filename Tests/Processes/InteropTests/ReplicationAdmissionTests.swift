@@ -3,10 +3,11 @@ import NIOCore
 import NIOPosix
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// Many replicas at once, slow ones, and ones that cannot read everything.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct ReplicationAdmissionTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationAdmissionTests {
   @Test func `full syncs run as many at once as is set, the others wait, and none fails`() async throws {
     let primary = try await ServerProcess.start(
       .tern, configuration: ["tern-repl-full-syncs-max 1", "repl-ping-replica-period 1", "repl-timeout 3", "rdb-key-save-delay 500"])

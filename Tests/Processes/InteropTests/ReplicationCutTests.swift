@@ -1,10 +1,11 @@
 import Foundation
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// Links that break: with a backlog that reaches back far enough, and without.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct ReplicationCutTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationCutTests {
   @Test(arguments: ReplicationPair.withTern)
   func `a replica whose link is cut under load continues where it was`(pair: ReplicationPair) async throws {
     let link = try await ReplicationLink.start(pair, primary: ["repl-backlog-size 64mb"])

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// The log in the append-only file: data that has left memory, and data that a restart finds.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct ReplicationDiskTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationDiskTests {
   static let ternPrimaries = [ReplicationPair(primary: .tern, replica: .redis), ReplicationPair(primary: .tern, replica: .tern)]
   /// Keepalives would change the offsets while digests of much data are calculated.
   static let files = ["appendonly yes", "repl-backlog-size 16kb", "save \"\"", "repl-ping-replica-period 3600"]

@@ -1,9 +1,10 @@
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// INFO replication and ROLE, field by field, as between two redis-servers.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct ReplicationFieldsTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationFieldsTests {
   struct Shape: Equatable, CustomStringConvertible {
     var primaryFields: [String]
     var replicaFields: [String]

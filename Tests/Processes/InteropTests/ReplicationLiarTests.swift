@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 
 /// Peers that send invalid data, disconnect, do not read, or never stop. The node must continue, log the problem, and keep its data.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct ReplicationLiarTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationLiarTests {
   static let id = String(repeating: "7", count: 40)
 
   struct Lie: Sendable, CustomTestStringConvertible {

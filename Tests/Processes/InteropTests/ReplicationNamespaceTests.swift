@@ -112,7 +112,7 @@ final class NamespaceServer: Sendable {
   }
 }
 
-@Suite(.serialized, .timeLimit(.minutes(15)), .enabled(if: NetworkPair.obstacle == nil, "needs ip netns"))
+@Suite(.long, .serialized, .timeLimit(.minutes(15)), .enabled(if: NetworkPair.obstacle == nil, "needs ip netns"))
 struct ReplicationNamespaceTests {
   @Test(arguments: ReplicationPair.withTern)
   func `two hosts whose link loses, delays and goes down end with equal data and without a second full sync`(

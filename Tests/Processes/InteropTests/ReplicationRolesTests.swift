@@ -1,10 +1,11 @@
 import Foundation
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// Changing roles: the primary leaves and returns, replicas take over, and chains stay connected. No full sync is needed.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct ReplicationRolesTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationRolesTests {
   /// Without expiry: a killed primary may send its last deletions to one replica only.
   private static func load(_ server: ServerProcess) async throws {
     let load = try await WriteLoad(on: server, expiring: false)

@@ -1,9 +1,10 @@
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// One real redis-server and one tern-server, in either place.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct ReplicationTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationTests {
   struct FullSync: Sendable, CustomTestStringConvertible {
     var pair: ReplicationPair
     var isDiskless: Bool

@@ -1,9 +1,10 @@
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// A primary that restarts without its data while a replica still has it.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct SafeStartTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct SafeStartTests {
   struct Case: Sendable, CustomTestStringConvertible {
     var replica: ServerProgram
     /// Whether the data exists before the replica connects, so that only the snapshot contains it.

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// JSON and search in tern-server: Redis Stack's files, replicas, and the mirror.
-@Suite(.timeLimit(.minutes(5))) struct SearchServerTests {
+@Suite(.long, .timeLimit(.minutes(5))) struct SearchServerTests {
   /// Saved by Redis Stack 7.4: the documents `bird:1` and `bird:2` in the index `birds` (alias `flock`), and the hash `place:1` in `places`.
   private static let stackFile: String = """
     UkVESVMwMDEx+glyZWRpcy12ZXIGNy4yLjEx+gpyZWRpcy1iaXRzwED6BWN0aW1lwtdgL2v6CHVzZWQtbWVtwjgrGgD6CGFvZi1iYXNlwAD3gbHHbcqXtNABAgEA94F+3+Kd

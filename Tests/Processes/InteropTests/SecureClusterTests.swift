@@ -4,7 +4,7 @@ import TernEngine
 import TestSupport
 import Testing
 
-@Suite(.serialized, .timeLimit(.minutes(10))) struct SecureClusterTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(10))) struct SecureClusterTests {
   @Test func `members of an embedded cluster elect, forward and replicate with TLS alone`() async throws {
     let certificates = try TestCertificates()
     try certificates.make("server", hosts: "DNS:localhost")

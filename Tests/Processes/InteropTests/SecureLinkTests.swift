@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// TLS between processes, with Debian's Redis as one of them.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct SecureLinkTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct SecureLinkTests {
   private static let key = "key-46283"
   private static let value = "value-73625"
 

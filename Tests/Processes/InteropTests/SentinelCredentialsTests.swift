@@ -1,9 +1,10 @@
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// Sentinels and real redis-servers that authenticate with users and passwords, in a setup where no connection is trusted.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct SentinelCredentialsTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct SentinelCredentialsTests {
   /// How the sentinels' own ports are guarded.
   enum Guard: String, Sendable, CaseIterable, CustomTestStringConvertible {
     case password, user

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Compares the replies of a Tern sentinel with those of redis-sentinel.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct SentinelDifferentialTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct SentinelDifferentialTests {
   /// Changes from one moment to the next, or from one sentinel to another.
   private static let volatileFields: Set<String> = [
     "last-ping-sent", "last-ok-ping-reply", "last-ping-reply", "info-refresh", "role-reported-time", "slave-repl-offset",

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Runs three instances of each sample that uses TernServices through faults (Tests/Processes/samples.py).
-@Suite(.serialized, .timeLimit(.minutes(10))) struct ServiceSampleTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(10))) struct ServiceSampleTests {
   /// One instance is killed, all are restarted, and one is cut off.
   @Test(arguments: ["Shop", "Trio"])
   func `nothing is lost, and nothing done twice`(sample: String) async throws {
@@ -37,6 +37,16 @@ import Testing
     if status == nil { await child.terminate(grace: .seconds(10)) }
     let output = try String(contentsOfFile: directory.file("output"), encoding: .utf8)
     #expect(status == .exited(1) && output.contains("\(port)"), "\(output)")
+  }
+
+  @Test(arguments: ["Theater", "Shop", "CounterService"], ["80a", "70000"])
+  func `a bad HTTP_PORT is reported`(sample: String, port: String) async throws {
+    let directory = try TemporaryDirectory()
+    let command = ["HTTP_PORT=\(port)", "TERN_DIRECTORY=\(directory.file("data"))", try BuildProducts.path(sample)]
+    let child = try ChildProcess(executable: "/usr/bin/env", arguments: command, log: directory.file("output"))
+    #expect(await child.waitForExit(within: .seconds(60)) == .exited(1))
+    let output = try String(contentsOfFile: directory.file("output"), encoding: .utf8)
+    #expect(output.contains("HTTP_PORT must be a number"), "\(output)")
   }
 
   private func run(_ sample: String, _ arguments: [String], check: String? = nil) async throws {

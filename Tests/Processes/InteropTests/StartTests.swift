@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// `tern-server` where a process manager or a person starts `redis-server`.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct StartTests {
+@Suite(.long, .serialized, .timeLimit(.minutes(15))) struct StartTests {
   struct Mistake: Sendable, CustomTestStringConvertible {
     var name: String
     var arguments: [String]

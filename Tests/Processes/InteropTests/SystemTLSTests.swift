@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// TLS takes two things from the system: the library and the authorities. The environment selects both, so each server is a process.
-@Suite(.timeLimit(.minutes(3))) struct SystemTLSTests {
+@Suite(.long, .timeLimit(.minutes(3))) struct SystemTLSTests {
   private let certificates: TestCertificates
 
   init() throws {

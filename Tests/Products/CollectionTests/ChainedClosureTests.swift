@@ -98,7 +98,7 @@ extension Writer {
     #expect(try await Services(cluster).jobs(Letter.self).counts().waiting == 40)
   }
 
-  @Test(arguments: ["insert", "move", "delete", "id"], [false, true])
+  @Test(.long, arguments: ["insert", "move", "delete", "id"], [false, true])
   func `a query sees the records of those predecessors that commit`(change: String, refuses: Bool) async throws {
     let isEmptied = ["move", "delete"].contains(change)
     if isEmptied { try await follower.transaction { db in for id in 0..<40 { try db.insert(Slip(id: id, seat: 1)) } } }

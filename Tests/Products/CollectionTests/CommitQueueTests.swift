@@ -67,7 +67,7 @@ private struct Stamp: CustomCommand {
   }
 }
 
-@Suite(.timeLimit(.minutes(5))) @MainActor struct CommitQueueTests {
+@Suite(.long, .timeLimit(.minutes(5))) @MainActor struct CommitQueueTests {
   @Test func `each kind of write returns its exact result if the leader fails before it answers`() async throws {
     let trio = try await Trio()
     let date = Date(timeIntervalSinceReferenceDate: 800_000_000.0.nextUp)

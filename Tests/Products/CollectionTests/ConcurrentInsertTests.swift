@@ -7,7 +7,7 @@ import Testing
 @testable import TernTesting
 
 /// Concurrent inserts share transactions, and no caller can tell.
-@Suite(.timeLimit(.minutes(5))) struct ConcurrentInsertTests {
+@Suite(.long, .timeLimit(.minutes(5))) struct ConcurrentInsertTests {
   private struct Member: Record {
     static let indexes = [unique(\.email)]
     var id: Int, email: String

@@ -159,7 +159,7 @@ private struct Weigh<Version: Card>: CustomCommand {
   }
 }
 
-@Suite(.timeLimit(.minutes(10))) @MainActor struct DeployTests {
+@Suite(.long, .timeLimit(.minutes(10))) @MainActor struct DeployTests {
   @Test(arguments: testSeeds(1...2))
   func `sums, references and unique values hold through a rename, a new version and their rollbacks`(seed: UInt64) async throws {
     let rollout = Rollout(seed: seed)
@@ -168,7 +168,8 @@ private struct Weigh<Version: Card>: CustomCommand {
     #expect(rollout.commits > 100 && rollout.refusals > 0)
   }
 
-  @Test(.enabled(if: TransactionPlants.areCompiledIn)) func `the test finds queries that skip what they cannot read`() async throws {
+  @Test(.enabled(if: TransactionPlants.areCompiledIn))
+  func `the test finds queries that skip what they cannot read`() async throws {
     for seed: UInt64 in 1...20 {
       let rollout = Rollout(seed: seed)
       try await TransactionPlants.$planted.withValue(.skipsUnreadable) { try await rollout.run() }

@@ -234,7 +234,7 @@ private final class Registers: @unchecked Sendable {
   }
 }
 
-@Suite(.timeLimit(.minutes(10))) struct EveryReadTests {
+@Suite(.long, .timeLimit(.minutes(10))) struct EveryReadTests {
   @Test(arguments: testSeeds(1...2)) func `every way to read is linearizable, and observers miss nothing`(seed: UInt64) async throws {
     let registers = try await Registers(seed: seed)
     try await registers.run()

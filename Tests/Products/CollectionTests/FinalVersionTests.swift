@@ -7,7 +7,7 @@ import Testing
 @testable import TernSimulation
 @testable import TernTesting
 
-@Suite(.timeLimit(.minutes(5))) struct FinalVersionTests {
+@Suite(.long, .timeLimit(.minutes(5))) struct FinalVersionTests {
   private let cluster = SimulatedCluster(seed: 1, instances: 3)
 
   private func doctor(_ number: Int) throws -> String { try cluster.instances[number].health.lines.joined(separator: "\n") }

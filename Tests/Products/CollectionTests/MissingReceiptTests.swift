@@ -46,7 +46,7 @@ private let days: Duration = .seconds(3 * 86_400)
   func deleteReceipts() throws { try cluster.write { db in for key in try db.keys(pattern: "__tern:commit:*") { _ = db.delete(key) } } }
 }
 
-@Suite(.timeLimit(.minutes(5))) @MainActor struct MissingReceiptTests {
+@Suite(.long, .timeLimit(.minutes(5))) @MainActor struct MissingReceiptTests {
   @Test(arguments: [Dialect.batches, .singleCommits], [[days], [days, .zero - days]])
   func `a lost answer is recovered after the clocks have jumped`(dialect: Dialect, steps: [Duration]) async throws {
     let scene = try Scene(dialect: dialect)

@@ -14,7 +14,7 @@ private struct Hold: Record {
 
 /// The leader prolongs or removes a lifetime shortly before its end. Before that has reached a lagging follower, a
 /// transaction there finds the key expired. Only the log may change the follower's data, which the simulator asserts.
-@Suite(.timeLimit(.minutes(5))) @MainActor struct ProlongedLifetimeTests {
+@Suite(.long, .timeLimit(.minutes(5))) @MainActor struct ProlongedLifetimeTests {
   private typealias Use = @Sendable (_ id: Int, borrowing Writer) throws -> Void
 
   /// None of these changes a record or a field that is alive.

@@ -9,7 +9,7 @@ import VirtualClock
 @testable import TernEngine
 
 /// Compares random queries with a plain scan. `TERN_SEEDS` runs more seeds.
-@Suite(.timeLimit(.minutes(5))) struct QueryModelTests {
+@Suite(.long, .timeLimit(.minutes(5))) struct QueryModelTests {
   @Test(arguments: testSeeds(1...3))
   func `queries agree with a scan through rollbacks, scripts, expiry and snapshots, and nothing leaks`(seed: UInt64) async throws {
     let clock: VirtualClock = VirtualClock()

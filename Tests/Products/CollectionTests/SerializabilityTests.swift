@@ -118,7 +118,7 @@ private struct Missing: Error {}
   }
 }
 
-@Suite(.timeLimit(.minutes(10))) @MainActor struct SerializabilityTests {
+@Suite(.long, .timeLimit(.minutes(10))) @MainActor struct SerializabilityTests {
   @Test(arguments: testSeeds(1...2)) func `writes on all instances are serializable, and apply once`(seed: UInt64) async throws {
     let hotel = try await Hotel(seed: seed)
     do { try await hotel.run(steps: 50, bookings: 40) } catch { hotel.violations.append("\(error)") }

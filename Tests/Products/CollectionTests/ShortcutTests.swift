@@ -5,7 +5,7 @@ import Testing
 @testable import Tern
 
 /// Calls that pass by the machines of reads and commits keep the same promises. See Tests/Simulation.md.
-@Suite(.timeLimit(.minutes(10))) struct ShortcutTests {
+@Suite(.long, .timeLimit(.minutes(10))) struct ShortcutTests {
   private func keepsPromise(in race: ShortcutRaces.Race, seed: UInt64 = 1) async throws -> Bool {
     try await ShortcutRaces(seed: seed).keepsPromise(in: race)
   }

@@ -9,7 +9,7 @@ import VirtualClock
 @testable import TernIndex
 
 /// Compares pages, groups, sums and subqueries with plain Swift over arrays. `TERN_SEEDS` runs more seeds.
-@Suite(.timeLimit(.minutes(10))) struct SiteQueryModelTests {
+@Suite(.long, .timeLimit(.minutes(10))) struct SiteQueryModelTests {
   private typealias Post = Blog.Post
 
   @Test(arguments: testSeeds(1...4)) func `queries agree with arrays, and decode only what they return`(seed: UInt64) async throws {

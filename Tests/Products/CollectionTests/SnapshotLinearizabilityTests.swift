@@ -145,7 +145,7 @@ private final class Journal {
   }
 }
 
-@Suite(.timeLimit(.minutes(10))) struct SnapshotLinearizabilityTests {
+@Suite(.long, .timeLimit(.minutes(10))) struct SnapshotLinearizabilityTests {
   @Test(arguments: testSeeds(1...3))
   func `reads of snapshots are linearizable through pauses, partitions, crashes and handovers`(seed: UInt64) throws {
     let journal = try Journal(seed: seed)

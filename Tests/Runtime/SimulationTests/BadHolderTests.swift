@@ -1,12 +1,13 @@
 import TernEngine
 import TernNode
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// What read leases cost the writers. All times are virtual.
-@Suite struct BadHolderTests {
+@Suite(.long) struct BadHolderTests {
   @Test func `a dead holder stalls the writers once, for less than a lease`() throws {
     let cluster = try LeaseCluster()
     cluster.world.crash(cluster.holder.host)

@@ -4,7 +4,7 @@ import Testing
 
 @testable import TernSimulation
 
-@Suite struct RedisClusterTests {
+@Suite(.long) struct RedisClusterTests {
   private func cluster(seed: UInt64, faults: FaultModel = .calm) -> World {
     let world = World(seed: seed, faults: faults)
     world.startCluster()

@@ -1,11 +1,12 @@
 import TernEngine
+import TestSupport
 import Testing
 
 @testable import TernNode
 @testable import TernSimulation
 
 /// The comparison of the members' data (quorum rule 23), in clusters with discovery.
-@Suite struct ComparisonTests {
+@Suite(.long) struct ComparisonTests {
   private let world = World.discovering(3)
   private let leader: SimulatedNode
   private let followers: [SimulatedNode]

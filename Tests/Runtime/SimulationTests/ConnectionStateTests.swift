@@ -1,11 +1,12 @@
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// A connection that outlives its leader keeps its state, or is closed.
-@Suite struct ConnectionStateTests {
+@Suite(.long) struct ConnectionStateTests {
   private let cluster: RelayCluster
   private var world: World { cluster.world }
   private var client: Terminal { cluster.client }

@@ -1,9 +1,10 @@
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// How the simulated network reports events to the two ends of a connection.
-@Suite struct ConnectionTests {
+@Suite(.long) struct ConnectionTests {
   private final class Endpoint: SimulatedProcess {
     let name = "endpoint"
     let port = 1

@@ -1,11 +1,12 @@
 import TernEngine
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernNode
 @testable import TernSimulation
 
-@Suite struct CorruptStreamTests {
+@Suite(.long) struct CorruptStreamTests {
   @Test func `a member keeps nothing that it has run before a protocol error without logging it`() throws {
     let cluster = try RelayCluster()
     #expect(cluster.client.pipeline("INCR n", "GET n") == ["1", "1"])

@@ -1,12 +1,13 @@
 import TernNode
 import TernQuorum
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// Most voters get SIGTERM. `OperationsTrial` has the random orders, and voters that return while cut off from the leader.
-@Suite struct DepartureTests {
+@Suite(.long) struct DepartureTests {
   private func stop(_ nodes: [SimulatedNode], in world: World) {
     for node in nodes {
       world.stop(node)

@@ -2,12 +2,13 @@ import SimulationTrials
 import TernNode
 import TernQuorum
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// Instances with one configuration found a cluster, and keep its voters complete.
-@Suite struct DiscoveryTests {
+@Suite(.long) struct DiscoveryTests {
   private func wait(of node: SimulatedNode) -> String { node.core?.clusterWait ?? "" }
 
   @Test(arguments: [1, 661_235_403] as [UInt64])

@@ -2,12 +2,13 @@ import TernBackup
 import TernEngine
 import TernNode
 import TernQuorum
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// Mistakes on a follower that would only hurt after a failover. The leader's doctor must name them before.
-@Suite struct DoctorTests {
+@Suite(.long) struct DoctorTests {
   private let world: World = .discovering(3)
   private let leader: SimulatedNode
   private let follower: SimulatedNode

@@ -1,11 +1,12 @@
 import TernNode
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// Sentinels replace a leader at once if it looks dead, and after `down-after` if it does not.
-@Suite struct FalseSignTests {
+@Suite(.long) struct FalseSignTests {
   private static let downAfter: Int64 = 5_000
 
   private func settled(seed: UInt64) throws -> (world: World, leader: SimulatedNode) {

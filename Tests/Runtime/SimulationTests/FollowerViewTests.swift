@@ -1,11 +1,12 @@
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// Cursors, events, counts and expiry on a follower are those of one server.
-@Suite struct FollowerViewTests {
+@Suite(.long) struct FollowerViewTests {
   private let cluster: RelayCluster
   private var world: World { cluster.world }
   private var client: Terminal { cluster.client }

@@ -1,12 +1,13 @@
 import TernEngine
 import TernQuorum
+import TestSupport
 import Testing
 
 @testable import TernNode
 @testable import TernSimulation
 
 /// Rules 12 and 22: an instance with the wrong directory stops and raises the alarm, and its cluster goes on.
-@Suite struct ForeignDataTests {
+@Suite(.long) struct ForeignDataTests {
   private let world: World = .discovering(0)
 
   init() { world.ledger.expectsAlarms = true }

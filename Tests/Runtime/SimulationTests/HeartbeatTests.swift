@@ -1,11 +1,12 @@
 import TernEngine
 import TernNode
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
-@Suite struct HeartbeatTests {
+@Suite(.long) struct HeartbeatTests {
   @Test(arguments: [0, 1, 2]) func `the log of an idle cluster stands still`(down: Int) throws {
     let world: World = .discovering(3)
     let (leader, others) = try world.settle()

@@ -1,10 +1,11 @@
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
-@Suite struct IsolatedLeaderTests {
+@Suite(.long) struct IsolatedLeaderTests {
   @Test func `a leader without a quorum refuses the writes of clients until one answers`() throws {
     let cluster = try RelayCluster()
     let (world, client, transaction) = (cluster.world, cluster.direct, cluster.connect(to: cluster.leader))

@@ -1,10 +1,11 @@
 import TernQuorum
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// `OperationsTests` plays all races with the rules intact.
-@Suite struct LeaseRaceTests {
+@Suite(.long) struct LeaseRaceTests {
   static let races: [(Plant, LeaseRace)] = [
     (.countsLeaseFromGrant, .lateGrant), (.outlivesLeadersLease, .electionWithoutLeader), (.grantOvertakesLog, .lateStream),
     (.commitSkipsHolders, .cutOffHolder), (.forgetsStandBy, .cutOffHolder), (.tellsStoredOffset, .cutOffHolder),

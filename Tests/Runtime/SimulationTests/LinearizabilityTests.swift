@@ -1,9 +1,10 @@
 import TernEngine
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
-@Suite struct LinearizabilityTests {
+@Suite(.long) struct LinearizabilityTests {
   /// Steps of one or more clients: invocations and returns, in this order.
   private enum Step {
     case invoke(Int, KeyAction)

@@ -1,11 +1,12 @@
 import TernEngine
+import TestSupport
 import Testing
 
 @testable import TernNode
 @testable import TernSimulation
 
 /// Blocking commands and transactions of a follower's clients, whose leader fails before it answers.
-@Suite struct LostReplyTests {
+@Suite(.long) struct LostReplyTests {
   private let cluster: RelayCluster
   private var world: World { cluster.world }
   private var client: Terminal { cluster.client }

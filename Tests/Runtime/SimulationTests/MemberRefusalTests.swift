@@ -1,12 +1,13 @@
 import TernEngine
 import TernQuorum
+import TestSupport
 import Testing
 
 @testable import TernNode
 @testable import TernSimulation
 
 /// Rule 21: no command changes a member's role without an election, or its data without the log.
-@Suite struct MemberRefusalTests {
+@Suite(.long) struct MemberRefusalTests {
   enum Layout: CaseIterable { case discovery, fixedList }
 
   /// A cluster whose members elect, and that allows DEBUG.

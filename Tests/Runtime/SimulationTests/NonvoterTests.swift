@@ -1,11 +1,12 @@
 import TernNode
 import TernQuorum
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// The machines from 4 on have `tern-votes no`.
-@Suite struct NonvoterTests {
+@Suite(.long) struct NonvoterTests {
   private let world: World = .discovering(0) { ($0.machines, $0.nonvoters) = (4, 3) }
   private var worker: SimulatedNode { world.nodes[4] }
 

@@ -2,12 +2,13 @@ import TernEngine
 import TernNode
 import TernQuorum
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// What probes and the doctor say, and what a cluster does without an operator.
-@Suite struct OperationsTests {
+@Suite(.long) struct OperationsTests {
   @Test(arguments: 1...UInt64(OperationsTrial.Scenario.allCases.count))
   func `every scenario keeps its promises`(seed: UInt64) {
     let report = OperationsTrial(seed: seed).run()

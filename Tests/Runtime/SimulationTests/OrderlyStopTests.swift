@@ -1,10 +1,11 @@
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
-@Suite struct OrderlyStopTests {
+@Suite(.long) struct OrderlyStopTests {
   private let cluster: RelayCluster
   private var world: World { cluster.world }
 

@@ -1,12 +1,13 @@
 import TernEngine
 import TernQuorum
+import TestSupport
 import Testing
 
 @testable import TernNode
 @testable import TernSimulation
 
 /// Clients' reads of named keys wait only for writes of those keys. These followers ask their leader; `ReadLeaseTests` has the others.
-@Suite struct PlainReadTests {
+@Suite(.long) struct PlainReadTests {
   private static let roundTrip: Int64 = 20
 
   private let cluster: RelayCluster

@@ -1,11 +1,12 @@
 import TernNode
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// Without a quorum, sentinels decide.
-@Suite struct ReturningPrimaryTests {
+@Suite(.long) struct ReturningPrimaryTests {
   @Test func `an old primary that returns is made a replica within two seconds`() {
     let world: World = World(seed: 1)
     world.startCluster(clients: 0)
@@ -20,7 +21,7 @@ import Testing
 }
 
 /// A majority that can talk takes writes again within a bound, in virtual time and with the default timeouts.
-@Suite struct ProgressTests {
+@Suite(.long) struct ProgressTests {
   private let world: World = .discovering(3)
   private let leader: SimulatedNode
   private let followers: [SimulatedNode]

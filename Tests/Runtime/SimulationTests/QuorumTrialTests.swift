@@ -9,7 +9,7 @@ import Testing
 @testable import TernSimulation
 
 /// Whole nodes that acknowledge by quorum, whole sentinels, clients of every kind, and every fault that the protocol survives.
-@Suite struct QuorumTrialTests {
+@Suite(.long) struct QuorumTrialTests {
   /// A few. `Tests/long.sh` runs many more.
   static let seeds = ProcessInfo.processInfo.environment["TERN_SEEDS"].flatMap(UInt64.init) ?? 6
 

@@ -1,8 +1,9 @@
 import SimulationTrials
 import TernQuorum
+import TestSupport
 import Testing
 
-@Suite(.enabled(if: QuorumPlants.areCompiledIn)) struct ReachedCaseTests {
+@Suite(.long, .enabled(if: QuorumPlants.areCompiledIn)) struct ReachedCaseTests {
   enum Door: CoveredCase { case opens, closes }
   enum Lamp: CoveredCase { case lights }
 

@@ -1,12 +1,13 @@
 import TernEngine
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernNode
 @testable import TernSimulation
 
 /// What the clients of a holder see (rules 19 and 20).
-@Suite struct ReadLeaseTests {
+@Suite(.long) struct ReadLeaseTests {
   private let cluster: LeaseCluster
   private var world: World { cluster.world }
   private var reader: Terminal { cluster.reader }

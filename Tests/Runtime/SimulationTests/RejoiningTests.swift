@@ -8,7 +8,7 @@ import Testing
 @testable import TernSimulation
 
 /// Rule 17, and full syncs that do not fit into memory.
-@Suite struct RejoiningTests {
+@Suite(.long) struct RejoiningTests {
   /// Lets the leader apply commands that nobody else gets, and returns its successor. The partition stays.
   private func depose(_ world: World, after commands: [String]) throws -> SimulatedNode {
     let old = try #require(world.workingLeader)

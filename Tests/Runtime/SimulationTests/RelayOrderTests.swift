@@ -1,11 +1,12 @@
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// Requests of a follower's clients that are cut, late or lost: each runs at most once, in its order, and a refusal is true.
-@Suite struct RelayOrderTests {
+@Suite(.long) struct RelayOrderTests {
   private let cluster: RelayCluster
   private var world: World { cluster.world }
   private var client: Terminal { cluster.client }

@@ -1,11 +1,12 @@
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// Clients of a follower: linearizable reads, and forwarded writes.
-@Suite struct RelayTests {
+@Suite(.long) struct RelayTests {
   private let cluster: RelayCluster
   private var world: World { cluster.world }
   private var leader: SimulatedNode { cluster.leader }

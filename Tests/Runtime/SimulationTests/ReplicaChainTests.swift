@@ -1,12 +1,13 @@
 import SimulationTrials
 import TernNode
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// A few seeds. `tern-simulate --replication` runs thousands.
-@Suite struct ReplicaChainTests {
+@Suite(.long) struct ReplicaChainTests {
   @Test(arguments: 0..<12 as Range<UInt64>)
   func `cuts, stalls, partitions, rewrites and role changes end in equal data`(_ seed: UInt64) {
     #expect(ReplicationTrial.chains(seed) == nil)

@@ -2,12 +2,13 @@ import SimulationTrials
 import TernEngine
 import TernNode
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// Whole nodes in virtual time: nodes at the same offset of the same history always have the same data.
-@Suite struct ReplicationWorldTests {
+@Suite(.long) struct ReplicationWorldTests {
   private func describe(_ world: World) -> Comment {
     "seed \(world.seed): \(world.divergences())\n\(world.transcript.suffix(60).joined(separator: "\n"))"
   }

@@ -1,12 +1,13 @@
 import TernEngine
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernNode
 @testable import TernSimulation
 
 /// Users belong to the cluster. `OperationsTrial` has the crashes and partitions.
-@Suite struct SharedUserTests {
+@Suite(.long) struct SharedUserTests {
   private static let create: String = "ACL SETUSER ada on >secret ~* &* +@all"
   private static let hash: [UInt8] = PasswordHash.of(Array("secret".utf8))
 

@@ -5,7 +5,7 @@ import Testing
 @testable import TernNode
 @testable import TernSimulation
 
-@Suite struct ShortMemoryTests {
+@Suite(.long) struct ShortMemoryTests {
   private let world: World = .discovering(3)
 
   private func limit(_ node: SimulatedNode, freeMegabytes: Int) {

@@ -1,11 +1,12 @@
 import TernNode
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// One connection goes silent, at each of its steps in turn. All times are virtual.
-@Suite struct SilentLinkTests {
+@Suite(.long) struct SilentLinkTests {
   /// Runs `scene` once to learn its steps, and again for each of the first `depth` steps of each connection of that kind. The scene calls
   /// its argument when the steps begin to count, and returns whether all went well.
   private func silenceEachStep(of kind: LinkStep.Kind, depth: Int, scene: ((World) -> Void) throws -> Bool) throws {
@@ -79,7 +80,7 @@ import Testing
 }
 
 /// Links that are slow, but work.
-@Suite struct SlowLinkTests {
+@Suite(.long) struct SlowLinkTests {
   private let world = World.discovering(1) { $0.size = 1 }
   private var leader: SimulatedNode { world.nodes[0] }
   private var newcomer: SimulatedNode { world.nodes[1] }

@@ -4,12 +4,13 @@ import TernFormats
 import TernNode
 import TernQuorum
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
 /// Disks that lose, decay and fail, and nodes on them.
-@Suite struct SimulatedDiskTests {
+@Suite(.long) struct SimulatedDiskTests {
   private static let synced = [UInt8](repeating: UInt8(ascii: "s"), count: 700)
   private static let unsynced = [UInt8](repeating: UInt8(ascii: "u"), count: 3_000)
 

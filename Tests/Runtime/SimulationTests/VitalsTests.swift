@@ -1,10 +1,11 @@
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
-@Suite struct VitalsTests {
+@Suite(.long) struct VitalsTests {
   private func figures(_ node: SimulatedNode, _ names: String...) -> [String] {
     let info = InfoText(node.core?.info(InfoSections(["tern"])) ?? "")
     return names.map { info["tern_" + $0] ?? "missing" }

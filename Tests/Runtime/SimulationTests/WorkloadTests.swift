@@ -1,8 +1,9 @@
+import TestSupport
 import Testing
 
 @testable import TernSimulation
 
-@Suite struct WorkloadTests {
+@Suite(.long) struct WorkloadTests {
   private func cluster(seed: UInt64, faults: FaultModel = .calm, writers: Int = 3) -> World {
     let world = World(seed: seed, faults: faults)
     world.startCluster(clients: 0)

@@ -98,7 +98,7 @@ while let word = arguments.popFirst() {
   case "--plant":
     guard plantNames.contains(value) else { usage() }
     guard QuorumPlants.areCompiledIn else {
-      print("a plain release build has no planted bugs: use a debug build, or that of Tests/run.sh")
+      print("a plain release build has no planted bugs: use a debug build, or that of `Tests/run.sh --all`")
       exit(2)
     }
     plant = Plant.allCases.first { $0.name == value }

@@ -1,4 +1,5 @@
 import TernWire
+import TestSupport
 import Testing
 
 @testable import TernEngine
@@ -44,7 +45,7 @@ import Testing
     ("ZADD z # @", "ZREM z @"), ("ZADD z 0 @", "ZREM z @"),
   ]
 
-  @Test(arguments: changes)
+  @Test(.long, arguments: changes)
   func `the memory of every second element goes back, and the others stay intact`(add: String, remove: String) {
     client.send("SELECT", "3")
     run(add, for: 0..<12_000)
@@ -147,7 +148,7 @@ import Testing
     #expect(client.text("GET", "k") == String(repeating: "x", count: 100_099))
   }
 
-  @Test(arguments: [1, 2, 3] as [UInt64])
+  @Test(.long, arguments: [1, 2, 3] as [UInt64])
   func `commands between the steps have the same results as without compaction`(seed: UInt64) {
     let model: ServerTestClient = ServerTestEngine().connect()
     var random: SplitMix64 = SplitMix64(seed: seed)

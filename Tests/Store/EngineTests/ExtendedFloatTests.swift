@@ -29,7 +29,7 @@ import Testing
   }
 
   #if arch(x86_64)
-    @Test(arguments: 1...4 as ClosedRange<UInt64>)
+    @Test(.long, arguments: 1...4 as ClosedRange<UInt64>)
     func `random sums equal those of the processor`(seed: UInt64) {
       var random = SplitMix64(seed: seed)
       func pick<Value>(_ values: [Value]) -> Value { values[Int.random(in: values.indices, using: &random)] }

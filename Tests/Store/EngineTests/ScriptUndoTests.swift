@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import TernEngine
@@ -62,7 +63,7 @@ struct ScriptUndoTests {
     #expect(server.send("EVAL", "return redis.call('INCR', 'number')", "0") == .integer(6))
   }
 
-  @Test(arguments: 1...60) func `many changes are undone, whatever their order`(seed: UInt64) {
+  @Test(.long, arguments: 1...60) func `many changes are undone, whatever their order`(seed: UInt64) {
     var random = SplitMix64(seed: seed)
     let before = state
     for _ in 0..<5 {

@@ -82,12 +82,37 @@ import Testing
     #expect(Set(modules).subtracting(ruled) == [])
   }
 
+  /// Otherwise a plain `swift test` would start their servers too.
+  @Test func `every suite of whole processes is marked as long`() throws {
+    var suites = 0
+    for path in Repository.files(in: "Tests/Processes/InteropTests") {
+      let text = try Repository.text(path)
+      let marked = text.matches(of: /@Suite\(\s*\.long\b/).count
+      #expect(marked == text.matches(of: /@Suite\b/).count, "\(path)")
+      suites += marked
+    }
+    #expect(suites > 40)
+  }
+
+  /// CI runs those targets only by `Tests/run.sh`, which skips long tests.
+  @Test func `the targets that CI leaves out of the test build lose no test`() throws {
+    let list = try #require(try Repository.text(".ci/run").firstMatch(of: /local passed="(.*)"/)?.1)
+    let targets = DependencyRules.targets(inManifest: try Repository.text("Package.swift"))
+    for name in list.split(separator: " ").map({ $0.dropFirst() }) {
+      #expect(try Repository.text("Tests/Scripts/core-tests.sh").contains(name))
+      let folder = try #require(targets.first { $0.name == name }).folder
+      for path in Repository.files(in: String(folder.dropLast())) {
+        #expect(try !Repository.text(path).contains(/[ (]\.long[,)]/), "\(path)")
+      }
+    }
+  }
+
   @Test func `the licence is in the repository`() throws {
     let text = try Repository.text("LICENSE")
     #expect(text.contains("Apache License") && text.contains("Version 2.0"))
   }
 
-  @Test(arguments: ["Samples/run-tickets.sh", "Samples/run-cluster.sh", "Tests/run.sh"])
+  @Test(arguments: ["Samples/run-cluster.sh", "Tests/run.sh"])
   func `a command of the README exists and can be executed`(command: String) throws {
     #expect(try Repository.text("README.md").contains("\n\(command)"))
     #expect(FileManager.default.isExecutableFile(atPath: Repository.root.appendingPathComponent(command).path))
@@ -111,7 +136,7 @@ import Testing
       ("Simulation", "import NIOConcurrencyHelpers"), ("Drivers", "import Tern"), ("Drivers", "import TernSimulation"),
       ("Tern", "public import TernTesting"), ("TernTesting", "import SampleSupport"), ("TernServices", "import TernEngine"),
       ("TernHummingbird", "import TernTesting"), ("Elsewhere", "import Synchronization"),
-      ("CLZ4", "let a = 1"),
+      ("CTernLZ4", "let a = 1"),
     ])
   func `an import that points up is found`(folder: String, text: String) {
     let source = SourceText(path: "Sources/\(folder)/File.swift", text: "// a file\n\(text)\n")
@@ -121,7 +146,7 @@ import Testing
   @Test(
     arguments: [
       ("RESP", "// import Foundation"), ("RESP", "let text = \"import Foundation\""), ("Structures", "import CTern"),
-      ("Engine", "internal import Synchronization"), ("Files", "import CLZ4"), ("Node", "package import TernReplication"),
+      ("Engine", "internal import Synchronization"), ("Files", "import CTernLZ4"), ("Node", "package import TernReplication"),
       ("Drivers", "import NIOCore"), ("Drivers", "package import TernNode"), ("Tern", "public import Logging"),
       ("TernTesting", "import TernSimulation"), ("Engine", "func important(import value: Int) {}"),
     ])
@@ -232,14 +257,20 @@ import Testing
 }
 
 @Suite struct ReadmeTests {
-  @Test func `the README shows the embedding sample as it is compiled`() throws {
-    let sample = try Repository.text("Samples/Embedding/main.swift")
-    #expect(sample.contains("import Tern\n"))
-    let readme: String = try Repository.text("README.md")
-    #expect(readme.contains(sample))
-    let first: [Substring] = readme.split(separator: "```swift\n")[1].prefix { $0 != "`" }.split(separator: "\n")
-    let compiled: [Substring] = sample.split(separator: "\n").map { $0.trimmingPrefix { $0 == " " } }
-    #expect(first.count > 3 && first.allSatisfy { compiled.contains($0.trimmingPrefix { $0 == " " }) })
+  @Test func `the README's first example is compiled`() throws {
+    let program = try Repository.text("Tests/Processes/Embedding/main.swift")
+    let example = try Repository.text("README.md").split(separator: "```swift\n")[1].prefix { $0 != "`" }
+    #expect(example.contains("Node("))
+    #expect(program.contains(example.split(separator: "\n").map { "  \($0)\n" }.joined()))
+  }
+
+  @Test func `the README's program is compiled`() throws {
+    let program = try Repository.text("Tests/Processes/Example/main.swift")
+    #expect(try Repository.text("README.md").contains("```swift\n\(program)```"))
+  }
+
+  @Test func `the README has fewer than 900 words`() throws {
+    #expect(try Repository.text("README.md").split(whereSeparator: \.isWhitespace).count < 900)
   }
 }
 

@@ -19,7 +19,7 @@ package enum Programs {
   }
 
   package static func endTest(lacking name: String) throws -> Never {
-    let reason = "\(name) is not installed; Tests/run.sh installs it"
+    let reason = "\(name) is not installed; `Tests/run.sh --all` installs it"
     // Swift 6.2 cannot skip a test that has begun.
     #if compiler(>=6.3)
       if !areRequired {

@@ -6,7 +6,7 @@ import Testing
 
 /// The web console in a real browser.
 @Suite(
-  .serialized, .timeLimit(.minutes(5)),
+  .long, .serialized, .timeLimit(.minutes(5)),
   .enabled(if: Browser.program != nil, "There is no browser; on Debian: apt-get install chromium-headless-shell"))
 struct PageTests {
   /// Three members of a quorum, each with its page. With a fixed list, they have sentinels as well.

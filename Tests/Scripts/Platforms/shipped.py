@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
-"""Compiles every product, trait and sample with the oldest supported Swift, which must be in PATH.
+"""Compiles Tern under the conditions of a plain release build, which users ship.
 
-    Tests/Scripts/Platforms/unstable.sh Tests/Scripts/Platforms/oldest-swift.py
+    Tests/Scripts/Platforms/shipped.py
+        every product, against the other packages of the test build (Tests/Scripts/build.sh), which must exist
+    Tests/Scripts/Platforms/unstable.sh Tests/Scripts/Platforms/shipped.py --oldest
+        every product and sample, and the other packages, with the oldest supported Swift, which must be in PATH
 
-It emits modules without machine code. Unlike a type check, that includes the diagnostics of ownership, initialization and data races.
-Function bodies of other packages are skipped, and a module is compiled again only if its inputs have changed. The conditions are
-those of a plain release build, whose branches neither the test build nor a debug build compiles.
+The test build and a debug build compile other branches. This check emits modules without machine code, which unlike a
+type check includes the diagnostics of ownership, initialization and data races. Function bodies of other packages are
+skipped, and a module is compiled again only if its inputs have changed.
 """
 import concurrent.futures
 import graphlib
@@ -14,19 +17,23 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 
 from modules import frontend_arguments, planned
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-SCRATCH = ROOT / ".build/oldest-swift"
+IS_OLDEST = sys.argv[1:] == ["--oldest"]
+SCRATCH = ROOT / ".build" / ("oldest-swift" if IS_OLDEST else "shipped")
+TEST_BUILD = ROOT / ".build/release"
 MODULES = SCRATCH / "modules"
 DEBUG_ONLY = {"-DDEBUG", "-DTERN_PLANTED_BUGS"}
 
 
 def is_ours(command):
-    return command["sources"][0].startswith((f"{ROOT}/Sources/", f"{ROOT}/Samples/"))
+    folders = ["Sources", "Samples"] if IS_OLDEST else ["Sources"]
+    return command["sources"][0].startswith(tuple(f"{ROOT}/{folder}/" for folder in folders))
 
 
 def imports(command):
@@ -41,6 +48,9 @@ def compile_module(command, version, plugins):
             "-plugin-path", plugins / "plugins", "-in-process-plugin-server-path", plugins / "libSwiftInProcPluginServer.so",
             "-suppress-warnings", "-diagnostic-style", "llvm", "-sil-verify-none",
             *(word for word in frontend_arguments(command) if word not in DEBUG_ONLY)]
+    if not IS_OLDEST and not is_ours(command):
+        shutil.copyfile(TEST_BUILD / "Modules" / module.name, module)
+        return ""
     headers = sorted(ROOT.glob("Sources/**/*.h")) if is_ours(command) else []
     # SwiftPM lists the traits in another order each time.
     digest = hashlib.sha256(repr((version, sorted(map(str, line)))).encode())
@@ -58,18 +68,24 @@ def compile_module(command, version, plugins):
     return ""
 
 
-def main():
+def plan_for_oldest(version):
     promised = re.search(r"swift-tools-version: (\S+)", (ROOT / "Package.swift").read_text())[1]
-    toolchain = json.loads(subprocess.check_output(["swiftc", "-print-target-info"]))
-    version = toolchain["compilerVersion"]
-    plugins = pathlib.Path(toolchain["paths"]["runtimeResourcePath"]) / "host"
     if f"Swift version {promised}" not in version:
         sys.exit(f"error: this check needs Swift {promised}, and found {version}")
     # This option plans the build without running it.
     subprocess.run(["swift", "build", "--quiet", "--package-path", ROOT, "--scratch-path", SCRATCH, "--enable-all-traits",
                     "--print-manifest-job-graph"], stdout=subprocess.DEVNULL, check=True)
-    MODULES.mkdir(exist_ok=True)
-    commands = planned(next(SCRATCH.glob("*/debug")))
+    return planned(next(SCRATCH.glob("*/debug")))
+
+
+def main():
+    if sys.argv[1:] and not IS_OLDEST:
+        sys.exit(__doc__)
+    toolchain = json.loads(subprocess.check_output(["swiftc", "-print-target-info"]))
+    version = toolchain["compilerVersion"]
+    plugins = pathlib.Path(toolchain["paths"]["runtimeResourcePath"]) / "host"
+    commands = plan_for_oldest(version) if IS_OLDEST else planned(TEST_BUILD)
+    MODULES.mkdir(parents=True, exist_ok=True)
     ours = [name for name, command in commands.items() if is_ours(command)]
     graph, wanted = {}, list(ours)
     while wanted:
@@ -91,8 +107,8 @@ def main():
             else:
                 order.done(name)
     if failed or not ours:
-        sys.exit(f"error: Swift {promised} rejects {', '.join(failed) or 'the plan'}; the modules above were not compiled")
-    print(f"Swift {promised} compiles all {len(ours)} modules")
+        sys.exit(f"error: {version} rejects {', '.join(failed) or 'the plan'}; the modules above were not compiled")
+    print(f"{version} compiles all {len(ours)} modules as a plain release build has them")
 
 
 main()
