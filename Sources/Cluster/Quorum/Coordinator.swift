@@ -53,6 +53,8 @@ package struct Coordinator: Sendable {
     notePromise(local.state)
     self.local = local
     own.state = local.state
+    // The others can still log in here, so their doctors learn the cause from this status.
+    if !state.isWorking, state.defect == nil, lacksMasterauth { own.state.defect = LoginRefusal.masterauthDefect }
     own.instance = settings.instance
     if !own.instance.votes { own.instance.size = 0 }
     own.isChangingVoters = discovers && state.role == .leader && state.voters.count.isMultiple(of: 2) && !local.mayChangeMembers

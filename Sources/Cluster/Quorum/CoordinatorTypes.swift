@@ -13,6 +13,8 @@ package struct CoordinatorSettings: Sendable {
   package var replaceAfter: Int64 = 10_000
   /// The words after AUTH for other instances.
   package var login: [[UInt8]]?
+  /// `requirepass` is set.
+  package var hasPassword: Bool = false
   package var plants: QuorumPlants = []
 
   package init(_ instance: Instance) { self.instance = instance }

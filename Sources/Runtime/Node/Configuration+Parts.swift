@@ -84,6 +84,7 @@ extension Configuration {
     instance.copiesMin = minReplicasMaxLag > 0 ? minReplicasToWrite + 1 : 1
     var settings: CoordinatorSettings = CoordinatorSettings(instance)
     (settings.listed, settings.login) = (ternMembers.names, memberLogin)
+    settings.hasPassword = requirepass != nil
     settings.busyMax = Int64(busyMillisecondsMax)
     (settings.electionTimeout, settings.replaceAfter) = (Int64(electionTimeout), Int64(membership.replaceAfter))
     return settings

@@ -86,7 +86,7 @@ extension NodeCore {
     set(.readOnlyReplica, followsReadOnly || configuration.backup.restoresReadOnly)
     set(.localWrites, isReplica && !gates.contains(.readOnlyReplica))
     set(.notLeader, isReplica && offersQuorum && quorum?.plants.has(.servesWithoutLeading) == false)
-    if gates.contains(.notLeader) { quorum?.updateNotLeaderText(leader: upstream.primary) }
+    if gates.contains(.notLeader) { quorum?.updateNotLeaderText(leader: upstream.primary, absence: leaderAbsence) }
     relay?.follower.updateDeferralRules()
     set(.noLease, offersQuorum && lacksLease(steadyTime - (quorum?.grace(at: steadyTime) ?? 0)))
     set(.emptyStart, safeStart.reason != nil && !isReplica && configuration.ternSafeStart || safeStart.reclaim != nil)

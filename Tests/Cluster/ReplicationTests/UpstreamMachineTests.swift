@@ -68,6 +68,17 @@ import Testing
     #expect(actions == [.log(.warning, "Unable to AUTH to MASTER: -WRONGPASS invalid username-password pair"), .close(link: 1)])
   }
 
+  @Test func `a missing masterauth is reported with its remedy`() {
+    var machine = machine()
+    _ = machine.receive("-NOAUTH Authentication required.\r\n", now: 0)
+    let actions = machine.receive("-NOAUTH Authentication required.\r\n", now: 0)
+    let line: String =
+      "Unable to AUTH to MASTER: it asks for a password, but masterauth is not set. "
+      + "Set masterauth to the primary's password (reply: -NOAUTH Authentication required.)"
+    #expect(actions == [.log(.warning, line), .close(link: 1)])
+    #expect(machine.refusal == line)
+  }
+
   @Test func `without data it requests a full sync, and loads the bytes between the marks`() {
     var machine = asking()
     #expect(machine.stateName == "handshake")

@@ -94,6 +94,16 @@ import VirtualClock
     for number in 0...2 { await fleet.stop(number) }
   }
 
+  @Test func `a write without a leader throws the cause and the remedy`() async throws {
+    let fleet: Fleet = try Fleet()
+    let node: Node = try await fleet.start(0)
+    let cause: String = "1 of 3 instances are running"
+    try await fleet.clock.wait(for: cause) { try node.health.lines.contains { $0.contains(cause) } }
+    let error = #expect(throws: TernError.self) { try node.set("a", 1) }
+    #expect(error?.message.contains("\(cause). Start the missing instances, or correct their addresses") == true)
+    await fleet.stop(0)
+  }
+
   @Test func `both sides say so when only one has a password`() async throws {
     let fleet: Fleet = try Fleet()
     let (open, closed) = (try await fleet.start(0, password: nil), try await fleet.start(1))

@@ -84,6 +84,18 @@ import Testing
     try world.settle()
   }
 
+  @Test(arguments: [(true, "-NOLEADER "), (false, "-READONLY You can't write against a read only replica. Cause: ")])
+  func `a write without a leader is told the cause and the remedy`(forwards: Bool, start: String) {
+    let world: World = .discovering(1) { setup in
+      setup.forwards = forwards
+      setup.timeout = 500
+    }
+    world.run(for: 3000)
+    let cause: String = "this member has no leader: 1 of 3 instances are running."
+    let remedy: String = "Start the missing instances, or correct their addresses. TERN DOCTOR says more"
+    #expect(Terminal(world, to: world.nodes[0])("SET k v") == "\(start)\(cause) \(remedy)")
+  }
+
   @Test func `the halves of a partitioned first start found nothing until it heals`() throws {
     let world: World = .discovering(6)
     world.partition([0, 1, 2], from: [3, 4, 5])

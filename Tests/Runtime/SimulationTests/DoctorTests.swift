@@ -85,6 +85,26 @@ import Testing
     expect("AT RISK", finding)
   }
 
+  @Test func `the doctors and the log name a member that has requirepass but no masterauth`() throws {
+    for node in world.nodes.filter(\.isUp) {
+      node.configuration.requirepass = Array("secret".utf8)
+      node.configuration.masterauth = node === follower ? nil : Array("secret".utf8)
+      world.crash(node.host)
+      world.restart(node.host)
+    }
+    world.run(for: 5000)
+    expect("AT RISK", "has requirepass but no masterauth, so it cannot log in to the others. Set masterauth")
+    #expect(!diagnosis.contains("Start it"))
+    let refusal: String = "refuses this instance: NOAUTH this instance has requirepass but no masterauth"
+    let own: String = try #require(follower.core).status.diagnosis.joined(separator: "\n")
+    #expect(own.contains(refusal))
+    #expect(!own.contains("another cluster"))
+    #expect(world.transcript.contains { $0.contains(refusal) })
+    let repair: [String] = Terminal(world, to: follower).pipeline("AUTH secret", "CONFIG SET masterauth secret")
+    #expect(repair == ["OK", "OK"])
+    expect("SAFE")
+  }
+
   @Test func `a firewall that drops new connections is a risk`() {
     follower.intercept = { if case .peer(.open) = $0 { true } else { false } }
     expect("AT RISK", "there is no answer")

@@ -145,7 +145,9 @@ extension Coordinator {
   }
 
   private var absences: String {
-    let reasons: [String] = namedLinks.filter { !isAlive($0) }.map { "\($0.address) does not answer" }
+    let reasons: [String] = namedLinks.filter { !isAlive($0) }.map { link in
+      "\(link.address) does not answer" + (link.isRefused ? " (connection refused)" : "")
+    }
     return (reasons + table.foreigners).prefix(8).map { "; " + $0 }.joined()
   }
 }

@@ -101,20 +101,17 @@ extension Coordinator {
   static let outsiderReason: String = "it has no tern-join, and holds no elections of its own"
 
   /// Explains the errors whose own words would mislead.
-  private static func reason(forRefusal text: String) -> String {
+  private func reason(forRefusal text: String) -> String {
     // REPLCONF counts its arguments before it looks at them.
-    if text == "ERR syntax error" || text.hasPrefix("ERR Unrecognized REPLCONF option") { return outsiderReason }
-    // A status is longer than the commands that a server reads before a login.
-    if text.hasPrefix("ERR Protocol error: unauthenticated") { return "NOAUTH it has a password, and this instance has none" }
-    if text.hasPrefix("ERR AUTH <password> called without") { return "it has no password, and this instance has one" }
-    return text
+    if text == "ERR syntax error" || text.hasPrefix("ERR Unrecognized REPLCONF option") { return Self.outsiderReason }
+    return LoginRefusal(error: text, settings: settings)?.reason ?? text
   }
 
   private mutating func take(_ reply: RESPValue, _ at: Int) {
     if reply.isError {
       let text: String = printable((reply.text ?? "").utf8, count: 120)
       let isBusy: Bool = Self.meansBusy(text)
-      return drop(at, isBusy ? .busy : .stranger(Self.reason(forRefusal: text)), retryIn: isBusy ? 50 : 1000)
+      return drop(at, isBusy ? .busy : .stranger(reason(forRefusal: text)), retryIn: isBusy ? 50 : 1000)
     }
     if table.links[at].connection?.awaitsLogin == true {
       table.links[at].connection?.awaitsLogin = false
@@ -132,10 +129,14 @@ extension Coordinator {
 
   private mutating func drop(_ at: Int, _ trouble: PeerLink.Trouble?, retryIn pause: Int64, closes: Bool = true) {
     if closes, let id = table.links[at].connection?.id { actions.append(.close(link: id)) }
-    if case .stranger(let reason)? = trouble, trouble != table.links[at].trouble {
-      log(.notice, "\(table.links[at].address) takes no part in the members' own elections: \(reason)")
-    }
+    let isNew: Bool = trouble != table.links[at].trouble
     table.links[at].dropConnection(trouble, retryAt: now + pause)
+    guard isNew, case .stranger(let reason)? = trouble else { return }
+    if LoginRefusal(of: table.links[at]) == nil {
+      log(.notice, "\(table.links[at].address) takes no part in the members' own elections: \(reason)")
+    } else {
+      log(.warning, "\(table.links[at].address) refuses this instance: \(reason)")
+    }
   }
 
   // MARK: steps

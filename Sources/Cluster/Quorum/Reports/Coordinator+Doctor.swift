@@ -25,12 +25,14 @@ extension Coordinator {
     let (connected, cuts): (Int, [String]) = largestGroup(among: sound)
     let rivals: [String] = rivals + strays
     report.hasRivals = !rivals.isEmpty
+    report.lacksMasterauth = lacksMasterauth
     if let leading, leading.state.isWorking {
       let margin: Int = mayElectUnfitLeader ? 0 : max(0, connected - copiesNeeded)
       report.margin = margin
       report.hasBackupFailure = leading.outlook.hasBackupFailure
       if report.hasRivals {
-        report.hazard = "there are instances under its name that are not part of it"
+        let strangers: String = "there are instances under its name that are not part of it"
+        report.hazard = lacksMasterauth ? "this instance cannot log in to the others" : strangers
       } else if margin > 0, !evictingVoters.isEmpty {
         report.hazard = "the next failover can evict keys"
       }
@@ -41,7 +43,10 @@ extension Coordinator {
       // The first commit of a new leader can overtake its status.
       report.verdict = .unknown("a majority follows a leader that has not reported a commit yet")
     } else {
-      report.verdict = isCertainlyLeaderless ? .leaderless(wait ?? "no leader has a majority") : .unknown(wait ?? "it reaches no leader")
+      let reason: String? = wait ?? loginObstacle
+      report.verdict =
+        isCertainlyLeaderless
+        ? .leaderless(reason ?? "no leader has a majority") : .unknown(reason ?? "it reaches no leader")
     }
     report.notes = cuts + rivals + failoverNotes + notes
     return report
@@ -91,7 +96,8 @@ extension Coordinator {
   var rivals: [String] {
     namedLinks.compactMap { link in
       if case .stranger(let reason)? = link.trouble {
-        return "\(link.address) refuses this instance, and may be in another cluster: \(reason)"
+        let suspicion: String = LoginRefusal(of: link) == .lacksMasterauth ? "" : ", and may be in another cluster"
+        return "\(link.address) refuses this instance\(suspicion): \(reason)"
       }
       guard isAlive(link), let status = link.status, status.instance.group == settings.instance.group else { return nil }
       let advice: String = status.isMisplaced || !discovers ? "Check its directory" : "Check tern-join"
@@ -124,7 +130,11 @@ extension Coordinator {
 
   private var notes: [String] {
     var notes: [String] = []
-    if !membersElect { notes.append("The sentinels hold the elections: a member is of an earlier release, or was redirected by hand.") }
+    if loginObstacle != nil {
+      notes.append("The members hold no elections of their own until they accept each other's passwords.")
+    } else if !membersElect {
+      notes.append("The sentinels hold the elections: a member is of an earlier release, or was redirected by hand.")
+    }
     if canRegainQuorum { notes.append("Writes go on as soon as one more instance runs, even with an empty directory.") }
     if Set(eligible.map(\.instance.size)).count > 1 { notes.append("The instances differ in tern-size. The largest counts.") }
     if own.instance.votes, !settings.instance.keepsData {

@@ -76,6 +76,11 @@ extension UpstreamMachine {
     case .auth where isError:
       actions += refused("Unable to AUTH to MASTER: \(Self.reason(line))", now: now)
       return
+    case .listeningPort where text.hasPrefix("-NOAUTH") && configuration.masterAuth == nil && handover == .none:
+      // The rest of the handshake would fail with errors that do not mention the password.
+      let cause: String = "it asks for a password, but masterauth is not set. Set masterauth to the primary's password"
+      actions += refused("Unable to AUTH to MASTER: \(cause) (reply: \(text))", now: now)
+      return
     case .listeningPort where isError:
       actions.append(.log(.notice, "(Non critical) Master does not understand REPLCONF listening-port: \(text)"))
     case .address where isError:

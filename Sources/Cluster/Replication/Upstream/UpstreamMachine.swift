@@ -32,7 +32,7 @@ package struct UpstreamMachine {
   /// Attempts in a row that did not lead to a working link.
   var failures = 0
   /// The primary's latest refusal, which has been logged. It is repeated every second, often with the same text.
-  var refusal: String?
+  package internal(set) var refusal: String?
   /// This node has no keys, whatever its offset is. A primary that has lost its data need not protect it.
   package var holdsNothing = false
   /// A link to the present address has worked, so the data are from there.

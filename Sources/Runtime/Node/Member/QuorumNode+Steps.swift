@@ -205,8 +205,18 @@ extension QuorumNode {
     effects.append(.sendPrimary(link: link, RESPCommand.encode(words: words)))
   }
 
+  /// Completes the reason why there is no leader, for the error of a call.
+  static func addingRemedy(to absence: String) -> String {
+    // A reason of several sentences ends with its own remedy.
+    let hasRemedy: Bool = absence.contains(". ")
+    let remedy: String = hasRemedy ? "" : " Start the missing instances, or correct their addresses."
+    return "\(absence).\(remedy) TERN DOCTOR says more"
+  }
+
   /// The reply of a node that does not lead.
-  func updateNotLeaderText(leader: ServerAddress?) {
+  ///
+  /// - Parameter absence: why there is no leader, if that is known
+  func updateNotLeaderText(leader: ServerAddress?, absence: String?) {
     guard alarm == nil else {
       following.namedLeader = nil
       engine.settings.notLeaderText =
@@ -215,9 +225,15 @@ extension QuorumNode {
     }
     let epoch = leader == nil ? 0 : machine?.epoch ?? 0
     // Everything that the leader sends can change it.
-    if let named = following.namedLeader, named.leader == leader, named.epoch == epoch { return }
-    following.namedLeader = (leader, epoch)
-    let place = leader.map { "it follows \($0.host):\($0.port) in epoch \(epoch)" } ?? "it waits to be fenced into an epoch"
+    if let named = following.namedLeader, named.leader == leader, named.epoch == epoch, named.absence == absence {
+      return
+    }
+    following.namedLeader = (leader, epoch, absence)
+    if let absence {
+      engine.settings.notLeaderText = "NOLEADER this member has no leader: \(Self.addingRemedy(to: absence))"
+      return
+    }
+    let place = leader.map { "it follows \($0.host):\($0.port) in epoch \(epoch)" } ?? "it waits for an election"
     engine.settings.notLeaderText =
       "NOLEADER this member is not the leader (\(place)), and a failover may revert its data. "
       + "Ask the leader, try again after an election, or use CLIENT DURABILITY async"

@@ -116,8 +116,8 @@ struct Following {
   var lastAcknowledgement: (offset: Int64, at: Int64) = (-1, .min)
   /// The latest FACK.
   var lastSynced: (link: Int, offset: Int64) = (-1, -1)
-  /// The leader that `notLeaderText` contains; nil before the text is created.
-  var namedLeader: (leader: ServerAddress?, epoch: UInt64)?
+  /// The leader that `notLeaderText` contains, or the reason for its absence; nil before the text is created.
+  var namedLeader: (leader: ServerAddress?, epoch: UInt64, absence: String?)?
   /// Counts the reports which show that a quorum has answered the leader since the report before.
   private(set) var progress: Int64 = 0
   /// By the leader's clock.

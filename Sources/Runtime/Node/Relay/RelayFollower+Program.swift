@@ -34,7 +34,8 @@ extension RelayFollower {
   func endOverdueCalls() {
     for call in program.takeOverdue() {
       let leader: String? = member.primaryEndpoint.map { "the leader at \($0.host):\($0.port) did not answer in time" }
-      giveUp(call, leader ?? engine.settings.notLeaderText)
+      let isLeaderless: Bool = member.quorum?.following.namedLeader?.absence != nil
+      giveUp(call, (isLeaderless ? nil : leader) ?? engine.settings.notLeaderText)
     }
   }
 

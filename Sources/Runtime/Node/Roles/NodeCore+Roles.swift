@@ -270,7 +270,13 @@ extension NodeCore {
   package var leaderPlace: LeaderPlace {
     if !isReplica { return .here }
     if let primary = upstream.primary { return .at(host: primary.host, port: primary.port) }
-    return .unknown(clusterWait ?? "this member waits to be fenced into an epoch")
+    return .unknown(leaderAbsence.map(QuorumNode.addingRemedy) ?? "this member waits for an election")
+  }
+
+  /// Why this member has no leader; nil if it follows one, or an election is under way.
+  var leaderAbsence: String? {
+    guard !upstream.isConnected else { return nil }
+    return coordination?.coordinator.loginObstacle ?? clusterWait
   }
 
   /// Whether writes of this node wait for a quorum by default.

@@ -73,7 +73,8 @@ package struct NodeStatus {
     let findings: [String?] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), BackupView(node).finding]
     let cautions: [String] = findings.compactMap { $0.map { "This node \($0)." } }
     let differences: [String] = node.quorum?.comparison.findings.notes(steadyTime: node.steadyTime) ?? []
-    return diagnosisWithoutCoordinator(alarms: alarms) + differences + cautions + recordReport.notes
+    let refusals: [String] = node.upstream.refusal.map { ["This node is not connected to its primary. \($0)"] } ?? []
+    return diagnosisWithoutCoordinator(alarms: alarms) + refusals + differences + cautions + recordReport.notes
   }
 
   private func diagnosisWithoutCoordinator(alarms: [String]) -> [String] {

@@ -1,0 +1,61 @@
+/// Another instance has not accepted this one's login. The server's own errors name neither the setting nor the remedy.
+enum LoginRefusal: CaseIterable {
+  case lacksMasterauth
+  case lacksPassword
+  case needlessPassword
+  case wrongPassword
+
+  /// What the doctors of all instances say about one with `lacksMasterauth`.
+  static let masterauthDefect: String =
+    "has requirepass but no masterauth, so it cannot log in to the others. Set masterauth to their password"
+
+  /// nil if the error is not about the login.
+  init?(error: String, settings: CoordinatorSettings) {
+    // A status is longer than the commands that a server reads before a login.
+    let isLoginDue: Bool = error.hasPrefix("NOAUTH") || error.hasPrefix("ERR Protocol error: unauthenticated")
+    if isLoginDue, settings.login == nil {
+      self = settings.hasPassword ? .lacksMasterauth : .lacksPassword
+    } else if error.hasPrefix("ERR AUTH <password> called without") {
+      self = .needlessPassword
+    } else if error.hasPrefix("WRONGPASS") {
+      self = .wrongPassword
+    } else {
+      return nil
+    }
+  }
+
+  /// nil if the link has no trouble with its login.
+  init?(of link: PeerLink) {
+    guard case .stranger(let reason)? = link.trouble else { return nil }
+    guard let refusal: Self = Self.allCases.first(where: { $0.reason == reason }) else { return nil }
+    self = refusal
+  }
+
+  /// Follows the address of the instance that refuses.
+  var reason: String {
+    let remedy: String = "Give all instances the same password (requirepass and masterauth, or TERN_PASSWORD)"
+    return switch self {
+    case .lacksMasterauth: "NOAUTH this instance has requirepass but no masterauth. Set masterauth to the same password"
+    case .lacksPassword: "NOAUTH it has a password, and this instance has none. \(remedy)"
+    case .needlessPassword: "it has no password, and this instance has one. \(remedy)"
+    case .wrongPassword: "WRONGPASS it does not accept the password or the user of this instance. \(remedy)"
+    }
+  }
+}
+
+extension Coordinator {
+  /// The other instances refuse this one because it has no `masterauth`.
+  var lacksMasterauth: Bool {
+    guard settings.hasPassword, settings.login == nil else { return false }
+    return table.links.contains { LoginRefusal(of: $0) == .lacksMasterauth }
+  }
+
+  /// The refused login that keeps the members of a fixed list from electing. `wait` is not maintained meanwhile.
+  package var loginObstacle: String? {
+    guard !membersElect else { return nil }
+    for link in table.links {
+      if let refusal = LoginRefusal(of: link) { return "\(link.address) refuses this instance: \(refusal.reason)" }
+    }
+    return nil
+  }
+}
