@@ -63,10 +63,21 @@ enum ServerProgram {
 
   private static func refuse(_ error: ConfigurationError) -> Never {
     switch error.report {
-    case .fatal, .usage: ProcessLog.write(error.description, to: Descriptor.standardError)
+    case .fatal, .usage: ProcessLog.write(error.description + directoryAdvice(for: error), to: Descriptor.standardError)
     case .log: ProcessLog(path: "").log(.warning, .child, error.description)
     }
     CurrentProcess.exit(1)
+  }
+
+  /// A line with the remedy for a `dir` that cannot be entered; empty for other errors.
+  private static func directoryAdvice(for error: ConfigurationError) -> String {
+    guard case .fatal(let line?, let reason) = error.report else { return "" }
+    guard let words: [[UInt8]] = QuotedArguments.split(line.text), words.count == 2 else { return "" }
+    guard String(decoding: words[0], as: UTF8.self).lowercased() == "dir" else { return "" }
+    let advice = DirectoryAdvice(setting: Configuration().directorySetting)
+    let path: String = String(decoding: words[1], as: UTF8.self)
+    let isForbidden: Bool = reason == SystemError(Errno.access).description
+    return (isForbidden ? advice.whenForbidden(path) : advice.whenMissing) + ".\n"
   }
 
   private static let usage = """

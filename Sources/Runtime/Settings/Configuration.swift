@@ -9,6 +9,8 @@ package import TernWire
 package struct Configuration: Sendable {
   /// The node is embedded in a program, which may define commands that users' rules already name. Not a directive.
   package var isEmbedded = false
+  /// The name by which the user sets the data directory, for errors. Not a directive.
+  package var directorySetting: String = "`dir` (--dir)"
 
   // MARK: Network
   package var port = 6379

@@ -51,6 +51,7 @@ extension Node.Configuration {
 
   private mutating func takeStorage(_ values: inout SettingValues) throws(TernError) {
     directory = try values.place(.directory)
+    if let directory { directorySource = (name: values.source.name(of: .directory), path: directory) }
     if directory == "" { throw values.error(.directory, "is empty. Name a folder, or remove it to keep the data in memory only") }
     let choices: KeyValuePairs<String, Persistence> = [
       "none": .none, "snapshots": .snapshots, "always": .appendOnly(.always), "everysec": .appendOnly(.everySecond),

@@ -160,6 +160,8 @@ extension Node {
     public var text = ""
     /// Likely mistakes in the environment that these settings come from.
     var slips: [SettingSlip] = []
+    /// The variable or key that has set `directory`, and its value.
+    var directorySource: (name: String, path: String)?
 
     /// Takes the settings that most programs need. The others are properties with defaults.
     public init(
@@ -191,7 +193,7 @@ extension Node.Configuration {
       throw TernError(.configuration, "persistence needs a directory: set `directory`, or TERN_DIRECTORY")
     }
     if secondPassword?.isEmpty == false, password == nil { throw TernError(.configuration, "secondPassword needs a password") }
-    if let directory { try DirectoryCreation.create(directory) }
+    if let directory { try DirectoryCreation.create(directory, advice: DirectoryAdvice(setting: directorySetting)) }
     var configuration: TernNode.Configuration
     let lines = self.lines + (try tlsLines() + clusterLines() + [text]).joined(separator: "\n") + "\n"
     do throws(ConfigurationError) {
@@ -201,6 +203,7 @@ extension Node.Configuration {
       throw TernError(.configuration, error.description)
     }
     configuration.isEmbedded = true
+    configuration.directorySetting = directorySetting
     if spansHosts, configuration.protectedMode, configuration.requirepass == nil {
       throw TernError(
         .configuration,
@@ -209,6 +212,12 @@ extension Node.Configuration {
     }
     if let promise = configuration.unkeptPromise(with: modules) { throw TernError(.configuration, "\(promise.name): \(promise.reason)") }
     return configuration
+  }
+
+  /// The name by which the directory was set, for errors.
+  private var directorySetting: String {
+    if let directorySource, directorySource.path == directory { return directorySource.name }
+    return directory == nil && file != nil ? "`dir`" : "`directory`"
   }
 
   /// Whether a member of the cluster is on another host, judging by the names.
@@ -262,9 +271,16 @@ extension Node.Configuration {
 }
 
 enum DirectoryCreation {
-  static func create(_ path: String) throws(TernError) {
+  static func create(_ path: String, advice: DirectoryAdvice) throws(TernError) {
     if let reason = ConfigurationFiles.createDirectory(path) {
-      throw TernError(.storage, "the directory '\(path)' can't be made: \(reason)")
+      throw TernError(.storage, "the directory '\(path)' can't be made: \(reason). \(advice.whenMissing)")
+    }
+    do throws(SystemError) {
+      try SystemFile.checkExecutable(path)
+    } catch {
+      // The parser would report this as a line of a configuration file.
+      guard error.code == Errno.access else { return }
+      throw TernError(.storage, "Cannot use the data directory \(path): \(error). \(advice.whenForbidden(path))")
     }
   }
 }

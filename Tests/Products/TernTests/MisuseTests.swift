@@ -232,6 +232,21 @@ struct CollectingHandler: LogHandler {
     #expect(code { try service.set("a", 1) } == .notRunning)
   }
 
+  @Test(arguments: ["`directory`", "TERN_DIRECTORY"])
+  func `an error about the directory names the setting that chose it`(setting: String) throws {
+    func configuration(_ path: String) throws -> Node.Configuration {
+      try setting == "TERN_DIRECTORY" ? .init(environment: [setting: path]) : .init(directory: path)
+    }
+    let missing = #expect(throws: TernError.self) { try Node(configuration: configuration("/dev/null/data")) }
+    #expect(missing?.message.hasSuffix("Create the directory for that user, or change \(setting)") == true)
+
+    let folder = TemporaryFolder()
+    let first = try started(configuration(folder.path))
+    defer { first.stop() }
+    let shared = #expect(throws: TernError.self) { try Node(configuration: configuration(folder.path)).start() }
+    #expect(shared?.message.hasSuffix("give each instance its own directory with \(setting)") == true)
+  }
+
   @Test func `a directory that cannot be made, or that a node of any persistence holds, is a storage error`() throws {
     let folder = TemporaryFolder()
     #expect(code { _ = try Node(configuration: .init(directory: "/dev/null/data", persistence: .snapshots)) } == .storage)

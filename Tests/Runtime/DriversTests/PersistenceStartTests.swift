@@ -152,6 +152,16 @@ import Testing
     #expect(try client.call("SAVE") == "+OK\r\n")
   }
 
+  @Test(arguments: [FileSystemError.Operation.lock, .open])
+  func `an unwritable directory is refused with the user and the remedy`(denied: FileSystemError.Operation) throws {
+    let disk = try memoryDisk()
+    disk.plan { _, operation, _ in operation == denied ? .error(13) : nil }
+    let error = try #require(throws: StartError.self) { try PersistenceNode(disk, Self.on).start() }
+    #expect(error.description.contains("/data"))
+    #expect(error.message.contains("process runs as user \(CurrentProcess.user). "))
+    #expect(error.message.hasSuffix("set `dir` (--dir) to a directory that this user can write"))
+  }
+
   @Test func `servers whose files have names of their own share a directory`() throws {
     let disk = try memoryDisk()
     for isFirst in [true, false] {

@@ -33,17 +33,21 @@ final class DataFileLocks: @unchecked Sendable {
     let names = part.names(configuration)
     let path = FilePaths.join(directory, ".\(names.joined(separator: ".")).lock")
     if mutex.withLock({ held[path] != nil }) { return }
+    let advice = DirectoryAdvice(setting: configuration.directorySetting)
     let lock: (any FileLock)?
     do throws(FileSystemError) {
       lock = try fileSystem.lock(path, owner: Self.mark)
     } catch {
-      let way = part == .snapshot ? ". A server that saves nothing (--save '') does not need one" : ""
-      let owner = FileOwner.remark(on: directory, after: error.code)
-      throw StartError("Cannot use the data directory \(directory): \(error.reason)\(owner)\(way)", file: error.path)
+      let failure: String = "Cannot use the data directory \(directory): \(error.reason)"
+      guard Errno.forbidsWriting(error.code) else { throw StartError(failure, file: error.path) }
+      let mayDropFiles: Bool = part == .snapshot && !configuration.isEmbedded && !configuration.isMember
+      let alternative: String = mayDropFiles ? ". To keep the data in memory only, pass --save ''" : ""
+      throw StartError("\(failure). \(advice.whenForbidden(directory))\(alternative)")
     }
     guard let lock else {
       let file = FilePaths.join(directory, names.joined(separator: "/"))
-      throw StartError("\(file) is in use by \(owner(path)). Give each server \(part.remedy)", file: path)
+      // The lock file is not named, since deleting it would let both nodes write.
+      throw StartError("\(file) is in use by \(owner(path)). \(advice.whenInUse)")
     }
     let isFirst = mutex.withLock {
       defer { held[path] = lock }
@@ -88,15 +92,6 @@ extension DataFileLocks.Part {
     case .snapshot: [configuration.dbfilename]
     case .log: [configuration.appenddirname, configuration.appendfilename]
     case .promises: [QuorumState.fileName]
-    }
-  }
-
-  /// The setting that lets two servers run side by side.
-  fileprivate var remedy: String {
-    switch self {
-    case .snapshot: "its own dbfilename or directory"
-    case .log: "its own appenddirname or directory"
-    case .promises: "its own directory"
     }
   }
 }

@@ -75,7 +75,8 @@ package final class PersistenceDriver: @unchecked Sendable {
     } catch {
       loadLock.unlock()
       shutdown()
-      throw error
+      let advice = DirectoryAdvice(setting: configuration.directorySetting)
+      throw error.adding(advice, directory: configuration.dataDirectory)
     }
     loadLock.unlock()
     return claims

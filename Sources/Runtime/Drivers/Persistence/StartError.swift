@@ -7,6 +7,8 @@ package struct StartError: Error, Hashable, Sendable, CustomStringConvertible {
   package var file: String?
   /// The position in the file.
   package var offset: Int?
+  /// The system has denied this process a file of the append-only log.
+  private var isForbidden: Bool = false
 
   package init(_ message: String, file: String? = nil, offset: Int? = nil) {
     self.message = message
@@ -14,7 +16,18 @@ package struct StartError: Error, Hashable, Sendable, CustomStringConvertible {
     self.offset = offset
   }
 
-  init(_ error: AOFError) { self.init(error.message, file: error.file, offset: error.offset) }
+  init(_ error: AOFError) {
+    self.init(error.message, file: error.file, offset: error.offset)
+    if case .fileSystem(let cause) = error.code { isForbidden = Errno.forbidsWriting(cause.code) }
+  }
+
+  /// Adds the remedy if a file was denied, as after an earlier run by another user.
+  func adding(_ advice: DirectoryAdvice, directory: String) -> StartError {
+    guard isForbidden else { return self }
+    var advised: StartError = self
+    advised.message += ". " + advice.whenForbidden(directory, file: file)
+    return advised
+  }
 
   package var description: String {
     switch (file, offset) {
