@@ -44,8 +44,13 @@ enum Examination {
   /// The login and the certificates of a tool.
   static func configuration(_ options: [String]) throws(ConfigurationError) -> Configuration {
     let quoted: [String] = options.map { $0.hasPrefix("--") ? "\n" + $0.dropFirst(2) : QuotedArguments.quote(Array($0.utf8)) }
-    var configuration: Configuration = try Configuration.parse(
-      quoted.joined(separator: " ").utf8, environment: ConfigurationFiles.environment(product: "Tern"))
+    var configuration: Configuration
+    do throws(ConfigurationError) {
+      configuration = try Configuration.parse(
+        quoted.joined(separator: " ").utf8, environment: ConfigurationFiles.environment(product: "Tern"))
+    } catch {
+      throw error.explainingOptions(after: 0)
+    }
     if configuration.masterauth == nil { configuration.masterauth = CurrentProcess.variable("REDISCLI_AUTH").map { Array($0.utf8) } }
     return configuration
   }

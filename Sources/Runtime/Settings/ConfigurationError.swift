@@ -37,6 +37,8 @@ package struct ConfigurationError: Error, Equatable, Sendable, CustomStringConve
   package let report: Report
   /// The text in brackets in the first line: `Tern 1.0.0`.
   package let product: String
+  /// A last line for an error in an option, which redis-server's words attribute to a file.
+  package var optionAdvice: String?
 
   package init(_ report: Report, product: String) {
     self.report = report
@@ -56,6 +58,7 @@ package struct ConfigurationError: Error, Equatable, Sendable, CustomStringConve
       }
       text += reason + "\n"
       if let file = line?.includedFrom { text += "The line is in the included file \(file)\n" }
+      if let optionAdvice { text += optionAdvice + "\n" }
       return text
     }
   }

@@ -132,8 +132,12 @@ package struct LaunchArguments: Sendable {
       } catch {
         throw ConfigurationError(.log(error.description), product: environment.product)
       }
-      try parser.parse(text + [UInt8(ascii: "\n")] + lines.text)
       let fileLines: Int = text.count { $0 == UInt8(ascii: "\n") } + 1
+      do throws(ConfigurationError) {
+        try parser.parse(text + [UInt8(ascii: "\n")] + lines.text)
+      } catch {
+        throw error.explainingOptions(after: fileLines)
+      }
       replacedPasswords = parser.replacedPasswords.filter { file != nil && $0.line > fileLines }.map(\.directive)
     }
     self.mode = mode

@@ -1,3 +1,5 @@
+internal import TernNode
+
 /// The name of a variable that is not a setting, and the setting that it may have been meant for.
 struct VariableName {
   /// The first word, such as `TERN`.
@@ -24,7 +26,8 @@ struct VariableName {
     }
       ?? firstKey { other in
         // One letter makes another word of a short one: TEST is not TEXT.
-        other.joined().sorted() == words.joined().sorted() || other.joined().count > 4 && Self.distance(other.joined(), words.joined()) == 1
+        other.joined().sorted() == words.joined().sorted()
+          || other.joined().count > 4 && Spelling.distance(other.joined(), words.joined()) == 1
       }
   }
 
@@ -34,7 +37,9 @@ struct VariableName {
     guard !words.isEmpty else { return nil }
     let own: Set<String> = Set(words)
     let telling: Set<String> = own.subtracting(["PORT", "FILE", "TEXT"])
-    if let key = firstKey(where: { $0.joined().count > 7 && Self.distance($0.joined(), words.joined()) == 2 }) { return key }
+    if let key = firstKey(where: { $0.joined().count > 7 && Spelling.distance($0.joined(), words.joined()) == 2 }) {
+      return key
+    }
     if let key = firstKey(where: { own.isSubset(of: $0) || telling.isSuperset(of: $0) }) { return key }
     if !own.isDisjoint(with: ["CLUSTER", "JOIN", "PEERS", "NODES", "DISCOVERY"]) { return .join }
     if !own.isDisjoint(with: ["DATA", "VOLUME", "STORAGE"]) { return .directory }
@@ -43,16 +48,5 @@ struct VariableName {
 
   private func firstKey(where matches: (_ words: [String]) -> Bool) -> SettingKey? {
     SettingKey.allCases.first { matches(VariableName($0.variable).words) }
-  }
-
-  /// The Levenshtein distance.
-  private static func distance(_ first: String, _ second: String) -> Int {
-    var row: [Int] = Array(0...second.utf8.count)
-    for (i, a) in first.utf8.enumerated() {
-      var next: [Int] = [i + 1]
-      for (j, b) in second.utf8.enumerated() { next.append(min(next[j] + 1, row[j + 1] + 1, row[j] + (a == b ? 0 : 1))) }
-      row = next
-    }
-    return row[second.utf8.count]
   }
 }

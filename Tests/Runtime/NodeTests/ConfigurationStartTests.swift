@@ -49,7 +49,9 @@ import Testing
       case .log(let message): #expect(real.hasSuffix("# \(message)\n"), comment)
       case .usage(let text): #expect(text == real, comment)
       case .fatal(let line, _):
-        // One line more than redis-server, which does not say in which file the line is.
+        // One line more than redis-server, which does not say in which file the line is, or that it is an option.
+        var error: ConfigurationError = error
+        error.optionAdvice = nil
         let ours = line?.includedFrom.map { error.description.replacing("The line is in the included file \($0)\n", with: "") }
         #expect((ours ?? error.description) == real, comment)
       }
@@ -78,6 +80,30 @@ import Testing
     }
     // After a line of the log.
     #expect(ours.map { real.hasSuffix("# Reading config from stdin\n" + $0.description) } == true)
+  }
+
+  @Test(arguments: [
+    (["--prot", "7000"], "Did you mean --port?"), (["-port", "7000"], "Did you mean --port?"),
+    (["c.conf", "--apendonly", "yes"], "Did you mean --appendonly?"), (["--join", "a"], "Did you mean --tern-join?"),
+    (["--docter", "a"], "Did you mean --doctor?"), (["--port", "abc"], "See tern-server --help."),
+    (["--foo", "bar"], "See tern-server --help."),
+  ])
+  func `a mistake in an option is attributed to the command line`(options: [String], remedy: String) {
+    var environment = ConfigurationEnvironment()
+    environment.load = { name, _ in [(name, Array("port 7000\n".utf8))] }
+    let error = #expect(throws: ConfigurationError.self) {
+      try LaunchArguments(["tern-server"] + options, environment: environment)
+    }
+    #expect(error?.description.hasSuffix("\nThe mistake is on the command line, not in a file. \(remedy)\n") == true)
+  }
+
+  @Test func `a mistake in the last line of the file is not attributed to the options`() {
+    var environment = ConfigurationEnvironment()
+    environment.load = { name, _ in [(name, Array("timeout 1\nprot 7000".utf8))] }
+    let error = #expect(throws: ConfigurationError.self) {
+      try LaunchArguments(["tern-server", "c.conf", "--port", "7000"], environment: environment)
+    }
+    #expect(error?.description.hasSuffix("Bad directive or wrong number of arguments\n") == true)
   }
 
   /// A way to start, and the files there are.
