@@ -14,7 +14,7 @@ run() { start "$1" "$work/server" "${@:2}"; }
 
 note "what goes wrong with volumes, users and files"
 run foreign -u 1000:1000 -v "$(volume foreign)" docker-entrypoint.sh
-refuses foreign "It belongs to user 0, and this process runs as user 1000"
+refuses foreign "belongs to user 0, and this process runs as user 1000"
 
 run version docker-entrypoint.sh --version
 wait "${outer[version]}" && says version "Tern server v=" || broken "--version fails" "$(log_of version)"

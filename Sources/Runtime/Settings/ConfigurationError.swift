@@ -37,7 +37,7 @@ package struct ConfigurationError: Error, Equatable, Sendable, CustomStringConve
   package let report: Report
   /// The text in brackets in the first line: `Tern 1.0.0`.
   package let product: String
-  /// A last line for an error in an option, which redis-server's words attribute to a file.
+  /// A last line that says that the error is in an option, since Redis's wording blames a file.
   package var optionAdvice: String?
 
   package init(_ report: Report, product: String) {

@@ -3,7 +3,7 @@ package enum Spelling {
   /// The most similar name; nil if none is close.
   static func nearest(to word: String, among names: [String]) -> String? {
     if let shuffled: String = names.first(where: { $0.sorted() == word.sorted() }) { return shuffled }
-    // Two edits make another word of a short one.
+    // A short word gets only one edit, since two could match an unrelated name.
     let distanceMax: Int = word.count > 5 ? 2 : 1
     let close: [String] = names.filter { distance($0, word) <= distanceMax }
     return close.min { distance($0, word) < distance($1, word) }

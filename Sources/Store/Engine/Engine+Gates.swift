@@ -36,10 +36,9 @@ extension Engine {
     }
     if gates.contains(.readOnlyReplica), writes, !isBarred {
       let line: String = "READONLY You can't write against a read only replica."
-      guard gates.contains(.notLeader), settings.primary == nil else { return CommandError(line) }
+      guard gates.contains(.notLeader), let cause: String = settings.leaderAbsence else { return CommandError(line) }
       // Redis's words alone would send the user to a leader that does not exist.
-      let cause: Substring = settings.notLeaderText.drop { $0 != " " }
-      return CommandError("\(line) Cause:\(cause)")
+      return CommandError("\(line) Cause: \(cause)")
     }
     if session.gates.contains(.superseded), !flags.isDisjoint(with: [.write, .mayReplicate, .runsScript]) {
       return CommandError(Origin.refusal + "; nothing was applied")

@@ -20,6 +20,8 @@ package struct EngineSettings: Sendable {
   package var emptyStartPings = AnsweredPings.none
   /// The error for reads while `gates` contains `notLeader`.
   package var notLeaderText = "NOLEADER this node does not lead"
+  /// Why this member has no leader, and the remedy; nil if it has one, or an election is under way.
+  package var leaderAbsence: String?
   package var notifications: KeyspaceNotifications?
   package var memory = MemorySettings()
   /// lazyfree-lazy-user-flush, -user-del and -expire. Large values are always freed in steps. These settings only change the counters of

@@ -100,7 +100,7 @@ import VirtualClock
     let cause: String = "1 of 3 instances are running"
     try await fleet.clock.wait(for: cause) { try node.health.lines.contains { $0.contains(cause) } }
     let error = #expect(throws: TernError.self) { try node.set("a", 1) }
-    #expect(error?.message.contains("\(cause). Start the missing instances, or correct their addresses") == true)
+    #expect(error?.message.contains("\(cause). If instances are missing, start them") == true)
     await fleet.stop(0)
   }
 

@@ -92,7 +92,7 @@ import Testing
     }
     world.run(for: 3000)
     let cause: String = "this member has no leader: 1 of 3 instances are running."
-    let remedy: String = "Start the missing instances, or correct their addresses. TERN DOCTOR says more"
+    let remedy: String = "If instances are missing, start them or correct their addresses. TERN DOCTOR says more"
     #expect(Terminal(world, to: world.nodes[0])("SET k v") == "\(start)\(cause) \(remedy)")
   }
 

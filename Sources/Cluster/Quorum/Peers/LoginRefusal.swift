@@ -11,7 +11,7 @@ enum LoginRefusal: CaseIterable {
 
   /// nil if the error is not about the login.
   init?(error: String, settings: CoordinatorSettings) {
-    // A status is longer than the commands that a server reads before a login.
+    // Before a login, a server rejects a long command, such as our status, with a protocol error.
     let isLoginDue: Bool = error.hasPrefix("NOAUTH") || error.hasPrefix("ERR Protocol error: unauthenticated")
     if isLoginDue, settings.login == nil {
       self = settings.hasPassword ? .lacksMasterauth : .lacksPassword
@@ -50,7 +50,8 @@ extension Coordinator {
     return table.links.contains { LoginRefusal(of: $0) == .lacksMasterauth }
   }
 
-  /// The refused login that keeps the members of a fixed list from electing. `wait` is not maintained meanwhile.
+  /// The refused login that keeps the members of a fixed list from electing.
+  /// `wait` cannot report it, since that is only updated while the members elect.
   package var loginObstacle: String? {
     guard !membersElect else { return nil }
     for link in table.links {

@@ -44,7 +44,7 @@ package struct ClusterReport: Hashable, Sendable {
   var hazard: String?
   /// Instances under the cluster's name are not part of it. The `notes` name them.
   var hasRivals: Bool = false
-  /// The others refuse this instance for that reason, so they only seem to be missing or foreign.
+  /// This instance has no `masterauth`, so the others refuse it, and only seem to be missing or foreign.
   var lacksMasterauth: Bool = false
   /// The leader cannot write its backup. This does not change the verdict, which is about writes.
   var hasBackupFailure: Bool = false

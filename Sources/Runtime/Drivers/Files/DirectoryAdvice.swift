@@ -6,7 +6,7 @@ package struct DirectoryAdvice {
   package init(setting: String) { self.setting = setting }
 
   /// For a directory that another node holds.
-  var whenInUse: String { "Stop that one, or give each instance its own directory with \(setting)" }
+  var whenInUse: String { "Stop that process, or give each instance its own directory with \(setting)" }
 
   /// For a directory that does not exist, or cannot be created.
   package var whenMissing: String {
@@ -23,7 +23,8 @@ package struct DirectoryAdvice {
     guard let owner, owner != user else {
       return "This process runs as user \(user). Check the permissions and the mount, or \(change)"
     }
-    return "It belongs to user \(owner), and this process runs as user \(user). "
-      + "If the directory is only for these data, run 'chown -R \(user) \(directory)'. Otherwise \(change)"
+    return "\(file == nil ? "The directory" : "The file") belongs to user \(owner), and this process runs as user "
+      + "\(user). If the directory is only for these data, and is not mounted read-only, run "
+      + "`chown -R \(user) '\(directory)'`. Otherwise \(change)"
   }
 }

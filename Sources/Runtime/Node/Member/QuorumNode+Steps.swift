@@ -207,10 +207,7 @@ extension QuorumNode {
 
   /// Completes the reason why there is no leader, for the error of a call.
   static func addingRemedy(to absence: String) -> String {
-    // A reason of several sentences ends with its own remedy.
-    let hasRemedy: Bool = absence.contains(". ")
-    let remedy: String = hasRemedy ? "" : " Start the missing instances, or correct their addresses."
-    return "\(absence).\(remedy) TERN DOCTOR says more"
+    "\(absence). If instances are missing, start them or correct their addresses. TERN DOCTOR says more"
   }
 
   /// The reply of a node that does not lead.
@@ -219,6 +216,7 @@ extension QuorumNode {
   func updateNotLeaderText(leader: ServerAddress?, absence: String?) {
     guard alarm == nil else {
       following.namedLeader = nil
+      engine.settings.leaderAbsence = nil
       engine.settings.notLeaderText =
         "NOLEADER this member has raised an alarm, and does not follow the leader. See tern_alarm in INFO"
       return
@@ -229,8 +227,9 @@ extension QuorumNode {
       return
     }
     following.namedLeader = (leader, epoch, absence)
-    if let absence {
-      engine.settings.notLeaderText = "NOLEADER this member has no leader: \(Self.addingRemedy(to: absence))"
+    engine.settings.leaderAbsence = absence.map { "this member has no leader: \(Self.addingRemedy(to: $0))" }
+    if let explanation: String = engine.settings.leaderAbsence {
+      engine.settings.notLeaderText = "NOLEADER \(explanation)"
       return
     }
     let place = leader.map { "it follows \($0.host):\($0.port) in epoch \(epoch)" } ?? "it waits for an election"
