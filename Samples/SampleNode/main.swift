@@ -15,7 +15,7 @@ func report(_ news: String, of node: Node) {
   } catch {
     print("\(news); I cannot read the counter: \(error)")
   }
-  // The output is a file, which would hold back the line.
+  // Output to a file is buffered.
   fflush(nil)
 }
 

@@ -113,7 +113,13 @@ package final class ChildProcess: Sendable {
     func reap() {
       // Wait without reaping first: the pid stays ours until `status` is set under the lock that `signal` takes.
       var information = siginfo_t()
-      while waitid(P_PID, id_t(pid), &information, WEXITED | WNOWAIT) == -1 && errno == EINTR {}
+      while true {
+        let result: Int32 = waitid(P_PID, id_t(pid), &information, WEXITED | WNOWAIT)
+        if result == -1 && errno == EINTR { continue }
+        // macOS also reports a frozen child here. Waiting for its end under the lock would block `signal`.
+        guard result == 0, Int(information.si_code) == Int(CLD_STOPPED) else { break }
+        usleep(50_000)
+      }
       let waiters = state.withLock { state in
         var raw: Int32 = 0
         while waitpid(pid, &raw, 0) == -1 && errno == EINTR {}

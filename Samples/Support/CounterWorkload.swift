@@ -195,7 +195,8 @@ extension CounterWorkload.Event: CustomStringConvertible {
     switch self {
     case .connected(let endpoint, let value): "connected to the master \(endpoint.bracketed), counter is \(value)"
     case .trouble(let reason): "writes fail: \(reason)"
-    case .recovered(let outage, let master): "writes succeed again at \(master.bracketed), after \(outage.duration.seconds(2)) without"
+    case .recovered(let outage, let master):
+      "writes succeed again at \(master.bracketed), after an outage of \(outage.duration.seconds(2))"
     case .lost(let count, let value): "LOST: at least \(count) acknowledged increments, the counter is \(value)"
     }
   }

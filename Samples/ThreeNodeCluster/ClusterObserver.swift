@@ -40,9 +40,11 @@ struct ClusterObserver: Sendable {
     }
   }
 
-  /// Whether the member replies to a request, even with an error.
-  func answers(_ member: ClusterLayout.Member) async -> Bool {
-    await (redisProbes + sentinelProbes).first { $0.member == member }?.answersPing() ?? false
+  /// Whether the member's own process answers on its port, and has loaded its data.
+  func hasStarted(_ member: ClusterLayout.Member) async -> Bool {
+    guard let probe: Probe = (redisProbes + sentinelProbes).first(where: { $0.member == member }) else { return false }
+    guard let answering: Int64 = await probe.pidIfLoaded() else { return false }
+    return await processes.pid(of: member).map(Int64.init) == answering
   }
 
   /// Whether a data server lists both others as its replicas.

@@ -26,7 +26,7 @@ actor ClusterProcesses {
     isStopping || heldDown.contains(member) ? nil : children[member]
   }
 
-  /// Starts the member, also one that `killAndHoldDown` has killed.
+  /// Starts the member, and ends its hold-down.
   func start(_ member: ClusterLayout.Member) throws {
     guard !isStopping else { return }
     guard let program = programs[member] else { throw ClusterFailure("no program for \(member.name)") }

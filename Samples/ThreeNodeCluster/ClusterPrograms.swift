@@ -19,7 +19,7 @@ enum ClusterPrograms {
     var paths: [ClusterLayout.Member: String] = [:]
     for (data, sentinel) in zip(layout.redis, layout.sentinels) {
       let server: String = try path(of: choice(for: data, in: servers), default: sampleNode, option: "--server")
-      // An embedded node is no sentinel, but any other server can be started as one.
+      // SampleNode cannot run as a sentinel; the other servers can.
       let sentinelName: String? = choice(for: sentinel, in: sentinels) ?? (isSampleNode(server) ? nil : server)
       paths[data] = server
       paths[sentinel] = try path(of: sentinelName, default: ternServer, option: "--sentinel-server")

@@ -150,7 +150,7 @@ struct ClusterSession: Sendable {
   private func startMembers() async throws {
     for member in layout.redis {
       try await processes.start(member)
-      if member.index == 0 { try await waitBriefly { await observer.answers(member) } }
+      if member.index == 0 { try await waitBriefly { await observer.hasStarted(member) } }
     }
     try await waitBriefly { await observer.areReplicasAttached() }
     for member in layout.sentinels { try await processes.start(member) }
@@ -222,7 +222,7 @@ struct ClusterSession: Sendable {
     return !isMinorStep && !bookkeepingEvents.contains(name)
   }
 
-  /// Prints the events that a sentinel publishes. Returns when the connection breaks.
+  /// Prints the events that a sentinel publishes. Reconnects until the task is cancelled.
   private func followEvents(of sentinel: ClusterLayout.Member) async {
     while !Task.isCancelled {
       do {

@@ -26,7 +26,7 @@ struct KillRound {
   let console: Console
   let rate: Int
   let electionLimit: Duration
-  /// Also covers a member that the user breaks during the round.
+  /// The limit for each wait other than the election. It allows for a member that the user breaks meanwhile.
   let returnLimit: Duration
 
   func run() async throws -> Outcome {

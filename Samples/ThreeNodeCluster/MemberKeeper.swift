@@ -4,7 +4,7 @@ import SampleSupport
 /// Brings one member back after somebody has killed, frozen or shut it down, and reports each step.
 ///
 /// A member stays out for `downTime`, so that the sentinels have time to react. The only error is a member that cannot
-/// start: its process ends by itself before it has answered.
+/// start: its process fails before it has loaded its data and answered a request.
 struct MemberKeeper {
   private enum State {
     case running
@@ -20,8 +20,8 @@ struct MemberKeeper {
   private let console: Console
   private let downTime: Duration
   private var state: State = .running
-  /// The pid of the latest process that has answered a request.
-  private var answeringPID: Int32?
+  /// The pid of the member's latest process that has started successfully.
+  private var startedPID: Int32?
 
   /// The signals by which people end a process. Any other signal is a crash.
   private static let deliberateSignals: Set<Int32> = [SIGKILL, SIGTERM, SIGINT, SIGHUP, SIGQUIT]
@@ -54,7 +54,7 @@ struct MemberKeeper {
   private mutating func nextState(of child: ChildProcess) async throws -> State {
     if let status: ChildProcess.ExitStatus = child.exitStatus { return try await nextState(of: child, ended: status) }
     if child.isFrozen { return nextState(ofFrozen: child) }
-    if answeringPID != child.pid, await observer.answers(member) { answeringPID = child.pid }
+    if startedPID != child.pid, await observer.hasStarted(member) { startedPID = child.pid }
     if case .running = state { return .running }
     guard let role: String = await observer.snapshot().settledRole(of: member) else { return .rejoining }
     console.event("\(member.name) has rejoined as \(role)")
@@ -71,13 +71,11 @@ struct MemberKeeper {
     // A round may have killed the child since this keeper asked for it.
     guard await processes.supervisedChild(of: member) === child else { return .running }
     let news: String = "\(member.name) (pid \(child.pid)) has ended with \(status)"
-    let isDeliberate: Bool = Self.deliberateSignals.contains { status == .signalled($0) }
-    if !isDeliberate {
-      guard answeringPID == child.pid else {
+    if !isDeliberate(status) {
+      guard startedPID == child.pid else {
         throw ClusterFailure("\(news), so it cannot start. " + endOfLog.joined(separator: "\n"))
       }
-      // After SHUTDOWN, the status is 0.
-      if status != .exited(0) { endOfLog.forEach(console.event) }
+      endOfLog.forEach(console.event)
     }
     console.event("\(news); it starts again in \(downTime.seconds(0))")
     return .ended(until: .now + downTime)
@@ -92,6 +90,14 @@ struct MemberKeeper {
     console.event("kill -CONT \(child.pid)  (\(member.name))")
     child.signal(SIGCONT)
     return .rejoining
+  }
+
+  private func isDeliberate(_ status: ChildProcess.ExitStatus) -> Bool {
+    switch status {
+    // SHUTDOWN and SIGTERM give the status 0, but so does a program that is not a server at all.
+    case .exited(let code): code == 0 && startedPID != nil
+    case .signalled(let signal): Self.deliberateSignals.contains(signal)
+    }
   }
 
   private var endOfLog: [String] {

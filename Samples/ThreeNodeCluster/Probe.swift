@@ -87,7 +87,12 @@ actor Probe {
     }
   }
 
-  func answersPing() async -> Bool { (try? await pipeline([["PING"]])) != nil }
+  /// The pid of the server on the member's port; nil if it does not answer, or is loading its data.
+  func pidIfLoaded() async -> Int64? {
+    guard let text: String = try? await pipeline([["INFO"]]).first?.text else { return nil }
+    let info = InfoText(text)
+    return info["loading"] == "1" ? nil : info.integer("process_id")
+  }
 
   func redisStatus() async throws(RedisClientError) -> RedisStatus {
     let replies = try await pipeline([["INFO", "replication"], ["INFO", "persistence"], ["GET", ClusterLayout.counterKey]])

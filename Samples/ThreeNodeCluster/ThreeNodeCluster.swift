@@ -12,7 +12,7 @@ struct ThreeNodeCluster: AsyncParsableCommand {
     discussion: """
       Configuration, data and logs are in --directory and stay for the next run. Ctrl-C ends all processes.
 
-      Kill, freeze or SHUTDOWN any of the six processes: it comes back after --down-after and four more seconds.
+      Kill, freeze or SHUTDOWN any of the six processes: it comes back four seconds after --down-after has elapsed.
 
       With --kill-master the master is killed (-9) while the counter counts, once for each of --rounds; the program ends after the last \
       one. Exit status 0: after each round there was one master, there were two connected replicas, and DEBUG DIGEST was the same on all \
@@ -41,7 +41,7 @@ struct ThreeNodeCluster: AsyncParsableCommand {
   var server: [String] = []
   @Option(
     help: ArgumentHelp(
-      "The sentinels' program, once or three times. (default: the same as --server; tern-server beside SampleNode)",
+      "The sentinels' program, once or three times. (default: as --server, or tern-server if that is SampleNode)",
       valueName: "program"))
   var sentinelServer: [String] = []
   @Flag(help: "Remove the folder's old files first.")
