@@ -37,7 +37,7 @@ let package = Package(
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.8.0"),
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.5.0"),
   ],
-  // No package that depends on Tern can have a target with one of these names, so each has Tern's prefix.
+  // The names of targets must be unique across packages, so these have Tern's prefix.
   targets: [
     .target(
       name: "Tern",
@@ -166,7 +166,8 @@ package.targets += [
     dependencies: ["SampleSupport", "TernWire", .argumentParser, .unixSignals],
     path: "Samples/ThreeNodeCluster"),
   .executableTarget(
-    name: "SampleNode", dependencies: ["Tern", .logging, .serviceLifecycle, .unixSignals], path: "Samples/SampleNode"),
+    name: "SampleNode", dependencies: ["Tern", .logging, .serviceLifecycle, .unixSignals], path: "Samples/SampleNode",
+    packageAccess: false),
   .executableTarget(
     name: "Counter",
     dependencies: ["SampleSupport", "TernWire", .argumentParser, .unixSignals],
@@ -424,8 +425,10 @@ package.targets += [
     path: "Tests/Processes/Worker"),
   .executableTarget(
     name: "tern-violator", dependencies: ["TernDrivers", "TernNode", "TernQuorum"], path: "Tests/Processes/Violator"),
-  .executableTarget(name: "Example", dependencies: ["Tern"], path: "Tests/Processes/Example"),
-  .executableTarget(name: "Embedding", dependencies: ["Tern"], path: "Tests/Processes/Embedding"),
+  // The programs of the README, which see only what is public.
+  .executableTarget(name: "Embedding", dependencies: ["Tern"], path: "Tests/Processes/Embedding", packageAccess: false),
+  .executableTarget(name: "Example", dependencies: ["Tern"], path: "Tests/Processes/Example", packageAccess: false),
+
   .executableTarget(
     name: "CounterService",
     dependencies: ["Tern", .hummingbird, .logging],
@@ -524,8 +527,8 @@ func targetNames(in variable: String) -> [String] {
   Context.environment[variable]?.split(separator: " ").map(String.init) ?? []
 }
 
-// Optimizes these targets in a build that is otherwise unoptimized. That build's -Onone follows a target's own options,
-// so this option goes to the frontend.
+// Optimizes these targets in a build that is otherwise unoptimized. The build's -Onone comes later on the command line
+// and would override -O, so -O goes to the frontend.
 add(.unsafeFlags(["-Xfrontend", "-O"]), to: targetNames(in: "TERN_OPTIMIZED_TARGETS"))
 add(
   .unsafeFlags(["-Xfrontend", "-enable-default-cmo"], .when(configuration: .release)),

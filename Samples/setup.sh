@@ -164,7 +164,7 @@ build_package() {
   [ "$configuration" != debug ] || options+=(-Xswiftc -index-ignore-system-modules)
   note "building $4 ($configuration)"
   log=$(mktemp)
-  env -u TERN_BEGAN -u TERN_PHASES swift build --package-path "$1" --scratch-path "$2" \
+  env -u TERN_BEGAN -u TERN_PHASES -u TERN_INVARIANT_LOG swift build --package-path "$1" --scratch-path "$2" \
     -c "$configuration" "${options[@]}" 2>&1 | tee "$log" | show_progress || status=$?
   [ "$status" = 0 ] || cat "$log" >&2
   # .ci/run looks for warnings there.

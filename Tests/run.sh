@@ -9,10 +9,12 @@
 # builds only those test targets. TERN_REDIS_SERVER=/absolute/path compares Tern with another Redis or Valkey than the
 # installed one. Tests/README.md has more, also about the long checks.
 set -euo pipefail
-[ $# -gt 0 ] || exec bash "$(dirname "${BASH_SOURCE[0]}")/Scripts/core-tests.sh"
+if [ $# = 0 ] && [ -z "${TERN_TEST_TARGETS:-}${TERN_TEST_DEBUG:-}" ]; then
+  exec bash "$(dirname "${BASH_SOURCE[0]}")/Scripts/core-tests.sh"
+fi
 . "$(dirname "${BASH_SOURCE[0]}")/Scripts/runner.sh"
-answer_help "$1" "${BASH_SOURCE[0]}"
-[ "$1" != --all ] || shift
+answer_help "${1:-}" "${BASH_SOURCE[0]}"
+[ "${1:-}" != --all ] || shift
 cd "$tern_root"
 
 need_swift
@@ -30,7 +32,7 @@ goal=(--build-tests)
 if [ -n "${TERN_TEST_TARGETS:-}" ]; then
   [ $# -gt 0 ] || fail "TERN_TEST_TARGETS leaves out tests, so select some with --filter."
   goal=(--product ternPackageTests)
-  # These two are not built, but need all other packages. SwiftPM would remove an unused one, and later build it again.
+  # TernConsole and Counter keep all other packages in the graph. SwiftPM would delete them, and later rebuild them.
   export TERN_TARGETS="$TERN_TEST_TARGETS TernConsole Counter"
 fi
 products=$tern_root/.build/release

@@ -41,10 +41,14 @@ failover() {
   local port
   port=$(free_ports)
   time_limited 600 "$products/ThreeNodeCluster" --kill-master --plain --directory "$scratch/cluster" \
-    --failover-timeout 5000 --base-port "$port" --sentinel-base-port $((port + 3)) --console-base-port 0
+    --base-port "$port" --sentinel-base-port $((port + 3)) --console-base-port 0
 }
 
-phase "building" build_package "$tern_root" "$tern_root/.build/plain" debug "the sample and the tests" --build-tests
+# In a subshell, since a failed build ends the shell before `phase` could record it.
+build() { (build_package "$tern_root" "$tern_root/.build/plain" debug "the sample and the tests" --build-tests); }
+
+phase "building" build
+[ "$status" = 0 ] || exit "$status"
 for group in "${groups[@]:1}"; do beside "$group" test_group "$group"; done
 phase "${groups[0]}" test_group "${groups[0]}"
 join

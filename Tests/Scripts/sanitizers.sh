@@ -28,6 +28,7 @@ whole="LuaTests StructuresTests DocumentTests CollectionTests QueryLanguageTests
 export TERN_TARGETS="$whole EngineTests DriversTests"
 # Otherwise SwiftPM passes the traits in another order each time, and builds everything again.
 export SWIFT_DETERMINISTIC_HASHING=1
+export TERN_LONG_TESTS=1
 # Swift's own metadata is never freed, which the leak checker would report.
 export ASAN_OPTIONS="detect_leaks=0${ASAN_OPTIONS:+:$ASAN_OPTIONS}"
 log=$(mktemp)

@@ -61,7 +61,7 @@ func beginImports(_ node: Node) async throws {
   _ = try node.command("RECORDS", "IMPORT", "label", "abc", "AFTER", 0, "0", "f1", "ROWS", 1, #"{"text":"first"}"#)
 }
 
-/// The handler of the aborted job never ends, and a second job waits behind it.
+/// Leaves an aborted job whose handler never returns, and a second job that waits for the worker's only slot.
 func abortRunningJob(_ services: Services) async throws {
   let exports: JobQueue<Export> = services.jobs(Export.self)
   let id: Int = try await exports.enqueue(Export(project: "aborted"))

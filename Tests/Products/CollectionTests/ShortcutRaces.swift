@@ -92,7 +92,8 @@ struct ShortcutRaces {
 
   // MARK: reads
 
-  /// Only one of two holders has a write. What that one returns, the other must not take back.
+  /// Only one of two lease holders has received a write. Once it has returned the new value, the second holder must not
+  /// return the old value.
   private func uncommittedWrite(_ way: Way) async throws -> Bool {
     try cluster.awaitReadLeases()
     try cluster.isolate(other.name)

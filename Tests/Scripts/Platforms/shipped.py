@@ -2,7 +2,7 @@
 """Compiles Tern under the conditions of a plain release build, which users ship.
 
     Tests/Scripts/Platforms/shipped.py
-        every product, against the other packages of the test build (Tests/Scripts/build.sh), which must exist
+        every product with the default traits, against the other packages of an existing test build
     Tests/Scripts/Platforms/unstable.sh Tests/Scripts/Platforms/shipped.py --oldest
         every product and sample, and the other packages, with the oldest supported Swift, which must be in PATH
 
@@ -29,6 +29,8 @@ SCRATCH = ROOT / ".build" / ("oldest-swift" if IS_OLDEST else "shipped")
 TEST_BUILD = ROOT / ".build/release"
 MODULES = SCRATCH / "modules"
 DEBUG_ONLY = {"-DDEBUG", "-DTERN_PLANTED_BUGS"}
+# The test build has all traits, and users have the default ones.
+LEFT_OUT = DEBUG_ONLY if IS_OLDEST else DEBUG_ONLY | {"-DTracing", "-DConfiguration", "-DTLS"}
 
 
 def is_ours(command):
@@ -47,7 +49,7 @@ def compile_module(command, version, plugins):
     line = ["swiftc", "-frontend", "-emit-module", "-o", module, "-I", MODULES, "-module-cache-path", SCRATCH / "cache",
             "-plugin-path", plugins / "plugins", "-in-process-plugin-server-path", plugins / "libSwiftInProcPluginServer.so",
             "-suppress-warnings", "-diagnostic-style", "llvm", "-sil-verify-none",
-            *(word for word in frontend_arguments(command) if word not in DEBUG_ONLY)]
+            *(word for word in frontend_arguments(command) if word not in LEFT_OUT)]
     if not IS_OLDEST and not is_ours(command):
         shutil.copyfile(TEST_BUILD / "Modules" / module.name, module)
         return ""

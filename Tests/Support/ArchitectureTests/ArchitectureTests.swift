@@ -89,6 +89,7 @@ import Testing
       let text = try Repository.text(path)
       let marked = text.matches(of: /@Suite\(\s*\.long\b/).count
       #expect(marked == text.matches(of: /@Suite\b/).count, "\(path)")
+      #expect(marked > 0 || !text.contains("@Test") || text.contains("\nextension "), "\(path)")
       suites += marked
     }
     #expect(suites > 40)
@@ -96,7 +97,7 @@ import Testing
 
   /// CI runs those targets only by `Tests/run.sh`, which skips long tests.
   @Test func `the targets that CI leaves out of the test build lose no test`() throws {
-    let list = try #require(try Repository.text(".ci/run").firstMatch(of: /local passed="(.*)"/)?.1)
+    let list = try #require(try Repository.text(".ci/run").firstMatch(of: /local exclusions="(.*)"/)?.1)
     let targets = DependencyRules.targets(inManifest: try Repository.text("Package.swift"))
     for name in list.split(separator: " ").map({ $0.dropFirst() }) {
       #expect(try Repository.text("Tests/Scripts/core-tests.sh").contains(name))

@@ -1,5 +1,5 @@
 /// Mistakes in the program's single operations that `ShortcutTests` must find. Only a build with `TERN_PLANTED_BUGS`
-/// has them. Ask only off the usual path, since the instruction budget also measures that build.
+/// has them. Ask outside the fast path, since the instruction budget also measures that build.
 package enum OperationPlants {
   package enum Plant: CaseIterable, Sendable {
     /// A read without the lock returns a key that has expired.
