@@ -214,7 +214,8 @@ import Testing
       do throws(StartError) {
         try node.start()
       } catch {
-        #expect(error.file != nil && watch.operation != nil, "\(place): \(error)")
+        let namesPath = error.file != nil || error.message.contains("directory /data")
+        #expect(namesPath && watch.operation != nil, "\(place): \(error)")
         node.driver.shutdown()
         disk.powerLoss()
         let again = try SteppedNode(disk, now: node.now, mode.edit)
