@@ -51,7 +51,9 @@ import Testing
     let ours = try await Invocation.run(.tern, mistake.arguments, input: mistake.input, in: directory)
     #expect(theirs.status == .exited(1))
     #expect(ours.status == .exited(1))
-    #expect(ours.comparableErrors == theirs.comparableErrors)
+    // Tern may add a line with a remedy.
+    let remedy = /(The mistake is on the command line|This process runs as user).*\n/
+    #expect(ours.comparableErrors.replacing(remedy, with: "") == theirs.comparableErrors)
     #expect(ours.comparableLog == theirs.comparableLog)
     #expect(!theirs.errors.isEmpty || !theirs.output.isEmpty)
   }
@@ -189,7 +191,8 @@ import Testing
       let second = try await Invocation.run(
         .tern, [first.configurationFile, "--port", "\(try FreePorts.one())"], in: try TemporaryDirectory())
       #expect(second.status == .exited(1))
-      #expect(second.output.contains(first.directory.path) && second.output.contains("Give each server its own"), "\(second.output)")
+      #expect(second.output.contains(first.directory.path), "\(second.output)")
+      #expect(second.output.contains("give each instance its own directory"), "\(second.output)")
       #expect(try await first.ask("GET", "a") == .bulkString(Array("1".utf8)))
       // The lock ends with its process, however that ends.
       try await first.kill()
