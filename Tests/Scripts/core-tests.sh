@@ -10,8 +10,8 @@ cd "$tern_root"
 # Each group runs in a process of its own. They take about equally long.
 groups=(
   "EngineTests RESPTests"
-  "PersistenceTests ReplicationTests APITests"
-  "SentinelTests QuorumTests NodeTests"
+  "PersistenceTests NodeTests"
+  "SentinelTests QuorumTests ReplicationTests APITests"
 )
 
 need_swift
@@ -47,7 +47,7 @@ failover() {
 # In a subshell, since a failed build ends the shell before `phase` could record it.
 build() { (build_package "$tern_root" "$tern_root/.build/plain" debug "the sample and the tests" --build-tests); }
 
-phase "building" build
+phase "building the core's tests" build
 [ "$status" = 0 ] || exit "$status"
 for group in "${groups[@]:1}"; do beside "$group" test_group "$group"; done
 phase "${groups[0]}" test_group "${groups[0]}"

@@ -38,7 +38,8 @@ import Testing
     #expect(lru.events.contains(.key(.init(name: Array("touched".utf8), value: .string(Array("now".utf8)), eviction: .idle(seconds: 0)))))
   }
 
-  @Test(arguments: [true, false]) func `Redis starts from a file of ours with the same digest as from commands`(isPlain: Bool) throws {
+  @Test(.long, arguments: [true, false])
+  func `Redis starts from a file of ours with the same digest as from commands`(isPlain: Bool) throws {
     let dataset = Dataset.generated(seed: 22, count: 1500)
     let expected = try RedisServer(in: TemporaryDirectory())
     try expected.pipeline(dataset.commands)

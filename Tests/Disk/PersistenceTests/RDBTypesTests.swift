@@ -143,7 +143,7 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
 
   /// Changes every byte of a file with all types in turn: the result is an error or other values, never a trap. The checksum does not help
   /// here.
-  @Test(arguments: 0..<3) func `a file with any byte changed is an error or a value`(index: Int) throws {
+  @Test(.long, arguments: 0..<3) func `a file with any byte changed is an error or a value`(index: Int) throws {
     let directory = try TemporaryDirectory()
     let server = try RedisServer(Self.settings[index == 0 ? 1 : index] + ["--rdbcompression", index == 0 ? "no" : "yes"], in: directory)
     try server.pipeline(TypedDataset(seed: 77).commands.filter { !String(decoding: $0[1], as: UTF8.self).contains("large") })

@@ -101,7 +101,8 @@ final class LoadedEngine {
     return server
   }
 
-  @Test(arguments: 0..<4) func `a file of Redis gives a keyspace with Redis's digest, and so do files and commands of ours`(
+  @Test(.long, arguments: 0..<4)
+  func `a file of Redis gives a keyspace with Redis's digest, and so do files and commands of ours`(
     index: Int
   ) throws {
     let directory = try TemporaryDirectory()

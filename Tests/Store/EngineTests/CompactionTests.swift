@@ -59,7 +59,7 @@ import Testing
     }
   }
 
-  @Test(arguments: changes)
+  @Test(.long, arguments: changes)
   func `memory also goes back while there always is a snapshot, which stays intact`(add: String, remove: String) {
     run(add, for: 0..<6000)
     run(remove, for: stride(from: 0, to: 6000, by: 2))

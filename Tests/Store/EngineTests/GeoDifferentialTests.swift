@@ -5,7 +5,7 @@ import Testing
 
 /// The same random geo commands for the engine and for a real redis-server: every digit of every reply must agree.
 @Suite struct GeoDifferentialTests {
-  @Test(arguments: testSeeds(1...4))
+  @Test(.long, arguments: testSeeds(1...4))
   func `random geo commands get the replies and make the events of redis-server`(seed: UInt64) throws {
     let both = try EngineAndRedis(seed: seed)
     var generator = GeoGenerator(seed: seed)

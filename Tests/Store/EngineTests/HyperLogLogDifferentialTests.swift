@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import TernEngine
@@ -34,7 +35,7 @@ import Testing
     return words(out)
   }
 
-  @Test(arguments: FamilyDifferential.seeds)
+  @Test(.long, arguments: FamilyDifferential.seeds)
   func `the same additions make the same bytes as in redis-server`(seed: UInt64) throws {
     var family = FamilyDifferential()
     family.keys = Self.keys

@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import TernEngine
@@ -13,7 +14,7 @@ import Testing
     "#!lua name=\(name)\nlocal text = '\(String(repeating: "x", count: 2000))' redis.register_function('\(name)', function() return #text end)"
   }
 
-  @Test(arguments: ["return t", "return cjson.encode(t)"])
+  @Test(.long, arguments: ["return t", "return cjson.encode(t)"])
   func `the time limit ends work on a table that contains another one many times`(end: String) {
     server.engine.scripting.settings.millisecondsMax = 1
     let script: String = "local t = {1} for i = 1, 40 do t = {t, t} end " + end
@@ -29,7 +30,7 @@ import Testing
     #expect(client.send("EVAL", "return #redis.call('GET', 'k')", "0") == .integer(1_000_001))
   }
 
-  @Test func `replacing a library again and again takes no more memory`() {
+  @Test(.long) func `replacing a library again and again takes no more memory`() {
     func heapBytes(after count: Int) -> Int {
       for _ in 0..<count { client.send("FUNCTION", "LOAD", "REPLACE", Self.library("one")) }
       return ScriptMemory(server.engine.scripting).interpreterBytes
