@@ -140,6 +140,8 @@ import Testing
 
   @Test(.enabled(if: QuorumPlants.areCompiledIn), arguments: [Plant.readsBehindLeader, .repeatsForwarded])
   func `the test finds bugs that are planted in the relay`(plant: Plant) {
-    #expect((1...60).contains { violations(seed: $0, plants: [plant]).contains { $0.contains("saw") } })
+    // These seeds have found the bugs before. Another one may do so after a change of the simulator.
+    let seeds: [UInt64] = [plant == .readsBehindLeader ? 22 : 14] + (1...60)
+    #expect(seeds.contains { violations(seed: $0, plants: [plant]).contains { $0.contains("saw") } })
   }
 }
