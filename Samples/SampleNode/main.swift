@@ -11,7 +11,7 @@ import UnixSignals
 func report(_ news: String, of node: Node) {
   do {
     let counter: Int = try node.get("counter", as: Int.self) ?? 0
-    print("\(news); the counter in my memory is \(counter)")
+    print("\(news); counter in my memory: \(counter)")
   } catch {
     print("\(news); I cannot read the counter: \(error)")
   }

@@ -189,7 +189,7 @@ struct ClusterSession: Sendable {
 
   private func view(_ snapshot: ClusterSnapshot) async -> ClusterView {
     ClusterView(
-      layout: layout, consoles: consoles, snapshot: snapshot, ledger: await workload.ledger, rate: rate,
+      layout: layout, consoles: consoles, snapshot: snapshot, ledger: await workload.ledger,
       upTime: ContinuousClock.now - startedAt, downTime: downTime,
       activity: snapshot.missing ?? "whole")
   }

@@ -55,7 +55,11 @@ struct ClusterSnapshot: Sendable {
     guard master.member.port == agreed.port else { return "the sentinels name \(agreed), but the master is \(master.member.name)" }
     for row in redis where row.member != master.member {
       guard let replica = row.status else { continue }
-      if replica.masterPort != agreed.port { return "\(row.member.name) follows port \(replica.masterPort ?? 0), not \(agreed.port)" }
+      if replica.masterPort != agreed.port {
+        // Sentinels redirect a replica that has missed a failover only after their failover-timeout.
+        let port: Int = replica.masterPort ?? 0
+        return "\(row.member.name) follows \(port), not \(agreed.port), for up to --failover-timeout"
+      }
       if !replica.masterLinkIsUp || replica.syncInProgress { return "\(row.member.name) is not yet in sync with its master" }
       guard status.replicas.contains(where: { $0.port == row.member.port && $0.state == "online" }) else {
         return "the master does not list \(row.member.name) as online"

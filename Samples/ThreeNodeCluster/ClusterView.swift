@@ -7,7 +7,6 @@ struct ClusterView {
   var consoles: ClusterConsoles
   var snapshot: ClusterSnapshot
   var ledger: CounterLedger
-  var rate: Int
   var upTime: Duration
   /// How long a broken member stays out.
   var downTime: Duration
@@ -15,9 +14,10 @@ struct ClusterView {
   var activity: String
 
   var lines: [String] {
-    var lines = ["\(ClusterLayout.masterName) in \(layout.directory) · up \(upTime.seconds(0)) · \(activity)", ""]
+    // Without empty lines, so that a terminal of 24 lines has room for the events.
+    var lines = ["\(ClusterLayout.masterName) · up \(upTime.seconds(0)) · \(activity)"]
     lines += table
-    lines += ["", counterLine, ""]
+    lines.append(counterLine)
     lines += breakIt
     lines += lookInside
     return lines
@@ -39,30 +39,32 @@ struct ClusterView {
       rows.append(cells)
     }
     for row in snapshot.sentinels {
-      var cells = [row.member.name, "\(row.member.port)", row.pid.map { "\($0)" } ?? "-", "sentinel", "", "", ""]
-      switch row.answer {
-      case .success(let status):
-        cells.append(
-          "master \(status.master) (\(status.flags.sorted().joined(separator: ","))), epoch \(status.configEpoch), "
-            + "\(status.replicaCount) replicas, \(status.otherSentinelCount) other sentinels")
-      case .failure(let error): cells.append(error.message)
-      }
-      rows.append(cells)
+      let pid: String = row.pid.map { "\($0)" } ?? "-"
+      rows.append([row.member.name, "\(row.member.port)", pid, "sentinel", note(row)])
     }
     return Self.columns(rows)
+  }
+
+  private func note(_ row: ClusterSnapshot.Row<SentinelStatus>) -> String {
+    switch row.answer {
+    case .success(let status):
+      let troubles: String = status.flags.subtracting(["master"]).sorted().map { " " + $0 }.joined()
+      return "master \(status.master.port)\(troubles), epoch \(status.configEpoch), "
+        + "\(status.replicaCount) replicas, \(status.otherSentinelCount) peers"
+    case .failure(let error): return row.pid == nil ? "not running" : error.message
+    }
   }
 
   private func note(_ status: RedisStatus) -> String {
     if status.isLoading { return "loading" }
     if status.role == "master" { return "\(status.replicas.count(where: { $0.state == "online" })) replicas online" }
-    let master = status.masterPort.map { "port \($0)" } ?? "nobody"
-    return "follows \(master), " + (status.masterLinkIsUp ? "link up" : status.syncInProgress ? "syncing" : "link down")
+    let link: String = status.masterLinkIsUp ? "follows" : status.syncInProgress ? "syncs with" : "no link to"
+    return "\(link) \(status.masterPort ?? 0)"
   }
 
   private var counterLine: String {
-    var line = "counter: \(ledger.acknowledged) increments acknowledged at \(rate)/s, "
-    line +=
-      "\(ledger.refused) refused, \(ledger.unknown) with unknown outcome, lost \(ledger.lost == 0 ? "none" : "at least \(ledger.lost)")"
+    var line = "counter: \(ledger.acknowledged) acknowledged, "
+    line += "lost \(ledger.lost == 0 ? "none" : "at least \(ledger.lost)"), \(ledger.unknown) unknown"
     if let trouble = ledger.currentTrouble {
       line += " · NO WRITES for \((ContinuousClock.now - trouble.since).seconds(1))"
     } else if let outage = ledger.outages.last {
@@ -98,12 +100,14 @@ struct ClusterView {
       return "\(row.member.name) replica" + (status.masterLinkIsUp ? snapshot.lag(of: row).map { " lag \($0) B" } ?? "" : " link down")
     }
     let counter = snapshot.master?.status?.counter.map { "\($0)" } ?? "-"
-    return roles.joined(separator: ", ") + "; counter \(counter), \(ledger.acknowledged) acknowledged"
+    let wait: String = snapshot.missing.map { "; not whole: \($0)" } ?? ""
+    return roles.joined(separator: ", ") + "; counter \(counter), \(ledger.acknowledged) acknowledged" + wait
   }
 
   static func columns(_ rows: [[String]]) -> [String] {
     let count = rows.map(\.count).max() ?? 0
-    let widths = (0..<count).map { column in rows.map { column < $0.count ? $0[column].count : 0 }.max() ?? 0 }
+    // A row's last cell may run into the following columns.
+    let widths = (0..<count).map { column in rows.map { column + 1 < $0.count ? $0[column].count : 0 }.max() ?? 0 }
     return rows.map { row in
       var line = ""
       for (column, cell) in row.enumerated() {

@@ -8,7 +8,8 @@ struct DirectoryLock {
     do {
       try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
     } catch {
-      throw ClusterFailure("cannot make the folder '\(directory)': \(error.localizedDescription)")
+      throw ClusterFailure(
+        "cannot make the folder '\(directory)': \(error.localizedDescription) Choose another with --directory.")
     }
     let path = directory + "/.lock"
     // Not inherited, so that the servers do not hold the lock.

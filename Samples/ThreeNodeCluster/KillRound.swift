@@ -71,7 +71,7 @@ struct KillRound {
     try await processes.start(oldMaster)
     try await observer.waitUntilWhole(within: returnLimit)
     let returnTime = clock.now - restartedAt
-    console.event("\(oldMaster.name) is back as a replica in sync, \(returnTime.seconds(2)) after its start")
+    console.event("the cluster is whole again, \(returnTime.seconds(2)) after the start of \(oldMaster.name)")
 
     // There are no writes while the three servers are compared. The value itself is compared with the acknowledged increments.
     await workload.pause()

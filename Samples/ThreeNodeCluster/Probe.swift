@@ -67,24 +67,21 @@ actor Probe {
 
   init(member: ClusterLayout.Member) { self.member = member }
 
-  private func pipeline(_ commands: [[String]], timeout: Duration = timeout) async throws(RedisClientError) -> [RESPValue] {
-    let connection: RedisConnection
-    if let open = self.connection {
-      connection = open
-    } else {
-      connection = try await RedisConnection.connect(
-        to: member.endpoint, password: member.kind == .redis ? ClusterLayout.password : nil, timeout: Self.timeout,
-        commandTimeout: timeout)
-      self.connection = connection
+  private func pipeline(_ commands: [[String]]) async throws(RedisClientError) -> [RESPValue] {
+    if let open: RedisConnection = connection {
+      do throws(RedisClientError) {
+        return try await open.pipeline(commands)
+      } catch {
+        if connection === open { connection = nil }
+        // A change of role closes all connections of a healthy server. The commands only read, so they can be repeated.
+        guard error.code == .connectionClosed else { throw error }
+      }
     }
-    do throws(RedisClientError) {
-      return try await connection.pipeline(commands)
-    } catch {
-      // A server may have closed the connection since the last call (a demotion closes all), so this is not reported. The next call
-      // connects again.
-      if self.connection === connection { self.connection = nil }
-      throw error
-    }
+    let opened = try await RedisConnection.connect(
+      to: member.endpoint, password: member.kind == .redis ? ClusterLayout.password : nil, timeout: Self.timeout,
+      commandTimeout: Self.timeout)
+    connection = opened
+    return try await opened.pipeline(commands)
   }
 
   /// The pid of the server on the member's port; nil if it does not answer, or is loading its data.

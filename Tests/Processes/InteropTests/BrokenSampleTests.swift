@@ -70,7 +70,7 @@ import Testing
     #expect(log.contains("+switch-master"), "\(log)")
     #expect(log.contains("redis-0 says: my role is now replica"), "\(log)")
     // A former replica has read the replicated counter from its own memory.
-    #expect(log.contains(/redis-[12] says: my role is now primary; the counter in my memory is [1-9]/), "\(log)")
+    #expect(log.contains(/redis-[12] says: my role is now primary; counter in my memory: [1-9]/), "\(log)")
     try await cluster.expectCountingAndStop()
   }
 
