@@ -16,6 +16,7 @@ do {
   // With .leader, a read on any instance sees every acknowledged write.
   let latest = try await tickets.where(\.owner == "ada").order(by: \.id, .descending).page(20, .leader)
   print("Start \(starts); Ada has the tickets \(latest.map(\.id))")
+  fflush(nil)  // A pipe or a file would buffer that line.
   try await node.run()
 } catch {
   print(error)
