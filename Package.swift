@@ -249,7 +249,8 @@ package.targets += [
     ],
     path: "Tests/Disk/PersistenceTests"),
   .testTarget(
-    name: "BackupTests", dependencies: ["BackupTrials", "TernBackup", "TernWire"], path: "Tests/Disk/BackupTests"),
+    name: "BackupTests", dependencies: ["BackupTrials", "TernBackup", "TernWire", "TestSupport"],
+    path: "Tests/Disk/BackupTests"),
   .testTarget(name: "QuorumTests", dependencies: ["TernQuorum", "TernWire"], path: "Tests/Cluster/QuorumTests"),
   .testTarget(
     name: "ReplicationTests",
@@ -261,7 +262,7 @@ package.targets += [
     path: "Tests/Cluster/SentinelTests"),
   .testTarget(
     name: "MirrorTests",
-    dependencies: ["MirrorTrials", "TernEngine", "TernMirror", "TernNode", "TernSharding"],
+    dependencies: ["MirrorTrials", "TernEngine", "TernMirror", "TernNode", "TernSharding", "TestSupport"],
     path: "Tests/Cluster/MirrorTests"),
   .testTarget(
     name: "RedisClusterTests",

@@ -12,7 +12,7 @@ import Testing
   private typealias Plain = Item<ByID>
 
   /// The last seed has a descending query by a value that is longer than an index entry.
-  @Test(.serialized, arguments: testSeeds(1...2) + [1_142_057_069])
+  @Test(.long, .serialized, arguments: testSeeds(1...2) + [1_142_057_069])
   func `writes and queries give the results of a node, while slots move, servers fail over and writers die`(seed: UInt64) async throws {
     if seed % 2 == 0 { try await compare(ByOwner.self, seed) } else { try await compare(ByID.self, seed) }
   }
@@ -37,7 +37,7 @@ import Testing
     try await trial.repeatOnNode()
   }
 
-  @Test(.serialized, arguments: testSeeds(1...4))
+  @Test(.long, .serialized, arguments: testSeeds(1...4))
   func `concurrent writers leave no duplicate, and queries meanwhile miss nothing`(seed: UInt64) throws {
     try ModelWorld(seed: seed).run { world in
       let items = try await world.connect().store.collection(Owned.self)

@@ -142,7 +142,7 @@ private enum Bookings {
     withExtendedLifetime((cluster, server)) {}
   }
 
-  @Test(.serialized, arguments: testSeeds(1...2))
+  @Test(.long, .serialized, arguments: testSeeds(1...2))
   func `processes that compete under faults leave no double booking and no orphan`(seed: UInt64) throws {
     try ModelWorld(seed: seed).run { world in
       let reader = try await world.connect().store

@@ -40,7 +40,8 @@ private struct Publishing {
 }
 
 @Suite(.timeLimit(.minutes(5))) struct PublishedSnapshotTests {
-  @Test(arguments: testSeeds(1...2)) func `pages agree with a scan while epochs are renewed all the time`(seed: UInt64) async throws {
+  @Test(.long, arguments: testSeeds(1...2))
+  func `pages agree with a scan while epochs are renewed all the time`(seed: UInt64) async throws {
     let subject = try Publishing()
     let heap = subject.core.engine.heap
     heap.state.pointee.renewal.threshold = 4

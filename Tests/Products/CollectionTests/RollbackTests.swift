@@ -102,7 +102,7 @@ import Testing
 }
 
 @Suite(.timeLimit(.minutes(10))) @MainActor struct RollbackTests {
-  @Test(arguments: testSeeds(1...1))
+  @Test(.long, arguments: testSeeds(1...1))
   func `no request fails while a version is deployed, rolled back, deployed again and made final`(seed: UInt64) async throws {
     try await MainQueue.task { try await Service(seed: seed).run() }.value
   }

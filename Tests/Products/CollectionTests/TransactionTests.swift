@@ -131,7 +131,7 @@ private struct Desk {
     #expect(try value == 1 && runs > 1 && desk.leader.read { [try $0.get("n", as: Int.self), try $0.get("m", as: Int.self)] } == [nil, 2])
   }
 
-  @Test(arguments: [60, 400]) @MainActor
+  @Test(.long, arguments: [60, 400]) @MainActor
   func `a follower gets its turn at a key that the leader writes without a pause`(lag: Int) async throws {
     let desk = try await Desk()
     try desk.cluster.setLag(.milliseconds(lag), of: desk.follower.name)

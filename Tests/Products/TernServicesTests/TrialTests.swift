@@ -7,7 +7,7 @@ import Testing
 @Suite struct TrialTests {
   private static let seeds: [UInt64] = testSeeds(1...1)
 
-  @Test(arguments: ServiceTrial.allCases)
+  @Test(.long, arguments: ServiceTrial.allCases)
   func `a module keeps its promise, whatever happens`(trial: ServiceTrial) {
     for seed in Self.seeds {
       let violations = trial.run(seed)

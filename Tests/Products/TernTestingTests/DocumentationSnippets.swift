@@ -1,5 +1,6 @@
 import Tern
 import TernTesting
+import TestSupport
 import Testing
 
 // The Swift code of pages and comments about TernTesting, compiled and run. Each block also stands here, line by line.
@@ -49,7 +50,7 @@ struct Take: CustomCommand {
     #expect(left == 4)
   }
 
-  @Test(arguments: 20..<26) func `a user's commands run once under random faults`(seed: UInt64) async throws {
+  @Test(.long, arguments: 20..<26) func `a user's commands run once under random faults`(seed: UInt64) async throws {
     let cluster = SimulatedCluster(seed: seed, instances: 3)
     cluster.commandLimit = .seconds(120)
     cluster.register(Take.self)

@@ -1,5 +1,6 @@
 import Tern
 import TernTesting
+import TestSupport
 import Testing
 
 private struct Buy: CustomCommand {
@@ -133,7 +134,7 @@ private func settled(_ seed: UInt64) throws -> SimulatedCluster {
     #expect(try cluster.incr("m") == 1)
   }
 
-  @Test func `a loop in which virtual time stands still ends`() throws {
+  @Test(.long) func `a loop in which virtual time stands still ends`() throws {
     let cluster = try settled(95)
     #expect {
       while try cluster.read(on: "node-0", { db in !db.exists("never") }) {}

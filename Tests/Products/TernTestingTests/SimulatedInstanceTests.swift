@@ -134,11 +134,12 @@ import Testing
     return found + (least > 10 && reads > 10 ? [] : ["only \(least) writes and \(reads) reads"])
   }
 
-  @Test(arguments: testSeeds(1...3)) func `the calls of all instances are linearizable under faults`(seed: UInt64) {
+  @Test(.long, arguments: testSeeds(1...3))
+  func `the calls of all instances are linearizable under faults`(seed: UInt64) {
     #expect(violations(seed: seed) == [])
   }
 
-  @Test(.enabled(if: QuorumPlants.areCompiledIn), arguments: [Plant.readsBehindLeader, .repeatsForwarded])
+  @Test(.long, .enabled(if: QuorumPlants.areCompiledIn), arguments: [Plant.readsBehindLeader, .repeatsForwarded])
   func `the test finds bugs that are planted in the relay`(plant: Plant) {
     // These seeds have found the bugs before. Another one may do so after a change of the simulator.
     let seeds: [UInt64] = [plant == .readsBehindLeader ? 22 : 14] + (1...60)

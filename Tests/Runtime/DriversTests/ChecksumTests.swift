@@ -3,6 +3,7 @@ import TernEngine
 import TernFormats
 import TernQuorum
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernNode
@@ -83,7 +84,8 @@ import Testing
     #expect(refusals > 400 && starts > 100, "\(refusals) refusals, \(starts) starts")
   }
 
-  @Test func `a member repairs any flipped bit: it keeps a part of its log, sets the rest aside, and knows what it owes`() throws {
+  @Test(.long)
+  func `a member repairs any flipped bit: it keeps a part of its log, sets the rest aside, and knows what it owes`() throws {
     let (disk, digests): (MemoryFileSystem, [String]) = try files()
     // The files become a member's, whose seal is outside.
     let seal: [UInt8] = try disk.bytes(Self.seal)
@@ -160,7 +162,7 @@ import Testing
     #expect(try start(disk).digest == digests.last)
   }
 
-  @Test func `a single node says that its log has lost its end, wherever it was cut, and then goes on`() throws {
+  @Test(.long) func `a single node says that its log has lost its end, wherever it was cut, and then goes on`() throws {
     let (disk, digests): (MemoryFileSystem, [String]) = try files()
     let bytes: [UInt8] = try disk.bytes(Self.increment)
     for end in bytes.indices {

@@ -140,7 +140,7 @@ final class TestHost {
     #expect(try client.receive().elements?.last?.text == "late")
   }
 
-  @Test func `a client that sends for very long before it reads is taken in and answered`() throws {
+  @Test(.long) func `a client that sends for very long before it reads is taken in and answered`() throws {
     let server = try TestHost()
     let client = try TestClient(port: server.port)
     // More requests than the server keeps while a pipeline waits for a client that does not read.

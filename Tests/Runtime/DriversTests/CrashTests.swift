@@ -2,6 +2,7 @@ import Foundation
 import TernDrivers
 import TernEngine
 import TernFormats
+import TestSupport
 import Testing
 
 @testable import TernNode
@@ -100,7 +101,8 @@ import Testing
     }
   }
 
-  @Test(arguments: Mode.allCases) func `the power goes after any operation, and nothing promised is lost`(mode: Mode) throws {
+  @Test(.long, arguments: Mode.allCases)
+  func `the power goes after any operation, and nothing promised is lost`(mode: Mode) throws {
     let (moments, states) = try Self.moments(mode, seed: 7)
     #expect(moments.count > (mode == .rdbOnly ? 40 : 60))
     #expect(states.count > 40)
@@ -187,7 +189,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Mode.allCases, Failing.allCases)
+  @Test(.long, arguments: Mode.allCases, Failing.allCases)
   func `any operation fails, and the host lives, and nothing promised is lost`(mode: Mode, failing: Failing) throws {
     // States up to the fault are those of a run without one.
     let clean = try memoryDisk()

@@ -1,6 +1,7 @@
 import TernDocuments
 import TernNode
 import TernQueryEngine
+import TestSupport
 import Testing
 
 @testable import TernEngine
@@ -115,7 +116,8 @@ struct GateWalkTests {
     return found
   }
 
-  @Test(arguments: Gate.allCases) func `no command shows or changes data behind a closed gate`(gate: Gate) throws {
+  @Test(.long, arguments: Gate.allCases)
+  func `no command shows or changes data behind a closed gate`(gate: Gate) throws {
     let nodes: [NodeUnderTest] = try Self.nodes()
     let changes: Int64 = nodes[0].core.engine.dirty
     for node in nodes { gate.close(node.core.engine) }

@@ -1,4 +1,5 @@
 import TernLua
+import TestSupport
 import Testing
 
 /// Scripts that would hold a host up, or take its memory or its stack: each ends, and the next one runs.
@@ -36,7 +37,7 @@ struct LimitTests {
     ("local co co = coroutine.wrap(function() return co() end) co()", "stdin:1: stdin:1: cannot resume running coroutine"),
   ]
 
-  @Test(arguments: 0..<ending.count) func `a script that would not end is ended`(number: Int) throws {
+  @Test(.long, arguments: 0..<ending.count) func `a script that would not end is ended`(number: Int) throws {
     var settings = LuaSettings()
     settings.memoryLimit = 32 << 20
     var machine = try Machine(settings, protected: true)
@@ -61,7 +62,8 @@ struct LimitTests {
     #expect(machine.lua.collections > 0)
   }
 
-  @Test(arguments: [false, true]) func `a survivor at the end of a full heap does not stop later scripts`(expectsSurvivors: Bool) throws {
+  @Test(.long, arguments: [false, true])
+  func `a survivor at the end of a full heap does not stop later scripts`(expectsSurvivors: Bool) throws {
     var settings = LuaSettings()
     settings.memoryLimit = 32 << 20
     var machine = try Machine(settings)

@@ -2,7 +2,7 @@ import Foundation
 package import Testing
 
 extension Trait where Self == ConditionTrait {
-  /// For a test that starts many processes, or that needs more than about five seconds in a debug build.
+  /// For a test that starts many processes, or that is slow in a debug build.
   ///
   /// A plain `swift test` skips it, unless a filter selects it. The scripts decide by `TERN_LONG_TESTS`, 1 or 0.
   package static var long: Self {

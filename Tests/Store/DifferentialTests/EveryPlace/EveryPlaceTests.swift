@@ -26,7 +26,7 @@ struct EveryPlaceTests {
     }
   }
 
-  @Test func `random commands get the replies and make the events of one node`() throws {
+  @Test(.long) func `random commands get the replies and make the events of one node`() throws {
     let payloads = ScriptWriter.payloads { node.value($0) }
     let given = try ProcessInfo.processInfo.environment["TERN_SCRIPT"].map { Script(text: try String(contentsOfFile: $0, encoding: .utf8)) }
     try compare(
@@ -44,7 +44,7 @@ struct EveryPlaceTests {
       })
   }
 
-  @Test func `transactions, waits, messages and protocol errors are as on one node`() throws {
+  @Test(.long) func `transactions, waits, messages and protocol errors are as on one node`() throws {
     try compare(testSeeds(1...1).flatMap { seed in zip((100 * seed)..., Conversations.all).map { ($0, $1) } })
   }
 
@@ -65,7 +65,8 @@ struct EveryPlaceTests {
     }
   }
 
-  @Test func `a follower answers each command of the table as its leader does, inside and outside MULTI`() throws {
+  @Test(.long)
+  func `a follower answers each command of the table as its leader does, inside and outside MULTI`() throws {
     #expect(try FollowerWalk(members, except: differences).mismatches() == [])
   }
 
