@@ -25,10 +25,10 @@ private struct Order: Delivered {
     let program = try #require(ChildProcess.sibling("NextShop"))
     let shop = try ChildProcess(executable: "/usr/bin/env", arguments: settings + [program], log: directory.file("log"))
     defer { withExtendedLifetime(directory) { _ = shop.signal(9) } }
-    try await TestSupport.waitUntil("the shop") {
-      (try? TestClient(port: ports[0]).expectOK("CONFIG", "SET", "repl-diskless-sync-delay", "0")) != nil
-    }
+    // The port is open earlier, but writes get LOADING then.
+    try await TestSupport.waitUntil("the shop") { (try? TestClient(port: ports[0]).expectOK("TERN", "READY")) != nil }
     let client = try TestClient(port: ports[0])
+    try client.expectOK("CONFIG", "SET", "repl-diskless-sync-delay", "0")
     let node = try Node(configuration: .init(replicaOf: .init(host: "127.0.0.1", port: ports[0])))
     let orders = node.collection(Order.self)
     try node.start()
