@@ -40,7 +40,7 @@ enum ClusterPrograms {
           + "or use \(option)")
     }
     guard let path: String = ChildProcess.locate(name) ?? ChildProcess.sibling(name) else {
-      throw ClusterFailure("\(option) \(name): there is no such program")
+      throw ClusterFailure("\(option) \(name): program not found")
     }
     return path
   }

@@ -5,8 +5,9 @@ internal import TernEngine
 #endif
 
 extension Node.Configuration {
-  /// Reads the settings from the environment: `TERN_PORT`, `TERN_CLUSTER_JOIN` and so on, as listed in <doc:Operating>. Missing settings
-  /// keep their defaults. ``Node/init(configuration:logger:)`` reports misspelled names, and settings that contradict each other.
+  /// Reads the settings from the environment: `TERN_PORT`, `TERN_CLUSTER_JOIN` and so on, as listed in <doc:Operating>.
+  /// Missing settings keep their defaults. ``Node/init(configuration:logger:)`` reports misspelled names, and settings
+  /// that contradict each other.
   ///
   /// - Parameter environment: the process's own is `ProcessInfo.processInfo.environment`.
   /// - Throws: ``TernError/Code/configuration`` for a value that is not valid.

@@ -85,7 +85,7 @@ import Testing
   }
 
   @Test(.long)
-  func `a member repairs any flipped bit: it keeps a part of its log, sets the rest aside, and knows what it owes`() throws {
+  func `after any flipped bit, a member keeps a part of its log, sets the rest aside, and knows what it owes`() throws {
     let (disk, digests): (MemoryFileSystem, [String]) = try files()
     // The files become a member's, whose seal is outside.
     let seal: [UInt8] = try disk.bytes(Self.seal)

@@ -82,7 +82,7 @@ import Testing
     #expect(Set(modules).subtracting(ruled) == [])
   }
 
-  /// Otherwise a plain `swift test` would start their servers too.
+  /// A plain `swift test` skips only long tests, so an unmarked suite would start its servers there.
   @Test func `every suite of whole processes is marked as long`() throws {
     var suites = 0
     for path in Repository.files(in: "Tests/Processes/InteropTests") {

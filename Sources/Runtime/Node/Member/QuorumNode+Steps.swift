@@ -205,14 +205,14 @@ extension QuorumNode {
     effects.append(.sendPrimary(link: link, RESPCommand.encode(words: words)))
   }
 
-  /// Completes the reason why there is no leader, for the error of a call.
+  /// Appends the operator's next steps to `absence`, which explains why the cluster has no leader.
   static func addingRemedy(to absence: String) -> String {
     "\(absence). If instances are missing, start them or correct their addresses. TERN DOCTOR says more"
   }
 
   /// The reply of a node that does not lead.
   ///
-  /// - Parameter absence: why there is no leader, if that is known
+  /// - Parameter absence: The reason that the cluster has no leader, or nil if it has one or the reason is unknown.
   func updateNotLeaderText(leader: ServerAddress?, absence: String?) {
     guard alarm == nil else {
       following.namedLeader = nil
