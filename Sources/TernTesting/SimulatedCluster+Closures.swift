@@ -258,7 +258,7 @@ extension SimulatedCluster {
         case .notHere: break
         }
       }
-      guard world.now < end else { throw TernError.notApplied("no leader took it within \(limit)", reason) }
+      guard world.now < end else { throw TernError.notApplied("no leader took the call in \(limit)", reason) }
       world.run(for: min(20, end - world.now))
     }
   }

@@ -143,8 +143,7 @@ public final class Node: Service, Sendable {
       try host.start()
     } catch {
       abandon()
-      let code: TernError.Code = if case .certificates = error.subject { .configuration } else { .addressUnavailable }
-      throw TernError(code, error.description)
+      throw TernError(listening: error)
     }
     do throws(StartError) {
       try host.load()

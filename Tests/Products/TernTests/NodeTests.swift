@@ -118,7 +118,9 @@ final class TemporaryFolder: Sendable {
     #expect { try Node(configuration: .init(text: "maxclients none")) } throws: { ($0 as? TernError)?.code == .configuration }
     #expect { try Node(configuration: .init(persistence: .snapshots)) } throws: { ($0 as? TernError)?.code == .configuration }
     let second = try Node(configuration: .init(port: node.port))
-    #expect { try second.start() } throws: { ($0 as? TernError)?.code == .addressUnavailable }
+    let refusal = #expect(throws: TernError.self) { try second.start() }
+    #expect(refusal?.code == .addressUnavailable)
+    #expect(refusal?.message.hasSuffix("or choose another with `port` or TERN_PORT") == true)
   }
 
   @Test(arguments: [Node.Configuration.Persistence.snapshots, .appendOnly(.everySecond)])

@@ -138,7 +138,7 @@ package final class CommitCall: @unchecked Sendable {
     switch obstacle {
     case .doubt(let reason): return TernError.uncertain(reason)
     case _ where isCancelled: return CancellationError()
-    case .unavailable(let reason): return TernError.notApplied("no leader took it within \(options.limit)", reason)
+    case .unavailable(let reason): return TernError.notApplied("no leader took the call in \(options.limit)", reason)
     case .conflict(let key):
       let cause: String = key.isEmpty ? "this instance's data were out of date" : "others wrote '\(key)'"
       return TernError(.conflict, "the transaction did not commit within \(options.limit), and nothing was applied: \(cause)")
