@@ -75,7 +75,8 @@ extension Engine {
   /// - Parameter flags: those of the command, or of all commands of an EXEC
   func belongsToPrimary(_ call: Call, _ flags: CommandFlags) -> Bool {
     let referral = call.session.referral
-    guard referral.isWanted, settings.primary != nil, !call.session.gates.contains(.primaryLink) else { return false }
+    guard routing.redirects(call.session), settings.primary != nil else { return false }
+    guard !call.session.gates.contains(.primaryLink) else { return false }
     return flags.contains(.write) || !referral.readsHere && flags.contains(.readonly)
   }
 

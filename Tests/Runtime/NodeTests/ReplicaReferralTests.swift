@@ -47,8 +47,18 @@ struct ReplicaReferralTests {
     #expect(host.send(client, "READONLY") == "+OK\r\n" && host.send(client, "RESET") == "+RESET\r\n")
     #expect(host.send(client, "GET", "a") == Self.redirect)
     let other = host.connect()
-    #expect(host.send(other, "READONLY") == "-ERR This instance has cluster support disabled\r\n")
+    #expect(host.send(other, "READONLY") == "+OK\r\n")
     #expect(host.send(other, "GET", "a") == "$-1\r\n" && host.send(other, "SET", "a", "1").hasPrefix("-READONLY"))
+  }
+
+  /// valkey-swift opens its connections to replicas in this order.
+  @Test func `READONLY also counts before the capability`() {
+    let host = replica()
+    let client = host.connect()
+    #expect(host.send(client, "READONLY") == "+OK\r\n")
+    #expect(host.send(client, "CLIENT", "CAPA", "redirect") == "+OK\r\n")
+    #expect(host.send(client, "GET", "a") == "$-1\r\n")
+    #expect(host.send(client, "SET", "a", "1") == Self.redirect)
   }
 
   @Test func `a transaction is refused where it is queued, or by EXEC if the role has changed since`() {

@@ -107,8 +107,6 @@ extension ServerDifferentialTests {
       CLUSTER NOSUCH
       CLUSTER ADDSLOTS
       ASKING
-      READONLY
-      READWRITE
       MODULE
       MODULE LIST
       MODULE LOAD x

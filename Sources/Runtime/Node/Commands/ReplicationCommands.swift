@@ -170,6 +170,12 @@ enum ReplicationCommands {
   }
 
   static func role(_ call: Call) throws(CommandError) {
+    let configuration: Configuration = call.node.configuration
+    if call.session.referral.isWanted, configuration.membership.forwards, configuration.ternDurability == .quorum {
+      // Such a client moves to any server that the reply names. This member serves all its commands, so it names none.
+      let offset: Int64 = call.engine.log.endOffset
+      return call.reply.value(.array([.bulkString(Array("master".utf8)), .integer(offset), .array([])]))
+    }
     call.reply.value(call.node.status.replicationInfo.role(call.node.downstream, call.node.upstream))
   }
 

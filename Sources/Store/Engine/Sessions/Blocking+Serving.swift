@@ -226,7 +226,7 @@ extension Engine {
   /// all others.
   private func referBlocked() {
     guard let primary = settings.primary else { return }
-    for session in sessions.inOrder where session.referral.isWanted {
+    for session in sessions.inOrder where routing.redirects(session) {
       guard case .keys(let wait)? = session.blocked, !waitsHere(session) else { continue }
       end(wait, .failed(CommandError("REDIRECT \(primary)")))
     }
@@ -234,7 +234,8 @@ extension Engine {
 
   /// The expected data may arrive in the primary's stream.
   private func waitsHere(_ session: Session) -> Bool {
-    guard session.referral.isWanted, session.referral.readsHere, case .keys(let wait)? = session.blocked else { return false }
+    guard routing.redirects(session), session.referral.readsHere else { return false }
+    guard case .keys(let wait)? = session.blocked else { return false }
     return wait.command?.pointee.flags.contains(.write) == false
   }
 }

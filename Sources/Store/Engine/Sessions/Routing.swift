@@ -14,6 +14,10 @@ package struct Routing {
   /// These may be part of a forwarded transaction.
   private static let harmlessCommands: Set<String> = ["multi", "exec", "unwatch", "select", "ping", "echo", "time"]
 
+  /// Whether this node sends the client to its primary while it is a replica. A member that forwards keeps the client
+  /// instead: valkey-swift would use only the primary's address from then on, also after that server has died.
+  func redirects(_ session: Session) -> Bool { session.referral.isWanted && !rules.writes }
+
   /// Sets the command aside if it needs the leader. Returns false if it is executed or refused as usual.
   func defers(_ call: Call) -> Bool {
     let session: Session = call.session
@@ -200,7 +204,7 @@ package struct Routing {
     let session: Session = wait.session
     if session.gates.contains(.deferring) { return true }
     guard rules.writes, engine.gates.contains(.notLeader), let deferral = session.deferral, let command = wait.command,
-      let arguments = wait.arguments, session.gates.isDisjoint(with: Self.neverDeferred), !session.referral.isWanted
+      let arguments = wait.arguments, session.gates.isDisjoint(with: Self.neverDeferred)
     else { return false }
     guard command.pointee.flags.contains(.write) else {
       if !session.isAsynchronous { deferral.note(.reads, from: session.reply.count) }

@@ -5,11 +5,11 @@ extension ClusterCommands {
   private static let disabled = CommandError("ERR This instance has cluster support disabled")
 
   /// READONLY and READWRITE still matter for clients that can be redirected to the primary (`ReplicaReferral`).
+  /// As in Valkey, any client may send them, since valkey-swift does so before its `CLIENT CAPA`.
   static func readOnly(_ call: Call) throws(CommandError) { try setReadsReplica(call, true) }
   static func readWrite(_ call: Call) throws(CommandError) { try setReadsReplica(call, false) }
 
   private static func setReadsReplica(_ call: Call, _ isOn: Bool) throws(CommandError) {
-    guard call.session.referral.isWanted else { throw disabled }
     call.session.referral.readsHere = isOn
     call.reply.ok()
   }
