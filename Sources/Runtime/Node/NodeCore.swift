@@ -119,6 +119,7 @@ package final class NodeCore {
     clientLimit = ClientLimit(engine, effects)
     engine.delegate = self
     engine.table.isOpen = configuration.isEmbedded
+    engine.effects.marksRemovals = true
     if configuration.discovers { self.configuration.membership.newID = Self.memberID(using: &random) }
     if let quorumMachine = self.configuration.quorumMachine { quorum = QuorumNode(quorumMachine, engine, effects) }
     beginQuorum()

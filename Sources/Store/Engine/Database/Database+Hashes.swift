@@ -94,8 +94,13 @@ extension Database {
     return removed
   }
 
+  /// - Parameter event: only for fields that have expired
   func recordRemoval(_ key: KeyView, _ count: Int, event: StaticString? = nil, _ field: (Int) -> UnsafeRawBufferPointer) {
-    effects.begin(index, 2 + count, "HDEL", event: event)
+    if let event {
+      effects.beginRemoval(index, 2 + count, "HDEL", event: event)
+    } else {
+      effects.begin(index, 2 + count, "HDEL")
+    }
     effects.argument(key)
     for i in 0..<count { effects.argument(field(i)) }
   }

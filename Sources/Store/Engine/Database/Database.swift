@@ -122,7 +122,7 @@ package struct Database {
     table.removeKey(position, key.hash)
     hot.pointee.expired &+= 1
     if effects.isRecording, hot.pointee.expiresKeys {
-      effects.begin(index, 2, engine.settings.expiresLazily ? "UNLINK" : "DEL", event: "expired")
+      effects.beginRemoval(index, 2, engine.settings.expiresLazily ? "UNLINK" : "DEL", event: "expired")
       effects.argument(key)
     }
     signal(key, .expired, "expired")

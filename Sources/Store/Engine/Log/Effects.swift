@@ -11,6 +11,7 @@ package struct Effects: @unchecked Sendable {
     /// logged, as the offsets would differ.
     var isFollowing = false
     var marksEvents: Bool = false
+    var marksRemovals: Bool = false
     var replayedMark: EventMark?
     var isReplacingKey: Bool = false
     var signature: [UInt8]?
@@ -68,6 +69,20 @@ package struct Effects: @unchecked Sendable {
     nonmutating set { state.pointee.isFollowing = newValue }
   }
 
+  /// Expiries and evictions have their `EventMark`s in any log, so that change feeds can report them.
+  package var marksRemovals: Bool {
+    get { state.pointee.marksRemovals }
+    nonmutating set { state.pointee.marksRemovals = newValue }
+  }
+
+  /// `.expired` or `.evicted` if the spelling of an effect's name marks it as such a removal; otherwise nil.
+  package static func removalKind(ofSpelling spelling: UnsafeRawBufferPointer) -> KeyEventKind? {
+    guard let mark: EventMark = EventMark.find(spelling: spelling) else { return nil }
+    // HDEL has marks only for expired fields. Their events have the kind of all events of hashes.
+    if "\(mark.name)" == "HDEL" { return .expired }
+    return mark.kind == .expired || mark.kind == .evicted ? mark.kind : nil
+  }
+
   /// The log is that of a quorum, and has `EventMark`s.
   package var marksEvents: Bool {
     get { state.pointee.marksEvents }
@@ -110,6 +125,12 @@ package struct Effects: @unchecked Sendable {
   @inline(__always)
   package func begin(_ database: Int, _ count: Int, _ name: StaticString, event: StaticString?) {
     guard let event, marksEvents else { return begin(database, count, name) }
+    begin(database, count, EventMark.spelling(of: name, for: event))
+  }
+
+  /// Begins the effect of an expiry or an eviction.
+  package func beginRemoval(_ database: Int, _ count: Int, _ name: StaticString, event: StaticString) {
+    guard marksEvents || marksRemovals else { return begin(database, count, name) }
     begin(database, count, EventMark.spelling(of: name, for: event))
   }
 

@@ -2,6 +2,7 @@
 ///
 /// An effect is often another command than its cause: an expiry is logged as DEL, and SPOP as SREM. The leader of a quorum therefore spells
 /// the names of such effects in mixed case. That costs no byte, and every reader of the log, including Redis, ignores the case.
+/// Every other node marks only expiries and evictions, for its change feeds.
 struct EventMark: Sendable {
   let name: StaticString
   let spelling: StaticString
@@ -46,10 +47,12 @@ struct EventMark: Sendable {
     all.first { isSame($0.event, bytes(event)) && isSame($0.name, bytes(name)) }?.spelling ?? name
   }
 
+  static func find(spelling: UnsafeRawBufferPointer) -> EventMark? { all.first { isSame($0.spelling, spelling) } }
+
   /// The mark of an effect in the leader's stream.
   @inline(never)
   static func find(for call: Call) -> EventMark? {
-    guard concernsRecords(call) else { return all.first { isSame($0.spelling, call[0].buffer) } }
+    guard concernsRecords(call) else { return find(spelling: call[0].buffer) }
     return EventMark(name: "", spelling: "", event: "", kind: .stream)
   }
 

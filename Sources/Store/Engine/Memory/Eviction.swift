@@ -114,7 +114,7 @@ final class Eviction {
       evictedKeys += 1
       database.signal(key, .evicted, "evicted")
       if effects.isRecording {
-        effects.begin(victim.database, 2, settings.evictsLazily ? "UNLINK" : "DEL", event: "evicted")
+        effects.beginRemoval(victim.database, 2, settings.evictsLazily ? "UNLINK" : "DEL", event: "evicted")
         effects.argument(key)
         effects.commit()
       }
