@@ -35,6 +35,7 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-distributed-tracing", from: "1.2.0"),
     .package(url: "https://github.com/apple/swift-configuration", from: "1.0.0", traits: []),
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.8.0"),
+    .package(url: "https://github.com/apple/swift-async-algorithms", from: "1.0.0"),
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.5.0"),
   ],
   // The names of targets must be unique across packages, so these have Tern's prefix.
@@ -48,7 +49,11 @@ let package = Package(
       ]),
     .target(
       name: "TernServices", dependencies: ["Tern", "TernSharding", "TernWire", .logging, .metrics, .serviceLifecycle]),
-    .target(name: "TernHummingbird", dependencies: ["Tern", "TernServices", .httpTypes, .hummingbird, .logging]),
+    .target(
+      name: "TernHummingbird",
+      dependencies: [
+        "Tern", "TernServices", .asyncAlgorithms, .httpTypes, .hummingbird, .logging, .nioCore, .serviceLifecycle,
+      ]),
     .target(
       name: "TernConsole",
       dependencies: [
@@ -321,7 +326,7 @@ package.targets += [
     name: "TernHummingbirdTests",
     dependencies: [
       "RouterClient", "Tern", "TernHummingbird", "TernIndex", "TernServices", "TernTesting", "TestSupport", .httpTypes,
-      .hummingbird, .nioCore, .serviceLifecycle,
+      .hummingbird, .logging, .nioCore, .serviceLifecycle,
     ],
     path: "Tests/Products/TernHummingbirdTests"),
   .testTarget(
@@ -457,6 +462,7 @@ for test in package.targets where test.isTest {
 
 extension Target.Dependency {
   static var argumentParser: Self { .product(name: "ArgumentParser", package: "swift-argument-parser") }
+  static var asyncAlgorithms: Self { .product(name: "AsyncAlgorithms", package: "swift-async-algorithms") }
   static var httpTypes: Self { .product(name: "HTTPTypes", package: "swift-http-types") }
   static var hummingbird: Self { .product(name: "Hummingbird", package: "hummingbird") }
   static var logging: Self { .product(name: "Logging", package: "swift-log") }

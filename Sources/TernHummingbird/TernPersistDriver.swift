@@ -4,13 +4,16 @@ public import Tern
 /// Hummingbird's storage for values that outlive a request, shared by all instances. The keys are `{tern:persist}:value:KEY`.
 ///
 /// ```swift
-/// let persist = TernPersistDriver(node)
+/// let persist = TernPersistDriver(node.keyspace)
 /// try await persist.set(key: "greeting", value: "hello", expires: .seconds(60))
 /// ```
 ///
 /// Every value is read from the leader, and written as durably as the cluster is configured for. The driver needs no `shutdown`.
 public struct TernPersistDriver: PersistDriver {
   private let leader: any KeyspaceLeading
+
+  /// A driver on a program's data.
+  public init(_ store: TernKeyspace) { leader = store.leader }
 
   /// A driver on a node, or on the `SimulatedCluster` of the product `TernTesting`.
   public init(_ store: any KeyspaceTransacting) { leader = Self.leader(of: store) }
@@ -30,7 +33,7 @@ public struct TernPersistDriver: PersistDriver {
 
   /// Stores a value under a key that does not exist.
   ///
-  /// - Throws: `PersistError.duplicate` if it does; errors of `node.leader`.
+  /// - Throws: `PersistError.duplicate` if it does; errors of a command.
   public func create<Object: Codable & Sendable>(key: String, value: Object, expires: Duration?) async throws {
     let bytes = try leader.coder.bytes(of: value)
     let reply =
@@ -54,7 +57,7 @@ public struct TernPersistDriver: PersistDriver {
 
   /// The value under a key; nil if there is none.
   ///
-  /// - Throws: `PersistError.invalidConversion` if it is of another type; errors of `node.leader`.
+  /// - Throws: `PersistError.invalidConversion` if it is of another type; errors of a command.
   public func get<Object: Codable & Sendable>(key: String, as type: Object.Type) async throws -> Object? {
     guard let bytes = try await leader.run(.command("GET", Self.name(key))).bytes else { return nil }
     return try decoded(bytes, as: type)

@@ -165,3 +165,60 @@ extension KeyspaceCommand {
     Self(.init("JSON.TYPE").value(key).value(path)) { try $0.asJSONTypes() }
   }
 }
+
+extension TernKeyspace {
+  /// Finds a JSON value in the arrays at a path. `JSON.ARRINDEX`.
+  public func jsonArrindex(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsonScalar: some KeyspaceBytes, start: Int = 0, end: Int? = nil,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Int?] {
+    try await run(.jsonArrindex(key, path: path, jsonScalar: jsonScalar, start: start, end: end), fileID: fileID, line: line)
+  }
+
+  /// Returns the lengths of the arrays at a path. `JSON.ARRLEN`.
+  public func jsonArrlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> [Int?]
+  { try await run(.jsonArrlen(key, path: path), fileID: fileID, line: line) }
+
+  /// With MEMORY, estimates the bytes of the JSON values at a path. `JSON.DEBUG`.
+  public func jsonDebug(subcommandArguments: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> Reply
+  { try await run(.jsonDebug(subcommandArguments: subcommandArguments), fileID: fileID, line: line) }
+
+  /// Returns the values at paths as JSON text. `JSON.GET`.
+  public func jsonGet(
+    _ key: some KeyspaceBytes, indent: Bytes? = nil, newline: Bytes? = nil, space: Bytes? = nil, paths: [Bytes] = [],
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Bytes? {
+    try await run(.jsonGet(key, indent: indent, newline: newline, space: space, paths: paths), fileID: fileID, line: line)
+  }
+
+  /// Returns the values at a path in several keys as JSON text. `JSON.MGET`.
+  public func jsonMget(keys: [some KeyspaceBytes], path: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> [Bytes?]
+  { try await run(.jsonMget(keys: keys, path: path), fileID: fileID, line: line) }
+
+  /// Returns the names in the objects at a path. `JSON.OBJKEYS`.
+  public func jsonObjkeys(_ key: some KeyspaceBytes, path: Bytes? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [[String]?]
+  { try await run(.jsonObjkeys(key, path: path), fileID: fileID, line: line) }
+
+  /// Counts the members of the objects at a path. `JSON.OBJLEN`.
+  public func jsonObjlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> [Int?]
+  { try await run(.jsonObjlen(key, path: path), fileID: fileID, line: line) }
+
+  /// Returns the JSON values at a path as nested replies. `JSON.RESP`.
+  public func jsonResp(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Reply
+  { try await run(.jsonResp(key, path: path), fileID: fileID, line: line) }
+
+  /// Returns the lengths in bytes of the strings at a path. `JSON.STRLEN`.
+  public func jsonStrlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> [Int?]
+  { try await run(.jsonStrlen(key, path: path), fileID: fileID, line: line) }
+
+  /// Returns the types of the JSON values at a path. `JSON.TYPE`.
+  public func jsonType(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> [String]
+  { try await run(.jsonType(key, path: path), fileID: fileID, line: line) }
+}

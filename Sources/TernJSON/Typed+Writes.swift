@@ -252,3 +252,83 @@ extension KeyspaceCommand {
     Self(.init("JSON.TOGGLE").value(key).value(path)) { try $0.asJSONBooleans() }
   }
 }
+
+extension TernKeyspace {
+  /// Appends JSON values to the arrays at a path. `JSON.ARRAPPEND`.
+  @discardableResult public func jsonArrappend(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsons: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Int?] { try await run(.jsonArrappend(key, path: path, jsons: jsons), fileID: fileID, line: line) }
+
+  /// Inserts JSON values into the arrays at a path. `JSON.ARRINSERT`.
+  @discardableResult public func jsonArrinsert(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, index: Int, jsons: [some KeyspaceBytes], fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> [Int?] { try await run(.jsonArrinsert(key, path: path, index: index, jsons: jsons), fileID: fileID, line: line) }
+
+  /// Removes and returns an element of the arrays at a path. `JSON.ARRPOP`.
+  @discardableResult public func jsonArrpop(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", index: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Bytes?] { try await run(.jsonArrpop(key, path: path, index: index), fileID: fileID, line: line) }
+
+  /// Keeps only a range of the arrays at a path. `JSON.ARRTRIM`.
+  @discardableResult public func jsonArrtrim(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, start: Int, end: Int, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Int?] { try await run(.jsonArrtrim(key, path: path, start: start, end: end), fileID: fileID, line: line) }
+
+  /// Empties the arrays and objects at a path, and sets its numbers to 0. `JSON.CLEAR`.
+  @discardableResult public func jsonClear(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.jsonClear(key, path: path), fileID: fileID, line: line) }
+
+  /// Deletes the JSON values at a path. `JSON.DEL`.
+  @discardableResult public func jsonDel(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.jsonDel(key, path: path), fileID: fileID, line: line) }
+
+  /// Deletes the JSON values at a path, as JSON.DEL. `JSON.FORGET`.
+  @discardableResult public func jsonForget(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.jsonForget(key, path: path), fileID: fileID, line: line) }
+
+  /// Applies a JSON merge patch to the values at a path. `JSON.MERGE`.
+  public func jsonMerge(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws { try await run(.jsonMerge(key, path: path, json: json), fileID: fileID, line: line) }
+
+  /// Sets JSON values in several keys, all or none. `JSON.MSET`.
+  public func jsonMset(data: [JSONMSET.Data], fileID: StaticString = #fileID, line: UInt = #line) async throws {
+    try await run(.jsonMset(data: data), fileID: fileID, line: line)
+  }
+
+  /// Adds to the numbers at a path. `JSON.NUMINCRBY`.
+  @discardableResult public func jsonNumincrby(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Double?] { try await run(.jsonNumincrby(key, path: path, number: number), fileID: fileID, line: line) }
+
+  /// Multiplies the numbers at a path. `JSON.NUMMULTBY`.
+  @discardableResult public func jsonNummultby(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Double?] { try await run(.jsonNummultby(key, path: path, number: number), fileID: fileID, line: line) }
+
+  /// Raises the numbers at a path to a power. `JSON.NUMPOWBY`.
+  @discardableResult public func jsonNumpowby(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Double?] { try await run(.jsonNumpowby(key, path: path, number: number), fileID: fileID, line: line) }
+
+  /// Sets or adds the JSON value at a path. `JSON.SET`.
+  @discardableResult public func jsonSet(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes, condition: JSONSET.Condition? = nil,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Bool { try await run(.jsonSet(key, path: path, json: json, condition: condition), fileID: fileID, line: line) }
+
+  /// Appends a JSON string to the strings at a path. `JSON.STRAPPEND`.
+  @discardableResult public func jsonStrappend(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", jsonString: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> [Int?] { try await run(.jsonStrappend(key, path: path, jsonString: jsonString), fileID: fileID, line: line) }
+
+  /// Inverts the booleans at a path. `JSON.TOGGLE`.
+  @discardableResult public func jsonToggle(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Bool?] { try await run(.jsonToggle(key, path: path), fileID: fileID, line: line) }
+}

@@ -5,7 +5,7 @@ public import Tern
 /// program's own nodes.
 ///
 /// ```swift
-/// let services = Services(node)
+/// let services = Services(node.keyspace)
 /// let report = try await services.withLock("report") { fence in try await makeReport() }
 /// ```
 ///
@@ -23,6 +23,15 @@ public struct Services: Sendable {
   let figures = ServiceFigures()
   /// The queues that were created from these services, with those of recurring tasks.
   package let queueNames = QueueNames()
+
+  /// Services on a program's data. Each service chooses its own time limits, durability and freshness. With a copy for
+  /// another database than 0, all calls throw `noSuchDatabase`.
+  ///
+  /// - Parameter logger: receives warnings, such as those about failed jobs and lost locks.
+  public init(_ store: TernKeyspace, logger: Logger? = nil) {
+    self.init(store.leader, logger: logger)
+    if store.database != 0 { knownStore = .failure(TernError(.noSuchDatabase, "the services are in database 0")) }
+  }
 
   /// Services on a node, or on the `SimulatedCluster` of the product `TernTesting`.
   ///

@@ -24,7 +24,7 @@ extension SimulatedCluster: KeyspaceTransacting {
   /// The same with an explicit durability. `async` reads the leader's current data.
   ///
   /// - Throws: as above; `refused` if this cluster cannot promise the durability.
-  @available(*, deprecated, message: "use read(.leader) { db in … }, or read(.local) instead of .async")
+  @available(*, deprecated, message: "use keyspace.read { db in … }, with(consistency: .local) instead of .async")
   public func read<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value

@@ -28,8 +28,8 @@ internal import TernSimulation
 ///
 /// Several tasks may use it; their calls run one after the other. A seed replays a run only if the calls come in the same order.
 ///
-/// The cluster's subscriptions listen on the leader, and report `.missed` whenever the leader changes. Waiting for a message lets no
-/// virtual time pass. Waiting for an update of a live query does, for 15 seconds at most.
+/// The cluster's own subscriptions listen on the leader, and report `.missed` whenever the leader changes. Waiting for
+/// a message lets virtual time pass only if the subscription is that of a `keyspace`.
 public final class SimulatedCluster: @unchecked Sendable {
   /// Guards everything else. Recursive, as a test may crash a process inside a closure.
   let turn = NSRecursiveLock()
@@ -64,6 +64,8 @@ public final class SimulatedCluster: @unchecked Sendable {
   /// Reads and questions since virtual time has passed, or something was written; see `countRead`.
   var questions = 0
   var questionsSince: Int64 = 0
+  /// The virtual time at which a call last waited for its write, in milliseconds.
+  var lastWriteTime: Int64 = 0
   /// Whether a closure is running. Meanwhile, nothing else happens.
   var isInClosure = false
   var subscriptions: [SimulatedSubscription] = []

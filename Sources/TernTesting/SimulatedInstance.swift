@@ -7,6 +7,8 @@ internal import TernSimulation
 /// One instance of your program in a ``SimulatedCluster``. It stands where the program has its `Node`, and behaves like one: it reads its
 /// own data, which may be behind, and while it follows, it only writes through `transaction`, collections and `leader()`.
 ///
+/// Give your code its `keyspace`, which has the same type as that of a node.
+///
 /// The handle stays valid when the instance restarts. While the instance is down or suspended, its calls throw `notRunning`.
 public struct SimulatedInstance: KeyspaceTransacting {
   let cluster: SimulatedCluster
@@ -76,7 +78,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
   }
 
   /// Reads what no failover can undo. On a follower it throws `refused`.
-  @available(*, deprecated, message: "use read(.leader) { db in … }, or read(.local) instead of .async")
+  @available(*, deprecated, message: "use keyspace.read { db in … }, with(consistency: .local) instead of .async")
   public func read<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value

@@ -89,5 +89,6 @@ extension SimulatedCluster {
     for queue in deployments.queues { queue.step() }
     deployments.queues.removeAll { $0.hasEnded && $0.withQueue { $0.isIdle } }
     if !isDone() { world.run(for: 1) }
+    lastWriteTime = world.now
   }
 }

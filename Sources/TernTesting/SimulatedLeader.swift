@@ -1,6 +1,6 @@
 internal import Foundation
 public import Tern
-internal import TernEngine
+package import TernEngine
 internal import TernNode
 internal import TernSimulation
 
@@ -44,7 +44,7 @@ public struct SimulatedLeader: KeyspaceLeading {
   /// Runs commands as one transaction. A command that fails does not undo the others: each has its own result.
   ///
   /// - Throws: as ``run(_:)``, except for errors of the commands themselves.
-  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
+  @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<each Value>(_ commands: repeat KeyspaceCommand<each Value>) throws -> (repeat Result<each Value, TernError>) {
     var requests: [KeyspaceRequest] = []
     repeat requests.append((each commands).request)
@@ -58,7 +58,7 @@ public struct SimulatedLeader: KeyspaceLeading {
   /// The same, for any number of commands with one type of result.
   ///
   /// - Throws: as above.
-  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
+  @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
     return zip(commands, try replies(toTransaction: commands.map { $0.request })).map { decoded($0, $1) }
@@ -145,7 +145,16 @@ extension SimulatedLeader: NodeLeading {
     guard let instance else { return cluster }
     return SimulatedInstance(cluster: cluster, name: instance)
   }
-  package var recordHost: any RecordHost { SimulatedRecordHost(cluster: cluster, name: instance) }
+  package var recordHost: any RecordHost { SimulatedRecordHost(cluster: cluster, name: instance, limit: limit) }
+  package var commandTable: CommandTable { cluster.commands }
+  package var readLimit: Duration? { limit }
+
+  package func handle(with options: CommitOptions) -> SimulatedLeader {
+    SimulatedLeader(
+      cluster: cluster, database: options.database, limit: options.limit, durability: options.durability,
+      instance: instance, sender: sender)
+  }
+
   package func makeBatch(of requests: [KeyspaceRequest]) -> ForwardedBatch { ForwardedBatch(requests, cluster.commands) }
 
   package func readHere<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value? {

@@ -48,7 +48,8 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   private var commits: CommitState? { node.flatMap { cluster?.commitState(of: $0) } }
   private var notRunning: TernError { TernError(.notRunning, "\(name) is down or suspended") }
 
-  func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws {
+  func runClosure(for target: ReadTarget, _ body: (KeyWatch?) throws -> Void) throws {
+    let site: CallSite = target.site
     guard let cluster else { throw notRunning }
     try cluster.turn.withLock { try cluster.running("\(site)") { try checksSlots ? cluster.checkingSlots("\(site)", body) : body(nil) } }
   }

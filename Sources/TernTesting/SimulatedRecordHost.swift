@@ -19,10 +19,14 @@ extension SimulatedCluster {
 struct SimulatedRecordHost: RecordHost {
   /// How long a live query lets virtual time pass for one update. Afterwards it waits for other tasks.
   private static let rounds: Int = 1500
+  /// The virtual time in which a write is expected to reach all followers.
+  private static let deliveryMilliseconds: Int64 = 1000
 
   let cluster: SimulatedCluster
   /// nil: the one that leads at the moment.
   let name: String?
+  /// The time limit of awaited reads; nil for the cluster's.
+  var limit: Duration?
 
   func declare(_ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void) {
     cluster.add(SimulatedProgram(commands: commands, collections: [(type, declare)]), to: name)
@@ -39,7 +43,8 @@ struct SimulatedRecordHost: RecordHost {
   }
 
   private func readNow<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value) throws -> Value {
-    if let instance { try instance.read(consistency, body) } else { try cluster.read(consistency, body) }
+    guard let instance else { return try cluster.read(consistency, within: limit, body) }
+    return try instance.read(consistency, within: limit, body)
   }
 
   var reads: any ReadHost {
@@ -72,7 +77,13 @@ struct SimulatedRecordHost: RecordHost {
   }
 
   func wait(for signal: WakeSignal?, round: Int) async throws -> Bool {
-    if round < Self.rounds { cluster.advance(by: .milliseconds(10)) } else { try await Task.sleep(for: .milliseconds(5)) }
+    // A write returns before it has reached every follower, so a task that has waited for long advances the time again.
+    let sinceWrite: Int64 = cluster.turn.withLock { cluster.world.now - cluster.lastWriteTime }
+    if round < Self.rounds || sinceWrite < Self.deliveryMilliseconds {
+      cluster.advance(by: .milliseconds(10))
+    } else {
+      try await Task.sleep(for: .milliseconds(5))
+    }
     return true
   }
 }

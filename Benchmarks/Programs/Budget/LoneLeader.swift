@@ -7,11 +7,16 @@ final class LoneLeader: Sendable {
 
   let tickets: RecordCollection<Ticket>
   let node: Node
+  let store: TernKeyspace
+  /// The same records as `tickets`.
+  let records: TernRecords<Ticket>
   private let folder: URL = FileManager.default.temporaryDirectory.appending(path: "tern-budget-\(UUID())")
 
   init() {
     node = Self.start(in: folder.path)
     tickets = node.collection(Ticket.self)
+    store = node.keyspace
+    records = store.records(Ticket.self)
     _ = CallingThread.run { [node, tickets] in
       try await node.transaction { db in for id in Self.ids { try db.insert(Ticket(id: id)) } }
       // The first write after a read publishes a snapshot.

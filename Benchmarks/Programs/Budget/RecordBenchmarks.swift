@@ -41,6 +41,16 @@ enum RecordBenchmarks {
     reading("records: linearizable page of ten") { leader, _ in
       try await leader.tickets.where(\.owner == "user-7").order(by: \.opened, .descending).page(10, .leader).count
     },
+    reading("leader: GET") { leader, _ in try await leader.node.leader.get("n", as: Int.self) ?? 0 },
+    // Each of these has a counterpart above, which uses the earlier form of the call.
+    reading("keyspace: get of a record") { leader, id in try await leader.records.get(id)?.id ?? 0 },
+    reading("keyspace: closure with one get") { leader, id in
+      try await leader.store.read { try $0.get(Ticket.self, id: id) }?.id ?? 0
+    },
+    reading("keyspace: page of ten") { leader, _ in
+      try await leader.records.where(\.owner == "user-7").order(by: \.opened, .descending).page(10).count
+    },
+    reading("keyspace: GET") { leader, _ in try await leader.store.get("n", as: Int.self) ?? 0 },
     setting("records: set under an index, with the same entries", observers: 0),
     setting("records: the same beside 10 thousand observers", observers: 10_000),
   ]

@@ -19,7 +19,7 @@ enum CommandDocument {
     ("bf", "Bloom filters, as in Redis 8"), ("ReJSON", "JSON, as in Redis 8"), ("search", "Search, as in Redis 8"),
     ("pubsub", "Pub/sub"),
     ("transactions", "Transactions"), ("scripting", "Scripts and functions"), ("connection", "Connections"), ("server", "Server"),
-    ("cluster", "Reads on a replica, only after `CLIENT CAPA redirect`"),
+    ("cluster", "Reads on a replica after `CLIENT CAPA redirect`, as in Valkey 8"),
   ]
 
   private struct Row {

@@ -12,14 +12,27 @@ struct LocatedCommandSource {
       return "func \(name)(\(list.joined(separator: ", ")))"
     }
 
+    func publicMethod(effects: String, body: String) -> String {
+      let discardable: String = result != nil && isWrite ? "@discardableResult " : ""
+      return "\(discardable)public \(declaration) \(effects)\(result.map { " -> \($0)" } ?? "") { \(body) }"
+    }
+
     fileprivate func method(_ effects: String, _ body: String) -> String {
-      let discardable: String = result != nil && isWrite ? " @discardableResult" : ""
-      return "\(LocatedCommandSource.hidden)\(discardable) public \(declaration) \(effects)\(result.map { " -> \($0)" } ?? "") { \(body) }"
+      "\(LocatedCommandSource.hidden) \(publicMethod(effects: effects, body: body))"
+    }
+
+    /// The call of the command's value, with the caller's place.
+    fileprivate var locatedRun: String {
+      let arguments: [String] = parameters.map(\.passed) + ["fileID: fileID", "line: line"]
+      return "run(.\(name)(\(arguments.joined(separator: ", "))))"
     }
   }
 
   private static let hidden: String = "  @_documentation(visibility: internal)"
+  /// Node+Keys.swift has faster methods with the same labels.
+  private static let handWrittenOnNode: Set<String> = ["append", "lpush", "persist", "rpush", "sadd"]
 
+  private var nodeWrites: [String] = []
   private var readingValues: [String] = []
   private var writingValues: [String] = []
   private var reading: [String] = []
@@ -38,11 +51,16 @@ struct LocatedCommandSource {
   }
 
   mutating func addMethods(_ signature: Signature) {
-    let arguments: [String] = signature.parameters.map(\.passed) + ["fileID: fileID", "line: line"]
-    let call: String = "run(.\(signature.name)(\(arguments.joined(separator: ", "))))"
+    let call: String = signature.locatedRun
     let method: String = signature.method("throws(TernError)", "try \(call)")
     if signature.isWrite { writing.append(method) } else { reading.append(method) }
     leading.append(signature.method("async throws", "try await \(call)"))
+  }
+
+  /// Adds a node's synchronous write of one key, so that its warning in a cluster can name the call site.
+  mutating func addNodeWrite(_ signature: Signature) {
+    guard !Self.handWrittenOnNode.contains(signature.name) else { return }
+    nodeWrites.append(signature.method("throws(TernError)", "try \(signature.locatedRun)"))
   }
 
   mutating func addWaiting(_ signature: Signature, request: String, conversion: String) {
@@ -56,7 +74,7 @@ struct LocatedCommandSource {
     return [
       file("Reads", [("KeyspaceCommand", \.readingValues)]), file("Writes", [("KeyspaceCommand", \.writingValues)]),
       file("Keyspace", [(TypedCommandSource.readers, \.reading), (TypedCommandSource.writers, \.writing), ("Node", \.waiting)]),
-      file("Leader", [("Leader", { $0.leading + $0.waiting })]),
+      file("Leader", [("Leader", { $0.leading + $0.waiting })]), file("Node", [("Node", \.nodeWrites)]),
     ]
   }
 }

@@ -7,6 +7,7 @@ struct TypedCommandSource {
   private(set) var signatures: [String] = []
 
   private(set) var located = LocatedCommandSource()
+  private(set) var keyspace: KeyspaceCommandSource = KeyspaceCommandSource()
 
   private var options = TypedCommandOptions()
   private var values: [String] = []
@@ -30,7 +31,7 @@ struct TypedCommandSource {
       [
         (Self.readers, reading, "\n\n"), (Self.writers, writing, "\n\n"), ("Node", waiting, "\n\n"),
         (isOutside ? "KeyspaceLeading" : "Leader", leading, "\n"), ("KeyspaceLeading", waitingAnywhere, "\n"),
-        ("KeyspaceCommand", values, "\n"),
+        ("KeyspaceCommand", values, "\n"), ("TernKeyspace", isOutside ? keyspace.methods : [], "\n\n"),
       ])
   }
 
@@ -101,6 +102,8 @@ struct TypedCommandSource {
       let signature = LocatedCommandSource.Signature(name: function, parameters: parameters, result: result.type, isWrite: isWrite)
       if locatesValue { located.addValue(signature) }
       if locatesMethods { located.addMethods(signature) }
+      if locatesValue, !locatesMethods, isWrite { located.addNodeWrite(signature) }
+      keyspace.add(signature, summary: "\(spec.summary) \(command).")
     }
     if isAlwaysWaiting || TypedCommandWriter.optionallyWaiting.contains(fullName) {
       var arguments = TypedCommandWriter.shaped(spec.arguments, fullName)
@@ -122,6 +125,8 @@ struct TypedCommandSource {
         ]))
       let signature = LocatedCommandSource.Signature(name: function, parameters: parameters, result: result.type, isWrite: isWrite)
       if locatesMethods { located.addWaiting(signature, request: name + encoding, conversion: result.conversion) }
+      let summary: String = "\(spec.summary) `\(parts.joined(separator: " "))`; see <doc:Messages#Wait-for-elements>."
+      keyspace.addWaiting(signature, summary: summary, request: name + encoding, conversion: result.conversion)
     }
   }
 

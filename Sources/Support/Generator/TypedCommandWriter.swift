@@ -48,7 +48,9 @@ enum TypedCommandWriter {
 
   static var files: [(name: String, text: String)] {
     let sources: [(file: String, source: TypedCommandSource)] = commands.map { ($0.file, TypedCommandSource($0.commands)) }
-    return sources.map { ("Typed+\($0.file).swift", $0.source.text) } + LocatedCommandSource.files(sources.map(\.source.located))
+    return sources.map { ("Typed+\($0.file).swift", $0.source.text) }
+      + sources.map { ("TernKeyspace+\($0.file).swift", $0.source.keyspace.text) }
+      + LocatedCommandSource.files(sources.map(\.source.located))
   }
 
   /// All methods with their labels, `zcount(_:min:max:)`.

@@ -89,7 +89,7 @@ struct ChangeDecoder {
     let start = LogPosition(replid: replid, offset: unitStart, database: unitDatabase)
     return Change(
       position: ChangePosition(log: start, skipped: unit.count + 1), database: database, key: key, command: name,
-      arguments: Array(words.dropFirst()))
+      arguments: Array(words.dropFirst()), cause: Change.Cause(spelling: words.first ?? ""))
   }
 
   private mutating func finish(at end: LogPosition, _ replid: String, _ body: (Change) -> Void) {
@@ -104,9 +104,20 @@ struct ChangeDecoder {
       body(
         Change(
           position: position, database: change.database, key: change.key, command: change.command, arguments: change.arguments,
-          oldValue: change.oldValue, newValue: change.newValue))
+          cause: change.cause, oldValue: change.oldValue, newValue: change.newValue))
     }
     skip = 0
     unit.removeAll(keepingCapacity: true)
+  }
+}
+
+extension Change.Cause {
+  /// - Parameter spelling: the name of an effect as the log has it, in the mixed case that marks its keyspace event
+  fileprivate init(spelling: Bytes) {
+    switch spelling.array.withUnsafeBytes(Effects.removalKind(ofSpelling:)) {
+    case .expired?: self = .expiry
+    case .evicted?: self = .eviction
+    default: self = .command
+    }
   }
 }

@@ -35,6 +35,8 @@ public struct LiveQuery<Value: Record>: AsyncSequence, Sendable {
   let selection: RecordSelection<Value>
   let limit: Int
   let site: CallSite
+  /// How fresh the first result is.
+  var firstConsistency: ReadConsistency = .local
 
   /// Begins to observe at its first `next`.
   public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(query: self) }
@@ -49,7 +51,9 @@ public struct LiveQuery<Value: Record>: AsyncSequence, Sendable {
 
     /// As ``next()``, for a caller on an actor. The query does not run there.
     public mutating func next(isolation actor: isolated (any Actor)?) async throws -> Update? {
-      let observer: QueryObserver<Value> = try observer ?? QueryObserver(query.selection, limit: query.limit, at: query.site)
+      if self.observer == nil { try await query.selection.collection.hostIfAny?.catchUp(to: query.firstConsistency) }
+      let observer: QueryObserver<Value> =
+        try self.observer ?? QueryObserver(query.selection, limit: query.limit, at: query.site)
       self.observer = observer
       return try await observer.next()
     }

@@ -35,6 +35,16 @@ extension RecordCollection {
     }
   }
 
+  /// An awaited read that the program does not need on a Redis Cluster.
+  nonisolated(nonsending) func diagnose<Result: Sendable>(
+    _ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Result
+  ) async throws -> Result {
+    try await host.query(consistency) { db in
+      db.exemptCall(of: schema)
+      return try body(db)
+    }
+  }
+
   nonisolated(nonsending) func search(_ consistency: ReadConsistency, _ body: (IndexView) throws -> Void) async throws {
     try await host.query(consistency) { try $0.search(schema, body) }
   }

@@ -21,11 +21,7 @@ extension KeyspaceLeading {
 
 /// The records of one ``Record`` type, on any instance of a cluster. See <doc:Collections>.
 ///
-/// ```swift
-/// let tickets = node.collection(Ticket.self)
-/// try await tickets.insert(ticket)
-/// let page = try await tickets.where(\.owner == "ada").order(by: \.opened, .descending).page(20, .leader)
-/// ```
+/// New code uses ``TernRecords`` instead, whose reads are right in a cluster.
 ///
 /// Writes go to the leader, and return when they are durable and this instance shows them. Reads without a ``ReadConsistency`` are
 /// ``ReadConsistency/local``: they run on the caller's thread, and use no network.
@@ -37,7 +33,12 @@ public struct RecordCollection<Value: Record>: Sendable {
   @inline(__always)
   var places: PlaceTable? { state.places }
 
-  init(_ backend: Backend) {
+  /// - Parameter refusal: the error of every call, if the caller's options do not fit the backend
+  init(_ backend: Backend, refusal: TernError? = nil) {
+    guard refusal == nil else {
+      state = CollectionState(backend, refusal: refusal)
+      return
+    }
     backend.types?.warn(Value.nearMisses)
     do { try backend.types?.claim(Value.collectionName, as: .collection, for: Value.self) } catch {
       state = CollectionState(backend, refusal: error)
@@ -186,7 +187,7 @@ public struct RecordCollection<Value: Record>: Sendable {
       let meter: CallMeter? = meter(.get, fileID, line)
       defer { withExtendedLifetime(state) { meter?.end() } }
       do {
-        return try await leader.node.read(consistency, line: 0) { db in
+        return try await leader.node.read(consistency, within: leader.readLimit, line: 0) { db in
           db.exemptCall(of: schema)
           return try meter.run(in: db) { try $0.record(id, schema) }
         }
@@ -222,7 +223,7 @@ public struct RecordCollection<Value: Record>: Sendable {
     get throws(TernError) {
       guard let host: any RecordHost = try hostIfAny else {
         throw TernError(
-          .refused, "the records of '\(schema.layout.name)' are on a Redis Cluster, not in this process: use get(id, .leader)")
+          .refused, "the records of '\(schema.layout.name)' are on a Redis Cluster, not in this process: use keyspace.records")
       }
       return host
     }
@@ -344,7 +345,7 @@ extension Reader {
     direct.watch?.isExempt = true
     guard isSynchronous else { return }
     direct.watch?.note(
-      obstacle: "a read of '\(schema.layout.name)' without a ReadConsistency cannot wait for a Redis Cluster: pass .leader")
+      obstacle: "a read of '\(schema.layout.name)' without a ReadConsistency cannot wait for a Redis Cluster: use keyspace.records")
   }
 }
 

@@ -39,6 +39,24 @@ extension RecordHost {
     try await whenUnlocked { try reads.withNode { core, _ in try body(core) } }
   }
 
+  /// Precedes an observer's first result. Returns when the instance's data are as fresh as asked for, or when the
+  /// observer has no use for them: the node has stopped, or the data have moved to a Redis Cluster.
+  nonisolated(nonsending) func catchUp(to consistency: ReadConsistency) async throws {
+    guard consistency != .local else { return }
+    var round: Int = 0
+    while true {
+      do {
+        return try await read(consistency) { _ in }
+      } catch let error as TernError where error.isRedirection {
+        return
+      } catch let error as TernError where error.code == .notRunning {
+        // An observer outlasts a late start, and the restart of a simulated instance.
+        guard try await wait(for: nil, round: round) else { return }
+        round += 1
+      }
+    }
+  }
+
   /// A local read that needs indexes. If they are nearly complete, this thread builds the rest.
   package func query<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value {
     do { return try read(body) } catch let error as TernError where error.serverCode == NotLeading.indexing {}
@@ -68,11 +86,22 @@ extension RecordHost {
 
 struct NodeRecordHost: RecordHost {
   let node: Node
+  /// The time limit of awaited reads; nil for the node's default. A `Duration` is larger, and would make each
+  /// `any RecordHost` allocate.
+  private let limitMilliseconds: Int64?
+
+  init(node: Node, limit: Duration? = nil) {
+    self.node = node
+    limitMilliseconds = limit?.wholeMilliseconds
+  }
 
   func declare(_ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void) {
+    // A handler may ask for the records on each request, and must not wait for the node's lock then.
+    guard !node.commands.declaredRecords.withLock({ $0.contains(ObjectIdentifier(type)) }) else { return }
     guard !node.host.isInUse(by: HostThread.current) else { return node.host.elsewhere { self.declare(type, commands: commands, declare) } }
     for command in commands { node.register(command) }
     node.host.withCore { declare($0.engine) }
+    node.commands.declaredRecords.withLock { _ = $0.insert(ObjectIdentifier(type)) }
   }
 
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value { try node.read(line: 0, body) }
@@ -80,7 +109,7 @@ struct NodeRecordHost: RecordHost {
   nonisolated(nonsending) func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value)
     async throws -> Value
   {
-    try await node.read(consistency, line: 0, body)
+    try await node.read(consistency, within: limitMilliseconds.map { .milliseconds($0) }, line: 0, body)
   }
 
   var reads: any ReadHost { node.reads }

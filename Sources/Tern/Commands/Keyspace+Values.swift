@@ -41,10 +41,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// - Throws: see <doc:TypedCommands#Errors>.
   public func lifetime(of key: some KeyspaceBytes) throws(TernError) -> Lifetime? {
-    // PTTL returns -2 if the key does not exist, and -1 if it does not expire.
-    let milliseconds = try command("PTTL", key).asInteger()
-    guard milliseconds > -2 else { return nil }
-    return milliseconds < 0 ? .unlimited : .limited(.milliseconds(milliseconds))
+    Lifetime(pttlReply: try command("PTTL", key).asInteger())
   }
 }
 
@@ -139,5 +136,13 @@ extension Reply {
     guard let bytes = try asOptionalBytes() else { return nil }
     guard let value = bytes.as(type) else { throw Search.notConvertible(Bytes(key), "\(type)") }
     return value
+  }
+}
+
+extension Lifetime {
+  /// PTTL returns -2 if the key does not exist, and -1 if it does not expire.
+  init?(pttlReply milliseconds: Int) {
+    guard milliseconds > -2 else { return nil }
+    self = milliseconds < 0 ? .unlimited : .limited(.milliseconds(milliseconds))
   }
 }

@@ -1,20 +1,7 @@
 /// Runs closures as transactions, and commands by themselves: a ``Node``, or a `SimulatedInstance` or `SimulatedCluster` of the product
 /// `TernTesting`. Code written for this protocol can be tested on a cluster that loses its leader: <doc:Testing>. Only this package adds conformances.
 ///
-/// ```swift
-/// struct Stock<Store: KeyspaceTransacting>: Sendable {
-///   let store: Store
-///   private let items = Namespace("stock")
-///
-///   func take(_ item: String) async throws -> Bool {
-///     try await store.transaction { db in
-///       guard try db.get(items[item], as: Int.self) ?? 0 > 0 else { return false }
-///       try db.increment(items[item], by: -1)
-///       return true
-///     }
-///   }
-/// }
-/// ```
+/// New code takes a ``TernKeyspace`` instead, which all of them have.
 public protocol KeyspaceTransacting: KeyspaceWriting, Sendable {
   /// The result of ``leader(database:within:durability:)``.
   associatedtype LeaderHandle: KeyspaceLeading
@@ -25,7 +12,7 @@ public protocol KeyspaceTransacting: KeyspaceWriting, Sendable {
   ) throws -> Value
 
   /// See ``Node/read(database:durability:fileID:line:_:)``.
-  @available(*, deprecated, message: "use read(.leader) { db in … }, or read(.local) instead of .async")
+  @available(*, deprecated, message: "use keyspace.read { db in … }, with(consistency: .local) instead of .async")
   nonisolated(nonsending) func read<Value: Sendable>(
     database: Int, durability: Node.Durability, fileID: StaticString, line: UInt, _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value
@@ -79,7 +66,7 @@ extension KeyspaceTransacting {
   }
 
   /// Reads what no failover can take back. See ``Node/read(database:durability:fileID:line:_:)``.
-  @available(*, deprecated, message: "use read(.leader) { db in … }, or read(.local) instead of .async")
+  @available(*, deprecated, message: "use keyspace.read { db in … }, with(consistency: .local) instead of .async")
   public nonisolated(nonsending) func read<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, calledIn fileID: StaticString = #fileID, at line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value

@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// A command with its arguments, and the type of its result: `.incr("visits")`, `.set("name", value: "Ada")`. ``Leader/run(_:)`` and
-/// ``Leader/transaction(_:)->_`` send it to the leader. The names and labels are those of the methods.
+/// A command with its arguments, and the type of its result: `.incr("visits")`, `.set("name", value: "Ada")`.
+/// A pipeline of a ``TernKeyspace`` takes several of them. The names and labels are those of the methods.
 public struct KeyspaceCommand<Value>: Sendable {
   package let request: KeyspaceRequest
   /// Throws only `TernError`. The compiler does not infer that for a closure, so it is not declared here.

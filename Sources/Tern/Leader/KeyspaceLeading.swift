@@ -1,3 +1,6 @@
+internal import TernDrivers
+package import TernEngine
+
 /// Runs commands on the leader of a cluster: a ``Leader``, or its counterpart in the `SimulatedCluster` of the product `TernTesting`. It
 /// has methods for the most used operations. Any other command is `leader.run(.sadd(…))`. Only this package adds conformances.
 public protocol KeyspaceLeading: Sendable {
@@ -23,11 +26,11 @@ public protocol KeyspaceLeading: Sendable {
   func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken)
 
   /// Runs commands as one transaction. See ``Leader``.
-  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
+  @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   func transaction<each Value>(_ commands: repeat KeyspaceCommand<each Value>) async throws -> (repeat Result<each Value, TernError>)
 
   /// The same, for any number of commands with one type of result.
-  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
+  @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>]
 }
 
@@ -36,16 +39,7 @@ extension Leader: KeyspaceLeading {}
 extension KeyspaceLeading {
   /// Runs commands that read, at one moment. Unlike a closure, this also works if the leader is a Redis.
   package func readTogether(_ commands: KeyspaceCommand<Reply>...) async throws -> [Reply] {
-    let requests: [KeyspaceRequest] = commands.map(\.request)
-    switch Backend(self) {
-    case .node(let leader, _): return try await leader.replies(toTransaction: requests).map { try $0.get() }
-    case .simulated(let leader): return try await leader.replies(toTransaction: requests).map { try $0.get() }
-    case .cluster(let cluster): return try await cluster.replies(toTransaction: requests).map { try $0.get() }
-    case .foreign:
-      var replies: [Reply] = []
-      for command in commands { replies.append(try await run(command)) }
-      return replies
-    }
+    try await Backend(self).replies(toTransaction: commands.map(\.request)).map { try $0.get() }
   }
 }
 
@@ -53,6 +47,13 @@ extension KeyspaceLeading {
 package protocol NodeLeading: KeyspaceLeading, CommitHost {
   var store: any KeyspaceTransacting { get }
   var recordHost: any RecordHost { get }
+  var feedHost: any FeedHost { get throws }
+  var commandTable: CommandTable { get }
+  /// The time limit of its reads; nil for the instance's default, which does not limit a local read.
+  var readLimit: Duration? { get }
+
+  /// A handle of the same instance, with the database, time limit and durability of `options`.
+  func handle(with options: CommitOptions) -> Self
 
   /// Also asks for the leader's position. So it returns only when this instance shows the write, even if the leader keeps no receipts.
   func runWithPosition<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken)
@@ -69,6 +70,14 @@ package protocol NodeLeading: KeyspaceLeading, CommitHost {
 
 extension Leader: NodeLeading {
   package var store: any KeyspaceTransacting { node }
-  package var recordHost: any RecordHost { NodeRecordHost(node: node) }
+  package var recordHost: any RecordHost { NodeRecordHost(node: node, limit: readLimit) }
+  package var feedHost: any FeedHost { NodeFeedHost(node: node) }
+  package var commandTable: CommandTable { node.host.commandTable }
+  package var readLimit: Duration? { limit == node.leaderTimeout ? nil : limit }
+
+  package func handle(with options: CommitOptions) -> Leader {
+    node.leader(database: options.database, within: options.limit, durability: options.durability)
+  }
+
   package func makeBatch(of requests: [KeyspaceRequest]) -> ForwardedBatch { ForwardedBatch(requests, node) }
 }

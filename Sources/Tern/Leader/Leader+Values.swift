@@ -6,14 +6,14 @@ extension KeyspaceLeading {
   ///
   /// - Throws: as ``run(_:)``; ``TernError/Code/notConvertible`` if its bytes cannot be read as `Value`.
   public func get<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) async throws -> Value? {
-    try Self.converted(try await run(.get(key)), at: key)
+    try await run(.get(key))?.converted(at: key)
   }
 
   /// The value of a field of the hash at `key`, or nil.
   public func hget<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, field: some KeyspaceBytes, as type: Value.Type = Value.self
   ) async throws -> Value? {
-    try Self.converted(try await run(.hget(key, field: field)), at: key)
+    try await run(.hget(key, field: field))?.converted(at: key)
   }
 
   /// Sets `key` to `value`, whatever it held. Without `expiresIn` it does not expire. Times are in whole milliseconds.
@@ -86,10 +86,14 @@ extension KeyspaceLeading {
   ) async throws {
     try await set(key.name, coder.bytes(of: value), expiresIn: lifetime)
   }
+}
 
-  private static func converted<Value: KeyspaceValue>(_ bytes: Bytes?, at key: some KeyspaceBytes) throws(TernError) -> Value? {
-    guard let bytes else { return nil }
-    guard let value = bytes.as(Value.self) else {
+extension Bytes {
+  /// These bytes as a `Value`.
+  ///
+  /// - Parameter key: the key that holds them, for the error
+  func converted<Value: KeyspaceValue>(at key: some KeyspaceBytes) throws(TernError) -> Value {
+    guard let value: Value = self.as(Value.self) else {
       throw TernError(.notConvertible, "the value at '\(Bytes(key))' cannot be read as \(Value.self)")
     }
     return value

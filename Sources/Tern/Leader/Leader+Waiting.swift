@@ -44,7 +44,7 @@ extension Leader {
       try await pause(signal, until: min(end, node.clock.after(Self.recheckInterval)))
     }
     // An element that was acknowledged before the call must be found, however short the timeout is.
-    try? await node.read(.leader, within: min(limit, Self.catchUpLimit)) { _ in }
+    try? await node.read(.leader, within: min(limit, Self.catchUpLimit), line: 0) { _ in }
     try Task.checkCancellation()
     return try await takeIfReady(command) ?? .null
   }

@@ -5,10 +5,7 @@ internal import TernNode
 /// Runs commands on the leader of a cluster. If this node leads, it runs them itself. Otherwise it sends them to the leader, over a
 /// connection that all callers share. ``Node/leader`` returns one, at no cost.
 ///
-/// ```swift
-/// let visits = try await node.leader.incr("visits")
-/// try await node.leader.run(Transfer(from: "ada", to: "bob", amount: 5))
-/// ```
+/// New code uses ``TernKeyspace`` instead, which has the same guarantees.
 ///
 /// Results and errors are those of the leader. A call is tried until ``limit`` is over, so a failover is a pause and not an error. A write is
 /// applied once, also if its reply is lost, and returns when this instance shows it: see <doc:AnyNode>.
@@ -59,7 +56,7 @@ public struct Leader: Sendable {
   /// what was written.
   @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
   public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken) {
-    obstacles?.noteMissing("tokens from runWithToken", advice: "use run, and read with .leader")
+    obstacles?.noteMissing("tokens from runWithToken", advice: "use node.keyspace")
     return try await runWithPosition(command)
   }
 
@@ -79,7 +76,7 @@ public struct Leader: Sendable {
   /// not at all, such as a transfer of money, use `node.transaction`.
   ///
   /// - Throws: as ``run(_:)``, except for errors of the commands themselves.
-  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
+  @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<each Value>(
     _ commands: repeat KeyspaceCommand<each Value>
   ) async throws -> (repeat Result<each Value, TernError>) {
@@ -93,7 +90,7 @@ public struct Leader: Sendable {
   }
 
   /// The same, for any number of commands with one type of result.
-  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
+  @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
     return zip(commands, try await replies(toTransaction: commands.map(\.request))).map { decoded($0, $1) }

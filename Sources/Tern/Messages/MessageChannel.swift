@@ -72,4 +72,12 @@ extension Writer {
   public borrowing func publish<Value: Encodable>(_ message: Value, to channel: MessageChannel<Value>) throws(TernError) {
     _ = try run(.publish(message, to: channel, coder: coder))
   }
+
+  /// Publishes a message to the channel with this name, when the transaction is committed.
+  ///
+  /// - Throws: ``TernError/Code/notEncodable``.
+  @_disfavoredOverload
+  public borrowing func publish<Value: Encodable>(_ message: Value, to channel: some KeyspaceBytes) throws(TernError) {
+    try publish(message, to: MessageChannel<Value>(channel))
+  }
 }

@@ -38,6 +38,8 @@ public struct MessageSubscription<Value: Decodable>: AsyncSequence, Sendable {
   public typealias Failure = Never
 
   private let subscriber: Subscriber
+  /// The simulated instance whose time passes while the consumer waits.
+  var simulation: (any RecordHost)?
 
   package init(_ subscriber: Subscriber) { self.subscriber = subscriber }
 
@@ -45,17 +47,20 @@ public struct MessageSubscription<Value: Decodable>: AsyncSequence, Sendable {
   public func cancel() { subscriber.cancel() }
 
   /// All iterators share the subscription's buffer.
-  public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(subscriber: subscriber) }
+  public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(subscriber: subscriber, simulation: simulation) }
 
   /// Delivers one element after the other.
   public struct AsyncIterator: AsyncIteratorProtocol {
     let subscriber: Subscriber
+    let simulation: (any RecordHost)?
 
     /// The next element; nil when the subscription has ended.
-    public mutating func next() async -> MessageEvent<Value>? { event(await subscriber.next()) }
+    public mutating func next() async -> MessageEvent<Value>? { event(await subscriber.next(driving: simulation)) }
 
     /// As ``next()``, isolated to the caller's actor.
-    public mutating func next(isolation actor: isolated (any Actor)?) async -> MessageEvent<Value>? { event(await subscriber.next()) }
+    public mutating func next(isolation actor: isolated (any Actor)?) async -> MessageEvent<Value>? {
+      event(await subscriber.next(driving: simulation))
+    }
 
     private func event(_ item: MessageInbox.Item?) -> MessageEvent<Value>? {
       switch item {
@@ -89,13 +94,24 @@ package final class Subscriber: Sendable {
     unsubscribe()
   }
 
-  func next() async -> MessageInbox.Item? {
+  /// A second of virtual time. After that, the simulation advances it only when another task writes.
+  private static let simulatedRoundsMax: Int = 100
+
+  /// - Parameter simulation: advances its virtual time while there is no message
+  func next(driving simulation: (any RecordHost)?) async -> MessageInbox.Item? {
     if Task.isCancelled { cancel() }
+    var round: Int = 0
     while true {
       // This comes first, as the last messages may arrive between the two questions.
       let isEnded: Bool = inbox.isEnded
       if let item: MessageInbox.Item = inbox.take() { return item }
       if isEnded { return nil }
+      if let simulation, !Task.isCancelled {
+        _ = try? await simulation.wait(for: nil, round: round < Self.simulatedRoundsMax ? round : .max)
+        await Task.yield()
+        round += 1
+        continue
+      }
       let signal: WakeSignal = WakeSignal()
       inbox.notify { signal.set() }
       await withTaskCancellationHandler {

@@ -103,19 +103,23 @@ extension Node {
     switch host.withCore({ $0.leaderPlace }) {
     case .here: return TernError(error)
     case .at(let name, let port):
-      return TernError(.readOnly, "READONLY This node follows the leader at \(name):\(port): use 'leader' to send commands there")
+      return TernError(.readOnly, "READONLY This node follows the leader at \(name):\(port): use node.keyspace")
     case .unknown(let reason): return TernError(.readOnly, "READONLY This node does not lead, and the leader is unknown: \(reason)")
     }
   }
 
   /// Runs one operation that changes all or nothing, on database 0: no transaction has to be opened for it.
   ///
-  /// - Parameter isTimed: it sets an expiry.
+  /// - Parameters:
+  ///   - isTimed: it sets an expiry.
+  ///   - line: with `fileID`, the program's call of a write
   @inlinable
   func once<Value>(
     writes: Bool, isTimed: Bool = false, needsMemory: Bool = true, method: StaticString = #function,
+    fileID: StaticString = #fileID, line: UInt = 0,
     _ body: (DirectAccess) throws(TernError) -> Value
   ) throws(TernError) -> Value {
+    if writes, logsUnwaitedWrites { noteUnwaitedWrite(method: method, fileID: fileID, line: line) }
     let database = try beginOnce(writes: writes, isTimed: isTimed, needsMemory: needsMemory)
     let value: Value
     do throws(TernError) {
@@ -160,14 +164,18 @@ extension Node {
   @usableFromInline
   func endWrite(_ method: StaticString) throws(TernError) {
     let sync = host.endOperation()
-    if sync != nil || unwaited != nil || closures.obstacles.isOn { try finish(sync, method) }
+    if sync != nil || closures.obstacles.isOn { try finish(sync, method) }
   }
 
   @inline(never)
   private func finish(_ sync: WriteWait?, _ method: StaticString) throws(TernError) {
     if closures.obstacles.isOn { closures.obstacles.noteOwnData(method: method) }
     if let sync { try finish(sync) }
-    unwaited?.note(method: method)
+  }
+
+  @usableFromInline @inline(never)
+  func noteUnwaitedWrite(method: StaticString, fileID: StaticString, line: UInt) {
+    unwaited?.note(method: method, at: CallSite(fileID, line))
   }
 
   /// Waits until a write, which is already applied, is on the disk.
@@ -196,13 +204,13 @@ extension Node {
     _ database: Int, isUndoable: Bool, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Writer) throws -> Void
   ) throws {
     let site = CallSite(fileID, line)
+    if let unwaited { unwaited.noteClosure(at: site) }
     try enter(writes: true, isUndoable: isUndoable || closures.slotCheck == .refuse, at: site) { engine in
       try closures.checkingOwnData("write", site) { watch in
         let writer = try Writer(engine, database, coder: coder, watch: watch)
         try body(writer)
       }
     }
-    if let unwaited { unwaited.note(fileID, line) }
   }
 
   /// The result of a closure, once it has run.
@@ -241,6 +249,7 @@ extension Node: KeyspaceWriting {
   /// Runs a command by itself, on database 0.
   public func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
     let writes = request.withViews { host.writes($0) }
+    if writes, let unwaited { unwaited.note(command: request.name, at: request.site) }
     if closures.obstacles.isOn { closures.obstacles.noteOwnData(request) }
     let reply: Reply
     do throws(TernError) {
@@ -255,7 +264,6 @@ extension Node: KeyspaceWriting {
       guard error.code == .moved, request.isAboutNode else { throw error }
       return try executeWithoutData(request)
     }
-    if writes, let unwaited { unwaited.note(command: request.name) }
     return reply
   }
 }

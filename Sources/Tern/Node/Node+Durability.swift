@@ -73,7 +73,7 @@ extension Node {
   ///
   /// - Throws: the errors of ``read(database:fileID:line:_:)``; ``TernError/Code/refused`` if this node does not lead a quorum,
   ///   ``TernError/Code/outcomeUnknown`` if no quorum has confirmed in time that it still does.
-  @available(*, deprecated, message: "use read(.leader) { db in … }, or read(.local) instead of .async")
+  @available(*, deprecated, message: "use keyspace.read { db in … }, with(consistency: .local) instead of .async")
   public nonisolated(nonsending) func read<Value: Sendable>(
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value

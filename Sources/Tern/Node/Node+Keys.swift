@@ -50,10 +50,15 @@ extension Node {
 
   /// See ``Writer/set(_:_:expiresIn:)-42m5s``.
   @inlinable
-  public func set(_ key: some KeyspaceBytes, _ value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil) throws(TernError) {
+  public func set(
+    _ key: some KeyspaceBytes, _ value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) {
     try key.withKeyspaceBytes { (key) throws(TernError) in
       try value.withKeyspaceBytes { (value) throws(TernError) in
-        try once(writes: true, isTimed: lifetime != nil) { (database) throws(TernError) in try database.set(key, value, lifetime) }
+        try once(writes: true, isTimed: lifetime != nil, fileID: fileID, line: line) {
+          (database) throws(TernError) in try database.set(key, value, lifetime)
+        }
       }
     }
   }
@@ -61,19 +66,27 @@ extension Node {
   /// See ``Writer/increment(_:by:)``.
   @discardableResult
   @inlinable
-  public func increment(_ key: some KeyspaceBytes, by amount: Int = 1) throws(TernError) -> Int {
+  public func increment(
+    _ key: some KeyspaceBytes, by amount: Int = 1, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) -> Int {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true) { (database) throws(TernError) in try database.increment(key, amount) }
+      try once(writes: true, fileID: fileID, line: line) {
+        (database) throws(TernError) in try database.increment(key, amount)
+      }
     }
   }
 
   /// See ``Writer/append(_:_:)``.
   @discardableResult
   @inlinable
-  public func append(_ key: some KeyspaceBytes, _ value: some KeyspaceBytes) throws(TernError) -> Int {
+  public func append(
+    _ key: some KeyspaceBytes, _ value: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) -> Int {
     try key.withKeyspaceBytes { (key) throws(TernError) in
       try value.withKeyspaceBytes { (value) throws(TernError) in
-        try once(writes: true) { (database) throws(TernError) in try database.append(key, value) }
+        try once(writes: true, fileID: fileID, line: line) {
+          (database) throws(TernError) in try database.append(key, value)
+        }
       }
     }
   }
@@ -81,11 +94,16 @@ extension Node {
   /// See ``Writer/hset(_:field:value:)``.
   @discardableResult
   @inlinable
-  public func hset(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError) -> Bool {
+  public func hset(
+    _ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
       try field.withKeyspaceBytes { (field) throws(TernError) in
         try value.withKeyspaceBytes { (value) throws(TernError) in
-          try once(writes: true) { (database) throws(TernError) in try database.hset(key, field, value) }
+          try once(writes: true, fileID: fileID, line: line) {
+            (database) throws(TernError) in try database.hset(key, field, value)
+          }
         }
       }
     }
@@ -94,10 +112,15 @@ extension Node {
   /// See ``Writer/zadd(_:score:member:)``.
   @discardableResult
   @inlinable
-  public func zadd(_ key: some KeyspaceBytes, score: Double, member: some KeyspaceBytes) throws(TernError) -> Bool {
+  public func zadd(
+    _ key: some KeyspaceBytes, score: Double, member: some KeyspaceBytes,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
       try member.withKeyspaceBytes { (member) throws(TernError) in
-        try once(writes: true) { (database) throws(TernError) in try database.zadd(key, score, member) }
+        try once(writes: true, fileID: fileID, line: line) {
+          (database) throws(TernError) in try database.zadd(key, score, member)
+        }
       }
     }
   }
@@ -105,55 +128,95 @@ extension Node {
   /// See ``Writer/lpush(_:elements:)``.
   @discardableResult
   @inlinable
-  public func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError) -> Int {
+  public func lpush(
+    _ key: some KeyspaceBytes, elements: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) -> Int {
     let elements = PackedElements(elements)
     return try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true) { (database) throws(TernError) in try database.lpush(key, elements) }
+      try once(writes: true, fileID: fileID, line: line) {
+        (database) throws(TernError) in try database.lpush(key, elements)
+      }
     }
   }
 
   /// See ``Writer/rpush(_:elements:)``.
   @discardableResult
   @inlinable
-  public func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError) -> Int {
+  public func rpush(
+    _ key: some KeyspaceBytes, elements: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) -> Int {
     let elements = PackedElements(elements)
     return try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true) { (database) throws(TernError) in try database.rpush(key, elements) }
+      try once(writes: true, fileID: fileID, line: line) {
+        (database) throws(TernError) in try database.rpush(key, elements)
+      }
     }
   }
 
   /// See ``Writer/popFirst(_:as:)``.
   @inlinable
-  public func popFirst<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) throws(TernError) -> Value? {
+  public func popFirst<Value: KeyspaceValue>(
+    _ key: some KeyspaceBytes, as type: Value.Type = Value.self, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) -> Value? {
     try Search.value(at: key) { (name, take) throws(TernError) in
-      try once(writes: true, needsMemory: false) { (database) throws(TernError) in try database.popFirst(name, take) }
+      try once(writes: true, needsMemory: false, fileID: fileID, line: line) {
+        (database) throws(TernError) in try database.popFirst(name, take)
+      }
     }
   }
 
   /// See ``Writer/popLast(_:as:)``.
   @inlinable
-  public func popLast<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) throws(TernError) -> Value? {
+  public func popLast<Value: KeyspaceValue>(
+    _ key: some KeyspaceBytes, as type: Value.Type = Value.self, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) -> Value? {
     try Search.value(at: key) { (name, take) throws(TernError) in
-      try once(writes: true, needsMemory: false) { (database) throws(TernError) in try database.popLast(name, take) }
+      try once(writes: true, needsMemory: false, fileID: fileID, line: line) {
+        (database) throws(TernError) in try database.popLast(name, take)
+      }
     }
+  }
+
+  /// `popFirst` as a function value. The other writes have theirs from ``KeyspaceWriting``.
+  @_disfavoredOverload
+  public func popFirst<Value: KeyspaceValue>(
+    _ key: some KeyspaceBytes, as type: Value.Type = Value.self
+  ) throws(TernError) -> Value? {
+    try popFirst(key, as: type, fileID: #fileID)
+  }
+
+  /// `popLast` as a function value.
+  @_disfavoredOverload
+  public func popLast<Value: KeyspaceValue>(
+    _ key: some KeyspaceBytes, as type: Value.Type = Value.self
+  ) throws(TernError) -> Value? {
+    try popLast(key, as: type, fileID: #fileID)
   }
 
   /// See ``Writer/sadd(_:members:)``.
   @discardableResult
   @inlinable
-  public func sadd(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> Int {
+  public func sadd(
+    _ key: some KeyspaceBytes, members: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) -> Int {
     let members = PackedElements(members)
     return try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true) { (database) throws(TernError) in try database.sadd(key, members) }
+      try once(writes: true, fileID: fileID, line: line) {
+        (database) throws(TernError) in try database.sadd(key, members)
+      }
     }
   }
 
   /// See ``Writer/delete(_:)``.
   @discardableResult
   @inlinable
-  public func delete(_ key: some KeyspaceBytes) throws(TernError) -> Bool {
+  public func delete(
+    _ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true, needsMemory: false) { (database) throws(TernError) in database.delete(key) }
+      try once(writes: true, needsMemory: false, fileID: fileID, line: line) {
+        (database) throws(TernError) in database.delete(key)
+      }
     }
   }
 
@@ -166,18 +229,26 @@ extension Node {
   /// See ``Writer/expire(_:in:)``.
   @discardableResult
   @inlinable
-  public func expire(_ key: some KeyspaceBytes, in lifetime: Duration) throws(TernError) -> Bool {
+  public func expire(
+    _ key: some KeyspaceBytes, in lifetime: Duration, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true, isTimed: true, needsMemory: false) { (database) throws(TernError) in database.expire(key, lifetime) }
+      try once(writes: true, isTimed: true, needsMemory: false, fileID: fileID, line: line) {
+        (database) throws(TernError) in database.expire(key, lifetime)
+      }
     }
   }
 
   /// See ``Writer/persist(_:)``.
   @discardableResult
   @inlinable
-  public func persist(_ key: some KeyspaceBytes) throws(TernError) -> Bool {
+  public func persist(
+    _ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true, needsMemory: false) { (database) throws(TernError) in database.persist(key) }
+      try once(writes: true, needsMemory: false, fileID: fileID, line: line) {
+        (database) throws(TernError) in database.persist(key)
+      }
     }
   }
 

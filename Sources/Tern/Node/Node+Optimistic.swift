@@ -35,7 +35,8 @@ extension Node {
         try enterTyped(writes: false, isUndoable: false) { (engine) throws(TernError) in
           // Checks the number.
           _ = try Reader(engine, database, coder: coder)
-          return (Snapshot(self, engine.takeSnapshot(), engine.snapshotContext), engine.watches.begin(names, database: database))
+          let snapshot = Snapshot(NodeFeedHost(node: self), engine.takeSnapshot(), engine.snapshotContext)
+          return (snapshot, engine.watches.begin(names, database: database))
         }
       }
       let watch: HostWatch = start.watch

@@ -12,11 +12,11 @@ internal import TernTLS
 /// ```swift
 /// let node = try Node(configuration: .init(port: 6379))
 /// try node.start()
-/// try node.write { db in
+/// try await node.keyspace.transaction { db in
 ///   try db.set("user:7", "Ada")
 ///   try db.increment("users")
 /// }
-/// let name = try node.get("user:7", as: String.self)
+/// let name = try await node.keyspace.get("user:7", as: String.self)
 /// node.stop()
 /// ```
 ///
@@ -41,6 +41,8 @@ public final class Node: Service, Sendable {
   package var types: TypeRegistry { commands.types }
   /// Set in a cluster with a quorum.
   let unwaited: UnwaitedWrites?
+  /// Whether `unwaited` is set, for the inlined writes.
+  @usableFromInline let logsUnwaitedWrites: Bool
   let waiters = Waiters()
   let successor: Successor = Successor()
   let reads: NodeReads
@@ -75,7 +77,8 @@ public final class Node: Service, Sendable {
     log = logger.map { ProgramLog($0) }
     if let log { options.log = log }
     options.onShutdown = { _ in ended.finish() }
-    unwaited = settings.ternDurability == .quorum ? logger.map { UnwaitedWrites($0) } : nil
+    unwaited = settings.ternDurability == .quorum ? UnwaitedWrites(logger: logger) : nil
+    logsUnwaitedWrites = unwaited != nil
     closures = ClosureWatch(limit: configuration.longestClosure, slotCheck: configuration.slotCheck, logger: logger)
     coder = configuration.coder
     leaderTimeout = configuration.leaderTimeout

@@ -71,6 +71,11 @@ extension CallMeter? {
 extension PlaceTable {
   func meter(_ site: CallSite, _ kind: CallKind) -> CallMeter { CallMeter(place(site, kind), in: self) }
 
+  /// The row of a named call, such as a pipeline or a custom command. The name is shown, so it must not hold data.
+  func place(at site: CallSite, command name: String) -> CallPlace {
+    place(site, .command, subjectID: name.utf8.reduce(0) { $0 &* 31 &+ UInt($1) }, subject: name)
+  }
+
   /// Only the name of a command that the node knows is shown, since any other word may be a value.
   func place(of request: KeyspaceRequest) -> CallPlace {
     let name: ArraySlice<UInt8> = request.bytes.prefix(Int(request.ends.first ?? 0))

@@ -1,5 +1,5 @@
 /// The result of a read closure, and a new one whenever a committed change touches what it has read:
-/// ``KeyspaceTransacting/observe(database:fileID:line:_:)``.
+/// ``TernKeyspace/observe(fileID:line:_:)``.
 ///
 /// It reads this instance's data, never shows a part of a transaction, and delivers only states that no failover can undo, where writes wait
 /// for a quorum. It goes on through failovers and full syncs. The sequence ends when the node stops, and throws `CancellationError` when its
@@ -7,13 +7,26 @@
 ///
 /// Nothing is buffered: the closure runs when the consumer asks for the next result, so a slow consumer gets the latest one.
 public struct LiveResult<Value: Sendable>: AsyncSequence, Sendable {
-  /// An error of the closure, or `CancellationError`; ``TernError/Code/moved`` after a mirror's switch.
+  /// An error of the closure, or `CancellationError`; ``TernError/Code/moved`` after a mirror's switch;
+  /// ``TernError/Code/stale`` if there is no leader for the first result.
   public typealias Failure = any Error
 
   fileprivate let host: (any RecordHost)?
   fileprivate let target: ReadTarget
   fileprivate let body: @Sendable (borrowing Reader) throws -> Value
   fileprivate var isSame: (@Sendable (Value, Value) -> Bool)?
+  /// How fresh the first result is.
+  fileprivate let firstConsistency: ReadConsistency
+
+  init(
+    host: (any RecordHost)?, target: ReadTarget, firstConsistency: ReadConsistency = .local,
+    body: @escaping @Sendable (borrowing Reader) throws -> Value
+  ) {
+    self.host = host
+    self.target = target
+    self.firstConsistency = firstConsistency
+    self.body = body
+  }
 
   /// Leaves out a result that equals the previous one. A change can touch a read without changing its result.
   public func removingDuplicates() -> LiveResult where Value: Equatable {
@@ -40,12 +53,15 @@ public struct LiveResult<Value: Sendable>: AsyncSequence, Sendable {
     fileprivate let source: LiveResult
     fileprivate let observer: Observer
     fileprivate var previous: Value?
+    fileprivate var hasCaughtUp: Bool = false
 
     /// The next result; nil when the node has stopped.
     public mutating func next() async throws -> Value? { try await next(isolation: nil) }
 
     /// As ``next()``, for a caller on an actor. The closure does not run there.
     public mutating func next(isolation actor: isolated (any Actor)?) async throws -> Value? {
+      if !hasCaughtUp { try await source.host?.catchUp(to: source.firstConsistency) }
+      hasCaughtUp = true
       let value: Value? = try await source.result(of: observer, after: previous)
       if source.isSame != nil { previous = value }
       return value
@@ -58,10 +74,6 @@ extension LiveResult.AsyncIterator: Sendable {}
 
 extension KeyspaceTransacting {
   /// The result of a closure, and a new one whenever a committed change touches the keys or index ranges that it has read.
-  ///
-  /// ```swift
-  /// for try await open in node.observe({ db in try db.count(of: Ticket.where(\.state == .open)) }) { render(open) }
-  /// ```
   ///
   /// - Parameter body: runs on a snapshot, any number of times. The passing of time alone does not make it run.
   public func observe<Value: Sendable>(

@@ -30,10 +30,12 @@ final class NodeReads: ReadHost {
   @inline(__always) var hasSlotCheck: Bool { closures.slotCheck != .off }
   @inline(__always) var hasOpenOutcomes: Bool { commits.hasOpenOutcomes }
 
-  func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws {
+  func runClosure(for target: ReadTarget, _ body: (KeyWatch?) throws -> Void) throws {
+    let site: CallSite = target.site
     // The conditions of a collection's own queries may call the node.
     let slot: Int? = site.line == 0 ? nil : host.gate.beginReading(HostThread.current)
     defer { host.gate.endReading(slot) }
+    if target.followsSwitch { return try closures.checkingSlots(of: .closure(site), body) }
     try closures.checkingOwnData("read", site, body)
   }
 

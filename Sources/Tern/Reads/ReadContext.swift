@@ -70,7 +70,7 @@ package final class ReadContext: Sendable {
     let began: Int = place == nil ? 0 : CallPlace.now
     var thrown: (any Error)?
     do {
-      try host.runClosure(at: target.site) { checked in
+      try host.runClosure(for: target) { checked in
         try body(try Reader(trace.viewer.engine, target.database, coder: coder, watch: trace.attach(checked)))
       }
     } catch {

@@ -17,7 +17,7 @@ package protocol ReadHost: AnyObject, Sendable {
   var hasOpenOutcomes: Bool { get }
 
   /// Runs the program's closure, which must not call the node. `body` gets a watch if slots are checked.
-  func runClosure(at site: CallSite, _ body: (KeyWatch?) throws -> Void) throws
+  func runClosure(for target: ReadTarget, _ body: (KeyWatch?) throws -> Void) throws
   /// Runs `body` under the node's lock, and blocks until it has that. It also works within `runClosure`.
   func withNode<Value>(_ body: (NodeCore, _ now: Int64) throws -> Value) throws -> Value
   /// Runs `body` under the lock, now or later.
@@ -34,10 +34,12 @@ extension ReadHost {
 /// What the caller of a read has chosen.
 package struct ReadTarget: Sendable {
   let database: Int
-  let site: CallSite
+  package let site: CallSite
   /// The cancellation of its task interrupts it.
   package var isAwaited: Bool = true
   var kind: CallKind = .read
+  /// After a mirror's switch, the caller runs the closure on the mirror's target, so only its keys can be an obstacle.
+  var followsSwitch: Bool = false
 
   /// - Parameter site: has line 0 for a closure of Tern's own
   package init(database: Int = 0, site: CallSite = CallSite("Tern/", 0)) {

@@ -77,6 +77,7 @@ extension KeyspaceLeading {
   func executeWaiting(_ request: KeyspaceRequest) async throws -> Reply {
     if let leader: Leader = self as? Leader { return try await leader.executeWaiting(request) }
     if let cluster: RedisClusterKeyspace = self as? RedisClusterKeyspace { return try await cluster.executeWaiting(request) }
+    if let simulated = self as? any NodeLeading { return try await simulated.waitInVirtualTime(request) }
     throw TernError(.refused, "\(Self.self) does not support commands that wait")
   }
 }

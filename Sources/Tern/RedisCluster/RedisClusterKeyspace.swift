@@ -5,11 +5,10 @@ package import TernNode
 package import TernSharding
 internal import TernTLS
 
-/// The keyspace of a Valkey or Redis Cluster, or of a single server, with the commands of ``Node/leader``: code that is written for
-/// ``KeyspaceLeading`` runs on both.
+/// The keyspace of a Valkey or Redis Cluster, or of a single server, for code that takes a ``TernKeyspace``.
 ///
 /// ```swift
-/// let store: any KeyspaceLeading = try await RedisClusterKeyspace(["10.0.0.1:6379", "10.0.0.2:6379"])
+/// let store = try await RedisClusterKeyspace(["10.0.0.1:6379", "10.0.0.2:6379"]).keyspace
 /// let visits = try await store.increment("visits")
 /// ```
 ///
@@ -216,7 +215,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   /// Runs commands as one transaction. All their keys must be in one slot.
   ///
   /// - Throws: as ``run(_:)-(KeyspaceCommand<Value>)``, except for errors of the commands themselves.
-  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
+  @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<each Value>(
     _ commands: repeat KeyspaceCommand<each Value>
   ) async throws -> (repeat Result<each Value, TernError>) {
@@ -228,7 +227,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   }
 
   /// The same, for any number of commands with one type of result.
-  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
+  @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
     return zip(commands, try await replies(toTransaction: commands.map(\.request))).map { decoded($0, $1) }

@@ -1,13 +1,6 @@
 extension KeyspaceTransacting {
   /// Runs a closure as one serializable transaction, on any instance of a cluster. See <doc:Transactions>.
   ///
-  /// ```swift
-  /// try await node.transaction { db in
-  ///   guard try db.increment("balance:ada", by: -amount) >= 0 else { throw NotEnough() }
-  ///   try db.increment("balance:bob", by: amount)
-  /// }
-  /// ```
-  ///
   /// It returns when the changes are durable, and this instance shows them. They are applied once, also if the leader fails meanwhile.
   /// Cancelling the task does not interrupt `body`.
   ///

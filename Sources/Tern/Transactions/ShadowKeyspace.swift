@@ -17,7 +17,7 @@ final class ShadowKeyspace {
 
   init(_ base: Snapshot) {
     self.base = base
-    core = base.node.host.modules.scratchCore(
+    core = base.owner.readContext.modules.scratchCore(
       databases: base.databaseCount, random: SystemRandomNumberGenerator(), now: base.unixMilliseconds,
       clock: HostClock.system.monotonicReader)
     // Expired keys are removed by the log's DEL, in its order.
@@ -70,7 +70,7 @@ final class ShadowKeyspace {
 
   func content(_ key: Bytes, _ database: Int) -> KeyspaceContent? {
     try? core.transact(writes: false, isUndoable: false, now: base.unixMilliseconds) { engine in
-      try Reader(engine, database, coder: base.node.coder).content(of: key)
+      try Reader(engine, database, coder: base.coder).content(of: key)
     }
   }
 }

@@ -18,9 +18,9 @@ public final class Snapshot: Sendable {
   public var unixMilliseconds: Int64 { source.time }
 
   /// The node's: ``Node/Configuration/coder``.
-  public var coder: any ValueCoder { node.coder }
+  public var coder: any ValueCoder { owner.coder }
 
-  let node: Node
+  let owner: any SnapshotOwner
   let source: TernEngine.Snapshot
   private let context: SnapshotContext
   private let lock = Mutex(())
@@ -28,15 +28,15 @@ public final class Snapshot: Sendable {
   /// Guarded by `lock`. Created when the first command reads.
   private nonisolated(unsafe) var view: Engine?
 
-  init(_ node: Node, _ source: TernEngine.Snapshot, _ context: SnapshotContext) {
-    self.node = node
+  init(_ owner: any SnapshotOwner, _ source: TernEngine.Snapshot, _ context: SnapshotContext) {
+    self.owner = owner
     self.source = source
     self.context = context
   }
 
   deinit {
-    if let view { node.reads.context.views.giveBack(view.table) }
-    node.host.releaseSoon(source)
+    if let view { owner.readContext.views.giveBack(view.table) }
+    owner.release(source)
   }
 
   /// The number of keys in all databases, including expired ones that had not been removed yet. O(databases).
@@ -58,7 +58,7 @@ public final class Snapshot: Sendable {
       lock._unsafeUnlock()
     }
     let engine = viewUnderLock()
-    let reader = try Reader(engine, database, coder: node.coder)
+    let reader = try Reader(engine, database, coder: owner.coder)
     engine.beginHostTransaction(isUndoable: false)
     defer { engine.commitHostTransaction() }
     return try body(reader)
@@ -67,7 +67,7 @@ public final class Snapshot: Sendable {
   private func viewUnderLock() -> Engine {
     if let view { return view }
     let made = Engine(
-      viewing: source, context, table: node.reads.context.views.take(node.host.modules),
+      viewing: source, context, table: owner.readContext.views.take(owner.readContext.modules),
       monotonicNanoseconds: HostClock.system.monotonicReader)
     view = made
     return made
@@ -100,9 +100,9 @@ extension Node {
   ///
   /// - Throws: ``TernError/Code/loading``, ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
   public func snapshot() throws(TernError) -> Snapshot {
-    if closures.obstacles.isOn { closures.obstacles.noteMissing("snapshots of the node", advice: "read through node.leader") }
+    if closures.obstacles.isOn { closures.obstacles.noteMissing("snapshots of the node", advice: "use node.keyspace.read") }
     let (source, context) = try enterTyped(writes: false, isUndoable: false) { engine in (engine.takeSnapshot(), engine.snapshotContext) }
-    return Snapshot(self, source, context)
+    return Snapshot(NodeFeedHost(node: self), source, context)
   }
 }
 

@@ -1,49 +1,65 @@
 internal import Logging
 internal import Synchronization
 
-/// In a cluster with a quorum: logs, once for each place in the program, writes that return before the quorum has them. A failover can lose
-/// such writes.
+/// In a cluster with a quorum, logs the synchronous writes of the program, once for each call site. They return before
+/// the quorum has them, so a failover can lose them.
 final class UnwaitedWrites: Sendable {
-  private let logger: Logger
   private enum Place: Hashable {
-    /// `name`: the address of the file's or method's name, which is quicker to compare than its text.
-    case source(name: UInt, line: UInt)
-    case command(String)
-  }
-  /// Places that were logged. The number is limited.
-  private let known = Mutex<Set<Place>>([])
-  private static let placesMax = 1024
-
-  init(_ logger: Logger) { self.logger = logger }
-
-  /// A closure of the program.
-  func note(_ file: StaticString, _ line: UInt) {
-    guard isNew(file, line) else { return }
-    tell("\(file):\(line)", "try await node.transaction { … }")
+    /// `file`: the address of the file's name, which is quicker to compare than its text.
+    case source(file: UInt, line: UInt)
+    /// For a call that does not know its site, such as one through a function value or a protocol.
+    case name(String)
   }
 
-  /// A single operation; `method` is its name with its labels.
-  func note(method: StaticString) {
-    guard isNew(method, 0) else { return }
-    tell("Node.\(method)", "try await node.leader.\("\(method)".prefix { $0 != "(" })(…)")
+  private static let placesMax: Int = 1024
+  /// The short forms for which a keyspace has only the typed command.
+  private static let typedNames: [String: String] = ["popFirst": "lpop", "popLast": "rpop"]
+
+  /// Without a logger, the warnings go to the standard error.
+  private let logger: Logger?
+  /// The places that were logged.
+  private let known: Mutex<Set<Place>> = Mutex([])
+
+  init(logger: Logger?) { self.logger = logger }
+
+  func noteClosure(at site: CallSite) {
+    note(name: "write", at: site, replacement: "transaction { db in … }")
   }
 
-  /// A command by its name, or by its typed method.
-  func note(command: String) {
-    if isNew(.command(command)) { tell(command, "try await node.leader.run(…)") }
+  /// - Parameter method: the name of one of the node's short forms, with its labels
+  func note(method: StaticString, at site: CallSite) {
+    func name() -> String { String("\(method)".prefix { $0 != "(" }) }
+    note(name: "Node.\(name())", at: site, replacement: "\(Self.typedNames[name()] ?? name())(…)")
   }
 
-  private func isNew(_ name: StaticString, _ line: UInt) -> Bool {
-    name.hasPointerRepresentation && isNew(.source(name: UInt(bitPattern: name.utf8Start), line: line))
+  /// - Parameter command: the name of a command of Redis, in upper case
+  func note(command: String, at site: CallSite?) {
+    // The methods of some commands have other names, such as `xgroupCreate` and `jsonSet`.
+    let hasMethodOfItsName: Bool = command.allSatisfy(\.isLetter) && !["XGROUP", "FUNCTION", "SCRIPT"].contains(command)
+    note(name: command, at: site, replacement: hasMethodOfItsName ? "\(command.lowercased())(…)" : "run(…)")
+  }
+
+  func note(customCommand: String) { note(name: customCommand, at: nil, replacement: "run(…)") }
+
+  /// - Parameter replacement: the call of `TernKeyspace` that waits
+  private func note(name: @autoclosure () -> String, at site: CallSite?, replacement: @autoclosure () -> String) {
+    guard let site, site.file.hasPointerRepresentation, site.isInProgram else {
+      if isNew(.name(name())) { log(place: name(), replacement: replacement()) }
+      return
+    }
+    let place: Place = .source(file: UInt(bitPattern: site.file.utf8Start), line: site.line)
+    if isNew(place) { log(place: "\(site)", replacement: replacement()) }
   }
 
   private func isNew(_ place: Place) -> Bool {
     known.withLock { $0.count < Self.placesMax && $0.insert(place).inserted }
   }
 
-  private func tell(_ place: String, _ safe: String) {
-    logger.warning(
-      "\(place) writes without waiting for the quorum: a failover can lose the write. To wait: \(safe)",
-      metadata: ["tern.write.site": "\(place)"])
+  private func log(place: String, replacement: String) {
+    let text: String =
+      "\(place) writes without waiting for the quorum: a failover can lose the write, and a follower refuses it. "
+      + "Use instead: try await node.keyspace.\(replacement)"
+    guard let logger else { return ProgramLog.warn(text, to: nil) }
+    logger.warning("\(text)", metadata: ["tern.write.site": "\(place)"])
   }
 }

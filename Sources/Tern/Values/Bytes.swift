@@ -1,7 +1,9 @@
 internal import TernEngine
 
 /// A key, a value, or a part of one: any bytes.
-public struct Bytes: Hashable, Sendable, RandomAccessCollection, ExpressibleByStringLiteral, CustomStringConvertible {
+public struct Bytes: Hashable, Sendable, RandomAccessCollection, ExpressibleByStringInterpolation,
+  CustomStringConvertible
+{
   /// The bytes.
   public var array: [UInt8]
 

@@ -94,17 +94,21 @@ extension Node {
   /// Sets `key` to `value`. Encoding happens before the lock is taken.
   ///
   /// - Throws: ``TernError/Code/notEncodable``.
-  public func set<Value: Encodable>(_ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil) throws(TernError) {
-    try set(key, coder.bytes(of: value), expiresIn: lifetime)
+  public func set<Value: Encodable>(
+    _ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) throws(TernError) {
+    try set(key.name, coder.bytes(of: value), expiresIn: lifetime, fileID: fileID, line: line)
   }
 
   /// As above, for a type that is also bytes: with a typed ``Key`` it is encoded as any other.
   ///
   /// - Throws: ``TernError/Code/notEncodable``.
   public func set<Value: Encodable & KeyspaceBytes>(
-    _ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil
+    _ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) throws(TernError) {
-    try set(key.name, coder.bytes(of: value), expiresIn: lifetime)
+    try set(key.name, coder.bytes(of: value), expiresIn: lifetime, fileID: fileID, line: line)
   }
 
   /// Reads, changes and writes the value at `key` as one transaction; `nil` removes it. The key keeps its lifetime. Returns the new value.
@@ -136,7 +140,9 @@ extension Writer {
     return try coder.value(Value.self, in: bytes, at: key.name)
   }
 
-  /// See ``Node/set(_:_:expiresIn:)-4bexo``.
+  /// Sets `key` to an encoded value.
+  ///
+  /// - Throws: ``TernError/Code/notEncodable``.
   public borrowing func set<Value: Encodable>(_ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil) throws(TernError) {
     try set(key, coder.bytes(of: value), expiresIn: lifetime)
   }

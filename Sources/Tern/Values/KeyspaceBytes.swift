@@ -44,6 +44,13 @@ extension String: KeyspaceValue {
   }
 }
 
+extension Substring: KeyspaceBytes {
+  /// UTF-8.
+  public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
+    try String(self).withKeyspaceBytes(body)
+  }
+}
+
 extension [UInt8]: KeyspaceBytes, KeyspaceValue {
   /// The bytes themselves.
   @inlinable

@@ -147,3 +147,54 @@ extension KeyspaceCommand {
     Self(.init("FT.TAGVALS").value(index).value(fieldName)) { try $0.asBytesArray() }
   }
 }
+
+extension TernKeyspace {
+  /// Lists the indexes. `FT._LIST`.
+  public func ftList(fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes] {
+    try await run(.ftList(), fileID: fileID, line: line)
+  }
+
+  /// Gives an index another name. `FT.ALIASADD`.
+  public func ftAliasadd(alias: some KeyspaceBytes, index: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws
+  { try await run(.ftAliasadd(alias: alias, index: index), fileID: fileID, line: line) }
+
+  /// Removes an alias. `FT.ALIASDEL`.
+  public func ftAliasdel(alias: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws {
+    try await run(.ftAliasdel(alias: alias), fileID: fileID, line: line)
+  }
+
+  /// Makes an alias refer to an index. `FT.ALIASUPDATE`.
+  public func ftAliasupdate(alias: some KeyspaceBytes, index: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws
+  { try await run(.ftAliasupdate(alias: alias, index: index), fileID: fileID, line: line) }
+
+  /// Removes a cursor. `FT.CURSOR DEL`.
+  public func ftCursorDel(index: some KeyspaceBytes, cursorId: Int, fileID: StaticString = #fileID, line: UInt = #line) async throws {
+    try await run(.ftCursorDel(index: index, cursorId: cursorId), fileID: fileID, line: line)
+  }
+
+  /// Returns the next rows of a cursor. `FT.CURSOR READ`.
+  public func ftCursorRead(index: some KeyspaceBytes, cursorId: Int, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> AggregateRows
+  { try await run(.ftCursorRead(index: index, cursorId: cursorId, count: count), fileID: fileID, line: line) }
+
+  /// Removes an index, and with DD its documents. `FT.DROPINDEX`.
+  public func ftDropindex(indexName: some KeyspaceBytes, dd: Bool = false, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  { try await run(.ftDropindex(indexName: indexName, dd: dd), fileID: fileID, line: line) }
+
+  /// Shows how a query is understood. `FT.EXPLAIN`.
+  public func ftExplain(
+    index: some KeyspaceBytes, query: some KeyspaceBytes, options: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Bytes { try await run(.ftExplain(index: index, query: query, options: options), fileID: fileID, line: line) }
+
+  /// Describes an index. `FT.INFO`.
+  public func ftInfo(indexName: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> SearchIndexInfo {
+    try await run(.ftInfo(indexName: indexName), fileID: fileID, line: line)
+  }
+
+  /// Lists the tags of a field. `FT.TAGVALS`.
+  public func ftTagvals(index: some KeyspaceBytes, fieldName: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> [Bytes]
+  { try await run(.ftTagvals(index: index, fieldName: fieldName), fileID: fileID, line: line) }
+}

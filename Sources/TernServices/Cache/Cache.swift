@@ -35,7 +35,7 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
   ///   - tags: what the value depends on, for ``invalidate(tag:)``.
   ///   - compute: continues if the task that waits for it is cancelled, as others may also be waiting. In an actor, it may use the
   ///     actor's state through `self`.
-  /// - Throws: errors of `compute`, in all tasks that wait on this instance, while another instance tries next. Errors of `node.leader`.
+  /// - Throws: errors of `compute`, in all tasks that wait on this instance, while another instance tries next. Errors of a command.
   public func value(
     for key: some KeyspaceBytes, tags: [String] = [], @_inheritActorContext compute: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {

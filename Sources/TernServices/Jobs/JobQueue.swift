@@ -35,7 +35,7 @@ public struct JobQueue<Work: Job>: Sendable {
   /// the parameters.
   ///
   /// - Returns: the job's number.
-  /// - Throws: errors of `node.leader`. After `outcomeUnknown`, the job may have been added; with `unique`, it is safe to repeat the call.
+  /// - Throws: errors of a command. After `outcomeUnknown`, the job may have been added; with `unique`, it is safe to repeat the call.
   @discardableResult
   public func enqueue(_ job: Work, delay: Duration = .zero, priority: Int = 0, unique: String? = nil) async throws -> Int {
     let command = AddJob(
@@ -89,7 +89,7 @@ public struct JobQueue<Work: Job>: Sendable {
 
   /// Keeps the workers of all instances from starting jobs until ``resume()``. Running jobs continue, and jobs can still be added.
   ///
-  /// - Throws: errors of `node.leader`; `unknownCommand` while an earlier release of Tern leads.
+  /// - Throws: errors of a command; `unknownCommand` while an earlier release of Tern leads.
   public func pause() async throws { _ = try await services.run(PauseJobs(queue: name)) }
 
   /// Ends a ``pause()``.

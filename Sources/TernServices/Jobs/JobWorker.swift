@@ -118,7 +118,7 @@ public struct JobContext: Sendable {
 
   /// Stores the job's progress, which ``JobQueue/state(of:)`` returns.
   ///
-  /// - Throws: `jobLost`; errors of `node.leader`.
+  /// - Throws: `jobLost`; errors of a command.
   public func report(_ progress: String) async throws {
     guard try await services.run(ReportJob(job: ticket, progress: Bytes(progress))) else {
       throw TernError(.jobLost, "job \(id) of '\(ticket.queue)' belongs to another worker by now", serverCode: "JOBLOST")

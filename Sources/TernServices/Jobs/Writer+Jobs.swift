@@ -29,7 +29,7 @@ extension Writer {
   /// Completes a job as part of this transaction, so that the writes in it happen exactly once.
   ///
   /// - Throws: `jobLost` if the job has ended, or another worker has it by now. Let the error leave the closure, so that the transaction
-  ///   is undone. For a command of yours, `node.leader` throws an error with the `serverCode` `JOBLOST`.
+  ///   is undone. For a command of yours, `run` throws an error with the `serverCode` `JOBLOST`.
   public borrowing func complete(_ job: JobTicket) throws {
     let keys = JobKeys(job.queue)
     let running = keys.running(job.worker)

@@ -20,7 +20,7 @@ extension Writer {
   /// Checks that the lock is still held under this fence. The check is part of the transaction, so a former holder cannot write anything
   /// after its successor has.
   ///
-  /// - Throws: `lockLost`. For a command of yours, `node.leader` throws an error with the `serverCode` `LOCKLOST`.
+  /// - Throws: `lockLost`. For a command of yours, `run` throws an error with the `serverCode` `LOCKLOST`.
   public borrowing func require(_ fence: Fence) throws {
     guard try lockRecord(LockKeys.held(fence.lock))?.token == fence.token else {
       throw TernError(.lockLost, "the lock '\(fence.lock)' is no longer held under token \(fence.token)", serverCode: "LOCKLOST")

@@ -30,7 +30,7 @@ public struct Leadership: Service {
   /// instance may call this. The task then counts as innocent.
   ///
   /// - Returns: false if the task was neither stopped nor waiting.
-  /// - Throws: errors of `node.leader`.
+  /// - Throws: errors of a command.
   @discardableResult
   public func resume() async throws -> Bool {
     guard let record: LockRecord = try await services.holder(of: name), Suspicion(owner: record.owner).isParked else { return false }

@@ -24,7 +24,7 @@ public struct RateLimiter: Sendable {
   /// - Parameters:
   ///   - client: any bytes: an address, a user, an API key.
   ///   - cost: how much the request counts; 0 only checks.
-  /// - Throws: errors of `node.leader`.
+  /// - Throws: errors of a command.
   public func take(_ client: some KeyspaceBytes, cost: Int = 1) async throws -> RateDecision {
     let decision = try await services.run(TakeRate(limiter: name, client: Bytes(client), rule: rule, cost: cost), durability: .async)
     (decision.isAllowed ? allowed : refused).add()

@@ -32,7 +32,7 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
 
   /// Replaces the session's value. Stored fields that `Value` does not know survive. Returns false if the session has ended.
   ///
-  /// - Throws: `newerVersion` if a newer version of the program has written the session; errors of `node.leader`.
+  /// - Throws: `newerVersion` if a newer version of the program has written the session; errors of a command.
   @discardableResult
   public func set(_ id: String, _ value: Value) async throws -> Bool { try await set(id, value, expecting: nil) }
 
@@ -50,7 +50,7 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
   ///
   /// - Returns: the new value; nil if the session has ended.
   /// - Throws: `newerVersion` or `notConvertible` if this version of the program cannot read the session; errors of `change` and
-  ///   `node.leader`.
+  ///   a command.
   @discardableResult
   public nonisolated(nonsending) func update(_ id: String, _ change: (inout Value) throws -> Void) async throws -> Value? {
     while let old = try await stored(id) {

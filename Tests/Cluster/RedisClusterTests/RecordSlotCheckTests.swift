@@ -66,8 +66,8 @@ import Testing
     defer { node.stop() }
     let carts = node.collection(Cart.self)
     try await carts.insert(Cart(id: "a", total: 0))
-    #expect(await refusal { _ = try carts.page(1) }.hasSuffix("pass .leader"))
-    #expect(await refusal { _ = try carts.get("a") }.hasSuffix("pass .leader"))
+    #expect(await refusal { _ = try carts.page(1) }.hasSuffix("use keyspace.records"))
+    #expect(await refusal { _ = try carts.get("a") }.hasSuffix("use keyspace.records"))
     #expect(await refusal { _ = try await node.transaction { try $0.all(Cart.where(.all)) } }.hasSuffix("give its type a partition key"))
     #expect(await refusal { _ = try await node.transaction { try $0.keys(pattern: "*") } }.hasSuffix("need all keys"))
     #expect(await refusal { try await carts.insert(Cart(id: "{u}a", total: 0)) }.hasSuffix("use a partition key instead"))

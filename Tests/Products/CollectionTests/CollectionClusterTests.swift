@@ -95,7 +95,7 @@ private struct NextAccount: Record {
     try await tickets.update(2) { $0.owner = "bob" }
     try await tickets.delete(3)
     #expect(try await tickets.get([1, 2, 3], .leader).map { $0?.owner } == ["ada", "bob", nil])
-    #expect(await failure { _ = try tickets.get(1) }.hasSuffix("use get(id, .leader)"))
+    #expect(await failure { _ = try tickets.get(1) }.hasSuffix("use keyspace.records"))
     #expect(try await tickets.where(\.owner == "bob").page(5, .local).map(\.id) == [2])
     let withoutWaiting: String = await failure { _ = try tickets.count() }
     #expect(withoutWaiting.hasPrefix("noIndex") && withoutWaiting.contains("queries need a ReadConsistency"))

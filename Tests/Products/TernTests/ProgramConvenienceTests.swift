@@ -95,21 +95,6 @@ import Testing
     #expect(try node.get(key) == "x")
   }
 
-  @Test func `writes that do not wait for the quorum are logged once for each place`() throws {
-    let collected = Collected()
-    let writes = UnwaitedWrites(Logger(label: "test") { _ in CollectingHandler(collected: collected) })
-    for _ in 0..<3 {
-      writes.note("Shop/main.swift", 12)
-      writes.note("Shop/main.swift", 13)
-      writes.note(method: "set(_:_:expiresIn:)")
-      writes.note(command: "SADD")
-    }
-    #expect(collected.all.count == 4)
-    #expect(collected.all[0].contains("Shop/main.swift:12 writes without waiting for the quorum"))
-    #expect(collected.all[0].contains("node.transaction {"))
-    #expect(collected.all[2].contains("try await node.leader.set(…)"))
-  }
-
   @Test func `calls of the program are counted`() throws {
     let node = try started()
     defer { node.stop() }

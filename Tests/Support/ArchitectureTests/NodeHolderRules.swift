@@ -13,7 +13,7 @@ enum NodeHolderRules {
     // They run the program's writes under the node's lock.
     "CommitPump", "Referee", "ReplicatedOnceIDs",
     // They stand for the program in a simulated cluster.
-    "SimulatedCommitDriver", "SimulatedReads", "SimulatedSubscription",
+    "SimulatedCommitDriver", "SimulatedFeedHost", "SimulatedReads", "SimulatedSubscription",
     // The argument of a command's handler.
     "Call",
   ]

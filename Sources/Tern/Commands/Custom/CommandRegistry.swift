@@ -15,6 +15,8 @@ final class CommandRegistry: CommandHost {
   package let coder: any ValueCoder
   let commits: NodeCommitDriver
   let types: TypeRegistry
+  /// The record types whose indexes the engine has.
+  let declaredRecords: Mutex<Set<ObjectIdentifier>> = Mutex([])
 
   init(host: NodeHost, coder: any ValueCoder, closures: ClosureWatch) {
     self.host = host

@@ -18,8 +18,8 @@ internal import TernEngine
 /// Register it on every instance, and run it from any:
 ///
 /// ```swift
-/// node.register(Release.self)
-/// let isReleased = try await node.leader.run(Release(lock: "report", token: 7))
+/// store.register(Release.self)
+/// let isReleased = try await store.run(Release(lock: "report", token: 7))
 /// ```
 ///
 /// If ``run(_:)`` throws, its changes are undone. Redis clients call it by its ``name``, with the properties as arguments in their order:

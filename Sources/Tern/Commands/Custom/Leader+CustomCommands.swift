@@ -30,10 +30,6 @@ extension Leader {
   /// repeat it later: once the command has run, a call with the same id gets its answer and changes nothing. A command that has thrown has
   /// changed nothing, and runs again.
   ///
-  /// ```swift
-  /// let left = try await node.leader.run(Take(item: "pen", count: 1), once: "order:1")
-  /// ```
-  ///
   /// - Parameters:
   ///   - id: belongs to this command with these arguments. With other arguments, the call throws ``TernError/Code/other``.
   ///   - lifetime: how long the answer is kept, under a key of its own.

@@ -27,6 +27,7 @@ extension Node {
   public func run<Command: CustomCommand>(_ command: Command, database: Int) throws -> Command.Output {
     let record = try commands.record(of: Command.self)
     if closures.obstacles.isOn { closures.obstacles.noteOwnData(command: Command.name) }
+    unwaited?.note(customCommand: Command.name)
     return try enter(writes: true, isUndoable: true) { engine in
       try command.perform(in: engine, database: database, record, for: commands)
     }

@@ -1,3 +1,4 @@
+internal import TernEngine
 internal import TernSharding
 
 /// Where the calls of a `KeyspaceLeading` go. Behind an instance's queue, `Dialect` tells the kinds of leaders apart.
@@ -63,17 +64,37 @@ enum Backend: Sendable {
     }
   }
 
+  /// Runs commands as between `MULTI` and `EXEC`. A leader of the user's own runs them one by one.
+  func replies(toTransaction requests: [KeyspaceRequest]) async throws -> [Result<Reply, TernError>] {
+    switch self {
+    case .node(let leader, _): return try await leader.replies(toTransaction: requests)
+    case .simulated(let host): return try await host.replies(toTransaction: requests)
+    case .cluster(let cluster): return try await cluster.replies(toTransaction: requests)
+    case .foreign(let leader):
+      var replies: [Result<Reply, TernError>] = []
+      for request in requests { replies.append(.success(try await leader.run(KeyspaceCommand(request) { $0 }))) }
+      return replies
+    }
+  }
+
+  /// Whether a command writes; true if that is not known.
+  func writes(_ request: KeyspaceRequest) -> Bool {
+    let table: CommandTable? = if case .cluster(let cluster) = self { cluster.table } else { host?.commandTable }
+    return table.flatMap { try? request.writes(in: $0) } ?? true
+  }
+
   /// Changes the value of one key.
   ///
   /// - Parameters:
   ///   - prepare: makes an entry for a commit queue
   ///   - body: does the same in a closure
   nonisolated(nonsending) func change(
-    _ key: Bytes, _ prepare: (_ old: Bytes?, _ id: Int) throws -> KeyChange, orRun body: (borrowing Writer) throws -> Void
+    _ key: Bytes, at site: CallSite, _ prepare: (_ old: Bytes?, _ id: Int) throws -> KeyChange,
+    orRun body: (borrowing Writer) throws -> Void
   ) async throws {
     if case .node(let leader, _) = self, leader.database != 0 { leader.obstacles?.noteDatabase(leader.database, of: .command("update")) }
     try await route { host in
-      let meter: CallMeter? = host.meter(.update, at: .unknown)
+      let meter: CallMeter? = host.meter(.update, at: site)
       defer { meter?.end() }
       _ = try await host.commitChange(of: .value(of: key), plain: PlainLeader(leader: host), meter: meter, prepare)
     } there: {

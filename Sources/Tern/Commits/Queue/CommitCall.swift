@@ -9,9 +9,9 @@ package struct CommitOptions: Sendable {
     case isIgnored
   }
 
-  package let database: Int
-  let limit: Duration
-  let durability: Node.Durability?
+  package var database: Int
+  package var limit: Duration
+  package var durability: Node.Durability?
   var cancellation: Cancellation = .endsCall
   var wantsToken: Bool = false
   /// It waits while the leader's disk fails or replicas are missing.

@@ -37,7 +37,7 @@ package final class CommitState: @unchecked Sendable {
   fileprivate let lock: HostLock = HostLock()
   @exclusivity(unchecked) fileprivate var queue: CommitQueue
   let idHints: IDHints = IDHints()
-  let openOutcomes: OpenOutcomes = OpenOutcomes()
+  package let openOutcomes: OpenOutcomes = OpenOutcomes()
   let idGuesses: Mutex<IDGuesses> = Mutex(IDGuesses())
   let lineHints: Mutex<LineHints> = Mutex(LineHints())
 

@@ -4,7 +4,7 @@ internal import Synchronization
 /// lack a write that is still under way. So linearizable reads wait for the leader's whole log, until one has succeeded.
 ///
 /// A new subscription or change feed counts, too. It begins after the writes that are under way, so the next read must show those.
-final class OpenOutcomes: Sendable {
+package final class OpenOutcomes: Sendable {
   private let opened: Atomic<Int> = Atomic(0)
   private let closed: Atomic<Int> = Atomic(0)
 
@@ -12,6 +12,6 @@ final class OpenOutcomes: Sendable {
   /// Take this before such a read.
   var mark: Int { opened.load(ordering: .acquiring) }
 
-  func add() { opened.wrappingAdd(1, ordering: .releasing) }
+  package func add() { opened.wrappingAdd(1, ordering: .releasing) }
   func close(upTo mark: Int) { closed.max(mark, ordering: .releasing) }
 }

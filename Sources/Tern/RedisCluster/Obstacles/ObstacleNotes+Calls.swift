@@ -14,23 +14,24 @@ extension ObstacleNotes {
   @inline(never)
   func noteOwnData(_ call: StaticString, at site: CallSite) {
     guard site.isInProgram else { return }
-    add(at: Place(site.file, site.line), "\(site): node.\(call) \(Self.ownData): use node.transaction, or node.leader")
+    add(at: Place(site.file, site.line), "\(site): node.\(call) \(Self.ownData): use node.keyspace")
   }
 
   /// For the methods of `Node` that do not know their place.
   @inline(never)
   func noteOwnData(method: StaticString) {
-    add(at: Place(method), "node.\(method) \(Self.ownData): use node.leader")
+    let name: String = "\(method)".replacing("fileID:line:", with: "")
+    add(at: Place(method), "node.\(name) \(Self.ownData): use node.keyspace")
   }
 
   @inline(never)
   func noteOwnData(_ request: KeyspaceRequest) {
     guard !request.isAboutNode else { return }
-    add(at: Place([request]), "\(KeyspaceRequest.site(of: [request])): a command of the node \(Self.ownData): use node.leader")
+    add(at: Place([request]), "\(KeyspaceRequest.site(of: [request])): a command of the node \(Self.ownData): use node.keyspace")
   }
 
   func noteOwnData(command name: String) {
-    add(at: .named("node.run " + name), "\(name): node.run \(Self.ownData): use node.leader.run")
+    add(at: .named("node.run " + name), "\(name): node.run \(Self.ownData): use node.keyspace.run")
   }
 
   /// For a feature that the target lacks altogether.
@@ -52,7 +53,7 @@ extension ObstacleNotes {
 
   @inline(never)
   func noteLocalRead(of collection: String, at site: CallSite) {
-    var text: String { "a read of '\(collection)' without a ReadConsistency cannot wait for the target: await it, and pass .leader" }
+    var text: String { "a read of '\(collection)' without a ReadConsistency cannot wait for the target: use keyspace.records" }
     guard site.isInProgram else { return add(at: .named("read " + collection), text) }
     add(at: Place(site.file, site.line), "\(site): \(text)")
   }

@@ -1,0 +1,132 @@
+/// The queries of ``TernRecords`` and of a ``TernSelection``. See <doc:Queries>. Only this package adds conformances.
+///
+/// A query throws ``TernError/Code/notConvertible`` or ``TernError/Code/newerVersion`` if this instance cannot read a
+/// record of the type, ``TernError/Code/invalidQuery`` for a bad size or cursor, and ``TernError/Code/stale`` if the
+/// instance is not up to date at the time limit.
+public protocol TernSelecting: Sendable {
+  /// The type of the records.
+  associatedtype Value: Record
+
+  /// The selected records, as a query.
+  var selection: TernSelection<Value> { get }
+
+  /// The records that also meet this condition.
+  func `where`(_ condition: RecordCondition<Value>) -> TernSelection<Value>
+}
+
+extension TernSelecting {
+  /// The records, sorted by a field: see ``RecordQuery/order(by:_:)``.
+  @inlinable
+  public func order(
+    by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending
+  ) -> TernSelection<Value> {
+    let selection: TernSelection<Value> = selection
+    return TernSelection(base: selection.base.order(by: field, direction), consistency: selection.consistency)
+  }
+
+  /// The records that this instance can read: see ``RecordQuery/skippingUnreadable()``.
+  public func skippingUnreadable() -> TernSelection<Value> {
+    TernSelection(base: selection.base.skippingUnreadable(), consistency: selection.consistency)
+  }
+
+  // MARK: records
+
+  /// Up to `size` records. O(log n + size) if an index has the condition's fields, followed by the order's.
+  ///
+  /// - Parameter cursor: the ``RecordPage/next`` of the previous page.
+  @inlinable @inline(__always)
+  public func page(
+    _ size: Int, after cursor: RecordCursor? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> RecordPage<Value> {
+    let selection: TernSelection<Value> = selection
+    return try await selection.base.page(size, after: cursor, selection.consistency, fileID: fileID, line: line)
+  }
+
+  /// Up to `size` records with their related ones, all at one moment. A Redis Cluster reads those after the page.
+  public func page<Related>(
+    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> RelatedPage<Value, Related> {
+    try await selection.base.page(
+      size, after: cursor, including: relation, selection.consistency, fileID: fileID, line: line)
+  }
+
+  /// Up to `size` records after `offset` others, and the number of all matches. O(log n + size) if one range of an
+  /// index has the result in its order.
+  public func page(
+    _ size: Int, offset: Int, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> OffsetPage<Value> {
+    try await selection.base.page(size, offset: offset, selection.consistency, fileID: fileID, line: line)
+  }
+
+  /// A page by offset with related records, all at one moment. A Redis Cluster reads those after the page.
+  public func page<Related>(
+    _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> OffsetPage<(record: Value, related: Related)> {
+    try await selection.base.page(
+      size, offset: offset, including: relation, selection.consistency, fileID: fileID, line: line)
+  }
+
+  /// All matching records.
+  public func all(fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Value] {
+    try await page(.max, fileID: fileID, line: line).records
+  }
+
+  /// The first matching record, or nil if there is none.
+  public func first(fileID: StaticString = #fileID, line: UInt = #line) async throws -> Value? {
+    try await page(1, fileID: fileID, line: line).first
+  }
+
+  /// The matching records of one moment, without holding them all in memory.
+  public func stream(fileID: StaticString = #fileID, line: UInt = #line) -> RecordStream<Value> {
+    selection.base.stream(selection.consistency, fileID: fileID, line: line)
+  }
+
+  /// The result, and again whenever it has changed. The first result is as fresh as that of a query.
+  ///
+  /// - Parameter limit: observes only this many records from the start of the result; nil: all.
+  public func observe(limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line) -> LiveQuery<Value> {
+    var query: LiveQuery<Value> = selection.base.observe(limit: limit, fileID: fileID, line: line)
+    query.firstConsistency = selection.consistency
+    return query
+  }
+
+  /// Writes the matching records of one moment as lines of JSON, and returns their number: see <doc:ImportAndExport>.
+  ///
+  /// - Parameter write: gets some whole lines at a time, in UTF-8.
+  @discardableResult
+  public nonisolated(nonsending) func exportJSONLines(
+    to write: nonisolated(nonsending) ([UInt8]) async throws -> Void
+  ) async throws -> Int {
+    try await selection.base.exportJSONLines(selection.consistency, to: write)
+  }
+
+  // MARK: changes in batches
+
+  /// Changes the matching records in short transactions, and returns their number: see
+  /// <doc:Transactions#Large-changes>. A record that matches from the start until its turn is changed exactly once.
+  ///
+  /// - Parameters:
+  ///   - migration: a name under which the progress is stored with each batch, so that a later call continues there.
+  ///   - change: may be called several times for a record, so it must have no side effects.
+  /// - Throws: errors of `change` and `progress`; as a query and a transaction. Earlier batches stay.
+  @discardableResult
+  public nonisolated(nonsending) func updateInBatches(
+    migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID,
+    line: UInt = #line, _ change: (inout Value) throws -> Void
+  ) async throws -> Int {
+    try await selection.base.updateInBatches(
+      migration: migration, progress: progress, fileID: fileID, line: line, change)
+  }
+
+  /// Removes the matching records in short transactions, by the rules of
+  /// ``updateInBatches(migration:progress:fileID:line:_:)``.
+  @discardableResult
+  public nonisolated(nonsending) func deleteInBatches(
+    migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Int {
+    try await selection.base.deleteInBatches(migration: migration, progress: progress, fileID: fileID, line: line)
+  }
+}

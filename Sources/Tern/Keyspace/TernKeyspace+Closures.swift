@@ -1,0 +1,107 @@
+internal import TernEngine
+
+/// Closures that read or change several keys and records at one moment.
+extension TernKeyspace {
+  // MARK: transactions
+
+  /// Runs a closure as one serializable transaction. See <doc:Transactions>.
+  ///
+  /// It returns when the changes are durable, and this instance shows them. They are applied once, also if the leader
+  /// fails meanwhile. Cancelling the task does not interrupt `body`.
+  ///
+  /// - Parameter body: runs under this node's lock, and again after a conflict. Keep it short, and change nothing
+  ///   except through `db`.
+  /// - Throws: errors of `body`; ``TernError/Code/conflict`` or ``TernError/Code/unavailable`` if the time is over;
+  ///   ``TernError/Code/unknownCommand`` if the leader is not an instance of the program; `CancellationError`. Nothing
+  ///   was applied in these cases. ``TernError/Code/outcomeUnknown``: a reply was lost, and no leader could be asked
+  ///   before the time was over or the task was cancelled.
+  @discardableResult
+  public nonisolated(nonsending) func transaction<Value>(
+    fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
+  ) async throws -> Value {
+    try checkOptions()
+    return try await backend.transaction(at: CallSite(fileID, line), body)
+  }
+
+  /// Runs a closure as one transaction, at most once for `id`, so that a client may repeat its request. Once it has
+  /// committed, a call with the same id gets its result and changes nothing. A closure that has thrown runs again.
+  ///
+  /// - Parameter lifetime: how long the result is kept, under a key of its own.
+  /// - Throws: as without an id. After ``TernError/Code/outcomeUnknown``, call again.
+  @discardableResult
+  public nonisolated(nonsending) func transaction<Value: Codable>(
+    once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID,
+    line: UInt = #line, _ body: (borrowing Writer) throws -> Value
+  ) async throws -> Value {
+    try checkOptions()
+    return try await leader.transaction(once: id, rememberedFor: lifetime, fileID: fileID, line: line, body)
+  }
+
+  /// Runs a closure without a result as one transaction, at most once for `id`.
+  @_disfavoredOverload
+  public nonisolated(nonsending) func transaction(
+    once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID,
+    line: UInt = #line, _ body: (borrowing Writer) throws -> Void
+  ) async throws {
+    try checkOptions()
+    try await leader.transaction(once: id, rememberedFor: lifetime, fileID: fileID, line: line, body)
+  }
+
+  /// Runs a closure as one transaction, once for the cluster. The name is stored with the changes and never expires, so
+  /// every instance can call this at every start. See <doc:Transactions#Migrations>.
+  ///
+  /// - Returns: whether this call has applied the closure.
+  /// - Throws: as a transaction; ``TernError/Code/configuration`` if the name belongs to a change in batches.
+  @discardableResult
+  public nonisolated(nonsending) func migrate(
+    _ name: String, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Void
+  ) async throws -> Bool {
+    try checkOptions()
+    return try await leader.migrate(name, fileID: fileID, line: line, body)
+  }
+
+  // MARK: reads
+
+  /// Reads one consistent state. It uses a snapshot, so it delays no writer. See <doc:Reading>.
+  ///
+  /// On a Redis Cluster it runs as a transaction, so its keys must be in one slot.
+  ///
+  /// - Parameter body: runs on the caller's thread, and again in rare cases, such as a failover.
+  /// - Throws: errors of `body`; `CancellationError`; ``TernError/Code/stale`` at the time limit.
+  public nonisolated(nonsending) func read<Value: Sendable>(
+    fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Reader) throws -> Value
+  ) async throws -> Value {
+    do {
+      if case .node(let leader, _) = backend {
+        var target = ReadTarget(database: leader.database, site: CallSite(fileID, line))
+        target.followsSwitch = leader.database == 0
+        return try await leader.node.read(consistency, within: leader.readLimit, target, body)
+      }
+      if let host: any NodeLeading = backend.host {
+        return try await readOwnData(on: host, at: CallSite(fileID, line), body)
+      }
+    } catch let error as TernError where error.isRedirection {
+      // A mirror's switch has moved the data to a Redis Cluster.
+    }
+    return try await transaction(fileID: fileID, line: line) { db in try body(db.reader) }
+  }
+
+  nonisolated(nonsending) func readOwnData<Value: Sendable>(
+    on host: any NodeLeading, at site: CallSite, _ body: (borrowing Reader) throws -> Value
+  ) async throws -> Value {
+    try await host.store.read(
+      consistency, within: host.readLimit, database: database, fileID: site.file, line: site.line, body)
+  }
+
+  /// The result of a closure, and a new one whenever a committed change touches the keys or index ranges that it has
+  /// read. The first result is as fresh as that of a read. See <doc:Reading#Watch-the-result>.
+  ///
+  /// - Parameter body: runs on a snapshot, any number of times. The passing of time alone does not make it run.
+  public func observe<Value: Sendable>(
+    fileID: StaticString = #fileID, line: UInt = #line,
+    _ body: @escaping @Sendable (borrowing Reader) throws -> Value
+  ) -> LiveResult<Value> {
+    let target = ReadTarget(database: database, site: CallSite(fileID, line))
+    return LiveResult(host: backend.host?.recordHost, target: target, firstConsistency: consistency, body: body)
+  }
+}

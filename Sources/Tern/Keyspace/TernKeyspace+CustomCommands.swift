@@ -1,0 +1,40 @@
+/// The program's own commands: see <doc:CustomCommands>.
+extension TernKeyspace {
+  /// Makes commands of the program known. Call it on every instance, before the node starts: see ``Node/register(_:)``.
+  /// A Redis Cluster needs no registration.
+  public func register(_ commands: any CustomCommand.Type...) {
+    guard let store: any KeyspaceTransacting = backend.host?.store else { return }
+    for command in commands { store.register(command) }
+  }
+
+  /// Runs a command of the program on the leader, as one transaction.
+  ///
+  /// - Throws: as a typed command. An error of the command arrives as a ``TernError`` with its text, and nothing was
+  ///   changed. ``TernError/Code/unknownCommand``: the command is not registered, here or on the leader.
+  @discardableResult
+  public func run<Command: CustomCommand>(
+    _ command: Command, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Command.Output {
+    try checkOptions()
+    return try await measuring(Command.name, at: CallSite(fileID, line)) { try await leader.run(command) }
+  }
+
+  /// Runs a command of the program at most once for `id`. Once it has run, a call with the same id gets its result and
+  /// changes nothing, on any instance. A command that has thrown runs again.
+  ///
+  /// - Parameters:
+  ///   - id: belongs to this command with these arguments. With others, the call throws ``TernError/Code/other``.
+  ///   - lifetime: how long the result is kept, under a key of its own.
+  /// - Throws: as without an id. After ``TernError/Code/outcomeUnknown``, call again.
+  @discardableResult
+  public nonisolated(nonsending) func run<Command: CustomCommand>(
+    _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600),
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Command.Output {
+    try checkOptions()
+    let idBytes = Bytes(id)
+    return try await measuring(Command.name, at: CallSite(fileID, line)) {
+      try await leader.run(command, once: idBytes, rememberedFor: lifetime)
+    }
+  }
+}

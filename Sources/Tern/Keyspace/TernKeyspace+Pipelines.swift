@@ -1,0 +1,88 @@
+/// Several commands in one round trip: see <doc:TypedCommands#Pipelines>.
+extension TernKeyspace {
+  /// Runs commands in order, and returns their results.
+  ///
+  /// They run as between `MULTI` and `EXEC`: no other write or read comes between them, and a failover keeps all or
+  /// none. As in Redis, a command that fails does not undo the others. For that, use a transaction.
+  ///
+  /// - Throws: the error of the first command that has failed. ``TernError/isOutcomeUnknown`` is set if another of
+  ///   its commands writes. If a command is malformed, none runs. Also the errors of a single command.
+  @discardableResult
+  public func pipeline<each Value>(
+    _ commands: repeat KeyspaceCommand<each Value>, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> (repeat each Value) {
+    var requests: [KeyspaceRequest] = []
+    repeat requests.append((each commands).request)
+    var replies: PipelineReplies = try await send(requests, at: CallSite(fileID, line))
+    return (repeat try replies.nextValue(of: each commands))
+  }
+
+  /// Runs any number of commands with one type of result as a pipeline.
+  @discardableResult
+  public func pipeline<Value>(
+    _ commands: [KeyspaceCommand<Value>], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Value] {
+    var replies: PipelineReplies = try await send(commands.map(\.request), at: CallSite(fileID, line))
+    return try commands.map { try replies.nextValue(of: $0) }
+  }
+
+  /// Runs commands as a pipeline, and returns the value or the error of each.
+  ///
+  /// - Throws: only errors that concern the whole pipeline, such as ``TernError/Code/unavailable``.
+  public func pipelineResults<each Value>(
+    _ commands: repeat KeyspaceCommand<each Value>, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> (repeat Result<each Value, TernError>) {
+    var requests: [KeyspaceRequest] = []
+    repeat requests.append((each commands).request)
+    var replies: PipelineReplies = try await send(requests, at: CallSite(fileID, line))
+    return (repeat replies.nextResult(of: each commands))
+  }
+
+  /// Runs any number of commands with one type of result as a pipeline, and returns the value or the error of each.
+  public func pipelineResults<Value>(
+    _ commands: [KeyspaceCommand<Value>], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Result<Value, TernError>] {
+    var replies: PipelineReplies = try await send(commands.map(\.request), at: CallSite(fileID, line))
+    return commands.map { replies.nextResult(of: $0) }
+  }
+
+  private func send(_ requests: [KeyspaceRequest], at site: CallSite) async throws -> PipelineReplies {
+    try checkOptions()
+    guard !requests.isEmpty else { return PipelineReplies([], to: [], backend: backend) }
+    let replies: [Result<Reply, TernError>] = try await measuring("pipeline", at: site) {
+      if let older: [Result<Reply, TernError>] = try await olderReplies(to: requests) { return older }
+      return try await adjusted(to: requests).backend.replies(toTransaction: requests)
+    }
+    return PipelineReplies(replies, to: requests, backend: backend)
+  }
+}
+
+/// Converts the replies of a pipeline, in the order of its commands.
+private struct PipelineReplies {
+  private var remaining: ArraySlice<Result<Reply, TernError>>
+  private let requests: [KeyspaceRequest]
+  private let backend: Backend
+
+  init(_ replies: [Result<Reply, TernError>], to requests: [KeyspaceRequest], backend: Backend) {
+    remaining = replies[...]
+    self.requests = requests
+    self.backend = backend
+  }
+
+  mutating func nextResult<Value>(of command: KeyspaceCommand<Value>) -> Result<Value, TernError> {
+    let reply: Result<Reply, TernError>? = remaining.popFirst()
+    return command.decoded(reply) { backend.writes(command.request) }
+  }
+
+  mutating func nextValue<Value>(of command: KeyspaceCommand<Value>) throws(TernError) -> Value {
+    let position: Int = remaining.startIndex
+    switch nextResult(of: command) {
+    case .success(let value):
+      return value
+    case .failure(let error):
+      // The caller must not repeat the pipeline as if nothing had happened.
+      let othersWrite: Bool = requests.indices.contains { $0 != position && backend.writes(requests[$0]) }
+      throw error.after(write: othersWrite)
+    }
+  }
+}

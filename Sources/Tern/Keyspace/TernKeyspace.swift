@@ -1,0 +1,108 @@
+/// The data of a program: its keys, records, transactions and messages. It is the one value that a program passes
+/// around. ``Node/keyspace`` returns it. See <doc:AnyNode>.
+///
+/// ```swift
+/// let store = node.keyspace
+/// try await store.set("greeting", "Hello")
+/// let visits = try await store.increment("visits")
+/// ```
+///
+/// Every call works on a single node and on each instance of a cluster. A read sees all writes that have returned
+/// anywhere. A write is applied once, and returns when it is durable. A call waits for the node's start and through a
+/// failover, until its time limit. In a cluster, these promises need a quorum: see <doc:Durability>.
+///
+/// The parameters `fileID` and `line` identify a call in the statistics (<doc:SlowCalls>). Leave them out.
+public struct TernKeyspace: Sendable {
+  /// How fresh reads are. ``ReadConsistency/leader``, the default, makes them linearizable.
+  public private(set) var consistency: ReadConsistency = .leader
+  private(set) var backend: Backend
+  /// The number of the database that calls use.
+  public private(set) var database: Int = 0
+
+  init(backend: Backend) { self.backend = backend }
+
+  /// Converts values of the program's own types to bytes and back: ``Node/Configuration/coder``.
+  public var coder: any ValueCoder { leader.coder }
+
+  /// The `Leader`, simulated leader or Redis Cluster that runs the calls, with this copy's options.
+  package var leader: any KeyspaceLeading {
+    switch backend {
+    case .node(let leader, _): leader
+    case .simulated(let host): host
+    case .cluster(let cluster): cluster
+    case .foreign(let leader): leader
+    }
+  }
+
+  /// The error for a database that a Redis Cluster lacks. A node checks the number itself.
+  var refusal: TernError? {
+    guard database != 0, backend.host == nil else { return nil }
+    return TernError(.noSuchDatabase, "a Redis Cluster has no database \(database)")
+  }
+
+  /// Precedes each call that can reach a Redis Cluster.
+  @inline(__always)
+  func checkOptions() throws(TernError) {
+    if let refusal { throw refusal }
+  }
+
+  // MARK: modified copies
+
+  /// A copy whose reads may return older data, so that they need no leader: see <doc:AnyNode#When-old-data-will-do>.
+  /// Its writes and transactions are unchanged.
+  public func with(consistency: ReadConsistency) -> TernKeyspace {
+    var copy: TernKeyspace = self
+    copy.consistency = consistency
+    return copy
+  }
+
+  /// A copy that uses another database. Records, services, snapshots and change feeds need the copy of database 0, and
+  /// a Redis Cluster has no other: such calls throw ``TernError/Code/noSuchDatabase``.
+  public func with(database: Int) -> TernKeyspace {
+    var copy: TernKeyspace = changingOptions { $0.database = database }
+    copy.database = database
+    return copy
+  }
+
+  /// A copy whose calls give up after this time, instead of ``Node/Configuration/leaderTimeout``. A query still
+  /// waits for indexes that are being built. A ``RedisClusterKeyspace`` keeps the limit that it was created with.
+  public func with(timeLimit: Duration) -> TernKeyspace { changingOptions { $0.limit = timeLimit } }
+
+  /// A copy whose writes return when they have this durability, instead of the leader's configured one. Its reads
+  /// are unchanged. The servers of a Redis Cluster keep their own settings.
+  public func with(durability: Node.Durability) -> TernKeyspace { changingOptions { $0.durability = durability } }
+
+  /// This copy, or for commands that only read, one without its durability. With `.async`, the leader would answer
+  /// them without its quorum.
+  func adjusted(to requests: [KeyspaceRequest]) -> TernKeyspace {
+    guard backend.host?.commitOptions.durability != nil, !requests.contains(where: backend.writes) else { return self }
+    return changingOptions { $0.durability = nil }
+  }
+
+  private func changingOptions(_ change: (inout CommitOptions) -> Void) -> TernKeyspace {
+    guard let host: any NodeLeading = backend.host else { return self }
+    var options: CommitOptions = host.commitOptions
+    change(&options)
+    var copy: TernKeyspace = self
+    copy.backend = Backend(host.handle(with: options))
+    return copy
+  }
+}
+
+extension Node {
+  /// This node's data, with calls that are right on every instance of a cluster. You can get it before the node starts.
+  public var keyspace: TernKeyspace {
+    let leader: Leader = self.leader
+    return TernKeyspace(backend: .node(leader, host: leader.staying))
+  }
+}
+
+extension KeyspaceTransacting {
+  /// The data of this node, simulated instance or simulated cluster: see ``Node/keyspace``.
+  public var keyspace: TernKeyspace { TernKeyspace(backend: Backend(leader())) }
+}
+
+extension RedisClusterKeyspace {
+  /// The servers' data, as the type that ``Node/keyspace`` has. <doc:Growing> lists the calls that differ there.
+  public var keyspace: TernKeyspace { TernKeyspace(backend: .cluster(self)) }
+}

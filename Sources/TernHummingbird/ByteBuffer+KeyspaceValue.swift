@@ -1,0 +1,16 @@
+public import NIOCore
+public import Tern
+
+extension ByteBuffer: KeyspaceValue {
+  /// The readable bytes.
+  public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
+    // `withUnsafeReadableBytes` does not pass typed errors on.
+    try withUnsafeReadableBytes { bytes in Result { () throws(E) in try body(bytes) } }.get()
+  }
+
+  /// A copy of the bytes.
+  public init(keyspaceBytes bytes: UnsafeRawBufferPointer) { self.init(bytes: bytes) }
+}
+
+extension ByteBuffer: ReplyConvertible {}
+extension ByteBuffer: _FormerlyEncodedValue {}

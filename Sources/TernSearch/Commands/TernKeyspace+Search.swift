@@ -1,0 +1,56 @@
+public import Tern
+
+extension TernKeyspace {
+  /// Creates an index of hashes or JSON documents. `FT.CREATE`.
+  ///
+  /// Existing keys are indexed in the background. Without `prefix`, it has all keys of the type.
+  public func ftCreate(
+    indexName: some KeyspaceBytes, on: FTCREATE.On = .hash, prefix: [Bytes] = [], filter: String? = nil,
+    score: Double? = nil, language: String? = nil, skipinitialscan: Bool = false, stopwords: [String]? = nil,
+    schema: [FTCREATE.Field], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws {
+    let command: KeyspaceCommand<Void> = .ftCreate(
+      indexName: indexName, on: on, prefix: prefix, filter: filter, score: score, language: language,
+      skipinitialscan: skipinitialscan, stopwords: stopwords, schema: schema)
+    try await run(command, fileID: fileID, line: line)
+  }
+
+  /// Adds fields to an index. `FT.ALTER`.
+  public func ftAlter(
+    indexName: some KeyspaceBytes, schema: [FTCREATE.Field], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws {
+    try await run(.ftAlter(indexName: indexName, schema: schema), fileID: fileID, line: line)
+  }
+
+  /// Finds the documents that match a query; the first ten without `limit`. `FT.SEARCH`.
+  ///
+  /// A long query continues on a snapshot. It waits for an index that is being built, until the time limit.
+  public func ftSearch(
+    index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
+    limit: FTSEARCH.Limit? = nil, nocontent: Bool = false, params: [String: any SearchParameter] = [:],
+    return fields: [FTSEARCH.Field]? = nil, scorer: FTSEARCH.Scorer? = nil, slop: Int? = nil,
+    sortby: FTSEARCH.Sortby? = nil, timeout: Duration? = nil, verbatim: Bool = false, withscores: Bool = false,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> SearchResults {
+    let command: KeyspaceCommand<SearchResults> = .ftSearch(
+      index: index, query: query, dialect: dialect, inorder: inorder, limit: limit, nocontent: nocontent,
+      params: params, return: fields, scorer: scorer, slop: slop, sortby: sortby, timeout: timeout, verbatim: verbatim,
+      withscores: withscores)
+    return try await run(command, fileID: fileID, line: line)
+  }
+
+  /// Groups, computes and sorts values of the documents that match a query. `FT.AGGREGATE`.
+  ///
+  /// A long query continues on a snapshot. It waits for an index that is being built, until the time limit.
+  public func ftAggregate(
+    index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
+    load: [FTSEARCH.Field] = [], params: [String: any SearchParameter] = [:], slop: Int? = nil,
+    timeout: Duration? = nil, verbatim: Bool = false, addscores: Bool = false, steps: [FTAGGREGATE.Step] = [],
+    withcursor: FTAGGREGATE.Cursor? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> AggregateRows {
+    let command: KeyspaceCommand<AggregateRows> = .ftAggregate(
+      index: index, query: query, dialect: dialect, inorder: inorder, load: load, params: params, slop: slop,
+      timeout: timeout, verbatim: verbatim, addscores: addscores, steps: steps, withcursor: withcursor)
+    return try await run(command, fileID: fileID, line: line)
+  }
+}
