@@ -23,7 +23,7 @@ import Testing
     try await withSite { site, guest, ada, bob in
       let other = try await guest.using(guest.logIn("ada"))
       #expect(try await other(.get, "user")["user.username"] == "ada")
-      #expect(try await site.logins.get(other.token ?? "", .leader) == nil)
+      #expect(try await site.logins.get(other.token ?? "") == nil)
       try await ada(.put, "user", #"{"user":{"password":"another one"}}"#)
       for (visitor, status) in [(ada, 200), (bob, 200), (other, 401), (guest, 401)] {
         #expect(try await visitor(.get, "user").status == status)
@@ -42,7 +42,7 @@ import Testing
       let profile = try await guest(.get, "profiles/Ada%20L")
       #expect(profile["profile.bio"] == "counts" && profile["profile.image"] == "null")
       let edited = try await ada(.put, ada.publish("Old", tags: ["z", "a", "z"]), #"{"article":{"title":"Café / new?"}}"#)
-      #expect(edited["article.slug"] == "cafe-new-1" && edited["article.tagList"] == "z,a" && edited["article.body"] == "b")
+      #expect(edited["article.slug"] == "cafe-new-1" && edited["article.tagList"] == "a,z" && edited["article.body"] == "b")
       #expect(edited["article.updatedAt"] > edited["article.createdAt"])
       #expect(try await ada.publish("Café / new?") != "articles/cafe-new-1")
     }
@@ -105,8 +105,8 @@ import Testing
       for (visitor, status) in [(guest, 401), (bob, 403), (ada, 204), (ada, 404)] {
         #expect(try await visitor(.delete, path).status == status)
       }
-      #expect(try await site.node.collection(Favorite.self).count(.leader) == 0)
-      #expect(try await site.node.collection(ConduitApp.Comment.self).count(.leader) == 0)
+      #expect(try await site.store.records(Favorite.self).count() == 0)
+      #expect(try await site.store.records(ConduitApp.Comment.self).count() == 0)
     }
   }
 

@@ -38,13 +38,13 @@ struct SiteContext: RequestContext {
 
 /// Finds the viewer by the header `Authorization: Token …`.
 struct Authenticator: RouterMiddleware {
-  let logins: RecordCollection<Login>, hasher: any SecretHasher
+  let logins: TernRecords<Login>, hasher: any SecretHasher
 
   func handle(_ request: Request, context: SiteContext, next: (Request, SiteContext) async throws -> Response) async throws -> Response {
     var context: SiteContext = context
     if let header: String = request.headers[.authorization], !header.isEmpty {
       context.token = String(header.trimmingPrefix("Token "))
-      guard let login: Login = try await logins.get(hasher.hash(token: context.token), .leader) else {
+      guard let login: Login = try await logins.get(hasher.hash(token: context.token)) else {
         throw Refusal(status: .unauthorized, subject: "token", reason: "is invalid")
       }
       context.viewer = login.user

@@ -38,7 +38,7 @@ struct ArticleView: Encodable, Equatable {
     title = article.title
     description = article.description
     self.body = body
-    tagList = article.tags
+    tagList = article.tags.sorted()
     createdAt = timestamp.format(article.created)
     updatedAt = timestamp.format(article.updated)
     favorited = isFavorite

@@ -19,13 +19,13 @@ extension Site {
     api.post("users/login") { request, _ in
       let form = try await Form("user", in: request)
       let (email, text) = try (form.email(), form.text(.password))
-      let known: User? = try await users.where(\.email == email).first(.leader)
+      let known: User? = try await users.where(\.email == email).first()
       guard try await attempts.take(known?.email ?? email).isAllowed else {
         throw Refusal(status: .tooManyRequests, subject: "credentials", reason: "were tried too often")
       }
       // Also for an unknown address, so that both failures take equally long.
       let password = try await Password(text, salt: known?.password.salt ?? randomSecret(), hasher: hasher)
-      return try await node.transaction { db in
+      return try await store.transaction { db in
         guard let user: User = try db.first(User.where(\.email == email)), user.password == password else {
           throw Refusal(status: .unauthorized, subject: "credentials", reason: "invalid")
         }
@@ -36,7 +36,7 @@ extension Site {
 
   func addAccount(to api: RouterGroup<SiteContext>) {
     api.get("user") { _, context in
-      try await node.read(.leader) { db in ["user": Account(try db.user(context.member()), token: context.token)] }
+      try await store.read { db in ["user": Account(try db.user(context.member()), token: context.token)] }
     }
 
     api.put("user") { request, context in
@@ -61,13 +61,13 @@ extension Site {
 
   func addProfiles(to api: RouterGroup<SiteContext>) {
     api.get("profiles/:name") { _, context in
-      try await node.read(.leader) { db in ["profile": try db.profile(db.user(named: context.parameter("name")), for: context.viewer)] }
+      try await store.read { db in ["profile": try db.profile(db.user(named: context.parameter("name")), for: context.viewer)] }
     }
 
     for method: HTTPRequest.Method in [.post, .delete] {
       api.on("profiles/:name/follow", method: method) { _, context in
         let me: Int = try context.member()
-        return try await node.transaction { db in
+        return try await store.transaction { db in
           let author: User = try db.reader.user(named: context.parameter("name"))
           let follow = Follow(follower: me, author: author.id)
           if method == .post { try db.insertIfAbsent(follow) } else { try db.delete(follow) }
@@ -86,7 +86,7 @@ extension Site {
   /// Runs a transaction, and tells the client which unique index has refused it.
   private func saveAccount(_ body: (borrowing Writer) throws -> Account) async throws -> Account {
     do {
-      return try await node.transaction(body)
+      return try await store.transaction(body)
     } catch let error as TernError where error.isDuplicate(of: \User.username.folded) {
       throw Refusal.taken("username")
     } catch let error as TernError where error.isDuplicate(of: \User.email) {

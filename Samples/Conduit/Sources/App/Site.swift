@@ -6,20 +6,22 @@ import Tern
 import TernHummingbird
 import TernServices
 
-/// One instance of the site. All reads use `.leader`, so a client sees its own writes on whichever instance it reaches.
+/// One instance of the site. Reads see all acknowledged writes, so a client may use any instance.
 struct Site {
-  let node: Node, services: Services, hasher: any SecretHasher, logger: Logger
-  let users: RecordCollection<User>, logins: RecordCollection<Login>
+  let node: Node, store: TernKeyspace, services: Services, hasher: any SecretHasher, logger: Logger
+  let users: TernRecords<User>, logins: TernRecords<Login>
 
   init(node: Node, hasher: any SecretHasher, logger: Logger) {
     self.node = node
+    store = node.keyspace
     self.hasher = hasher
     self.logger = logger
-    services = Services(node, logger: logger)
-    users = node.collection(User.self)
-    logins = node.collection(Login.self)
+    services = Services(store, logger: logger)
+    users = store.records(User.self)
+    logins = store.records(Login.self)
     // The node builds the indexes of declared collections while it starts.
-    _ = (node.collection(Article.self), node.collection(Comment.self), node.collection(Follow.self), node.collection(Favorite.self))
+    _ = (store.records(Article.self), store.records(Comment.self))
+    _ = (store.records(Follow.self), store.records(Favorite.self))
   }
 
   struct InvalidPort: Error, CustomStringConvertible {
