@@ -8,9 +8,9 @@ import UnixSignals
 // Its configuration is a plain redis.conf, and sentinels decide whether it is the primary.
 
 /// Reads the counter from this process's memory, without a connection. On a replica, the value may lag.
-func report(_ news: String, of node: Node) {
+func report(_ news: String, of node: Node) async {
   do {
-    let counter: Int = try node.get("counter", as: Int.self) ?? 0
+    let counter: Int = try await node.keyspace.with(consistency: .local).get("counter", as: Int.self) ?? 0
     print("\(news); counter in my memory: \(counter)")
   } catch {
     print("\(news); I cannot read the counter: \(error)")
@@ -32,10 +32,10 @@ do {
   try node.start()
 
   Task {
-    for await role in node.roles { report("my role is now \(role)", of: node) }
+    for await role in node.roles { await report("my role is now \(role)", of: node) }
   }
   Task {
-    while (try? await Task.sleep(for: .seconds(10))) != nil { report("I am running", of: node) }
+    while (try? await Task.sleep(for: .seconds(10))) != nil { await report("I am running", of: node) }
   }
 
   // Runs until a signal or a client's SHUTDOWN, then saves and stops.

@@ -14,7 +14,7 @@ let logger = Logger(label: "tickets")
 
 /// Stands in for your request handlers.
 struct Desk: Service {
-  let tickets: RecordCollection<Ticket>
+  let tickets: TernRecords<Ticket>
   let owner: String
   let interval: Duration
 
@@ -25,8 +25,8 @@ struct Desk: Service {
         let title: String = "Printer \(Int.random(in: 1...999)) jams"
         let ticket: Ticket = try await tickets.insert { id in Ticket(id: id, owner: owner, title: title) }
         logger.info("stored ticket \(ticket.id) in \(Int((.now - began) / .milliseconds(1))) ms: \(owner), \(title)")
-        let count: Int = try await tickets.where(\.owner == owner).count(.local)
-        let total: Int = try await tickets.count(.local)
+        let count: Int = try await tickets.where(\.owner == owner).count()
+        let total: Int = try await tickets.count()
         logger.info("\(owner) has \(count) of \(total) tickets")
       } catch let error as TernError {
         logger.warning("\(error)")
@@ -38,7 +38,7 @@ struct Desk: Service {
 
 do {
   let node = try Node(configuration: .init(environment: environment), logger: logger)
-  let tickets = node.collection(Ticket.self)
+  let tickets = node.keyspace.records(Ticket.self)
   try node.start()
 
   let interval: Duration = .milliseconds(Int(environment["INTERVAL_MS"] ?? "") ?? 1000)

@@ -41,8 +41,8 @@ enum DocumentationSnippets {
   }
 
   static func choose(_ node: Node, _ addresses: [String]?) async throws -> Int {
-    let store: any KeyspaceLeading =
-      if let addresses { try await RedisClusterKeyspace(addresses) } else { node.leader }
+    let store: TernKeyspace =
+      if let addresses { try await RedisClusterKeyspace(addresses).keyspace } else { node.keyspace }
     let visits = try await store.increment("visits")
     return visits
   }
@@ -56,7 +56,7 @@ enum DocumentationSnippets {
     var partition: Partition { Partition(item) }
   }
 
-  static func buy(_ store: any KeyspaceLeading) async throws {
+  static func buy(_ store: TernKeyspace) async throws {
     try await store.transaction { db in
       try db.increment(Partition("pen")["stock"], by: -1)
       let order = try db.insert(Order.self) { Order(id: $0, item: "pen") }
@@ -70,7 +70,7 @@ enum DocumentationSnippets {
   }
 
   static func connect() async throws -> Int {
-    let store: any KeyspaceLeading = try await RedisClusterKeyspace(["10.0.0.1:6379", "10.0.0.2:6379"])
+    let store = try await RedisClusterKeyspace(["10.0.0.1:6379", "10.0.0.2:6379"]).keyspace
     let visits = try await store.increment("visits")
     return visits
   }

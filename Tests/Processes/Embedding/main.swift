@@ -5,7 +5,7 @@ import Tern
 do {
   let node = try Node(configuration: .init(port: 6380, directory: "data"))
   try node.start()
-  try await node.leader.set("greeting", "Hello")
+  try await node.keyspace.set("greeting", "Hello")
   try await node.run()
 } catch {
   // Such as a port that is taken. An error that leaves main.swift would crash the program.

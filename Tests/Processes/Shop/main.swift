@@ -19,25 +19,25 @@ import TernServices
 //   POST /buy/pen?key=1a2b     buys a pen, and returns the order's number; with a unique key, it is safe to repeat
 //   GET  /orders/7             `pen, deliveries: 1`
 //   GET  /orders?item=pen      the numbers of the latest 20 orders
-//   GET  /waiting              the first 20 undelivered orders, and another line whenever they change
+//   GET  /waiting              the first 20 undelivered orders, and another line or event whenever they change
 //   GET  /health               `ok` when this instance can serve
 
 let (environment, logger) = (ProcessInfo.processInfo.environment, Logger(label: "shop"))
 
 do {
   var background: [any Service] = []
-  let store: any KeyspaceLeading
+  let store: TernKeyspace
   if let servers = environment["SHOP_SERVERS"] {
-    store = try await RedisClusterKeyspace([servers])
+    store = try await RedisClusterKeyspace([servers]).keyspace
   } else {
     var configuration = try Node.Configuration(environment: environment)
     configuration.text = "tern-record-rules yes\n" + configuration.text
     let node = try Node(configuration: configuration, logger: logger)
-    node.register(Buy.self)
+    store = node.keyspace
+    store.register(Buy.self)
     background.append(node)
-    store = node.leader
   }
-  let (orders, services) = (store.collection(Order.self), Services(store, logger: logger))
+  let (orders, services) = (store.records(Order.self), Services(store, logger: logger))
   let worker = services.jobs(Delivery.self).worker(concurrency: 8) { delivery, job in
     // Both happen or neither, so a delivery is counted once even if its job runs twice.
     try await store.transaction { db in
@@ -62,16 +62,24 @@ do {
     return "\(order)\n"
   }
   router.get("orders/:id") { _, context in
-    guard let order = try await orders.get(context.parameters.require("id", as: Int.self), .leader) else { throw HTTPError(.notFound) }
+    guard let order = try await orders.get(context.parameters.require("id", as: Int.self)) else { throw HTTPError(.notFound) }
     return "\(order.item), deliveries: \(order.deliveries)\n"
   }
   router.get("orders") { request, _ in
     let item = try request.uri.queryParameters.require("item")
-    return "\(try await orders.where(\.item == item).order(by: \.id, .descending).page(20, .leader).map(\.id))\n"
+    return "\(try await orders.where(\.item == item).order(by: \.id, .descending).page(20).map(\.id))\n"
   }
-  router.get("waiting") { _, _ in
-    let lines = orders.where(\.deliveries == 0).observe(limit: 20).map { ByteBuffer(string: "\($0.map(\.id))\n") }
-    return Response(status: .ok, body: ResponseBody(asyncSequence: lines.cancelOnGracefulShutdown()))
+  router.get("waiting") { request, _ in
+    let waiting = orders.where(\.deliveries == 0).observe(limit: 20).map { $0.map(\.id) }
+    if request.headers[.accept]?.contains("text/event-stream") == true {
+      return try await Response.serverSentEvents(waiting, for: request)
+    }
+    let lines = waiting.map { ByteBuffer(string: "\($0)\n") }.cancelOnGracefulShutdown()
+    let body = ResponseBody { writer in
+      try await request.body.consumeWithCancellationOnInboundClose { _ in try await writer.write(lines) }
+      try await writer.finish(nil)
+    }
+    return Response(status: .ok, body: body)
   }
   router.get("health") { [node = background.first as? Node] _, _ in
     guard try node?.health.isReady != false else { throw HTTPError(.serviceUnavailable) }

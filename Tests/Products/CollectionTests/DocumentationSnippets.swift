@@ -41,47 +41,46 @@ import Testing
   struct NotEnough: Error {}
 
   private func overview(_ node: Node, _ ticket: Ticket) async throws -> RecordPage<Ticket> {
-    let tickets = node.collection(Ticket.self)
+    let store = node.keyspace
+    let tickets = store.records(Ticket.self)
     try await tickets.insert(ticket)
-    let page = try await tickets.where(\.owner == "ada").order(by: \.opened, .descending).page(20, .leader)
+    let page = try await tickets.where(\.owner == "ada").order(by: \.opened, .descending).page(20)
     return page
   }
 
-  private func watch(_ tickets: RecordCollection<Ticket>, render: ([Ticket]) -> Void) async throws {
+  private func watch(_ tickets: TernRecords<Ticket>, render: ([Ticket]) -> Void) async throws {
     for try await open in tickets.where(\.state == .open).observe() { render(open.records) }
     for try await open in tickets.where(\.state == .open).observe() {
       print(open.count, "open;", open.inserted.count, "new,", open.removed.count, "gone")
     }
   }
 
-  private func watch(_ node: Node, render: (Int) -> Void) async throws {
-    for try await open in node.observe({ db in try db.count(of: Ticket.where(\.state == .open)) }) { render(open) }
-  }
-
   @Test func `the article on collections works`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    let tickets = node.collection(Ticket.self)
+    let store = node.keyspace
+    let tickets = store.records(Ticket.self)
     let ticket = try await tickets.insert { id in Ticket(id: id, owner: "ada", state: .open, opened: .now, tags: []) }
     try await tickets.update(ticket.id) { $0.state = .closed }
     try await tickets.upsert(ticket, expiresIn: .seconds(3600))
     try await tickets.delete(ticket.id)
     #expect(try await overview(node, Ticket(id: 7, owner: "ada", state: .open, opened: .now, tags: ["urgent"])).count == 1)
     let newest = tickets.where(\.owner == "ada").order(by: \.opened, .descending)
-    let page = try await newest.page(20, .leader)
-    if let cursor = page.next { print(try await newest.page(20, after: cursor, .leader).records) }
-    let urgent = try await tickets.where(\.state == .open && .contains(\.tags, "urgent")).count(.leader)
-    let latest = try await tickets.get(7, .leader)
+    let page = try await newest.page(20)
+    if let cursor = page.next { print(try await newest.page(20, after: cursor).records) }
+    let urgent = try await tickets.where(\.state == .open && .contains(\.tags, "urgent")).count()
+    let latest = try await tickets.get(7)
     #expect(page.map(\.id) == [7] && urgent == 1 && latest?.id == 7)
-    let byState = try tickets.where(\.owner == "ada").count(by: \.state)
-    let oldest = try tickets.minimum(\.opened)
+    let byState = try await tickets.where(\.owner == "ada").count(by: \.state)
+    let oldest = try await tickets.minimum(\.opened)
     #expect(byState == [.open: 1] && oldest == latest?.opened)
-    let list = try await tickets.where(\.owner == "ada").page(20, .leader)
-    let current = try await tickets.get(7, .leader)
+    let list = try await tickets.where(\.owner == "ada").page(20)
+    let current = try await tickets.get(7)
     #expect(list.map(\.id) == [7] && current?.id == 7)
     let closed = try await tickets.where(\.owner == "ada").update { $0.state = .closed }
     try await tickets.where(\.state == .closed).delete()
-    #expect(try closed == 1 && tickets.count() == 0)
+    #expect(closed == 1)
+    #expect(try await tickets.count() == 0)
     let (_, token) = try await ConsistencyToken.ofWrites { try await tickets.delete(7) }
     #expect(token != nil)
   }
@@ -89,21 +88,22 @@ import Testing
   @Test func `references and transactions work as the articles describe`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    let (projects, issues, id, amount) = (node.collection(Project.self), node.collection(Issue.self), 1, 5)
+    let store = node.keyspace
+    let (projects, issues, id, amount) = (store.records(Project.self), store.records(Issue.self), 1, 5)
     try await projects.insert(Project(id: id, name: "Tern"))
     try await issues.insert(Issue(id: 1, project: id, title: "Docs"))
-    let rows = try await issues.page(20, including: .one(Project.self, by: \.project), .leader)
-    let tree = try await projects.page(20, including: .many { Issue.where(\.project == $0.id) }, .leader)
+    let rows = try await issues.page(20, including: .one(Project.self, by: \.project))
+    let tree = try await projects.page(20, including: .many { Issue.where(\.project == $0.id) })
     for (issue, project) in rows { print(issue.title, project?.name as Any) }
     #expect(rows.map(\.related?.name) == ["Tern"] && tree.flatMap(\.related).map(\.title) == ["Docs"])
-    try await node.transaction { db in
+    try await store.transaction { db in
       guard let project = try db.get(Project.self, id: id) else { throw NotFound() }
       try db.delete(Issue.where(\.project == project.id))
       try db.increment("projects cleared")
     }
-    #expect(try issues.count() == 0)
+    #expect(try await issues.count() == 0)
     await #expect(throws: NotEnough.self) {
-      try await node.transaction { db in
+      try await store.transaction { db in
         guard try db.increment("balance:ada", by: -amount) >= 0 else { throw NotEnough() }
         try db.increment("balance:bob", by: amount)
       }
@@ -114,13 +114,16 @@ import Testing
   @Test func `a member stars a project, and a login is taken`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    let (members, projects, stars) = (node.collection(Member.self), node.collection(Project.self), node.collection(Star.self))
+    let store = node.keyspace
+    let (members, projects, stars) = (store.records(Member.self), store.records(Project.self), store.records(Star.self))
     try await members.insert(Member(id: 7, name: "Ada", login: "ada"))
     try await projects.insert(Project(id: 12, name: "Engine"))
     let isNew = try await stars.insertIfAbsent(Star(member: 7, project: 12))
-    let starCount = try await stars.where(\.project == 12).count(.leader)
+    let starCount = try await stars.where(\.project == 12).count()
     try await stars.delete(PairID(7, 12))
-    #expect(try isNew && starCount == 1 && stars.count() == 0 && stars.key(of: PairID(7, 12)) == "star:7,12")
+    #expect(isNew && starCount == 1)
+    #expect(try await stars.count() == 0)
+    #expect(try await stars.key(of: PairID(7, 12)) == "star:7,12")
 
     let member = Member(id: 8, name: "Ada", login: "ADA")
     var problems: [String] = []
@@ -129,47 +132,59 @@ import Testing
     } catch let error as TernError where error.isDuplicate(of: \Member.login) {
       problems.append("This login is taken.")
     }
-    #expect(try stars.count() == 0 && problems.count == 1)
+    #expect(problems.count == 1)
   }
 
   @Test func `folded text ignores case and accents`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    let members = node.collection(Member.self)
+    let store = node.keyspace
+    let members = store.records(Member.self)
     let names = ["zoe", "Émile", "STRASSE", "e\u{301}mile", "Straße", "Adam", "İzmir", "ΟΔΌΣ"]
     for name in names { try await members.insert { Member(id: $0, name: name, login: "Zoë\($0)") } }
-    #expect(try members.order(by: \.name.folded).all().map(\.id) == [6, 2, 4, 7, 3, 5, 1, 8])
+    #expect(try await members.order(by: \.name.folded).all().map(\.id) == [6, 2, 4, 7, 3, 5, 1, 8])
     for (text, ids) in [("EMILE", [2, 4]), ("straße", [3, 5]), ("izmir", [7]), ("οδος", [8])] {
       let found = members.where(\.name.folded == text.folded)
-      #expect(try found.all().map(\.id) == ids && !found.explain().scans)
+      #expect(try await found.all().map(\.id) == ids)
+      #expect(try await !found.explain().scans)
     }
     #expect("Łódź Øre".folded == "lodz ore" && "й".folded != "и")
-    #expect(try members.where(.hasPrefix(\.name.folded, "ÈM")).count() == 2)
+    #expect(try await members.where(.hasPrefix(\.name.folded, "ÈM")).count() == 2)
     #expect(await failure { try await members.insert(Member(id: 99, name: "", login: "ZOE1")) }.hasPrefix("duplicate"))
   }
 
   @Test func `the calls of Getting started work`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    let notes = node.collection(Note.self)
+    let store = node.keyspace
+    try await store.set("greeting", "Hello")
+    let visits = try await store.increment("visits")
+    let notes = store.records(Note.self)
     let note = try await notes.insert { id in Note(id: id, author: "ada", text: "Hello") }
     try await notes.update(note.id) { $0.text += ", world" }
-    let page = try await notes.where(\.author == "ada").page(20, .leader)
-    try await node.leader.set("greeting", "Hello", expiresIn: .seconds(3600))
-    let visits = try await node.leader.increment("visits")
-    let greeting = try await node.leader.get("greeting", as: String.self)
-    let id = try await node.transaction { db in
+    let page = try await notes.where(\.author == "ada").page(20)
+    let greeting = try await plainKeys(in: store)
+    let id = try await store.transaction { db in
       guard try db.count(of: Note.where(\.author == "ada")) < 100 else { throw TooMany() }
       try db.increment("notes written")
       return try db.insert(Note.self) { id in Note(id: id, author: "ada", text: "Again") }.id
     }
-    #expect(try page.map(\.text) == ["Hello, world"] && visits == 1 && greeting == "Hello" && notes.get(id)?.text == "Again")
+    #expect(page.map(\.text) == ["Hello, world"] && visits == 1 && greeting == "Hello")
+    #expect(try await notes.get(id)?.text == "Again")
+  }
+
+  private func plainKeys(in store: TernKeyspace) async throws -> String? {
+    try await store.set("greeting", "Hello", expiresIn: .seconds(3600))
+    let visits = try await store.increment("visits")
+    let greeting = try await store.get("greeting", as: String.self)
+    #expect(visits == 2)
+    return greeting
   }
 
   private actor Desk {
     var closed: Int = 0
 
-    func close(_ tickets: RecordCollection<Ticket>) async throws -> Int {
+    func close(_ tickets: TernRecords<Ticket>) async throws -> Int {
       try await tickets.insert { Ticket(id: $0, owner: "\(closed)", state: .open, opened: .now, tags: []) }
       try await tickets.update(1) { _ in closed += 1 }
       for try await all in tickets.where(.all).observe() { return all.count + closed }
@@ -180,17 +195,19 @@ import Testing
   @Test func `closures of a collection may use the state of an actor`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    #expect(try await Desk().close(node.collection(Ticket.self)) == 2)
+    let store = node.keyspace
+    #expect(try await Desk().close(store.records(Ticket.self)) == 2)
   }
 }
 
 @Test func `a repeated payment is applied once`() async throws {
   let node = try runningNode()
   defer { node.stop() }
+  let store = node.keyspace
   let amount = 5
   for (request, balance) in [(1, -5), (2, -10), (1, -5)] {
-    let left = try await node.transaction(once: "payment:\(request)") { db in try db.increment("balance:ada", by: -amount) }
-    try await node.transaction(once: "note:\(request)") { db in
+    let left = try await store.transaction(once: "payment:\(request)") { db in try db.increment("balance:ada", by: -amount) }
+    try await store.transaction(once: "note:\(request)") { db in
       try db.increment("notes")
       try db.set("last", request)
     }

@@ -15,7 +15,8 @@ import Testing
   @Test func `records are imported, backfilled, exported and removed as the articles describe`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    let invoices = node.collection(Invoice.self)
+    let store = node.keyspace
+    let invoices = store.records(Invoice.self)
     let rows: [(customer: String, cents: Int)] = [("bob", 200)]
     let path = NSTemporaryDirectory() + "/invoices-\(UUID()).jsonl"
     try #"{"id":7,"customer":"ada","cents":100,"issued":"2026-03-01T13:00:00+01:00"}"#.write(
@@ -32,9 +33,10 @@ import Testing
         invoice.currency = "EUR"
       }
       try await invoices.updateInBatches(migration: "add-fee") { $0.cents += 50 }
-      try await node.migrate("announce-fee") { db in try db.set("fee", 50) }
+      try await store.migrate("announce-fee") { db in try db.set("fee", 50) }
     }
-    #expect(try invoices.sum(\.cents, by: \.currency) == ["EUR": 400] && node.get("fee") == 50)
+    #expect(try await invoices.sum(\.cents, by: \.currency) == ["EUR": 400])
+    #expect(try await store.get("fee") == 50)
     let pipe = Pipe()
     let file: FileHandle = pipe.fileHandleForWriting
     try await invoices.where(\.customer == "ada").exportJSONLines { try file.write(contentsOf: $0) }
@@ -44,15 +46,16 @@ import Testing
     let removed = try await invoices.where(\.customer == "ada").deleteInBatches { progress in
       print(progress.completed, "of", progress.total as Any)
     }
-    #expect(try removed == 1 && invoices.all().map(\.id) == [8])
+    #expect(removed == 1)
+    #expect(try await invoices.all().map(\.id) == [8])
   }
 
   @Test func `a repeated request bills once`() async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
-    let node: SimulatedInstance = try #require(cluster.instances.first { !$0.isLeader })
+    let store = try #require(cluster.instances.first { !$0.isLeader }).keyspace
     func bill(_ customer: String, cents: Int, request: String, attempts: Int = 3) async throws -> Invoice {
       do {
-        return try await node.transaction(once: "bill:\(request)") { db in
+        return try await store.transaction(once: "bill:\(request)") { db in
           try db.insert(Invoice.self) { id in Invoice(id: id, customer: customer, cents: cents) }
         }
       } catch let error as TernError where attempts > 1 && [.outcomeUnknown, .unavailable, .conflict].contains(error.code) {
@@ -66,12 +69,14 @@ import Testing
   @Test func `a damaged record is repaired`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
+    let store = node.keyspace
     try node.set("invoice:999", "{}")
-    let invoices = node.collection(Invoice.self)
-    #expect(throws: TernError.self) { try invoices.count() }
-    for problem in try invoices.problems() { print(problem) }
-    let text = try await node.leader.get(invoices.key(of: 999), as: String.self)
+    let invoices = store.records(Invoice.self)
+    await #expect(throws: TernError.self) { try await invoices.count() }
+    for problem in try await invoices.problems() { print(problem) }
+    let text = try await store.get(invoices.key(of: 999), as: String.self)
     try await invoices.upsert(Invoice(id: 999, customer: "ada", cents: 1200))
-    #expect(try text == "{}" && invoices.count() == 1)
+    #expect(text == "{}")
+    #expect(try await invoices.count() == 1)
   }
 }

@@ -3,6 +3,7 @@ import HTTPTypes
 import Hummingbird
 import NIOCore
 import ServiceLifecycle
+import TernHummingbird
 import TernIndex
 import TestSupport
 import Testing
@@ -31,10 +32,11 @@ func dashboard(of owner: String, in db: borrowing Reader) throws -> Dashboard {
     let node = try Node()
     try node.start()
     defer { node.stop() }
-    let tickets = node.collection(Ticket.self)
+    let store = node.keyspace
+    let tickets = store.records(Ticket.self)
     try await tickets.insert(Ticket(id: 7))
-    let shown = try await node.read(.leader) { db in try dashboard(of: "ada", in: db) }
-    let changed = try await node.transaction { db in
+    let shown = try await store.read { db in try dashboard(of: "ada", in: db) }
+    let changed = try await store.transaction { db in
       try db.update(Ticket.self, id: 7) { $0.state = .closed }
       return try dashboard(of: "ada", in: db.reader)
     }
@@ -42,14 +44,8 @@ func dashboard(of owner: String, in db: borrowing Reader) throws -> Dashboard {
 
     let router = Router()
     router.get("dashboard") { request, _ in
-      _ = try await node.read(.leader) { db in try dashboard(of: "ada", in: db) }  // throws before the status is sent
-      let results = node.observe { db in try dashboard(of: "ada", in: db) }.removingDuplicates()
-      let events = results.map { ByteBuffer(string: "data: \(String(decoding: try JSONEncoder().encode($0), as: UTF8.self))\n\n") }
-      let body = ResponseBody { writer in
-        try await request.body.consumeWithCancellationOnInboundClose { _ in try await writer.write(events.cancelOnGracefulShutdown()) }
-        try await writer.finish(nil)
-      }
-      return Response(status: .ok, headers: [.contentType: "text/event-stream"], body: body)
+      let results = store.observe { db in try dashboard(of: "ada", in: db) }.removingDuplicates()
+      return try await Response.serverSentEvents(results, for: request)
     }
     let ports = AsyncStream<Int>.makeStream()
     let app = Application(

@@ -32,7 +32,7 @@ private func started() throws -> Node {
   @Test func `the persist driver keeps Hummingbird's promises`() async throws {
     let node = try started()
     defer { node.stop() }
-    let persist = TernPersistDriver(node)
+    let persist = TernPersistDriver(node.keyspace)
     try await persist.create(key: "k\u{0} ü", value: User(name: "ada"), expires: .seconds(60))
     await #expect(throws: PersistError.duplicate) { try await persist.create(key: "k\u{0} ü", value: 1) }
     await #expect(throws: PersistError.invalidConversion) { try await persist.get(key: "k\u{0} ü", as: Int.self) }
@@ -219,7 +219,7 @@ private func started() throws -> Node {
     let sessions = services.sessions("web", of: User.self, lifetime: .seconds(1800))
     let router = Router(context: ShopContext.self)
 
-    let persist = TernPersistDriver(node)
+    let persist = TernPersistDriver(node.keyspace)
     router.add(middleware: TernErrorMiddleware())  // 503: try again; 500: a retry is useless or unsafe
     router.add(middleware: RateLimitMiddleware(logins) { request, _ in request.headers[.authorization] })
     router.add(middleware: SessionMiddleware(sessions))

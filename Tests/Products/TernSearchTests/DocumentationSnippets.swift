@@ -18,21 +18,22 @@ import Testing
     configuration.modules = [.json, .search]
     let (node, typed, vector): (Node, String, [Float]) = (try runningNode(configuration.modules), "trail", [1, 0, 0])
     defer { node.stop() }
-    try await node.leader.jsonSet("bike:1", value: Bike(name: "Trail bike", price: 900, shape: [1, 0]))
-    try await node.leader.jsonNumincrby("bike:1", path: "$.price", number: -50)
-    let price = try await node.leader.jsonGet("bike:1", path: "$.price", as: Int.self)
+    let store = node.keyspace
+    try await store.jsonSet("bike:1", value: Bike(name: "Trail bike", price: 900, shape: [1, 0]))
+    try await store.jsonNumincrby("bike:1", path: "$.price", number: -50)
+    let price = try await store.jsonGet("bike:1", path: "$.price", as: Int.self)
 
     let shape = FTCREATE.Field.vector("$.shape", as: "shape", dim: 2, distanceMetric: .cosine)
-    try await node.leader.ftCreate(indexName: "bikes", on: .json, prefix: ["bike:"], schema: [.text("$.name", as: "name"), shape])
-    let found = try await node.leader.ftSearch(index: "bikes", query: "@name:$word", params: ["word": typed])
+    try await store.ftCreate(indexName: "bikes", on: .json, prefix: ["bike:"], schema: [.text("$.name", as: "name"), shape])
+    let found = try await store.ftSearch(index: "bikes", query: "@name:$word", params: ["word": typed])
     let bikes = try found.hits.map { try $0.document(as: Bike.self) }
     #expect(price == 850 && bikes == [Bike(name: "Trail bike", price: 850, shape: [1, 0])])
 
     try node.write { try $0.insert(Article(id: 1, author: "ada", title: "Trails", body: "", embedding: vector)) }
-    let articles = node.collection(Article.self)
-    let hits = try await articles.search(typed, completesLastWord: true).best(10, .leader)  // .record, .score
-    let similar = try await articles.nearest(\.embedding, to: vector).where(\.author == "ada").best(5, .leader)  // .distance
-    let first = try await node.read(.leader) { db in try db.best(1, of: Article.search(typed, matching: .anyWord, typos: 1)) }
+    let articles = store.records(Article.self)
+    let hits = try await articles.search(typed, completesLastWord: true).best(10)  // .record, .score
+    let similar = try await articles.nearest(\.embedding, to: vector).where(\.author == "ada").best(5)  // .distance
+    let first = try await store.read { db in try db.best(1, of: Article.search(typed, matching: .anyWord, typos: 1)) }
     #expect([hits, similar, first].map(\.count) == [1, 1, 1])
   }
 }

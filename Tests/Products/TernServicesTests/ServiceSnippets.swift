@@ -58,25 +58,26 @@ private func refusal(_ headers: [(name: String, value: String)]) {}
   @Test func `the examples of the page work`() async throws {
     let node = try started()
     defer { node.stop() }
-    node.register(Publish.self, Order.self, Ship.self)
-    let services = Services(node)
+    let store = node.keyspace
+    store.register(Publish.self, Order.self, Ship.self)
+    let services = Services(node.keyspace)
 
     let report = try await services.withLock("report", waiting: .seconds(10)) { fence in
       try await makeReport()
     }
     #expect(report == "all is well")
     let isPublished = try await services.withLock("report") { fence in
-      try await node.leader.run(Publish(text: report, fence: fence))
+      try await store.run(Publish(text: report, fence: fence))
     }
     #expect(isPublished)
 
     let mails = services.jobs(Mail.self)
     try await mails.enqueue(Mail(to: "ada", order: 7), delay: .seconds(60))
-    try await node.leader.run(Order(number: 7))
+    try await store.run(Order(number: 7))
     _ = try node.command("JOBS.ADD", "Mail", #"{"order":8,"to":"ada"}"#)
     let shipped = Shared(0)
     let worker = mails.worker(concurrency: 8) { mail, job in
-      try await node.leader.run(Ship(order: mail.order, job: job.ticket))
+      try await store.run(Ship(order: mail.order, job: job.ticket))
       shipped.change { $0 += 1 }
     }
     let task = Task { try await worker.run() }
@@ -109,7 +110,7 @@ private func refusal(_ headers: [(name: String, value: String)]) {}
     defer { node.stop() }
     let logger = Logger(label: "shop")
 
-    let services = Services(node, logger: logger)
+    let services = Services(node.keyspace, logger: logger)
     func leading() {
       let feed = services.leading("price feed") { fence in
         for try await price in priceUpdates() { try await store(price) }
@@ -143,7 +144,7 @@ private func refusal(_ headers: [(name: String, value: String)]) {}
   @Test func `redis-cli can add jobs, and look after them`() throws {
     let node = try started()
     defer { node.stop() }
-    _ = Services(node)
+    _ = Services(node.keyspace)
     #expect(try node.command("JOBS.ADD", "Mail", "{}").integer == 1)
     #expect(try node.command("JOBS.ADD", "Mail", "{}", 60_000, 5, "once").integer == 2)
     #expect(try node.command("JOBS.ADD", "Mail", "{}", 0, 0, "once").integer == 2)

@@ -14,8 +14,8 @@ struct Votes {
   }
 }
 
-struct Stock<Store: KeyspaceTransacting>: Sendable {
-  let store: Store
+struct Stock: Sendable {
+  let store: TernKeyspace
   private let items = Namespace("stock")
 
   func take(_ item: String) async throws -> Bool {
@@ -40,13 +40,46 @@ struct Take: CustomCommand {
   }
 }
 
+struct Game {
+  let store: TernKeyspace
+
+  func win(_ player: String, points: Double) async throws -> Int {
+    let (_, wins) = try await store.pipeline(
+      .zincrby("board", increment: points, member: player), .incr("wins:\(player)"))
+    return wins
+  }
+
+  func bestPlayers() async throws -> [String] {
+    try await store.zrange("board", start: 0, stop: 9, rev: true).members.map { String($0) }
+  }
+
+  func say(_ text: String, in room: String) async throws { try await store.publish(text, to: "room:\(room)") }
+
+  func listen(in room: String) async throws -> MessageSubscription<String> {
+    try await store.subscribe(to: "room:\(room)", as: String.self)
+  }
+}
+
 @Suite struct DocumentationSnippets {
+  @Test func `the game of Getting started works through a lost answer`() async throws {
+    let cluster = SimulatedCluster(seed: 1, instances: 3)
+    let games = cluster.instances.filter { !$0.isLeader }.map { Game(store: $0.keyspace) }
+    let lobby = try await games[1].listen(in: "lobby")
+
+    cluster.crashBeforeNextAcknowledgement()
+    #expect(try await games[0].win("ada", points: 3) == 1)
+    #expect(try await games[1].bestPlayers() == ["ada"])
+
+    try await games[0].say("good game", in: "lobby")
+    #expect(await lobby.first { _ in true } == .message("good game", channel: "room:lobby"))
+  }
+
   @Test func `a lost answer does not sell twice`() async throws {
     let cluster = SimulatedCluster(seed: 10, instances: 3)
     cluster.register(Take.self)
-    try await cluster.transaction { db in try db.set("stock:pen", 5) }
+    try await cluster.keyspace.set("stock:pen", 5)
     cluster.crashBeforeNextAcknowledgement()
-    let left = try cluster.leader().run(Take(item: "pen", count: 1), once: "order:1", rememberedFor: .seconds(60))
+    let left = try await cluster.keyspace.run(Take(item: "pen", count: 1), once: "order:1")
     #expect(left == 4)
   }
 
@@ -54,20 +87,20 @@ struct Take: CustomCommand {
     let cluster = SimulatedCluster(seed: seed, instances: 3)
     cluster.commandLimit = .seconds(120)
     cluster.register(Take.self)
-    try await cluster.transaction { db in try db.set("stock:pen", 9) }
+    try await cluster.keyspace.set("stock:pen", 9)
     cluster.sufferFaults(.mixed, for: .seconds(30))
     for order in 0..<9 {
-      try cluster.leader().run(Take(item: "pen", count: 1), once: "order:\(order)", rememberedFor: .seconds(600))
+      try await cluster.keyspace.run(Take(item: "pen", count: 1), once: "order:\(order)")
       cluster.advance(by: .seconds(3))
     }
-    let left = try cluster.read { db in try db.get("stock:pen", as: Int.self) }
+    let left = try await cluster.keyspace.get("stock:pen", as: Int.self)
     #expect(left == 0, "seed \(seed): \(cluster.faultLog)")
   }
 
   @Test func `a user's closures run on a cluster that loses its leader`() async throws {
     let cluster = SimulatedCluster(seed: 8, clients: 0, durability: .quorum, storage: .always)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
-    let stock = Stock(store: cluster)
+    let stock = Stock(store: cluster.keyspace)
     try cluster.write { db in try db.set("stock:pen", 2) }
     #expect(try await stock.take("pen"))
 
@@ -84,14 +117,14 @@ struct Take: CustomCommand {
 
   @Test func `the service works on every instance, and takes once if an answer is lost`() async throws {
     let cluster = SimulatedCluster(seed: 8, instances: 3)
-    try await cluster.transaction { db in try db.set("stock:pen", 3) }
+    try await cluster.keyspace.set("stock:pen", 3)
     for instance in cluster.instances {
-      let stock = Stock(store: instance)
+      let stock = Stock(store: instance.keyspace)
       if !instance.isLeader { cluster.crashBeforeNextAcknowledgement() }
       #expect(try await stock.take("pen"))
       cluster.restartAll()
     }
-    #expect(try await !Stock(store: cluster.instances[0]).take("pen"))
+    #expect(try await !Stock(store: cluster.instances[0].keyspace).take("pen"))
   }
 
   @Test func `a write that no quorum has acknowledged is not known`() throws {
@@ -215,14 +248,15 @@ extension Customer: Reversible {
       try await cluster.deploy(program) { _ in
         for instance in cluster.instances {
           if instance.declares(Customer.self) {
-            try await instance.collection(Customer.self).insert { Customer(id: $0, names: ["Ada", "King"]) }
+            try await instance.keyspace.records(Customer.self).insert { Customer(id: $0, names: ["Ada", "King"]) }
           } else {
-            #expect(try instance.collection(CustomerV1.self).all().allSatisfy { $0.name == "Ada King" })
+            let customers = try await instance.keyspace.records(CustomerV1.self).all()
+            #expect(customers.allSatisfy { $0.name == "Ada King" })
           }
         }
       }
     }
-    try await cluster.instances[0].collection(Customer.self).finalizeVersion()
+    try await cluster.instances[0].keyspace.records(Customer.self).finalizeVersion()
     #expect(try await cluster.collection(Customer.self).rewriteOldRecords() == 15)
   }
 

@@ -16,10 +16,10 @@ struct Shop {
 }
 
 enum BloomFilterSnippets {
-  static func seen(_ node: Node) throws -> (Bool, [Bool]) {
-    try node.bfReserve("seen", errorRate: 0.01, capacity: 1_000_000)
-    let isNew = try node.bfAdd("seen", item: "order:17")
-    let mayExist = try node.bfMexists("seen", items: ["order:17", "order:18"])
+  static func seen(_ store: TernKeyspace) async throws -> (Bool, [Bool]) {
+    try await store.bfReserve("seen", errorRate: 0.01, capacity: 1_000_000)
+    let isNew = try await store.bfAdd("seen", item: "order:17")
+    let mayExist = try await store.bfMexists("seen", items: ["order:17", "order:18"])
     return (isNew, mayExist)
   }
 }
@@ -37,23 +37,27 @@ enum CustomCommandSnippets {
   }
 
   static func release(_ node: Node) async throws -> Bool {
-    node.register(Release.self)
-    let isReleased = try await node.leader.run(Release(lock: "report", token: 7))
+    let store = node.keyspace
+    store.register(Release.self)
+    let isReleased = try await store.run(Release(lock: "report", token: 7))
     return isReleased
   }
 
   static func take(_ node: Node) async throws -> Int {
-    let left = try await node.leader.run(Take(item: "pen", count: 1), once: "order:1")
+    let store = node.keyspace
+    let left = try await store.run(Take(item: "pen", count: 1), once: "order:1")
     return left
   }
 
   static func update(_ node: Node, _ session: Key<Session>) async throws {
-    try await node.leader.update(session) { $0?.hits += 1 }
+    let store = node.keyspace
+    try await store.update(session) { $0?.hits += 1 }
   }
 
   static func catching(_ node: Node) async throws {
+    let store = node.keyspace
     do {
-      try await node.leader.increment("visits")
+      try await store.increment("visits")
     } catch let error as TernError where error.code == .unavailable {
       print("there is no leader, and the visit was not counted")
     }
@@ -87,14 +91,14 @@ enum DocumentationSnippets {
     return configuration
   }
 
-  static func first() throws -> String? {
+  static func first() async throws -> String? {
     let node = try Node(configuration: .init(port: 6379))
     try node.start()
-    try node.write { db in
+    try await node.keyspace.transaction { db in
       try db.set("user:7", "Ada")
       try db.increment("users")
     }
-    let name = try node.get("user:7", as: String.self)
+    let name = try await node.keyspace.get("user:7", as: String.self)
     node.stop()
     return name
   }
@@ -105,8 +109,8 @@ enum DocumentationSnippets {
     let port = try #require(primary.port)
     let replica = try Node(configuration: .init(replicaOf: .init(host: "127.0.0.1", port: port)))
     try replica.start()
-    try await replica.leader.set("user:7", "Ada")
-    let name = try await replica.read(.leader) { db in try db.get("user:7", as: String.self) }
+    try await replica.keyspace.set("user:7", "Ada")
+    let name = try await replica.keyspace.get("user:7", as: String.self)
     replica.stop()
     primary.stop()
     return name
@@ -119,23 +123,37 @@ enum DocumentationSnippets {
     print(name, visits)
   }
 
-  static func keys(_ node: Node) throws {
+  static func keys(_ store: TernKeyspace) async throws {
+    try await store.set("user:7", "Ada")
+    let name = try await store.get("user:7", as: String.self) ?? "nobody"
+    let visits = try await store.increment("visits")
     let sessions = Namespace("shop", "session")
     let key = sessions.key("42", holding: Session.self)
-    try node.set(key, Session(user: "ada"), expiresIn: .seconds(3600))
-    try node.update(key) { $0?.hits += 1 }
-    let session = try node.get(key, expiresIn: .seconds(3600))
-    print(session?.user ?? "nobody")
+    try await store.set(key, Session(user: "ada"), expiresIn: .seconds(3600))
+    try await store.update(key) { $0?.hits += 1 }
+    let session = try await store.get(key, expiresIn: .seconds(3600))
+    #expect(session == Session(user: "ada", hits: 1))
+    #expect(name == "Ada")
+    try await store.increment("visits", by: -1)
+    #expect(visits == 2)
   }
 
-  static func commands(_ node: Node) throws -> [Bytes] {
-    try node.set("greeting", value: "hello", condition: .nx, expiration: .seconds(60))
-    try node.hset("user:7", data: [.init(field: "name", value: "Ada"), .init(field: "visits", value: 1)])
-    try node.zadd("scores", data: [.init(score: 12, member: "ada"), .init(score: 9.5, member: "bob")])
-    let names = try node.zrange("scores", start: 0, stop: -1).members
-    let top = try node.zrange("scores", start: 0, stop: 9, rev: true, withscores: true).scored ?? []  // .member, .score
-    print(top.count)
+  static func commands(_ store: TernKeyspace) async throws -> [Bytes] {
+    try await store.set("greeting", value: "hello", condition: .nx, expiration: .seconds(60))
+    try await store.hset("user:7", data: [.init(field: "name", value: "Ada"), .init(field: "visits", value: 1)])
+    try await store.zadd("scores", data: [.init(score: 12, member: "ada"), .init(score: 9.5, member: "bob")])
+    let names = try await store.zrange("scores", start: 0, stop: -1).members
     return names
+  }
+
+  static func pipelines(_ store: TernKeyspace, rooms: [String]) async throws -> [Int] {
+    let (id, count, _) = try await store.pipeline(
+      .xadd("room", idSelector: .autoId, data: [.init(field: "text", value: "hello")]),
+      .hincrby("lines", field: "room", increment: 1),
+      .publish(channel: "said", message: "hello"))
+    let sizes = try await store.pipeline(rooms.map { .xlen($0) })
+    #expect(id != nil)
+    return [count] + sizes
   }
 
   static func transfer(_ node: Node, _ amount: Int) throws {
@@ -168,8 +186,8 @@ enum DocumentationSnippets {
     return order
   }
 
-  static func walk(_ node: Node) throws -> Int {
-    let snapshot = try node.snapshot()
+  static func walk(_ store: TernKeyspace) async throws -> Int {
+    let snapshot = try await store.snapshot()
     for item in snapshot.items(matching: "user:*") {
       print(item.key, item.kind, try item.content as Any)
     }
@@ -178,9 +196,9 @@ enum DocumentationSnippets {
   }
 
   static func follow(
-    _ node: Node, load: (Snapshot) throws -> Void, apply: (Change) throws -> Void, save: (String) throws -> Void
+    _ store: TernKeyspace, load: (Snapshot) throws -> Void, apply: (Change) throws -> Void, save: (String) throws -> Void
   ) async throws {
-    let (snapshot, changes) = try node.snapshotWithChanges(matching: "user:*")
+    let (snapshot, changes) = try await store.snapshotWithChanges(matching: "user:*")
     try load(snapshot)
     for try await change in changes {
       try apply(change)
@@ -189,19 +207,23 @@ enum DocumentationSnippets {
   }
 
   static func lead(_ node: Node) async throws -> Int {
-    let visits = try await node.leader.incr("visits")
-    try await node.leader.set("user:7", "Ada", expiresIn: .seconds(3600))
+    let store = node.keyspace
+    let visits = try await store.increment("visits")
+    try await store.set("user:7", "Ada", expiresIn: .seconds(3600))
     return visits
   }
 
   static func third(_ node: Node) async throws -> Int {
-    let visits = try await node.leader(database: 3).incr("visits")
-    return visits
+    let store = node.keyspace
+    let statistics = store.with(database: 3).with(timeLimit: .seconds(2))
+    try await statistics.increment("visits")
+    return try await statistics.get("visits") ?? 0
   }
 
   static func count(_ node: Node) async throws -> Int {
-    let visits = try await node.leader.incr("visits")
-    try await node.leader.run(Transfer(from: "ada", to: "bob", amount: 5))
+    let store = node.keyspace
+    let visits = try await store.incr("visits")
+    try await store.run(Transfer(from: "ada", to: "bob", amount: 5))
     return visits
   }
 
@@ -217,16 +239,17 @@ enum DocumentationSnippets {
   }
 
   static func declare(_ node: Node) async throws {
-    node.register(Transfer.self)  // on every instance
-    try await node.leader.run(Transfer(from: "ada", to: "bob", amount: 5))
+    let store = node.keyspace
+    store.register(Transfer.self)  // on every instance
+    try await store.run(Transfer(from: "ada", to: "bob", amount: 5))
   }
 
   static func freshness(_ node: Node) async throws -> [Int] {
-    let (sum, token) = try await ConsistencyToken.ofWrites { try await node.leader.incr("visits") }
-    let seen = try await node.read(token.map { .after($0) } ?? .local) { db in try db.get("visits", as: Int.self) ?? 0 }
-    let newest = try await node.read(.leader) { db in try db.get("visits", as: Int.self) ?? 0 }
-    let recent = try await node.read(.atMost(behind: .seconds(1))) { db in db.count }
-    return [sum, seen, newest, recent]
+    let store = node.keyspace
+    let (sum, token) = try await ConsistencyToken.ofWrites { try await store.increment("visits") }
+    let recent = store.with(consistency: token.map { .after($0) } ?? .local)
+    let seen = try await recent.get("visits", as: Int.self) ?? 0
+    return [sum, seen]
   }
 
   static func turn(_ node: Node, work: @escaping @Sendable () async throws -> Void) async {
@@ -249,6 +272,13 @@ enum DocumentationSnippets {
   static func evaluate(_ node: Node) throws -> Int {
     let stock = try node.eval("return redis.call('DECRBY', KEYS[1], ARGV[1])", keys: ["stock:7"], args: [2], as: Int.self)
     return stock
+  }
+
+  static func evaluate(_ store: TernKeyspace) async throws -> [Int] {
+    let stock = try await store.eval(
+      "return redis.call('DECRBY', KEYS[1], ARGV[1])", keys: ["stock:7"], args: [2], as: Int.self)
+    let count = try await store.call(function: "visit", keys: ["user:7"], args: ["home"], as: Int.self)
+    return [stock, count]
   }
 
   static func add(_ node: Node) throws -> Int {

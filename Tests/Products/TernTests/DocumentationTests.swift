@@ -88,16 +88,17 @@ import Testing
     try node.start()
     defer { node.stop() }
     try DocumentationSnippets.values(node)
-    try DocumentationSnippets.keys(node)
+    try await DocumentationSnippets.keys(node.keyspace)
     try node.delete("user:7")
-    #expect(try DocumentationSnippets.commands(node) == ["bob", "ada"])
+    #expect(try await DocumentationSnippets.commands(node.keyspace) == ["bob", "ada"])
+    #expect(try await DocumentationSnippets.pipelines(node.keyspace, rooms: ["room", "hall"]) == [1, 1, 0])
     #expect(throws: NotEnough.self) { try DocumentationSnippets.transfer(node, 5) }
     try node.set("balance:ada", 5)
     try DocumentationSnippets.transfer(node, 5)
     #expect(try node.get("balance:bob") == 5)
     try node.set("stock:7", 2)
     #expect(try await DocumentationSnippets.order(node, Shop()) == 9.5)
-    #expect(try DocumentationSnippets.walk(node) == 2)
+    #expect(try await DocumentationSnippets.walk(node.keyspace) == 2)
     #expect(try await DocumentationSnippets.lead(node) == 2)
     #expect(try await DocumentationSnippets.third(node) == 1)
     await #expect(throws: TernError.self) { try await DocumentationSnippets.declare(node) }
@@ -108,7 +109,7 @@ import Testing
     try node.set("balance:bob", 5)
     try await DocumentationSnippets.declare(node)
     #expect(try node.get("balance:bob") == 10)
-    #expect(try await DocumentationSnippets.freshness(node).dropLast() == [3, 3, 3])
+    #expect(try await DocumentationSnippets.freshness(node) == [3, 3])
     #expect(try DocumentationSnippets.configure().port == 6380)
     #expect(try await DocumentationSnippets.pair() == "Ada")
     try node.set("stock:8", 1)
@@ -126,7 +127,8 @@ import Testing
     #expect(try node.get(session)?.hits == 1)
     let positions = Collected()
     let following = Task { [positions] in
-      try await DocumentationSnippets.follow(node, load: { _ in positions.add("loaded") }, apply: { _ in }, save: { positions.add($0) })
+      try await DocumentationSnippets.follow(
+        node.keyspace, load: { _ in positions.add("loaded") }, apply: { _ in }, save: { positions.add($0) })
     }
     while positions.all.isEmpty { await Task.yield() }
     try node.set("user:8", "Bob")

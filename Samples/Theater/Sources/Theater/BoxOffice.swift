@@ -14,16 +14,16 @@ struct ShowPage: Encodable, Equatable {
   var title: String, seatsLeft: Int, latestGuests: [String]
 }
 
-/// The store is a `Node` in production, and a simulated instance in tests.
-struct BoxOffice<Store: KeyspaceTransacting>: Sendable {
-  let store: Store
-  let shows: RecordCollection<Show>, bookings: RecordCollection<Booking>
+/// The store is that of a `Node` in production, and of a simulated instance in tests.
+struct BoxOffice: Sendable {
+  let store: TernKeyspace
+  let shows: TernRecords<Show>, bookings: TernRecords<Booking>
 
   /// Each instance declares its collections, so that it builds their indexes.
-  init(store: Store) {
+  init(store: TernKeyspace) {
     self.store = store
-    shows = store.collection(Show.self)
-    bookings = store.collection(Booking.self)
+    shows = store.records(Show.self)
+    bookings = store.records(Booking.self)
   }
 
   func addShow(_ title: String, seats: Int) async throws -> Show {
@@ -41,7 +41,7 @@ struct BoxOffice<Store: KeyspaceTransacting>: Sendable {
   }
 
   func page(of showID: Int) async throws -> ShowPage {
-    try await store.read(.leader) { db in try readPage(of: showID, in: db) }
+    try await store.read { db in try readPage(of: showID, in: db) }
   }
 
   func livePage(of showID: Int) -> LiveResult<ShowPage> {

@@ -1,6 +1,4 @@
-import Foundation
 import Hummingbird
-import ServiceLifecycle
 import Tern
 import TernHummingbird
 
@@ -12,7 +10,7 @@ extension Booking: ResponseEncodable {}
 extension ShowPage: ResponseEncodable {}
 
 func routes(on node: Node) -> Router<BasicRequestContext> {
-  let office = BoxOffice(store: node)
+  let office = BoxOffice(store: node.keyspace)
   let router = Router()
   router.add(middleware: TernErrorMiddleware())
 
@@ -36,17 +34,7 @@ func routes(on node: Node) -> Router<BasicRequestContext> {
   // Sends server-sent events until the client leaves or the service stops.
   router.get("shows/:id/live") { request, context in
     let id = try context.parameters.require("id", as: Int.self)
-    _ = try await office.page(of: id)  // Throws before the status is sent.
-    let body = ResponseBody { writer in
-      try await request.body.consumeWithCancellationOnInboundClose { _ in
-        for try await page in office.livePage(of: id).cancelOnGracefulShutdown() {
-          let json = String(decoding: try JSONEncoder().encode(page), as: UTF8.self)
-          try await writer.write(ByteBuffer(string: "data: \(json)\n\n"))
-        }
-      }
-      try await writer.finish(nil)
-    }
-    return Response(status: .ok, headers: [.contentType: "text/event-stream", .cacheControl: "no-store"], body: body)
+    return try await Response.serverSentEvents(office.livePage(of: id), for: request)
   }
 
   // The probes of a load balancer or of Kubernetes.

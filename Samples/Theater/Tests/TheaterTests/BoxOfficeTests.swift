@@ -6,8 +6,9 @@ import Testing
 
 @Test func `the last seat is sold once although the leader crashes`() async throws {
   let cluster = SimulatedCluster(seed: 1, instances: 3)
-  let offices: [BoxOffice<SimulatedInstance>] = cluster.instances.map { BoxOffice(store: $0) }
-  let follower = try #require(offices.first { !$0.store.isLeader })
+  let offices: [BoxOffice] = cluster.instances.map { BoxOffice(store: $0.keyspace) }
+  let followerIndex: Int = try #require(cluster.instances.firstIndex { !$0.isLeader })
+  let follower: BoxOffice = offices[followerIndex]
   let show: Show = try await follower.addShow("Hamlet", seats: 1)
 
   cluster.crashBeforeNextAcknowledgement()
