@@ -89,6 +89,20 @@ struct ReplicaReferralTests {
     #expect(output(plain).hasPrefix("-UNBLOCKED") && plain.gates.contains(.closing))
   }
 
+  @Test func `a client's write after its own FAILOVER waits until the roles have changed`() throws {
+    let host = FailoverTests.Host()
+    let (client, replica) = (willing(host), host.attachReplica())
+    _ = host.sentToPrimary()
+    #expect(host.send(client, "FAILOVER", "TO", "127.0.0.1", "7000") == "+OK\r\n")
+    #expect(host.send(client, "SET", "a", "1") == "")
+    host.acknowledge(replica)
+    let link = try #require(host.sentToPrimary().link)
+    #expect(host.shakeHands(link).hasSuffix("FAILOVER\r\n"))
+    host.receive(link: link, "+CONTINUE \(String(repeating: "b", count: 40))\r\n")
+    #expect(host.core.isReplica)
+    #expect(!client.gates.contains(.blocked))
+  }
+
   @Test func `CLIENT LIST shows the capability, and other clients see no difference`() {
     let host = FailoverTests.Host()
     let client = willing(host)

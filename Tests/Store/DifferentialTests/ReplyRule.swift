@@ -64,6 +64,7 @@ enum ReplyRule: Equatable {
     "swapdb": .exact,
     "pfselftest": .skip("takes a second"),
     "help": .skip("our own words"),
+    "readonly": .skip("accepted, as in Valkey 8"), "readwrite": .skip("accepted, as in Valkey 8"),
   ]
 
   /// Errors that later versions have mended.

@@ -61,6 +61,7 @@ extension ReplicationCommands {
       guard replica.isOnline else { throw CommandError("ERR FAILOVER target replica is not online.") }
     }
     call.reply.ok()
-    node.beginFailover(to: target, timeout: timeout, isForced: isForced)
+    // A client that follows redirections expects its next write to reach the new primary, as with Valkey.
+    node.beginFailover(to: target, timeout: timeout, isForced: isForced, pausesAtOnce: call.session.referral.isWanted)
   }
 }

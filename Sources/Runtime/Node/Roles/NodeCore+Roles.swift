@@ -123,11 +123,12 @@ extension NodeCore {
 
   // MARK: FAILOVER
 
-  func beginFailover(to target: ServerAddress?, timeout: Int64?, isForced: Bool) {
+  /// - Parameter pausesAtOnce: writes wait from now on, and not only when the target has nearly caught up
+  func beginFailover(to target: ServerAddress?, timeout: Int64?, isForced: Bool, pausesAtOnce: Bool) {
     log(.notice, target.map { "FAILOVER requested to \($0.host):\($0.port)." } ?? "FAILOVER requested.")
     failover = FailoverState(target: target, timeout: timeout, isForced: isForced)
     // A forced failover does not need an answer from the replica, and members of a quorum have another handshake.
-    guard let target, !isForced, quorum == nil else { return holdWritesBack() }
+    guard let target, !isForced, !pausesAtOnce, quorum == nil else { return holdWritesBack() }
     failover?.enter(.approaching, now: steadyTime)
     perform(upstream.prepareHandover(target.host, target.port, now: steadyTime))
   }
