@@ -56,8 +56,8 @@ if [ $# -gt 0 ]; then
 fi
 
 # The modules: three processes, in which one test follows the other. They take about as long, and wait for a third of the time.
-first='DifferentialTests|SimulationTests|LuaTests|EngineTests|SentinelTests|ReplicationTests'
-second='TernTests|TernServicesTests|TernTestingTests|RedisClusterTests|ArchitectureTests'
+first='DifferentialTests|SimulationTests|TernServicesTests|EngineTests|SentinelTests|ReplicationTests'
+second='TernTests|LuaTests|TernTestingTests|RedisClusterTests|ArchitectureTests'
 beside "modules, part 1" tests --no-parallel --filter "^($first)\\."
 beside "modules, part 2" tests --no-parallel --filter "^($second)\\."
 phase "modules, part 3" tests --no-parallel --skip "^($first|$second|InteropTests)\\."
@@ -65,7 +65,7 @@ phase "generated files" "$products/tern-generate" --check
 phase "documentation and public API" bash Tests/Scripts/documentation.sh "$products"
 join
 
-# Whole processes mostly wait, so several run at a time. Nothing compiles meanwhile.
+# Whole processes mostly wait, so several run at a time. Nothing compiles meanwhile, except at idle priority.
 beside "container image and Debian package" bash Tests/Scripts/install.sh "$products"
 beside "rolling restart of CounterService" env PROGRAM="$products/CounterService" bash Tests/Scripts/counter-service.sh
 beside "failover of Tickets" env PROGRAM="$products/Tickets" bash Samples/run-tickets.sh
