@@ -71,19 +71,32 @@ extension TernKeyspace {
   public nonisolated(nonsending) func read<Value: Sendable>(
     fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
+    let site = CallSite(fileID, line)
+    guard case .node(let leader, _) = backend else { return try await readWithoutNode(at: site, body) }
+    var target = ReadTarget(database: database, site: site)
+    target.followsSwitch = database == 0
+    // These are the steps of `Node.read`. Calling it would add an asynchronous frame, a twentieth of a short read.
+    let reads: NodeReads = leader.node.reads
+    var room = ResultRoom<Value>()
+    defer { room.deallocate() }
+    var call: ReadCall = reads.begin(consistency, within: leader.readLimit, target)
     do {
-      if case .node(let leader, _) = backend {
-        var target = ReadTarget(database: leader.database, site: CallSite(fileID, line))
-        target.followsSwitch = leader.database == 0
-        return try await leader.node.read(consistency, within: leader.readLimit, target, body)
-      }
-      if let host: any NodeLeading = backend.host {
-        return try await readOwnData(on: host, at: CallSite(fileID, line), body)
+      if try !reads.finishAtOnce(&call, { try room.fill(from: $0, body) }) {
+        try await reads.finish(&call, on: leader.node) { try room.fill(from: $0, body) }
       }
     } catch let error as TernError where error.isRedirection {
-      // A mirror's switch has moved the data to a Redis Cluster.
+      return try await readWithoutNode(at: site, body)
     }
-    return try await transaction(fileID: fileID, line: line) { db in try body(db.reader) }
+    return try room.take()
+  }
+
+  /// Reads on a simulated instance, or on a Redis Cluster, which may be the target of a mirror's switch.
+  @inline(never)
+  private nonisolated(nonsending) func readWithoutNode<Value: Sendable>(
+    at site: CallSite, _ body: (borrowing Reader) throws -> Value
+  ) async throws -> Value {
+    if case .simulated(let host) = backend { return try await readOwnData(on: host, at: site, body) }
+    return try await transaction(fileID: site.file, line: site.line) { db in try body(db.reader) }
   }
 
   nonisolated(nonsending) func readOwnData<Value: Sendable>(

@@ -18,6 +18,16 @@ extension TernKeyspace {
     try await publish(message, to: MessageChannel<Value>(channel), fileID: fileID, line: line)
   }
 
+  /// Keeps an optional text from being published as JSON, in quotes. It publishes nothing for nil.
+  @_documentation(visibility: internal)
+  @available(*, deprecated, message: "unwrap the optional")
+  public func publish(
+    _ message: String?, to channel: String, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws {
+    guard let message else { return }
+    try await publish(message, to: MessageChannel<String>(channel), fileID: fileID, line: line)
+  }
+
   /// Subscribes to a channel. The subscription has every message that is published after this call has returned, or
   /// reports that it has missed some. It lasts through failovers and full syncs.
   ///

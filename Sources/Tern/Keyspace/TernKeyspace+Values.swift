@@ -22,6 +22,19 @@ extension TernKeyspace {
     try await run(.set(key, to: value, expiresIn: lifetime), fileID: fileID, line: line)
   }
 
+  /// Sets `key` to `value`, or removes it for nil, as a dictionary does.
+  public func set<Value: KeyspaceBytes>(
+    _ key: String, _ value: Value?, expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws {
+    // Without this overload, a literal would become a `Key<Value?>`, and the value would be stored as JSON.
+    if let value {
+      try await run(.set(key, to: value, expiresIn: lifetime), fileID: fileID, line: line)
+    } else {
+      try await delete(key, fileID: fileID, line: line)
+    }
+  }
+
   /// Adds `amount` to the integer at `key`, which is 0 if the key is missing. Returns the sum.
   @discardableResult
   public func increment(
@@ -108,10 +121,20 @@ extension TernKeyspace {
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if the ``coder`` cannot read it.
   public nonisolated(nonsending) func get<Value: Decodable>(
-    _ key: Key<Value>, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: Key<Value>, as type: Value.Type = Value.self, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Value? {
     guard let bytes: Bytes = try await run(.get(key), fileID: fileID, line: line) else { return nil }
     return try coder.value(Value.self, in: bytes, at: key.name)
+  }
+
+  /// The decoded value at `key`, for a type that could also be stored as plain bytes. A ``Key`` always decodes.
+  ///
+  /// - Throws: ``TernError/Code/notConvertible`` if the ``coder`` cannot read it.
+  public nonisolated(nonsending) func get<Value: Decodable & KeyspaceValue>(
+    _ key: Key<Value>, as type: Value.Type = Value.self, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Value? {
+    let bytes: Bytes? = try await run(.get(key), fileID: fileID, line: line)
+    return try bytes.map { try coder.value(Value.self, in: $0, at: key.name) }
   }
 
   /// The decoded value at `key`, or nil if there is none. Its lifetime becomes `lifetime`.

@@ -30,7 +30,7 @@ extension SnapshotBoard {
 }
 
 /// Holds the result of a closure's last run. An optional of a generic type would take a sixth of a short read.
-private struct ResultRoom<Value> {
+struct ResultRoom<Value> {
   private let address: UnsafeMutablePointer<Value>
   private var isFilled: Bool = false
 
@@ -71,18 +71,9 @@ extension Node {
     _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
-    try await read(consistency, within: limit, ReadTarget(database: database, site: CallSite(fileID, line)), body)
-  }
-
-  /// Inlined, so that its public callers need no further asynchronous frame.
-  @inline(__always)
-  nonisolated(nonsending) func read<Value: Sendable>(
-    _ consistency: ReadConsistency, within limit: Duration?, _ target: ReadTarget,
-    _ body: (borrowing Reader) throws -> Value
-  ) async throws -> Value {
     var room = ResultRoom<Value>()
     defer { room.deallocate() }
-    var call: ReadCall = reads.begin(consistency, within: limit, target)
+    var call: ReadCall = reads.begin(consistency, within: limit, ReadTarget(database: database, site: CallSite(fileID, line)))
     if try !reads.finishAtOnce(&call, { try room.fill(from: $0, body) }) {
       try await reads.finish(&call, on: self) { try room.fill(from: $0, body) }
     }

@@ -156,6 +156,15 @@ extension Writer {
     try set(key.name, coder.bytes(of: value), expiresIn: lifetime)
   }
 
+  /// A literal is also a `Key<Value?>`, so an optional is stored as JSON. Earlier programs depend on that.
+  @_documentation(visibility: internal)
+  @available(*, deprecated, message: "this stores JSON, and null for nil: unwrap the optional, or use a Key<Value?>")
+  public borrowing func set<Value: Encodable & KeyspaceBytes>(
+    _ key: String, _ value: Value?, expiresIn lifetime: Duration? = nil
+  ) throws(TernError) {
+    try set(Key<Value?>(key), value, expiresIn: lifetime)
+  }
+
   /// Reads, changes and writes the value at `key`; `nil` removes it. The key keeps its lifetime. Returns the new value.
   /// Stored fields that `Value` does not know survive (<doc:Evolving>).
   ///

@@ -131,6 +131,7 @@ import Testing
     _ = try await node.leader.blpop(keys: ["list"], timeout: 0.01)
     try await node.publish("news", to: MessageChannel<String>("news"))
     _ = try node.command("INFO", "server")
+    try await useKeyspace(node.keyspace, round: round)
 
     try await services.jobs(Report.self).enqueue(Report(number: 1))
     let mails = services.jobs(Mail.self).worker { _, job in try await node.transaction { try $0.complete(job.ticket) } }
@@ -148,6 +149,15 @@ import Testing
     try await cache.invalidate(tag: "tag")
     let sessions = services.sessions("sessions", of: Int.self)
     _ = try await sessions.use(try await sessions.begin(1))
+  }
+
+  private func useKeyspace(_ store: TernKeyspace, round: String) async throws {
+    let (first, second) = (Partition(round)["first"], Partition(round)["second"])
+    let (one, five) = try await store.pipeline(.incr(first), .incrby(second, increment: 5))
+    #expect([one, five] == [1, 5])
+    #expect(try await store.read { db in try db.get(second, as: Int.self) } == 5)
+    #expect(try await store.with(consistency: .local).get(first, as: Int.self) == 1)
+    #expect(try await store.records(Ticket.self).where(\.owner == round).count() == 2)
   }
 
   @available(*, deprecated)

@@ -81,6 +81,22 @@ import Testing
     try await useServices(Services(store))
   }
 
+  private struct Note: Record, Equatable { var id: Int, text: String }
+
+  private func useKeyspace(_ store: TernKeyspace) async throws {
+    let (count, stock) = try await store.pipeline(.incr("{shop}visits"), .get("{shop}stock:pen"))
+    #expect(count == 1)
+    #expect(stock == "9")
+    let scattered = await #expect(throws: TernError.self) { try await store.pipeline(.incr("a"), .incr("b")) }
+    #expect(scattered?.code == .severalSlots)
+    #expect(try await store.read { db in try db.get("visits", as: Int.self) } == 2)
+    let notes = store.records(Note.self)
+    try await notes.insert(Note(id: 1, text: "ink"))
+    #expect(try await notes.get(1) == Note(id: 1, text: "ink"))
+    let refusal = await #expect(throws: TernError.self) { try await store.with(database: 3).get("name") }
+    #expect(refusal?.code == .noSuchDatabase)
+  }
+
   private func useServices(_ services: Services) async throws {
     #expect(try await services.withLock("report") { fence in fence.token } > 0)
     let limiter = services.rateLimiter("login", .slidingWindow(2, per: .seconds(60)))
@@ -137,6 +153,7 @@ import Testing
     let cluster = try RedisCluster(timeout: 2000)
     let store = try await RedisClusterKeyspace([cluster.addresses[1]])
     try await use(store)
+    try await useKeyspace(store.keyspace)
     try await useWorkers(Services(store))
     try await useAllServers(store, cluster)
     try await useMovingSlots(store, cluster)

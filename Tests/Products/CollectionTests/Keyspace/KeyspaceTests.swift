@@ -85,6 +85,28 @@ private struct Redouble: CustomCommand {
     #expect(field == "7")
   }
 
+  @Test func `an optional value is stored as its content, or removes the key`() async throws {
+    try node.start()
+    defer { node.stop() }
+    let names = ["known": "Ada"]
+    try await store.set("name", names["known"])
+    #expect(try await store.get("name") == Bytes("Ada"))
+    try await store.set("name", names["unknown"])
+    #expect(try await !store.exists("name"))
+  }
+
+  @Test func `a type's name reads what its value has stored`() async throws {
+    try node.start()
+    defer { node.stop() }
+    try await store.set("ticket", Ticket(id: 7))
+    #expect(try await store.get("ticket", as: Ticket.self) == Ticket(id: 7))
+    let key: Key<Data> = "encoded"
+    try await store.set(key, Data([1, 2]))
+    #expect(try await store.get(key, as: Data.self) == Data([1, 2]))
+    try await store.set("text", "Hello")
+    #expect(try await store.get("text", as: String.self) == "Hello")
+  }
+
   @Test func `the short forms mean what they mean on a node`() async throws {
     try node.start()
     defer { node.stop() }

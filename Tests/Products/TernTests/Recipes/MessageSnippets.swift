@@ -41,7 +41,7 @@ enum MessageSnippets {
     func heartbeat(of user: String) async throws { try await store.set("online:\(user)", 1, expiresIn: .seconds(30)) }
     try await heartbeat(of: "ada")
     for try await change in try await store.changes(matching: "online:*", values: true) {
-      guard let key = change.key else { continue }
+      guard change.database == 0, let key = change.key else { continue }
       switch (change.oldValue, change.newValue) {
       case (nil, _?): report("\(key) has arrived")
       case (_?, nil): report(change.cause == .command ? "\(key) has left" : "\(key) has vanished")
