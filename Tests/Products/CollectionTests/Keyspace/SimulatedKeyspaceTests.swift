@@ -70,7 +70,13 @@ import Testing
 
   @Test func `a snapshot never shows a write that a failover undoes`() async throws {
     try await leader.keyspace.set("n", 1)
+    // Frequent reads earn the leader a lease, with which it still answers for a while after it is cut off.
+    for _ in 0..<20 {
+      _ = try await leader.keyspace.get("n")
+      cluster.advance(by: .milliseconds(10))
+    }
     try cluster.isolate(leader.name)
+    try #require(try await leader.keyspace.get("n") == 1)
     try leader.write { db in try db.set("n", 2) }
     let store = leader.keyspace.with(timeLimit: .seconds(2))
     #expect(await failure { _ = try await store.snapshot() }.hasPrefix("stale"))
