@@ -34,6 +34,8 @@ package final class MirrorTrial: @unchecked Sendable {
     var began: Int64 = 0
     /// The most harm that may still happen. A single one shows whether the mirror finds that kind.
     var harmsLeft: Int = .max
+    /// When the source began to send its clients to the target.
+    var switchTime: Int64 = 0
   }
 
   private let time: Timeline
@@ -95,6 +97,7 @@ package final class MirrorTrial: @unchecked Sendable {
     time.every(50...600) { [self] in if !isAttempting, time.now >= nextAttempt { attempt() } }
     source.program.onSwitch = { [unowned self] in
       stay = Stay(unsaved: $0.takeSnapshot(), began: attemptBegan, harmsLeft: time.pick(from: [0, 1, 1, .max]))
+      stay.switchTime = time.now
       // A crash after the servers' last answers is one after the switch.
       stay.hasLostData = cluster.shards.contains(where: \.isLosingData)
     }
@@ -253,6 +256,8 @@ package final class MirrorTrial: @unchecked Sendable {
     let isReturn: Bool = move == "return"
     // An eviction after the servers' last answers is one after the switch.
     if move == "switch", time.now - lastRemoval <= source.mirror?.handover.pauseMilliseconds ?? 0 { return }
+    // If a restarted mirror has completed the switch, the trial notices it late, perhaps after further harm.
+    if move == "switch", lastHarm > stay.switchTime { return }
     for shard in cluster.shards {
       // The mirror cannot know of a crash in the last moment.
       guard let core = shard.core else { return }
