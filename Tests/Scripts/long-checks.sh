@@ -111,7 +111,7 @@ check_plants() {
 
 collection_tests() {
   TERN_SEEDS=$1-$2 Tests/run.sh --no-parallel --skip 'the test finds' --filter 'ModelRecordTests|ClosureCopyTests|RedisClusterTests.(Partition|Refusal|Duplicate)Tests' \
-    --filter '^(Collection|Search|Document)Tests\.((Site)?QueryModel|MissingReceipt|ProlongedLifetime|Serializability|SnapshotLinearizability|EveryRead|Shortcut|PublishedSnapshot|IndexBuild|Deploy|ByteTree|ScanModel|EditModel|Parser)Tests'
+    --filter '^(Collection|Search|Document)Tests\.((Site)?QueryModel|MissingReceipt|ProlongedLifetime|Serializability|SnapshotLinearizability|EveryRead|NewID|Shortcut|PublishedSnapshot|IndexBuild|Deploy|ByteTree|ScanModel|EditModel|Parser)Tests'
 }
 check_collections() { in_halves collection_tests "$@"; }
 # The fixed seeds that `Tests/run.sh --all` leaves out, in two halves.

@@ -24,8 +24,12 @@ package enum ShortcutPlants {
     case anyReplySettles
     /// A closure that runs on the leader and writes nothing returns before the commit of what it has read.
     case leaderReturnsUncommitted
-    /// The leader accepts an id from a reserved range although somebody has changed the counter.
-    case trustsReservedIDs
+    /// The leader accepts a skipped id although somebody has changed the counter since.
+    case ignoresChangedCounter
+    /// The ids that an undone transaction has skipped still count as free.
+    case keepsUndoneSkips
+    /// A follower chooses an id as under a lease, although it has none.
+    case choosesWithoutLease
     /// A session that is found in this instance's data is never renewed.
     case sessionSkipsRenewal
     /// A cached value is served although one of its tags was invalidated.

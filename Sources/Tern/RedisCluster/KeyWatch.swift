@@ -42,7 +42,7 @@ package final class KeyWatch {
   /// nil unless the ranges of its queries matter.
   var ranges: RangeReads?
   /// Set during a rehearsal for a leader that takes batches.
-  var ids: RehearsedIDs?
+  var ids: CallIDs?
   @exclusivity(unchecked) private var source: Source = .engine
 
   var coverage: CopyCoverage? { if case .copies(let coverage) = source { coverage } else { nil } }

@@ -165,9 +165,9 @@ extension Writer {
     #expect(!pending.admits(ClosureReads(watch, Footprint())))
   }
 
-  @Test func `many new ids are requested in advance, until calls need fewer`() async throws {
+  @Test func `without a lease, a closure requests exactly the ids that it needs`() async throws {
     var (runs, lastIDs) = ([Int](), [Int]())
-    for count in [100, 100, 90, 1, 1, 1, 1] {
+    for count in [100, 100, 90, 1] {
       // The follower has not seen this id when it begins.
       _ = try await leader.leader(durability: .async).transaction { db in try db.insert(Slip.self) { Slip(id: $0) } }
       var (run, last) = (0, 0)
@@ -178,6 +178,6 @@ extension Writer {
       runs.append(run)
       lastIDs.append(last)
     }
-    #expect(runs == [2, 1, 1, 1, 1, 1, 1] && lastIDs[6] - lastIDs[5] <= 33)
+    #expect(runs == [2, 2, 2, 2] && lastIDs == [101, 202, 293, 295])
   }
 }

@@ -139,7 +139,9 @@ extension TestClient {
       .init(prefix: "slip:", schema: RecordSchema<Slip>.shared.fingerprints.whole, ranges: [(0, .all, 1)], nextExpiry: .max)
     ]
     rich.footprint.rehearsal = (try node.token.position, .min)
-    rich.ids = [IDUse(counter: "n", last: .max, granted: nil, guessed: .max)]
+    rich.ids = [
+      IDUse(counter: "n", last: .max, source: .guess), IDUse(counter: "o", first: 1, last: 7, source: .lease(step: 3)),
+    ]
     let packed = CommitBatch(sender: .min, entries: [rich, entry("INCR c"), CommitEntry(.ids([IDRequest(counter: "m", count: .max)]))])
       .packed
     #expect(try CommitBatch(packed: packed).packed == packed)

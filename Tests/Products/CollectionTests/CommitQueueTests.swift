@@ -86,13 +86,13 @@ private struct Stamp: CustomCommand {
     }
   }
 
-  @Test func `new ids and jobs cost one more run at most, and only the first time`() async throws {
+  @Test func `without a lease, new ids and jobs cost one more run at most`() async throws {
     let trio = try await Trio()
     func add(_ db: borrowing Writer) throws {
       let slip = try db.insert(Slip.self) { Slip(id: $0) }
       try db.enqueue(Letter(), unique: "\(slip.id)")
     }
-    #expect(try await trio.runs(beside: { try await $0.transaction(add) }, add) == [2, 1, 1, 1])
+    #expect(try await trio.runs(beside: { try await $0.transaction(add) }, add) == [2, 2, 2, 2])
     #expect(try await Services(trio.cluster).jobs(Letter.self).counts().waiting == trio.cluster.collection(Slip.self).count())
   }
 
@@ -239,25 +239,6 @@ private struct Stamp: CustomCommand {
     let calls = (0..<callCount).map { _ in queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil)) }
     for call in calls where !queue.hasFullBatch { queue.submit(.send(KeyChange(key: "k", action: .delete).entry), of: call) }
     #expect(queue.takeDepartures().map(\.batch.entries.count) == [size])
-  }
-
-  @Test func `equal requests for ids travel as one, and each call gets its own share`() async throws {
-    let trio = try await Trio()
-    var queue = CommitQueue(name: "test")
-    queue.leader.observe(
-      try #require(trio.cluster.world.nodes.compactMap(\.core).first { $0.isConnectedToPrimary }), assuming: .batches, now: 0)
-    let (one, both) = ([IDRequest(counter: "a", count: 1)], [IDRequest(counter: "a", count: 2), IDRequest(counter: "b", count: 1)])
-    let calls = [one, one, one, both, both].map { requests in
-      let call = queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil))
-      queue.submit(.send(CommitEntry(.ids(requests))), of: call)
-      return call
-    }
-    let departure = try #require(queue.takeDepartures().first)
-    let asked: [[Int]] = departure.batch.entries.map { if case .ids(let all) = $0.work { all.map(\.count) } else { [] } }
-    #expect(asked == [[3], [4, 2]])
-    queue.receive(.verdicts([.ids([3], term: 1), .ids([7, 2], term: 1)], nil), for: departure.flight)
-    let granted: [[Int]] = calls.map { if case .verdict(.ids(let last, _)) = $0.outcome { last } else { [] } }
-    #expect(granted == [[1], [2], [3], [5, 1], [7, 2]])
   }
 
   @Test func `an update that waits for a turn runs again when its key changes, but only three times`() async throws {

@@ -40,56 +40,56 @@ import Testing
     #expect(try members.count() == 100)
   }
 
-  @Test func `the leader's tasks give up its reserved ids when a client raises the counter`() async throws {
+  @Test(arguments: [true, false]) func `inserts continue after a client's id`(onLeader: Bool) async throws {
     let cluster = SimulatedCluster(seed: 3, instances: 3)
-    let members = try members(in: cluster, onLeader: true)
+    for name in cluster.nodeNames { try cluster.setLag(.zero, of: name) }
+    let members = try members(in: cluster, onLeader: onLeader)
+    try cluster.awaitReadLeases()
     @Sendable func insert() async throws -> Int { try await members.insert { Member(id: $0, email: "\($0)") }.id }
-    let last = try await concurrently(100) { _ in try await insert() }.map { try $0.get() }.max()
-    let reserved = try #require(try cluster.get("tern:ids:member", as: Int.self))
-    try #require(last == 100 && reserved > 101)
-    #expect(try await insert() == 101)
-    #expect(try cluster.increment("tern:ids:member") == reserved + 1)
-    let ids = try await concurrently(5) { _ in try await insert() }.map { try $0.get() }
-    #expect(ids.sorted() == Array(reserved + 2...reserved + 6))
+    #expect(try await concurrently(100) { _ in try await insert() }.map { try $0.get() }.sorted() == Array(1...100))
+    #expect(try await cluster.keyspace.increment("tern:ids:member") == 101)
+    #expect(try await concurrently(5) { _ in try await insert() }.map { try $0.get() }.sorted() == Array(102...106))
   }
 
   @Test(arguments: [Dialect.batches, .singleCommits])
-  func `a reserved id is given up if another leader takes over before it is sent`(dialect: Dialect) async throws {
+  func `a deposed leader's id is given up, although its successor has skipped it`(dialect: Dialect) async throws {
     let cluster = SimulatedCluster(seed: 3, instances: 3)
     let members = try members(in: cluster, onLeader: true)
-    _ = await concurrently(100) { _ in try await members.insert { Member(id: $0, email: "\($0)") } }
-    let reserved = try #require(try cluster.get("tern:ids:member", as: Int.self))
-    try #require(reserved > 101)
+    try await members.insert { Member(id: $0, email: "first") }
     cluster.deployments.firstDialect = dialect
     var ids: [Int] = []
     let late = try await members.insert { id in
       if ids.isEmpty {
         try #require(cluster.isolatePrimary())
         cluster.advance(by: .seconds(6))
+        let successor = try #require(cluster.world.workingLeader)
+        let core = try #require(successor.core)
+        let use = IDUse(counter: "tern:ids:member", last: 3, source: .lease(step: 3))
+        try SimulatedInstance(cluster: cluster, name: successor.name).write {
+          Referee.of(core).sequences.keep(use, in: $0)
+        }
         cluster.heal()
       }
       ids.append(id)
       return Member(id: id, email: "late")
     }
-    #expect(ids == [101, reserved + 1] && late.id == reserved + 1)
-    #expect(try members.count() == 101)
+    #expect(ids == [2, 4] && late.id == 4)
   }
 
-  @Test func `an id from before a flush raises the new sequence, also within a reserved range`() async throws {
+  @Test func `an id from before a flush raises the new sequence`() async throws {
     let cluster = SimulatedCluster(seed: 4, instances: 3)
-    // The follower then asks for its id.
-    cluster.slotCheck = .warn
+    for name in cluster.nodeNames { try cluster.setLag(.zero, of: name) }
     let members = try members(in: cluster, onLeader: false)
-    let leader = try #require(cluster.instances.first { $0.isLeader })
     try await members.insert(Member(id: 40, email: "first"))
+    try cluster.awaitReadLeases()
     let late = try await members.insert { id in
-      try leader.write { _ = try $0.command("FLUSHALL") }
-      let core = try #require(try cluster.running(leader.name).core)
-      try leader.write { db in _ = try Referee.of(core).sequences.advance("tern:ids:member", spare: 100, in: db) { $0 + 1 } }
+      try cluster.write { _ = try $0.command("FLUSHALL") }
       return Member(id: id, email: "late")
     }
     #expect(late.id == 41)
     #expect(try await members.insert { Member(id: $0, email: "next") }.id == 42)
+    try await cluster.keyspace.run(.command("FLUSHALL"))
+    #expect(try await members.insert { Member(id: $0, email: "again") }.id == 1)
   }
 
   @Test(arguments: [true, false]) func `a duplicate fails alone`(onLeader: Bool) async throws {

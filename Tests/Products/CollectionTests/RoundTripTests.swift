@@ -20,6 +20,7 @@ private struct Raise: CustomCommand {
 
 /// Three instances with read leases, in which only the network takes time.
 private struct Zones {
+  typealias Write = (borrowing Writer) throws -> Void
   static let roundTrip: Int64 = 20
   let cluster = SimulatedCluster(seed: 1, instances: 3)
   let leader: SimulatedInstance, follower: SimulatedInstance, third: SimulatedInstance
@@ -40,15 +41,17 @@ private struct Zones {
   }
 
   /// From now on, the end of the log is always uncommitted.
-  func keepWriting() { if let node = cluster.leadingNode { Self.keepWriting(on: node, in: cluster.world) } }
+  func keepWriting(_ write: @escaping Write = { try $0.increment("other") }) {
+    if let node = cluster.leadingNode { Self.keepWriting(write, on: node, in: cluster.world) }
+  }
 
-  private static func keepWriting(on node: SimulatedNode, in world: World) {
+  private static func keepWriting(_ write: @escaping Write, on node: SimulatedNode, in world: World) {
     _ = try? world.perform(in: node) { core, now in
       try core.transact(writes: true, isUndoable: false, awaitsQuorum: true, now: now) {
-        try Writer($0, 0, coder: JSONValueCoder()).increment("other")
+        try write(Writer($0, 0, coder: JSONValueCoder()))
       }
     }
-    world.after(7) { keepWriting(on: node, in: $0) }
+    world.after(7) { keepWriting(write, on: node, in: $0) }
   }
 
   /// A wait of more than a quarter of a round trip counts as a whole one.
@@ -129,9 +132,56 @@ extension SimulatedInstance {
     #expect(zones.follower.holdsReadLease)
   }
 
+  @Test(arguments: [true, false])
+  func `beside other inserts, new ids cost a follower no round trip, or one without its lease`(
+    hasLease: Bool
+  ) async throws {
+    let zones = try await Zones()
+    if !hasLease { zones.cluster.administer(zones.cluster.nodeNames, "CONFIG SET tern-read-leases no") }
+    zones.keepWriting { db in
+      try db.enqueue(Letter(text: "\(try db.insert(Note.self) { Note(id: $0) }.id)"))
+    }
+    var runs = 0
+    func transfer(on instance: SimulatedInstance) async throws {
+      try await instance.transaction { db in
+        runs += 1
+        try db.enqueue(Letter(text: "\(try db.insert(Note.self) { Note(id: $0) }.id)"))
+      }
+    }
+    // The first collisions tell the instances of each other.
+    for _ in 0..<2 { try await transfer(on: zones.follower) }
+    runs = 0
+    let transfers = try await zones.counts { try await transfer(on: $0) }
+    let inserts = try await zones.counts { try await $0.notes.insert { Note(id: $0) } }
+    #expect([transfers, inserts] == (hasLease ? [[1, 2], [1, 2]] : [[1, 3], [1, 3]]))
+    #expect(runs == (hasLease ? 6 : 9))
+  }
+
+  @Test @MainActor func `a closure that runs again keeps its ids, and one that throws leaves no gap`() async throws {
+    struct Refusal: Error {}
+    let zones = try await Zones()
+    var seen: [[Int]] = []
+    // The leader's closure runs first, so the follower's has a conflict. The insert takes the next id meanwhile.
+    let rivals = MainQueue.task {
+      _ = try await zones.leader.transaction { try $0.update(Note.self, id: 1) { $0.count += 1 } }
+    }
+    let rerun = MainQueue.task {
+      try await zones.follower.transaction { db in
+        try db.update(Note.self, id: 1) { $0.count += 1 }
+        seen.append(try (0...seen.count).map { _ in try db.insert(Note.self) { Note(id: $0) }.id })
+      }
+    }
+    let insert = MainQueue.task { _ = try await zones.follower.notes.insert { Note(id: $0) } }
+    for task in [rivals, rerun, insert] { try await task.value }
+    #expect(seen == [[4], [4, 6]])
+    await #expect(throws: Refusal.self) { try await zones.follower.notes.insert { _ in throw Refusal() } }
+    #expect(try await zones.follower.notes.insert { Note(id: $0) }.id == 7)
+  }
+
   @Test(arguments: [(counter: 4, ids: [4, 5]), (counter: 0, ids: [4, 1])])
   func `a wrong guess of an id costs no more than asking for it`(counter: Int, ids expected: [Int]) async throws {
     let zones = try await Zones()
+    zones.cluster.administer([zones.follower.name], "CONFIG SET tern-read-leases no")
     try await zones.follower.notes.delete(1)
     var ids: [Int] = []
     let trips = try await zones.trips {
@@ -141,7 +191,7 @@ extension SimulatedInstance {
         return Note(id: id)
       }
     }
-    #expect(trips == 3 && ids == expected && zones.follower.holdsReadLease, "\(trips) \(ids)")
+    #expect(trips == 3 && ids == expected, "\(trips) \(ids)")
   }
 
   @Test(arguments: [Dialect.batches, .singleCommits, .plainCommands])
@@ -156,22 +206,7 @@ extension SimulatedInstance {
       }
       return Note(id: id)
     }
-    #expect(note.id == 5)
-  }
-
-  @Test func `ids are guessed only by lone inserts, and while others take few`() {
-    var guesses = IDGuesses()
-    func insert(stored: Int, at now: Int64) -> Int? {
-      defer { guesses.endInsert("n") }
-      return guesses.beginInsert("n") ? guesses.guess("n", stored: stored, now: now) : nil
-    }
-    let own = (0..<100).map { insert(stored: $0, at: 0) }
-    #expect(own == Array(1...100))
-    let steps: [(Int, Int64)] = [(103, 10), (1127, 20), (1127, 1000), (1127, 2020), (.max, 9000), (.min, 20_000)]
-    let shared = steps.map { insert(stored: $0.0, at: $0.1) }
-    #expect(shared == [104, nil, nil, 1128, nil, Int.min + 1])
-    _ = guesses.beginInsert("n")
-    #expect(insert(stored: .min, at: 90_000) == nil)
+    #expect(note.id > 4)
   }
 
   @Test func `rate limits and renewals of sessions leave the leases on`() async throws {

@@ -16,15 +16,16 @@ struct ShortcutRaces {
   enum Race: CaseIterable {
     case uncommittedWrite(Way), prolongedRecord(Way), leadersClockIsAhead(Way), unknownOutcome(Way)
     case openQuestion, commandAboutNode, unconfirmedReply
-    case readOnIsolatedLeader, raisedCounter, outdatedValue
+    case readOnIsolatedLeader, outdatedValue
+    case changedCounter, undoneSkip, unleasedID
     case expiredKey, fullMemory
     case sessionInUse, invalidatedTag, releasedLock
 
     static var allCases: [Race] {
       let reads: [(Way) -> Race] = [uncommittedWrite, prolongedRecord, leadersClockIsAhead, unknownOutcome]
       let others: [Race] = [
-        .openQuestion, .commandAboutNode, .unconfirmedReply, .readOnIsolatedLeader, .raisedCounter, .outdatedValue,
-        .expiredKey, .fullMemory, .sessionInUse, .invalidatedTag, .releasedLock,
+        .openQuestion, .commandAboutNode, .unconfirmedReply, .readOnIsolatedLeader, .outdatedValue, .changedCounter,
+        .undoneSkip, .unleasedID, .expiredKey, .fullMemory, .sessionInUse, .invalidatedTag, .releasedLock,
       ]
       return reads.flatMap { Way.allCases.map($0) } + others
     }
@@ -55,7 +56,9 @@ struct ShortcutRaces {
     case .commandAboutNode: try commandAboutNode()
     case .unconfirmedReply: try await unconfirmedReply()
     case .readOnIsolatedLeader: try await readOnIsolatedLeader()
-    case .raisedCounter: try await raisedCounter()
+    case .changedCounter: try await clientTakesSkippedID(isUndone: false)
+    case .undoneSkip: try await clientTakesSkippedID(isUndone: true)
+    case .unleasedID: try await unleasedID()
     case .outdatedValue: try await outdatedValue()
     case .expiredKey: try await expiredKey()
     case .fullMemory: fullMemory()
@@ -177,12 +180,39 @@ struct ShortcutRaces {
     return (try? await leader.transaction { try $0.get(Slip.self, id: 1)?.seat }) != 2
   }
 
-  /// Quick inserts make the leader reserve a range of ids. Then a client raises the counter.
-  private func raisedCounter() async throws -> Bool {
-    let slips = leader.leader(durability: .async).collection(Slip.self)
-    for _ in 0..<20 { try await slips.insert { Slip(id: $0) } }
-    try await leader.leader().set("tern:ids:slip", 1000)
-    return try await slips.insert { Slip(id: $0) }.id > 1000
+  /// Has the leader apply an entry with the id 3, which skips the id 2.
+  private func skipID(isUndone: Bool = false) throws {
+    struct Undo: Error {}
+    let core = try #require(try cluster.running(leader.name).core)
+    do {
+      try leader.write { db in
+        Referee.of(core).sequences.keep(IDUse(counter: "tern:ids:slip", last: 3, source: .lease(step: 3)), in: db)
+        if isUndone { throw Undo() }
+      }
+    } catch is Undo {}
+  }
+
+  /// A follower has chosen the id 2. Before its entry arrives, the counter goes back to 1, and a client takes that id.
+  private func clientTakesSkippedID(isUndone: Bool) async throws -> Bool {
+    try cluster.awaitReadLeases()
+    let slip = try await follower.collection(Slip.self).insert { id in
+      guard id == 2 else { return Slip(id: id) }
+      try skipID(isUndone: isUndone)
+      try leader.write { db in
+        try db.set("tern:ids:slip", 1)
+        try db.increment("tern:ids:slip", by: isUndone ? 2 : 1)
+      }
+      return Slip(id: id)
+    }
+    return slip.id != 2
+  }
+
+  /// The id 3 has returned, and a follower without a lease still has the counter at 1.
+  private func unleasedID() async throws -> Bool {
+    try cluster.setLag(.milliseconds(300), of: follower.name)
+    cluster.advance(by: .seconds(1))
+    try skipID()
+    return try await follower.collection(Slip.self).insert { Slip(id: $0) }.id > 3
   }
 
   /// An update begins with the value in a follower's newest snapshot, which lacks the previous update.

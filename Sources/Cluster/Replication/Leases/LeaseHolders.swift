@@ -28,6 +28,7 @@ package struct LeaseHolders {
     let link: Int
     let name: MemberName
     var votes: Bool = true
+    var choosesIDs: Bool = false
     /// nil without a lease.
     var end: Int64?
     var isRecalled: Bool = false
@@ -64,6 +65,8 @@ package struct LeaseHolders {
   package var received: Int64 { holders.reduce(.max) { $1.end == nil ? $0 : min($0, $1.received) } }
   /// When the last lease runs out; nil without any.
   package var end: Int64? { holders.lazy.compactMap(\.end).max() }
+  /// The holders have the classes that follow it.
+  package var leadersIDClass: IDClass { IDClass(member: 0, of: holders.count + 1) }
   var nextDeadline: Int64? { holders.lazy.compactMap(\.end).min() }
 
   private func refusal(of holder: Holder, now: Int64) -> LeaseStanding? {
@@ -78,10 +81,13 @@ package struct LeaseHolders {
   // MARK: events
 
   /// - Parameter isPrompt: it has answered the latest heartbeat about as fast as the quorum
-  mutating func ask(on link: Int, by name: MemberName, votes: Bool, isPrompt: Bool, at theirTime: Int64, now: Int64) {
+  mutating func ask(
+    on link: Int, by name: MemberName, votes: Bool, choosesIDs: Bool, isPrompt: Bool, at theirTime: Int64, now: Int64
+  ) {
     let place: Int = index(of: link) ?? holders.count
     if place == holders.count { holders.append(Holder(link: link, name: name, askedAt: now)) }
     holders[place].votes = votes
+    holders[place].choosesIDs = choosesIDs
     holders[place].askedAt = now
     holders[place].request = theirTime
     holders[place].lateBeats = isPrompt ? 0 : holders[place].lateBeats + 1
@@ -174,6 +180,7 @@ package struct LeaseHolders {
     defer { holders[place] = holder }
     (holder.isNoticeDue, holder.toldCommit) = (false, point.committed)
     var order: LeaseNotice.Order = .none
+    var idClass: IDClass?
     let request: Int64? = holder.request.take()
     if let refusal: LeaseStanding = refusal(of: holder, now: now) {
       holder.standing = refusal
@@ -187,9 +194,10 @@ package struct LeaseHolders {
         if holder.end == nil { holder.received = point.received }
         if holder.votes || !plants.has(.forgetsStandBy) { holder.end = max(holder.end ?? end, end) }
         order = .grant(askedAt: request, milliseconds: milliseconds)
+        if holder.choosesIDs { idClass = IDClass(member: place + 1, of: holders.count + 1) }
       }
     }
     if holder.standing != holders[place].standing { reach(holder.standing) }
-    return LeaseNotice(committed: point.committed, standing: holder.standing, order: order)
+    return LeaseNotice(committed: point.committed, standing: holder.standing, order: order, idClass: idClass)
   }
 }

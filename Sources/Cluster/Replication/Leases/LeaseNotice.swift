@@ -33,10 +33,13 @@ package struct LeaseNotice: Equatable, Sendable {
   package let committed: Int64
   package let standing: LeaseStanding
   package let order: Order
+  /// Comes with a grant, unless the leader or the follower is of format 6.
+  package let idClass: IDClass?
 
-  package init(committed: Int64, standing: LeaseStanding, order: Order) {
+  package init(committed: Int64, standing: LeaseStanding, order: Order, idClass: IDClass? = nil) {
     self.committed = committed
     self.standing = standing
     self.order = order
+    self.idClass = idClass
   }
 }

@@ -6,13 +6,16 @@ extension QuorumMachine {
   private static let extraRoundTripMax: Int64 = 5
 
   /// The request follows the member's answer to a heartbeat.
-  package mutating func leaseRequested(on link: Int, by member: MemberName, at theirTime: Int64, now: Int64) {
+  package mutating func leaseRequested(
+    on link: Int, by member: MemberName, choosesIDs: Bool = false, at theirTime: Int64, now: Int64
+  ) {
     guard isLeading, let roundTrip: Int64 = leadership.progress[member]?.roundTrip else { return }
     let negated: Int64? = quorumValue(in: membership, own: 0) { name in
       leadership.progress[name].flatMap { now - $0.heardAt <= configuration.leaseMilliseconds ? -$0.roundTrip : nil } ?? -roundTrip
     }
     let isPrompt: Bool = roundTrip <= min(Self.extraRoundTripMax - (negated ?? 0), LeaseHolders.millisecondsMax / 3)
-    holders.ask(on: link, by: member, votes: membership.names.contains(member), isPrompt: isPrompt, at: theirTime, now: now)
+    let votes: Bool = membership.names.contains(member)
+    holders.ask(on: link, by: member, votes: votes, choosesIDs: choosesIDs, isPrompt: isPrompt, at: theirTime, now: now)
   }
 
   /// A step that commits must follow.

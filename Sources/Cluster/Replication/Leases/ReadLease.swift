@@ -11,6 +11,8 @@ package struct ReadLease {
   private static let reportDelay: Int64 = 3
 
   package private(set) var end: Int64 = .min
+  /// From the latest grant; nil if that leader cannot check ids that were chosen under a lease.
+  package private(set) var idClass: IDClass?
   /// The stream on which it has asked; nil if the leader expects nothing from this member.
   package private(set) var link: Int?
   private var wantedUntil: Int64 = .min
@@ -47,6 +49,7 @@ package struct ReadLease {
   package mutating func take(_ notice: LeaseNotice, now: Int64, plants: QuorumPlants = []) {
     answer = notice.standing
     guard link != nil, case .grant(let askedAt, let milliseconds) = notice.order, askedAt > returnedAt, askedAt <= now else { return }
+    idClass = notice.idClass
     end = max(end, (plants.has(.countsLeaseFromGrant) ? now : askedAt) + min(milliseconds, LeaseHolders.millisecondsMax))
   }
 

@@ -83,7 +83,7 @@ enum ReplicationCommands {
       // GETACK follows the writes that it asks about in the stream. It is answered after the whole batch is counted.
       if call.count >= 2, call.is(1, "GETACK") { node.stream.needsAcknowledgement = true }
       if call.count == 6, call.is(1, "TERN-BEAT") { try node.answerHeartbeat(call) }
-      if call.count == 6, call.is(1, "TERN-HOLD") { try node.readLeaseNotice(call) }
+      if call.count >= 6, call.is(1, "TERN-HOLD") { try node.readLeaseNotice(call) }
       return
     }
     if call.session.gates.contains(.loader) { return }

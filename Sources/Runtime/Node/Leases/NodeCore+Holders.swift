@@ -1,13 +1,15 @@
 package import TernEngine
 internal import TernQuorum
-internal import TernReplication
+package import TernReplication
 
 /// Connects a leader's `LeaseHolders` with its links and its clients. These messages travel on the stream's connection, outside of the log:
 ///
-///     REPLCONF TERN-HOLD ASK received time                       after the answer to a heartbeat
+///     REPLCONF TERN-HOLD ASK received time IDS                   after the answer to a heartbeat
 ///     REPLCONF TERN-HOLD GOT received                            if the acknowledgement waits for a slow disk
 ///     REPLCONF TERN-HOLD END -1                                  returns the lease
 ///     REPLCONF TERN-HOLD committed standing time milliseconds    the `LeaseNotice`; -1 milliseconds are a recall
+///
+/// If the request ends with `IDS`, which format 6 leaves out, a grant ends with the two numbers of an `IDClass`.
 ///
 /// A follower only asks a leader that has offered leases in the greeting of the `Relay`, so earlier releases get none of them.
 extension NodeCore {
@@ -17,7 +19,8 @@ extension NodeCore {
     let received: Int64 = try call.integer(3)
     if call.count > 4, call.is(2, "ASK") {
       let (time, clock): (Int64, Int64) = (try call.integer(4), steadyTime)
-      quorum.machine?.leaseRequested(on: link, by: member, at: time, now: clock)
+      let choosesIDs: Bool = call.count > 5 && call.is(5, "IDS")
+      quorum.machine?.leaseRequested(on: link, by: member, choosesIDs: choosesIDs, at: time, now: clock)
     }
     stepQuorum { $0.holderReported(received: received, on: link, returnsLease: call.is(2, "END")) }
   }
@@ -33,9 +36,15 @@ extension NodeCore {
       case .grant(let askedAt, let milliseconds): (askedAt, milliseconds)
       case .recall: (0, -1)
       }
-    return RESPCommand.encode(
-      "REPLCONF", "TERN-HOLD", String(notice.committed), String(notice.standing.rawValue), String(time), String(milliseconds))
+    var words: [String] = [
+      "REPLCONF", "TERN-HOLD", String(notice.committed), String(notice.standing.rawValue), String(time),
+      String(milliseconds),
+    ]
+    if let idClass: IDClass = notice.idClass { words += [String(idClass.remainder), String(idClass.modulus)] }
+    return RESPCommand.encode(words: words)
   }
+
+  package var leadersIDClass: IDClass { quorum?.machine?.inPlace { $0.holders.leadersIDClass } ?? .all }
 
   /// Called after each step of the `QuorumMachine`.
   func reviewHolders() {

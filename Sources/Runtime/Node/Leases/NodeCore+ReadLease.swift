@@ -18,6 +18,15 @@ extension NodeCore {
     return quorum.usesReadLeases && isOffered ? quorum.readLease.standing(now: steadyTime) : .disabled
   }
 
+  /// The class from which this member may choose a new id now; nil if its data may lack an id that has returned.
+  /// It counts as a read, so that a follower asks for a lease.
+  package func claimIDClass() -> IDClass? {
+    if leaderPlace == .here { return leadersIDClass }
+    guard let quorum, quorum.usesReadLeases, case let clock = steadyTime else { return nil }
+    quorum.readLease.noteRead(now: clock)
+    return clock < quorum.readLease.end ? quorum.readLease.idClass : nil
+  }
+
   /// Follows the answer to a heartbeat; empty if no lease is wanted.
   func makeLeaseRequest() -> [UInt8] {
     guard let quorum, case let clock = steadyTime else { return [] }
@@ -27,7 +36,7 @@ extension NodeCore {
       return []
     }
     quorum.readLease.ask(on: upstream.link, received: engine.log.endOffset)
-    return RESPCommand.encode("REPLCONF", "TERN-HOLD", "ASK", String(engine.log.endOffset), String(clock))
+    return RESPCommand.encode("REPLCONF", "TERN-HOLD", "ASK", String(engine.log.endOffset), String(clock), "IDS")
   }
 
   /// The commands before it have run, but are neither in the log nor in a snapshot. So `applyLeaseNotices` does the rest.
@@ -40,7 +49,9 @@ extension NodeCore {
     let standing: LeaseStanding = LeaseStanding(rawValue: try call.integer(3)) ?? .disabled
     quorum.takeReport(committed: committed)
     if order != .none || standing != .held {
-      stream.leaseNotices.append(LeaseNotice(committed: committed, standing: standing, order: order))
+      let idClass: IDClass? =
+        call.count >= 8 ? IDClass(member: Int(try call.integer(6)), of: Int(try call.integer(7))) : nil
+      stream.leaseNotices.append(LeaseNotice(committed: committed, standing: standing, order: order, idClass: idClass))
     }
   }
 

@@ -12,6 +12,8 @@ internal import TernReplication
 extension NodeCore {
   /// Also that of a `LeaseNotice`.
   private static let heartbeatPrefix: [UInt8] = Array("*6\r\n$8\r\nREPLCONF\r\n$9\r\nTERN-".utf8)
+  /// That of a notice with an `IDClass`.
+  private static let grantPrefix: [UInt8] = Array("*8\r\n$8\r\nREPLCONF\r\n$9\r\nTERN-HOLD".utf8)
 
   /// Keeps changing while a quorum answers the leader; nil in mixed company.
   var quorumProgress: Int64? { isMixed ? nil : leads ? reportedLeaseEnd : quorum?.following.progress }
@@ -71,7 +73,8 @@ extension NodeCore {
     while start < commands.count {
       let end: Int = ReplyScan.end(of: commands, from: start) ?? commands.count
       let command: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: commands[start..<end])
-      if command.starts(with: Self.heartbeatPrefix) || command.starts(with: ComparisonMessage.prefix) {
+      let isNotice: Bool = command.starts(with: Self.heartbeatPrefix) || command.starts(with: Self.grantPrefix)
+      if isNotice || command.starts(with: ComparisonMessage.prefix) {
         upstream.streamExpanded(wire: command.count, raw: 0, link: upstream.link)
       } else {
         engine.log.append(command)

@@ -25,6 +25,8 @@ struct HostTransaction {
   /// See `Engine.referee`.
   var referee: AnyObject?
   var restorable: Restorable?
+  /// See `Engine.afterUndo`.
+  var undoActions: [() -> Void] = []
   /// Changes before the savepoint was opened.
   var journal = KeyJournal()
   /// The earlier states of the tables that were not empty. The array is reused.
@@ -129,6 +131,9 @@ extension Engine {
   /// Whether changes stay if the program's closure throws.
   package var keepsHostChanges: Bool { !hostTransaction.isUndoable }
 
+  /// Calls `action` if the changes so far are undone, for state outside the keyspace. There must be such changes.
+  package func afterUndo(_ action: @escaping () -> Void) { hostTransaction.undoActions.append(action) }
+
   private func beginChanges() {
     hostTransaction.restorable = HostTransaction.Restorable(
       dirty: hot.pointee.dirty, expired: hot.pointee.expired, effects: effects.mark,
@@ -156,6 +161,7 @@ extension Engine {
     guard hostTransaction.restorable != nil else { return }
     hostTransaction.restorable = nil
     if hostTransaction.libraries != nil { hostTransaction.libraries = nil }
+    if !hostTransaction.undoActions.isEmpty { hostTransaction.undoActions.removeAll(keepingCapacity: true) }
     hostTransaction.journal.removeAll()
     if heap.state.pointee.isTracking { heap.commitSavepoint() }
     hot.pointee.keepsNotices = false
@@ -214,6 +220,7 @@ extension Engine {
     derived.changes.rewind(to: before.changes)
     reclaimer.mark = before.flushedCount
     expiry.cursor = before.expiryPosition
+    while let action: () -> Void = hostTransaction.undoActions.popLast() { action() }
     if let libraries = hostTransaction.libraries {
       scripting.replaceLibraries(libraries)
       hostTransaction.libraries = nil

@@ -51,7 +51,7 @@ extension Writer {
     guard let core = database.engine.delegate as? NodeCore, core.isReplica || core.offersQuorum else { return 0 }
     var count: Int64 = 1
     for use in reader.direct.watch?.ids?.uses ?? [] {
-      if use.granted != nil { count += 2 }
+      if case .grant = use.source { count += 2 }
       // `get` would make the batch depend on the counter.
       if case .integer(let stored)? = database.peek(use.counter)?.string, use.last <= stored { continue }
       count += 1

@@ -22,7 +22,7 @@ final class ClosureWrite {
   private var hasCompeted: Bool = false
   /// That of the last run.
   private var failure: (any Error)?
-  private var ids: RehearsedIDs?
+  private var ids: CallIDs?
   /// The time that the leader has named for the next rehearsal.
   private var time: Int64?
   /// Ids that the caller has got before the closure.
@@ -39,7 +39,6 @@ final class ClosureWrite {
     let (host, site): (any CommitHost, CallSite) = (host, site)
     switch call.outcome {
     case .verdict(.applied):
-      if let ids, ids.hasLargeRequest { driver.state.idHints.shrink(to: ids.hints, at: site) }
       if let failure { throw failure }
       if call.reads != nil {
         driver.state.lineHints.withLock { $0.note(call, hasCompeted: hasCompeted, at: site, now: call.times.resumed) }
@@ -48,14 +47,9 @@ final class ClosureWrite {
     case .verdict(.conflict(_, let named)): time = named
     case .verdict(.ids(let last, let term)): ids?.take(last, term: term)
     case .verdict(.staleIDs):
-      guard let needs: [IDRequest] = ids?.needs, !needs.isEmpty else { break }
-      driver.state.idHints.note(ids?.hints ?? [], at: site)
-      return request(needs)
-    default:
-      guard ids == nil, !call.leader.isHere, call.leader.dialect == .batches, let needs = driver.state.idHints.needs(at: site) else {
-        break
-      }
-      return request(needs)
+      ids?.noteRefusal()
+      if let request: CommitRequest = ids?.makeRequest() { return request }
+    default: break
     }
     if let key: Bytes = hintedLine(for: call, driver) {
       call.reads = ClosureReads(KeyWatch(), Footprint())
@@ -78,11 +72,6 @@ final class ClosureWrite {
   private func hintedLine(for call: CommitCall, _ driver: any CommitDriver) -> Bytes? {
     guard mayChain, !call.leader.isHere, call.leader.dialect == .batches, call.reads == nil, !call.options.runsOnce else { return nil }
     return driver.state.lineHints.withLock { $0.line(at: site, now: call.times.resumed) }
-  }
-
-  private func request(_ needs: [IDRequest]) -> CommitRequest {
-    ids = RehearsedIDs(requesting: needs)
-    return .send(CommitEntry(.ids(needs)))
   }
 
   /// Runs the closure in a transaction that can be undone, and notes its error.
@@ -118,6 +107,9 @@ final class ClosureWrite {
     var departure: Flight.Departure?
     let request: CommitRequest? = try pump.transact(call.options.durability) {
       let db = try Writer(engine, call.options.database, coder: pump.driver.coder)
+      for use in usedIDs where try !referee.sequences.accepts(use, in: db) {
+        return .send(CommitEntry(.ids([IDRequest(counter: use.counter, count: 1)])))
+      }
       var watch: KeyWatch?
       engine.beginHostTransaction(isUndoable: true)
       run(body, call, pump, watch: &watch, GrowthGuard(engine))
@@ -163,10 +155,10 @@ final class ClosureWrite {
     defer { engine.leaderClockOffset = clockOffset }
     if let time: Int64 = time.take() { engine.leaderClockOffset = time &- engine.now }
     engine.programCalls &+= 1
-    ids = ids ?? RehearsedIDs(requesting: [])
+    ids = ids ?? CallIDs(on: pump.core)
     if dialect != .batches { mayChain = false }
     var pending: PendingWrites? = mayChain ? call.pendingWrites.take() : nil
-    ids?.beginRun(after: pending?.guessedIDs ?? [:])
+    ids?.beginRun(on: pump.core, after: pending?.guessedIDs ?? [:])
     var watch: KeyWatch? = KeyWatch()
     watch?.ranges = RangeReads()
     watch?.ids = dialect == .batches ? ids : nil
@@ -189,6 +181,7 @@ final class ClosureWrite {
     effects.removeFirst(min(pendingByteCount, effects.count))
     if let unreadiness { return .pause(unreadiness) }
     if failure != nil, TransactionPlants.has(.trustsErrors) { return nil }
+    if failure == nil, ids?.expectsRefusal == true, let request: CommitRequest = ids?.makeRequest() { return request }
     let entry = CommitEntry(.effects(failure == nil ? effects : []))
     if let watch { entry.footprint = Footprint(watch, in: db, at: pump.core.position) }
     if failure == nil { entry.ids = usedIDs + (ids?.uses ?? []) }

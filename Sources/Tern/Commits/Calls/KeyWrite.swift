@@ -1,4 +1,3 @@
-internal import Synchronization
 internal import TernEngine
 internal import TernNode
 
@@ -19,9 +18,8 @@ struct KeyWrite {
   /// Set when the change needs a rehearsal after all.
   private var closure: ClosureWrite?
   private var idStep: Int = 1
-  /// Set while its `idGuesses` count this insert.
-  private var countedIn: CommitState?
-  private var mayGuess: Bool = false
+  /// Set when this instance has tried to choose the new id itself.
+  private var ids: CallIDs?
   /// An error of the program's code counts when the leader has confirmed the value that it has got.
   private var failure: (any Error)?
   private(set) var isWritten: Bool = true
@@ -31,13 +29,8 @@ struct KeyWrite {
     self.basis = basis
   }
 
-  /// Only the `Referee` can check a guessed id, so the change must take no other way.
-  var isGuess: Bool { change?.ids.first?.guessed != nil }
-
-  /// Follows the last attempt.
-  func end() {
-    if let countedIn, case .newID(let counter) = basis { countedIn.idGuesses.withLock { $0.endInsert(counter) } }
-  }
+  /// Only a `Referee` can check the id, so the change must not go to an older leader.
+  var hasUncheckedID: Bool { change?.ids.first?.needsCheck == true }
 
   /// The step for the next id, after one was taken. Redis clients may have written millions without raising the counter.
   static func step(after step: Int) -> Int { min(step * 2, 1 << 32) }
@@ -50,14 +43,14 @@ struct KeyWrite {
       guard !isWritten, case .newID = basis else { return nil }
       idStep = Self.step(after: idStep)
       change = nil
-    case (.verdict(.ids(let ids, let term)), .newID(let counter)):
-      guard let id: Int = ids.first else { throw TernError(.other, "the leader gave no id") }
-      try use(IDUse(counter: counter, last: id, granted: (id, term)), prepare)
-    case (.verdict(.staleIDs), .newID(let counter)) where isGuess, (.unsupported, .newID(let counter)) where isGuess:
-      dropGuess(of: counter, driver)
-    case (.verdict(.staleIDs), _): change = nil
-    // An older leader has replaced this instance, and cannot confirm the id.
-    case (.unsupported, _) where change?.ids.first?.breaks != nil: change = nil
+    case (.verdict(.ids(let granted, let term)), .newID(let counter)):
+      guard let id: Int = granted.first else { throw TernError(.other, "the leader gave no id") }
+      if hasUncheckedID { ids?.noteRefusal() }
+      try use(IDUse(counter: counter, last: id, source: .grant(term: term)), prepare)
+    case (.verdict(.staleIDs), _):
+      if hasUncheckedID { ids?.noteRefusal() }
+      change = nil
+    case (.unsupported, _) where hasUncheckedID: change = nil
     case (.verdict(.conflict(let key, _)), _) where key != change?.key: rehearse()
     case (.verdict(.unchecked), _), (.unsupported, _): rehearse()
     default: break
@@ -78,13 +71,8 @@ struct KeyWrite {
     switch basis {
     case .nothing: change = try change ?? prepare(nil, 0)
     case .newID(let counter):
-      if change == nil, let request: CommitRequest = try guessID(of: counter, call, driver, prepare) { return request }
-      if isGuess, closure != nil || change?.needsRehearsal == true { dropGuess(of: counter, driver) }
-      guard change == nil else { break }
-      guard let id: IDUse = reservedID(of: counter, call) else {
-        return .send(CommitEntry(.ids([IDRequest(counter: counter, count: idStep)])))
-      }
-      try use(id, prepare)
+      if change == nil, let request: CommitRequest = try chooseID(of: counter, call, driver, prepare) { return request }
+      if change == nil { return .send(CommitEntry(.ids([IDRequest(counter: counter, count: idStep)]))) }
     case .value(let key):
       guard call.line != nil || driver.withQueue({ $0.openLine(key, for: call) }) else { return .line(key) }
       var old: Bytes?
@@ -108,38 +96,25 @@ struct KeyWrite {
     change?.ids = [id]
   }
 
-  /// Prepares the change if `IDGuesses` has an id for it. Returns a request if the counter cannot be read yet.
-  private mutating func guessID(of counter: Bytes, _ call: CommitCall, _ driver: any CommitDriver, _ prepare: Prepare) throws
-    -> CommitRequest?
+  /// Prepares the change with an id that needs no request, if there is one. Returns a request to wait for the node.
+  private mutating func chooseID(of counter: Bytes, _ call: CommitCall, _ driver: any CommitDriver, _ prepare: Prepare)
+    throws -> CommitRequest?
   {
-    guard case .at = call.leader.place, case .none = call.outcome, call.leader.dialect == .batches, !host.checksSlots else { return nil }
-    let (state, now): (CommitState, Int64) = (driver.state, driver.now)
-    if countedIn == nil { mayGuess = state.idGuesses.withLock { $0.beginInsert(counter) } }
-    countedIn = state
-    guard exchange(&mayGuess, with: false) else { return nil }
-    // It remains no number if the read fails. The leader then gives the id, or the error.
-    var value: Bytes? = ""
-    if case .lock? = try? read(counter, into: &value, call, driver) {
-      mayGuess = true
-      return .lock
+    guard ids == nil, case .none = call.outcome, call.leader.dialect == .batches else { return nil }
+    let database: Int = call.options.database
+    let wait: CommitRequest? = try host.withNode(of: driver, at: nil) { pump in
+      let core: NodeCore = pump.core
+      ids = CallIDs(on: core)
+      // In these cases the leader gives the id, or the error.
+      if case .unknown = core.leaderPlace { return nil }
+      guard core.hostRefusal(writes: false, now: pump.time) == nil, database < core.engine.databaseCount,
+        let stored: Int = core.engine.database(database).lastID(at: counter)
+      else { return nil }
+      _ = ids?.newID(from: counter, stored: stored, span: 1, database: database) { $0.adding(1) }
+      return nil
     }
-    guard let stored: Int = (value ?? "0").as(Int.self),
-      let id: Int = state.idGuesses.withLock({ $0.guess(counter, stored: stored, now: now) })
-    else { return nil }
-    try use(IDUse(counter: counter, last: id, guessed: id), prepare)
-    return nil
-  }
-
-  private mutating func dropGuess(of counter: Bytes, _ driver: any CommitDriver) {
-    let now: Int64 = driver.now
-    driver.state.idGuesses.withLock { $0.pause(counter, now: now) }
-    change = nil
-  }
-
-  /// On the leader, the first id comes from its reserved range without an entry. A closure, as with `slotCheck`, would not confirm it.
-  private func reservedID(of counter: Bytes, _ call: CommitCall) -> IDUse? {
-    guard case .none = call.outcome, closure == nil, !host.checksSlots, call.options.database == 0 else { return nil }
-    return call.leader.ids?.take(from: counter)
+    if let ids, !ids.expectsRefusal, let id: IDUse = ids.uses.first { try use(id, prepare) }
+    return wait
   }
 
   private mutating func read(_ key: Bytes, into value: inout Bytes?, _ call: CommitCall, _ driver: any CommitDriver) throws
@@ -176,7 +151,6 @@ extension NodeLeading {
     of basis: KeyWrite.Basis, plain: @autoclosure () -> PlainLeader?, meter: CallMeter? = nil, _ prepare: KeyWrite.Prepare
   ) async throws -> Bool {
     var write = KeyWrite(self, basis)
-    defer { write.end() }
     do {
       try await commit(commitOptions) { call, driver in
         try write.attempt(call, driver) { old, id in try meter.run { try prepare(old, id) } }
@@ -184,7 +158,7 @@ extension NodeLeading {
       return write.isWritten
     } catch let error as TernError where error == .noTransactions || error.serverCode == "NOPERM" && !error.isOutcomeUnknown {
       guard write.change?.needsRehearsal != true, let plain: PlainLeader = plain() else { throw error }
-      return try await plain.commit(write.isGuess ? nil : write.change, of: basis, prepare)
+      return try await plain.commit(write.hasUncheckedID ? nil : write.change, of: basis, prepare)
     }
   }
 }

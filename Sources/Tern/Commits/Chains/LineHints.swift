@@ -1,6 +1,16 @@
 /// The places in the program whose closures all compete for the same key. They join its `KeyLine` before their first run, which would
 /// otherwise only serve to find that key. A wrong hint costs time, and nothing else. Times are steady milliseconds.
 struct LineHints {
+  private struct Place: Hashable {
+    let file: UInt
+    let line: UInt
+
+    init(_ site: CallSite) {
+      file = site.file.hasPointerRepresentation ? UInt(bitPattern: site.file.utf8Start) : 0
+      line = site.line
+    }
+  }
+
   private struct Hint {
     let key: Bytes
     /// So many closures in a row have used the key.
@@ -12,10 +22,10 @@ struct LineHints {
   private static let milliseconds: Int64 = 200
   private static let placesMax: Int = 1024
 
-  private var hints: [IDHints.Place: Hint] = [:]
+  private var hints: [Place: Hint] = [:]
 
   func line(at site: CallSite, now: Int64) -> Bytes? {
-    guard let hint: Hint = hints[IDHints.Place(site)], hint.streak >= Self.streakMin, now < hint.end else { return nil }
+    guard let hint: Hint = hints[Place(site)], hint.streak >= Self.streakMin, now < hint.end else { return nil }
     return hint.key
   }
 
@@ -24,7 +34,7 @@ struct LineHints {
   /// - Parameter hasCompeted: it has written the key of its line, and so had another call
   mutating func note(_ call: CommitCall, hasCompeted: Bool, at site: CallSite, now: Int64) {
     guard hasCompeted || !hints.isEmpty else { return }
-    let place = IDHints.Place(site)
+    let place = Place(site)
     guard var hint: Hint = hints[place] ?? call.line.map({ Hint(key: $0) }) else { return }
     guard call.chains, call.reads?.keys.contains(hint.key) == true, hints.count <= Self.placesMax else { return hints[place] = nil }
     hint.streak += 1

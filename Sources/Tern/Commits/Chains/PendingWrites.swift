@@ -35,7 +35,7 @@ struct PendingWrites {
 
   /// - Parameter database: in the state after the effects
   init(effects: UnsafeRawBufferPointer, ids: [IDUse], in database: TernEngine.Database) {
-    for use in ids where use.guessed != nil { guessedIDs[use.counter] = use.last }
+    for use in ids where use.source == .guess { guessedIDs[use.counter] = use.last }
     var scan = CommandScan()
     var start: Int = 0
     while !isFull, let end: Int = scan.read(effects, at: start) {

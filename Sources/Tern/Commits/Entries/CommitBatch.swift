@@ -61,13 +61,7 @@ extension PackedWriter {
     }
     add(entry.footprint)
     add(entry.ids.count)
-    for use in entry.ids {
-      add(use.counter.array)
-      add(use.last)
-      add(optional: use.granted.map { Int64($0.id) })
-      if let term: Int = use.granted?.term { add(term) }
-      add(optional: use.guessed.map(Int64.init))
-    }
+    for use in entry.ids { add(use) }
     add(Array(entry.uniqueIndexes.utf8))
     add(entry.claim.level.rawValue)
     add(entry.claim.name)
@@ -153,12 +147,7 @@ extension CommitEntry {
     default: throw next.malformed
     }
     footprint = try Footprint(&next)
-    for _ in 0..<(try next.count()) {
-      var use = try IDUse(counter: next.bytes(), last: next.integer())
-      if try next.flag() { use.granted = try (next.integer(), next.integer()) }
-      if try next.flag() { use.guessed = try next.integer() }
-      ids.append(use)
-    }
+    for _ in 0..<(try next.count()) { try next.readIDUse(into: &ids) }
     uniqueIndexes = String(try next.bytes())
     guard let level = Claim.Level(rawValue: try next.integer()) else { throw next.malformed }
     claim = try Claim(name: next.integer(), level: level, milliseconds: next.integer())

@@ -71,24 +71,6 @@ struct Claim {
   var milliseconds: Int = 0
 }
 
-struct IDRequest: Equatable {
-  let counter: Bytes
-  var count: Int
-}
-
-/// The ids of one counter that an entry writes.
-struct IDUse {
-  let counter: Bytes
-  /// The counter rises to this.
-  var last: Int
-  /// The first id that a leader has granted, and that leader's `Sequences.term`.
-  var granted: (id: Int, term: Int)?
-  /// The first id that the sender has derived from its own copy of the counter.
-  var guessed: Int?
-  /// Only for an id that a task of the leader has taken itself: see `IDRanges`. It is not sent.
-  var breaks: Int?
-}
-
 /// The leader's decision about an entry.
 enum Verdict {
   /// With the encoded replies. Effects have none, except for a SET NX that has found its key.

@@ -36,9 +36,7 @@ package protocol CommitDriver: AnyObject, Sendable {
 package final class CommitState: @unchecked Sendable {
   fileprivate let lock: HostLock = HostLock()
   @exclusivity(unchecked) fileprivate var queue: CommitQueue
-  let idHints: IDHints = IDHints()
   package let openOutcomes: OpenOutcomes = OpenOutcomes()
-  let idGuesses: Mutex<IDGuesses> = Mutex(IDGuesses())
   let lineHints: Mutex<LineHints> = Mutex(LineHints())
 
   /// - Parameter name: no other process may have it, now or later

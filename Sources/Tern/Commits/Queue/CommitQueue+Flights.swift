@@ -98,7 +98,6 @@ extension CommitQueue {
     if let entry: CommitEntry = batch.entries.first, leader.keepsReceipt(for: entry), !flight.kind.asksForIDs {
       flight.receipt = receipts.take(isSingle: leader.dialect != .batches, database: flight.kind.database, holds)
     }
-    if flight.kind.asksForIDs, !leader.isHere, batch.entries.count > 1 { flight.sharedIDs = SharedIDRequests(merging: &batch.entries) }
     flight.awaitsReceipt =
       !leader.isHere && leader.hasQuorum && leader.dialect == .batches && batch.entries.contains { !$0.footprint.keys.isEmpty }
     batch.receipt = flight.receipt
@@ -159,7 +158,7 @@ extension CommitQueue {
 
   mutating func receive(_ answer: Flight.Answer, for flight: Flight) {
     flight.giveUp = nil
-    switch (flight.sharedIDs?.divide(answer) ?? answer, flight.doubt) {
+    switch (answer, flight.doubt) {
     case (.verdicts(let verdicts, let position), _) where verdicts.count == flight.calls.count:
       if flight.doubt == nil { roundTrip = now - flight.sentAt }
       // For the next batch with this key. Other answers do not wait for a commit.

@@ -34,8 +34,6 @@ final class Flight: @unchecked Sendable {
   /// In the order of the entries; nil for a call that has got its verdict ahead of the others.
   @exclusivity(unchecked) var calls: [CommitCall?] = []
   @exclusivity(unchecked) var byteCount: Int = 0
-  /// Only if it asks another node for ids.
-  @exclusivity(unchecked) var sharedIDs: SharedIDRequests?
   var receipt: Receipt?
   /// It must not be applied twice.
   @exclusivity(unchecked) var hasEffects: Bool = false

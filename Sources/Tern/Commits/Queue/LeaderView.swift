@@ -30,8 +30,6 @@ struct LeaderView {
   private(set) var link: Int = -1
   private(set) var hasQuorum: Bool = false
   private(set) var dialect: Dialect = .batches
-  /// nil unless this instance leads.
-  private(set) var ids: IDRanges?
   /// That of this instance, which also applies each write.
   private(set) var writeLimit: WriteLimit = WriteLimit()
   private(set) var clock: ClockSteps = ClockSteps()
@@ -45,7 +43,6 @@ struct LeaderView {
     clock.observe(core, steadyTime: now)
     hasQuorum = core.offersQuorum
     writeLimit = core.engine.memory.writeLimit
-    ids = core.leaderPlace == .here ? Referee.current(in: core.engine)?.sequences.ranges : nil
     guard link != core.streamLink || place != core.leaderPlace else { return }
     place = core.leaderPlace
     link = core.streamLink
@@ -65,7 +62,8 @@ struct LeaderView {
     switch entry.work {
     case .commands: isHere || entry.forwarded != nil
     case .ids: true
-    case .effects: dialect == .batches || dialect == .singleCommits && entry.isSingleCommit
+    case .effects where dialect == .singleCommits: entry.isSingleCommit && !entry.ids.contains(where: \.needsCheck)
+    case .effects: dialect == .batches
     case .turn: isHere
     }
   }

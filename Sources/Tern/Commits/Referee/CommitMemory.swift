@@ -5,6 +5,7 @@ internal import TernNode
 final class CommitMemory {
   /// The referee of this node's latest leadership.
   @exclusivity(unchecked) var referee: Referee?
+  let idChooser: IDChooser = IDChooser()
   var onceIDs: RecentOnceIDs = RecentOnceIDs()
 
   static func existing(in engine: Engine) -> CommitMemory? { engine.referee.map { unsafeDowncast($0, to: CommitMemory.self) } }

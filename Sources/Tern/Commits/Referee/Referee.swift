@@ -27,7 +27,8 @@ final class Referee {
     leadership = (core.historyHash, core.streamLink)
     journal = ChangeJournal(core)
     turns = Turns(core.engine)
-    sequences = Sequences(term: Bytes("\(core.runID) \(core.streamLink) \(core.position.replid)").stableHash)
+    let term: Int = Bytes("\(core.runID) \(core.streamLink) \(core.position.replid)").stableHash
+    sequences = Sequences(term: term, on: core)
   }
 
   private var isCurrent: Bool { leadership == (core.historyHash, core.streamLink) }
@@ -70,6 +71,7 @@ final class Referee {
     isJudging = true
     references.update(from: core.engine)
     journal.beginTransaction()
+    sequences.expect(batch.entries)
     verdicts.reserveCapacity(batch.entries.count)
     for (index, entry) in batch.entries.enumerated() {
       let name = Turns.Name(sender: batch.sender, claim: entry.claim.name)
@@ -85,6 +87,7 @@ final class Referee {
       }
     }
     turns.endBatch()
+    sequences.expect([])
     isJudging = false
     let hasWritten: Bool = batch.entries.isEmpty || core.engine.dirty != changes || core.engine.effects.isPending
     if hasWritten { try keep(verdicts, as: batch.receipt, in: db) }
@@ -97,18 +100,19 @@ final class Referee {
       var ids: [Int] = []
       for request in requests {
         try checkRight(to: request.counter, commands)
-        ids.append(try sequences.grant(request, reserves: core.offersQuorum, in: db))
+        ids.append(try sequences.grant(request, in: db))
       }
       return .ids(ids, term: sequences.term)
     }
     for use in entry.ids {
       try checkRight(to: use.counter, commands)
-      // An insert's refused guess gets its id at once. A closure may need other ids in its next run.
-      if let guess: Int = use.guessed, entry.footprint.rehearsal == nil, try db.counter(use.counter).adding(1) != guess {
-        let id: Int = try sequences.grant(IDRequest(counter: use.counter, count: 1), reserves: core.offersQuorum, in: db)
-        return .ids([id], term: sequences.term)
-      }
-      guard try sequences.accepts(use, in: db) else { return .staleIDs }
+      let isInsert: Bool = entry.footprint.rehearsal == nil
+      // A guess from before a flush would continue the former sequence.
+      let isBadGuess: Bool = try isInsert && use.source == .guess && db.counter(use.counter).adding(1) != use.first
+      if !isBadGuess, try sequences.accepts(use, in: db) { continue }
+      // An insert gets another id at once. A closure may need other ids in its next run.
+      guard isInsert else { return .staleIDs }
+      return .ids([try sequences.grant(IDRequest(counter: use.counter, count: 1), in: db)], term: sequences.term)
     }
     if let verdict: Verdict = obstacle(to: entry, as: name, in: db.reader) { return verdict }
     turns.leave(name)
