@@ -64,6 +64,7 @@ struct Deployments {
   var byNode: [String: SimulatedProgram] = [:]
   /// The parts of all versions so far. A test may call them, as an instance of that version would.
   var deployed: SimulatedProgram = SimulatedProgram()
+  var procedures: SimulatedProcedures = SimulatedProcedures()
   /// The commit queues of the instances' present runs, and of the test itself.
   var queues: [SimulatedCommitDriver] = []
   /// How many queues there have been.
@@ -81,6 +82,8 @@ extension SimulatedCluster {
   ///
   /// The node keeps this version through later restarts, along with the commands of ``register(_:)``. A call of a command reaches the
   /// leader's version of it by name and arguments, as between real instances.
+  ///
+  /// The node loses the procedures that were declared on its instance. Declare the new version's after the deploy.
   ///
   /// The version's record types replace the node's earlier ones, and the deploy waits until the node is ready. To roll back, deploy the
   /// earlier version again.
@@ -110,6 +113,7 @@ extension SimulatedCluster {
       world.stop(node)
       try wait(until: "the node stopped") { _ in !node.isUp || node.core !== core }
     }
+    deployments.procedures.removeAll(on: name)
     for record in program.records { declare(record, on: name) }
     world.restart(node.host)
     try wait(until: "the cluster settled") { $0.settledPrimary != nil }
@@ -166,12 +170,14 @@ extension SimulatedCluster {
   }
 
   /// Lets the test's client know the commands, and nodes install their program when they start.
-  private func prepare(_ program: SimulatedProgram) {
+  func prepare(_ program: SimulatedProgram) {
     for definition in program.definitions(for: self) { _ = try? commands.add(definition) }
     world.onStart = { [weak self] core in
       guard let self else { return }
-      let own: SimulatedProgram? = world.nodes.first { $0.core === core }.flatMap { deployments.byNode[$0.name] }
+      let name: String? = world.nodes.first { $0.core === core }?.name
+      let own: SimulatedProgram? = name.flatMap { deployments.byNode[$0] }
       own?.install(in: core, for: self)
+      if let name { installProcedures(of: name, in: core) }
       deployments.common.overridden(by: own).install(in: core, for: self)
     }
   }

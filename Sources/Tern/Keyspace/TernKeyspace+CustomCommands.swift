@@ -1,5 +1,33 @@
 /// The program's own commands: see <doc:CustomCommands>.
 extension TernKeyspace {
+  /// Declares a closure that runs on the leader, as one transaction. See ``Procedure``.
+  ///
+  /// Declare it once on every instance, best before the node starts, and keep the value. Its calls have the database,
+  /// the time limit and the durability of this copy of the keyspace. If the name is invalid or taken, its calls throw
+  /// ``TernError/Code/configuration``, and so does a later ``Node/start()``.
+  ///
+  /// - Parameters:
+  ///   - name: is the same in every version of your program, and not case-sensitive. For Redis clients, a name without
+  ///     a dot gets the prefix `APP.`.
+  ///   - errorTypes: the `Codable` errors of `body` that are private or local types. Others need not be listed.
+  ///   - body: runs under the leader's lock, so keep it short. **Values that it captures are the leader's.** Pass
+  ///     everything that belongs to a call as an argument.
+  public func procedure<each Argument: Codable & Sendable, Output: Codable & Sendable>(
+    _ name: String, throwing errorTypes: any (Codable & Error).Type...,
+    body: @escaping @Sendable (borrowing Writer, repeat each Argument) throws -> Output
+  ) -> Procedure<repeat each Argument, Output> {
+    Procedure(named: name, throwing: errorTypes, in: self, result: .codable, body: body)
+  }
+
+  /// Declares a procedure without a result.
+  @_disfavoredOverload
+  public func procedure<each Argument: Codable & Sendable>(
+    _ name: String, throwing errorTypes: any (Codable & Error).Type...,
+    body: @escaping @Sendable (borrowing Writer, repeat each Argument) throws -> Void
+  ) -> Procedure<repeat each Argument, Void> {
+    Procedure(named: name, throwing: errorTypes, in: self, result: .nothing, body: body)
+  }
+
   /// Makes commands of the program known. Call it on every instance, before the node starts: see ``Node/register(_:)``.
   /// A Redis Cluster needs no registration.
   public func register(_ commands: any CustomCommand.Type...) {

@@ -61,7 +61,11 @@ package struct ForwardedBatch: Sendable {
 
   /// A command of the program.
   package init(_ command: some CustomCommand, once: OnceRecord?, _ table: CommandTable) throws {
-    let words: [Bytes] = try command.words()
+    try self.init(words: try command.words(), once: once, table)
+  }
+
+  /// - Parameter words: the call of a command of the program, the name first
+  init(words: [Bytes], once: OnceRecord?, _ table: CommandTable) throws {
     self.init([KeyspaceRequest(words: once?.words(words) ?? words)], table)
     isRepeatable = once != nil
     onceLifetime = once?.lifetime

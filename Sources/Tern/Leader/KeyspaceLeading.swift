@@ -58,6 +58,9 @@ package protocol NodeLeading: KeyspaceLeading, CommitHost {
   /// Also asks for the leader's position. So it returns only when this instance shows the write, even if the leader keeps no receipts.
   func runWithPosition<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken)
 
+  /// Makes the procedure a command of this instance. Returns why that is not possible.
+  func declare(_ procedure: ProcedureDefinition) -> TernError?
+
   /// Checks the commands against those that this instance knows.
   func makeBatch(of requests: [KeyspaceRequest]) -> ForwardedBatch
 
@@ -78,6 +81,8 @@ extension Leader: NodeLeading {
   package func handle(with options: CommitOptions) -> Leader {
     node.leader(database: options.database, within: options.limit, durability: options.durability)
   }
+
+  package func declare(_ procedure: ProcedureDefinition) -> TernError? { node.commands.add(procedure) }
 
   package func makeBatch(of requests: [KeyspaceRequest]) -> ForwardedBatch { ForwardedBatch(requests, node) }
 }

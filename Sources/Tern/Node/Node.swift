@@ -214,6 +214,7 @@ public final class Node: Service, Sendable {
     waiters.endAll(in: host)
     ending.ended.finish()
     ending.close()
+    commands.releaseProcedures()
   }
 
   /// Announces that the program is about to stop, so that the cluster is safe even if the process is killed before ``stop()``.
@@ -258,6 +259,7 @@ public final class Node: Service, Sendable {
     ending.ended.wait()
     ending.close()
     commands.commits.abandon()
+    commands.releaseProcedures()
   }
 
   private static let notStartable = TernError(.notStartable, "a node can be started only once; create a new one")

@@ -48,6 +48,13 @@ struct PlaceFigures: Sendable {
 
   private var rank: (Int, Int) { (finding?.advice == nil ? 0 : 1, self[.decoded]) }
 
+  /// Whether conflicts make this place's closure run again so often that a `Procedure` would be much faster.
+  private var needsProcedure: Bool {
+    let kind: Substring = call.prefix { $0 != " " }
+    let canConflict: Bool = kind == "\(CallKind.transaction)" || kind == "\(CallKind.update)"
+    return canConflict && self[.reruns] >= 50 && self[.reruns] >= self[.calls] / 4
+  }
+
   var reply: RESPValue {
     var fields: [(String, RESPValue)] = [("place", text(place)), ("call", text(call))]
     fields += Figure.allCases.map { ($0.rawValue, .integer(Int64(self[$0]))) }
@@ -55,6 +62,10 @@ struct PlaceFigures: Sendable {
     if let finding, !finding.index.isEmpty {
       // redis-cli would double the backslashes of a bulk string.
       fields += [("type", text(finding.type)), ("index", .simpleString(finding.index.utf8.filter { $0 >= 0x20 }))]
+    }
+    if needsProcedure {
+      let advice: String = "This closure often runs again. As a procedure, it would run once, on the leader."
+      fields.append(("advice", text(advice)))
     }
     return map(fields)
   }

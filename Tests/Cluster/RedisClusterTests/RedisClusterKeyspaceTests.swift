@@ -95,6 +95,21 @@ import Testing
     #expect(try await notes.get(1) == Note(id: 1, text: "ink"))
     let refusal = await #expect(throws: TernError.self) { try await store.with(database: 3).get("name") }
     #expect(refusal?.code == .noSuchDatabase)
+    try await useProcedure(store)
+  }
+
+  struct SoldOut: Error, Codable, Equatable { var missing: Int }
+
+  private func useProcedure(_ store: TernKeyspace) async throws {
+    let take = store.procedure("take") { (db, count: Int) in
+      let left = try db.increment("{shop}stock:pen", by: -count)
+      guard left >= 0 else { throw SoldOut(missing: -left) }
+      return left
+    }
+    #expect(try await take(1) == 8)
+    for _ in 0..<2 { #expect(try await take(2, once: "{shop}taken") == 6) }
+    await #expect(throws: SoldOut(missing: 1)) { try await take(7) }
+    #expect(try await store.get("{shop}stock:pen") == 6)
   }
 
   private func useServices(_ services: Services) async throws {

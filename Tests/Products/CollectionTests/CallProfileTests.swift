@@ -40,6 +40,19 @@ private final class Profiled {
 }
 
 @Suite(.timeLimit(.minutes(3))) struct CallProfileTests {
+  @Test func `a place whose closure often runs again is advised to be a procedure`() async throws {
+    let profiled = try Profiled()
+    let (node, tickets) = (profiled.node, profiled.node.collection(Ticket.self))
+    for round in 1...50 {
+      try await tickets.upsert(Ticket(id: 1, cost: 1))
+      try await tickets.update(1) { if $0.cost == 1 { try node.write { try $0.upsert(Ticket(id: 1)) } } }
+      #expect(try profiled.above("advice").contains("procedure") == (round == 50))
+    }
+    let count = node.keyspace.procedure("count") { db in db.count }
+    try await count()
+    #expect(try profiled.above("call calls advice") == "command APP.COUNT 1 -")
+  }
+
   @Test func `each kind of call is counted at its place, without its values`() async throws {
     let profiled = try Profiled()
     let (node, tickets) = (profiled.node, profiled.node.collection(Ticket.self))

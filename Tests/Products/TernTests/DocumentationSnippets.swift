@@ -45,8 +45,32 @@ enum CustomCommandSnippets {
 
   static func take(_ node: Node) async throws -> Int {
     let store = node.keyspace
-    let left = try await store.run(Take(item: "pen", count: 1), once: "order:1")
+    let take = store.procedure("take") { (db, item: String, count: Int) in
+      let left = try db.increment("stock:\(item)", by: -count)
+      guard left >= 0 else { throw StockError.soldOut(missing: -left) }
+      return left
+    }
+    do {
+      try await take("pen", 3)
+    } catch StockError.soldOut(let missing) {
+      print("\(missing) too few")
+    }
+    let left = try await take("pen", 1, once: "order:1")
     return left
+  }
+
+  enum StockError: Error, Codable {
+    case soldOut(missing: Int)
+  }
+
+  struct Wallet: Record { var id: Int, balance: Int }
+
+  static func pay(_ store: TernKeyspace) async throws -> Int? {
+    let pay = store.procedure("pay") { (db, payer: Int, amount: Int) in
+      try db.update(Wallet.self, id: payer) { $0.balance -= amount }?.balance
+    }
+    let balance = try await pay(7, 100)
+    return balance
   }
 
   static func update(_ node: Node, _ session: Key<Session>) async throws {

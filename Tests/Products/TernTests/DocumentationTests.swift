@@ -115,11 +115,10 @@ import Testing
     try node.set("stock:8", 1)
     #expect(try await DocumentationSnippets.reserve(node, 8, 2) { $1 == 1 ? 3.5 : 0 } == 3.5)
     #expect(try await DocumentationSnippets.count(node) == 4)
-    node.register(Take.self)
     try node.set("lock:report", 7)
     #expect(try await CustomCommandSnippets.release(node))
     try node.set("stock:pen", 5)
-    #expect(try await CustomCommandSnippets.take(node) == 4)
+    #expect(try await CustomCommandSnippets.take(node) == 1)
     try await CustomCommandSnippets.catching(node)
     let session: Key<Session> = "session:1"
     try node.set(session, Session(user: "ada"))

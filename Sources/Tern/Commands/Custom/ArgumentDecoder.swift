@@ -75,8 +75,8 @@ private struct ArgumentFields<Key: CodingKey>: OptionalDecoding {
   }
 
   func decodeOptional<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value? {
-    guard let bytes = decoder.argument(key), let first = bytes.first else { return nil }
-    return try decoder.value(type, in: first == UInt8(ascii: "\\") ? Bytes(Array(bytes.dropFirst())) : bytes, key)
+    guard let bytes = decoder.argument(key), !bytes.isEmpty else { return nil }
+    return try decoder.value(type, in: ArgumentEncoder.unescaped(bytes), key)
   }
 
   func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<Other> {

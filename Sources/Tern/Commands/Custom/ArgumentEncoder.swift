@@ -75,23 +75,37 @@ final class ArgumentEncoder: Encoder {
   fileprivate func add<Value: Encodable>(_ value: Value, isOptional: Bool) throws {
     if CodingKind(of: Value.self) == .defaulted { defaulted.append(words.count) }
     let wrapsOptional: Bool = Defaults.wrapsOptional(Value.self)
-    var isOptional: Bool = isOptional || wrapsOptional
-    var bytes: [UInt8]
-    let isPlain: Bool = Value.self is any PlainValue.Type
-    if !isPlain { mayBeMisread = true }
-    switch try isExact && !isPlain ? .bulkString(ExactForm.bytes(of: value)) : CommandValue.encode(value) {
-    case .null: (bytes, isOptional) = ([], isOptional && !wrapsOptional)
-    case .integer(let value): bytes = Array(String(value).utf8)
+    if !(Value.self is any PlainValue.Type) { mayBeMisread = true }
+    let word: [UInt8]? = try Self.word(of: value, isExact: isExact)
+    let needsEscape: Bool = wrapsOptional ? word != nil : isOptional
+    words.append(Bytes(needsEscape ? Self.escaped(word ?? []) : word ?? []))
+    neededCount = words.count
+  }
+
+  /// nil for a value that encodes itself as null.
+  ///
+  /// - Parameter isExact: everything but numbers and texts gets its `ExactForm`
+  static func word<Value: Encodable>(of value: Value, isExact: Bool) throws -> [UInt8]? {
+    if isExact, !(Value.self is any PlainValue.Type) { return try ExactForm.bytes(of: value) }
+    switch try CommandValue.encode(value) {
+    case .null: return nil
+    case .integer(let number): return Array(String(number).utf8)
     case .double(let number):
       // A date may need more digits.
       let json: [UInt8] = Value.self == Double.self ? [] : (try? CommandValue.json(value)) ?? []
-      bytes = UnixTime.date(exactText: json) == nil ? DoubleText.with(number) { Array($0) } : json
-    case .bulkString(let value): bytes = value
-    default: bytes = try CommandValue.json(value)
+      return UnixTime.date(exactText: json) == nil ? DoubleText.with(number) { Array($0) } : json
+    case .bulkString(let bytes): return bytes
+    default: return try CommandValue.json(value)
     }
-    if isOptional, bytes.isEmpty || bytes.first == UInt8(ascii: "\\") { bytes.insert(UInt8(ascii: "\\"), at: 0) }
-    words.append(Bytes(bytes))
-    neededCount = words.count
+  }
+
+  /// The word for an optional that has a value.
+  static func escaped(_ word: [UInt8]) -> [UInt8] {
+    word.isEmpty || word.first == UInt8(ascii: "\\") ? [UInt8(ascii: "\\")] + word : word
+  }
+
+  static func unescaped(_ word: Bytes) -> Bytes {
+    word.first == UInt8(ascii: "\\") ? Bytes(Array(word.dropFirst())) : word
   }
 
   fileprivate func addNothing() { words.append("") }

@@ -12,12 +12,33 @@ package protocol CommandHost: AnyObject, Sendable {
 /// A command that may add a little while memory is full, because work that frees memory depends on it.
 package protocol RunsWhenMemoryIsFull: CustomCommand {}
 
+extension CommandHost {
+  /// Runs `body` as the transaction of a call that has arrived as a command. If it throws, everything is undone.
+  func transaction<Value>(of command: String, for call: Call, _ body: (borrowing Writer) throws -> Value)
+    throws -> Value
+  {
+    try call.engine.runCustom(command, for: call.session) {
+      try checkingSlots(command) { watch in
+        try body(try Writer(call.engine, call.session.databaseIndex, coder: coder, watch: watch))
+      }
+    }
+  }
+}
+
+extension Writer {
+  /// Runs `body`, and throws if that has added data while the memory is full.
+  borrowing func withinMemory<Value>(_ body: () throws -> Value) throws -> Value {
+    guard let growth = GrowthGuard(database.engine) else { return try body() }
+    let value: Value = try body()
+    try growth.check()
+    return value
+  }
+}
+
 extension CustomCommand {
   private func runWithinMemory(_ db: borrowing Writer) throws -> Output {
-    guard let growth = GrowthGuard(db.database.engine), !(self is any RunsWhenMemoryIsFull) else { return try run(db) }
-    let output: Output = try run(db)
-    try growth.check()
-    return output
+    guard GrowthGuard(db.database.engine) != nil, !(self is any RunsWhenMemoryIsFull) else { return try run(db) }
+    return try db.withinMemory { try run(db) }
   }
 
   /// The command as an engine knows it.
@@ -31,13 +52,14 @@ extension CustomCommand {
       run: { [weak host] (call) throws(CommandError) in
         try CommandError.converting {
           guard let host else { throw Node.notRunning }
-          let command = try ArgumentDecoder.decode(Self.self, name: name, call.words(from: 1))
-          return try call.engine.runCustom(name, for: call.session) {
-            try host.checkingSlots(name) { watch in
-              let db = try Writer(call.engine, call.session.databaseIndex, coder: host.coder, watch: watch)
-              let output: Output = try host.running(name) { try command.runWithinMemory(db) }
-              return try isChecked && call.isFromSwift ? ExactForm.answer(output) : CommandValue.encode(output)
-            }
+          let words: [Bytes] = call.words(from: 1)
+          if words.last.map(ProcedureDefinition.isSignature) == true {
+            throw TernError(line: "ERR \(name) takes the properties of a structure, since it is not a procedure here")
+          }
+          let command = try ArgumentDecoder.decode(Self.self, name: name, words)
+          return try host.transaction(of: name, for: call) { db in
+            let output: Output = try host.running(name) { try command.runWithinMemory(db) }
+            return try isChecked && call.isFromSwift ? ExactForm.answer(output) : CommandValue.encode(output)
           }
         }
       })
@@ -117,10 +139,16 @@ extension CommandError {
       let code: String = error.serverCode ?? error.code.serverCode
       // Errors of the keyspace begin with their code. The codes of a node that does not lead would make callers repeat the command.
       let isMisleading: Bool = NotLeading.isSaid(by: code) && code != NotLeading.indexing
-      self.init(isMisleading ? "ERR \(error.message)" : error.message.hasPrefix(code) ? error.message : "\(code) \(error.message)")
+      let message: String = Self.shortened(error.message)
+      self.init(isMisleading ? "ERR \(message)" : message.hasPrefix(code) ? message : "\(code) \(message)")
     } else {
-      self.init("ERR \(error)")
+      self.init("ERR \(Self.shortened("\(error)"))")
     }
+  }
+
+  /// A reader of replies refuses a line above 64 KB, and could then not tell whether the command has run.
+  private static func shortened(_ text: String) -> String {
+    text.utf8.count <= 16_000 ? text : String(decoding: text.utf8.prefix(16_000), as: UTF8.self) + "…"
   }
 
   static func converting<Value>(_ body: () throws -> Value) throws(CommandError) -> Value {

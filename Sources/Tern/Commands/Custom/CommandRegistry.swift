@@ -10,6 +10,13 @@ final class CommandRegistry: CommandHost {
     let pointer: UnsafeMutablePointer<CommandRecord>
   }
   private let known = Mutex<[ObjectIdentifier: Result<Record, TernError>]>([:])
+  private struct Procedures {
+    /// The engine's commands do not keep them, since their closures may capture the node.
+    var declared: [ProcedureDefinition] = []
+    /// That of the first declaration that has failed.
+    var problem: TernError?
+  }
+  private let procedures: Mutex<Procedures> = Mutex(Procedures())
   private let host: NodeHost
   private let closures: ClosureWatch
   package let coder: any ValueCoder
@@ -34,8 +41,39 @@ final class CommandRegistry: CommandHost {
   var problem: TernError? {
     known.withLock { known in
       for case .failure(let error) in known.values { return error }
-      return nil
+      return procedures.withLock { $0.problem }
     }
+  }
+
+  /// Returns why the procedure cannot be called.
+  func add(_ procedure: ProcedureDefinition) -> TernError? {
+    guard !host.isInUse(by: HostThread.current) else {
+      return TernError(.reentrant, "\(procedure.name) cannot be declared inside a closure of the node")
+    }
+    let command: CustomCommandSpec = procedure.command(for: self, identity: ObjectIdentifier(procedure)) {
+      [weak procedure] _ in procedure
+    }
+    let problem: TernError? = host.withCore { core in
+      if core.engine.table.find(procedure.name) != nil { return .declaredTwice(procedure.name) }
+      do throws(CommandError) {
+        _ = try core.engine.register(OnceRecord.definition(for: self))
+        _ = try core.engine.register(command)
+        return nil
+      } catch {
+        return TernError(.configuration, String(error.line.dropFirst("ERR ".count)))
+      }
+    }
+    procedures.withLock { procedures in
+      if problem == nil { procedures.declared.append(procedure) }
+      procedures.problem = procedures.problem ?? problem
+    }
+    return problem
+  }
+
+  /// Call it when the node has stopped.
+  func releaseProcedures() {
+    // They are released outside of the lock, since that may run the program's deinitializers.
+    _ = procedures.withLock { exchange(&$0.declared, with: []) }
   }
 
   /// Returns why the command cannot be called, unless that was returned before.
@@ -103,7 +141,8 @@ extension TernError {
     guard isUnknown else { return answer }
     return TernError(
       .unknownCommand,
-      "the leader does not know \(name): it runs an older version of the program. Deploy a version that registers the command on every instance, "
-        + "and then the one that calls it", serverCode: answer.serverCode)
+      "the leader does not know \(name): it runs an older version of the program. "
+        + "Deploy a version that has the command on every instance, and then the one that calls it",
+      serverCode: answer.serverCode)
   }
 }

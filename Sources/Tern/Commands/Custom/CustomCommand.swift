@@ -1,6 +1,7 @@
 internal import TernEngine
 
 /// A command that your program defines. It runs as one transaction on the leader, and its changes are replicated.
+/// A ``Procedure`` is the shorter spelling. Use this one to declare ``keys``, or to describe a command to clients.
 ///
 /// ```swift
 /// struct Release: CustomCommand {

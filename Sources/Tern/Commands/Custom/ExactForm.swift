@@ -13,12 +13,27 @@ enum ExactForm {
 
   static func bytes(of value: some Encodable) throws -> [UInt8] { mark + (try json(value)) }
 
-  private static func json(_ value: some Encodable) throws -> [UInt8] { try RecordJSON.encode(value, dates: .exact) }
+  static func json(_ value: some Encodable) throws -> [UInt8] { try RecordJSON.encode(value, dates: .exact) }
 
   /// nil if the bytes have no mark.
   static func value<Value: Decodable>(_ type: Value.Type, in bytes: [UInt8]) throws -> Value? {
     guard bytes.starts(with: mark), !(type is any PlainValue.Type) else { return nil }
-    return .some(try bytes.dropFirst(mark.count).withUnsafeBytes { try JSONDocument($0, dates: .exact).root(type) })
+    return .some(try value(type, json: Array(bytes.dropFirst(mark.count))))
+  }
+
+  static func value<Value: Decodable>(_ type: Value.Type, json: [UInt8]) throws -> Value {
+    try json.withUnsafeBytes { try JSONDocument($0, dates: .exact).root(type) }
+  }
+
+  /// Like `value(_:in:)`, but throws instead of dropping a field that the type does not know.
+  static func completeValue<Value: Decodable>(_ type: Value.Type, in bytes: [UInt8]) throws -> Value? {
+    guard bytes.starts(with: mark), !(type is any PlainValue.Type) else { return nil }
+    let document: JSONDocument = try bytes.dropFirst(mark.count).withUnsafeBytes {
+      try JSONDocument($0, dates: .exact, notesKnownFields: true)
+    }
+    let value: Value = try document.root(type)
+    guard !document.hasUnknownFields(in: 0) else { throw TernError(.other, "it has a field that this version lacks") }
+    return .some(value)
   }
 
   /// Whether `read` gives the value again, as far as its JSON shows.

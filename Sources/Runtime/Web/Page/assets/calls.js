@@ -90,5 +90,8 @@ function figures(row) {
       columns.map(([name, , format]) => h("td", { class: row[name] === 0 ? "dim" : name === "scans" && "bad" }, format(row[name])))),
     row.plan && h("tr", { class: "plan" }, h("td", { colspan: columns.length + 1 },
       h("p", { class: "dim" }, plain(row.plan)),
-      row.index && h("p", null, "Add ", h("code", { class: "index" }, row.index), " to ", h("code", null, `${row.type}.indexes`)))));
+      row.index && h("p", null, "Add ", h("code", { class: "index" }, row.index), " to ",
+        h("code", null, `${row.type}.indexes`)))),
+    row.advice && h("tr", { class: "plan" },
+      h("td", { colspan: columns.length + 1 }, h("p", { class: "advice" }, plain(row.advice)))));
 }
