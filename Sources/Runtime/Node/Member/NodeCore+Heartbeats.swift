@@ -12,7 +12,7 @@ internal import TernReplication
 extension NodeCore {
   /// Also that of a `LeaseNotice`.
   private static let heartbeatPrefix: [UInt8] = Array("*6\r\n$8\r\nREPLCONF\r\n$9\r\nTERN-".utf8)
-  /// That of a notice with an `IDClass`.
+  /// How a notice begins that also carries an `IDClass`.
   private static let grantPrefix: [UInt8] = Array("*8\r\n$8\r\nREPLCONF\r\n$9\r\nTERN-HOLD".utf8)
 
   /// Keeps changing while a quorum answers the leader; nil in mixed company.

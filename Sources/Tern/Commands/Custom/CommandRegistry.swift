@@ -13,7 +13,7 @@ final class CommandRegistry: CommandHost {
   private struct Procedures {
     /// The engine's commands do not keep them, since their closures may capture the node.
     var declared: [ProcedureDefinition] = []
-    /// That of the first declaration that has failed.
+    /// The error of the first declaration that failed.
     var problem: TernError?
   }
   private let procedures: Mutex<Procedures> = Mutex(Procedures())

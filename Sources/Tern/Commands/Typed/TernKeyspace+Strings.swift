@@ -1,7 +1,7 @@
 // Generated from the command table. To update it, run `swift run tern-generate`.
 
 extension TernKeyspace {
-  /// Puts bytes behind the string at a key. `APPEND`.
+  /// Appends bytes to the string at a key. `APPEND`.
   @discardableResult public func append(
     _ key: some KeyspaceBytes, value: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int { try await run(.append(key, value: value), fileID: fileID, line: line) }

@@ -162,7 +162,7 @@ extension KeyspaceReading where Self: ~Copyable {
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
-  /// Puts bytes behind the string at a key.
+  /// Appends bytes to the string at a key.
   ///
   /// `APPEND`, since Redis 2.0.0. Complexity: O(M) in the bytes appended, amortized.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
@@ -252,7 +252,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 }
 
 extension Leader {
-  /// Puts bytes behind the string at a key. `APPEND`.
+  /// Appends bytes to the string at a key. `APPEND`.
   @discardableResult public func append(_ key: some KeyspaceBytes, value: some KeyspaceBytes) async throws -> Int {
     try await run(.append(key, value: value))
   }
@@ -322,7 +322,7 @@ extension Leader {
 }
 
 extension KeyspaceCommand {
-  /// Puts bytes behind the string at a key. `APPEND`.
+  /// Appends bytes to the string at a key. `APPEND`.
   @_disfavoredOverload public static func append(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("APPEND").value(key).value(value)) { try $0.asInteger() }
   }

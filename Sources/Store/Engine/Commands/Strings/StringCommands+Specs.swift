@@ -53,7 +53,7 @@ extension StringCommands {
     "APPEND", arity: 3, flags: [.write, .denyOOM, .fast],
     keys: [.one([.readWrite, .insert])],
     categories: [.string], group: .string, since: "2.0.0",
-    summary: "Puts bytes behind the string at a key.", complexity: "O(M) in the bytes appended, amortized",
+    summary: "Appends bytes to the string at a key.", complexity: "O(M) in the bytes appended, amortized",
     arguments: [
       .key,
       CommandArgument("value", .string),
