@@ -11,13 +11,13 @@
 # tern-budget next to TERN_SERVER, and the service needs Valkey as the first peer. Without --b and --postgres, it also installs PostgreSQL
 # and builds PostgresService.
 #
-#   (no option)      more than an hour
-#   --short          fewer rounds and smaller sizes: less than an hour
+#   (no option)      more than two hours
+#   --short          fewer rounds and smaller sizes: about 80 minutes
 #   --full           also the parts that Measurements.md leaves out, and 10 million keys and elements in stress.py: an hour more
 #   --quick          only checks that everything works
 #   --again PATTERN  runs only the parts whose headings match, and keeps the others of an existing report
 #   --postgres PATH  a built PostgresService
-#   --baseline PATH  tern-service with another version of Tern, for the parts "A service" and "A service on loopback"
+#   --baseline PATH  tern-service with another version of Tern, for the part "A service on loopback"
 #   --remark TEXT    follows the date and commit of each part, such as "test build"
 #   --documentation  also updates these parts in Benchmarks/Measurements.md, and the figures of README.md
 set -euo pipefail
@@ -74,17 +74,19 @@ first=${b%%,*} programs=$(dirname "$a")
 mkdir -p "$out"
 
 compare=() light=(--pipelines "1 16 64") commands=() memory=() persistence=() replication=(--only fullsync) stress=(--locks --awake --rounds 5) scale=() scripts=()
-large=(--tests "set get" --pipelines "1 16" --sizes "65536 1048576" --keys 200 --rounds 5) loops=() service=() sizing=() variants=() faults=(--minutes 4) sweep=() failover=(--durability quorum)
+large=(--tests "set get" --pipelines "1 16" --sizes "65536 1048576" --keys 200 --rounds 5) loops=() service=() pairs=() sizing=() variants=() faults=(--minutes 4) sweep=() failover=(--durability quorum)
 if [ "$full" = yes ]; then stress+=(--keys 10000000 --elements 10000000); fi
 if [ "$short" = yes ]; then
   compare=(--tests "set get incr lpush rpop sadd hset spop zadd zpopmin xadd lrange_100 mset" --pipelines "1 16 64" --rounds 5 --seconds 0.3)
   large+=(--seconds 0.3) failover+=(--rounds 3) commands=(--rounds 3) durable+=(--seconds 1.5)
+  pairs=(--seconds 2 --rounds 3)
   service=(--seconds 1.5 --rounds 3) variants=(--seconds 1) faults=(--minutes 2) sweep=(--counts 1 4 16 128 129 513 10000 --sizes 1 16 65 1000 4096)
   memory=(--elements 1000000) persistence=(--keys 1000000 --rounds 3)
   stress+=(--keys 300000 --elements 300000 --expiring 100000 --idle 1)
 fi
 if [ "$quick" = yes ]; then
   compare=(--quick) light=(--quick --tests "set get" --pipelines 16) stress+=(--quick --rounds 1) scale=(--quick) memory=(--only "string, 16 + 32 B" "small hash") persistence=(--keys 50000 --rounds 1)
+  pairs=(--rounds 1 --seconds 0.3 --latency-seconds 0.5 --records 2000)
   service=(--rounds 1 --seconds 0.5 --rows A B E T --records 2000) sizing=(--records 10000) faults=(--minutes 0.2) sweep=(--counts 1 --sizes 65)
   replication+=(--size 32mb --rounds 1) commands=(--only "^[GS]ET " --rounds 1)
   large+=(--rounds 1 --seconds 0.1) loops=(--rounds 1) failover+=(--rounds 1) durable+=(--rounds 1 --seconds 1.5) scripts=(--rounds 1)
@@ -120,7 +122,9 @@ if [ -x "$programs/tern-service" ]; then
   zones=() peers=(--valkey "$first" ${postgres:+--postgres "$postgres"})
   if [ "$(id -u)" = 0 ]; then need_packages iproute2 && zones=(--round-trip 1); fi
   variants=("${service[@]}" --no-local "${variants[@]}")
-  part "A service" "" "${service[@]}" "${zones[@]}" "${peers[@]}" --rows A B E T --rate 1000 ${baseline:+--baseline "$baseline"}
+  pairs=(python3 Benchmarks/Scripts/like_for_like.py --service "$programs/tern-service" "${pairs[@]}")
+  part "A service" "" "${pairs[@]}" "${zones[@]}" "${peers[@]}"
+  part "A service on a slower disk" "" "${pairs[@]}" "${zones[@]}" "${peers[@]}" --sync 2 --mixes A T
   [ "$(id -u)" != 0 ] || part "A service's round trips" "" "${service[@]}" "${peers[@]}" --counts --records 10000
   part "A service on loopback" "" "${variants[@]}" --valkey "$first" ${baseline:+--baseline "$baseline"}
   variants+=("${zones[@]}" --rows A B E)

@@ -1,6 +1,8 @@
 import CLibPQ
 import Foundation
 
+typealias Statement = (sql: String, parameters: [String])
+
 /// A non-blocking libpq connection, which opens on first use. Only one task may use it at a time.
 final class Connection: @unchecked Sendable {
   private let address: String
@@ -27,12 +29,31 @@ final class Connection: @unchecked Sendable {
   /// Prepares the statement on first use. After that, it takes one round trip, including the commit.
   @discardableResult
   func query(_ sql: String, _ parameters: [String] = []) async throws -> Rows {
-    let name: String = if let known: String = names[sql] { known } else { try await prepare(sql) }
+    try send(try await prepare(sql), parameters)
+    return try await result()
+  }
+
+  /// Runs prepared statements in one round trip, and returns the result of each.
+  func pipeline(_ statements: [Statement]) async throws -> [Rows] {
+    var preparedNames: [String] = []
+    for statement in statements { preparedNames.append(try await prepare(statement.sql)) }
+    try check(PQenterPipelineMode(handle) == 1)
+    for (name, statement) in zip(preparedNames, statements) { try send(name, statement.parameters) }
+    try check(PQpipelineSync(handle) == 1)
+    var results: [Rows] = []
+    for _ in statements { results.append(try await result()) }
+    // The last result only marks the end of the pipeline.
+    while PQisBusy(handle) == 1 { try await receive(after: Poller.readable) }
+    PQclear(PQgetResult(handle))
+    try check(PQexitPipelineMode(handle) == 1)
+    return results
+  }
+
+  private func send(_ name: String, _ parameters: [String]) throws {
     let values: [UnsafeMutablePointer<CChar>?] = parameters.map { strdup($0) }
     defer { for value in values { free(value) } }
     let binaryFormat: Int32 = 1
     try check(PQsendQueryPrepared(handle, name, Int32(values.count), values.map { UnsafePointer($0) }, nil, nil, binaryFormat) == 1)
-    return try await result()
   }
 
   private func open() async throws {
@@ -46,7 +67,9 @@ final class Connection: @unchecked Sendable {
     try check(PQsetnonblocking(handle, 1) == 0)
   }
 
+  /// Returns the statement's name.
   private func prepare(_ sql: String) async throws -> String {
+    if let known: String = names[sql] { return known }
     if handle == nil { try await open() }
     let name: String = "s\(names.count)"
     try check(PQsendPrepare(handle, name, sql, 0, nil) == 1)

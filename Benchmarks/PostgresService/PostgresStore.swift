@@ -1,9 +1,11 @@
 import Foundation
 
-/// The service on a PostgreSQL primary. Each operation is one prepared statement.
+/// The service on a PostgreSQL primary. If the store decides, each operation is one prepared statement.
+/// If the program decides, a write takes two round trips: one locks and reads the rows, and one writes and commits.
 struct PostgresStore<Item: TableTicket>: TicketStore {
   /// The task's own.
   let connection: Connection
+  let decider: Decider
 
   func get(_ id: Int) async throws -> Item? {
     try await connection.query("SELECT * FROM tickets WHERE id = $1", ["\(id)"]).first.map(Item.init(row:))
@@ -17,11 +19,38 @@ struct PostgresStore<Item: TableTicket>: TicketStore {
   func insert(for owner: String) async throws -> Int { try await integer(Item.insertion, Item.insertionParameters(owner: owner)) }
 
   func edit(_ id: Int) async throws -> Int? {
-    try await connection.query("UPDATE tickets SET edits = edits + 1 WHERE id = $1 RETURNING edits", ["\(id)"]).first?.integer(0)
+    if decider == .program { return try await editWithLock(id) }
+    let update: String = "UPDATE tickets SET edits = edits + 1 WHERE id = $1 RETURNING edits"
+    return try await connection.query(update, ["\(id)"]).first?.integer(0)
+  }
+
+  private func editWithLock(_ id: Int) async throws -> Int? {
+    let locking: Statement = ("SELECT * FROM tickets WHERE id = $1 FOR UPDATE", ["\(id)"])
+    let ticket: Item? = try await connection.pipeline([("BEGIN", []), locking])[1].first.map(Item.init(row:))
+    let edits: Int? = ticket.map { $0.edits + 1 }
+    let update: Statement = ("UPDATE tickets SET edits = $2 WHERE id = $1", ["\(id)", "\(edits ?? 0)"])
+    _ = try await connection.pipeline([update, ("COMMIT", [])])
+    return edits
   }
 
   func transfer(_ amount: Int, from payer: Int, to payee: Int) async throws {
+    if decider == .program { return try await transferWithLocks(amount, from: payer, to: payee) }
     try await connection.query("SELECT transfer($1, $2, $3)", ["\(amount)", "\(payer)", "\(payee)"])
+  }
+
+  private func transferWithLocks(_ amount: Int, from payer: Int, to payee: Int) async throws {
+    let results: [Rows] = try await connection.pipeline([
+      ("BEGIN", []),
+      ("SELECT id, balance FROM wallets WHERE id IN ($1, $2) ORDER BY id FOR UPDATE", ["\(payer)", "\(payee)"]),
+      ("INSERT INTO ledger VALUES (DEFAULT, $1, $2, $3) RETURNING id", ["\(payer)", "\(payee)", "\(amount)"]),
+    ])
+    let updates: [Statement] = try results[1].map { wallet in
+      let id: Int = try wallet.integer(0)
+      let balance: Int = try wallet.integer(1) + (id == payer ? -amount : amount)
+      return ("UPDATE wallets SET balance = $2 WHERE id = $1", ["\(id)", "\(balance)"])
+    }
+    let job: Statement = ("INSERT INTO jobs VALUES (DEFAULT, $1)", try results[2].map { "\(try $0.integer(0))" })
+    _ = try await connection.pipeline(updates + [job, ("COMMIT", [])])
   }
 
   func beginLoading() async throws { try await connection.execute(Item.schema) }

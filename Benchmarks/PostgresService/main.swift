@@ -7,11 +7,11 @@ func serveOnPostgres<Item: TableTicket>(_ type: Item.Type, address: String) thro
   let poller = try Poller()
   // Connections outlive an order, as in a pool, so that the caches of their server processes stay warm.
   let connections: Mutex<[UInt: Connection]> = Mutex([:])
-  try serve { task, _ in
+  try serve { task, style in
     connections.withLock { byTask in
       let connection: Connection = byTask[task] ?? Connection(address: address, poller: poller)
       byTask[task] = connection
-      return PostgresStore<Item>(connection: connection)
+      return PostgresStore<Item>(connection: connection, decider: style.decider ?? .store)
     }
   }
 }

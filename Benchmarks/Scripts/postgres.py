@@ -61,7 +61,9 @@ def stop(server: subprocess.Popen[bytes]) -> None:
 class Cluster:
     """Clients need the primary's `address`, and `environment`, which has the password."""
 
-    def __init__(self, folder: Path, zones: Zones) -> None:
+    def __init__(self, folder: Path, zones: Zones, server_variables: dict[str, str] | None = None) -> None:
+        self.servers: list[subprocess.Popen[Any]] = []
+        self.server_variables: dict[str, str] = server_variables or {}
         self.zones: Zones = zones
         self.folder: Path = folder
         self.port: int = free_port()
@@ -94,8 +96,10 @@ class Cluster:
         host: str = self.zones.hosts[zone].address
         log: Path = self.folder / f"{name}.log"
         words: list[object] = [program("postgres"), "-D", name, "-h", host, "-p", port, f"--cluster_name={name}"]
+        variables: list[str] = ["=".join(pair) for pair in self.server_variables.items()]
         with self.zones.inside(zone):
-            server: subprocess.Popen[bytes] = spawn(words, log, **self.options)
+            server: subprocess.Popen[bytes] = spawn(["env", *variables, *words], log, **self.options)
+        self.servers.append(server)
         stack.callback(stop, server)
         is_over: object = wait_until(lambda: server.poll() is not None or self.run("pg_isready", "-d", address_of(host, port)), 60,
                                      ignoring=subprocess.CalledProcessError)
@@ -109,9 +113,9 @@ class Cluster:
 
 
 @contextlib.contextmanager
-def running(connections: int, zones: Zones) -> Iterator[Cluster]:
+def running(connections: int, zones: Zones, server_variables: dict[str, str]) -> Iterator[Cluster]:
     with tempfile.TemporaryDirectory(prefix="tern-postgres-") as folder, contextlib.ExitStack() as stack:
-        cluster = Cluster(Path(folder), zones)
+        cluster = Cluster(Path(folder), zones, server_variables)
         cluster.create(connections)
         cluster.start("primary", NAMES[0], cluster.port, stack)
         for name, zone in zip(STANDBYS, NAMES[1:], strict=True):

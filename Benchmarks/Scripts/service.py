@@ -3,12 +3,12 @@
 
   Benchmarks/Scripts/service.py --service TERN_SERVICE [--baseline OTHER_TERN_SERVICE] [--valkey VALKEY_SERVER] [--rows ROW…]
                                 [--postgres POSTGRES_SERVICE] [--tenfold] [--rich] [--uniform]
-                                [--shares equal|free] [--round-trip MS] [--rate CALLS] [--counts]
+                                [--shares equal|free] [--round-trip MS] [--counts]
 
 The instances are Benchmarks/Programs/Service, with the same code and the same JSON on all sides. Writes count when two of three nodes have
 synced them. On Valkey, reads go to the primary, the index is a sorted set for each owner, and a write is one script, sent
 together with its WAIT. Benchmarks/PostgresService runs the same mixes on a PostgreSQL primary with two standbys.
-Each instance makes a third of the calls. Benchmarks/README.md explains the method.
+Each instance makes a third of the calls. Benchmarks/README.md explains the method. like_for_like.py compares latencies.
 The rows, of which Valkey and PostgreSQL run the first four:
 
   A, B, E              as in YCSB, with Zipf's distribution; `--tasks` tasks on each instance
@@ -40,7 +40,7 @@ from sides import ALL, FOLLOWER, LEADER, Side, Workload, percentile_ms, processo
 MIXES = {"A": "half gets, half updates", "B": "gets, 5 % updates", "E": "pages of 1 to 20, 5 % inserts", "T": "transfers between wallets"}
 VALKEY, LINEARIZABLE, LOCAL, BASELINE = "Valkey", "Tern, linearizable reads", "Tern, local reads", "baseline"
 POSTGRES, TENFOLD, TENFOLD_LOCAL = "PostgreSQL", "Tern, ten times the records", "Tern, ten times the records, local reads"
-# The sides of --rate and --counts.
+# The sides of --counts.
 COMPARED: tuple[str, ...] = (LINEARIZABLE, BASELINE, VALKEY, POSTGRES)
 READING_MIXES: tuple[str, ...] = ("A", "B", "E")
 # The other sides run all rows.
@@ -74,9 +74,7 @@ ROWS = {
 class Sample(NamedTuple):
     rate: float
     instance_rates: list[float]
-    p50_ms: float
     p99_ms: float
-    slowest_ms: float
     hottest_p99_ms: float
     processor_us: float
     relay_cores: float
@@ -87,22 +85,22 @@ Samples = dict[tuple[str, str], list[Sample]]
 Sizes = dict[str, list[float]]
 
 
-def measure(side: Side, row: Row, arguments: argparse.Namespace, is_linearizable: bool, offered: float = 0) -> Sample:
+def measure(side: Side, row: Row, arguments: argparse.Namespace, is_linearizable: bool) -> Sample:
     count: int = len(side.instances[row.instances])
-    is_equal: bool = arguments.shares == "equal" and row.instances == ALL and not offered
+    is_equal: bool = arguments.shares == "equal" and row.instances == ALL
     run: int = next(side.runs)
     relays = [side.zones.relay] if side.zones.relay else []
     began, before, relay_before = time.monotonic(), processor_seconds(side.instances + side.servers), processor_seconds(relays)
     for number, instance in enumerate(side.instances[row.instances]):
-        pace: Sequence[object] = ("offered", offered / count) if offered else ("equal", run, number) if is_equal else ()
+        pace: Sequence[object] = ("equal", run, number) if is_equal else ()
         print(row.mix, (row.tasks or 3 * arguments.tasks) // count, arguments.seconds, int(is_linearizable), *pace, file=instance.stdin)
     answers = side.answers(row.instances, row.mix)
     rates = [sum(answer["all"].values()) / arguments.seconds for answer in answers]
     if not all(rates):
         sys.exit(f"{side.name}, {row.mix}: an instance has begun no call in {arguments.seconds:g} s; raise --seconds")
-    p50, p99, slowest = (percentile_ms((answer["all"] for answer in answers), share) for share in (0.5, 0.99, 1))
     return Sample(
-        rate=count * min(rates) if is_equal else sum(rates), instance_rates=rates, p50_ms=p50, p99_ms=p99, slowest_ms=slowest,
+        rate=count * min(rates) if is_equal else sum(rates), instance_rates=rates,
+        p99_ms=percentile_ms((answer["all"] for answer in answers), 0.99),
         hottest_p99_ms=percentile_ms((answer["hottest"] for answer in answers), 0.99),
         processor_us=(processor_seconds(side.instances + side.servers) - before) * 1e6 / sum(answer["operations"] for answer in answers),
         relay_cores=(processor_seconds(relays) - relay_before) / (time.monotonic() - began))
@@ -139,7 +137,7 @@ def start_sides(arguments: argparse.Namespace, stack: contextlib.ExitStack) -> d
     return sides
 
 
-def run_round(number: int, arguments: argparse.Namespace, seen: Samples, offered: Samples, sizes: Sizes) -> None:
+def run_round(number: int, arguments: argparse.Namespace, seen: Samples, sizes: Sizes) -> None:
     with contextlib.ExitStack() as stack:
         sides = start_sides(arguments, stack)
         for name, side in sides.items():
@@ -151,8 +149,6 @@ def run_round(number: int, arguments: argparse.Namespace, seen: Samples, offered
             sample = measure(sides[name], ROWS[row], arguments, name not in (LOCAL, TENFOLD_LOCAL))
             seen[row, name].append(sample)
             print(f"{row}, {name}: {sample.rate:.0f} a second ({instance_rates([sample])}), p99 {sample.p99_ms:.1f} ms", file=sys.stderr)
-            if arguments.rate and row in MIXES and name in COMPARED:
-                offered[row, name].append(measure(sides[name], ROWS[row], arguments, True, arguments.rate))
 
 
 def instance_rates(samples: list[Sample]) -> str:
@@ -189,16 +185,6 @@ def print_mixes(seen: Samples, has_relay: bool) -> None:
                          *([median_of(samples, "relay_cores", 2)] if has_relay else [])])
     columns = ["mix", "store", "operations a second", "by instance, leader first", "p99 ms", "ratio", "p99 ratio"]
     print_table([*columns, "relay, cores"] if has_relay else columns, rows)
-
-
-def print_offered(offered: Samples, rate: float) -> None:
-    rows = []
-    for (mix, text), name in itertools.product(MIXES.items(), COMPARED):
-        if samples := offered[mix, name]:
-            rows.append([f"{mix}: {text}", name, f"{rate:g}", median_of(samples, "p50_ms", 2), median_of(samples, "p99_ms", 1),
-                         f"{max(sample.slowest_ms for sample in samples):.1f}",
-                         *(ratio_of(samples, offered[mix, VALKEY], figure) for figure in ("p50_ms", "p99_ms"))])
-    print_table(["mix", "store", "offered a second", "p50 ms", "p99 ms", "slowest of all rounds, ms", "p50 ratio", "p99 ratio"], rows)
 
 
 def figures(seen: Samples, name: str) -> Iterator[tuple[str, int, list[float]]]:
@@ -254,15 +240,13 @@ def report_counts(arguments: argparse.Namespace) -> None:
 
 def report_rows(arguments: argparse.Namespace) -> None:
     seen: Samples = collections.defaultdict(list)
-    offered: Samples = collections.defaultdict(list)
     sizes: Sizes = collections.defaultdict(list)
     for number in range(arguments.rounds):
-        run_round(number, arguments, seen, offered, sizes)
+        run_round(number, arguments, seen, sizes)
     network: str = f"three zones, round trips of {arguments.round_trip:g} ms" if arguments.round_trip else "loopback"
     print(f"{setting(arguments)}; {arguments.shares} shares; {network}; {arguments.tasks} tasks on each instance.",
           f"{arguments.rounds} rounds of {arguments.seconds:g} s; medians (least-greatest). {machine()}.")
     print_mixes(seen, arguments.round_trip > 0)
-    print_offered(offered, arguments.rate)
     print_figures(seen, bool(arguments.baseline))
     print_ratios(seen, "Tern / PostgreSQL", {"linearizable": (LINEARIZABLE, POSTGRES), "local": (LOCAL, POSTGRES)})
     tenfold: str = f"{10 * arguments.records:,} / {arguments.records:,} records".replace(",", " ")
@@ -273,7 +257,7 @@ def report_rows(arguments: argparse.Namespace) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--service", type=os.path.abspath, required=True)
-    parser.add_argument("--baseline", type=os.path.abspath, help="the same program, built in the same way with another version of Tern")
+    parser.add_argument("--baseline", type=os.path.abspath, help="the same program of another commit, built in the same way")
     parser.add_argument("--valkey", type=os.path.abspath, help="without it, Valkey is not measured")
     parser.add_argument("--postgres", type=os.path.abspath, help="the program PostgresService; pg_config locates the servers")
     parser.add_argument("--tenfold", action="store_true", help="adds Tern with ten times the records, for A, B and E")
@@ -287,11 +271,10 @@ def main() -> None:
     parser.add_argument("--records", type=int, default=Workload().records, help="a multiple of 500")
     parser.add_argument("--shares", choices=("equal", "free"), default="equal", help="with free, a faster instance makes more of the calls")
     parser.add_argument("--round-trip", type=float, default=0, metavar="MS", help="between three zones; needs root. By default, loopback")
-    parser.add_argument("--rate", type=float, default=0, metavar="CALLS", help="adds the mixes' latencies at so many calls a second in all")
     parser.add_argument("--counts", action="store_true", help="counts each call's round trips, instead of running the rows; needs root")
     arguments = parser.parse_args()
-    if not (0 <= arguments.round_trip < math.inf and 0 <= arguments.rate < math.inf):
-        parser.error("--round-trip and --rate must be finite and not negative")
+    if not 0 <= arguments.round_trip < math.inf:
+        parser.error("--round-trip must be finite and not negative")
     if arguments.records <= 0 or arguments.records % 500:
         parser.error("--records must be a positive multiple of 500")
     if min(arguments.rounds, arguments.seconds, arguments.tasks) <= 0:

@@ -40,17 +40,29 @@ def percentile_ms(histograms: Iterable[dict[str, int]], share: float) -> float:
 
 
 def processor_seconds(processes: Iterable[subprocess.Popen[Any]]) -> float:
-    ticks = 0
-    for process in processes:
-        with open(f"/proc/{process.pid}/stat") as stat:
-            ticks += sum(map(int, stat.read().rsplit(")", 1)[1].split()[11:13]))
+    """Includes their running children, which do PostgreSQL's work."""
+    pids: set[int] = {process.pid for process in processes}
+    ticks: int = 0
+    for pid in filter(str.isdigit, os.listdir("/proc")):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError), open(f"/proc/{pid}/stat") as stat:
+            columns: list[str] = stat.read().rsplit(")", 1)[1].split()
+            parent, user_ticks, system_ticks = (int(columns[index]) for index in (1, 11, 12))
+            if int(pid) in pids or parent in pids:
+                ticks += user_ticks + system_ticks
     return ticks / TICK
+
+
+def preloading(sync_ms: float, turns_nagle_off: bool = False) -> dict[str, str]:
+    """The environment of a server whose syncs take at least `sync_ms`."""
+    sources: list[str] = (["nodelay.c"] if turns_nagle_off else []) + (["slowsync.c"] if sync_ms else [])
+    libraries: str = " ".join(program(source, "-shared", "-fPIC") for source in sources)
+    return {"LD_PRELOAD": libraries, "TERN_SYNC_MICROSECONDS": str(round(sync_ms * 1000))} if sources else {}
 
 
 class Side(NamedTuple):
     name: str
     instances: list[Process]  # The leader is the first.
-    servers: list[Process]
+    servers: list[subprocess.Popen[Any]]
     zones: Zones
     runs: Iterator[int]  # Numbers the measurements.
     bytes_per_record: float | None = None
@@ -78,7 +90,7 @@ class Side(NamedTuple):
             answers.append(json.loads(instance.stdout.readline() or sys.exit(f"{self.name}: an instance has ended")))
             if "error" in answers[-1]:
                 error: str = answers[-1]["error"]
-                advice: str = "; an older program needs --shares free, and has no --rate or --counts"
+                advice: str = "; an older program needs --shares free, and has no --counts"
                 sys.exit(f"{self.name}, {order}: {error}{advice if error == 'the order is not valid' else ''}")
         return answers
 
@@ -105,12 +117,13 @@ def start_cluster(cluster: lab.Cluster) -> None:
 
 
 @contextlib.contextmanager
-def running_on_postgres(name: str, service: str, workload: Workload, tasks: int, round_trip_ms: float) -> Iterator[Side]:
+def running_on_postgres(name: str, service: str, workload: Workload, tasks: int, round_trip_ms: float,
+                        sync_ms: float = 0) -> Iterator[Side]:
     with contextlib.ExitStack() as stack:
         zones = Zones(stack, round_trip_ms > 0)
-        cluster = stack.enter_context(postgres.running(3 * max(tasks, 16), zones))
+        cluster = stack.enter_context(postgres.running(3 * max(tasks, 16), zones, preloading(sync_ms)))
         instances = start_clients([*workload.prefix(), service, cluster.address], zones, stack, cluster.environment)
-        side = Side(name, instances, [], zones, itertools.count())
+        side = Side(name, instances, cluster.servers, zones, itertools.count())
         side.load(workload, stack)
         # Opens the connections, which can take longer than the warm-up of a row.
         side.order(ALL, "B", tasks, 0.1, 1)
@@ -123,7 +136,7 @@ def running_on_postgres(name: str, service: str, workload: Workload, tasks: int,
 
 @contextlib.contextmanager
 def running(name: str, service: str, workload: Workload, valkey: str | None = None, port: int | None = None,
-            round_trip_ms: float = 0, audits: bool = True) -> Iterator[Side]:
+            round_trip_ms: float = 0, audits: bool = True, sync_ms: float = 0) -> Iterator[Side]:
     """Starts a side and loads its records. Audits them after the block. Each zone has one node and one instance."""
     with contextlib.ExitStack() as stack:
         zones = Zones(stack, round_trip_ms > 0)
@@ -131,7 +144,8 @@ def running(name: str, service: str, workload: Workload, valkey: str | None = No
         cluster = lab.Cluster(
             valkey or service, "redis" if valkey else "swift", member=None if valkey else service, network=zones, nodes=NAMES,
             sentinels=NAMES[:1], down_after=5000, failover_timeout=10000, base=port, lines=["auto-aof-rewrite-percentage 0"])
-        cluster.prefix = lambda: ["env", "LD_PRELOAD=" + program("nodelay.c", "-shared", "-fPIC")] if valkey else workload.prefix()
+        variables: list[str] = ["=".join(pair) for pair in preloading(sync_ms, turns_nagle_off=bool(valkey)).items()]
+        cluster.prefix = lambda: ["env", *variables, *([] if valkey else workload.prefix())]
         stack.push(cluster)
         with zones.inside():
             start_cluster(cluster)

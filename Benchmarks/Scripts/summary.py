@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Puts the main figures of a report by report.sh, and its charts, into Measurements.md, and the service's chart into README.md.
+"""Puts the main figures of a report by report.sh, and its charts, into Measurements.md, and five of its rows into README.md.
 
     Benchmarks/Scripts/summary.py benchmark-report
 
@@ -9,8 +9,6 @@ import os
 import re
 import shutil
 import sys
-
-import chart
 
 BENCHMARKS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 PAGE = os.path.join(BENCHMARKS, "Measurements.md")
@@ -115,26 +113,35 @@ def faults(lines):
     return table(columns, rows) + "\n" + "".join("- %s, %s\n" % (names[row[0]], " ".join(row[2:])) for row in words if row[1] == "load")
 
 
-def service_chart(lines, taken):
-    """Draws the ratios to Valkey, and returns the text for README.md, with a row for every mix."""
-    rows = [row for row in tables(lines)[0] if row["store"] != "baseline"]
-    mixes = {mix: {row["store"]: row for row in rows if row["mix"] == mix} for mix in dict.fromkeys(row["mix"] for row in rows)}
-    bars = [(mix.split(": ")[1], [(store, *map(float, re.findall(r"[\d.]+", row["ratio"]))) for store, row in stores.items() if store != "Valkey"])
-            for mix, stores in mixes.items()]
-    chart.bars(os.path.join(CHARTS, "service.svg"), "A service with three instances",
-               "The dotted line is Valkey. Bars are medians; thin lines span all rounds.", [("operations a second / the same service on Valkey", 1, bars)])
-    own, offered = ([row for row in found if row["store"] == "Tern, linearizable reads"] for found in tables(lines)[:2])
-    speeds = [float(row["ratio"].split()[0]) for row in own]
-    rate = offered[0]["offered a second"]
-    columns = ["Tern / Valkey, linearizable reads", "greatest rate", "p99 at that rate", f"p50 at {rate} calls a second", f"p99 at {rate}"]
-    cells = [[full["mix"].split(": ")[1], *(cell.split()[0] for cell in (full["ratio"], full["p99 ratio"], fixed["p50 ratio"], fixed["p99 ratio"]))]
-             for full, fixed in zip(own, offered)]
+# The README's rows: a title, the mix, Tern's way and Valkey's, and the kind of call whose latency is shown.
+README_ROWS: tuple[tuple[str, str, str, str, str], ...] = (
+    ("gets, 5 % updates", "B", "closure", "script", "read"),
+    ("pages of 1 to 20, 5 % inserts", "E", "closure", "script", "read"),
+    ("half gets, half updates: procedure / script", "A", "procedure", "script", "write"),
+    ("transfers: procedure / script", "T", "procedure", "script", "write"),
+    ("transfers: closure / `WATCH`", "T", "closure", "WATCH", "write"),
+)
+
+
+def readme_table(lines: list[str], taken: str) -> str:
+    """Tern's ratios to Valkey, from the two tables of like_for_like.py."""
+    def find(rows: list[dict[str, str]], mix: str, way: str) -> dict[str, str]:
+        return next(row for row in rows if next(iter(row.values())).startswith(mix) and row["way"] == way)
+
+    rates, latencies = tables(lines)
+    rows: list[list[str]] = []
+    for title, mix, own_way, valkey_way, kind in README_ROWS:
+        own: dict[str, str] = find(rates, mix, f"Tern, {own_way}")
+        cells: list[str] = [own[f"{figure} / Valkey"].split()[0] for figure in ("greatest", "bounded", "processor")]
+        own_ms: float = float(find(latencies, mix, f"Tern, {own_way}")[f"{kind} p50 ms"])
+        valkey_ms: float = float(find(latencies, mix, f"Valkey, {valkey_way}")[f"{kind} p50 ms"])
+        rows.append([title, *cells, f"{own_ms / valkey_ms:.2f} ({kind})"])
+    columns: list[str] = ["Tern / Valkey", "greatest rate", "rate with p99 below 20 ms", "processor time",
+                          "median latency at 1000 calls a second"]
     delay = re.search(r"round trips of (\S+ ms)", method(lines))
-    network = f"The instances are in three simulated zones, with round trips of {delay[1]}" if delay else "The instances talk over loopback"
-    return (f"![With linearizable reads, Tern does {min(speeds):.1f} to {max(speeds):.1f} times as many operations as the service on Valkey]"
-            f"(Benchmarks/charts/service.svg)\n\n{table(columns, cells)}\n"
-            "Tern loses where a rate is below 1, or a latency (p50, p99) above 1. Each instance gets a third of the calls, as behind a load balancer.\n"
-            f"{network}. {taken}\n")
+    network: str = f"are in three simulated zones, {delay[1]} apart" if delay else "talk over loopback"
+    return (f"{table(columns, rows)}\nTern loses where a rate is below 1, or a time above 1.\n"
+            f"The instances {network}. {taken}\n")
 
 
 def replace(path, text):
@@ -147,28 +154,30 @@ def replace(path, text):
 # The text of each section in Measurements.md.
 SECTIONS = {
     "A service with three instances": lambda parts: f"""
-Each instance is the same Swift program (`Service`), and makes a third of the calls. Writes return when two of three nodes have synced them. On Valkey,
-reads go to the primary, and may see writes that a failover undoes; Tern's linearizable reads see only what is committed. A twelfth of the
-operations go to one record. A transfer changes two wallets, inserts a ledger row with a new id, and enqueues a job.
-[README.md](README.md#how-the-service-is-measured) has the method.
+Each instance is the same Swift program (`Service`), and makes a third of the calls. Writes return when two of three
+nodes have synced them. A twelfth of the calls in A, B and E go to one record. A transfer changes two wallets, inserts a
+ledger row with a new id, and enqueues a job. [README.md](README.md#how-the-service-is-measured) has the method.
 
-PostgreSQL, where listed, is a primary that waits for one of two standbys. Each operation is one prepared statement on the task's own connection.
-A row stays locked until its commit is replicated, which limits updates of the hottest record.
+Each way to write is compared with its equal on Valkey. With a closure, `WATCH` or statements, the program reads and
+then decides what to write. With a procedure, a script or a function, the code runs beside the data. B and E hardly
+write, so they show Tern's closures beside the fastest way of the others.
 
-The first table has the greatest rate that the tasks reach, and the second the latency at a fixed rate. Their ratios are to Valkey in the same round.
+Tern's reads are linearizable. They need no network, since followers hold read leases. Valkey's reads go to the primary,
+and may see writes that a failover undoes. PostgreSQL keeps a row locked until its commit is replicated, which limits
+the updates of the hottest record.
 
 {whole(parts["A service"])}
+""",
+    "The service on a slower disk": lambda parts: f"""
+Every sync takes at least 2 ms, as on many network volumes.
 
-With equal shares, the slowest instance sets the rate. Followers hold read leases, so their linearizable reads need no network. The instances
-take turns at the hottest record, which lengthens its p99.
+{whole(parts["A service on a slower disk"])}
 """,
     "The service's round trips": lambda parts: f"""
 The time of a call, divided by a long round trip. Meanwhile the third instance makes 100 transfers a second, or in the last row 100 calls of a
 rate limiter. Syncs and rounding add a tenth or two; larger fractions are waits for other calls. Tern's reads are linearizable.
 
 {whole(parts[ROUND_TRIPS])}
-
-While another instance inserts, a follower cannot guess the next id. That costs its inserts and transfers a third round trip.
 """,
     "The service on loopback": lambda parts: f"""
 There is no delay and no relay. In rows with `leader` or `follower` in their names, all tasks run on that instance.
@@ -317,7 +326,7 @@ def main():
     for name in re.findall(r"\(charts/(.+?)\)", "".join(new.values())):
         shutil.copy(os.path.join(folder, name), CHARTS)
     if "A service" in parts.lines:
-        replace(README, "\n" + service_chart(parts["A service"], parts.taken) + "\n")
+        replace(README, "\n" + readme_table(parts["A service"], parts.taken) + "\n")
     page.update(new)
     replace(PAGE, "\n" + "".join("## %s\n\n%s\n\n" % (heading, page[heading]) for heading in SECTIONS if heading in page))
 

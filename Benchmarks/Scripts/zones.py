@@ -17,6 +17,8 @@ NAMES: tuple[str, ...] = ("n1", "n2", "n3")
 CLONE_NEWNET, TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x40000000, 0x400454CA, 0x1, 0x1000
 OWN_NAMESPACE: str = "/proc/thread-self/ns/net"
 PROGRAMS = tempfile.TemporaryDirectory(prefix="tern-programs-")
+# PostgreSQL runs as another user, and preloads a library from here.
+os.chmod(PROGRAMS.name, 0o755)
 
 
 @functools.cache

@@ -23,7 +23,7 @@ enum EmbeddedCall: String {
     }
     let call: TimedRun.Call = { random in
       try await body(.random(in: 0..<1 << 48, using: &random))
-      return false
+      return self == .closure || self == .session ? .read : .write
     }
     return try await run.measure { _ in call }
   }

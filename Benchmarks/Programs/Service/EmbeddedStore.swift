@@ -34,6 +34,30 @@ struct PaymentNotice: Job {
   var row: Int
 }
 
+extension Writer {
+  fileprivate borrowing func transfer(_ amount: Int, from payer: Int, to payee: Int) throws {
+    try update(Wallet.self, id: payer) { $0.balance -= amount }
+    try update(Wallet.self, id: payee) { $0.balance += amount }
+    let row: LedgerRow = try insert(LedgerRow.self) { LedgerRow(id: $0, payer: payer, payee: payee, amount: amount) }
+    try enqueue(PaymentNotice(row: row.id))
+  }
+}
+
+/// The writes when the store decides.
+struct WriteProcedures<Item: IndexedTicket> {
+  let insert: Procedure<String, Int>
+  let edit: Procedure<Int, Int?>
+  let transfer: Procedure<Int, Int, Int, Void>
+
+  init(in store: TernKeyspace) {
+    insert = store.procedure("insert") { db, owner in try db.insert(Item.self) { Item(id: $0, owner: owner) }.id }
+    edit = store.procedure("edit") { db, id in try db.update(Item.self, id: id) { $0.edits += 1 }?.edits }
+    transfer = store.procedure("transfer") { db, amount, payer, payee in
+      try db.transfer(amount, from: payer, to: payee)
+    }
+  }
+}
+
 final class EmbeddedStore<Item: IndexedTicket>: TicketStore {
   private let node: Node
   let tickets: RecordCollection<Item>
@@ -41,9 +65,12 @@ final class EmbeddedStore<Item: IndexedTicket>: TicketStore {
   private let ledger: RecordCollection<LedgerRow>
   private let notices: JobQueue<PaymentNotice>
   private let isLinearizable: Bool
+  /// nil if the program decides.
+  private let procedures: WriteProcedures<Item>?
 
-  init(node: Node, services: Services, isLinearizable: Bool) {
+  init(node: Node, services: Services, isLinearizable: Bool = true, procedures: WriteProcedures<Item>? = nil) {
     self.node = node
+    self.procedures = procedures
     self.isLinearizable = isLinearizable
     tickets = node.collection(Item.self)
     wallets = node.collection(Wallet.self)
@@ -58,16 +85,19 @@ final class EmbeddedStore<Item: IndexedTicket>: TicketStore {
     return Array(isLinearizable ? try await newest.page(size, .leader) : try newest.page(size))
   }
 
-  func insert(for owner: String) async throws -> Int { try await tickets.insert { Item(id: $0, owner: owner) }.id }
-  func edit(_ id: Int) async throws -> Int? { try await tickets.update(id) { $0.edits += 1 }?.edits }
+  func insert(for owner: String) async throws -> Int {
+    if let procedures { return try await procedures.insert(owner) }
+    return try await tickets.insert { Item(id: $0, owner: owner) }.id
+  }
+
+  func edit(_ id: Int) async throws -> Int? {
+    if let procedures { return try await procedures.edit(id) }
+    return try await tickets.update(id) { $0.edits += 1 }?.edits
+  }
 
   func transfer(_ amount: Int, from payer: Int, to payee: Int) async throws {
-    try await node.transaction { db in
-      try db.update(Wallet.self, id: payer) { $0.balance -= amount }
-      try db.update(Wallet.self, id: payee) { $0.balance += amount }
-      let row: LedgerRow = try db.insert(LedgerRow.self) { LedgerRow(id: $0, payer: payer, payee: payee, amount: amount) }
-      try db.enqueue(PaymentNotice(row: row.id))
-    }
+    if let procedures { return try await procedures.transfer(amount, payer, payee) }
+    try await node.transaction { db in try db.transfer(amount, from: payer, to: payee) }
   }
 
   func load(_ new: [Item]) async throws {

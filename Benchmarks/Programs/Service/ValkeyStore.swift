@@ -33,16 +33,17 @@ private let library: String = """
   """
 
 /// WAITAOF would wait for a later write, or up to a second. With `appendfsync always`, a server syncs before it sends its replies anyway.
-private let waitForQuorum: [UInt8] = RESPCommand.encode("WAIT", "1", "0")
+let waitForQuorum: [UInt8] = RESPCommand.encode("WAIT", "1", "0")
 
-/// The same on a Valkey primary, with a sorted set for each owner. Each call is one round trip to the primary.
+/// The same on a Valkey primary, with a sorted set for each owner. Each script is one round trip to the primary.
 struct ValkeyStore<Item: ServiceTicket>: TicketStore {
   /// All tasks of the instance pipeline their reads on it.
   let reads: ServerConnection
   /// The task's own, since WAIT blocks it.
   let writes: ServerConnection
+  let decider: Decider
 
-  private let coder: JSONValueCoder = JSONValueCoder()
+  let coder: JSONValueCoder = JSONValueCoder()
 
   static func connection(to address: ServerAddress) -> ServerConnection {
     ServerConnection(address, onPush: { _ in }, onEnd: { _ in })
@@ -57,6 +58,7 @@ struct ValkeyStore<Item: ServiceTicket>: TicketStore {
   }
 
   func insert(for owner: String) async throws -> Int {
+    if decider == .program { return try await insertFromProgram(for: owner) }
     // The script replaces this id, whose digits occur nowhere else in the text.
     let draft = Item(id: 7_654_321_987, owner: owner)
     let text = String(decoding: try coder.encode(draft), as: UTF8.self)
@@ -65,10 +67,13 @@ struct ValkeyStore<Item: ServiceTicket>: TicketStore {
   }
 
   func edit(_ id: Int) async throws -> Int? {
-    try await send([RESPCommand.encode("FCALL", "edit", "1", "ticket:\(id)"), waitForQuorum], on: writes)[0].integerValue.map { Int($0) }
+    if decider == .program { return try await editWithWatch(id) }
+    let call: [UInt8] = RESPCommand.encode("FCALL", "edit", "1", "ticket:\(id)")
+    return try await send([call, waitForQuorum], on: writes)[0].integerValue.map { Int($0) }
   }
 
   func transfer(_ amount: Int, from payer: Int, to payee: Int) async throws {
+    if decider == .program { return try await transferWithWatch(amount, from: payer, to: payee) }
     let call: [UInt8] = RESPCommand.encode(
       "FCALL", "transfer", "2", "wallet:\(payer)", "wallet:\(payee)", "\(amount)", "\(payer)", "\(payee)")
     _ = try await send([call, waitForQuorum], on: writes)
@@ -114,7 +119,7 @@ struct ValkeyStore<Item: ServiceTicket>: TicketStore {
   }
 
   /// Returns a reply for each command.
-  private func send(_ commands: [[UInt8]], on connection: ServerConnection) async throws -> [RESPValue] {
+  func send(_ commands: [[UInt8]], on connection: ServerConnection) async throws -> [RESPValue] {
     let replies: [RESPValue] = try await withCheckedThrowingContinuation { continuation in
       connection.send(Array(commands.joined()), replies: commands.count, withinMilliseconds: 30_000) { result, _ in
         continuation.resume(with: result.mapError { Failure(reason: "\($0)") })

@@ -10,7 +10,10 @@ import TernWire
 
 func serveOnValkey<Item: ServiceTicket>(_ type: Item.Type, at address: ServerAddress) throws {
   let shared: ServerConnection = ValkeyStore<Item>.connection(to: address)
-  try serve { _, _ in ValkeyStore<Item>(reads: shared, writes: ValkeyStore<Item>.connection(to: address)) }
+  try serve { _, style in
+    let own: ServerConnection = ValkeyStore<Item>.connection(to: address)
+    return ValkeyStore<Item>(reads: shared, writes: own, decider: style.decider ?? .store)
+  }
 }
 
 func serveEmbedded<Item: IndexedTicket>(_ type: Item.Type, file: String?) throws {
@@ -18,12 +21,14 @@ func serveEmbedded<Item: IndexedTicket>(_ type: Item.Type, file: String?) throws
   configuration.file = file
   let node: Node = try Node(configuration: configuration)
   let services: Services = Services(node)
-  let linearizable: EmbeddedStore<Item> = EmbeddedStore(node: node, services: services, isLinearizable: true)
-  let local: EmbeddedStore<Item> = EmbeddedStore(node: node, services: services, isLinearizable: false)
+  let procedures = WriteProcedures<Item>(in: node.keyspace)
+  let linearizable: EmbeddedStore<Item> = EmbeddedStore(node: node, services: services)
   try node.start()
   defer { node.stop() }
-  try serve { _, isLinearizable in
-    isLinearizable ? linearizable : local
+  try serve { _, style in
+    EmbeddedStore<Item>(
+      node: node, services: services, isLinearizable: style.isLinearizable,
+      procedures: style.decider == .store ? procedures : nil)
   } ownOrders: { order, tally in
     if let run = TimedRun(order, tally: tally), let call = EmbeddedCall(rawValue: run.name) {
       return try await call.measure(run, of: Item.self, node: node, services: services)

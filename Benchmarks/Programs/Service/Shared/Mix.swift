@@ -39,22 +39,29 @@ enum Mix: String {
     }
   }
 
-  /// Makes one call. Returns whether it has updated the hottest record.
-  func call(on store: CheckedStore<some TicketStore>, using random: inout Generator) async throws -> Bool {
+  func call(on store: CheckedStore<some TicketStore>, using random: inout Generator)
+    async throws -> TimedRun.CallKind
+  {
     let isSkewed: Bool = !Workload.current.isUniform && (self == .a || self == .b || self == .e)
     let id: Int = isSkewed ? Self.id(using: &random) : .random(in: 1...Self.recordCount, using: &random)
     switch (self, Int.random(in: 0..<100, using: &random)) {
     case (.a, ..<50), (.b, ..<5), (.update, _):
       try await store.edit(id)
-      return id == Self.id(ofRank: 1)
-    case (.a, _), (.b, _), (.get, _): try await store.get(id)
-    case (.e, ..<5), (.insert, _): try await store.insert(forOwnerOf: id)
-    case (.e, _), (.page, _): try await store.page(forOwnerOf: id, size: .random(in: 1...20, using: &random))
+      return id == Self.id(ofRank: 1) ? .updateOfHottestRecord : .write
+    case (.a, _), (.b, _), (.get, _):
+      try await store.get(id)
+      return .read
+    case (.e, ..<5), (.insert, _):
+      try await store.insert(forOwnerOf: id)
+      return .write
+    case (.e, _), (.page, _):
+      try await store.page(forOwnerOf: id, size: .random(in: 1...20, using: &random))
+      return .read
     case (.t, let share):
       let payer: Int = .random(in: 1...Wallet.count, using: &random)
       let payee: Int = 1 + (payer + .random(in: 0..<Wallet.count - 1, using: &random)) % Wallet.count
       try await store.transfer(1 + share, from: payer, to: payee)
+      return .write
     }
-    return false
   }
 }

@@ -6,26 +6,29 @@ import Foundation
 //   < workload                          does nothing; builds that would ignore the `Workload` answer with an error
 //   < load                              stores the records
 //   < MIX TASKS SECONDS LINEARIZABLE    runs a `Mix`; the last is 1 or 0, and a `Pace` may follow
+//   < MIX/DECIDER TASKS …               the same, with the writes of this `Decider`
 //   < audit                             checks that each write was applied once
 
 struct Answer: Encodable {
   /// Includes the warm-up.
   var operations: Int = 0
-  /// How many operations took so many microseconds, rounded up by less than 7 %.
-  var all: [Int: Int] = [:], hottest: [Int: Int] = [:]
+  /// How many operations took so many microseconds, rounded up by less than 2 %.
+  var all: [Int: Int] = [:], reads: [Int: Int] = [:], writes: [Int: Int] = [:], hottest: [Int: Int] = [:]
   /// The same by kind, and the number of batches, for a backfill.
   var gets: [Int: Int] = [:], updates: [Int: Int] = [:], batches: Int = 0
   var error: String?
 
   mutating func add(_ timings: TimedRun.Timings) {
     operations += timings.operationCount
-    for time in timings.all { all[Self.bucket(of: time), default: 0] += 1 }
+    for time in timings.reads { reads[Self.bucket(of: time), default: 0] += 1 }
+    for time in timings.writes { writes[Self.bucket(of: time), default: 0] += 1 }
+    all = reads.merging(writes, uniquingKeysWith: +)
     for time in timings.hottestUpdates { hottest[Self.bucket(of: time), default: 0] += 1 }
   }
 
   static func bucket(of time: Duration) -> Int {
     let microseconds: Int = Int(time / .microseconds(1))
-    return (microseconds | (1 << max(0, 59 - microseconds.leadingZeroBitCount) - 1)) + 1
+    return (microseconds | (1 << max(0, 57 - microseconds.leadingZeroBitCount) - 1)) + 1
   }
 }
 
@@ -42,22 +45,22 @@ func load<Store: TicketStore>(_ store: Store) async throws {
 }
 
 /// Returns the store for one task. The tasks of each order are numbered from 0.
-typealias StoreProvider<Store> = @Sendable (_ task: UInt, _ isLinearizable: Bool) -> Store
+typealias StoreProvider<Store> = @Sendable (_ task: UInt, CallStyle) -> Store
 
 func answer<Store: TicketStore>(_ order: [Substring], tally: Tally, store: StoreProvider<Store>) async throws -> Answer {
-  func checked(task: UInt, isLinearizable: Bool) -> CheckedStore<Store> {
-    CheckedStore(store: store(task, isLinearizable), tally: tally, isLinearizable: isLinearizable)
+  func checked(task: UInt, style: CallStyle) -> CheckedStore<Store> {
+    CheckedStore(store: store(task, style), tally: tally, isLinearizable: style.isLinearizable)
   }
   switch order {
   case ["workload"]: break
-  case ["load"]: try await load(store(0, true))
-  case ["audit"]: try await checked(task: 0, isLinearizable: true).audit()
+  case ["load"]: try await load(store(0, CallStyle()))
+  case ["audit"]: try await checked(task: 0, style: CallStyle()).audit()
   default:
     guard let run = TimedRun(order, tally: tally), let mix = Mix(rawValue: run.name) else {
       throw Failure(reason: "the order is not valid")
     }
     return try await run.measure { task in
-      let own: CheckedStore<Store> = checked(task: task, isLinearizable: run.isLinearizable)
+      let own: CheckedStore<Store> = checked(task: task, style: run.style)
       return { try await mix.call(on: own, using: &$0) }
     }
   }

@@ -31,30 +31,12 @@ enum Pace: Sendable {
     case .free: return previous
     case .equal(let share): return try await share.admit(until: end) ?? previous
     case .offered(let arrivals):
-      let due: ContinuousClock.Instant = arrivals.next()
+      let due: ContinuousClock.Instant = await arrivals.next(before: end)
       guard previous < due + .seconds(20) else { throw Failure(reason: "the offered rate is too high: calls wait for more than 20 s") }
-      if due > previous, due < end { try await Task.sleep(until: due, tolerance: .zero) }
       return due
     case .paused(let longest):
       try await Task.sleep(for: longest * Double.random(in: 0...1))
       return .now
-    }
-  }
-}
-
-/// A Poisson process that does not depend on the answers. If all tasks are busy, a call is late, and that wait is part of its time.
-/// So a stall counts for every call that was due meanwhile: there is no coordinated omission.
-final class Arrivals: Sendable {
-  private let rate: Double
-  private let state: Mutex<(due: ContinuousClock.Instant, random: Mix.Generator)> = Mutex((.now, Mix.Generator()))
-
-  init(rate: Double) { self.rate = rate }
-
-  func next() -> ContinuousClock.Instant {
-    state.withLock { state in
-      let gap: Double = -log(1 - Double.random(in: 0..<1, using: &state.random)) / rate
-      state.due += .seconds(gap)
-      return state.due
     }
   }
 }

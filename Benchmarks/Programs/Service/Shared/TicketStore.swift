@@ -8,6 +8,21 @@ struct Failure: Error {
   let reason: String
 }
 
+/// Where the code runs that computes a write from the stored values.
+enum Decider: String {
+  /// In the caller's process: a closure, `WATCH`, or statements in a transaction.
+  case program
+  /// Beside the data: a procedure, a script, or a function.
+  case store
+}
+
+struct CallStyle {
+  /// Otherwise Tern's reads may be stale.
+  var isLinearizable: Bool = true
+  /// By default, the program decides with Tern, and the store with the others.
+  var decider: Decider?
+}
+
 /// What one task of the service needs. Writes return when two of three nodes have synced them.
 protocol TicketStore: Sendable {
   associatedtype Item: ServiceTicket

@@ -1,17 +1,22 @@
-/// One measurement on one instance, from the order `NAME TASKS SECONDS LINEARIZABLE [PACE]`. Half a second of warm-up precedes it.
+/// One measurement on one instance, from the order `NAME[/DECIDER] TASKS SECONDS LINEARIZABLE [PACE]`.
+/// Half a second of warm-up precedes it.
 struct TimedRun: Sendable {
-  /// Returns whether it has updated the hottest record.
-  typealias Call = @Sendable (inout Mix.Generator) async throws -> Bool
+  typealias Call = @Sendable (inout Mix.Generator) async throws -> CallKind
+
+  enum CallKind {
+    case read, write, updateOfHottestRecord
+  }
 
   struct Timings {
     /// Includes the operations before and after the period.
     var operationCount: Int = 0
-    var all: [Duration] = []
+    var reads: [Duration] = []
+    var writes: [Duration] = []
     var hottestUpdates: [Duration] = []
   }
 
   let name: String
-  let isLinearizable: Bool
+  let style: CallStyle
   private let taskCount: UInt
   private let period: Range<ContinuousClock.Instant>
   private let pace: Pace
@@ -21,8 +26,10 @@ struct TimedRun: Sendable {
       let pace = Pace(order.dropFirst(4), tally: tally)
     else { return nil }
     let begin: ContinuousClock.Instant = .now + .milliseconds(500)
-    name = String(order[0])
-    isLinearizable = order[3] != "0"
+    name = String(order[0].prefix { $0 != "/" })
+    let decider: Decider? = Decider(rawValue: String(order[0].dropFirst(name.count + 1)))
+    guard decider != nil || name == order[0] else { return nil }
+    style = CallStyle(isLinearizable: order[3] != "0", decider: decider)
     period = begin..<begin + .seconds(seconds)
     self.taskCount = taskCount
     self.pace = pace
@@ -44,12 +51,14 @@ struct TimedRun: Sendable {
     var timings = Timings()
     var done: ContinuousClock.Instant = .now
     while case let start = try await pace.nextStart(after: done, end: period.upperBound), start < period.upperBound {
-      let isHottestUpdate: Bool = try await call(&random)
+      let kind: CallKind = try await call(&random)
       done = .now
       timings.operationCount += 1
-      if start >= period.lowerBound { timings.all.append(done - start) }
+      if start >= period.lowerBound {
+        if kind == .read { timings.reads.append(done - start) } else { timings.writes.append(done - start) }
+      }
       // An update that has starved since the warm-up must count, too.
-      if isHottestUpdate, done >= period.lowerBound { timings.hottestUpdates.append(done - start) }
+      if kind == .updateOfHottestRecord, done >= period.lowerBound { timings.hottestUpdates.append(done - start) }
     }
     return timings
   }

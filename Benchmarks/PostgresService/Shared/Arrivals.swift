@@ -1,0 +1,1 @@
+../../Programs/Service/Shared/Arrivals.swift
