@@ -70,12 +70,17 @@ extension Versioned {
 /// Finds out whether a type has left its name to the default.
 package final class DefaultNameProbe: @unchecked Sendable {
   @TaskLocal private static var current: DefaultNameProbe?
+  /// Each `enqueue` needs its type's name, and `String(describing:)` searches conformances each time.
+  private static let names: Mutex<[ObjectIdentifier: String]> = Mutex([:])
   private var type: Any.Type?
 
   /// For the default implementations.
   package static func name(of type: Any.Type) -> String {
     current?.type = type
-    return String(describing: type)
+    if let known: String = names.withLock({ $0[ObjectIdentifier(type)] }) { return known }
+    let name = String(describing: type)
+    names.withLock { $0[ObjectIdentifier(type)] = name }
+    return name
   }
 
   /// nil unless `name` calls this type's default implementation.
