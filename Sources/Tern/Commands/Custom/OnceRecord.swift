@@ -17,7 +17,10 @@ package struct OnceRecord: Sendable {
     self.lifetime = lifetime
     // Clients may type the name in any case of letters.
     let name = words.first.map { Array(String(decoding: $0, as: UTF8.self).uppercased().utf8) } ?? []
-    fingerprint = RESPCommand.encode([name] + words.dropFirst().map(\.array)).withUnsafeBytes { XXH3.hash($0) }
+    // A Redis client calls a procedure without its signature, and may repeat a call that Swift has made.
+    let hasSignature: Bool = words.last.map(ProcedureDefinition.isSignature) ?? false
+    let arguments: [[UInt8]] = words.dropFirst().dropLast(hasSignature ? 1 : 0).map(\.array)
+    fingerprint = RESPCommand.encode([name] + arguments).withUnsafeBytes { XXH3.hash($0) }
   }
 
   var key: Bytes { Bytes(Array(Self.prefix.utf8) + id.array) }

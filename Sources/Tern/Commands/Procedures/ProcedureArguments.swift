@@ -60,7 +60,7 @@ final class ProcedureArguments {
       throw TernError(.newerVersion, "\(procedureName) cannot read argument \(number): \(error.message)")
     } catch {
       let reason: String = RecordJSON.explain(error)
-      throw TernError(line: "ERR \(procedureName) takes another \(type) as argument \(number): \(reason)")
+      throw TernError(line: "ERR argument \(number) of \(procedureName) is not a valid \(type): \(reason)")
     }
   }
 }

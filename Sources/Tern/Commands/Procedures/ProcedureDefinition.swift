@@ -16,7 +16,7 @@ package final class ProcedureDefinition: Sendable {
   package let name: String
   /// The fewest arguments that a call can have.
   let requiredCount: Int
-  /// By the number of arguments in a call, from 0 to all.
+  /// `signatures[n]` belongs to a call with n arguments.
   let signatures: [Bytes]
   /// The types of errors that the declaration has listed.
   let errorTypes: [any (Codable & Error).Type]
@@ -38,11 +38,27 @@ package final class ProcedureDefinition: Sendable {
       return CustomCommandSpec.Argument(
         "argument-\(index + 1)", plainType?.argumentType ?? "string", isOptional: index >= requiredCount)
     }
-    // Without their modules, since the two versions may be programs with different names.
-    let typeNames: [String] = parameters.map { String(describing: $0) }
+    let typeNames: [String] = parameters.map(Self.portableName)
+    let resultName: String = Self.portableName(of: result)
     signatures = (0...typeNames.count).map { count in
-      Bytes(Self.signatureMark + "(\(typeNames.prefix(count).joined(separator: ", "))) -> \(result)".utf8)
+      Bytes(Self.signatureMark + "(\(typeNames.prefix(count).joined(separator: ", "))) -> \(resultName)".utf8)
     }
+  }
+
+  /// The name of a type with its enclosing types, as in `Array<Order.ID>`. It has no modules, since two versions of a
+  /// service may be programs with different names.
+  private static func portableName(of type: Any.Type) -> String {
+    let fullName = String(reflecting: type)
+    // The context of a private or local type is in parentheses, and differs between builds.
+    guard !fullName.contains("(") else { return String(describing: type) }
+    var name: String = ""
+    var isInModule: Bool = true
+    for character in fullName {
+      if !isInModule { name.append(character) }
+      if character == "." { isInModule = false }
+      if character == "<" || character == " " { isInModule = true }
+    }
+    return name
   }
 
   static func isSignature(_ word: Bytes) -> Bool { word.starts(with: signatureMark) }

@@ -127,10 +127,22 @@ private struct Bank {
     #expect(try client.command("APP.PAY", "ada", "66").text?.hasPrefix("ERR overdrawn(by: 1") == true)
     #expect(try client.command("APP.PAY", "ada").text == "ERR wrong number of arguments for 'app.pay' command")
     let noNumber = try client.command("APP.PAY", "ada", "x")
-    #expect(noNumber.text?.hasPrefix("ERR APP.PAY takes another Int as argument 2") == true)
+    #expect(noNumber.text?.hasPrefix("ERR argument 2 of APP.PAY is not a valid Int") == true)
     try client.expectOK("ACL", "SETUSER", "default", "-app.pay")
     #expect(try client.command("APP.PAY", "ada", "1").text?.hasPrefix("NOPERM") == true)
     #expect(try await node.keyspace.get("balance:ada") == 65)
+  }
+
+  @Test func `a Redis client and Swift share the id of a call`() async throws {
+    let node = try runningNode(.init(port: 0))
+    defer { node.stop() }
+    let bank = Bank(node.keyspace)
+    let client = try TestClient(port: try #require(node.port))
+    try client.expectOK("SET", "balance:ada", "100")
+    #expect(try await bank.pay("ada", 5, once: "swift") == 95)
+    #expect(try client.command("TERN.ONCE", "swift", "9000", "APP.PAY", "ada", "5") == .integer(95))
+    #expect(try client.command("TERN.ONCE", "client", "9000", "APP.PAY", "ada", "5") == .integer(90))
+    #expect(try await bank.pay("ada", 5, once: "client") == 90)
   }
 
   @Test func `a procedure inserts records and jobs, but adds nothing to a full memory`() async throws {

@@ -20,6 +20,14 @@ private struct CountCommand: CustomCommand {
   func run(_ db: borrowing Writer) throws -> Int { try db.increment("runs") }
 }
 
+enum Buyer {
+  struct Key: Codable { var number: Int }
+}
+
+enum Seller {
+  struct Key: Codable { var number: Int }
+}
+
 @Suite(.timeLimit(.minutes(3))) struct SimulatedProcedureTests {
   @Test(arguments: testSeeds(1...2))
   func `each call is applied once through failovers, and its error keeps its type`(seed: UInt64) async throws {
@@ -58,6 +66,11 @@ private struct CountCommand: CustomCommand {
     _ = old.keyspace.procedure("type") { (db, _: String) in try db.increment("runs") }
     let otherType = new.procedure("type") { (db, _: Int) in try db.increment("runs") }
     #expect(await isRefused { try await otherType(7) })
+
+    _ = old.keyspace.procedure("nested") { (db, _: [Buyer.Key]) in try db.increment("runs") }
+    let nested = new.procedure("nested") { (db, _: [Seller.Key]) in try db.increment("runs") }
+    let refusal = await #expect(throws: TernError.self) { try await nested([Seller.Key(number: 1)]) }
+    #expect(refusal?.message.contains("(Array<Buyer.Key>) -> Int, not (Array<Seller.Key>) -> Int") == true)
 
     _ = old.keyspace.procedure("result") { db in try db.increment("runs") }
     let otherResult = new.procedure("result") { db in "\(try db.increment("runs"))" }
