@@ -196,7 +196,7 @@ extension Writer {
   private borrowing func put<Value>(withOwnID record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>) throws {
     try reader.checkIDOnCopies(of: record, schema)
     let key: RecordSchema<Value>.Key = try put(record, lifetime, schema)
-    if let use: IDUse = schema.idUse(of: key) { keep(use) }
+    if let use: IDUse = schema.idUse(of: key) { markUsed(use) }
   }
 
   @discardableResult

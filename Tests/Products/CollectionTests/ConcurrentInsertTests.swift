@@ -66,7 +66,7 @@ import Testing
         let core = try #require(successor.core)
         let use = IDUse(counter: "tern:ids:member", last: 3, source: .lease(step: 3))
         try SimulatedInstance(cluster: cluster, name: successor.name).write {
-          Referee.of(core).sequences.keep(use, in: $0)
+          Referee.of(core).sequences.markUsed(use, in: $0)
         }
         cluster.heal()
       }

@@ -24,7 +24,7 @@ private struct TakeSlip: CustomCommand {
 
 /// Tasks on three voters and a stand-by take ids in every way, while leases and leaders come and go. The records expire
 /// at once, so that only the counter keeps an id from being given again.
-@MainActor private final class Counterhouse {
+@MainActor private final class IDWorkload {
   let cluster: SimulatedCluster
   private var random: SplitMix64
   private(set) var violations: [String] = []
@@ -99,7 +99,7 @@ private struct TakeSlip: CustomCommand {
     case 1: cluster.failover()
     case 2: try cluster.setLag(.milliseconds(250), of: name)
     case 3..<12: try cluster.setLag(.milliseconds(draw(4)), of: name)
-    // Without a lease, a member sends what one of format 6 does: guesses and requests.
+    // Without a lease, a member sends what one of 0.6.0 does: guesses and requests.
     case 12: cluster.administer([name], "CONFIG SET tern-read-leases no")
     case 13..<20: cluster.administer([name], "CONFIG SET tern-read-leases yes")
     default: break
@@ -122,22 +122,22 @@ private struct TakeSlip: CustomCommand {
 /// New ids are never given twice, and rise in real time.
 @Suite(.long, .timeLimit(.minutes(30))) @MainActor struct NewIDTests {
   @Test(arguments: testSeeds(1...2)) func `ids are unique and rise through every fault`(seed: UInt64) async throws {
-    let house = try Counterhouse(seed: seed)
-    try await house.run(steps: 30)
-    #expect(house.violations == [], "\(house.cluster.faultLog)")
-    #expect(house.returned.count > 100)
+    let workload = try IDWorkload(seed: seed)
+    try await workload.run(steps: 30)
+    #expect(workload.violations == [], "\(workload.cluster.faultLog)")
+    #expect(workload.returned.count > 100)
   }
 
   @Test(.enabled(if: TransactionPlants.areCompiledIn), arguments: [true, false])
   func `the test finds a leader that checks no id, and a follower that needs no lease`(isLeader: Bool) async throws {
     for seed: UInt64 in 1...60 {
-      let house = try Counterhouse(seed: seed)
+      let workload = try IDWorkload(seed: seed)
       try await TransactionPlants.$planted.withValue(isLeader ? .trustsIDs : nil) {
         try await ShortcutPlants.$planted.withValue(isLeader ? nil : .choosesWithoutLease) {
-          try await house.run(steps: 30)
+          try await workload.run(steps: 30)
         }
       }
-      if !house.violations.isEmpty { return }
+      if !workload.violations.isEmpty { return }
     }
     Issue.record("the bug was not found")
   }
@@ -192,7 +192,7 @@ private struct TakeSlip: CustomCommand {
     }
   }
 
-  @Test func `a leader of format 6 reads ids under a lease as another leader's grant and a guess`() throws {
+  @Test func `a leader of an older release reads ids under a lease as another leader's grant and a guess`() throws {
     var (new, old) = (PackedWriter(), PackedWriter())
     new.add(IDUse(counter: "n", first: 4, last: 10, source: .lease(step: 3)))
     old.add(Array("n".utf8))
@@ -200,7 +200,7 @@ private struct TakeSlip: CustomCommand {
     #expect(new.bytes == old.bytes)
   }
 
-  @Test func `a grant and a guess in one use of format 6 are both checked`() throws {
+  @Test func `a grant and a guess in one use of an older release are both checked`() throws {
     var old = PackedWriter()
     old.add(Array("n".utf8))
     for number in [12, 1, 4, 987_654_321, 1, 9] { old.add(number) }

@@ -186,7 +186,7 @@ struct ShortcutRaces {
     let core = try #require(try cluster.running(leader.name).core)
     do {
       try leader.write { db in
-        Referee.of(core).sequences.keep(IDUse(counter: "tern:ids:slip", last: 3, source: .lease(step: 3)), in: db)
+        Referee.of(core).sequences.markUsed(IDUse(counter: "tern:ids:slip", last: 3, source: .lease(step: 3)), in: db)
         if isUndone { throw Undo() }
       }
     } catch is Undo {}

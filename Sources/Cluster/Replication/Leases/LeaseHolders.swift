@@ -65,7 +65,7 @@ package struct LeaseHolders {
   package var received: Int64 { holders.reduce(.max) { $1.end == nil ? $0 : min($0, $1.received) } }
   /// When the last lease runs out; nil without any.
   package var end: Int64? { holders.lazy.compactMap(\.end).max() }
-  /// The holders have the classes that follow it.
+  /// The leader's ids have the remainder 0, and those of holder n have n + 1.
   package var leadersIDClass: IDClass { IDClass(member: 0, of: holders.count + 1) }
   var nextDeadline: Int64? { holders.lazy.compactMap(\.end).min() }
 

@@ -33,7 +33,7 @@ package struct LeaseNotice: Equatable, Sendable {
   package let committed: Int64
   package let standing: LeaseStanding
   package let order: Order
-  /// Comes with a grant, unless the leader or the follower is of format 6.
+  /// Comes with a grant, unless the leader or the follower runs 0.6.0.
   package let idClass: IDClass?
 
   package init(committed: Int64, standing: LeaseStanding, order: Order, idClass: IDClass? = nil) {

@@ -9,7 +9,7 @@ package import TernReplication
 ///     REPLCONF TERN-HOLD END -1                                  returns the lease
 ///     REPLCONF TERN-HOLD committed standing time milliseconds    the `LeaseNotice`; -1 milliseconds are a recall
 ///
-/// If the request ends with `IDS`, which format 6 leaves out, a grant ends with the two numbers of an `IDClass`.
+/// If the request ends with `IDS`, which 0.6.0 leaves out, a grant ends with the two numbers of an `IDClass`.
 ///
 /// A follower only asks a leader that has offered leases in the greeting of the `Relay`, so earlier releases get none of them.
 extension NodeCore {

@@ -73,8 +73,8 @@ extension NodeCore {
     while start < commands.count {
       let end: Int = ReplyScan.end(of: commands, from: start) ?? commands.count
       let command: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: commands[start..<end])
-      let isNotice: Bool = command.starts(with: Self.heartbeatPrefix) || command.starts(with: Self.grantPrefix)
-      if isNotice || command.starts(with: ComparisonMessage.prefix) {
+      let isSignal: Bool = command.starts(with: Self.heartbeatPrefix) || command.starts(with: Self.grantPrefix)
+      if isSignal || command.starts(with: ComparisonMessage.prefix) {
         upstream.streamExpanded(wire: command.count, raw: 0, link: upstream.link)
       } else {
         engine.log.append(command)

@@ -37,7 +37,7 @@ extension RecordSchema {
       guard error.code != .newerVersion else { throw error }
       let repaired: Bytes = try encode(record, at: key, final: versions.final(for: db))
       try db.check(record, repaired, at: key, old: nil, self)
-      if let use: IDUse = idUse(of: key) { db.keep(use) }
+      if let use: IDUse = idUse(of: key) { db.markUsed(use) }
       return try db.replace(key.name, repaired)
     }
     try db.update(record)

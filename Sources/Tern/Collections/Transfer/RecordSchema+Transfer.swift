@@ -22,7 +22,7 @@ struct ImportBatch {
 
   /// Call it after the last row. Raising the counter for each row would double the entries of the log.
   mutating func raiseCounter(in db: borrowing Writer) {
-    if let ids: IDUse = ids.take() { db.keep(ids) }
+    if let ids: IDUse = ids.take() { db.markUsed(ids) }
   }
 }
 

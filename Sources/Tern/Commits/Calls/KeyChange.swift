@@ -104,7 +104,7 @@ struct KeyChange {
     case (.set(let value), .equal): try db.replace(key, value)
     case (.set(let value), _): try db.set(key, value, expiresIn: milliseconds > 0 ? .milliseconds(milliseconds) : nil)
     }
-    for use in ids { db.keep(use) }
+    for use in ids { db.markUsed(use) }
     return true
   }
 }

@@ -3,9 +3,9 @@ internal import TernReplication
 
 /// The new ids of one call whose code runs before the leader sees it: an insert, or a follower's closure.
 ///
-/// The code cannot wait for the leader, so it gets the first of these: an id that the call has from an earlier run or
-/// from a request, one of the `IDChooser`, or a guess from this instance's copy of the counter. If the leader refuses
-/// an id, the call requests as many as its run has needed.
+/// The code cannot wait for the leader. So it tries, in this order: an id that the call already owns, one from the
+/// `IDChooser`, and a guess from this instance's copy of the counter. If the leader refuses an id, the call requests as
+/// many as its run has needed.
 final class CallIDs {
   /// The node that runs the code. Only valid under its lock, after `beginRun`.
   private unowned(unsafe) var core: NodeCore
@@ -16,14 +16,14 @@ final class CallIDs {
   private var openCounters: [Bytes] = []
   private var requests: [IDRequest] = []
 
-  // Of the last run.
+  // The state of the last run.
   private(set) var uses: [IDUse] = []
   private var needs: [IDRequest] = []
-  /// It has guessed an id although the leader has lately refused a guess. A request is cheaper than another refusal.
+  /// The run has guessed an id although the leader has lately refused one. A request is cheaper than another refusal.
   private(set) var expectsRefusal: Bool = false
   /// The highest guesses of the closures before it in its chain.
   private var earlierGuesses: [Bytes: Int] = [:]
-  /// Steady milliseconds.
+  /// When the last id was chosen, in steady milliseconds.
   private var takenAt: Int64 = 0
 
   init(on core: NodeCore) {
@@ -38,7 +38,7 @@ final class CallIDs {
   func beginRun(on core: NodeCore, after guesses: [Bytes: Int]) {
     self.core = core
     earlierGuesses = guesses
-    if !uses.isEmpty { owned += uses.filter { use in use.mayBeSkipped && !owned.contains { $0.covers(use) } } }
+    if !uses.isEmpty { owned += uses.filter { use in use.mayBeBelowCounter && !owned.contains { $0.covers(use) } } }
     uses = []
     needs = []
     expectsRefusal = false
@@ -80,9 +80,10 @@ final class CallIDs {
 
   private func add(_ id: Int, of counter: Bytes, from source: IDUse.Source) -> Int {
     let new = IDUse(counter: counter, last: id, source: source)
-    // The leader takes all ids of a lease's use. Of the other sources, only the first and the last id matter.
+    // The leader marks each id of a use under a lease as taken, so only ids that are `step` apart are merged. Of the
+    // other sources, only the first and the last id matter.
     if let index: Int = uses.lastIndex(where: { $0.counter == counter && $0.source == source }),
-      !new.mayBeSkipped || id - uses[index].last == new.step
+      !new.mayBeBelowCounter || id - uses[index].last == new.step
     {
       uses[index].last = max(uses[index].last, id)
     } else {

@@ -18,8 +18,8 @@ struct IDUse {
     case guess
     /// A follower has chosen them under its read lease, `step` apart. They only have to be unused.
     case lease(step: Int)
-    /// The leader has chosen the id for its own insert. To another leader it is a guess, since its chooser may have
-    /// been deposed before.
+    /// The leader has chosen the id for its own insert. A later leader checks it as a guess, since this one may
+    /// already have been deposed.
     case leader
   }
 
@@ -47,12 +47,12 @@ struct IDUse {
   }
 
   /// Whether the ids may be below the leader's counter, among its `SkippedIDs`.
-  var mayBeSkipped: Bool { needsCheck && source != .guess }
+  var mayBeBelowCounter: Bool { needsCheck && source != .guess }
 }
 
-// Packed, a use is its counter, its last id, an optional grant (first id and term), and an optional first guess. Ids
-// under a lease are both, with their step as the term. So a leader of format 6 sees the grant of another leader, and
-// checks them as a guess.
+// Packed, a use is its counter, its last id, an optional grant (first id and term), and an optional first guess. A use
+// under a lease sets both, and stores its step in place of the term, which is otherwise a hash. So a leader of 0.6.0
+// sees the grant of another leader, and checks the ids as a guess.
 
 extension PackedWriter {
   mutating func add(_ use: IDUse) {
@@ -70,7 +70,7 @@ extension PackedWriter {
 }
 
 extension PackedReader {
-  /// Reads one packed use. A member of format 6 may have put a grant and a guess into it.
+  /// Reads one packed use. A member of 0.6.0 may have put a grant and a guess into it.
   mutating func readIDUse(into uses: inout [IDUse]) throws(CommandError) {
     let counter: Bytes = try bytes()
     let last: Int = try integer()

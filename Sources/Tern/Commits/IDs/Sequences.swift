@@ -5,7 +5,7 @@ internal import TernNode
 ///
 /// A counter's key holds the highest id that anybody may have. An id is free if it is above the counter, or among the
 /// counter's `SkippedIDs`. Those are only in memory: they are lost with the leadership, and dropped when anything else
-/// changes the key. So a doubt costs a call another attempt, and no id is given twice.
+/// changes the key. An id that is not known to be free is refused, and its call tries again.
 ///
 /// A failover can undo a grant, so granted ids are only valid in their term. The next leader checks them as a guess.
 final class Sequences {
@@ -34,11 +34,11 @@ final class Sequences {
     if span == 1, db.database.index == 0,
       let id: Int = chooser.take(from: counter, stored: stored, in: core.leadersIDClass, now: core.steadyTime)?.id
     {
-      try keep(IDUse(counter: counter, last: id, source: .leader), stored: stored, in: db)
+      try markUsed(IDUse(counter: counter, last: id, source: .leader), stored: stored, in: db)
       return id
     }
     guard let id: Int = next(stored) else { throw .noMoreIDs(counter) }
-    try keep(IDUse(counter: counter, last: id), stored: stored, in: db)
+    try markUsed(IDUse(counter: counter, last: id), stored: stored, in: db)
     return id
   }
 
@@ -54,7 +54,7 @@ final class Sequences {
     if use.source == .program || use.source == .grant(term: term) { return true }
     let stored: Int = try db.counter(use.counter)
     if use.first > stored || TransactionPlants.has(.trustsIDs) { return true }
-    guard use.mayBeSkipped else { return false }
+    guard use.mayBeBelowCounter else { return false }
     if let known: SkippedIDs = skippedIDs(of: use.counter, stored: stored, in: db),
       stride(from: use.first, through: min(use.last, stored), by: use.step).allSatisfy(known.contains)
     {
@@ -65,11 +65,10 @@ final class Sequences {
   }
 
   /// Lets the first applied entry of a batch raise each counter for all entries, which saves each member a command for
-  /// each entry. Call this again with no entries after the batch.
-  func expect(_ entries: [CommitEntry]) {
-    batchEnds.removeAll(keepingCapacity: true)
+  /// each entry. `endBatch` must follow.
+  func beginBatch(_ entries: [CommitEntry]) {
     for entry in entries {
-      for use in entry.ids where use.mayBeSkipped {
+      for use in entry.ids where use.mayBeBelowCounter {
         guard let index: Int = batchEnds.firstIndex(where: { $0.counter == use.counter }) else {
           batchEnds.append(use)
           continue
@@ -79,13 +78,17 @@ final class Sequences {
     }
   }
 
-  /// An entry with these ids was applied. A counter that holds no number stays as it is.
-  func keep(_ use: IDUse, in db: borrowing Writer) { try? keep(use, stored: db.counter(use.counter), in: db) }
+  func endBatch() { batchEnds.removeAll(keepingCapacity: true) }
 
-  private func keep(_ use: IDUse, stored: Int, in db: borrowing Writer) throws(TernError) {
+  /// An entry with these ids was applied. A counter that holds no number stays as it is.
+  func markUsed(_ use: IDUse, in db: borrowing Writer) {
+    try? markUsed(use, stored: db.counter(use.counter), in: db)
+  }
+
+  private func markUsed(_ use: IDUse, stored: Int, in db: borrowing Writer) throws(TernError) {
     var value: Int = max(stored, use.last)
     var known: SkippedIDs? = skippedIDs(of: use.counter, stored: stored, in: db)
-    if use.mayBeSkipped, db.database.index == 0, stored >= 0 {
+    if use.mayBeBelowCounter, db.database.index == 0, stored >= 0 {
       let batchEnd: Int = batchEnds.first { $0.counter == use.counter }?.last ?? 0
       if batchEnd > value, batchEnd - value < SkippedIDs.window / 2 { value = batchEnd }
       if known == nil, value - stored > 1 {
@@ -96,9 +99,10 @@ final class Sequences {
     }
     if value > stored { try db.setCounter(use.counter, from: stored, to: value) }
     guard let known else { return }
-    known.raise(to: value, skips: use.mayBeSkipped)
-    if use.mayBeSkipped { known.remove(use) }
-    // Otherwise a client could bring the counter back to that value, and its ids would count as skipped.
+    known.raise(to: value, skips: use.mayBeBelowCounter)
+    known.remove(use)
+    // The skips are undone with the transaction. Otherwise a client could raise the counter to `value` again, and its
+    // ids would count as free.
     if value > stored, !core.engine.keepsHostChanges, !ShortcutPlants.has(.keepsUndoneSkips) {
       core.engine.afterUndo { known.lower(to: stored) }
     }

@@ -32,12 +32,12 @@ extension Writer {
 
   /// Keeps the counter from giving ids that were chosen outside of the closure. An older leader and a Redis Cluster
   /// cannot do that without a conflict.
-  borrowing func keep(_ use: IDUse) {
+  borrowing func markUsed(_ use: IDUse) {
     if let ids: CallIDs = reader.direct.watch?.ids { return ids.raise(use.counter, to: use.last) }
     guard reader.direct.watch?.ranges == nil, !runsOnCopies,
       let unwatched = try? Writer(database.engine, database.index, coder: coder)
     else { return }
-    if let sequences { return sequences.keep(use, in: unwatched) }
+    if let sequences { return sequences.markUsed(use, in: unwatched) }
     _ = try? unwatched.newID(from: use.counter) { _ in use.last }
   }
 
@@ -54,7 +54,7 @@ extension Writer {
   /// Whether `useOnly` has an effect.
   package var tracksFields: Bool { runsOnCopies || reader.direct.watch?.ids != nil }
 
-  /// Has the leader add a member that a follower's copy of the sorted set has. The leader may have removed it since.
+  /// Makes the leader add this member even if the follower's copy has it, since the leader may have removed it.
   package borrowing func addOnLeader(_ key: Bytes, score: Double, member: Int) {
     guard reader.direct.watch?.ids != nil else { return }
     database.effects.begin(database.index, 4, "ZADD")

@@ -71,7 +71,7 @@ final class Referee {
     isJudging = true
     references.update(from: core.engine)
     journal.beginTransaction()
-    sequences.expect(batch.entries)
+    sequences.beginBatch(batch.entries)
     verdicts.reserveCapacity(batch.entries.count)
     for (index, entry) in batch.entries.enumerated() {
       let name = Turns.Name(sender: batch.sender, claim: entry.claim.name)
@@ -87,7 +87,7 @@ final class Referee {
       }
     }
     turns.endBatch()
-    sequences.expect([])
+    sequences.endBatch()
     isJudging = false
     let hasWritten: Bool = batch.entries.isEmpty || core.engine.dirty != changes || core.engine.effects.isPending
     if hasWritten { try keep(verdicts, as: batch.receipt, in: db) }
@@ -121,7 +121,7 @@ final class Referee {
     let reply: [UInt8] = try Rehearsal.replay(in: core.engine, at: entry.footprint.rehearsal?.time ?? .max) {
       try apply(entry, commands, in: db, now: now)
     }
-    for use in entry.ids { sequences.keep(use, in: db) }
+    for use in entry.ids { sequences.markUsed(use, in: db) }
     return .applied(reply)
   }
 
