@@ -44,8 +44,8 @@ let package = Package(
       name: "Tern",
       dependencies: [
         "TernBackup", "TernDrivers", "TernEngine", "TernFormats", "TernIndex", "TernMirror", "TernNode", "TernQuorum",
-        "TernSharding", "TernSystem", "TernTLS", "TernWire", .configuration, .logging, .metrics, .serviceLifecycle,
-        .tracing,
+        "TernReplication", "TernSharding", "TernSystem", "TernTLS", "TernWire", .configuration, .logging, .metrics,
+        .serviceLifecycle, .tracing,
       ]),
     .target(
       name: "TernServices", dependencies: ["Tern", "TernSharding", "TernWire", .logging, .metrics, .serviceLifecycle]),
@@ -311,8 +311,9 @@ package.targets += [
   .testTarget(
     name: "CollectionTests",
     dependencies: [
-      "Tern", "TernDrivers", "TernEngine", "TernIndex", "TernNode", "TernQuorum", "TernSearch", "TernServices",
-      "TernSharding", "TernSimulation", "TernTesting", "TernWire", "TestSupport", "VirtualClock", .logging,
+      "Tern", "TernDrivers", "TernEngine", "TernIndex", "TernNode", "TernQuorum", "TernReplication", "TernSearch",
+      "TernServices", "TernSharding", "TernSimulation", "TernTesting", "TernWire", "TestSupport", "VirtualClock",
+      .logging,
     ],
     path: "Tests/Products/CollectionTests"),
   .testTarget(

@@ -11,7 +11,7 @@ enum NodeHolderRules {
     // They create their node.
     "NodeHost", "SimulatedNode", "Audit", "ShadowKeyspace", "RestoreCheck.Scratch", "ClosureRunner.Scratch",
     // They run the program's writes under the node's lock.
-    "CommitPump", "Referee", "ReplicatedOnceIDs",
+    "CommitPump", "Referee", "ReplicatedOnceIDs", "CallIDs", "Sequences",
     // They stand for the program in a simulated cluster.
     "SimulatedCommitDriver", "SimulatedFeedHost", "SimulatedReads", "SimulatedSubscription",
     // The argument of a command's handler.
