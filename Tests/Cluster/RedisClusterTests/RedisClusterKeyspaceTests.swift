@@ -109,6 +109,13 @@ import Testing
     #expect(try await take(1) == 8)
     for _ in 0..<2 { #expect(try await take(2, once: "{shop}taken") == 6) }
     await #expect(throws: SoldOut(missing: 1)) { try await take(7) }
+    _ = try await store.transaction { db in try? db.run(take, 7) }
+    await #expect(throws: TernError.self) {
+      _ = try await store.transaction { db in
+        try db.run(take, 1)
+        return try? db.run(take, 7)
+      }
+    }
     #expect(try await store.get("{shop}stock:pen") == 6)
   }
 

@@ -35,7 +35,7 @@ extension Engine {
 
   /// Runs `body` within a transaction that can be undone. There is only one savepoint. If there were writes before `body`, they must be
   /// undone, too.
-  private func runNested<Value>(_ name: String, _ body: () throws -> Value) throws -> Value {
+  package func runNested<Value>(_ name: String, _ body: () throws -> Value) throws -> Value {
     let before = hostChanges
     do { return try body() } catch {
       guard hostChanges != before else { throw error }

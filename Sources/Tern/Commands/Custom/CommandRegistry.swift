@@ -133,7 +133,8 @@ extension TernError {
       return TernError(
         .unknownCommand,
         "the leader runs a version of \(name) with other arguments (\(answer.message)). Until every instance has the new version, "
-          + "a new argument must be nil or have its default", serverCode: answer.serverCode)
+          + "a new argument must be nil or have its default. Other types need a new name",
+        serverCode: answer.serverCode)
     }
     let isUnknown =
       answer.message.hasPrefix("ERR unknown command")

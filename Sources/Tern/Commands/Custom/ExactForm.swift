@@ -32,7 +32,9 @@ enum ExactForm {
       try JSONDocument($0, dates: .exact, notesKnownFields: true)
     }
     let value: Value = try document.root(type)
-    guard !document.hasUnknownFields(in: 0) else { throw TernError(.other, "it has a field that this version lacks") }
+    guard !document.hasUnknownFields(in: 0) else {
+      throw TernError(.other, "it has a field that the leader's version lacks")
+    }
     return .some(value)
   }
 

@@ -80,13 +80,13 @@ public struct Procedure<each Argument: Codable & Sendable, Output>: Sendable {
 }
 
 extension Writer {
-  /// Runs a procedure as a part of this transaction, like a function. If it throws and you catch the error, the changes
-  /// that it has made so far stay.
+  /// Runs a procedure as a part of this transaction. If it throws, none of its changes stay, even if you catch the
+  /// error. If both it and the transaction had written by then, the whole transaction fails.
   @discardableResult
   public borrowing func run<each Argument, Output>(
     _ procedure: Procedure<repeat each Argument, Output>, _ arguments: repeat each Argument
   ) throws -> Output {
-    try procedure.body(self, repeat each arguments)
+    try database.engine.runNested(procedure.name) { try procedure.body(self, repeat each arguments) }
   }
 }
 

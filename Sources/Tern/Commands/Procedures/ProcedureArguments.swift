@@ -59,8 +59,9 @@ final class ProcedureArguments {
     } catch let error as TernError where error.code == .newerVersion {
       throw TernError(.newerVersion, "\(procedureName) cannot read argument \(number): \(error.message)")
     } catch {
-      let reason: String = RecordJSON.explain(error)
-      throw TernError(line: "ERR argument \(number) of \(procedureName) is not a valid \(type): \(reason)")
+      // The words "NAME takes" tell a Swift caller that the leader has another version.
+      let expectation: String = "ERR \(procedureName) takes a value of type \(type) as argument \(number)"
+      throw TernError(line: type is any PlainValue.Type ? expectation : "\(expectation): \(RecordJSON.explain(error))")
     }
   }
 }

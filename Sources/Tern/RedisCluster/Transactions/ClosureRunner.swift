@@ -75,7 +75,8 @@ final class ClosureRunner: Sendable {
     _ = core.takeEffects()
     core.engine.log.trim(to: core.engine.log.endOffset)
     idle.withLock { if $0.count < Self.idleMax { $0.append(scratch) } }
-    return Run(result: result, record: record)
+    // The engine itself fails a transaction in which a script or a procedure had to be undone.
+    return Run(result: result.mapError { ($0 as? CommandError).map(TernError.init) ?? $0 }, record: record)
   }
 
   /// Stores the copies, and indexes those of the collections that the closure queries.

@@ -127,7 +127,7 @@ private struct Bank {
     #expect(try client.command("APP.PAY", "ada", "66").text?.hasPrefix("ERR overdrawn(by: 1") == true)
     #expect(try client.command("APP.PAY", "ada").text == "ERR wrong number of arguments for 'app.pay' command")
     let noNumber = try client.command("APP.PAY", "ada", "x")
-    #expect(noNumber.text?.hasPrefix("ERR argument 2 of APP.PAY is not a valid Int") == true)
+    #expect(noNumber.text == "ERR APP.PAY takes a value of type Int as argument 2")
     try client.expectOK("ACL", "SETUSER", "default", "-app.pay")
     #expect(try client.command("APP.PAY", "ada", "1").text?.hasPrefix("NOPERM") == true)
     #expect(try await node.keyspace.get("balance:ada") == 65)

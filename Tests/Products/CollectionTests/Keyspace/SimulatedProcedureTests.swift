@@ -91,6 +91,34 @@ enum Seller {
     #expect(try await buy(New.Order(item: "pen"), nil) == 1)
   }
 
+  @Test(arguments: [true, false])
+  func `a procedure that throws in a transaction leaves nothing, even if caught`(onLeader: Bool) async throws {
+    let cluster = SimulatedCluster(seed: 4, instances: 3)
+    let store = try #require(cluster.instances.first { $0.isLeader == onLeader }).keyspace
+    let take = store.procedure("take") { db in
+      try db.increment("stock", by: -1)
+      throw PaymentError.overdrawn(by: 1, note: "")
+    }
+    try await store.transaction { db in
+      do { try db.run(take) } catch is PaymentError { try db.increment("backorders") }
+    }
+    let failure = await #expect(throws: TernError.self) {
+      try await store.transaction { db in
+        try db.increment("backorders")
+        try? db.run(take)
+      }
+    }
+    #expect(failure?.message.contains("APP.TAKE failed in it after it had written") == true)
+    await #expect(throws: PaymentError.self) {
+      try await store.transaction { db in
+        try db.increment("backorders")
+        try db.run(take)
+      }
+    }
+    #expect(try await store.get("stock", as: Int.self) == nil)
+    #expect(try await store.get("backorders") == 1)
+  }
+
   @Test func `a deploy replaces a node's procedures, and calls get the leader's code`() async throws {
     let cluster = SimulatedCluster(seed: 2, instances: 3)
     func declare(version: Int, on name: String) throws -> Procedure<Int> {
