@@ -17,7 +17,7 @@ enum Decider: String {
 }
 
 struct CallStyle {
-  /// Otherwise Tern's reads may be stale.
+  /// Whether Tern's reads see every acknowledged write. If false, they read the local copy, which may be stale.
   var isLinearizable: Bool = true
   /// By default, the program decides with Tern, and the store with the others.
   var decider: Decider?
