@@ -1,7 +1,9 @@
+import Foundation
 import TernEngine
 import TernNode
 import TernReplication
 import TernServices
+import TernSimulation
 import TernWire
 import TestSupport
 import Testing
@@ -91,13 +93,20 @@ private struct TakeSlip: CustomCommand {
     } catch let error as TernError where error.serverCode == "NOPE" {}
   }
 
+  /// Delays the messages to a member by more than the lease, for two seconds. The delay must end by itself: a leader
+  /// that never gets its lease serves no read, so every task could be waiting for it.
+  private func slowDown(_ name: String) throws {
+    try cluster.setLag(.milliseconds(250), of: name)
+    cluster.turn.withLock { cluster.world.after(2000) { world in world.lags = world.lags.filter { $0.value < 250 } } }
+  }
+
   private func disturb() throws {
     cluster.restartAll()
     let name = cluster.nodeNames[draw(4)]
     switch draw(120) {
     case 0: cluster.crashBeforeNextAcknowledgement()
     case 1: cluster.failover()
-    case 2: try cluster.setLag(.milliseconds(250), of: name)
+    case 2: try slowDown(name)
     case 3..<12: try cluster.setLag(.milliseconds(draw(4)), of: name)
     // Without a lease, a member sends what one of 0.6.0 does: guesses and requests.
     case 12: cluster.administer([name], "CONFIG SET tern-read-leases no")
