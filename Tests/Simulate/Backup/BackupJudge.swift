@@ -135,6 +135,7 @@ final class BackupJudge {
       // A wrong clock says nothing about the age of its moments.
       if isRightClock, moment < period.upperBound, !toleratesLoss { kept.append((target(moment), found, time)) }
     } catch {
+      guard !world.hasSpoiledOnlyCopy(namedBy: error) else { return }
       report("claimed: \(moment) of \(timeline): \(error)")
     }
   }

@@ -20,7 +20,10 @@ final class BackupWorld {
   /// The next part of a later snapshot of its timeline is stored wrongly, without an error. Not during an alarm, when that snapshot may
   /// become the only copy of some writes.
   var spoilsPart = false
-  private(set) var hasSpoiledPart = false
+  private var spoiledParts: [BackupObject] = []
+  var hasSpoiledPart: Bool { !spoiledParts.isEmpty }
+  /// Every segment of the log that the store has accepted, including those that were removed later.
+  private var uploadedSegments: [BackupObject] = []
   var nodes: [ModelNode] = []
   /// Machines that only read. Their store is slow, but does not fail.
   var readers: [BackupCalls] = []
@@ -129,6 +132,15 @@ final class BackupWorld {
     }
   }
 
+  /// Whether `error` names a spoiled part that is the only copy of its moment. That happens if the writer is killed
+  /// after a snapshot and before it uploads the log at the snapshot's offset. An error is then the right answer.
+  func hasSpoiledOnlyCopy(namedBy error: BackupError) -> Bool {
+    guard let part = spoiledParts.first(where: { "\(error)".contains($0.name) }) else { return false }
+    return !uploadedSegments.contains { segment in
+      segment.run.timeline == part.run.timeline && (segment.start..<segment.end).contains(part.start)
+    }
+  }
+
   private func perform(_ request: BackupRequest, for node: ModelNode) -> BackupRequest.Answer {
     if case .compute = request { return request.perform(on: store) }
     if let mountPoint = node.mountPoint { return request.perform(on: mountPoint) }
@@ -146,7 +158,11 @@ final class BackupWorld {
       {
         note("that part is spoiled")
         store.objects[name]?[0] ^= 1
-        (spoilsPart, hasSpoiledPart) = (false, true)
+        spoilsPart = false
+        spoiledParts.append(part)
+      }
+      if case .success = answer, let segment = BackupObject(name: name), segment.isLog {
+        uploadedSegments.append(segment)
       }
     case .remove(let name): note("  \(node.name) removes \(name.dropFirst(23))")
     default: break
