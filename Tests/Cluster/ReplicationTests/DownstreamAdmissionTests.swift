@@ -151,8 +151,11 @@ import Testing
       #expect(machine.lagDrops == (isOnDisk ? 0 : 1))
       if isOnDisk {
         #expect(machine.retainFrom == 990)
-        // Files that a rewrite has superseded are kept for it only up to the limit.
+        // Files that a rewrite has superseded are kept for it only up to the size of the disk's backlog.
         machine.onDisk = DiskLog(start: 0, listedStart: 990, end: 990)
+        machine.configuration.diskBacklogBytes = 990
+        #expect(!machine.tick(now: 2).contains(.close(1)))
+        machine.configuration.diskBacklogBytes = 500
         #expect(machine.tick(now: 2).contains(.close(1)))
       }
     }

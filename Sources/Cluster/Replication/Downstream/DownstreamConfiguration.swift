@@ -16,6 +16,8 @@ package struct DownstreamConfiguration: Hashable, Sendable {
   package var concurrentFullSyncsMax = 4
   /// A replica that lags by less than this is served from memory, even beyond the backlog's size, since reading files would cost more.
   package var memoryLagBytesMax: Int64 = 16 << 20
+  /// `tern-repl-disk-backlog-size`: this much of the files that a rewrite has superseded is kept for replicas.
+  package var diskBacklogBytes: Int64 = 0
   /// `repl-compression`: links to replicas that say `capa lz4` are compressed.
   package var compressesLinks = false
   /// `repl-backlog-size`.

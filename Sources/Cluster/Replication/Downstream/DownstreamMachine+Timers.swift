@@ -79,9 +79,15 @@ extension DownstreamMachine {
     return actions
   }
 
+  /// Whether the files keep the log from this position on, even if no replica needs it.
+  func isKeptInFiles(from position: Int64) -> Bool {
+    guard let onDisk, onDisk.start <= position else { return false }
+    return onDisk.listedStart - position <= configuration.diskBacklogBytes
+  }
+
   /// It lags so far that it is served from files, which exist anyway.
   private func costsNothing(_ replica: Replica) -> Bool {
-    guard let onDisk, onDisk.listedStart <= replica.sent else { return false }
+    guard isKeptInFiles(from: replica.sent) else { return false }
     return logEnd - replica.sent > max(configuration.backlogBytes, configuration.memoryLagBytesMax)
   }
 

@@ -147,6 +147,8 @@ package struct DownstreamMachine {
     }
     /// Nothing of the RDB is on the wire yet, so an empty line cannot be taken for a part of it.
     var awaitsSnapshot: Bool { if case .preparing = phase { true } else { phase == .waiting } }
+    /// Whether its snapshot is being written or read. While it loads, a replica sends a newline each second.
+    func isSyncMoving(now: Int64) -> Bool { awaitsSnapshot || now - max(movedAt, acknowledgedAt) <= 3000 }
     var holdsLog: Bool {
       switch phase {
       case .waiting, .transmitted: false
@@ -235,11 +237,28 @@ package struct DownstreamMachine {
     replicas.reduce(0) { $1.holdsLog ? max($0, logEnd - $1.sent) : $0 }
   }
 
-  /// The same, only counting replicas that have been synced, since WAIT ignores the others.
-  package var onlineLagBytesMax: Int64 {
-    var lag: Int64 = 0
-    for index in replicas.indices where replicas[index].streams { lag = max(lag, logEnd - replicas[index].sent) }
+  /// The lag that back pressure bounds. A replica in its full sync counts unless the files keep its part of the log.
+  package func backpressureLag(now: Int64) -> ReplicaLag {
+    var lag: ReplicaLag = ReplicaLag()
+    for index in replicas.indices where replicas[index].holdsLog {
+      let bytes: Int64 = logEnd - replicas[index].sent
+      if replicas[index].streams {
+        lag.bytes = max(lag.bytes, bytes)
+      } else if !isKeptInFiles(from: replicas[index].sent), replicas[index].isSyncMoving(now: now) {
+        lag.bytes = max(lag.bytes, bytes)
+        lag.syncingBytes = max(lag.syncingBytes, bytes)
+      }
+    }
     return lag
+  }
+
+  /// How many bytes of the log the slowest replicas still have to be sent.
+  package struct ReplicaLag: Hashable, Sendable {
+    package var bytes: Int64 = 0
+    /// The same among those whose full sync is making progress. They cannot read the log before it has ended.
+    package var syncingBytes: Int64 = 0
+
+    package init() {}
   }
 
   /// For a node that starts with a history on disk: replicas may request what is logged from now on.

@@ -1,10 +1,14 @@
 internal import TernEngine
+internal import TernReplication
 
 /// `tern-repl-backpressure`: while the slowest replica lags by more than this, writers wait. Otherwise it might be disconnected and need a
 /// full sync. Off by default, as Redis does not have it.
 ///
 /// After `tern-repl-backpressure-timeout` milliseconds, writers continue. They do not wait for that replica again before it has caught up
 /// once, so a stuck replica costs them that time only once.
+///
+/// A replica in a full sync cannot catch up before its snapshot has arrived. While that makes progress, writers wait
+/// again after each timeout. Otherwise heavy writes would make the sync start over, without end.
 final class Backpressure: NodePart {
   /// In bytes; 0 is off.
   @exclusivity(unchecked) var limit: Int64 = 0
@@ -13,19 +17,23 @@ final class Backpressure: NodePart {
   @exclusivity(unchecked) private(set) var since: Int64?
   /// Pausing did not help. Writers are not paused again until the lag falls below half of the limit.
   private var isExhausted = false
+  /// The log has a line about the present lag.
+  private var hasLoggedPause: Bool = false
   private(set) var pauses: Int64 = 0
   private(set) var milliseconds: Int64 = 0
 
   var deadline: Int64? { since.map { $0 + timeout } }
 
-  /// - Parameter lag: the bytes that the slowest replica has not read
-  func review(lag: Int64, now: Int64) {
+  func review(_ replicaLag: DownstreamMachine.ReplicaLag, now: Int64) {
+    let lag: Int64 = replicaLag.bytes
+    let awaitsFullSync: Bool = replicaLag.syncingBytes > limit
+    if lag <= limit / 2 { hasLoggedPause = false }
     if let since {
       let isOver = lag <= limit / 2
       let isLate = now - since >= timeout
       guard isOver || isLate || limit == 0 else { return }
       end(now: now)
-      guard isLate, !isOver else { return }
+      guard isLate, !isOver, !awaitsFullSync else { return }
       isExhausted = true
       log(
         .warning,
@@ -33,7 +41,7 @@ final class Backpressure: NodePart {
       )
       return
     }
-    if isExhausted {
+    if isExhausted, !awaitsFullSync {
       if lag <= limit / 2 { isExhausted = false }
       return
     }
@@ -41,7 +49,10 @@ final class Backpressure: NodePart {
     guard lag > limit, limit > 0, !engine.gates.contains(.paused) else { return }
     since = now
     pauses += 1
-    log(.notice, "The slowest replica is \(lag) bytes behind, more than 'tern-repl-backpressure' (\(limit)): writers wait for it.")
+    if !exchange(&hasLoggedPause, with: true) {
+      let excess: String = "\(lag) bytes behind, more than 'tern-repl-backpressure' (\(limit))"
+      log(.notice, "The slowest replica is \(excess): writers wait for it.")
+    }
     engine.startPause(.backpressure, until: deadline ?? now, allCommands: false)
   }
 

@@ -263,8 +263,9 @@ extension NodeCore {
   @inline(__always)
   func checkBackpressure() {
     guard replicas.backpressure.limit > 0 || replicas.backpressure.since != nil else { return }
-    let lag: Int64 = replicas.backpressure.limit > 0 && !isReplica ? downstream.onlineLagBytesMax : 0
-    replicas.backpressure.review(lag: lag, now: steadyTime)
+    let applies: Bool = replicas.backpressure.limit > 0 && !isReplica
+    let clock: Int64 = steadyTime
+    replicas.backpressure.review(applies ? downstream.backpressureLag(now: clock) : .init(), now: clock)
   }
 
   var logBounds: LogBounds? {
