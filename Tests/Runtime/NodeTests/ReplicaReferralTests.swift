@@ -103,6 +103,28 @@ struct ReplicaReferralTests {
     #expect(!client.gates.contains(.blocked))
   }
 
+  @Test(arguments: [false, true])
+  func `a blocked client is sent on only when FAILOVER has succeeded`(isAborted: Bool) throws {
+    let host = FailoverTests.Host()
+    let (popper, admin, replica) = (willing(host), willing(host), host.attachReplica())
+    func output() -> String { String(decoding: host.core.takeOutput(of: popper), as: UTF8.self) }
+    _ = host.sentToPrimary()
+    #expect(host.send(popper, "BLPOP", "l", "0") == "")
+    #expect(host.send(admin, "FAILOVER", "TO", "127.0.0.1", "7000") == "+OK\r\n")
+    host.acknowledge(replica)
+    let link = try #require(host.sentToPrimary().link)
+    #expect(host.shakeHands(link).hasSuffix("FAILOVER\r\n"))
+    #expect(output() == "")
+    if isAborted {
+      #expect(host.send(admin, "FAILOVER", "ABORT") == "+OK\r\n" && host.send(admin, "RPUSH", "l", "a") == ":1\r\n")
+      #expect(output() == "*2\r\n$1\r\nl\r\n$1\r\na\r\n")
+    } else {
+      let push = String(decoding: RESPCommand.encode("RPUSH", "l", "a"), as: UTF8.self)
+      host.receive(link: link, "+CONTINUE \(String(repeating: "b", count: 40))\r\n" + push)
+      #expect(output() == "-REDIRECT 127.0.0.1:7000\r\n")
+    }
+  }
+
   @Test func `CLIENT LIST shows the capability, and other clients see no difference`() {
     let host = FailoverTests.Host()
     let client = willing(host)

@@ -40,6 +40,8 @@ extension NodeCore {
     setTime(now)
     var actions: [UpstreamAction] = []
     upstream.received(bytes, link: link, now: steadyTime, into: &actions)
+    // This precedes the new primary's stream, which must not serve the clients that FAILOVER has left blocked.
+    if failover != nil, upstream.handover == .accepted { engine.referBlocked() }
     perform(actions, bytes)
     afterLinkEvent()
   }

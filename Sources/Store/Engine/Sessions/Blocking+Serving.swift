@@ -207,11 +207,13 @@ extension Engine {
 
   /// Disconnects blocked clients after a change of the role, as the expected data may never arrive here.
   package func disconnectBlocked(_ error: CommandError) {
-    referBlocked()
+    // During FAILOVER, the new primary would still send its clients back here.
+    let awaitsSuccessor: Bool = pause.isOn(.failover)
+    if !awaitsSuccessor { referBlocked() }
     for session in sessions.inOrder where !waitsHere(session) {
       switch session.blocked {
       case .keys(let wait):
-        if routing.continues(wait) { continue }
+        if awaitsSuccessor && routing.redirects(session) || routing.continues(wait) { continue }
         end(wait, .failed(error))
       case .wait:
         statistics.noteError(error.code)
@@ -224,7 +226,7 @@ extension Engine {
 
   /// This node has become a replica. Redirects blocked clients to the primary, except those that may read here. `disconnectBlocked` handles
   /// all others.
-  private func referBlocked() {
+  package func referBlocked() {
     guard let primary = settings.primary else { return }
     for session in sessions.inOrder where routing.redirects(session) {
       guard case .keys(let wait)? = session.blocked, !waitsHere(session) else { continue }
