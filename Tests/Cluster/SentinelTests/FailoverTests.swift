@@ -32,6 +32,25 @@ struct FailoverTests {
     #expect(Set(world.cores.map { $0.groups[0].configEpoch }) == [world.cores[0].context.currentEpoch])
   }
 
+  @Test(arguments: [0, 300] as [Int64])
+  func `SENTINEL RESET just after the master's death does not prevent the failover`(delay: Int64) {
+    var world = settled()
+    world.kill("10.0.1.0")
+    world.run(milliseconds: delay)
+    for n in 0..<3 { #expect(world.ask(n, "SENTINEL", "RESET", "mymaster") == .integer(1)) }
+    #expect(world.run(limit: 30_000) { w in w.primary(0) != "10.0.1.0" && Set((0..<3).map(w.primary)).count == 1 })
+  }
+
+  @Test func `a replica that SENTINEL RESET has removed stays away if the master has answered since`() {
+    var world = settled()
+    world.kill("10.0.1.2")
+    _ = world.ask(0, "SENTINEL", "RESET", "mymaster")
+    world.run(milliseconds: 3000)
+    world.kill("10.0.1.0")
+    #expect(world.run(limit: 30_000) { $0.hasLogged(0, "+sdown master") })
+    #expect(!world.cores[0].groups[0].replicas.contains { $0.address.ip == "10.0.1.2" })
+  }
+
   @Test func `the leader goes through Redis's events in Redis's order`() throws {
     var world = settled()
     world.kill("10.0.1.0")

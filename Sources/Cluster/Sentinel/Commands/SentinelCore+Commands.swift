@@ -66,7 +66,7 @@ extension SentinelCore {
     case "reset":
       let matching = groups.indices.filter { Glob.matches(words[2], groups[$0].name) }
       for g in matching {
-        groups[g].reset(keepsSentinels: false, &context)
+        groups[g].resetOnRequest(&context)
         groups[g].event(.warning, "+reset-master", .primary, &context)
       }
       if !matching.isEmpty { context.saveState() }

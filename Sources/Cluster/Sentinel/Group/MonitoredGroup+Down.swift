@@ -13,7 +13,9 @@ extension MonitoredGroup {
     if isDown {
       self[ref].down.since = context.now
       event(.warning, "+sdown", ref, &context)
-      if ref == .primary { wantReplicaInfo() }
+      guard ref == .primary else { return }
+      restoreForgottenInstances(&context)
+      wantReplicaInfo()
     } else {
       self[ref].down.isScriptKillSent = false
       if self[ref].id == election.deposed { self[ref].info.isWanted = true }

@@ -17,7 +17,10 @@ extension MonitoredGroup {
     if let hasKeys = report.hasKeys, hasKeys || !report.isLoading { self[ref].info.hasKeys = hasKeys }
     takeRunID(report, ref, &context)
     if ref == .primary {
-      if report.role == .primary { lineage.remember(report.histories) }
+      if report.role == .primary {
+        lineage.remember(report.histories)
+        forgotten = nil
+      }
       for endpoint in report.replicas {
         if !context.isAwaited(endpoint.host) || !context.names.wait(for: endpoint.host, .replica(endpoint, group: name)) {
           discoverReplica(endpoint, &context)

@@ -9,6 +9,8 @@ package struct MonitoredGroup: Sendable {
   package internal(set) var replicas: [MonitoredInstance] = []
   package internal(set) var sentinels: [MonitoredInstance] = []
   var lineage = Lineage()
+  /// Set from `SENTINEL RESET` until the primary answers, or is down.
+  var forgotten: ForgottenInstances?
 
   /// The epoch of the failover that chose the primary.
   package internal(set) var configEpoch: UInt64 = 0
