@@ -18,6 +18,8 @@ import Testing
       #!/bin/sh
       mkdir -p \#(folder.path)/bucket && cd \#(folder.path)/bucket || exit
       command=$1 error=\#(creation)
+      # Each read would also list the bucket.
+      case "$*" in cat*--no-traverse*) ;; cat*) exit 1 ;; esac
       while [ "$1" != -- ]; do [ "$1" != --s3-no-check-bucket ] || error=\#(upload); shift; done
       case $command in
       lsf) for name in *; do [ ! -f "$name" ] || echo "$(($(wc -c <"$name")));$name"; done ;;
@@ -35,6 +37,11 @@ import Testing
       environment: ["PATH=\(folder.path):/usr/bin:/bin"])
     _ = try await server.ask("SET", "a", "1")
     try await server.waitForLog(line)
+    if line.hasSuffix("snapshot") {
+      try await waitUntil("the backup is not read") {
+        try await server.info("persistence")["tern_backup_verified_age_seconds"] != nil
+      }
+    }
     try await server.kill()
   }
 }

@@ -47,7 +47,10 @@ package final class RcloneStore: ObjectStore {
     return sizes
   }
 
-  package func read(_ name: String) throws(BackupError) -> [UInt8] { try rclone.run("cat", path(name)).output }
+  package func read(_ name: String) throws(BackupError) -> [UInt8] {
+    // Without the option, rclone lists the whole folder to find the object, and S3 charges ten times as much for that.
+    try rclone.run("cat", path(name), options: ["--no-traverse"]).output
+  }
 
   package func write(_ name: String, _ bytes: [UInt8]) throws(BackupError) {
     let file: PrivateFile = try rclone.temporaryFile(bytes)
