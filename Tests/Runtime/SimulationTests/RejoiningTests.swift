@@ -201,6 +201,27 @@ import Testing
     #expect(text.contains("kept") && !text.contains("lost") && core.hasCommitted(token) == nil)
   }
 
+  @Test func `a feed that reads from the files waits while those are cut`() throws {
+    let world: World = .discovering(3)
+    let old = try world.settle().leader
+    let core = try #require(old.core)
+    let feed = try #require(core.openFeed(from: nil, now: core.now)).id
+    #expect(Terminal(world, to: old)("SETRANGE large 17000000 x") == "17000001")
+    #expect(Terminal(world, to: old)("SET padding " + String(repeating: "x", count: 2_000_000)) == "OK")
+    core.program.feeds.retainedBytes = 0
+    world.run(for: 3000)
+    (old.memoryBytes, old.diesWithoutMemory) = (40_000_000, false)
+    _ = try depose(world, after: ["SETRANGE large 17000000 y"])
+    world.heal()
+    var answers: Set<String> = []
+    for _ in 0..<3000 {
+      world.run(for: 1)
+      answers.insert(String("\(core.readFeed(feed, limit: 1))".prefix { $0.isLetter }))
+    }
+    #expect(Terminal(world, to: old)("INFO replication").contains("tern_reloads:1"))
+    #expect(answers == ["disk", "nothing"])
+  }
+
   @Test func `a member that has missed several handovers continues`() throws {
     let world: World = .discovering(3)
     let away = try world.settle().others[0]

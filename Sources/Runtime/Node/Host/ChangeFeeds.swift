@@ -47,10 +47,12 @@ package final class ChangeFeeds: NodePart {
   /// - Parameters:
   ///   - end: the end of what feeds may deliver
   ///   - diskStart: where the log begins in the append-only file
-  func read(_ id: Int, limit: Int, end: Int64, diskStart: Int64?, replid: String) -> FeedRead {
+  ///   - isFileBeingCut: the file is losing its uncommitted end (rule 17), and can be read again afterwards
+  func read(_ id: Int, limit: Int, end: Int64, diskStart: Int64?, isFileBeingCut: Bool, replid: String) -> FeedRead {
     guard let feed = feeds[id], !feed.isBroken, feed.cursor <= engine.log.endOffset else { return .tooOld }
     let room = min(Int64(limit), end - feed.cursor)
     guard feed.cursor >= engine.log.startOffset else {
+      if isFileBeingCut { return .nothing }
       guard let diskStart, diskStart <= feed.cursor else { return .tooOld }
       return room > 0 ? .disk(from: feed.cursor, limit: Int(room)) : .nothing
     }
@@ -71,8 +73,10 @@ package final class ChangeFeeds: NodePart {
   }
 
   /// Calls `wake` once, under the lock, as soon as the feed has something to read. This may be immediately.
-  func wait(_ id: Int, end: Int64, _ wake: @escaping @Sendable () -> Void) {
-    guard let feed = feeds[id], !feed.isBroken, feed.cursor >= end else { return wake() }
+  func wait(_ id: Int, end: Int64, isFileBeingCut: Bool, _ wake: @escaping @Sendable () -> Void) {
+    guard let feed = feeds[id], !feed.isBroken else { return wake() }
+    let awaitsFile: Bool = isFileBeingCut && feed.cursor < engine.log.startOffset
+    guard feed.cursor >= end || awaitsFile else { return wake() }
     feeds[id]?.wake = wake
   }
 }

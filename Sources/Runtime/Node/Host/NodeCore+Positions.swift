@@ -92,7 +92,11 @@ extension NodeCore {
   package func hasCommitted(_ position: HistoryPosition) -> Bool? { includes(position) ? position.offset <= tellableEnd : nil }
 
   package func readFeed(_ id: Int, limit: Int) -> FeedRead {
-    program.feeds.read(id, limit: limit, end: tellableEnd, diskStart: downstream.onDisk?.start, replid: "\(history.replid)")
+    // After a cut, the files report their bounds only with their next write. Until then, the read itself finds out.
+    let mayBeInFiles: Bool = aof.isCurrent && configuration.ternReplDiskBacklogSize > 0
+    return program.feeds.read(
+      id, limit: limit, end: tellableEnd, diskStart: downstream.onDisk?.start ?? (mayBeInFiles ? 0 : nil),
+      isFileBeingCut: pendingTruncation != nil, replid: "\(history.replid)")
   }
 
   /// Returns the name of the history of the bytes; nil if they must not be delivered.
@@ -100,7 +104,10 @@ extension NodeCore {
     program.feeds.tookFromDisk(id, from: offset, count: count) ? "\(history.replid)" : nil
   }
 
-  package func awaitFeed(_ id: Int, _ wake: @escaping @Sendable () -> Void) { program.feeds.wait(id, end: tellableEnd, wake) }
+  package func awaitFeed(_ id: Int, _ wake: @escaping @Sendable () -> Void) {
+    program.feeds.wait(id, end: tellableEnd, isFileBeingCut: pendingTruncation != nil, wake)
+  }
+
   package func closeFeed(_ id: Int) { program.feeds.close(id) }
 
   // MARK: subscriptions

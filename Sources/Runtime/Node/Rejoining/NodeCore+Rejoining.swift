@@ -146,6 +146,7 @@ extension NodeCore {
     setTime(now)
     aof.opened(at: truncation.end.offset)
     data.filesCaughtUp()
+    program.feeds.wakeAll()
     updateGates()
     return true
   }
