@@ -30,6 +30,26 @@ import Testing
     #expect(Terminal(world, to: world.nodes[6]).pipeline("GET k", "SET k w") == ["v", "OK"] && world.ledger.violations == [])
   }
 
+  @Test(arguments: [400, 900] as [Int64])
+  func `all voters stop together on slow disks, and leave the cluster to the stand-bys`(sync: Int64) throws {
+    let world: World = .discovering(3)
+    let (leader, followers) = try world.settle()
+    for host in 3..<6 { world.restart(host) }
+    try world.settle()
+    let client = Terminal(world, to: world.nodes[3])
+    let voters = [leader] + followers
+    world.faults.diskLatency = sync...sync
+    for _ in 0..<3 { client("INCR n") }
+    for voter in voters { world.stop(voter) }
+    var count = 3
+    let killedAt = world.now + 30_000
+    while voters.contains(where: \.isUp), world.now < killedAt { count = Int(client("INCR n")) ?? count }
+    #expect(voters.allSatisfy { !$0.isUp })
+    #expect(!world.transcript.contains { $0.contains("The handover has not ended") })
+    #expect(Set(world.voters.map { $0?.host }) == [3, 4, 5])
+    #expect(client("INCR n") == "\(count + 1)" && world.ledger.violations == [])
+  }
+
   @Test func `a newcomer that has never met the absent voter can leave again`() throws {
     let world: World = .discovering(3)
     let (leader, others) = try world.settle()

@@ -11,6 +11,8 @@ extension QuorumMachine {
     var grantedAt: Int64 = .min
     /// When `acknowledged` has last grown.
     var advancedAt: Int64 = .min / 2
+    /// When `acknowledged` has last grown to at least what a quorum had stored.
+    var keptUpAt: Int64 = .min / 2
     /// When it has last acknowledged anything. A slow disk does not delay this.
     var heardAt: Int64 = .min / 2
     /// That of the latest heartbeat.
@@ -34,7 +36,10 @@ extension QuorumMachine {
     guard isLeading, member != configuration.own, offset <= logEnd, leadership.progress[member] != nil || membership.names.contains(member)
     else { return [] }
     var state = leadership.progress[member] ?? Progress()
-    if offset > state.acknowledged { state.advancedAt = now }
+    if offset > state.acknowledged {
+      state.advancedAt = now
+      if offset >= leadership.stored { state.keptUpAt = now }
+    }
     (state.acknowledged, state.heardAt) = (max(state.acknowledged, offset), now)
     if let confirmation = leadership.timeline.last(where: { $0.offset <= offset }) {
       state.confirmedAt = max(state.confirmedAt, confirmation.at)

@@ -53,9 +53,19 @@ extension QuorumMachine {
     return .success(new)
   }
 
+  /// A disk that has stored nothing new for this long counts as hanging.
+  private static let slowSyncMillisecondsMax: Int64 = 5000
+
+  /// Whether the member has a recent state of the log. If all disks are slow, no member has. Then it is enough that the
+  /// member answers, and is not behind the quorum.
   private func followsClosely(_ name: MemberName, from markerEnd: Int64, now: Int64) -> Bool {
-    guard let state = leadership.progress[name], state.acknowledged >= markerEnd, state.confirmedAt != .min else { return false }
-    return now - state.confirmedAt <= 2 * (configuration.leaseMilliseconds + configuration.graceMilliseconds + configuration.roundTrip)
+    guard let state = leadership.progress[name], state.acknowledged >= markerEnd else { return false }
+    let lease: Int64 = configuration.leaseMilliseconds + configuration.graceMilliseconds
+    let window: Int64 = 2 * (lease + configuration.roundTrip)
+    if state.confirmedAt >= now - window { return true }
+    guard state.heardAt >= now - window else { return false }
+    let isLevelWithQuorum: Bool = state.acknowledged >= leadership.stored
+    return now - state.keptUpAt <= (isLevelWithQuorum ? Self.slowSyncMillisecondsMax : window)
   }
 
   /// Leader: the entry is in the log, ends at `end`, and counts from now on.

@@ -66,7 +66,16 @@ extension NodeCore {
     downstream.replicas.count { $0.isOnline && $0.acknowledged < engine.log.endOffset }
   }
 
+  /// A `shutdown-timeout` that was given is a promise to the platform, so only the default is prolonged.
+  private func noteHandoverProgress() {
+    guard let machine: QuorumMachine = quorum?.machine else { return }
+    guard !configuration.givenDirectives.contains("shutdown-timeout") else { return }
+    let step = Shutdown.HandoverStep(storedEpoch: machine.storedEpoch, membership: machine.membership.version)
+    shutdown.prolongResignation(whileChanging: step, timeout: shutdownMilliseconds, now: steadyTime)
+  }
+
   func advanceShutdown() {
+    if case .resigning = shutdown.phase, membersElect { noteHandoverProgress() }
     switch shutdown.phase {
     case .none, .saving, .over: return
     case .resigning(let until, let latest) where membersElect:

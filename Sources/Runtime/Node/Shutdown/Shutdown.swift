@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// The progress of a shutdown.
@@ -43,7 +44,14 @@ struct Shutdown {
     }
   }
 
+  /// Changes with each step of a handover.
+  struct HandoverStep: Hashable {
+    let storedEpoch: UInt64
+    let membership: QuorumMembership.Version
+  }
+
   var phase = Phase.none
+  private var handoverStep: HandoverStep?
   var notice: Notice?
   /// When `shutdown-timeout` is over. The first phase sets it.
   var deadline: Int64?
@@ -58,6 +66,8 @@ struct Shutdown {
   var restartDelay: Int64?
   /// `stop()` of an embedded node waits for the end, so no client may abort the shutdown.
   var isAwaitedByHost = false
+
+  init(notice: Notice? = nil) { self.notice = notice }
 
   var isLeaving: Bool { notice != nil || phase != .none }
   /// The data no longer change.
@@ -81,6 +91,11 @@ struct Shutdown {
   /// How long sentinels have to answer with a FAILOVER or a fence (those of Redis never do), and voters to catch up.
   private static let resignationTimeout: Int64 = 1000
 
+  /// The time for the next step of a handover, after the previous one.
+  private static let handoverStepMilliseconds: Int64 = 8000
+  /// With the later phases, this stays within the 30 seconds after which most platforms kill a process.
+  private static let movingResignationMillisecondsMax: Int64 = 24_000
+
   /// Each phase gets this long, even if earlier ones have used up the timeout.
   private static let phaseMillisecondsMin: Int64 = 1000
   /// After the last answer, a client's next write has this long to arrive and be refused.
@@ -101,6 +116,18 @@ struct Shutdown {
   mutating func prolongResignation(now: Int64) {
     guard case .resigning(let until, let latest) = phase else { return }
     phase = .resigning(until: max(until, min(now + Self.resignationTimeout, latest)), latest: latest)
+  }
+
+  /// Lets a resignation outlast `shutdown-timeout` while seats and leadership keep moving, as they do on slow disks. A
+  /// voter that left earlier could take the cluster's majority with it.
+  ///
+  /// - Parameter timeout: `shutdown-timeout`
+  mutating func prolongResignation(whileChanging step: HandoverStep, timeout: Int64, now: Int64) {
+    guard case .resigning(let until, let latest) = phase, let deadline else { return }
+    let previous: HandoverStep? = exchange(&handoverStep, with: step)
+    guard previous != nil, previous != step else { return }
+    let limit: Int64 = deadline - timeout + Self.movingResignationMillisecondsMax
+    phase = .resigning(until: until, latest: max(latest, min(now + Self.handoverStepMilliseconds, limit)))
   }
 
   /// Lines for the log. Replicas in a full sync count as lagging, although the shutdown does not wait for them.
