@@ -39,11 +39,16 @@ package struct Coordinator: Sendable {
   var now: Int64 { clock.now }
   /// The round trip to the farthest voter that answers, in milliseconds.
   package var roundTrip: Int64 { table.roundTrip }
-  var timeout: Int64 { settings.electionTimeout + 2 * roundTrip }
+  /// The time for a connection to answer, and for a step of an election.
+  var timeout: Int64 { max(settings.linkTimeout, electionTimeout) + 2 * roundTrip }
+  /// The setting or the derived value, without the time for slow links.
+  var electionTimeout: Int64 { settings.electionTimeout ?? table.pauses.electionTimeout(now: now) }
+  /// A leader that has worked, and is then silent for this long, is replaced.
+  var leaderTimeout: Int64 { electionTimeout + 2 * roundTrip }
   var state: MemberState { local.state }
   var discovers: Bool { settings.instance.size > 0 }
   /// A longer time between two steps is a pause of the process.
-  var gapMax: Int64 { max(250, settings.electionTimeout / 4) }
+  var gapMax: Int64 { max(250, electionTimeout / 4) }
 
   /// Call this after each event, and again after the actions have been performed, until it returns none.
   ///
@@ -90,7 +95,8 @@ package struct Coordinator: Sendable {
   /// How many milliseconds may pass until the next step.
   package var pause: Int64 {
     if own.campaign != nil { return 2 }
-    return own.isOrphaned && wait == nil || table.isRetrying(now: now) || state.isLeaving ? 10 : min(100, max(10, timeout / 8))
+    let isUrgent: Bool = own.isOrphaned && wait == nil || table.isRetrying(now: now) || state.isLeaving
+    return isUrgent ? 10 : min(100, max(10, leaderTimeout / 8))
   }
 
   /// false while a voter of a fixed list is of an earlier release, or has left the epochs (rule 11). The sentinels

@@ -5,8 +5,11 @@ package struct CoordinatorSettings: Sendable {
   package var instance: Instance
   /// `tern-members`, for a fixed list.
   package var listed: [MemberName] = []
-  /// A leader that is silent or commits nothing for this long is replaced. Slow links add to it.
-  package var electionTimeout: Int64 = 1400
+  /// `tern-election-timeout`: a leader that is silent or commits nothing for this long is replaced. Slow links add to
+  /// it. If it is nil, a `PauseRecord` decides.
+  package var electionTimeout: Int64?
+  /// A connection that is silent for this long is replaced. Slow links and a longer election timeout add to it.
+  package var linkTimeout: Int64 = 1400
   /// An instance that says that it is busy counts as working for at most this long.
   package var busyMax: Int64 = 30_000
   /// `tern-replace-after`

@@ -86,7 +86,9 @@ extension Configuration {
     (settings.listed, settings.login) = (ternMembers.names, memberLogin)
     settings.hasPassword = requirepass != nil
     settings.busyMax = Int64(busyMillisecondsMax)
-    (settings.electionTimeout, settings.replaceAfter) = (Int64(electionTimeout), Int64(membership.replaceAfter))
+    settings.electionTimeout = membership.electionTimeout > 0 ? Int64(electionTimeout) : nil
+    settings.linkTimeout = Int64(electionTimeout)
+    settings.replaceAfter = Int64(membership.replaceAfter)
     return settings
   }
 
@@ -116,6 +118,7 @@ extension Configuration {
     let limit = clientOutputBufferLimits.replica
     machine.lagHardBytesMax = Int64(clamping: limit.hardBytes)
     machine.lagSoftBytesMax = Int64(clamping: limit.softBytes)
+    machine.diskBacklogBytes = Int64(clamping: ternReplDiskBacklogSize)
     machine.lagSoftSeconds = Int64(limit.softSeconds)
     return machine
   }

@@ -59,7 +59,7 @@ enum DirectiveDocument {
     "tern-console-writes": ("Lets viewers of the console change data and settings", "Console"),
     "tern-copies": ("Members that must have a write; 0: more than half", "ClusterModes"),
     "tern-durability": ("Whether replies wait for a quorum; `tern-join` implies `quorum`", "Durability"),
-    "tern-election-timeout": ("Milliseconds until a silent leader is replaced; 0: 1400", "Clusters"),
+    "tern-election-timeout": ("Milliseconds until a silent leader is replaced; 0: measured, from 600", "Clusters"),
     "tern-elections": ("Whether the members or the sentinels elect the leader", "ClusterModes"),
     "tern-forward": ("Followers pass their clients' writes on to the leader", "AnyNode"),
     "tern-join": ("Names or addresses by which the instances find each other", "Clusters"),

@@ -113,7 +113,7 @@ extension Node.Configuration.Cluster {
     forwardsWrites = try values.choice(.forward, answers) ?? forwardsWrites
     durability = try values.choice(.durability, ["async": Node.Durability.async, "quorum": .quorum])
     downAfter = try values.duration(.downAfter) ?? downAfter
-    electionTimeout = try values.duration(.electionTimeout) ?? electionTimeout
+    givenElectionTimeout = try values.duration(.electionTimeout) ?? givenElectionTimeout
     failoverTimeout = try values.duration(.failoverTimeout) ?? failoverTimeout
   }
 }

@@ -24,8 +24,8 @@ extension Node.Configuration {
       "tern-sentinel-failover-timeout \(Self.milliseconds(cluster.failoverTimeout))",
     ]
     // Otherwise the configuration's file decides.
-    if cluster.electionTimeout != Cluster(name: "", members: []).electionTimeout {
-      lines.append("tern-election-timeout \(Self.milliseconds(cluster.electionTimeout))")
+    if let timeout: Duration = cluster.givenElectionTimeout {
+      lines.append("tern-election-timeout \(Self.milliseconds(timeout))")
     }
     if !members.isEmpty { lines.append("tern-members " + quoted(members)) }
     if cluster.discovery == nil || cluster.own != nil { lines.append("tern-member " + quoted([try ownMember(cluster, members, port)])) }

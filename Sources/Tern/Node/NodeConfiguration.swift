@@ -62,7 +62,14 @@ extension Node {
       /// The sentinels consider a node down that is silent for this long. In whole milliseconds.
       public var downAfter: Duration = .seconds(5)
       /// With a quorum, a leader that is silent for this long is replaced. Slow links add to it. In whole milliseconds.
-      public var electionTimeout: Duration = .milliseconds(1400)
+      ///
+      /// Until you set it, this returns the least timeout, 600 ms, and the node derives longer ones from the pauses
+      /// that it measures: see <doc:Durability#How-long-does-a-failover-take>.
+      public var electionTimeout: Duration {
+        get { givenElectionTimeout ?? .milliseconds(600) }
+        set { givenElectionTimeout = newValue }
+      }
+      var givenElectionTimeout: Duration?
       /// The time limit for the steps of a failover, in whole milliseconds.
       public var failoverTimeout: Duration = .seconds(60)
       /// How the instances find each other; nil with a fixed list. With both, `members` is the list that the cluster had before.

@@ -110,6 +110,16 @@ import Testing
     #expect(reader("GET k") == "new")
   }
 
+  @Test(arguments: [false, true])
+  func `a holder has the writes that new broadcast tracking on another member has missed`(isOnLeader: Bool) {
+    let listener = cluster.connect(to: isOnLeader ? cluster.leader : cluster.other)
+    cluster.delayStream()
+    writer.send(["SET k new"])
+    world.run(for: 3)
+    #expect(listener.pipeline("CLIENT TRACKING ON BCAST", "PING") == ["OK", "PONG"])
+    #expect(reader("GET k") == "new")
+  }
+
   @Test(arguments: [-30_000, 30_000] as [Int64]) func `keys expire by the leader's clock`(skew: Int64) {
     world.moveWallClock(of: cluster.holder.host, by: skew)
     world.run(for: 200)

@@ -16,6 +16,8 @@ struct Candidacy: Sendable {
   /// It wins among equals.
   var favourite: MemberName?
   var isDraining: Bool = false
+  /// How long the voters have taken to store the epoch of a handover, which tells how slow their disks are.
+  var preparationMilliseconds: Int64 = 0
 
   mutating func begin(epoch: UInt64, favourite: MemberName?, at now: Int64) {
     latestEpoch = epoch
@@ -61,14 +63,25 @@ extension Coordinator {
     if let objection = objection(to: membership, among: voters) {
       candidacy.dueSince = nil
       // The others usually follow within moments.
-      if now - watch.contactAt > min(timeout, 500) || !watch.hasHadLeader && table.isSettled { wait = objection + refusalNote }
+      guard now - watch.contactAt > min(timeout, 500) || !watch.hasHadLeader && table.isSettled else { return }
+      wait = diskObstacle ?? objection + refusalNote
       return
     }
     let order: [PeerStatus] = voters.filter { !$0.state.isImpaired } + voters.filter(\.state.isImpaired)
     guard let turn = order.filter(\.instance.votes).firstIndex(where: { $0.run == own.run }), isTurn(turn) else { return }
+    guard objection(to: membership, among: confirmedStatuses(among: voters)) == nil else { return }
     let reason: String = watch.hasHadLeader ? "The leader is gone or commits nothing" : "There is no leader yet"
     log(watch.hasHadLeader ? .warning : .notice, "\(reason); \(voters.count) of \(membership.names.count) voters agree")
     beginCampaign(favourite: state.isBlank ? membership.names.first : nil)
+  }
+
+  /// The statuses that were confirmed after the election became due. An instance that wakes from a pause, or whose
+  /// network heals, first reads old ones, in which the voters still wait for the leader that they have meanwhile.
+  private mutating func confirmedStatuses(among voters: [PeerStatus]) -> [PeerStatus] {
+    let dueSince: Int64 = candidacy.dueSince ?? now
+    var confirmedRuns: Set<String> = [own.run]
+    for peer in present where confirmStatus(of: peer, since: dueSince) { confirmedRuns.insert(peer.status.run) }
+    return voters.filter { confirmedRuns.contains($0.run) }
   }
 
   /// Whether the candidates before this one have had their time.
@@ -77,6 +90,12 @@ extension Coordinator {
     candidacy.dueSince = since
     let rest: Int64 = turnMilliseconds << min(max(candidacy.failures - 1, 0), 3)
     return now >= max(since, candidacy.rivalSeenAt + turnMilliseconds, candidacy.endedAt + rest) + Int64(turn) * rest
+  }
+
+  /// Set if the others have a leader, and only this member's own disk keeps it from following.
+  private var diskObstacle: String? {
+    guard leader != nil, state.stored < state.promise, let defect: String = state.defect else { return nil }
+    return "this member cannot follow the new leader, because it \(defect)"
   }
 
   /// A member that refuses the password seems unreachable, which alone would suggest a fault of the network.
@@ -154,12 +173,16 @@ extension Coordinator {
     guard candidacy.isDraining else {
       let voters: [MemberState] = eligible.map(\.state).filter { state.voters.contains($0.name) }
       guard age > 2000 || voters.allSatisfy({ $0.stored >= campaign.epoch || $0.isImpaired || $0.isStopping }) else { return false }
+      let isFavouritePrepared: Bool = status(of: favourite)?.state.stored ?? 0 >= campaign.epoch
+      candidacy.preparationMilliseconds = isFavouritePrepared ? age : 0
       candidacy.beginDraining(at: now)
       actions.append(.drain(true))
       return true
     }
     let isReady: Bool = local.isDrained && (favourite == state.name || local.level.contains(favourite))
-    guard isReady || age > min(500, timeout / 2) + 2 * roundTrip else { return false }
+    // An epoch takes two syncs to store. The last writes and the beat after them can take three.
+    let drainLimit: Int64 = max(min(500, timeout / 2), 2 * candidacy.preparationMilliseconds) + 2 * roundTrip
+    guard isReady || age > drainLimit else { return false }
     if !isReady, favourite != state.name {
       endCampaign(failure: "\(favourite) did not catch up in time")
       return true

@@ -113,7 +113,9 @@ extension Coordinator {
   }
 
   private var isLeaderOverdue: Bool {
-    now - watch.contactAt > (watch.unproven > 0 && (state.role == .leader || leader != nil) ? linkingTimeout : timeout)
+    let silence: Int64 = now - watch.contactAt
+    guard watch.unproven > 0 else { return silence > leaderTimeout }
+    return silence > (state.role == .leader || leader != nil ? linkingTimeout : timeout)
   }
 
   /// The latest leader has ended or stood down. That is certain, and needs no timeout.

@@ -121,10 +121,17 @@ extension Coordinator {
       return drop(at, .stranger("its reply is not a status"), retryIn: 1000)
     }
     var link: PeerLink = table.links[at]
-    if link.status?.run != status.run { link.status = status }
+    if link.status?.run == status.run { notePause(on: link) } else { link.status = status }
     link.noteReply(now: now)
     table.links[at] = link
     table.take(status)
+  }
+
+  /// Call this when an answer arrives. A voter that starts, catches up or stops has other reasons to be slow.
+  private mutating func notePause(on link: PeerLink) {
+    guard let since: Int64 = link.awaitedSince, let voter: MemberState = link.status?.state else { return }
+    guard state.voters.contains(voter.name), voter.isWorking, !voter.isLeaving else { return }
+    table.pauses.note(pause: now - since - link.roundTrips.milliseconds, now: now)
   }
 
   private mutating func drop(_ at: Int, _ trouble: PeerLink.Trouble?, retryIn pause: Int64, closes: Bool = true) {
@@ -209,6 +216,7 @@ extension Coordinator {
       if connection.unanswered.isEmpty { table.links[at].connection?.movedAt = clock.now }
       table.links[at].connection?.unanswered.append(clock.now)
       table.links[at].connection?.sentAt = clock.now
+      if table.links[at].awaitedSince == nil { table.links[at].awaitedSince = clock.now }
       table.links[at].isOwedNews = false
       let isReturning: Bool = !connection.hasReplied && table.links[at].status?.state.isBlank == false
       actions.append(.send(link: connection.id, isReturning ? RESPCommand.encode(words: words + [Self.returningWord]) : request))
@@ -218,9 +226,20 @@ extension Coordinator {
     published.view = view
   }
 
+  /// Whether the peer has answered a status that was sent at or after `time`, and after this process's latest pause.
+  /// If not, it is asked. The other statuses may be from the time of an election that has ended since.
+  mutating func confirmStatus(of peer: Peer, since time: Int64) -> Bool {
+    let earliest: Int64 = max(time, clock.resumedAt)
+    guard peer.askedAt < earliest else { return true }
+    for at in table.links.indices where table.links[at].address == peer.address {
+      if table.links[at].connection?.sentAt ?? .max < earliest { table.links[at].isOwedNews = true }
+    }
+    return false
+  }
+
   /// Stand-bys have little to tell each other.
   private func period(of link: PeerLink) -> Int64 {
     let isIdle: Bool = link.status.map { $0.run == own.run || $0.state.isLearner && state.isLearner } ?? false
-    return isIdle ? timeout / 2 : min(timeout / 5, 250)
+    return isIdle ? timeout / 2 : min(leaderTimeout / 5, 250)
   }
 }

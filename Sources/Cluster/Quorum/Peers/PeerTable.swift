@@ -54,6 +54,8 @@ struct PeerLink: Sendable {
   var repliedAt: Int64 = .min / 2
   /// When the status that it has last answered was sent.
   var askedAt: Int64 = .min / 2
+  /// Since when its answer is due. Unlike `Connection.unanswered`, this outlasts a connection that has gone silent.
+  var awaitedSince: Int64?
   /// Its first and its latest sign of life since that answer.
   var busy: ClosedRange<Int64>?
   var roundTrips: RoundTrips = RoundTrips()
@@ -65,6 +67,7 @@ struct PeerLink: Sendable {
 
   mutating func noteReply(now: Int64) {
     repliedAt = now
+    awaitedSince = nil
     failures = 0
     trouble = nil
     isRefused = false
@@ -80,6 +83,7 @@ struct PeerLink: Sendable {
   /// A sign of life stands in for the answers that the instance cannot give meanwhile.
   mutating func noteBusy(since: Int64, now: Int64) {
     busy = since...now
+    awaitedSince = nil
     repliedAt = now
     askedAt = now
     connection?.movedAt = now
@@ -88,6 +92,7 @@ struct PeerLink: Sendable {
 
   mutating func dropConnection(_ trouble: Trouble?, retryAt: Int64) {
     connection = nil
+    if trouble != .silent { awaitedSince = nil }
     failures += 1
     isRefused = false
     self.trouble = trouble
@@ -123,6 +128,7 @@ struct PeerTable: Sendable {
   var foreigners: [String] = []
   /// The round trip to the farthest voter that answers, in milliseconds.
   var roundTrip: Int64 = 0
+  var pauses: PauseRecord = PauseRecord()
 
   /// Discovery has answered, and each address has been tried.
   var isSettled: Bool { discovered != nil && links.allSatisfy { $0.status != nil || $0.trouble != nil } }

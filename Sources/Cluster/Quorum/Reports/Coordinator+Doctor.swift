@@ -52,6 +52,13 @@ extension Coordinator {
     return report
   }
 
+  /// The doctor's line about the election timeout in force.
+  package var electionTimeoutText: String {
+    let source: String = settings.electionTimeout == nil ? "derived from measured pauses" : "as configured"
+    let slowLinks: String = roundTrip > 0 ? ", and \(2 * roundTrip) ms more for round trips" : ""
+    return "Election timeout: \(electionTimeout) ms, \(source)\(slowLinks)."
+  }
+
   /// An instance that answers and has the cluster's data, if this one has none.
   package var holderOfMissingData: ServerAddress? { state.isBlank ? present.first { !$0.status.state.isBlank }?.address : nil }
 

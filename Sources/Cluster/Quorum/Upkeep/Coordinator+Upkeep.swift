@@ -28,7 +28,8 @@ extension Coordinator {
     if includeStuck() { return }
     upkeep.impairedSince = state.isImpaired ? upkeep.impairedSince ?? now : nil
     let isImpaired: Bool = upkeep.impairedSince.map { now - $0 >= Self.graceMilliseconds } ?? false
-    if state.isLeaving || isImpaired || own.barred.contains(own.run), let successor = successors.first {
+    let mustHandOver: Bool = state.isLeaving && !movesSeatsFirst || isImpaired || own.barred.contains(own.run)
+    if mustHandOver, let successor = successors.first {
       // If the voters are replaced together, an election of one of them would use up time that the stand-bys need.
       if state.isLeaving, !spares.isEmpty, owesNotice { return }
       log(.notice, "Handing over to \(successor): " + (isImpaired ? "this member's disk fails" : "this member is leaving"))
@@ -49,6 +50,17 @@ extension Coordinator {
     guard let next = plan.next else { return reviewVacancy() }
     guard next == .remove(state.name) else { return change(.change(next)) }
     if let successor = successors.first { beginCampaign(favourite: successor) }
+  }
+
+  /// Whether a leader that stops puts off its handover, because most voters stop with it and stand-bys can take their
+  /// seats. The cluster survives the end of those voters only when the stand-bys are a majority, and a handover before
+  /// that would cost five more syncs.
+  private var movesSeatsFirst: Bool {
+    let stayingVoters: Int = state.voters.count { status(of: $0)?.state.isLeaving == false }
+    let hasOtherLeavers: Bool = state.voters.contains { $0 != state.name && status(of: $0)?.state.isLeaving == true }
+    guard discovers, hasOtherLeavers, stayingVoters * 2 <= state.voters.count else { return false }
+    guard let next: QuorumMembership.Change = plan.next else { return false }
+    return next != .remove(state.name)
   }
 
   mutating func change(_ action: CoordinatorAction) {
@@ -77,6 +89,10 @@ extension Coordinator {
     guard let stuck, let since = upkeep.stuckSince, now - since >= max(Self.graceMilliseconds, timeout / 2) || !state.isWorking,
       objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil
     else { return false }
+    // After a pause of this leader, the promise may belong to a successor whose status has not been read yet.
+    var areAllConfirmed: Bool = true
+    for peer in present where !confirmStatus(of: peer, since: since) { areAllConfirmed = false }
+    guard areAllConfirmed else { return false }
     log(.notice, "A new epoch is needed: \(stuck.name) has promised epoch \(stuck.status.state.promise)")
     beginCampaign(favourite: state.name)
     return true

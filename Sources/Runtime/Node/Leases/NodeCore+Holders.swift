@@ -108,8 +108,9 @@ extension NodeCore {
       return holdForHolders(session)
     }
     guard !session.hasTouchedData || session.isAsynchronous else { return }
-    // WATCH and SUBSCRIBE only report later changes, so the client's next read must have the earlier ones.
+    // WATCH, SUBSCRIBE and broadcast tracking only report later changes, so the next read must have the earlier ones.
     let mayHaveWatched: Bool = session.transaction.watchCount > 0 && !session.reply.bytes.elementsEqual("+QUEUED\r\n".utf8)
-    if mayHaveWatched || mayHaveSubscribed && !session.subscriptions.isEmpty { holdForHolders(session) }
+    let listens: Bool = !session.subscriptions.isEmpty || session.tracking?.isBroadcasting == true
+    if mayHaveWatched || mayHaveSubscribed && listens { holdForHolders(session) }
   }
 }

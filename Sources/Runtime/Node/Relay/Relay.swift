@@ -84,6 +84,8 @@ package final class Relay: NodePart {
   private(set) var isSettling: Bool = false
   /// The follower gives up a link after this many silent ticks, and the leader after three quarters of them.
   private var silentTicksMax: Int = 0
+  /// The same for a leader that has been replaced. It is about the least election timeout.
+  private var replacedTicksMax: Int = 0
   /// `NodeCore.quorumProgress` at the last tick, and the number of ticks since it has changed.
   private var progress: (value: Int64, stillTicks: Int) = (-1, 0)
 
@@ -99,6 +101,8 @@ package final class Relay: NodePart {
     follower.memberLogin = configuration.memberLogin
     follower.forwardsWrites = configuration.membership.forwards
     silentTicksMax = max(configuration.electionTimeout, configuration.ternLease, 600) / Int(Self.tickMilliseconds)
+    let isTimeoutGiven: Bool = configuration.membership.electionTimeout > 0
+    replacedTicksMax = isTimeoutGiven ? silentTicksMax : 600 / Int(Self.tickMilliseconds)
   }
 
   // MARK: the embedding program
@@ -144,7 +148,9 @@ package final class Relay: NodePart {
     let hasMoved: Bool = value != progress.value
     progress = (value ?? -1, hasMoved ? 0 : progress.stillTicks + 1)
     if awaitsLargeWrite { for link in follower.links { link.silence = RelayLink.Silence() } }
-    follower.tick(hasStreamMoved: hasMoved, silentTicksMax: silentTicksMax + delayTicks)
+    follower.tick(
+      hasStreamMoved: hasMoved, silentTicksMax: silentTicksMax + delayTicks,
+      replacedTicksMax: replacedTicksMax + delayTicks)
     leader.tick(silentTicksMax: silentTicksMax * 3 / 4)
     guard progress.stillTicks >= silentTicksMax else { return }
     progress.stillTicks = 0

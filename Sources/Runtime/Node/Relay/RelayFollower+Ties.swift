@@ -4,6 +4,22 @@ internal import TernReplication
 
 /// A connection outlives its leader. It keeps what it had there, learns of the loss as it could from one server, or is closed.
 extension RelayFollower {
+  /// Broadcast tracking reports no write that this follower has applied already. So the reply to `CLIENT TRACKING`
+  /// waits for the commit of those writes, after which every holder of a read lease has them (rule 20).
+  func holdNewBroadcasters() {
+    let sessions: [Session] = exchange(&engine.tracking.newBroadcasters, with: [])
+    guard member.isConnectedToPrimary, !member.isMixed, engine.log.endOffset > committed else { return }
+    for session in sessions where session.reply.count > 0 && !session.gates.contains(.closing) {
+      let nothing: UnsafeRawBufferPointer = UnsafeRawBufferPointer(start: nil, count: 0)
+      let gap: HeldOutput.Part = member.holding.heldOutput(of: session).add(nothing, offset: .max, isPush: true)
+      engine.sessions.touch(session)
+      held.wait(for: engine.log.endOffset) { [unowned self] _ in
+        session.held?.settle(gap)
+        member.holding.release(session, upTo: committed)
+      }
+    }
+  }
+
   var scripts: ScriptSharing? { member.quorum?.relay?.scripts }
   var followedEpoch: UInt64 { if case .following(let epoch)? = member.quorum?.machine?.role { epoch } else { 0 } }
 

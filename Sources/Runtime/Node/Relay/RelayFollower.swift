@@ -140,6 +140,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   /// The input of these sessions has ended, so they wait from here on.
   func blockArrivals() {
     if inPlace(&engine.pubsub, { $0.hasChanges }), let link = current { subscribers.reportChanges(on: link) }
+    if !engine.tracking.newBroadcasters.isEmpty { holdNewBroadcasters() }
     for session in engine.deferring.arrivals where session.gates.contains(.deferring) {
       session.gates.remove(.deferring)
       engine.block(session, .host(session.deferral?.blocks == true && session.deferral?.kind == .forward ? Relay.endlessWait : "relay"))
@@ -257,7 +258,10 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   }
 
   /// Sends a sign of life, and gives up silent links. If the whole leader is silent, an election decides whether to wait for it.
-  func tick(hasStreamMoved: Bool, silentTicksMax: Int) {
+  ///
+  /// - Parameter replacedTicksMax: the limit for the link to a leader whose successor works. The calls on that link
+  ///   are repeated only when it is closed.
+  func tick(hasStreamMoved: Bool, silentTicksMax: Int, replacedTicksMax: Int) {
     let timeout: Int64 = timeout(at: steadyTime)
     if let link = current, link.phase == .ready { reportVersions(on: link) }
     for link in links {
@@ -271,7 +275,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
         retire(link)
       case .ready where link.isLegacy: link.silence = RelayLink.Silence()
       case .ready: if isOverdue || link.silence.besideStream > silentTicksMax / 2 { retire(link) } else { link.ping(at: steadyTime) }
-      case .retired: if link.silence.ticks >= silentTicksMax { close(link) }
+      case .retired:
+        let isReplaced: Bool = member.leads || member.isConnectedToPrimary && link.stream != member.streamLink
+        if link.silence.ticks >= (isReplaced ? replacedTicksMax : silentTicksMax) { close(link) }
       }
     }
   }

@@ -68,7 +68,10 @@ package struct NodeStatus {
   /// For TERN DOCTOR.
   package var diagnosis: [String] {
     let alarms: [String] = [node.quorum?.alarm, node.mixedCompany].compactMap { $0.map { "This member: \($0)." } }
-    if let report = node.clusterReport { return report.diagnosis + alarms }
+    if let report = node.clusterReport {
+      let timeouts: [String] = node.membersElect ? [node.coordination?.coordinator.electionTimeoutText ?? ""] : []
+      return report.diagnosis + timeouts + alarms
+    }
     guard node.loading == nil, node.quorum == nil || node.quorum?.machine != nil else { return ["DOWN: this node is loading its data."] }
     let findings: [String?] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), BackupView(node).finding]
     let cautions: [String] = findings.compactMap { $0.map { "This node \($0)." } }

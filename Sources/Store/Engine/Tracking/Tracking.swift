@@ -12,6 +12,8 @@ package final class Tracking {
   unowned(unsafe) var tracker: Session?
   /// On a follower: the session with NOLOOP that has caused the next unit of the stream; 0 for none. See `Session.signature`.
   package var writer: Int64 = 0
+  /// The clients of a member that have just begun broadcast tracking. The member empties this after each event.
+  @exclusivity(unchecked) package var newBroadcasters: [Session] = []
 
   init(_ sessions: SessionTable, _ memory: ClientMemory, _ notices: PendingNotices, _ hot: UnsafeMutablePointer<Engine.Hot>) {
     (self.sessions, self.memory, self.notices, self.hot) = (sessions, memory, notices, hot)
@@ -23,6 +25,7 @@ package final class Tracking {
     if session.tracking == nil { hot.pointee.trackers += 1 }
     for prefix in new.prefixes { table.add(session.id, prefix: prefix) }
     session.tracking = new
+    if new.isBroadcasting, session.deferral != nil { newBroadcasters.append(session) }
     session.gates.insert(.tracking)
     sessions[new.redirect]?.gates.insert(.hearsInvalidations)
   }
