@@ -44,6 +44,7 @@ package struct CommandWrite {
     }
     if outcome.replies.count == 1, case .failure(let error) = outcome.replies[0], !error.isOutcomeUnknown,
       error.serverCode == NotLeading.indexing || error.mayPass && options.outwaitsRefusals
+        || call.leader.awaitsSuccessor(after: error, options)
     {
       return .pause(error.message)
     }

@@ -249,7 +249,11 @@ extension CommitQueue {
   private mutating func refuse(_ call: CommitCall, _ error: TernError) {
     // A leader without a quorum says this to all its connections.
     let lacksQuorum: Bool = error.serverCode == "NOREPLICAS" && leader.hasQuorum && !leader.isHere && !error.isOutcomeUnknown
-    if lacksQuorum || error.passes(for: call.options) { retry(call, after: error.message) } else { fail(call, error) }
+    if lacksQuorum || error.passes(for: call.options) || leader.awaitsSuccessor(after: error, call.options) {
+      retry(call, after: error.message)
+    } else {
+      fail(call, error)
+    }
   }
 
   private mutating func take(_ verdict: Verdict, for call: CommitCall, at position: HistoryPosition?, logEnd: Int64) {

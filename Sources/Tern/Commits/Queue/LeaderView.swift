@@ -58,6 +58,12 @@ struct LeaderView {
     return before == nil && deniedAt != nil
   }
 
+  /// Whether the error says that the leader's disk fails, and that nothing was applied. With a quorum, another member
+  /// takes over within a moment, and the call waits for that.
+  func awaitsSuccessor(after error: TernError, _ options: CommitOptions) -> Bool {
+    hasQuorum && error.serverCode == "MISCONF" && !error.isOutcomeUnknown && !options.runsOnce
+  }
+
   func takes(_ entry: CommitEntry) -> Bool {
     switch entry.work {
     case .commands: isHere || entry.forwarded != nil
