@@ -41,6 +41,7 @@ package final class ConsoleSite: Sendable {
   let isSampling = Atomic(false)
   let feed: Feed
   let page = PageFiles()
+  private let unreadiness: ProbeAnswer<String?> = ProbeAnswer { $0.unreadinessForStrangers }
 
   package init(_ host: NodeHost, _ settings: Settings = Settings()) {
     self.host = host
@@ -106,22 +107,23 @@ package final class ConsoleSite: Sendable {
 
   /// Whether the node serves: its data are loaded, and a replica has them from its primary.
   private var ready: WebResponse {
-    guard let reason = host.unreadiness else { return WebResponse(text: "ready") }
+    guard let answer: String? = unreadiness.value(of: host) else { return WebResponse(text: "busy", status: 503) }
+    let isStopped: Bool = !host.isDedicated && !host.isServing && answer != "loading"
+    guard let reason: String = isStopped ? "not running" : answer else { return WebResponse(text: "ready") }
     return WebResponse(text: reason, status: 503)
   }
 }
 
 extension NodeHost {
   var isSentinel: Bool { withCore { $0.engine.settings.serverMode == "sentinel" } }
+}
 
+extension NodeCore {
   /// Why clients should go elsewhere for the moment, in words that tell strangers nothing; nil if they need not.
-  fileprivate var unreadiness: String? {
-    withCore { core in
-      if core.loading != nil { return "loading" }
-      if !core.process.isDedicated, !isServing { return "not running" }
-      if core.syncs.divergence != nil { return "diverged from the primary" }
-      if core.isReplica, !core.isConnectedToPrimary { return "not connected to the primary" }
-      return core.status.unreadiness(isStrict: false).map { _ in "not ready" }
-    }
+  fileprivate var unreadinessForStrangers: String? {
+    if loading != nil { return "loading" }
+    if syncs.divergence != nil { return "diverged from the primary" }
+    if isReplica, !isConnectedToPrimary { return "not connected to the primary" }
+    return status.unreadiness(isStrict: false).map { _ in "not ready" }
   }
 }

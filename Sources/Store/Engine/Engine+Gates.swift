@@ -114,7 +114,7 @@ extension Engine {
     if gates.contains(.noLease), !awaitsQuorum {
       return CommandError("NOQUORUM no quorum has confirmed lately that this node leads: a failover would take the write back")
     }
-    // For a slow replica or disk, the program waits for a moment (`NodeHost.enterCoreToWrite`), but gets no error.
+    // For a slow replica or disk, the program waits for a moment (`NodeHost.waitForLag`), but gets no error.
     if gates.contains(.paused), !pause.isForLag {
       return CommandError("PAUSED Writes are paused: CLIENT PAUSE, or a shutdown that waits for replicas.")
     }

@@ -14,6 +14,7 @@ extension Node {
 
   static let reentrant = TernError(
     .reentrant, "a closure of this node called the node again: use the closure's argument, or call it after the closure")
+  static let deadlock: TernError = TernError(.reentrant, NodeHost.deadlock.line)
   @usableFromInline static let notRunning = TernError(.notRunning, "the node is not running: call start() or run() first, and stop() last")
 
   /// Runs a transaction of several operations, or of one that may throw after it has changed something.
@@ -38,7 +39,7 @@ extension Node {
     let thread = HostThread.current
     try check(thread)
     let now = host.clock.coarseWallMilliseconds()
-    host.enterClosure(writes: writes, thread: thread)
+    guard host.enterClosure(writes: writes, thread: thread) else { throw Self.deadlock }
     let started = site == nil ? 0 : closures.time
     if let failure = core.beginTransaction(writes: writes, isUndoable: isUndoable, needsMemory: needsMemory, now: now) {
       host.holder.store(0, ordering: .relaxed)
@@ -146,7 +147,7 @@ extension Node {
     do throws(CommandError) {
       return DirectAccess(try host.beginRefusableOperation(writes: writes, needsMemory: needsMemory))
     } catch {
-      throw refusal(error)
+      throw error == NodeHost.deadlock ? Self.deadlock : refusal(error)
     }
   }
 
@@ -227,7 +228,8 @@ extension Node {
     let thread = HostThread.current
     try check(thread)
     let now = host.clock.wallMilliseconds()
-    let core = host.enterCore()
+    guard host.enterUnlessDeadlocked(on: thread) else { throw Self.deadlock }
+    let core: NodeCore = host.core
     defer { host.exitCore() }
     if let refusal = core.hostRefusal(writes: false, now: now), refuses { throw TernError(refusal) }
     return try body(core)

@@ -40,11 +40,17 @@ extension Node {
     get throws(TernError) { try enterCoreTyped(refuses: false) { Member.all(of: $0) } }
   }
 
-  /// The state of the cluster as this node sees it.
+  /// The state of the cluster as this node sees it, for probes and dashboards.
+  ///
+  /// It does not wait for a long script or closure, and returns the state from just before that began. If there is no
+  /// such state, or ``isAlive`` is false, the node counts as not ready.
   ///
   /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
   public var health: Health {
-    get throws(TernError) { try enterCoreTyped(refuses: false) { Health(of: $0) } }
+    get throws(TernError) {
+      try check(HostThread.current)
+      return healthProbe.value(of: host) ?? .busy
+    }
   }
 
   /// For a liveness probe: false if the node has been unresponsive for five seconds. It never waits, and does not depend on other instances.
@@ -62,6 +68,10 @@ extension Node.Member {
 }
 
 extension Node.Health {
+  fileprivate static let busy: Node.Health = Node.Health(
+    tolerance: nil, isReady: false, isStrictlyReady: false,
+    lines: ["UNKNOWN: this node is busy with a long script or closure."])
+
   package init(of core: NodeCore) {
     self.init(
       tolerance: core.clusterReport?.tolerance, isReady: core.status.unreadiness == nil,

@@ -22,7 +22,8 @@ internal import TernTLS
 ///
 /// All methods may be called from any thread, and closures run on the caller's. ``write(database:fileID:line:_:)-q74t`` holds the node's lock,
 /// which connections need too: keep its closure short. Calling a method of the same node inside a closure throws
-/// ``TernError/Code/reentrant``. Calling another node works, but two threads that nest two nodes in opposite orders deadlock.
+/// ``TernError/Code/reentrant``. Calling another node works. If two threads nest two nodes in opposite orders at the
+/// same time, one of the calls throws that error instead of waiting forever.
 ///
 /// The node's own `get`, `withBytes`, `exists`, `hget`, `zscore` and `contains` run in parallel, as long as writes and requests of clients
 /// are rare and the eviction policy is not LFU. Writes run one at a time, so more threads do not make them faster.
@@ -44,6 +45,7 @@ public final class Node: Service, Sendable {
   /// Whether `unwaited` is set, for the inlined writes.
   @usableFromInline let logsUnwaitedWrites: Bool
   let waiters = Waiters()
+  let healthProbe: ProbeAnswer<Health> = ProbeAnswer { Health(of: $0) }
   let successor: Successor = Successor()
   let reads: NodeReads
   /// Its profile belongs to `reads`.

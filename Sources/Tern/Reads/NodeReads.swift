@@ -42,12 +42,13 @@ final class NodeReads: ReadHost {
   func withNode<Value>(_ body: (NodeCore, Int64) throws -> Value) throws -> Value {
     guard host.isServing else { throw Node.notRunning }
     let now: Int64 = wallTime
-    return try host.withCore { core in
-      // The build of an index decodes records, with code of the program.
-      host.holder.store(HostThread.current, ordering: .relaxed)
-      defer { host.holder.store(0, ordering: .relaxed) }
-      return try body(core, now)
-    }
+    let thread: UInt = HostThread.current
+    guard host.enterUnlessDeadlocked(on: thread) else { throw Node.deadlock }
+    defer { host.exitCore() }
+    // The build of an index decodes records, with code of the program.
+    host.holder.store(thread, ordering: .relaxed)
+    defer { host.holder.store(0, ordering: .relaxed) }
+    return try body(host.core, now)
   }
 
   func underLock(_ body: @escaping @Sendable (NodeCore) -> Void) {

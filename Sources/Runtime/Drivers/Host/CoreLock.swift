@@ -58,11 +58,21 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
     sharedReads.close(reopens: reopens)
   }
 
-  /// For a reader. Returns false, without the lock, if the keyspace was opened to readers while it waited. Otherwise those that are already
-  /// waiting would close it again each time.
+  /// Like `lockForProgram`, for a call that can throw. Returns false, without the lock, if the lock is taken and
+  /// `mayWait` returns false.
   @inline(__always)
-  func lockUnlessShared(on thread: UInt) -> Bool {
-    guard mutex.tryLock() || contend(isReader: true) else { return false }
+  func lockForProgram(on thread: UInt, reopens: Bool = false, if mayWait: () -> Bool) -> Bool {
+    guard mutex.tryLock() || (mayWait() && contend(isReader: false)) else { return false }
+    noteOwner(thread)
+    sharedReads.close(reopens: reopens)
+    return true
+  }
+
+  /// For a reader. Returns false, without the lock, if the keyspace was opened to readers while it waited. Otherwise those that are already
+  /// waiting would close it again each time. It also returns false if the lock is taken and `mayWait` returns false.
+  @inline(__always)
+  func lockUnlessShared(on thread: UInt, if mayWait: () -> Bool) -> Bool {
+    guard mutex.tryLock() || (mayWait() && contend(isReader: true)) else { return false }
     noteOwner(thread)
     guard sharedReads.isOpen else { return true }
     mutex.unlock()
@@ -81,10 +91,12 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
     return false
   }
 
+  var isReservedForCaller: Bool { reserver.load(ordering: .relaxed) == HostThread.current }
+
   func endReservation() { if takeReservation() { mutex.unlock() } }
 
   private func takeReservation() -> Bool {
-    guard reserver.load(ordering: .relaxed) == HostThread.current else { return false }
+    guard isReservedForCaller else { return false }
     reserver.store(0, ordering: .relaxed)
     return true
   }

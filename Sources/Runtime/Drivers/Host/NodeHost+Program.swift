@@ -20,6 +20,20 @@ extension NodeHost {
     return core
   }
 
+  /// Like `enterCore`. Returns false, without the lock, if the caller is in a closure of another node, and waiting
+  /// would be a deadlock.
+  @inline(__always)
+  package func enterUnlessDeadlocked(on thread: UInt, reopens: Bool = false) -> Bool {
+    lock.lockForProgram(on: thread, reopens: reopens) { NestedLocks.mayWait(for: self, on: thread) }
+  }
+
+  /// The error for a call that `enterUnlessDeadlocked` has refused.
+  package static var deadlock: CommandError {
+    CommandError(
+      "DEADLOCK a closure of another node called this node, while a closure of this node was waiting for that one: "
+        + "finish one closure before you call the other node")
+  }
+
   package func exitCore() { leave() }
   /// Leaves the effects to the next holder of the lock. The caller sees to it that there is one soon.
   package func exitCoreWithoutEffects() { lock.unlock() }
@@ -34,19 +48,13 @@ extension NodeHost {
   /// The longest `Pause.Purpose.turn`.
   package static let turnMillisecondsMax: Int64 = 3000
 
-  /// Like `enterCore`, for work that writes.
-  package func enterCoreToWrite() -> NodeCore {
-    lock.lockForProgram()
-    if core.engine.mayDelayWriters { waitForLag() }
-    return core
-  }
-
-  /// Like `enterCore` or `enterCoreToWrite`, for a closure of the program. The caller uses `core` meanwhile.
-  package func enterClosure(writes: Bool, thread: UInt) {
-    lock.lockForProgram(on: thread)
+  /// Like `enterUnlessDeadlocked`, for a closure of the program. The caller uses `core` meanwhile.
+  package func enterClosure(writes: Bool, thread: UInt) -> Bool {
+    guard enterUnlessDeadlocked(on: thread) else { return false }
     lock.setOwner(thread)
     if writes, engine._withUnsafeGuaranteedRef({ $0.mayDelayWriters }) { waitForLag() }
     holder.store(thread, ordering: .relaxed)
+    return true
   }
 
   /// Called under the lock, which it releases meanwhile.
@@ -73,8 +81,7 @@ extension NodeHost {
   /// - Parameter isTimed: whether the operation sets or returns an expiry
   package func beginOperation(writes: Bool, isTimed: Bool) -> Database? {
     let thread = HostThread.current
-    guard !isInUse(by: thread), isServing else { return nil }
-    lock.lockForProgram(on: thread, reopens: true)
+    guard !isInUse(by: thread), isServing, enterUnlessDeadlocked(on: thread, reopens: true) else { return nil }
     return beginLocked(writes: writes, isTimed: isTimed, thread: thread)
   }
 
@@ -136,7 +143,9 @@ extension NodeHost {
     let thread: UInt = HostThread.current
     if !lock.sharedReads.isOpen, !lock.sharedReads.isPaused || !lock.sharedReads.awaitReopening() {
       guard !isInUse(by: thread) else { return nil }
-      if lock.lockUnlessShared(on: thread) { return beginLocked(writes: false, isTimed: false, thread: thread).map(Read.locked) }
+      if lock.lockUnlessShared(on: thread, if: { NestedLocks.mayWait(for: self, on: thread) }) {
+        return beginLocked(writes: false, isTimed: false, thread: thread).map(Read.locked)
+      }
     }
     return lock.sharedReads.begin(key, type, thread: thread) { clock.coarseWallMilliseconds() }.map(Read.shared)
   }
@@ -153,7 +162,8 @@ extension NodeHost {
 
   /// Like `beginOperation`, for callers outside a closure of the node.
   package func beginRefusableOperation(writes: Bool, needsMemory: Bool) throws(CommandError) -> Database {
-    let core = writes ? enterCoreToWrite() : enterCore()
+    guard enterUnlessDeadlocked(on: HostThread.current) else { throw Self.deadlock }
+    if writes, core.engine.mayDelayWriters { waitForLag() }
     if let refusal = core.hostRefusal(writes: writes, needsMemory: needsMemory, now: clock.coarseWallMilliseconds()) {
       leave()
       throw refusal

@@ -47,6 +47,8 @@ package final class NodeHost: @unchecked Sendable {
   package let holder = Atomic<UInt>(0)
   let options: Options
   package var clock: HostClock { options.clock }
+  /// The process is a server, and has no program that embeds the node.
+  package var isDedicated: Bool { options.isServerProcess }
   package var modules: NodeModules { options.commands.modules }
   var fileSystem: any FileSystem { PosixFileSystem(elsewhere: { BackgroundThread.run($0) }) }
   /// Guarded by the lock.
@@ -107,6 +109,7 @@ package final class NodeHost: @unchecked Sendable {
     listeners.admissions.busyService.install(self)
     LongReads.install(self)
     InvariantLog.install()
+    if !options.isServerProcess, options.hasFiles { NestedLocks.add(self) }
     if let warning { log(.warning, warning) }
     if loops.count < wantedLoops {
       log(.warning, "Only \(loops.count) of \(wantedLoops) io-threads have started: the system has no more threads or open files")

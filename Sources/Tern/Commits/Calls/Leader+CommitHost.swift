@@ -31,7 +31,7 @@ extension Leader: CommitHost {
     guard node.commands.commits.reserveLock() else { return .lock }
     var request: CommitRequest?
     var held: Int64 = 0
-    host.enterClosure(writes: false, thread: thread)
+    guard host.enterClosure(writes: false, thread: thread) else { throw Node.deadlock }
     defer {
       host.holder.store(0, ordering: .relaxed)
       // The driver sends the log of several closures together.

@@ -1,0 +1,59 @@
+import Foundation
+import Tern
+import TestSupport
+import Testing
+
+/// Calls that meet a closure which holds the node's lock.
+@Suite(.timeLimit(.minutes(3))) struct BusyNodeTests {
+  /// Runs blocking work outside of Swift's pool.
+  private func onThread<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async -> Value {
+    await withCheckedContinuation { continuation in Thread.detachNewThread { continuation.resume(returning: body()) } }
+  }
+
+  @Test(arguments: [false, true]) func `a probe is answered beside a closure`(wasProbedBefore: Bool) async throws {
+    let node = try started()
+    defer { node.stop() }
+    if wasProbedBefore { try await waitUntil("the node is not ready") { try node.health.isReady } }
+    let (hasEntered, hasProbed) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
+    async let wasProbedMeanwhile = onThread {
+      try? node.write { _ in
+        hasEntered.signal()
+        return hasProbed.wait(timeout: .now() + 20) == .success
+      }
+    }
+    let isReady = await onThread {
+      hasEntered.wait()
+      defer { hasProbed.signal() }
+      return try? node.health.isReady
+    }
+    #expect(await wasProbedMeanwhile == true)
+    #expect(isReady == wasProbedBefore)
+  }
+
+  enum Call: CaseIterable { case get, set, write, command }
+
+  @Test(arguments: Call.allCases)
+  func `of two closures that call each other's nodes, one throws and the other finishes`(call: Call) async throws {
+    let nodes = [try started(), try started()]
+    defer { for node in nodes { node.stop() } }
+    let hasEntered = [DispatchSemaphore(value: 0), DispatchSemaphore(value: 0)]
+    @Sendable func nest(_ own: Int) -> TernError.Code? {
+      let other = nodes[1 - own]
+      return code {
+        try nodes[own].write { _ in
+          hasEntered[own].signal()
+          hasEntered[1 - own].wait()
+          switch call {
+          case .get: _ = try other.get("k", as: String.self)
+          case .set: try other.set("k", "v")
+          case .write: try other.write { try $0.set("k", "v") }
+          case .command: _ = try other.command("INCR", "n")
+          }
+        }
+      }
+    }
+    async let first = onThread { nest(0) }
+    async let second = onThread { nest(1) }
+    #expect(Set(await [first, second]) == [nil, .reentrant])
+  }
+}
