@@ -3,6 +3,8 @@ internal import TernIndex
 
 /// The state of one consumer of a ``LiveQuery``: an `Observer` whose closure decodes only the records that have changed.
 ///
+/// Consumers of equal queries take their results from a `SharedQuery`, which has one more of these to evaluate it.
+///
 /// One task uses it at a time, as its iterator cannot be shared.
 final class QueryObserver<Value: Record>: @unchecked Sendable {
   private typealias Row = RecordRow
@@ -10,6 +12,13 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
 
   /// A result, with the ids in which it may differ from `shown`; nil for any.
   private typealias Evaluation = (rows: [Row], changed: Set<[UInt8]>?)
+
+  /// The result of one run.
+  struct Outcome {
+    let rows: [RecordRow]
+    /// nil if the rows equal the previous ones.
+    let update: LiveQuery<Value>.Update?
+  }
 
   private let collection: RecordCollection<Value>
   /// nil on a Redis Cluster.
@@ -22,7 +31,10 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
   private var observer: Observer = Observer()
   /// The result that was delivered last, with decoded records; nil before the first.
   private var shown: [Row]?
+  /// Empty while `shown` comes from a `SharedQuery`, until it is needed.
   private var shownByID: [[UInt8]: Row] = [:]
+  /// With the version of its result that was delivered last.
+  private var shared: (query: SharedQuery<Value>, seenVersion: Int)?
 
   init(_ selection: RecordSelection<Value>, limit: Int, at site: CallSite = .unknown) throws {
     self.site = site
@@ -33,6 +45,15 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
     guard limit > 0 else {
       throw TernError(.invalidQuery, "a live query of '\(collection.schema.layout.name)' cannot have a limit of \(limit)")
     }
+  }
+
+  /// For a `SharedQuery`.
+  private init(evaluating consumer: QueryObserver) {
+    site = consumer.site
+    collection = consumer.collection
+    host = consumer.host
+    limit = consumer.limit
+    search = consumer.search
   }
 
   func next() async throws -> LiveQuery<Value>.Update? {
@@ -51,6 +72,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
       try remote.take().flatMap { $0.cluster === records.cluster ? $0 : nil } ?? ClusterObserver(search, limit: limit, records)
     defer { remote = observer }
     self.observer = Observer()
+    shared = nil
     while true {
       if let update: Update = try deliver(try await observer.next(), changed: nil) { return update }
     }
@@ -58,16 +80,46 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
 
   nonisolated(nonsending) func next(on host: any RecordHost) async throws -> LiveQuery<Value>.Update? {
     remote = nil
+    if shown == nil, shared == nil { shared = try findSharedQuery(on: host).map { (query: $0, seenVersion: 0) } }
+    while let (query, seenVersion) = shared {
+      guard let result = try await query.result(after: seenVersion, on: host) else { return nil }
+      shared?.seenVersion = result.version
+      if result.version == seenVersion + 1 {
+        shown = result.rows
+        shownByID = [:]
+        return result.update
+      }
+      if let update: Update = try deliver(result.rows, changed: nil) { return update }
+    }
+    while let outcome: Outcome = try await runOnce(on: host) {
+      if let update: Update = outcome.update { return update }
+    }
+    return nil
+  }
+
+  /// Waits for a change that touches the query, and evaluates it. Returns nil if the node has stopped.
+  nonisolated(nonsending) func runOnce(on host: any RecordHost) async throws -> Outcome? {
     var result: Evaluation = ([], nil)
     func run(_ db: borrowing Reader, _ ids: ByteStrings?) throws {
       let meter: CallMeter? = collection.meter(.observe, site.file, site.line)
       defer { meter?.end() }
       result = try meter.run(in: db) { try evaluate(after: ids, in: $0) }
     }
-    while try await observer.next(on: host, run) {
-      if let update: Update = try deliver(result.rows, changed: result.changed) { return update }
-    }
-    return nil
+    guard try await observer.next(on: host, run) else { return nil }
+    return Outcome(rows: result.rows, update: try deliver(result.rows, changed: result.changed))
+  }
+
+  /// Makes `runOnce` evaluate the query without a change. Any task may call this.
+  func requestRun(on host: any RecordHost) {
+    if let reads: any ReadHost = try? host.reads { observer.requestRun(on: reads) }
+  }
+
+  /// A task with an executor of its own, as in a simulation, must not run the rounds that other tasks wait for.
+  private func findSharedQuery(on host: any RecordHost) throws -> SharedQuery<Value>? {
+    guard host is NodeRecordHost, SlotTurns.isTaskInPool else { return nil }
+    guard let key: SharedQueries.Key = SharedQueries.Key(search, limit: limit, site: site) else { return nil }
+    let registry: SharedQueries = try host.reads.context.sharedQueries
+    return registry.query(for: key) { SharedQuery(evaluator: QueryObserver(evaluating: self), key: key, in: registry) }
   }
 
   private func evaluate(after ids: ByteStrings?, in db: borrowing Reader) throws -> Evaluation {
@@ -111,6 +163,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
   ///
   /// - Parameter changed: the ids in which the rows may differ from the shown ones; nil for any
   private func deliver(_ rows: [Row], changed: Set<[UInt8]>?) throws -> Update? {
+    if shownByID.isEmpty { for row in shown ?? [] { shownByID[row.id] = row } }
     var left: [[UInt8]: Row] =
       changed.map { ids in Dictionary(uniqueKeysWithValues: ids.compactMap { shownByID[$0] }.map { ($0.id, $0) }) } ?? shownByID
     var (inserted, updated): ([Value], [Value]) = ([], [])

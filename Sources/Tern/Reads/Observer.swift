@@ -37,6 +37,9 @@ final class Observer: @unchecked Sendable {
   private var reads: (any ReadHost)?
   /// The changes that were taken from the watch have not led to a delivery.
   private var isOutdated: Bool = true
+  /// The closure must run even if nothing has changed. Used under the node's lock.
+  private var isRunRequested: Bool = false
+  private let share: FairShare = FairShare()
 
   init(_ target: ReadTarget = ReadTarget()) {
     var target: ReadTarget = target
@@ -54,10 +57,18 @@ final class Observer: @unchecked Sendable {
     }
   }
 
+  /// Makes the present or the next call of `next` run its closure without a change. Any task may call this.
+  func requestRun(on reads: any ReadHost) {
+    reads.underLock { [self] _ in
+      isRunRequested = true
+      watch.wake.take()?()
+    }
+  }
+
   /// Returns when `body` has a new result that no failover can undo; false if the node has stopped.
   nonisolated(nonsending) func next(on host: any RecordHost, _ body: Body) async throws -> Bool {
     guard host is NodeRecordHost, SlotTurns.isTaskInPool else { return try await nextHere(on: host, body) }
-    return try await withTaskExecutorPreference(OwnThreads.observers) { try await nextHere(on: host, body) }
+    return try await withTaskExecutorPreference(share) { try await nextHere(on: host, body) }
   }
 
   private nonisolated(nonsending) func nextHere(on host: any RecordHost, _ body: Body) async throws -> Bool {
@@ -118,11 +129,12 @@ final class Observer: @unchecked Sendable {
 
   private func begin(_ core: NodeCore) -> Step {
     let ids: ByteStrings? = watch.takeChanges()
-    guard isOutdated || ids?.count != 0 else {
+    guard isOutdated || isRunRequested || ids?.count != 0 else {
       let signal = WakeSignal()
       watch.wake = { signal.set() }
       return .wait(signal)
     }
+    isRunRequested = false
     defer { isOutdated = true }
     return .run(core.takePresent(), core.position, changed: isOutdated ? nil : ids)
   }

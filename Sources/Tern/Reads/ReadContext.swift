@@ -43,6 +43,7 @@ package final class ReadContext: Sendable {
   nonisolated(unsafe) let watches: FootprintWatches = FootprintWatches()
   /// The position whose commit an observer has asked about last. Used under the node's lock.
   nonisolated(unsafe) var inquired: HistoryPosition?
+  let sharedQueries: SharedQueries = SharedQueries()
   private let coder: any ValueCoder
   private let idle: IdleTraces = IdleTraces()
 
