@@ -42,7 +42,9 @@ package struct Coordinator: Sendable {
   /// The time for a connection to answer, and for a step of an election.
   var timeout: Int64 { max(settings.linkTimeout, electionTimeout) + 2 * roundTrip }
   /// The setting or the derived value, without the time for slow links.
-  var electionTimeout: Int64 { settings.electionTimeout ?? table.pauses.electionTimeout(now: now) }
+  var electionTimeout: Int64 {
+    settings.electionTimeout ?? max(table.pauses.electionTimeout(now: now), settings.lease)
+  }
   /// A leader that has worked, and is then silent for this long, is replaced.
   var leaderTimeout: Int64 { electionTimeout + 2 * roundTrip }
   var state: MemberState { local.state }

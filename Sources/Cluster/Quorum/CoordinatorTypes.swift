@@ -8,6 +8,8 @@ package struct CoordinatorSettings: Sendable {
   /// `tern-election-timeout`: a leader that is silent or commits nothing for this long is replaced. Slow links add to
   /// it. If it is nil, a `PauseRecord` decides.
   package var electionTimeout: Int64?
+  /// `tern-lease`. The leader's heartbeats come three times in a lease, so a derived timeout is never shorter than one.
+  package var lease: Int64 = 0
   /// A connection that is silent for this long is replaced. Slow links and a longer election timeout add to it.
   package var linkTimeout: Int64 = 1400
   /// An instance that says that it is busy counts as working for at most this long.

@@ -87,6 +87,7 @@ extension Configuration {
     settings.hasPassword = requirepass != nil
     settings.busyMax = Int64(busyMillisecondsMax)
     settings.electionTimeout = membership.electionTimeout > 0 ? Int64(electionTimeout) : nil
+    settings.lease = Int64(ternLease)
     settings.linkTimeout = Int64(electionTimeout)
     settings.replaceAfter = Int64(membership.replaceAfter)
     return settings

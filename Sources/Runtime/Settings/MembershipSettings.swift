@@ -76,8 +76,8 @@ extension Configuration {
 
   private var hasDefaultCopies: Bool { ternCopies == 0 || ternCopies == ternMembers.names.count / 2 + 1 }
 
-  /// The setting, or else the limit for silent connections and for a leader without a quorum. Without the setting, a
-  /// silent leader is replaced sooner or later than this: see `PauseRecord`.
+  /// The setting, or else the limit for silent connections and for a leader without a quorum. Without the setting,
+  /// the time after which a silent leader is replaced is derived by `PauseRecord`, and not from this value.
   package var electionTimeout: Int { membership.electionTimeout > 0 ? max(membership.electionTimeout, 50) : 1400 }
 
   /// The time after which a script that keeps a cluster waiting is stopped.

@@ -41,7 +41,7 @@ package final class ConsoleSite: Sendable {
   let isSampling = Atomic(false)
   let feed: Feed
   let page = PageFiles()
-  private let unreadiness: ProbeAnswer<String?> = ProbeAnswer { $0.unreadinessForStrangers }
+  private let unreadiness: ProbeAnswer<String?> = ProbeAnswer { $0.publicUnreadiness }
 
   package init(_ host: NodeHost, _ settings: Settings = Settings()) {
     self.host = host
@@ -120,7 +120,7 @@ extension NodeHost {
 
 extension NodeCore {
   /// Why clients should go elsewhere for the moment, in words that tell strangers nothing; nil if they need not.
-  fileprivate var unreadinessForStrangers: String? {
+  fileprivate var publicUnreadiness: String? {
     if loading != nil { return "loading" }
     if syncs.divergence != nil { return "diverged from the primary" }
     if isReplica, !isConnectedToPrimary { return "not connected to the primary" }

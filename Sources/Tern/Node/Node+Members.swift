@@ -42,8 +42,8 @@ extension Node {
 
   /// The state of the cluster as this node sees it, for probes and dashboards.
   ///
-  /// It does not wait for a long script or closure, and returns the state from just before that began. If there is no
-  /// such state, or ``isAlive`` is false, the node counts as not ready.
+  /// It does not wait for a long script or closure, and returns the state from just before that began. If this is the
+  /// first call, or ``isAlive`` has become false, a node that is busy in that way counts as not ready.
   ///
   /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
   public var health: Health {

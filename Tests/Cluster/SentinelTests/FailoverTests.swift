@@ -41,6 +41,14 @@ struct FailoverTests {
     #expect(world.run(limit: 30_000) { w in w.primary(0) != "10.0.1.0" && Set((0..<3).map(w.primary)).count == 1 })
   }
 
+  @Test func `SENTINEL RESET does not make a majority of two sentinels among five`() {
+    var world = settled(sentinels: 5)
+    world.cut(["10.0.0.0", "10.0.0.1", "10.0.1.1"], from: ["10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.1.0", "10.0.1.2"])
+    world.run(milliseconds: 10_000)
+    _ = world.ask(0, "SENTINEL", "RESET", "mymaster")
+    #expect(!world.run(limit: 60_000) { $0.nodes["10.0.1.1"]?.primary == nil })
+  }
+
   @Test func `a replica that SENTINEL RESET has removed stays away if the master has answered since`() {
     var world = settled()
     world.kill("10.0.1.2")

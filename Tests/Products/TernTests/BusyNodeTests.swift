@@ -30,6 +30,33 @@ import Testing
     #expect(isReady == wasProbedBefore)
   }
 
+  @Test func `a closure that reads without the lock takes part in no deadlock`() async throws {
+    let (read, written) = (try started(), try started())
+    defer { for node in [read, written] { node.stop() } }
+    try read.set("k", "v")
+    let (isReading, isWriting) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
+    async let reader = onThread { () -> TernError.Code? in
+      // Many reads in a row open the keyspace to readers without the lock.
+      for _ in 0..<10_000 { _ = try? read.get("k", as: String.self) }
+      let outcome = try? read.withBytes(at: "k") { _ -> [TernError.Code?] in
+        isReading.signal()
+        isWriting.wait()
+        return [code { try written.set("k", "v") }]
+      }
+      return outcome?.first ?? .other
+    }
+    async let writer = onThread {
+      isReading.wait()
+      return code {
+        try written.write { _ in
+          isWriting.signal()
+          try read.set("k", "w")
+        }
+      }
+    }
+    #expect(Set(await [reader, writer]) == [nil, .reentrant])
+  }
+
   enum Call: CaseIterable { case get, set, write, command }
 
   @Test(arguments: Call.allCases)

@@ -52,6 +52,18 @@ import Testing
     #expect(timeoutLine(of: leader)?.contains(" 600 ms, derived") == false)
   }
 
+  @Test func `the rare heartbeats of a long lease cause no election`() throws {
+    let world = World(seed: 1)
+    world.addMachines(DiscoverySetup())
+    for node in world.nodes.prefix(3) {
+      node.configuration.ternLease = 2400
+      world.restart(node.host)
+    }
+    let before = try epoch(of: world.settle().leader)
+    world.run(for: 5000)
+    #expect(try epoch(of: world.settle().leader) == before)
+  }
+
   @Test func `a given timeout stays as it is`() throws {
     let world: World = .discovering(3)
     try world.settle()

@@ -16,8 +16,8 @@ struct Candidacy: Sendable {
   /// It wins among equals.
   var favourite: MemberName?
   var isDraining: Bool = false
-  /// How long the voters have taken to store the epoch of a handover, which tells how slow their disks are.
-  var preparationMilliseconds: Int64 = 0
+  /// How long the favourite of a handover has taken to store the new epoch, which tells how slow its disk is.
+  var preparationMilliseconds: Int64?
 
   mutating func begin(epoch: UInt64, favourite: MemberName?, at now: Int64) {
     latestEpoch = epoch
@@ -25,6 +25,7 @@ struct Candidacy: Sendable {
     phaseSince = now
     dueSince = nil
     sufficientSince = nil
+    preparationMilliseconds = nil
   }
 
   mutating func beginDraining(at now: Int64) {
@@ -76,7 +77,7 @@ extension Coordinator {
   }
 
   /// The statuses that were confirmed after the election became due. An instance that wakes from a pause, or whose
-  /// network heals, first reads old ones, in which the voters still wait for the leader that they have meanwhile.
+  /// network heals, first reads old statuses. Those may call for an election that has been held in the meantime.
   private mutating func confirmedStatuses(among voters: [PeerStatus]) -> [PeerStatus] {
     let dueSince: Int64 = candidacy.dueSince ?? now
     var confirmedRuns: Set<String> = [own.run]
@@ -171,17 +172,18 @@ extension Coordinator {
       return true
     }
     guard candidacy.isDraining else {
+      let isFavouritePrepared: Bool = status(of: favourite)?.state.stored ?? 0 >= campaign.epoch
+      if isFavouritePrepared, candidacy.preparationMilliseconds == nil { candidacy.preparationMilliseconds = age }
       let voters: [MemberState] = eligible.map(\.state).filter { state.voters.contains($0.name) }
       guard age > 2000 || voters.allSatisfy({ $0.stored >= campaign.epoch || $0.isImpaired || $0.isStopping }) else { return false }
-      let isFavouritePrepared: Bool = status(of: favourite)?.state.stored ?? 0 >= campaign.epoch
-      candidacy.preparationMilliseconds = isFavouritePrepared ? age : 0
       candidacy.beginDraining(at: now)
       actions.append(.drain(true))
       return true
     }
     let isReady: Bool = local.isDrained && (favourite == state.name || local.level.contains(favourite))
-    // An epoch takes two syncs to store. The last writes and the beat after them can take three.
-    let drainLimit: Int64 = max(min(500, timeout / 2), 2 * candidacy.preparationMilliseconds) + 2 * roundTrip
+    // The preparation has taken the favourite two disk syncs. Draining takes up to three, so it gets time for four.
+    let diskTime: Int64 = 2 * (candidacy.preparationMilliseconds ?? 0)
+    let drainLimit: Int64 = max(min(500, timeout / 2), diskTime) + 2 * roundTrip
     guard isReady || age > drainLimit else { return false }
     if !isReady, favourite != state.name {
       endCampaign(failure: "\(favourite) did not catch up in time")

@@ -227,7 +227,7 @@ extension Coordinator {
   }
 
   /// Whether the peer has answered a status that was sent at or after `time`, and after this process's latest pause.
-  /// If not, it is asked. The other statuses may be from the time of an election that has ended since.
+  /// If not, this sends it one. An unconfirmed status may date from an election that has ended since.
   mutating func confirmStatus(of peer: Peer, since time: Int64) -> Bool {
     let earliest: Int64 = max(time, clock.resumedAt)
     guard peer.askedAt < earliest else { return true }

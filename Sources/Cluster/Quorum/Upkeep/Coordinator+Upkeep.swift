@@ -52,9 +52,9 @@ extension Coordinator {
     if let successor = successors.first { beginCampaign(favourite: successor) }
   }
 
-  /// Whether a leader that stops puts off its handover, because most voters stop with it and stand-bys can take their
-  /// seats. The cluster survives the end of those voters only when the stand-bys are a majority, and a handover before
-  /// that would cost five more syncs.
+  /// Whether a leader that stops changes the voters first, and hands over afterwards. It does so if other voters stop,
+  /// too, and those that stay are no majority yet. Until they are, the cluster would not survive the end of the others,
+  /// so that change must not wait for the disk syncs of an election.
   private var movesSeatsFirst: Bool {
     let stayingVoters: Int = state.voters.count { status(of: $0)?.state.isLeaving == false }
     let hasOtherLeavers: Bool = state.voters.contains { $0 != state.name && status(of: $0)?.state.isLeaving == true }

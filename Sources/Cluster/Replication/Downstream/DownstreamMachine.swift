@@ -147,8 +147,11 @@ package struct DownstreamMachine {
     }
     /// Nothing of the RDB is on the wire yet, so an empty line cannot be taken for a part of it.
     var awaitsSnapshot: Bool { if case .preparing = phase { true } else { phase == .waiting } }
-    /// Whether its snapshot is being written or read. While it loads, a replica sends a newline each second.
-    func isSyncMoving(now: Int64) -> Bool { awaitsSnapshot || now - max(movedAt, acknowledgedAt) <= 3000 }
+    /// Whether its full sync has shown progress lately. While it loads, a replica sends a newline each second. A
+    /// snapshot that is written to a file first shows no progress, and counts until `repl-timeout`.
+    func isSyncMoving(now: Int64, timeout: Int64) -> Bool {
+      now - max(movedAt, acknowledgedAt) <= (awaitsSnapshot ? timeout : 3000)
+    }
     var holdsLog: Bool {
       switch phase {
       case .waiting, .transmitted: false
@@ -244,7 +247,9 @@ package struct DownstreamMachine {
       let bytes: Int64 = logEnd - replicas[index].sent
       if replicas[index].streams {
         lag.bytes = max(lag.bytes, bytes)
-      } else if !isKeptInFiles(from: replicas[index].sent), replicas[index].isSyncMoving(now: now) {
+      } else if !isKeptInFiles(from: replicas[index].sent),
+        replicas[index].isSyncMoving(now: now, timeout: configuration.timeoutMilliseconds)
+      {
         lag.bytes = max(lag.bytes, bytes)
         lag.syncingBytes = max(lag.syncingBytes, bytes)
       }
@@ -255,7 +260,7 @@ package struct DownstreamMachine {
   /// How many bytes of the log the slowest replicas still have to be sent.
   package struct ReplicaLag: Hashable, Sendable {
     package var bytes: Int64 = 0
-    /// The same among those whose full sync is making progress. They cannot read the log before it has ended.
+    /// The greatest lag of a replica whose full sync makes progress. It cannot read the log before that has ended.
     package var syncingBytes: Int64 = 0
 
     package init() {}

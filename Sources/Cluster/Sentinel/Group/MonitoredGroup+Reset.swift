@@ -1,23 +1,25 @@
 import TernWire
 
-/// The instances that still answered when `SENTINEL RESET` removed them.
+/// The instances that `SENTINEL RESET` has removed.
 struct ForgottenInstances: Sendable {
+  /// Only those that still answered.
   var replicas: [SentinelAddress] = []
+  /// All of them. Without those that were cut off, a minority could count as a majority.
   var sentinels: [(address: SentinelAddress, runID: String)] = []
 }
 
 /// `SENTINEL RESET` removes all replicas and sentinels, and relies on the primary to name the present ones again. If
-/// the primary has just died, it never will, and no failover could follow. So the group keeps a list of those that
-/// answered, until the primary's next INFO, and monitors them again if the primary is found to be down first.
+/// the primary has just died, it never will, and no failover could follow. So the group keeps a list of them until
+/// the primary's next INFO, and monitors them again if the primary is found to be down first.
 extension MonitoredGroup {
   mutating func resetOnRequest(_ context: inout SentinelContext) {
-    var answering: ForgottenInstances = forgotten ?? ForgottenInstances()
-    answering.replicas += replicas.filter { !$0.isSubjectivelyDown }.map(\.address)
-    for sentinel in sentinels where !sentinel.isSubjectivelyDown {
-      if let runID: String = sentinel.runID { answering.sentinels.append((sentinel.address, runID)) }
+    var instances: ForgottenInstances = forgotten ?? ForgottenInstances()
+    instances.replicas += replicas.filter { !$0.isSubjectivelyDown }.map(\.address)
+    for sentinel in sentinels {
+      if let runID: String = sentinel.runID { instances.sentinels.append((sentinel.address, runID)) }
     }
     reset(keepsSentinels: false, &context)
-    forgotten = answering
+    forgotten = instances
   }
 
   /// Call this when the primary is down.

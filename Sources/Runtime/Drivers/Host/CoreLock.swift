@@ -28,6 +28,15 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
 
   deinit { sharedReads.destroy() }
 
+  /// Tells this lock from those of other nodes. The array is never empty.
+  var id: ObjectIdentifier { ObjectIdentifier(loops[0]) }
+
+  /// Whether that thread has taken the mutex, and now waits until the calling thread ends its read without the lock.
+  func awaitsCallersRead(on thread: UInt) -> Bool {
+    let isCallerReading: Bool = sharedReads.includes(HostThread.current)
+    return isCallerReading && sharedReads.awaitsReader && ownerThread.load(ordering: .relaxed) == thread
+  }
+
   /// The processor time of the thread that has last taken the lock. Any thread may ask.
   var owner: ThreadClock { ThreadClock(number: ownerClock.load(ordering: .relaxed)) }
 
@@ -141,7 +150,7 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
     if takeReservation() { return }
     let loop: ClientLoop? = loops.first { $0.reactor.isCurrent }
     loop?.isWaitingForLock = true
-    mutex.lock()
+    NestedLocks.waiting(for: id) { mutex.lock() }
     loop?.isWaitingForLock = false
   }
 }

@@ -42,8 +42,9 @@ package final class NodeHost: @unchecked Sendable {
     package init(identity: NodeCore.Identity) { self.identity = identity }
   }
 
-  /// The thread that is running a closure of the embedding program; 0 for none. Only that thread looks for its own number, so no memory
-  /// ordering is needed. It comes first, so that it shares no cache line with the properties that parallel readers use.
+  /// The thread that is running a closure of the embedding program; 0 for none. No memory ordering is needed: a
+  /// thread looks for its own number, and `NestedLocks` for that of a thread which has since taken its mutex.
+  /// It comes first, so that it shares no cache line with the properties that parallel readers use.
   package let holder = Atomic<UInt>(0)
   let options: Options
   package var clock: HostClock { options.clock }

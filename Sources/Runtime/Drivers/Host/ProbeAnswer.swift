@@ -8,9 +8,9 @@ package import TernNode
 /// compute it only after the first probe, so a node that nobody probes pays nothing.
 package final class ProbeAnswer<Value: Sendable>: Sendable {
   /// Most calls hold the lock for microseconds, and a probe waits that long for an exact answer.
-  private static var patienceMilliseconds: Int64 { 2 }
+  private static var waitMillisecondsMax: Int64 { 2 }
   /// The first probe has no earlier answer to fall back on.
-  private static var firstPatienceMilliseconds: Int64 { 100 }
+  private static var firstWaitMillisecondsMax: Int64 { 100 }
 
   private let compute: @Sendable (NodeCore) -> Value
   private let latest: Mutex<Value?> = Mutex(nil)
@@ -19,11 +19,14 @@ package final class ProbeAnswer<Value: Sendable>: Sendable {
   /// - Parameter compute: runs under the node's lock
   package init(_ compute: @escaping @Sendable (NodeCore) -> Value) { self.compute = compute }
 
-  /// Returns nil if the node hangs, or has been busy ever since the first probe. The caller must not hold the lock.
+  /// Returns nil if the lock is taken, and the node has not ticked since the first probe, or not for five seconds. The
+  /// caller must not hold the lock.
   package func value(of host: NodeHost) -> Value? {
     let isFirstProbe: Bool = !isKeptCurrent.exchange(true, ordering: .relaxed)
     if isFirstProbe { host.onMainLoop { _ = host.effects.ticker.addHandler { self.refresh(from: $0) } } }
-    if reserveLock(of: host, within: isFirstProbe ? Self.firstPatienceMilliseconds : Self.patienceMilliseconds) {
+    // Taking the lock also waits for the closures of threads that read without it.
+    let mayLock: Bool = !host.lock.sharedReads.isOpen || latest.withLock { $0 == nil }
+    if mayLock, reserveLock(of: host, within: isFirstProbe ? Self.firstWaitMillisecondsMax : Self.waitMillisecondsMax) {
       host.withCore(refresh)
     } else if !host.effects.ticker.isAlive {
       return nil

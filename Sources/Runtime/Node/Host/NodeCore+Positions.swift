@@ -92,7 +92,7 @@ extension NodeCore {
   package func hasCommitted(_ position: HistoryPosition) -> Bool? { includes(position) ? position.offset <= tellableEnd : nil }
 
   package func readFeed(_ id: Int, limit: Int) -> FeedRead {
-    // After a cut, the files report their bounds only with their next write. Until then, the read itself finds out.
+    // After a cut, the files report their bounds only with their next write. Until then, the feed simply tries them.
     let mayBeInFiles: Bool = aof.isCurrent && configuration.ternReplDiskBacklogSize > 0
     return program.feeds.read(
       id, limit: limit, end: tellableEnd, diskStart: downstream.onDisk?.start ?? (mayBeInFiles ? 0 : nil),

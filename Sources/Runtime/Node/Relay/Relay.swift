@@ -84,7 +84,7 @@ package final class Relay: NodePart {
   private(set) var isSettling: Bool = false
   /// The follower gives up a link after this many silent ticks, and the leader after three quarters of them.
   private var silentTicksMax: Int = 0
-  /// The same for a leader that has been replaced. It is about the least election timeout.
+  /// The follower gives up the link to a leader whose successor already works after this many silent ticks.
   private var replacedTicksMax: Int = 0
   /// `NodeCore.quorumProgress` at the last tick, and the number of ticks since it has changed.
   private var progress: (value: Int64, stillTicks: Int) = (-1, 0)

@@ -17,7 +17,7 @@ final class Backpressure: NodePart {
   @exclusivity(unchecked) private(set) var since: Int64?
   /// Pausing did not help. Writers are not paused again until the lag falls below half of the limit.
   private var isExhausted = false
-  /// The log has a line about the present lag.
+  /// A notice about the present lag has been printed, so further pauses print none.
   private var hasLoggedPause: Bool = false
   private(set) var pauses: Int64 = 0
   private(set) var milliseconds: Int64 = 0

@@ -94,7 +94,7 @@ struct Shutdown {
   /// The time for the next step of a handover, after the previous one.
   private static let handoverStepMilliseconds: Int64 = 8000
   /// With the later phases, this stays within the 30 seconds after which most platforms kill a process.
-  private static let movingResignationMillisecondsMax: Int64 = 24_000
+  private static let prolongedResignationMillisecondsMax: Int64 = 21_000
 
   /// Each phase gets this long, even if earlier ones have used up the timeout.
   private static let phaseMillisecondsMin: Int64 = 1000
@@ -126,7 +126,7 @@ struct Shutdown {
     guard case .resigning(let until, let latest) = phase, let deadline else { return }
     let previous: HandoverStep? = exchange(&handoverStep, with: step)
     guard previous != nil, previous != step else { return }
-    let limit: Int64 = deadline - timeout + Self.movingResignationMillisecondsMax
+    let limit: Int64 = deadline - timeout + Self.prolongedResignationMillisecondsMax
     phase = .resigning(until: until, latest: max(latest, min(now + Self.handoverStepMilliseconds, limit)))
   }
 

@@ -51,7 +51,7 @@ final class SharedQuery<Value: Record>: Sendable {
       } else {
         awaitingRound[ObjectIdentifier(signal)] = signal
       }
-      return .wait(signal, interrupts: isNewRequest && neededRound > begunRound)
+      return .wait(signal, interrupts: isNewRequest)
     }
 
     /// Returns the signals of the consumers that can go on.

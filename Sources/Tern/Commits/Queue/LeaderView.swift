@@ -58,8 +58,8 @@ struct LeaderView {
     return before == nil && deniedAt != nil
   }
 
-  /// Whether the error says that the leader's disk fails, and that nothing was applied. With a quorum, another member
-  /// takes over within a moment, and the call waits for that.
+  /// Whether the error says that the leader's disk fails, and that nothing was applied. In a cluster with a quorum,
+  /// another member can take over, so the call waits for that until its deadline.
   func awaitsSuccessor(after error: TernError, _ options: CommitOptions) -> Bool {
     hasQuorum && error.serverCode == "MISCONF" && !error.isOutcomeUnknown && !options.runsOnce
   }
