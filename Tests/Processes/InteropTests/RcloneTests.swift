@@ -39,7 +39,7 @@ import Testing
     try await server.waitForLog(line)
     if line.hasSuffix("snapshot") {
       try await waitUntil("the backup is not read") {
-        try await server.info("persistence")["tern_backup_verified_age_seconds"] != nil
+        try await server.info("persistence")["tern_backup_verified_age_seconds"] != ""
       }
     }
     try await server.kill()

@@ -19,7 +19,7 @@ import Testing
   private static func occupy(_ host: NodeHost, as occupant: Occupant, _ body: () -> Void) {
     switch occupant {
     case .closure:
-      host.enterClosure(writes: true, thread: HostThread.current)
+      _ = host.enterClosure(writes: true, thread: HostThread.current)
       body()
       host.holder.store(0, ordering: .relaxed)
       host.exitCore()
