@@ -67,6 +67,15 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
     sharedReads.close(reopens: reopens)
   }
 
+  /// Like `lockForProgram`. Returns false at once, without the lock, if it is taken.
+  @inline(__always)
+  func tryLockForProgram(on thread: UInt, reopens: Bool) -> Bool {
+    guard mutex.tryLock() else { return false }
+    noteOwner(thread)
+    sharedReads.close(reopens: reopens)
+    return true
+  }
+
   /// Like `lockForProgram`, for a call that can throw. Returns false, without the lock, if the lock is taken and
   /// `mayWait` returns false.
   @inline(__always)

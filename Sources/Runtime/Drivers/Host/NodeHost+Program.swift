@@ -81,7 +81,18 @@ extension NodeHost {
   /// - Parameter isTimed: whether the operation sets or returns an expiry
   package func beginOperation(writes: Bool, isTimed: Bool) -> Database? {
     let thread = HostThread.current
-    guard !isInUse(by: thread), isServing, enterUnlessDeadlocked(on: thread, reopens: true) else { return nil }
+    guard !isInUse(by: thread), isServing else { return nil }
+    guard lock.tryLockForProgram(on: thread, reopens: true) else {
+      return beginContestedOperation(writes: writes, isTimed: isTimed)
+    }
+    return beginLocked(writes: writes, isTimed: isTimed, thread: thread)
+  }
+
+  /// The slow path of `beginOperation`, for when another thread has the lock.
+  @inline(never)
+  private func beginContestedOperation(writes: Bool, isTimed: Bool) -> Database? {
+    let thread: UInt = HostThread.current
+    guard enterUnlessDeadlocked(on: thread, reopens: true) else { return nil }
     return beginLocked(writes: writes, isTimed: isTimed, thread: thread)
   }
 
