@@ -61,7 +61,8 @@ package struct Configuration: Sendable {
   /// Milliseconds that the event loop may be stuck before a stack trace is logged; zero switches it off.
   package var watchdogPeriod = 0
   /// Seconds that a shutdown waits for replicas to catch up.
-  package var shutdownTimeout = 10
+  package var shutdownTimeout: Int = Self.defaultShutdownTimeout
+  package static var defaultShutdownTimeout: Int { 10 }
   package var shutdownOnSigint: ShutdownOptions = []
   package var shutdownOnSigterm: ShutdownOptions = []
 

@@ -114,7 +114,9 @@ extension Coordinator {
 
   private var isLeaderOverdue: Bool {
     let silence: Int64 = now - watch.contactAt
-    guard watch.unproven > 0 else { return silence > leaderTimeout }
+    // If this process was paused, the leader may have been, too, and may wake a little later.
+    let wasPausedSince: Bool = watch.contactAt < clock.resumedAt
+    guard watch.unproven > 0 else { return silence > (wasPausedSince ? timeout : leaderTimeout) }
     return silence > (state.role == .leader || leader != nil ? linkingTimeout : timeout)
   }
 

@@ -69,6 +69,7 @@ extension NodeCore {
   /// A `shutdown-timeout` that was given is a promise to the platform, so only the default is prolonged.
   private func noteHandoverProgress() {
     guard let machine: QuorumMachine = quorum?.machine else { return }
+    guard configuration.shutdownTimeout == Configuration.defaultShutdownTimeout else { return }
     guard !configuration.givenDirectives.contains("shutdown-timeout") else { return }
     let step = Shutdown.HandoverStep(storedEpoch: machine.storedEpoch, membership: machine.membership.version)
     shutdown.prolongResignation(whileChanging: step, timeout: shutdownMilliseconds, now: steadyTime)
