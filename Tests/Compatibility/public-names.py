@@ -73,7 +73,8 @@ def is_subsequence(older, newer):
 
 def accepts_old_calls(older, newer, added_parameters):
     older, newer = (re.sub(r"= \.(milli)?seconds\(\d+\)", "= duration", text) for text in (older, newer))
-    if not older or older == newer:
+    # A stored property may become a computed one with a setter.
+    if not older or newer in (older, older + " { get set }"):
         return True
     old, new = (re.findall(r"\w+|\S", text) for text in (older, newer))
     has_defaults = added_parameters > 0 and new.count("=") - old.count("=") >= added_parameters

@@ -125,6 +125,8 @@ import VirtualClock
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     let leader = try #require(cluster.instances.first { $0.isLeader })
     _ = leader.collection(Ticket.self)
+    // A new leader has no lease yet, and a read would wait for that.
+    cluster.advance(by: .milliseconds(500))
     try leader.read(.leader) { _ in }
     for name in cluster.nodeNames where name != leader.name { try cluster.setLag(.milliseconds(30), of: name) }
     try leader.write { try $0.insert(Ticket(id: 1, owner: "bob")) }

@@ -43,6 +43,8 @@ import Testing
   @Test func `a write whose reply is late has an unknown outcome, and does not overtake the next`() throws {
     let cluster = SimulatedCluster(seed: 3, instances: 3)
     let (leader, follower) = try roles(cluster)
+    // The follower connects to its leader first.
+    try follower.leader().run(.command("SET", "k", "first"))
     try cluster.setLag(.milliseconds(150), of: leader.name)
     #expect { try follower.leader(within: .milliseconds(20)).run(.command("SET", "k", "old")) } throws: {
       ($0 as? TernError)?.code == .outcomeUnknown

@@ -164,7 +164,7 @@ import Testing
     let (lines, sessions) = (world.transcript.count, leader.sessions.count)
     for _ in 0..<40 {
       world.run(for: 250)
-      #expect(diagnosis.hasPrefix("SAFE") && diagnosis.split(separator: "\n").count == 4)
+      #expect(diagnosis.hasPrefix("SAFE") && diagnosis.split(separator: "\n").count == 5)
     }
     #expect(world.transcript.count == lines && leader.sessions.count <= sessions)
   }

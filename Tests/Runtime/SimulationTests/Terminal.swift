@@ -1,5 +1,6 @@
 import TernEngine
 import TernNode
+import TernReplication
 import Testing
 
 @testable import TernSimulation
@@ -82,6 +83,8 @@ extension World {
     let isSettled: Bool = run(for: 20_000) { world in
       world.workingLeader != nil && world.voters.count == count && world.voters.allSatisfy { $0?.remembers == true }
         && world.nodes.allSatisfy { !$0.isUp || $0.core?.status.unreadiness == nil }
+        // Late acknowledgements make a replaced leader ready for a moment.
+        && world.nodes.count { $0.core?.quorum?.machine?.isLeading == true } == 1
     }
     try #require(isSettled, "\(transcript.suffix(60).joined(separator: "\n"))", sourceLocation: place)
     // The lease that a member assumes after its start.
