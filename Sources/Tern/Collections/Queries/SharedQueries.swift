@@ -48,10 +48,16 @@ final class SharedQueries: Sendable {
     }
   }
 
-  private struct Entry: @unchecked Sendable {
+  /// A class, because debug builds of Swift 6.3 have crashed in the lookup of a struct with these fields.
+  private final class Entry: @unchecked Sendable {
     /// A `SharedQuery` of the key's type.
-    weak var query: AnyObject?
+    private(set) weak var query: AnyObject?
     let identity: ObjectIdentifier
+
+    init(_ query: AnyObject) {
+      self.query = query
+      identity = ObjectIdentifier(query)
+    }
   }
 
   private let entries: Mutex<[Key: Entry]> = Mutex([:])
@@ -61,7 +67,7 @@ final class SharedQueries: Sendable {
     entries.withLock { entries in
       if let known: AnyObject = entries[key]?.query { return unsafeDowncast(known, to: SharedQuery<Value>.self) }
       let made: SharedQuery<Value> = make()
-      entries[key] = Entry(query: made, identity: ObjectIdentifier(made))
+      entries[key] = Entry(made)
       return made
     }
   }
