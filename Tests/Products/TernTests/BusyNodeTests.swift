@@ -1,5 +1,6 @@
 import Foundation
 import Tern
+import TernDrivers
 import TestSupport
 import Testing
 
@@ -55,6 +56,29 @@ import Testing
       }
     }
     #expect(Set(await [reader, writer]) == [nil, .reentrant])
+  }
+
+  @Test(arguments: [false, true])
+  func `of two closures without the lock that write to each other's nodes, one throws`(isContested: Bool) async throws {
+    let nodes = [try started(), try started()]
+    defer { for node in nodes { node.stop() } }
+    for node in nodes { try node.set("k", "v") }
+    let hasEntered = [DispatchSemaphore(value: 0), DispatchSemaphore(value: 0)]
+    @Sendable func nest(_ own: Int) -> TernError.Code? {
+      // Many reads in a row open the keyspace to readers without the lock.
+      for _ in 0..<10_000 { _ = try? nodes[own].get("k", as: String.self) }
+      let outcome = try? nodes[own].withBytes(at: "k") { _ -> [TernError.Code?] in
+        hasEntered[own].signal()
+        hasEntered[1 - own].wait()
+        // The other node's event loop takes its lock at the next tick, and waits for its reader.
+        while isContested, nodes[1 - own].host.reserveLock() { nodes[1 - own].host.endReservation() }
+        return [code { try nodes[1 - own].set("k", "w") }]
+      }
+      return outcome?.first ?? .other
+    }
+    async let first = onThread { nest(0) }
+    async let second = onThread { nest(1) }
+    #expect(Set(await [first, second]) == [nil, .reentrant])
   }
 
   enum Call: CaseIterable { case get, set, write, command }

@@ -28,15 +28,6 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
 
   deinit { sharedReads.destroy() }
 
-  /// Tells this lock from those of other nodes. The array is never empty.
-  var id: ObjectIdentifier { ObjectIdentifier(loops[0]) }
-
-  /// Whether that thread has taken the mutex, and now waits until the calling thread ends its read without the lock.
-  func awaitsCallersRead(on thread: UInt) -> Bool {
-    let isCallerReading: Bool = sharedReads.includes(HostThread.current)
-    return isCallerReading && sharedReads.awaitsReader && ownerThread.load(ordering: .relaxed) == thread
-  }
-
   /// The processor time of the thread that has last taken the lock. Any thread may ask.
   var owner: ThreadClock { ThreadClock(number: ownerClock.load(ordering: .relaxed)) }
 
@@ -67,23 +58,27 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
     sharedReads.close(reopens: reopens)
   }
 
-  /// Like `lockForProgram`. Returns false at once, without the lock, if it is taken.
+  /// Like `lockForProgram`. Returns false, without the lock, if it is taken or a reader waits for this thread.
   @inline(__always)
   func tryLockForProgram(on thread: UInt, reopens: Bool) -> Bool {
-    guard mutex.tryLock() else { return false }
-    noteOwner(thread)
-    sharedReads.close(reopens: reopens)
-    return true
+    mutex.tryLock() && awaitReaders(on: thread, reopens: reopens)
   }
 
   /// Like `lockForProgram`, for a call that can throw. Returns false, without the lock, if the lock is taken and
-  /// `mayWait` returns false.
+  /// `mayWait` returns false, or if a reader waits for this thread.
   @inline(__always)
   func lockForProgram(on thread: UInt, reopens: Bool = false, if mayWait: () -> Bool) -> Bool {
     guard mutex.tryLock() || (mayWait() && contend(isReader: false)) else { return false }
+    return awaitReaders(on: thread, reopens: reopens)
+  }
+
+  /// Follows the locking of the mutex. Unlocks it and returns false if waiting for the readers would be a deadlock.
+  @inline(__always)
+  private func awaitReaders(on thread: UInt, reopens: Bool) -> Bool {
     noteOwner(thread)
-    sharedReads.close(reopens: reopens)
-    return true
+    if _fastPath(sharedReads.closeUnlessDeadlocked(reopens: reopens)) { return true }
+    mutex.unlock()
+    return false
   }
 
   /// For a reader. Returns false, without the lock, if the keyspace was opened to readers while it waited. Otherwise those that are already
@@ -159,7 +154,7 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
     if takeReservation() { return }
     let loop: ClientLoop? = loops.first { $0.reactor.isCurrent }
     loop?.isWaitingForLock = true
-    NestedLocks.waiting(for: id) { mutex.lock() }
+    NestedLocks.waiting(for: sharedReads.lockID) { mutex.lock() }
     loop?.isWaitingForLock = false
   }
 }

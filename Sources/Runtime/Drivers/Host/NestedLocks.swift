@@ -6,14 +6,16 @@ internal import Synchronization
 /// Each thread that waits for a node's lock is noted here. A call from a closure of another node does not sleep on the
 /// lock, but polls it, and throws if the waits have formed a cycle. A process with one node skips all this.
 enum NestedLocks {
+  typealias LockID = UInt
+
   private struct Member {
     weak var host: NodeHost?
   }
 
   private struct State {
     var members: [Member] = []
-    /// The `CoreLock.id` that each thread waits for.
-    var awaited: [UInt: ObjectIdentifier] = [:]
+    /// The lock that each thread waits for: for its mutex, or for the threads that read without it.
+    var awaited: [UInt: LockID] = [:]
   }
 
   private static let state: Mutex<State> = Mutex(State())
@@ -30,7 +32,7 @@ enum NestedLocks {
   }
 
   /// Notes that the calling thread waits for the lock during `sleep`.
-  static func waiting(for lock: ObjectIdentifier, _ sleep: () -> Void) {
+  static func waiting(for lock: LockID, _ sleep: () -> Void) {
     guard hasSeveralNodes.load(ordering: .relaxed) else { return sleep() }
     let thread: UInt = HostThread.current
     state.withLock { $0.awaited[thread] = lock }
@@ -41,17 +43,23 @@ enum NestedLocks {
   /// For a thread that has found the host's lock taken. If it is in a closure of another node, this waits until the
   /// lock is reserved for it, or returns false if that would never happen. After true, the thread must take the lock.
   @inline(never)
-  static func reserveIfNested(_ host: NodeHost, on thread: UInt) -> Bool {
-    guard hasSeveralNodes.load(ordering: .relaxed), !host.lock.isReservedForCaller else { return true }
+  static func reserveIfNested(_ host: NodeHost) -> Bool {
+    host.lock.isReservedForCaller || pollIfNested(for: host.lock.sharedReads.lockID) { host.reserveLock() }
+  }
+
+  /// If the calling thread is in a closure of another node, this waits for the lock until `isOver` returns true.
+  /// Returns false if that would never happen.
+  static func pollIfNested(for lock: LockID, until isOver: () -> Bool) -> Bool {
+    guard hasSeveralNodes.load(ordering: .relaxed) else { return true }
+    let thread: UInt = HostThread.current
     let hosts: [NodeHost] = state.withLock { $0.members.compactMap(\.host) }
-    let held: [NodeHost] = hosts.filter { $0.isHeld(by: thread) }
-    guard !held.isEmpty else { return true }
+    guard hosts.contains(where: { $0.occupants.contains(thread) }) else { return true }
     defer { state.withLock { $0.awaited[thread] = nil } }
-    while !host.reserveLock() {
+    while !isOver() {
       // Of the threads in a cycle, only the first to notice gives up.
       let isDeadlocked: Bool = state.withLock { state in
-        let isDeadlocked: Bool = holder(of: host, waitsFor: held, among: hosts, awaited: state.awaited)
-        state.awaited[thread] = isDeadlocked ? nil : host.lock.id
+        let isDeadlocked: Bool = threads(blocking: lock, among: hosts, awaited: state.awaited).contains(thread)
+        state.awaited[thread] = isDeadlocked ? nil : lock
         return isDeadlocked
       }
       if isDeadlocked { return false }
@@ -60,25 +68,24 @@ enum NestedLocks {
     return true
   }
 
-  /// Whether the closure that holds `host` waits for one of the `held` nodes, directly or through other closures.
-  private static func holder(
-    of host: NodeHost, waitsFor held: [NodeHost], among hosts: [NodeHost], awaited: [UInt: ObjectIdentifier]
-  ) -> Bool {
-    var current: NodeHost = host
-    for _ in hosts {
-      let holder: UInt = current.holder.load(ordering: .relaxed)
-      let isCycle: Bool = held.contains { $0.lock.id == awaited[holder] || $0.lock.awaitsCallersRead(on: holder) }
-      if isCycle { return true }
-      guard let next: NodeHost = hosts.first(where: { $0.lock.id == awaited[holder] }) else { return false }
-      current = next
+  /// The threads that must leave their closures before the lock is free: its occupants, and those that they wait for.
+  private static func threads(blocking lock: LockID, among hosts: [NodeHost], awaited: [UInt: LockID]) -> Set<UInt> {
+    var threads: Set<UInt> = []
+    var locks: [LockID] = [lock]
+    while let next: LockID = locks.popLast() {
+      let occupants: [UInt] = hosts.first { $0.lock.sharedReads.lockID == next }?.occupants ?? []
+      for occupant in occupants where threads.insert(occupant).inserted {
+        if let awaitedLock: LockID = awaited[occupant] { locks.append(awaitedLock) }
+      }
     }
-    return false
+    return threads
   }
 }
 
 extension NodeHost {
-  /// Whether nobody else can take the lock before the calling thread has left a closure of this node.
-  fileprivate func isHeld(by thread: UInt) -> Bool {
-    holder.load(ordering: .relaxed) == thread || lock.sharedReads.includes(thread)
+  /// The threads that are in a closure of this node. Nobody can use the lock before they have left.
+  fileprivate var occupants: [UInt] {
+    let holder: UInt = self.holder.load(ordering: .relaxed)
+    return holder == 0 ? lock.sharedReads.readers : [holder]
   }
 }

@@ -24,7 +24,7 @@ extension NodeHost {
   /// would be a deadlock.
   @inline(__always)
   package func enterUnlessDeadlocked(on thread: UInt, reopens: Bool = false) -> Bool {
-    lock.lockForProgram(on: thread, reopens: reopens) { NestedLocks.reserveIfNested(self, on: thread) }
+    lock.lockForProgram(on: thread, reopens: reopens) { NestedLocks.reserveIfNested(self) }
   }
 
   /// The error for a call that `enterUnlessDeadlocked` has refused.
@@ -154,7 +154,7 @@ extension NodeHost {
     let thread: UInt = HostThread.current
     if !lock.sharedReads.isOpen, !lock.sharedReads.isPaused || !lock.sharedReads.awaitReopening() {
       guard !isInUse(by: thread) else { return nil }
-      if lock.lockUnlessShared(on: thread, if: { NestedLocks.reserveIfNested(self, on: thread) }) {
+      if lock.lockUnlessShared(on: thread, if: { NestedLocks.reserveIfNested(self) }) {
         return beginLocked(writes: false, isTimed: false, thread: thread).map(Read.locked)
       }
     }

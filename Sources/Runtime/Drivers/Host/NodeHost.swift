@@ -43,7 +43,7 @@ package final class NodeHost: @unchecked Sendable {
   }
 
   /// The thread that is running a closure of the embedding program; 0 for none. No memory ordering is needed: a
-  /// thread looks for its own number, and `NestedLocks` for that of a thread which has since taken its mutex.
+  /// thread looks for its own number, and `NestedLocks` only for waiters, whose writes its own mutex has published.
   /// It comes first, so that it shares no cache line with the properties that parallel readers use.
   package let holder = Atomic<UInt>(0)
   let options: Options

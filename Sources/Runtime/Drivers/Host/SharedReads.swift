@@ -81,6 +81,9 @@ struct SharedReads {
 
   func destroy() { control.deallocate() }
 
+  /// Tells this node's lock from those of other nodes.
+  var lockID: NestedLocks.LockID { UInt(bitPattern: control) }
+
   @inline(__always)
   private var opening: UnsafeMutablePointer<Opening> {
     (UnsafeMutableRawPointer(control) + Self.lineBytes).assumingMemoryBound(to: Opening.self)
@@ -215,30 +218,57 @@ struct SharedReads {
   /// - Parameter reopens: the caller will call `open` if it finds `isPaused` at its end. If it does not, readers only lose time.
   @inline(__always)
   func close(reopens: Bool = false) {
-    if control.pointee.phase.load(ordering: .relaxed) != .closed { waitForReaders(reopens: reopens) }
+    guard control.pointee.phase.load(ordering: .relaxed) != .closed else { return }
+    _ = waitForReaders(reopens: reopens, mayGiveUp: false)
+  }
+
+  /// Like `close`. Returns false if the caller is in a closure of another node, for which a reader is waiting. The
+  /// keyspace then stays open, and the caller must release the lock.
+  @inline(__always)
+  func closeUnlessDeadlocked(reopens: Bool) -> Bool {
+    control.pointee.phase.load(ordering: .relaxed) == .closed || waitForReaders(reopens: reopens, mayGiveUp: true)
+  }
+
+  /// The threads that are within a read. Any thread may ask.
+  var readers: [UInt] {
+    var threads: [UInt] = []
+    forEachUsedSlot { slot in threads.append(slot.pointee.load(ordering: .relaxed)) }
+    return threads.filter { $0 != 0 }
   }
 
   /// Whether the holder waits for a slow reader. Any thread may ask.
   var awaitsReader: Bool { control.pointee.awaitsReader.load(ordering: .relaxed) }
 
+  /// Returns false if it has given up, because the reader waits for the calling thread.
   @inline(never)
-  private func sleep(untilFree slot: UnsafeMutablePointer<Slot>) {
+  private func sleep(untilFree slot: UnsafeMutablePointer<Slot>, mayGiveUp: Bool) -> Bool {
+    func isFree() -> Bool { slot.pointee.load(ordering: .relaxed) == 0 }
     control.pointee.awaitsReader.store(true, ordering: .relaxed)
-    while slot.pointee.load(ordering: .relaxed) != 0 { HostThread.sleep(microseconds: 20) }
-    control.pointee.awaitsReader.store(false, ordering: .relaxed)
+    defer { control.pointee.awaitsReader.store(false, ordering: .relaxed) }
+    if mayGiveUp, !NestedLocks.pollIfNested(for: lockID, until: isFree) { return false }
+    NestedLocks.waiting(for: lockID) { while !isFree() { HostThread.sleep(microseconds: 20) } }
+    return true
   }
 
+  /// Returns false if it has given up.
   @inline(never)
-  private func waitForReaders(reopens: Bool) {
+  private func waitForReaders(reopens: Bool, mayGiveUp: Bool) -> Bool {
+    let formerPhase: Phase = control.pointee.phase.load(ordering: .relaxed)
     control.pointee.phase.store(reopens ? .paused : .closing, ordering: .sequentiallyConsistent)
+    var hasGivenUp: Bool = false
     var (hits, misses): (Int64, Int64) = (0, 0)
     forEachUsedSlot { slot in
       var attempts: Int = 0
-      while slot.pointee.load(ordering: .sequentiallyConsistent) != 0 {
+      while !hasGivenUp, slot.pointee.load(ordering: .sequentiallyConsistent) != 0 {
         attempts &+= 1
         // A reader that takes longer has lost its processor, or runs a closure of the program.
-        if attempts < 4 * CoreLock.attemptsMax { tern_pause() } else { sleep(untilFree: slot) }
+        if attempts < 4 * CoreLock.attemptsMax {
+          tern_pause()
+        } else {
+          hasGivenUp = !sleep(untilFree: slot, mayGiveUp: mayGiveUp)
+        }
       }
+      guard !hasGivenUp else { return }
       let own: Counts = counts(of: slot).pointee
       guard own.hits | own.misses != 0 else { return }
       counts(of: slot).pointee = Counts()
@@ -246,10 +276,15 @@ struct SharedReads {
       misses &+= own.misses
     }
     keyspace.pointee?.count(hits: hits, misses: misses)
+    if hasGivenUp {
+      control.pointee.phase.store(formerPhase, ordering: .releasing)
+      return false
+    }
     opening.pointee.credit = max(0, min(opening.pointee.credit &+ hits &+ misses &- Self.worthwhileReads, Self.creditMax))
     let wasWorthwhile: Bool = opening.pointee.credit > 0
     opening.pointee.delay = wasWorthwhile ? Self.delays.lowerBound : min(2 * opening.pointee.delay, Self.delays.upperBound)
     if !reopens || !wasWorthwhile { control.pointee.phase.store(.closed, ordering: .relaxed) }
+    return true
   }
 }
 
