@@ -33,8 +33,8 @@ extension Job {
 /// When a failed job is tried again: the pauses double, and vary by a quarter either way, so that jobs that failed together do not return
 /// together.
 public struct JobRetries: Codable, Hashable, Sendable {
-  /// The number of attempts before a job becomes a dead letter. An attempt also counts if its process dies, and the second
-  /// such attempt in a row is the last.
+  /// The number of attempts before a job becomes a dead letter. An attempt also counts if its process dies. A job
+  /// whose process keeps dying is given up earlier: at its second death, if that follows right after its start.
   public var attempts: Int
   /// The first pause, in milliseconds.
   public var first: Int

@@ -16,6 +16,7 @@ package import Tern
 /// | `progress`, `errors` | hashes: number → text |
 /// | `dead` | a sorted set: number by the time when it was given up |
 /// | `suspects` | a hash: number → the worker that got it as a suspect, or nothing. The field `all` stands for every job, and counts the deaths. |
+/// | | Its fields `history:NUMBER` have a `SuspectHistory`. |
 /// | `cancelled` | a hash: number → the worker whose handler has yet to end |
 /// | `paused` | exists while no job may start |
 /// | `slot` | of a recurring task: the last slot, in milliseconds since 1970 |

@@ -77,11 +77,23 @@ private let syncing: String = """
     call('ZADD', delayed, text(now + math.min(math.max(250, math.floor((now - since) / 4)), 60000)), id)
   end
 
+  local function historyField(id) return '\(SuspectHistory.fieldPrefix)' .. id end
+  local function historyOf(id)
+    local points, start, ran = string.match(call('HGET', suspects, historyField(id)) or '', '^(%d+) (%d+) (%d+)$')
+    points = math.min(tonumber(points or '') or \(Suspicion.pointsOfEarlyDeath), \(Suspicion.pointsMax))
+    return points, tonumber(start or '') or 0, tonumber(ran or '') or 0
+  end
+  local function setHistory(id, points, start, ran)
+    call('HSET', suspects, historyField(id), text(points) .. ' ' .. text(start) .. ' ' .. text(ran))
+  end
+
   local function settle(worker, waitMax)
     local id, attempt, ending, pause, hasProblem, problem = word(), word(), word(), number(), word() == '1', word()
     if call('HGET', cancelled, id) == worker then call('HDEL', cancelled, id) end
     local isSuspect = call('HGET', suspects, id) == worker
-    if ending ~= 'returned' and ending ~= 'unreadable' then call('HDEL', suspects, 'all', isSuspect and id or 'all') end
+    if ending ~= 'returned' and ending ~= 'unreadable' then
+      call('HDEL', suspects, 'all', isSuspect and id or 'all', isSuspect and historyField(id) or 'all')
+    end
     if call('HGET', running(worker), id) ~= attempt then return end
     call('HDEL', running(worker), id)
     if ending == 'done' then return forget(id) end
@@ -111,9 +123,16 @@ private let syncing: String = """
       local notes, attempt = notesOf(id), tonumber(call('HGET', running(other), id))
       notes.attempts = attempt
       if isRecurring then suspectAllSlots(\(SyncJobs.deathsMax)) end
-      if attempt >= attempts or call('HGET', suspects, id) == other then
+      local points, start, ran = historyOf(id)
+      if call('HGET', suspects, id) == other then
+        if ran >= \(Suspicion.probation.wholeMilliseconds) then points = 0 end
+        points = points + (ran < \(Suspicion.trial.wholeMilliseconds) and \(Suspicion.pointsOfEarlyDeath) or 1)
+        if ran < \(SuspectHistory.startPeriod.wholeMilliseconds) then points = \(Suspicion.pointsMax) end
+        setHistory(id, points, start, 0)
+      end
+      if attempt >= attempts or points >= \(Suspicion.pointsMax) then
         givenUp[#givenUp + 1] = id
-        call('HDEL', suspects, id)
+        call('HDEL', suspects, id, historyField(id))
         markFailed(id, notes, 'the process ended while the job was running, in attempt ' .. attempt)
       else
         suspected[#suspected + 1] = id
@@ -128,9 +147,15 @@ private let syncing: String = """
     call('HDEL', workers, other)
   end
 
-  local function removeStaleMarks()
-    for _, id in ipairs(call('HKEYS', suspects)) do
-      if id ~= 'all' and not call('HGET', data, id) then call('HDEL', suspects, id) end
+  local function reviewMarks(worker)
+    for _, field in ipairs(call('HKEYS', suspects)) do
+      local id = string.match(field, '^\(SuspectHistory.fieldPrefix)(%d+)$')
+      if field ~= 'all' and not call('HGET', data, id or field) then
+        call('HDEL', suspects, field)
+      elseif id and call('HGET', running(worker), id) then
+        local points, start = historyOf(id)
+        setHistory(id, points, start, math.max(0, now - start))
+      end
     end
     for _, id in ipairs(call('HKEYS', cancelled)) do
       if not markOf(call('HGET', cancelled, id)) then call('HDEL', cancelled, id) end
@@ -181,6 +206,7 @@ private let syncing: String = """
       end
       if jobs[place] then
         call('HSET', suspects, jobs[place][1], worker)
+        setHistory(jobs[place][1], historyOf(jobs[place][1]), now, 0)
         jobs[place][4] = 1
       end
     elseif not marked.all then
@@ -198,7 +224,7 @@ private let syncing: String = """
     if not beat and not joins then return {1} end
     for _ = 1, number() do settle(worker, waitMax) end
     for _ = 1, number() do takeAway(attempts, first, longest, isRecurring) end
-    if asks then removeStaleMarks() end
+    if asks then reviewMarks(worker) end
     if not leaves and word() == '1' then
       local known = {}
       while at < #ARGV do known[word()] = true end

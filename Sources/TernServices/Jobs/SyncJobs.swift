@@ -128,7 +128,7 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     var news = News()
     try settle(db, keys, running)
     for other in abandoned { try takeAway(db, keys, from: other.name, other.mark, &news) }
-    if asksForWorkers { try removeStaleMarks(db, keys) }
+    if asksForWorkers { try reviewMarks(db, keys) }
     if !leaves {
       if let known { answer.jobs = try undelivered(db, keys, running, known: Set(known)) }
       if wanted > answer.jobs.count, !db.exists(keys.paused) { news.hasSuspect = try deliver(db, keys, running, &answer.jobs) }
@@ -162,10 +162,18 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     return jobs
   }
 
-  /// They remain after `db.complete`, a worker's death, and the work of an older leader.
-  private func removeStaleMarks(_ db: borrowing Writer, _ keys: JobKeys) throws {
-    for id in try db.hkeys(keys.suspects) where try id != JobKeys.everyJob && db.hexists(keys.data, field: id) == 0 {
-      try db.hdel(keys.suspects, fields: [id])
+  /// Notes that this worker's suspect is still running, and removes the marks of jobs that are gone. Such marks remain
+  /// after `db.complete`, a worker's death, and the work of an older leader.
+  private func reviewMarks(_ db: borrowing Writer, _ keys: JobKeys) throws {
+    for field in try db.hkeys(keys.suspects) where field != JobKeys.everyJob {
+      let historyID: Int? = SuspectHistory.job(inField: field)
+      if try db.hexists(keys.data, field: historyID.map { Bytes($0) } ?? field) == 0 {
+        try db.hdel(keys.suspects, fields: [field])
+      } else if let id: Int = historyID, try db.hexists(keys.running(worker), field: id) == 1 {
+        var history = try SuspectHistory(of: id, keys: keys, in: db)
+        history.noteStillRunning(at: db.unixMilliseconds)
+        try history.store(for: id, keys: keys, in: db)
+      }
     }
     for id in try db.hkeys(keys.cancelled) {
       guard let owner = try db.hget(keys.cancelled, field: id, as: Bytes.self), try db.workerMark(keys, owner) == nil else { continue }
@@ -186,7 +194,8 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
       let isSuspect: Bool = try hasSuspects && db.hget(keys.suspects, field: result.id, as: Bytes.self) == worker
       if hasSuspects, result.ending != .returned, result.ending != .failed || result.isUnreadable != true {
         // The process has survived a whole attempt.
-        try db.hdel(keys.suspects, fields: isSuspect ? [JobKeys.everyJob, Bytes(result.id)] : [JobKeys.everyJob])
+        let ownFields: [Bytes] = isSuspect ? [Bytes(result.id), SuspectHistory.field(of: result.id)] : []
+        try db.hdel(keys.suspects, fields: [JobKeys.everyJob] + ownFields)
       }
       // Otherwise the job completed in its own transaction, or this report is a repetition.
       guard try db.hget(running, field: result.id, as: Int.self) == result.attempt, !ended.contains(result.id) else { continue }
@@ -215,7 +224,7 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     try db.forgetJobs(done, keys)
   }
 
-  /// Makes suspects of the jobs of a dead worker. A job that it ran as a suspect becomes a dead letter.
+  /// Makes suspects of the jobs of a dead worker. A job that keeps dying becomes a dead letter.
   private func takeAway(_ db: borrowing Writer, _ keys: JobKeys, from other: Bytes, _ mark: LeaseMark, _ news: inout News) throws {
     guard try db.workerMark(keys, other) == mark else { return }
     let running = keys.running(other)
@@ -223,9 +232,14 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
       var notes = try db.notes(of: id, keys)
       notes.attempts = attempt
       if keys.isRecurring { try suspectAllSlots(db, keys, &news) }
-      if try attempt >= retries.attempts || db.hget(keys.suspects, field: id, as: Bytes.self) == other {
+      var history = try SuspectHistory(of: id, keys: keys, in: db)
+      if try db.hget(keys.suspects, field: id, as: Bytes.self) == other {
+        history.noteDeath()
+        try history.store(for: id, keys: keys, in: db)
+      }
+      if attempt >= retries.attempts || history.isGuilty {
         news.givenUp.append(id)
-        try db.hdel(keys.suspects, fields: [id])
+        try db.hdel(keys.suspects, fields: [Bytes(id), SuspectHistory.field(of: id)])
         try db.markFailed(id, notes, Bytes("the process ended while the job was running, in attempt \(attempt)"), keys)
       } else {
         news.suspected.append(id)
@@ -272,6 +286,9 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
       }
       if var job: JobDelivery = chosen.first {
         try db.hset(keys.suspects, field: job.id, value: worker)
+        var history = try SuspectHistory(of: job.id, keys: keys, in: db)
+        history.noteStart(at: db.unixMilliseconds)
+        try history.store(for: job.id, keys: keys, in: db)
         job.isSuspect = true
         jobs.append(job)
       }

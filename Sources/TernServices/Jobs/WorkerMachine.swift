@@ -36,6 +36,8 @@ package struct WorkerMachine: Sendable {
   /// When the last answered request was sent. The jobs are this worker's for one lease from then.
   private var confirmed: Duration = .zero
   private var others: Others
+  /// From then on, a request shows the queue that the running suspect has not crashed this process at its start.
+  private var survivalReportTime: Duration?
   private var isLeaderOlder: Bool = false
   /// The cancelled jobs that this instance's data showed last.
   private var cancelled: [Int] = []
@@ -65,10 +67,16 @@ package struct WorkerMachine: Sendable {
   /// The longest time between two requests. Those of a worker without jobs write nothing.
   private var interval: Duration { min(settings.lease / 5, .seconds(3)) }
 
+  /// When a request is due even without jobs or results; nil for at once.
+  private var nextReportTime: Duration? {
+    guard let looked: Duration = others.looked else { return nil }
+    return min(looked + interval, survivalReportTime ?? looked + interval)
+  }
+
   /// How long the worker may sleep if nothing happens.
   func rest(at now: Duration, afterFailure: Bool) -> Duration {
     if afterFailure || hasLeft { return interval / 20 }
-    return min(others.looked.map { $0 + interval - now } ?? .zero, others.caution.holdsJobs ? .milliseconds(100) : interval)
+    return min(nextReportTime.map { $0 - now } ?? .zero, others.caution.holdsJobs ? .milliseconds(100) : interval)
   }
 
   package mutating func observe(_ sight: QueueSight, _ expendability: Expendability) {
@@ -87,7 +95,7 @@ package struct WorkerMachine: Sendable {
   /// - Parameter mayHaveJobs: whether the queue may have jobs.
   /// - Returns: `nil` if no request is needed yet.
   package mutating func request(at now: Duration, mayHaveJobs: Bool, roomMax: Int = .max) -> SyncJobs? {
-    let isDue = others.looked.map { now >= $0 + interval } ?? true
+    let isDue: Bool = nextReportTime.map { now >= $0 } ?? true
     // Room is kept for the suspect, or a long queue would starve it.
     let free: Int = max(0, settings.room - running.count - (turn.isSeeking ? 1 : 0))
     let room = isEnding || others.caution.holdsJobs ? 0 : min(roomMax, free)
@@ -123,6 +131,7 @@ package struct WorkerMachine: Sendable {
     confirmed = max(confirmed, sentAt)
     others.abandoned = []
     if request.asksForWorkers {
+      if let time: Duration = survivalReportTime, sentAt >= time { survivalReportTime = nil }
       others.leases.forget(allBut: Set(answer.workers.map(\.name)))
       others.abandoned = answer.workers.filter { others.leases.isAbandoned($0.name, $0.mark, lease: .milliseconds($0.mark.token), at: now) }
       others.looked = others.abandoned.isEmpty || !request.abandoned.isEmpty ? sentAt : nil
@@ -142,6 +151,7 @@ package struct WorkerMachine: Sendable {
       return false
     }
     running[job.id] = job.attempt
+    if job.isSuspect == true { survivalReportTime = now + SuspectHistory.startPeriod }
     return true
   }
 

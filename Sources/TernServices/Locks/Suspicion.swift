@@ -11,7 +11,8 @@ package struct Suspicion: Hashable, Sendable {
   package static let trial: Duration = .seconds(10)
   /// A run of this length clears the task.
   package static let probation: Duration = .seconds(600)
-  private static let pointsMax: Int = 9
+  static let pointsMax: Int = 9
+  static let pointsOfEarlyDeath: Int = 3
 
   private var points: Int = 0
   /// The lock only keeps this value, and nobody runs the task.
@@ -40,7 +41,14 @@ package struct Suspicion: Hashable, Sendable {
     let wasCleared: Bool = Double(renewals) >= Self.probation / interval
     let wasEarly: Bool = renewals == 0 || Double(renewals) + 1 <= Self.trial / interval
     var next = Suspicion()
-    next.points = (wasCleared ? 0 : points) + (wasEarly ? 3 : 1)
+    next.points = Self.points(afterDeathWith: points, wasEarly: wasEarly, wasCleared: wasCleared)
     return next
+  }
+
+  /// - Parameters:
+  ///   - wasEarly: the run was shorter than `trial`
+  ///   - wasCleared: the run has lasted for `probation`
+  static func points(afterDeathWith points: Int, wasEarly: Bool, wasCleared: Bool) -> Int {
+    (wasCleared ? 0 : points) + (wasEarly ? pointsOfEarlyDeath : 1)
   }
 }

@@ -88,6 +88,31 @@ import Testing
     }
   }
 
+  @Test(arguments: [0, 1000, 11_000, 601_000])
+  func `a suspect that keeps dying`(milliseconds: Int) throws {
+    try both(AddJob(queue: "mails", job: "mail"))
+    var abandoned: [OtherWorker] = []
+    for run in 0..<12 {
+      var sync = SyncJobs(queue: "mails", worker: Bytes(run), lease: 1000)
+      sync.joins = true
+      sync.wanted = 1
+      sync.asksForWorkers = true
+      sync.abandoned = abandoned
+      sync.retries = JobRetries(first: .zero)
+      sync.takesSuspect = run > 0
+      try both(sync)
+      for cluster in [native, scripted] {
+        for name in cluster.nodeNames { try cluster.moveClock(of: name, by: .milliseconds(milliseconds)) }
+      }
+      sync.wanted = 0
+      try both(sync)
+      sync.worker = "observer"
+      sync.takesSuspect = false
+      abandoned = try both(sync).workers
+    }
+    #expect(try both(CountJobs(queue: "mails")) == JobCounts(dead: 1))
+  }
+
   @Test func `locks and rate limits`() throws {
     var random = SplitMix64(seed: 1)
     func pick(_ count: Int) -> Int { .random(in: 0..<count, using: &random) }

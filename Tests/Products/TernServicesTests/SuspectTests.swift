@@ -71,6 +71,53 @@ extension Services {
     try await task.value
   }
 
+  @Test(arguments: [(0, 2), (1, 3), (11, 7), (601, 10)])
+  func `the longer a job has run before a death, the less that counts`(seconds: Int, deaths: Int) async throws {
+    let clock = VirtualClock()
+    let node = try clock.startNode()
+    defer { node.stop() }
+    let services = Services(node)
+    let mails = services.jobs(Mail.self)
+    try await mails.enqueue(Mail())
+    try await services.takeJobs(of: "Mail", count: 1)
+    for death in 1...deaths {
+      var request = try await heir(of: "Mail", services)
+      request.worker = Bytes(death)
+      request.takesSuspect = true
+      request.retries = JobRetries(first: .zero)
+      #expect(try await services.run(request).jobs.count == (death < deaths ? 1 : 0), "after death \(death)")
+      guard death < deaths else { break }
+      clock.moveWallClock(by: .seconds(seconds))
+      request.wanted = 0
+      _ = try await services.run(request)
+    }
+    #expect(try await mails.counts() == JobCounts(dead: 1))
+    #expect(try !node.exists("{tern:jobs}:suspects:Mail"))
+  }
+
+  @Test func `a suspect runs again if its instance is killed a second after its start`() async throws {
+    let clock = VirtualClock()
+    let node = try clock.startNode()
+    defer { node.stop() }
+    let services = Services(node)
+    let mails = services.jobs(Mail.self)
+    try await mails.enqueue(Mail())
+    try await services.takeJobs(of: "Mail", count: 1)
+    let hasStarted = Shared(false)
+    let worker = mails.worker { _, _ in
+      hasStarted.change { $0 = true }
+      try await clock.sleep(for: .seconds(3600))
+    }
+    let task = Task { try await worker.run() }
+    try await clock.wait(for: "the suspect") { hasStarted.value }
+    try await clock.sleep(for: .seconds(1))
+    // To the queue, a worker that is given up now is one that was killed now.
+    _ = try await services.run(try await heir(of: "Mail", services))
+    #expect(try await mails.counts() == JobCounts(delayed: 1))
+    task.cancel()
+    try await task.value
+  }
+
   @Test func `after a crash, all slots of a task are suspects until one has ended`() async throws {
     let node = try VirtualClock().startNode()
     defer { node.stop() }
