@@ -50,8 +50,8 @@ final class FairShare: TaskExecutor, @unchecked Sendable {
   private static let queue: Mutex<Queue> = Mutex(Queue())
 
   private var virtualEnd: UInt64 = 0
-  /// Remembers long jobs for a while, since an observer has short ones between its runs. The first value puts a new
-  /// observer behind those that are known to be cheap.
+  /// Remembers long jobs for a while, since an observer has short ones between its runs. With the first value, a new
+  /// observer waits for the observers that are known to be cheap.
   private var expectedDuration: UInt64 = 1_000_000
 
   func enqueue(_ job: consuming ExecutorJob) {

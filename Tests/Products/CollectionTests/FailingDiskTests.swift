@@ -1,4 +1,5 @@
 import Foundation
+import TernServices
 import TernSimulation
 import TestSupport
 import Testing
@@ -8,7 +9,7 @@ import Testing
 
 /// The leader's disk fails, and another member takes over.
 @Suite(.long, .timeLimit(.minutes(3))) @MainActor struct FailingDiskTests {
-  enum Call: CaseIterable { case command, script, pipeline, transaction, pop }
+  enum Call: CaseIterable { case command, script, pipeline, transaction, pop, session }
 
   private func count(by call: Call, in store: TernKeyspace) async throws {
     switch call {
@@ -19,12 +20,19 @@ import Testing
     case .pop:
       _ = try await store.command("BLPOP", "list", 0)
       _ = try await store.command("INCR", "n")
+    case .session:
+      let sessions = Services(store).sessions("web", of: Int.self)
+      let id = try await sessions.begin(1)
+      #expect(try await sessions.update(id) { $0 += 1 } == 2)
+      _ = try await store.command("INCR", "n")
     }
   }
 
   @Test(arguments: Call.allCases, [false, true])
   func `every awaited write waits for the successor`(call: Call, isOnLeader: Bool) async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
+    // Any instance may come to lead, and needs the commands of sessions.
+    for instance in cluster.instances { _ = Services(instance) }
     _ = try await cluster.instances[0].keyspace.command("RPUSH", "list", 1, 2, 3, 4, 5)
     let leader = try #require(cluster.leader)
     let store = try #require(cluster.instances.first { ($0.name == leader) == isOnLeader }).keyspace

@@ -138,7 +138,9 @@ import Testing
         group.addTask {
           let results = node.observe { db in
             runs.increment()
-            Thread.sleep(forTimeInterval: 0.03)
+            // Stands for a query without an index.
+            let end = ContinuousClock.now + .milliseconds(30)
+            while ContinuousClock.now < end { _ = db.exists("expensive") }
             return try db.get("expensive", as: Int.self)
           }
           for try await value in results where value == nil { firstResults.increment() }

@@ -57,7 +57,7 @@ extension QuorumMachine {
   private static let slowSyncMillisecondsMax: Int64 = 5000
 
   /// Whether the member has a recent state of the log. If all disks are slow, no member has. Then it is enough that the
-  /// member answers, and is not behind the quorum.
+  /// member answers, and has as much of the log as the quorum.
   private func followsClosely(_ name: MemberName, from markerEnd: Int64, now: Int64) -> Bool {
     guard let state = leadership.progress[name], state.acknowledged >= markerEnd else { return false }
     let lease: Int64 = configuration.leaseMilliseconds + configuration.graceMilliseconds

@@ -260,7 +260,7 @@ package struct DownstreamMachine {
   /// How many bytes of the log the slowest replicas still have to be sent.
   package struct ReplicaLag: Hashable, Sendable {
     package var bytes: Int64 = 0
-    /// The greatest lag of a replica whose full sync makes progress. It cannot read the log before that has ended.
+    /// The greatest lag of a replica whose full sync makes progress. It cannot read the log until its sync ends.
     package var syncingBytes: Int64 = 0
 
     package init() {}

@@ -207,7 +207,7 @@ extension Engine {
 
   /// Disconnects blocked clients after a change of the role, as the expected data may never arrive here.
   package func disconnectBlocked(_ error: CommandError) {
-    // During FAILOVER, the new primary would still send its clients back here.
+    // During FAILOVER, the target is still a replica, and would redirect these clients back here.
     let awaitsSuccessor: Bool = pause.isOn(.failover)
     if !awaitsSuccessor { referBlocked() }
     for session in sessions.inOrder where !waitsHere(session) {

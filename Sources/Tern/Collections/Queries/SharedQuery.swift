@@ -102,7 +102,9 @@ final class SharedQuery<Value: Record>: Sendable {
   }
 
   /// Returns false if the node has stopped.
-  private nonisolated(nonsending) func run(round: Int, isRequested: Bool, on host: any RecordHost) async throws -> Bool {
+  private nonisolated(nonsending) func run(
+    round: Int, isRequested: Bool, on host: any RecordHost
+  ) async throws -> Bool {
     var outcome: QueryObserver<Value>.Outcome?
     defer { for signal in state.withLock({ $0.end(round: round, with: outcome) }) { signal.set() } }
     if isRequested { evaluator.requestRun(on: host) }
