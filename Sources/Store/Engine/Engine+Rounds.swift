@@ -95,8 +95,10 @@ extension Engine {
       let session = first[i].session.hot
       session.pointee.lastInteraction = now
       session.pointee.committedBytes = 0
+      first[i].initialGates = session.pointee.gates
+      first[i].replyStart = first[i].session.reply.count
       // Relative to the present output. Replies that are held for durability must not block the next command.
-      first[i].replyCountMax = first[i].session.reply.count &+ hot.pointee.turnReplyBytesMax
+      first[i].replyCountMax = first[i].replyStart &+ hot.pointee.turnReplyBytesMax
     }
     var next = 0
     while next < inputs.count {
@@ -142,6 +144,7 @@ extension Engine {
     let rest = UnsafeRawBufferPointer(start: input.pointee.bytes + at, count: input.pointee.count - at)
     if session.gates.contains(.deferring), !Routing.beginsWithWholeRequest(rest, limits: requestLimits(session)) { return false }
     round.timedNanoseconds = 0
+    if session.skipsInput { input.pointee.hasSkippedBytes = true }
     let consumed = executeIrregular(session, rest)
     if consumed > 0 { input.pointee.spend(round.timedNanoseconds) }
     input.pointee.consumed += consumed

@@ -89,6 +89,9 @@ package struct ReadCall {
   private var doubts: Doubts?
   /// The snapshot has all that the leader's log had at some moment during the read.
   private var hasWholeLog: Bool = false
+  /// How many more runs report expired keys although they have the whole log. On a follower, that log is older than the
+  /// run, and a key that expires in between may have been prolonged. The limit lets the read end beside busy keys.
+  private var expiryChecksLeft: UInt8 = 2
   private var thrown: (any Error)?
   private var obstacle: String?
   /// The time that the program's closure has run so far.
@@ -211,7 +214,7 @@ package struct ReadCall {
     var needs = ReadNeeds(deadline: deadline, clockMargin: basis.clockMargin, isRerun: nanoseconds > 0)
     if case .since = uncommitted { needs.footprint = true }
     switch consistency {
-    case .leader, .atMost: needs.expiredKeys = !hasWholeLog
+    case .leader, .atMost: needs.expiredKeys = !hasWholeLog || expiryChecksLeft > 0
     case .local, .after: break
     }
     let report: ReadReport = context.evaluate(basis.snapshot, target, needs, on: host, body)
@@ -330,6 +333,11 @@ package struct ReadCall {
   /// The node is up to date.
   private mutating func proceed(_ core: NodeCore, now: Int64) throws {
     if let doubts, try !hasRevivedKeys(doubts, core, now: now) { return phase = .confirming }
+    if !isLinearizable || core.leaderPlace == .here || doubts?.expired.count == QueryNotes.expiredMax {
+      expiryChecksLeft = 0
+    } else if doubts != nil, expiryChecksLeft > 0 {
+      expiryChecksLeft -= 1
+    }
     doubts = nil
     hasWholeLog = true
     phase = .running(core.takePresent(isAwaited: target.isAwaited))

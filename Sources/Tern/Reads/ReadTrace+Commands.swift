@@ -23,10 +23,16 @@ extension ReadTrace {
       let place: Place = place(of: request)
       if place == .configured, let reply: Reply = try runOnNodeIfUnchanged(request, database: database, watch) { return reply }
       return try countingAccesses(of: request) {
-        try route(request, to: place) { try request.run($0, database: database, mayWrite: false, watch: watch, inClosure: true) }
+        try route(request, to: place) { try run(request, on: $0, database: database, watch: watch) }
       }
     } catch {
       throw error as? TernError ?? (error as? CommandError).map { TernError($0) } ?? TernError(.other, "\(error)")
+    }
+  }
+
+  private func run(_ request: KeyspaceRequest, on engine: Engine, database: Int, watch: KeyWatch?) throws -> Reply {
+    try notingExpiredKeys(of: engine) {
+      try request.run(engine, database: database, mayWrite: false, watch: watch, inClosure: true)
     }
   }
 
@@ -47,9 +53,7 @@ extension ReadTrace {
     let used = KeyWatch(.slotCheck)
     let outcome: Result<Reply, any Error>? = try Node.result(host).withNode { core, now in
       try core.transact(writes: false, isUndoable: false, now: now) { engine in
-        let outcome = Result<Reply, any Error> {
-          try request.run(engine, database: database, mayWrite: false, watch: used, inClosure: true)
-        }
+        let outcome = Result<Reply, any Error> { try run(request, on: engine, database: database, watch: used) }
         // A script can select any database.
         func isUnchanged(_ key: Bytes) -> Bool {
           data.databases.indices.allSatisfy { engine.database($0).peek(key) == key.array.withUnsafeBytes(data.reader(of: $0).entry) }

@@ -78,6 +78,16 @@ final class ReadTrace: @unchecked Sendable {
     if needs.expiredKeys, SnapshotViewer.hasExpired(key, in: published.data, database: target.database, at: now) { notes.noteExpired(key) }
   }
 
+  /// Runs a command on this engine, and notes the expired keys that it meets without naming them, as SCAN does.
+  func notingExpiredKeys(of engine: Engine, during run: () throws -> Reply) rethrows -> Reply {
+    guard needs.expiredKeys, snapshot?.published.hasExpiries == true else { return try run() }
+    let listener: ExpiredKeyReports.Listener = { [notes] key in
+      notes.noteExpired(key)
+      return notes.expired.count < QueryNotes.expiredMax
+    }
+    return try ExpiredKeyReports(engine).collect(into: listener, during: run)
+  }
+
   /// Runs a command. Eviction does not hear of its keys if it only asks about them, as TTL does.
   func countingAccesses(of request: KeyspaceRequest, _ run: () throws -> Reply) rethrows -> Reply {
     guard names != nil, snapshot?.published.pause?.announcesMisses != true, Self.nonAccessing.contains(request.name) else {

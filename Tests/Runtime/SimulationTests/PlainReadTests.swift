@@ -66,7 +66,7 @@ import Testing
   @Test func `only plain reads of other keys pass a write`() {
     #expect(waiting("MGET k a", "HGETALL h", "TTL k", "SUNION s t", beside: "INCR n") == 0)
     #expect(waiting("GET k", "GET n", beside: "INCR n") == 2)
-    #expect(waiting("MULTI", "GET k", "EXEC", beside: "INCR n") == 1)
+    #expect(waiting("MULTI", "GET k", "EXEC", beside: "INCR n") == 0)
     #expect(waiting("MULTI", "GET k", "GET n", "EXEC", beside: "INCR n") == 2)
     #expect(waiting("MULTI", "DBSIZE", "EXEC", beside: "INCR n") == 2)
     for read in ["MGET k n", "LCS k n", "DBSIZE", "KEYS k", "SCAN 0", "SORT_RO s BY *", "XREAD STREAMS s 0", "EVAL_RO return(1) 1 k"] {
@@ -74,6 +74,57 @@ import Testing
     }
     for reader in readers { reader.pipeline("HELLO 3", "CLIENT TRACKING on") }
     #expect(waiting("GET k", beside: "INCR n") == 2)
+  }
+
+  @Test func `commands without data do not make a pipeline wait`() {
+    #expect(waiting("PING", "GET k", "ECHO a", "TIME", "GET k", beside: "INCR n") == 0)
+    #expect(waiting("GET k", "SELECT 1", "GET k", "SELECT 0", beside: "INCR n") == 1)
+    #expect(waiting("MULTI", "PING", "GET k", "EXEC", "GET k", beside: "INCR n") == 0)
+    #expect(waiting("GET k", "PING", "GET n", beside: "INCR n") == 2)
+  }
+
+  @Test(arguments: ["SET w 1", "DBSIZE"])
+  func `the reads before another command are answered first, and later ones keep their order`(other: String) {
+    writer.send(["INCR n"])
+    world.run(for: 1)
+    for reader in readers { reader.send(["GET k", "STRLEN k", other, "GET k"]) }
+    world.run(for: 4 * Self.roundTrip)
+    for reader in readers { #expect(reader.replies(4, within: 1) == ["v", "1"]) }
+    for reader in readers { #expect(reader.replies(2) == [other == "DBSIZE" ? "2" : "OK", "v"]) }
+  }
+
+  @Test func `a muted read does not release the reply to a write`() {
+    writer.send(["INCR n"])
+    cluster.direct.send(["CLIENT REPLY SKIP"])
+    world.run(for: 1)
+    cluster.direct.send(["GET k", "SET w 1"])
+    world.run(for: 4 * Self.roundTrip)
+    #expect(cluster.direct.replies(1, within: 1) == [])
+    #expect(cluster.direct.replies(1) == ["OK"])
+  }
+
+  @Test func `the rest of a refused value is not taken for reads`() {
+    let session = cluster.direct
+    let ending = "\nget k\nget k\n"
+    let size = 5 << 20
+    cluster.leader.memoryBytes = 32 << 20
+    world.run(for: 1500)
+    session.send(bytes: Array("*3\r\n$3\r\nSET\r\n$1\r\nb\r\n$\(size)\r\n".utf8))
+    session.send(bytes: [UInt8](repeating: 97, count: size - ending.utf8.count + 1))
+    world.run(for: 200)
+    session.send(bytes: Array("\(ending.dropFirst())\r\nSET w 1\r\nGET k\r\n".utf8))
+    world.run(for: 4 * Self.roundTrip)
+    let early = session.replies(3, within: 1)
+    #expect(!early.contains("OK"))
+    let replies = early + session.replies(3 - early.count)
+    #expect(replies.first?.hasPrefix("-OOM") == true && replies.dropFirst() == ["OK", "v"], "\(replies)")
+  }
+
+  @Test func `a transaction waits if it was begun earlier, or is aborted by the write`() {
+    for reader in readers { reader.pipeline("MULTI", "GET n") }
+    #expect(waiting("MULTI", "GET k", "EXEC", beside: "INCR n") == 2)
+    for reader in readers { reader.pipeline("WATCH n") }
+    #expect(waiting("MULTI", "GET k", "EXEC", beside: "INCR n") == 2)
   }
 
   @Test func `a read waits for every kind of change of its key, and of users`() {
@@ -100,14 +151,22 @@ import Testing
     #expect(cluster.client.replies(1) == ["new"])
   }
 
-  @Test func `a follower does not miss a key whose lifetime was prolonged after the leader's answer`() {
+  @Test(arguments: ["GET k", "KEYS k", "SCAN 0", "RANDOMKEY"])
+  func `a follower does not miss a key whose lifetime was prolonged after the leader's answer`(read: String) {
     writer.send(["PEXPIRE k 1000"])
     world.run(for: 985)
-    cluster.client.send(["GET k"])
+    cluster.client.send([read])
     world.run(for: 13)
     writer.send(["PERSIST k"])
     #expect(writer.replies(2) == ["1", "1"])
-    #expect(cluster.client.replies(1) == ["v"])
+    #expect(cluster.client.replies(1).first?.contains(read == "GET k" ? "v" : "k") == true)
+  }
+
+  @Test func `nor does a scan that is long enough to run on a snapshot`() {
+    writer.send(["MSET " + (0..<6000).map { "other:\($0) 1" }.joined(separator: " ")])
+    #expect(writer.replies(1) == ["OK"])
+    world.run(for: 600)
+    `a follower does not miss a key whose lifetime was prolonged after the leader's answer`(read: "KEYS k")
   }
 
   @Test func `a leader of an earlier release is asked for its position`() throws {

@@ -35,6 +35,13 @@ import Testing
     #expect(questions == 0)
   }
 
+  @Test(arguments: ["PING", "SET w 1", "DBSIZE", "CLIENT ID"])
+  func `a holder answers the reads at the beginning of a pipeline by itself`(other: String) {
+    reader.send(["GET k", "GET k", other])
+    #expect(reader.replies(3, within: 3).count >= 2)
+    world.run(for: 100)
+  }
+
   @Test func `a transaction of reads needs the leader only if it watches or names no key`() {
     for (commands, isLocal) in [
       (["MULTI", "GET k", "TTL k"], true), (["MULTI", "DBSIZE"], false), (["WATCH k", "MULTI", "GET k"], false),

@@ -9,6 +9,7 @@ final class PendingReads: NodePart {
 
   func begin(_ read: SnapshotRead, for session: Session, epoch: UInt64?, replyBytesMax: Int) {
     let pending: PendingRead = PendingRead(read, sessionID: session.id, epoch: epoch, replyBytesMax: replyBytesMax)
+    if session.gates.contains(.confirmed) { pending.expiryTime = engine.dataTime }
     engine.block(session, .host(PendingRead.waitName))
     bySession.updateValue(pending, forKey: session.id)?.isCancelled.raise()
     effects.append(.readOnSnapshot(pending))
@@ -32,6 +33,8 @@ package final class PendingRead: @unchecked Sendable {
 
   fileprivate let sessionID: Int64
   fileprivate let isCancelled: Flag = Flag()
+  /// On a follower, keys count as expired only up to this time. It may lack a write that has prolonged a later one.
+  fileprivate var expiryTime: Int64 = .max
   private let read: SnapshotRead
   /// `NodeCore.readEpoch` when the command arrived.
   private let epoch: UInt64?
@@ -62,7 +65,7 @@ package final class PendingRead: @unchecked Sendable {
     guard !node.engine.gates.contains(.loading) else {
       return outcome = .failure(CommandError("LOADING Redis is loading the dataset in memory"))
     }
-    snapshot = node.engine.takeSnapshot()
+    snapshot = node.engine.takeSnapshot().withTime(atMost: expiryTime)
   }
 
   /// Runs without the lock.

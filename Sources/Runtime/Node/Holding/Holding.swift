@@ -61,12 +61,26 @@ final class Holding: NodePart {
   /// Precedes `holdOutput` on a leader with a lease. Reads that have seen no uncommitted change then only wait for earlier replies.
   func exemptReads(_ inputs: UnsafeMutableBufferPointer<Engine.Input>, _ changes: RecentChanges) {
     var woken: Set<Int64>?
-    for input in inputs where input.session.hasOnlyRead && input.session.hasTouchedData && !input.session.isAsynchronous {
-      guard plainReads.isCommitted(input, upTo: releasedOffset, changes) else { continue }
+    for input in inputs where input.session.hasRunRead && !input.session.isAsynchronous {
+      guard let reads = plainReads.committedReads(in: input, upTo: releasedOffset, changes: changes) else { continue }
+      guard reads.isWholeInput, !reads.hasTransactions, input.session.hasOnlyRead else {
+        exemptReplies(to: reads, of: input)
+        continue
+      }
       // The output of such a session may begin with the reply to an earlier input, such as XREAD BLOCK.
       if woken == nil { woken = Set(engine.sessions.touched.lazy.filter(\.hasTouchedData).map(\.id)) }
       if woken?.contains(input.session.id) == false { input.session.forgetCommands() }
     }
+  }
+
+  /// Takes the replies to these reads out of the session's buffer, whose remaining replies will be held.
+  private func exemptReplies(to reads: PlainReads.CommittedReads, of input: Engine.Input) {
+    let session: Session = input.session
+    let output: UnsafeRawBufferPointer = session.reply.bytes
+    guard input.replyStart == 0, !session.gates.contains(.closing), let count: Int = reads.replyByteCount(in: output)
+    else { return }
+    heldOutput(of: session).follow(UnsafeRawBufferPointer(rebasing: output[..<count]))
+    session.reply.removeFirst(count)
   }
 
   struct Outcome {

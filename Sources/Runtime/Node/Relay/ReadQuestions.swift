@@ -2,6 +2,14 @@ internal import TernEngine
 
 /// The open questions on a link for which readers wait. Times are those of the steady clock.
 struct ReadQuestions {
+  /// The question that the leader has answered, with the time at which it did, in its milliseconds since 1970.
+  enum Answer {
+    /// It serves only `PlainReads`.
+    case plain(leaderTime: Int64)
+    /// It serves any read. The leader of an earlier release names no time.
+    case position(leaderTime: Int64?)
+  }
+
   /// TERN-READ, which is answered after a commit. One is open at a time, and all reads that arrive meanwhile share the next.
   var position: (readers: [Session], at: Int64)?
   /// TERN-COMMITTED, which is answered at once, for `PlainReads`. The numbers are those of `SnapshotPublisher.counts`.

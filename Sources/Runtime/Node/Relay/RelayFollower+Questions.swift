@@ -22,20 +22,21 @@ extension RelayFollower {
     link.output += RESPCommand.encode("REPLCONF", "TERN-READ")
   }
 
-  /// Whether the session's reads need no question (rule 19). After a long turn they ask anyway, so that other clients run meanwhile.
-  func mayReadUnderLease(_ session: Session, turnStart: Int64) -> Bool {
-    guard let quorum: QuorumNode = member.quorum, quorum.usesReadLeases, case let clock = steadyTime else { return false }
+  /// Finds the session's reads that need no question (rule 19). After a long turn they ask anyway, so that other
+  /// clients run meanwhile.
+  func readsUnderLease(of session: Session, turnStart: Int64) -> PlainReads.DeferredReads? {
+    guard let quorum: QuorumNode = member.quorum, quorum.usesReadLeases, case let clock = steadyTime else { return nil }
     quorum.readLease.noteRead(now: clock)
     guard clock < quorum.readLease.end, clock - turnStart < Engine.Input.turnMilliseconds, let margin: Int64 = quorum.readLease.clockMargin,
       current?.questions.needingPosition.contains(session.id) == false
-    else { return false }
-    return !meetsExpiry(session, since: 0, margin: margin)
+    else { return nil }
+    return readsOfLiveKeys(of: session, since: 0, margin: margin)
   }
 
   private func askForPlainReads(on link: RelayLink, _ clock: Int64) {
     let readers: [Session] = takeReaders { session in
       guard !link.questions.needingPosition.contains(session.id) else { return false }
-      let isPlain: Bool = member.holding.plainReads.allDeferredKeys(of: session) { _ in true }
+      let isPlain: Bool = member.holding.plainReads.deferredReads(of: session) { _ in true } != nil
       if !isPlain { link.questions.needingPosition.insert(session.id) }
       return isPlain
     }
@@ -55,11 +56,13 @@ extension RelayFollower {
   /// - Parameters:
   ///   - dataEnd: the log is committed up to here
   ///   - logEnd: and has only beats from there to here
-  func takePosition(epoch: UInt64, dataEnd: Int64, logEnd: Int64, _ link: RelayLink) {
+  ///   - leaderTime: when the leader took that position; nil from the leader of an earlier release
+  func takePosition(epoch: UInt64, dataEnd: Int64, logEnd: Int64, leaderTime: Int64?, on link: RelayLink) {
     guard let question = link.questions.position.take() else { return }
     guard follows(epoch: epoch, link) else { return waiting += question.readers }
     confirm(upTo: logEnd)
-    if !question.readers.isEmpty { link.catchingUp.append((dataEnd, question.readers, question.at, nil)) }
+    guard !question.readers.isEmpty else { return }
+    link.catchingUp.append((dataEnd, question.readers, question.at, .position(leaderTime: leaderTime)))
   }
 
   /// Returns when the question that was just answered was asked; nil if it was the program's.
@@ -69,7 +72,7 @@ extension RelayFollower {
     guard let question = link.questions.plain.first, question.number == snapshots.counts.answered else { return nil }
     link.questions.plain.removeFirst()
     if let dataEnd {
-      link.catchingUp.append((dataEnd.offset, question.readers, question.at, dataEnd.time))
+      link.catchingUp.append((dataEnd.offset, question.readers, question.at, .plain(leaderTime: dataEnd.time)))
     } else {
       awaitPosition(question.readers, on: link)
     }
@@ -81,33 +84,48 @@ extension RelayFollower {
     waiting += readers
   }
 
-  /// Whether a key or field of the session's plain reads has expired since the leader's answer. A later write may have prolonged it in time.
-  /// Also true if the reads are not plain.
+  /// Finds the session's plain reads, unless one of their keys or fields has expired since the leader's answer. A later
+  /// write may have prolonged it in time.
   ///
   /// - Parameter margin: the leader's clock may be this far ahead
-  func meetsExpiry(_ session: Session, since leaderTime: Int64, margin: Int64 = 0) -> Bool {
+  func readsOfLiveKeys(of session: Session, since leaderTime: Int64, margin: Int64 = 0) -> PlainReads.DeferredReads? {
     let database: Database = engine.database(session.databaseIndex)
-    let clockOffset: Int64 = engine.leaderClockOffset
     let now: Int64 = database.now
-    guard leaderTime <= now else { return false }
+    guard leaderTime <= now else { return member.holding.plainReads.deferredReads(of: session) { _ in true } }
     // A lookup hides the keys that have expired.
-    engine.leaderClockOffset = clockOffset &- (now - leaderTime)
-    defer { engine.leaderClockOffset = clockOffset }
-    return !member.holding.plainReads.allDeferredKeys(of: session) { key in
-      database.peek(database.key(key.buffer)).map { min($0.expiry ?? .max, $0.nextFieldExpiry ?? .max) > now &+ margin } ?? true
+    return withClock(setBackTo: leaderTime) {
+      member.holding.plainReads.deferredReads(of: session) { key in
+        guard let entry: Entry = database.peek(database.key(key.buffer)) else { return true }
+        return min(entry.expiry ?? .max, entry.nextFieldExpiry ?? .max) > now &+ margin
+      }
     }
   }
 
-  /// Whether the log has uncommitted writes, and the session's deferred commands read none of their keys.
-  func avoidsUncommitted(_ session: Session) -> Bool {
+  /// Within `body`, keys count as expired only if they had expired by this time of the leader's clock.
+  func withClock<Result>(setBackTo leaderTime: Int64, ownTime: Int64? = nil, _ body: () -> Result) -> Result {
+    let clockOffset: Int64 = engine.leaderClockOffset
+    engine.leaderClockOffset = min(clockOffset, leaderTime &- (ownTime ?? engine.now))
+    defer { engine.leaderClockOffset = clockOffset }
+    return body()
+  }
+
+  /// Whether the log has uncommitted writes, and the session's reads use none of their keys.
+  ///
+  /// - Parameter laterByteCount: the reads end after this part of `Deferral.later`
+  func avoidsUncommitted(_ session: Session, laterByteCount: Int) -> Bool {
     let offset: Int64 = committed
     guard engine.log.endOffset > offset, session.deferral?.stretches.isEmpty == true else { return false }
+    let plainReads: PlainReads = member.holding.plainReads
     if plants(.overlooksRemovedKeys), case let database = engine.database(session.databaseIndex),
-      member.holding.plainReads.allDeferredKeys(of: session, { database.peek(database.key($0.buffer)) == nil })
+      plainReads.deferredReads(of: session, whereEachKey: { database.peek(database.key($0.buffer)) == nil })?
+        .laterByteCount == laterByteCount
     {
       return true
     }
     let changes: RecentChanges = snapshots.changes
-    return member.holding.plainReads.allDeferredKeys(of: session) { changes.isCommitted($0, upTo: offset) }
+    let reads: PlainReads.DeferredReads? = plainReads.deferredReads(of: session) { key in
+      changes.isCommitted(key, upTo: offset)
+    }
+    return reads?.laterByteCount == laterByteCount
   }
 }

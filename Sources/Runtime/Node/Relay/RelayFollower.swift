@@ -91,7 +91,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       while let batch = link.catchingUp.first, batch.offset <= engine.log.endOffset || plants(.readsBehindLeader) {
         link.catchingUp.removeFirst()
         program.freshAt = max(program.freshAt ?? .min, batch.askedAt)
-        for session in batch.readers { runReads(of: session, since: batch.leaderTime, link) }
+        for session in batch.readers { runReads(of: session, after: batch.answer, on: link) }
       }
     }
     var sessions: [Session] = waiting
@@ -127,7 +127,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       noteFailure(of: session)
       return replay(session, with: .undeferred)
     }
-    if deferral.kind == .read, !isProgram, mayReadUnderLease(session, turnStart: clock) { return runReads(of: session) }
+    if deferral.kind == .read, !isProgram, let reads = readsUnderLease(of: session, turnStart: clock) {
+      return runReads(of: session, laterByteCount: reads.laterByteCount)
+    }
     guard deferral.kind != .read, let link = current, link.phase == .ready, isProgram || member.isConnectedToPrimary else {
       return waiting.append(session)
     }
@@ -148,7 +150,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   }
 
   /// Executes the session's deferred commands, until one of them must wait.
-  private func replay(_ session: Session, with gates: Session.Gates) {
+  ///
+  /// - Parameter postponedByteCount: the commands in this many bytes at the end do not run now, but are routed again
+  private func replay(_ session: Session, with gates: Session.Gates, postponedByteCount: Int = 0) {
     guard let deferral = session.deferral, !session.gates.contains(.closing) else { return }
     if session.gates.contains(.program) { return resumeProgram(session, deferral, with: gates) }
     invariant(session.neededBytes == 0, "deferred commands meet the parser's state of a later request")
@@ -160,7 +164,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     session.gates = session.gates.subtracting(.blocked).union(gates)
     // The rest of a long pipeline asks for the position again, and other clients run meanwhile.
     let isTimed: Bool = gates.contains(.confirmed)
-    let consumed: Int = bytes.isEmpty ? 0 : bytes.withUnsafeBytes { engine.execute(session, $0, now: member.now, isTimed: isTimed) }
+    let due: ArraySlice<UInt8> = bytes.dropLast(postponedByteCount)
+    let consumed: Int =
+      due.isEmpty ? 0 : due.withUnsafeBytes { engine.execute(session, $0, now: member.now, isTimed: isTimed) }
     session.gates.subtract(gates)
     if !session.gates.contains(.blocked) { deferral.note(.final, from: session.reply.count) }
     engine.sessions.touch(session)
@@ -168,6 +174,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     if session.gates.contains(.closing) { return engine.sessions.killed.append(session) }
     guard !session.gates.contains(.deferring) else { return }
     deferral.since = nil
+    deferral.wasSplit = !deferral.later.isEmpty && (deferral.wasSplit || postponedByteCount > 0)
     let goOn: () -> Void = { [unowned self, unowned session] in
       // A command that CLIENT PAUSE has held back may have been deferred again.
       guard session.gates.insert(.deferring).inserted else { return }
@@ -186,15 +193,26 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   // MARK: reads
 
-  private func runReads(of session: Session, since leaderTime: Int64?, _ link: RelayLink) {
-    if let leaderTime, meetsExpiry(session, since: leaderTime) { return awaitPosition([session], on: link) }
+  private func runReads(of session: Session, after answer: ReadQuestions.Answer, on link: RelayLink) {
+    let wholeCount: Int = session.deferral?.later.count ?? 0
+    switch answer {
+    case .plain(let leaderTime):
+      guard let reads: PlainReads.DeferredReads = readsOfLiveKeys(of: session, since: leaderTime) else {
+        return awaitPosition([session], on: link)
+      }
+      runReads(of: session, laterByteCount: reads.laterByteCount)
+    case .position(let leaderTime?) where !session.gates.contains(.program):
+      // The keys of a scan are unknown. If one has expired since the answer, a later write may have prolonged it.
+      withClock(setBackTo: leaderTime, ownTime: member.now) { runReads(of: session, laterByteCount: wholeCount) }
+    case .position: runReads(of: session, laterByteCount: wholeCount)
+    }
     counts.reads += 1
-    runReads(of: session)
   }
 
-  private func runReads(of session: Session) {
-    let isFinal: Bool = avoidsUncommitted(session)
-    replay(session, with: .confirmed)
+  /// - Parameter laterByteCount: the reads end after this part of `Deferral.later`
+  private func runReads(of session: Session, laterByteCount: Int) {
+    let isFinal: Bool = avoidsUncommitted(session, laterByteCount: laterByteCount)
+    replay(session, with: .confirmed, postponedByteCount: (session.deferral?.later.count ?? 0) - laterByteCount)
     if isFinal, !session.gates.contains(.blocked) { session.deferral?.stretches.removeAll(keepingCapacity: true) }
   }
 
@@ -384,8 +402,10 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     if kind != .superseded, kind != .retry, kind != .script { link.silence = RelayLink.Silence() }
     switch kind {
     case .position:
-      if fields.count > 4, let question = link.questions.position { takeLeaderTime(try number(4), askedAt: question.at) }
-      takePosition(epoch: UInt64(try number(1)), dataEnd: try number(2), logEnd: try number(3), link)
+      let time: Int64? = fields.count > 4 ? try number(4) : nil
+      if let time, let question = link.questions.position { takeLeaderTime(time, askedAt: question.at) }
+      let epoch = UInt64(try number(1))
+      takePosition(epoch: epoch, dataEnd: try number(2), logEnd: try number(3), leaderTime: time, on: link)
     case .committed: try takeCommitReport(fieldCount: fields.count, number, link)
     case .pong:
       guard link.phase == .ready else { return }

@@ -87,8 +87,8 @@ final class RelayLink {
   var parser: RESPReplyParser = RESPReplyParser(limits: .trusted)
   var output: [UInt8] = []
   var questions: ReadQuestions = ReadQuestions()
-  /// Readers that wait until the log has reached the position. Only `PlainReads` have the time at which the leader named it.
-  var catchingUp: [(offset: Int64, readers: [Session], askedAt: Int64, leaderTime: Int64?)] = []
+  /// Readers that wait until the log has reached the position.
+  var catchingUp: [(offset: Int64, readers: [Session], askedAt: Int64, answer: ReadQuestions.Answer)] = []
   var runs: [Int64: Run] = [:]
   /// The clients for which the leader keeps a session, with the `User.limits` that it knows.
   var clients: [Int64: [UInt8]] = [:]

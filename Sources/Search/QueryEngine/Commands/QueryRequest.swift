@@ -141,6 +141,9 @@ struct QueryRequest: Sendable {
     do throws(CommandError) {
       guard var reader: IndexReader = IndexReader(index, root: place.root, keys: place.reader) else { throw QueryOptions.notReady }
       reader.lease = lease
+      if let listener: ExpiredKeyReports.Listener = ExpiredKeyReports(call.engine).listener {
+        reader.reportExpiredKeys(to: listener)
+      }
       return try answer(reader, limit, call.reply)
     } catch {
       guard mayLeave, limit.isExceeded || error == QueryOptions.notReady else { throw Self.explained(error, place.root) }

@@ -45,6 +45,13 @@ package struct IndexReader {
     return slots
   }
 
+  /// Names the documents that queries leave out because they have expired, until the listener has enough.
+  func reportExpiredKeys(to listener: ExpiredKeyReports.Listener) {
+    for slot in expiredSlots {
+      if let key: UnsafeRawBufferPointer = root.record(slot)?.key, !listener(key) { return }
+    }
+  }
+
   func term(_ text: some Sequence<UInt8>, in space: UInt16) -> UInt32? {
     TermTable.name(text, in: space).withUnsafeBytes { root.header.pointee.terms.number(of: $0, hash: keys.hash.short($0)) }
   }

@@ -98,7 +98,9 @@ package struct Database {
 
   /// Whether the entry has expired for the present caller.
   func isOver(_ entry: Entry) -> Bool {
-    entry.isExpired(at: now) && !hot.pointee.sparesExpired && engine.settings.lazyExpireEnabled
+    guard entry.isExpired(at: now), !hot.pointee.sparesExpired, engine.settings.lazyExpireEnabled else { return false }
+    _ = engine.hostTransaction.expiredKeyListener?(entry.keyBytes)
+    return true
   }
 
   /// Whether reading removes expired keys. Replicas do not, and nothing may change during CLIENT PAUSE.

@@ -39,6 +39,8 @@ struct HostTransaction {
   var isUndoable = false
   /// The transaction is a `Rehearsal`, and must leave the data as they were.
   var isRehearsal: Bool = false
+  /// See `ExpiredKeyReports`.
+  var expiredKeyListener: ExpiredKeyReports.Listener?
   /// Nothing had been written when the script within the closure began.
   var scriptBeganFirst = false
   /// A script had to be undone after the closure had written. There is only one savepoint, so everything is undone.

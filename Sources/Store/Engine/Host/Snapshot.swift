@@ -17,6 +17,13 @@ package struct Snapshot: @unchecked Sendable {
 
   package func reader(of database: Int) -> KeyReader { KeyReader(tree: databases[database], hash: hash, now: time) }
 
+  /// The same snapshot, in which no key counts as expired that was alive at `limit`.
+  package func withTime(atMost limit: Int64) -> Snapshot {
+    Snapshot(
+      number: number, databases: databases, logOffset: logOffset, time: min(time, limit), hash: hash,
+      followed: followed)
+  }
+
   package var keyCount: Int { databases.reduce(0) { $0 + $1.count } }
   package var holdsFieldExpiries: Bool { databases.contains { $0.timedHashCount > 0 } }
 

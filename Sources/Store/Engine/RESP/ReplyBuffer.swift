@@ -93,6 +93,13 @@ package struct ReplyBuffer: @unchecked Sendable {
 
   package func truncate(to count: Int) { state.pointee.count = min(state.pointee.count, max(0, count)) }
 
+  /// Drops the first `count` bytes, and moves the rest to the front.
+  package func removeFirst(_ count: Int) {
+    let remaining: Int = max(0, state.pointee.count - count)
+    state.pointee.base.copyMemory(from: state.pointee.base + (state.pointee.count - remaining), byteCount: remaining)
+    state.pointee.count = remaining
+  }
+
   /// Exchanges the bytes, but not the protocol version, with another buffer in O(1). A driver takes the output this way while it holds the
   /// lock.
   package func exchangeBytes(with other: ReplyBuffer) {

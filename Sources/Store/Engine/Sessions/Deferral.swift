@@ -41,6 +41,9 @@ package final class Deferral {
   package var count: Int = 0
   /// The commands after `run`.
   package var later: [UInt8] = []
+  /// The reads at the beginning of this pipeline have run without the commands after them. A pipeline is split only
+  /// once, since each part can cost a round trip and a copy of the remaining commands.
+  package var wasSplit: Bool = false
   /// `run` may change data, so it must not be sent twice.
   package var writes: Bool = false
   /// `run` is one command that may wait for ever.

@@ -153,6 +153,8 @@ extension Session {
   package var hasRunWrite: Bool { hot.pointee.commandFlags & CommandFlags.write.rawValue != 0 }
   /// None of those commands can have changed the data or the server.
   package var hasOnlyRead: Bool { !mayHaveWritten && hot.pointee.commandFlags & CommandFlags.admin.rawValue == 0 }
+  /// One of those commands was a read of data.
+  package var hasRunRead: Bool { hot.pointee.commandFlags & CommandFlags.readonly.rawValue != 0 }
   package func forgetCommands() { hot.pointee.commandFlags = 0 }
   /// CLIENT DURABILITY async: replies are not held.
   package var isAsynchronous: Bool {

@@ -7,6 +7,12 @@ package struct SessionInput {
   package internal(set) var consumed = 0
   /// The replies have reached `turnReplyBytesMax`, or the time is up. Nothing more is executed in this turn.
   package internal(set) var isFull = false
+  /// The session's gates before the first of these requests ran.
+  package internal(set) var initialGates: Session.Gates = []
+  /// Where the replies to these requests begin in the session's buffer.
+  package internal(set) var replyStart: Int = 0
+  /// Some bytes were skipped as the rest of a refused request, so the input cannot be parsed a second time.
+  package internal(set) var hasSkippedBytes: Bool = false
   var replyCountMax = Int.max
   var nanosecondsLeft: Int64
 
