@@ -12,7 +12,7 @@ PLACES = {
     "open": r"phase\.store\(\.open", "close": r"phase\.store\(reopens", "mark": r"usedSlots\.bitwiseOr\(",
     "marks": r"var used: .*usedSlots\.load\(", "take": r"let \(isTaken, owner\) = .*compareExchange\(",
     "check": r"_slowPath\(control\.pointee\.phase\.load\(",
-    "wait": r"var attempts: Int = 0\s+while slot\.pointee\.load\(", "leave": r"func end\(\) .*store\(",
+    "wait": r"var attempts: Int = 0\s+while !hasGivenUp, slot\.pointee\.load\(", "leave": r"func end\(\) .*store\(",
 }
 CLOSED, OPEN, CLOSING = range(3)
 # An access that reads waits until it finds `expects`, if that is given: the other outcome is another path, or a harmless retry.
