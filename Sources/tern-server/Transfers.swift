@@ -8,18 +8,26 @@ import TernTLS
 final class Transfers {
   private static let usage: String = """
     Usage: tern-server --import COLLECTION FILE --to HOST[:PORT] [OPTION]...
-             --format csv|jsonl|copy         detected by default; copy is JSON from PostgreSQL's COPY
+             --format csv|json|jsonl|copy    detected by default; copy is the text format of PostgreSQL's COPY
              --rename COLUMN=FIELD           for a column with another name
-             --ignore COLUMN                 drops a column
-             --existing refuse|skip|replace  what happens to a row whose id is taken
-             --dates dmy|mdy|unix|unix-ms    the meaning of 01/02/2026, or of a number
+             --ignore COLUMN                 drops a column; '' is one without a name
+             --existing refuse|skip|replace|update
+                                             what happens to a row whose record exists; update keeps other fields
+             --match FIELD                   finds that record by a unique field instead of its id
+             --null TEXT                     the cell that means nil, such as NULL
+             --totals skip|keep              what happens to a row that looks like totals
+             --dates dmy|mdy|unix|unix-ms    the meaning of 01/02/26, or of a number
+             --years-from YEAR               the earliest year that two digits can mean; 1969 by default
              --zone ZONE                     for times without one: +01:00 or Europe/Berlin; UTC by default
              --decimal point|comma           the meaning of 1,234 and 1.234
+             --plain                         keeps apostrophes that look like an export's guards against formulas
              --defer-references              accepts references to records that you import later
              --restart                       begins again instead of continuing an unfinished import
            tern-server --export COLLECTION FILE --from HOST[:PORT] [OPTION]...
            tern-server --export COLLECTION FILE --restore BACKUP [--restore-to TIME] [OPTION]...
              --format csv|jsonl              jsonl by default, unless FILE ends with .csv
+             --plain                         CSV for programs, without guards against the formulas of spreadsheets
+             --where 'FIELD = VALUE'         only matching records, also by != < <= > >=; may be repeated
              --id ID                         only this record; may be repeated
     FILE may be - for the standard input or output. The password is in REDISCLI_AUTH. Other options are the directives of a replica:
     --masteruser, --masterauth, --tls-replication yes and the files for TLS.
@@ -48,10 +56,26 @@ final class Transfers {
 
   private init(isImport: Bool, _ arguments: [String]) throws {
     options = try TransferOptions(arguments, isImport: isImport)
-    configuration = try Examination.configuration(options.directives.map { $0.hasPrefix("--restore") ? "--tern" + $0.dropFirst() : $0 })
+    configuration = try Self.configuration(from: options.directives)
     let namesBackup: Bool = options.directives.contains { $0.hasPrefix("--restore") || $0.hasPrefix("--tern-restore") }
     guard options.address == nil ? !isImport && !configuration.backup.restore.isEmpty : !namesBackup else {
       throw Malformed(isImport ? "name an instance with --to" : "name either an instance with --from, or a backup with --restore")
+    }
+    guard options.conditions.isEmpty || options.address != nil else {
+      throw Malformed("--where needs the program's types, which a backup lacks: use --id, or export all records")
+    }
+  }
+
+  /// The parser's own error would name a line of a configuration file, which the user has not written.
+  private static func configuration(from directives: [String]) throws -> Configuration {
+    let words: [String] = directives.map { $0.hasPrefix("--restore") ? "--tern" + $0.dropFirst() : $0 }
+    do throws(ConfigurationError) {
+      return try Examination.configuration(words)
+    } catch {
+      guard case .fatal(let line, let reason) = error.report, line?.includedFrom == nil else { throw error }
+      guard let line else { throw Malformed(reason) }
+      let name = String(decoding: line.text.prefix { $0 != UInt8(ascii: " ") }, as: UTF8.self)
+      throw Malformed("--\(name.hasPrefix("tern-restore") ? String(name.dropFirst("tern-".count)) : name): \(reason)")
     }
   }
 
@@ -65,27 +89,31 @@ final class Transfers {
   private func importFile() throws {
     let file: Int32 = try options.path.map { try SystemFile.open($0, .read) } ?? Descriptor.standardInput
     let status: SystemFile.Status = try Descriptor.status(of: file)
-    var offset: Int = 0
-    func readAgain() throws -> [UInt8] {
-      var chunk: [UInt8] = Array(repeating: 0, count: Self.chunkBytes)
-      let count: Int = try chunk.withUnsafeMutableBytes { try Descriptor.read(file, into: $0, at: offset) }
-      offset += count
-      return Array(chunk.prefix(count))
+    func reopen() -> ChunkSource {
+      var offset: Int = 0
+      return {
+        var chunk: [UInt8] = Array(repeating: 0, count: Self.chunkBytes)
+        let count: Int = try chunk.withUnsafeMutableBytes { try Descriptor.read(file, into: $0, at: offset) }
+        offset += count
+        return Array(chunk.prefix(count))
+      }
     }
     let isFile: Bool = status.kind == .file
     var work = CollectionImport(options, to: try connect()) { self.show($0, done: $1, of: isFile ? status.byteCount : 0) }
     do {
-      try work.run({ try Descriptor.read(file, atMost: Self.chunkBytes) }, again: isFile ? { try readAgain() } : nil)
+      try work.run({ try Descriptor.read(file, atMost: Self.chunkBytes) }, reopen: isFile ? { reopen() } : nil)
     } catch {
       guard work.committedRows > 0 else { throw error }
       throw Malformed("\(error)\nThe import has stopped after \(Self.text(work.committedRows)). Run the command again to continue.")
     }
     guard work.committedRows > 0 else { return say("Warning: the file has no rows, so nothing was imported.") }
     for column in work.absentColumns { say("Warning: no row had the column '\(column)' of --rename or --ignore.") }
+    for warning in work.warnings { say("Warning: \(warning).") }
     if work.headerLine > 1 { say("Skipped everything above the header in line \(work.headerLine).") }
     if work.resumedRows > 0 { say("Continued after \(Self.text(work.resumedRows)) of an earlier run.") }
     if work.skippedRows > 0 { say("Skipped \(Self.text(work.skippedRows)) that existed or had expired.") }
-    say("Imported \(Self.text(work.committedRows - work.skippedRows)) into '\(options.collection)'.")
+    let existing: String = work.changedRecords > 0 ? ", of which \(work.changedRecords) existed before" : ""
+    say("Imported \(Self.text(work.importedRecords)) into '\(options.collection)'\(existing).")
   }
 
   private func exportFile() throws {

@@ -16,7 +16,7 @@ enum CodingKind: UInt8 {
   case rareScalar
 
   /// For files in which `Decimal` also names a type of the engine.
-  static var decimalType: Any.Type { Decimal.self }
+  static var decimalType: any Codable.Type { Decimal.self }
 
   /// Each entry is a type's address and its kind in one word, so readers need no lock. An entry may be replaced at any time.
   nonisolated(unsafe) private static let cache: UnsafeMutablePointer<Atomic<UInt64>> = {

@@ -1,7 +1,6 @@
 import Foundation
 import TernDrivers
 import TernEngine
-import TernNode
 import TernTesting
 import TernWire
 import TestSupport
@@ -9,92 +8,18 @@ import Testing
 
 @testable import Tern
 
-private struct Clerk: Record, Equatable {
-  enum Grade: String, Codable { case junior, senior }
-  struct Desk: Codable, Equatable { var room: String }
-
-  var id: Int
-  var fullName: String
-  var boss: Int?
-  var note: String?
-  var hiredAt: Date?
-  var pay: Foundation.Decimal?
-  var share: Double?
-  var grade: Grade?
-  var badge: UUID?
-  var photo: Data?
-  var tags: [String?]?
-  var desk: Desk?
-  @Default var isActive: Bool = true
-
-  static let indexes: [RecordIndex<Self>] = [reference(\.boss, to: Clerk.self), unique(\.badge)]
-}
-
-private struct Fare: Record, Versioned {
-  struct Previous: Decodable { var id: Int, price: Int }
-
-  var id: Int, price: Int
-  var clerk: Int?
-
-  static let version: Int = 2
-  static let indexes: [RecordIndex<Self>] = [reference(\.clerk, to: Clerk.self)]
-
-  init(migrating old: Previous) { (id, price) = (old.id, old.price * 100) }
-}
-
-/// A node, and the tool's connection to it.
-private final class Office: TransferServer {
-  let node: Node
-  let clerks: RecordCollection<Clerk>
-  let fares: RecordCollection<Fare>
-  private let connection: ToolConnection
-  private(set) var passes: Set<CollectionExport.Pass> = []
-  private(set) var absentColumns: [String] = []
-  var fault: () -> (isSent: Bool, isAnswered: Bool) = { (true, true) }
-
-  init() async throws {
-    node = try runningNode(Node.Configuration(port: 0))
-    (clerks, fares) = (node.collection(Clerk.self), node.collection(Fare.self))
-    _ = try await (clerks.count(.local), fares.count(.local))
-    connection = try ToolConnection(to: .init(host: "127.0.0.1", port: node.port ?? 0), .init(), tls: nil)
-  }
-
-  deinit { node.stop() }
-
-  func send(_ request: [UInt8]) -> () -> Result<RESPValue, LeaderLinkFailure> {
-    let (isSent, isAnswered) = fault()
-    let result = isSent ? connection.send(request)() : .failure(.notSent("cut"))
-    return { isAnswered ? result : .failure(.lost("cut")) }
-  }
-
-  func reconnect(to leader: TernWire.ServerAddress?) {}
-
-  /// The error, or "ok".
-  func load(_ file: String, into collection: String = "clerk", options: String = "") throws -> String {
-    var rest = Array(file.utf8)
-    let words = [collection, "-"] + options.split(separator: " ").map(String.init)
-    var work = CollectionImport(try TransferOptions(words, isImport: true), to: self) { _, _ in }
-    do { try work.run { exchange(&rest, with: []) } } catch { return "\(error)" }
-    absentColumns = work.absentColumns
-    return "ok"
-  }
-
-  func export(_ words: String..., meanwhile: () throws -> Void = {}) throws -> String {
-    let export = try CollectionExport(TransferOptions(words, isImport: false), from: self)
-    try meanwhile()
-    var file: [UInt8] = []
-    _ = try export.run(write: { file += $0 }, progress: { pass, _, _ in passes.insert(pass) })
-    return String(decoding: file, as: UTF8.self)
-  }
-}
-
 @Suite struct TransferTests {
-  @Test(arguments: ["a.csv", "a.jsonl"])
-  func `random records of one moment survive an export and an import`(name: String) async throws {
-    var random = SplitMix64(seed: 7)
+  @Test(arguments: [["a.csv"], ["a.csv", "--plain"], ["a.jsonl"]], testSeeds(7...7))
+  func `random records of one moment survive an export and an import`(format: [String], seed: UInt64) async throws {
+    var random = SplitMix64(seed: seed)
     func pick<Value>(_ values: Value...) -> Value { values[Int.random(in: values.indices, using: &random)] }
     func text() -> String {
-      (0..<pick(0, 1, 2, 6)).map { _ in pick("n", "=", "-", "'", "\"", "\\", ",", ";", " ", "\n", "\r", "\0", "😀", "{", "null") }.joined()
+      let parts = (0..<pick(0, 1, 2, 6)).map { _ in
+        pick(
+          "n", "=", "-", "'", "\"", "\\", ",", ";", " ", "\t", "\n", "\r", "\0", "😀", "{", "null",
+          "\\N", "\\x41", "NULL")
+      }
+      return parts.joined()
     }
     let all = (1...600).map { id in
       let number = Double.random(in: -4e9...4e9, using: &random)
@@ -103,16 +28,18 @@ private final class Office: TransferServer {
         hiredAt: pick(nil, .distantPast, Date(timeIntervalSinceReferenceDate: (number * 8).rounded() / 8)),
         pay: .init(string: pick("1.234", "-12345678901234567890.5")), share: pick(nil, number, 1e-30, 2e40), grade: pick(nil, .senior),
         photo: pick(nil, Data(text().utf8)), tags: pick(nil, [], [text(), nil]), desk: pick(nil, Clerk.Desk(room: text())),
+        raw: pick(nil, Bytes(text()), Bytes([255, 0])), rawList: pick(nil, [Bytes(text())]),
         isActive: pick(true, false))
     }
     let (source, target) = try await (Office(), Office())
     for clerk in all { try source.node.set("clerk:\(clerk.id)", Bytes(RecordJSON.encode(clerk))) }
     try await source.clerks.expire(599, in: .seconds(3600))
-    let file = try source.export("clerk", name) { try source.node.write { _ = $0.delete("clerk:598") } }
-    #expect(source.passes.contains(.findingColumns) == name.hasSuffix(".csv"))
+    let file = try source.export(["clerk"] + format) { try source.node.write { _ = $0.delete("clerk:598") } }
+    #expect(source.passes.contains(.findingColumns) == (format[0] == "a.csv"))
     #expect(try target.load(file) == "ok")
     #expect(try target.clerks.all() == all)
-    #expect(try target.export("clerk", name) == file && file.contains("tern:expires"))
+    #expect(target.warnings == [])
+    #expect(try target.export(["clerk"] + format) == file && file.contains("tern:expires"))
     #expect(try target.node.get("tern:ids:clerk") == 600)
   }
 
@@ -141,6 +68,11 @@ private final class Office: TransferServer {
       ("hiredAt", "01/02/2026", "", "the day or the month"), ("hiredAt", "01/02/2026 12:30 AM", "--dates mdy", "2026-01-02T00:30:00Z"),
       ("hiredAt", "1.2.2026", "--zone +01:00", "2026-01-31T23:00:00Z"), ("hiredAt", "March 5, 2026", "", "2026-03-05T"),
       ("hiredAt", "2026-02-30", "", "not a day"), ("hiredAt", "13/2/26", "", "four digits"), ("hiredAt", "45000", "", "its epoch"),
+      ("hiredAt", "03/01/26", "--dates mdy", "2026-03-01T"), ("hiredAt", "1.3.69", "--dates dmy", "1969-03-01T"),
+      ("hiredAt", "1.3.45", "--dates dmy --years-from 1930", "1945-03-01T"), ("isActive", "FALSCH", "", ":false"),
+      ("pay", "12,50 €", "", ":12.5}"), ("pay", "($1,234.50)", "", ":-1234.5}"), ("pay", "CHF -5", "", ":-5}"),
+      ("pay", "5 kg", "", "not a number"), ("pay", "--5", "", "not a number"), ("pay", "€", "", "not a number"),
+      ("desk", #"{"room":"1","zip_code":"2"}"#, "", #""zipCode":"2""#),
       ("hiredAt", "86400", "--dates unix", "1970-01-02T"), ("hiredAt", "2026-10-25 02:30", "--zone Europe/Berlin", "clocks were changed"),
       ("pay", "1.234", "", "decimals or thousands"), ("pay", "1.234", "--decimal comma", ":1234}"), ("pay", "-1.234,5", "", ":-1234.5}"),
       ("pay", "0,125", "", ":0.125}"), ("pay", "1,5", "--decimal point", "decimal mark"), ("share", "NaN", "", "not a number"),

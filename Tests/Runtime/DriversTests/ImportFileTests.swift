@@ -4,10 +4,27 @@ import Testing
 @testable import TernDrivers
 
 @Suite struct ImportFileTests {
-  private func rows(_ text: String, _ options: String...) throws -> [String] {
-    var rest = Array(text.utf8)
-    var file = try ImportFile(
-      { exchange(&rest, with: []) }, again: nil, TransferOptions(["c", "-"] + options, isImport: true), fields: ["id", "fullName"])
+  private static let fields = [
+    DeclaredField(name: "id", typeName: "Int", isID: true), DeclaredField(name: "fullName"),
+    DeclaredField(name: "pay", typeName: "Double?"), DeclaredField(name: "share", typeName: "Double?"),
+    DeclaredField(name: "day", typeName: "Date?"),
+  ]
+
+  private func open(_ text: String, _ options: [String] = [], isPipe: Bool = false) throws -> any ImportRows {
+    func source() -> ChunkSource {
+      var rest = Array(text.utf8)[...]
+      return {
+        defer { rest = rest.dropFirst(1 << 16) }
+        return Array(rest.prefix(1 << 16))
+      }
+    }
+    let options = try TransferOptions(["c", "-"] + options, isImport: true)
+    return try ImportFile.rows(of: source(), reopen: isPipe ? nil : { source() }, options: options, fields: Self.fields)
+  }
+
+  private func rows(_ text: String, _ options: String...) throws -> [String] { try rows(of: open(text, options)) }
+
+  private func rows(of file: any ImportRows) throws -> [String] {
     var rows: [String] = []
     while let row = try file.next() { rows.append("\(file.line) " + String(decoding: row, as: UTF8.self)) }
     return rows
@@ -74,7 +91,8 @@ import Testing
     let options = try TransferOptions(["c", "-"], isImport: true)
     func openFile() throws {
       var rest: [UInt8] = text.unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
-      _ = try ImportFile({ exchange(&rest, with: []) }, again: nil, options, fields: ["id", "größe"])
+      let fields = ["id", "größe"].map { DeclaredField(name: $0) }
+      _ = try ImportFile.rows(of: { exchange(&rest, with: []) }, reopen: nil, options: options, fields: fields)
     }
     let error = #expect(throws: Malformed.self) { try openFile() }
     #expect(error?.description.hasSuffix("is not UTF-8: save the file in that encoding") == true)
@@ -93,7 +111,100 @@ import Testing
 
   @Test func `exported text is never a formula, and a number stays one`() {
     let json = #"{"a":"=1","b":" +1","c":"\t@x","d":-1,"e":"\u002d1","f":"'=1","g":"'tis"}"#
-    let row = CSVTable.row(of: Array(json.utf8), columns: "abcdefg".map(String.init))
+    let row = CSVWriter(columns: "abcdefg".map(String.init)).row(of: Array(json.utf8))
     #expect(String(decoding: row, as: UTF8.self) == #""'=1","' +1","'\#t@x",-1,"'-1","''=1","'tis"\#n"#)
+  }
+
+  @Test func `no cell begins like a formula, wherever a spreadsheet splits a text`() {
+    var random = SplitMix64(seed: 1)
+    let parts = ["a", "=", "-", "@", "'", "\"", " ", ";", "\t", "\n", "\r", "\0", "\u{FF1D}"]
+    for _ in 0..<5000 {
+      let count = Int.random(in: 0...6, using: &random)
+      let text = Array((0..<count).compactMap { _ in parts.randomElement(using: &random) }.joined().utf8)
+      let guarded = FormulaGuard.adding(to: text)
+      #expect(FormulaGuard.removing(from: guarded) == text)
+      let cells = guarded.split(omittingEmptySubsequences: false) { ";\t\n\r".utf8.contains($0) }
+      for (number, cell) in cells.enumerated() {
+        let start = cell.first { $0 != .space && (number == 0 || $0 != .quote) }
+        #expect(!"=-@\u{FF1D}".utf8.contains(start ?? 0), "\(String(decoding: guarded, as: UTF8.self))")
+      }
+    }
+  }
+
+  @Test func `guards are removed from an export that has lost its byte order mark, with a warning`() throws {
+    let export = "\"id\",\"fullName\"\n1,\"'+49\"\n"
+    let file = try open(export)
+    #expect(try rows(of: file) == [#"2 {"id":"1","fullName":"+49"}"#])
+    #expect(file.warnings.messages.first?.hasSuffix("was removed; --plain keeps it") == true)
+    #expect(try rows(export, "--plain") == [#"2 {"id":"1","fullName":"'+49"}"#])
+  }
+
+  @Test(arguments: [
+    ("id,pay\n1,1.234\n2,\"12,5\"", "NOTATION pay comma"), ("id;pay\n1;1,234\n2;1,234,567", "NOTATION pay point"),
+    ("id,pay,share\n1,1.234,\"0,5\"", "NOTATION pay unknown"), ("id,pay\n1,1.234\n2,5", ""),
+    ("id,day\n1,01/02/2026\n2,13/02/2026", "NOTATION day dmy"), ("id,day\n1,1-2-2026\n2,1-31-2026", "NOTATION day mdy"),
+    ("id,fullName\n1,1.234\n2,\"12,5\"", ""),
+  ])
+  func `a later row explains an ambiguous cell before it is passed on`(text: String, rules: String) throws {
+    let file = try open(text)
+    _ = try file.next()
+    #expect(file.rules.dropFirst(2).joined(separator: " ") == rules)
+  }
+
+  @Test func `a pipe is refused when it contradicts what was assumed`() throws {
+    let text = "id,pay\n1,1.234\n" + String(repeating: "2,5\n", count: 100_000) + "3,\"12,5\"\n"
+    let error = #expect(throws: Malformed.self) { try rows(of: open(text, isPipe: true)) }
+    #expect(error?.description.hasPrefix("line 100003: pay has a decimal comma, but line 2 was read") == true)
+  }
+
+  @Test(arguments: [
+    ("id;pay\n1;1,5\n2;2.5", "line 3: pay has a decimal point, but a decimal comma in line 2"),
+    ("id,day\n1,13/01/2026\n2,01/13/2026", "line 3: day has the month first, but the day first in line 2"),
+    ("id\tx\n1\ta\\nb", "line 2: its quotes or backslashes are ambiguous"),
+    ("id\tx\n1\t\"a\"", "line 2: its quotes or backslashes are ambiguous"),
+    ("id,x\n1,\\N", "line 2: x: '\\N' may mean NULL"), (",id\n0,1", "line 2: column 1 has a value, but no name"),
+    ("id,x\n1,a\nx,id\nb,2", "line 3 is a header with another order"),
+    ("id,fullName,pay\n1,a,5\n2,b,6\n,,11", "line 4 looks like a row of totals"),
+    ("fullName;pay;share\na;1,5;1\nb;2,25;3\nGrand total;3,75;2", "line 4 looks like a row of totals"),
+    ("[{\"id\":1},\n{\"id\":2}", "line 2: the array is never closed"),
+    ("[{\"id\":1},\n2]", "line 2: expected an object"),
+    ("[{}] x", "line 1: there is text after"), ("[{\"x\":\"}]", "line 1: the object is never closed"),
+  ])
+  func `a file with two meanings is refused with its line`(file: String, message: String) {
+    let error = #expect(throws: Malformed.self) { try rows(file) }
+    #expect(error?.description.hasPrefix(message) == true, "\(String(describing: error))")
+  }
+
+  @Test func `totals and repeated headers are left out and named, and records with a sum stay`() throws {
+    let file = try open("fullName,pay\na,1\nb,2\nSum,3\nfullName,pay\nc,3\n", ["--totals", "skip"])
+    #expect(try rows(of: file).map(\.first) == ["2", "3", "6"])
+    #expect(file.warnings.messages.map { $0.prefix(7) } == ["line 4:", "line 5:"])
+    #expect(try rows("fullName,pay\na,1\nb,2\n,3", "--totals", "keep").count == 3)
+    #expect(try rows("id,fullName,pay\n1,a,1\n2,b,2\n3,,3").count == 3)
+    #expect(try rows("fullName,pay\n\"a\",1\n\"b\",2\n,3").count == 3)
+  }
+
+  @Test func `the text format of COPY is told from other files with tabs`() throws {
+    let copied = "id\tx\n1\t\"a\\nb\\\\\n2\t\\N\n3\t\n\\.\n"
+    let expected = [#"2 {"id":"1","x":"\u0022a\u000ab\u005c"}"#, #"3 {"id":"2","x":null}"#, #"4 {"id":"3","x":""}"#]
+    #expect(try rows(copied) == expected)
+    #expect(try rows("id\tx\n1\tC:\\new\n2\tC:\\data").first == #"2 {"id":"1","x":"C:\u005cnew"}"#)
+    #expect(try rows("id\tx\n1\t\\101\\x42", "--format", "copy") == [#"2 {"id":"1","x":"AB"}"#])
+    #expect(try rows("id,x,y,z\n1,NULL,\"NULL\",", "--null", "NULL") == [#"2 {"id":"1","x":null,"y":"NULL","z":""}"#])
+  }
+
+  @Test func `the objects of an array are rows, and an unnamed column can be dropped or named`() throws {
+    let array = "[\n  {\n    \"x\": \"} \\\\\"\n  },\r\n{\"y\":{}}]\n[]"
+    #expect(try rows(array) == [#"2 { "x": "} \\" }"#, #"5 {"y":{}}"#])
+    #expect(try rows(",id\n0,1", "--ignore", "") == [#"2 {"id":"1"}"#])
+    #expect(try rows(",fullName\n0,a", "--rename", "=id") == [#"2 {"":"0","fullName":"a"}"#])
+  }
+
+  @Test func `conditions are split, and a stray word is a mistake`() throws {
+    let words = ["c", "-", "--where", "a>=1", "--where", "b PREFIX x y", "--where=c = "]
+    let options = try TransferOptions(words, isImport: false)
+    #expect(options.conditions == [["a", ">=", "1"], ["b", "PREFIX", "x y"], ["c", "=", ""]])
+    let error = #expect(throws: Malformed.self) { try TransferOptions(["c", "-", "--restart", "yes"], isImport: true) }
+    #expect(error?.description == "'yes' is neither an option nor the value of one")
   }
 }

@@ -1,21 +1,21 @@
 internal import TernEngine
 
-/// The header of a CSV file, and the conversions between its rows and JSON objects.
-///
-/// A spreadsheet runs text that begins like a formula, so an export puts an apostrophe before it. An import removes that only if the file
-/// has a byte order mark, as exports do. PostgreSQL writes none, so its text stays as it is.
+/// The header of a table, and the conversion of its rows to JSON objects.
 struct CSVTable {
   private static let titleRowsMax: Int = 50
 
   let delimiter: UInt8
   let headerLine: Int
   let columns: [String]
-  /// The start of each column's member: `"name":`. Empty for a column without a name.
+  /// The start of each column's member: `"name":`. Empty for an unnamed column, unless it is a renamed first one.
   private let keys: [[UInt8]]
-  private let removesGuards: Bool
+  /// The columns that `--ignore` names.
+  private let ignored: Set<String>
 
   /// Takes the row and the delimiter that give the most known names. A single one below other rows of a table is only a value.
-  init?(findingHeaderIn head: [UInt8], removesGuards: Bool, isKnown: (String) -> Bool) {
+  init?(findingHeaderIn head: [UInt8], fields: [String], options: TransferOptions) {
+    let known: [String] = fields + options.renames.map(\.column)
+    func isKnown(_ name: String) -> Bool { RowText.field(for: name, among: known) != nil }
     var best: (score: Int, delimiter: UInt8, line: Int, names: [[UInt8]]) = (0, 0, 0, [])
     for delimiter in ",;\t|".utf8 {
       var scanner = RowScanner(head)
@@ -32,12 +32,34 @@ struct CSVTable {
     delimiter = best.delimiter
     headerLine = best.line
     columns = best.names.map { String(decoding: $0, as: UTF8.self) }
-    self.removesGuards = removesGuards
-    keys = best.names.map { name in
+    ignored = Set(options.renames.filter(\.field.isEmpty).map(\.column))
+    let renamesUnnamed: Bool = options.renames.contains { $0.column.isEmpty && !$0.field.isEmpty }
+    keys = best.names.enumerated().map { position, name in
       var key: [UInt8] = []
       RowText.append(quoting: name, to: &key)
-      return name.isEmpty ? [] : key + ":".utf8
+      return name.isEmpty && !(renamesUnnamed && position == 0) ? [] : key + ":".utf8
     }
+  }
+
+  func imports(column position: Int) -> Bool {
+    position < keys.count && !keys[position].isEmpty && (ignored.isEmpty || !ignored.contains(columns[position]))
+  }
+
+  /// Whether the row repeats the header, as in files that were joined. Throws if its columns have another order.
+  func isHeader(_ cells: [RowScanner.Cell], line: Int) throws(Malformed) -> Bool {
+    func name(in cell: RowScanner.Cell) -> ArraySlice<UInt8> {
+      let text: ArraySlice<UInt8> = RowText.trimmed(cell.text[...])
+      guard text.starts(with: RowScanner.byteOrderMark) else { return text }
+      // The mark has hidden the opening quote from the scanner.
+      let rest: ArraySlice<UInt8> = text.dropFirst(RowScanner.byteOrderMark.count)
+      return rest.first == .quote ? rest.dropFirst().dropLast() : rest
+    }
+    guard cells.count == columns.count,
+      cells.allSatisfy({ cell in columns.contains { $0.utf8.elementsEqual(name(in: cell)) } })
+    else { return false }
+    let names: [String] = cells.map { String(decoding: name(in: $0), as: UTF8.self) }
+    guard names != columns, names.sorted() == columns.sorted() else { return names == columns }
+    throw Malformed("line \(line) is a header with another order than line \(headerLine): import each part by itself")
   }
 
   /// An object whose values are strings or null.
@@ -50,55 +72,20 @@ struct CSVTable {
     json.append(UInt8(ascii: "{"))
     for (index, cell) in cells.enumerated() {
       guard index < keys.count, !keys[index].isEmpty else {
-        if cell.isBlank { continue }
-        throw Malformed("line \(line): column \(index + 1) has a value, but no name in the header in line \(headerLine)")
+        if cell.isBlank || index < keys.count && ignored.contains("") { continue }
+        let problem: String = "column \(index + 1) has a value, but no name in the header in line \(headerLine)"
+        let remedy: String = index == 0 ? ": add --ignore '' or --rename '=FIELD'" : ""
+        throw Malformed("line \(line): \(problem)\(remedy)")
       }
       if json.count > 1 { json.append(.comma) }
       json += keys[index]
       if cell.text.isEmpty, !cell.isQuoted {
         json += "null".utf8
       } else {
-        let isGuarded: Bool = removesGuards && cell.text.first == .apostrophe && Self.needsGuard(cell.text)
-        RowText.append(quoting: isGuarded ? Array(cell.text.dropFirst()) : cell.text, to: &json)
+        RowText.append(quoting: cell.text, to: &json)
       }
     }
     json.append(UInt8(ascii: "}"))
     return json
   }
-
-  // MARK: writing
-
-  static func header(_ names: [String]) -> [UInt8] { RowScanner.byteOrderMark + row(names.map { cell(Array($0.utf8)) }) }
-
-  static func row(of json: [UInt8], columns: [String]) -> [UInt8] {
-    let values: [String: ArraySlice<UInt8>] = Dictionary(RowText.members(of: json).map { ($0.name, $0.value) }) { first, _ in first }
-    return row(
-      columns.map { name in
-        guard let value: ArraySlice<UInt8> = values[name], !value.elementsEqual("null".utf8) else { return [] }
-        if value.first == .quote { return cell(RowText.unquoted(value)) }
-        let isLiteral: Bool = ["true", "false"].contains { value.elementsEqual($0.utf8) }
-        return isLiteral || Double(String(decoding: value, as: UTF8.self)) != nil ? Array(value) : cell(Array(value))
-      })
-  }
-
-  private static func row(_ cells: [[UInt8]]) -> [UInt8] { Array(cells.joined(separator: [UInt8.comma])) + [.lineFeed] }
-
-  private static func cell(_ text: [UInt8]) -> [UInt8] {
-    var cell: [UInt8] = needsGuard(text) ? [.quote, .apostrophe] : [.quote]
-    for byte in text {
-      if byte == .quote { cell.append(byte) }
-      cell.append(byte)
-    }
-    cell.append(.quote)
-    return cell
-  }
-
-  /// Also true for text that only looks guarded, so that removing one apostrophe always gives the original.
-  private static func needsGuard(_ text: [UInt8]) -> Bool {
-    guard let start: Int = text.firstIndex(where: { $0 != .apostrophe && $0 != .space }) else { return false }
-    return text[start] < .space || formulaSigns.contains { text[start...].starts(with: $0) }
-  }
-
-  /// East Asian spreadsheets also take the wide forms.
-  private static let formulaSigns: [[UInt8]] = "=+-@\u{FF1D}\u{FF0B}\u{FF0D}\u{FF20}".map { Array($0.utf8) }
 }

@@ -14,8 +14,10 @@ package struct CollectionExport {
   /// From the snapshot that a running instance keeps for this connection.
   package init(_ options: TransferOptions, from server: any TransferServer) throws(Malformed) {
     self.options = options
-    fields = try server.fields(of: options.collection)
-    let command: [String] = ["RECORDS", "EXPORT", options.collection] + (options.format == .csv ? ["DECLARED"] : [])
+    fields = try server.fields(of: options.collection).map(\.name)
+    let form: [String] = options.format == .csv ? ["DECLARED"] : []
+    let conditions: [String] = options.conditions.flatMap { ["WHERE"] + $0 }
+    let command: [String] = ["RECORDS", "EXPORT", options.collection] + form + conditions
     let first: RESPValue = try server.reply(to: RESPCommand.encode(words: command))
     let total = Int(first["total"]?.integerValue ?? 0)
     visit = { body in
@@ -58,10 +60,11 @@ package struct CollectionExport {
   /// Returns the number of records.
   package func run(write: ([UInt8]) throws -> Void, progress: (Pass, _ records: Int, _ total: Int) -> Void) throws -> Int {
     let columns: [String]? = options.format == .csv ? try columns { progress(.findingColumns, $0, $1) } : nil
-    var output: [UInt8] = columns.map(CSVTable.header) ?? []
+    let table: CSVWriter? = columns.map { CSVWriter(columns: $0, isPlain: options.isPlain) }
+    var output: [UInt8] = table?.header ?? []
     var count: Int = 0
     try visitWanted { _, line, total in
-      output += columns.map { CSVTable.row(of: line, columns: $0) } ?? line + [.lineFeed]
+      output += table?.row(of: line) ?? line + [.lineFeed]
       count += 1
       guard output.count >= 1 << 16 else { return }
       try write(exchange(&output, with: []))

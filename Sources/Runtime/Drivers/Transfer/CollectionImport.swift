@@ -21,6 +21,8 @@ package struct CollectionImport {
   private struct Flight {
     let request: [UInt8]
     let fileOffset: Int
+    /// The line of each row.
+    let lines: [Int]
     var wait: () -> Result<RESPValue, LeaderLinkFailure>
   }
 
@@ -28,6 +30,7 @@ package struct CollectionImport {
   private static let batchRowsMax: Int = 500
   private static let batchBytesMax: Int = 1 << 18
   private static let flightsMax: Int = 3
+  private static let problemsMax: Int = 10
 
   private let options: TransferOptions
   private let server: any TransferServer
@@ -37,6 +40,12 @@ package struct CollectionImport {
   private var flights: [Flight] = []
   /// The server's latest reply.
   private var mark: RESPValue = .null
+  /// Hashes of the keys that this run has met. Without `--existing`, the server refuses an id that occurs twice.
+  private var seenKeys: Set<Int64> = []
+  /// The rows that have changed the record of an earlier row.
+  private var repeatedRows: Int = 0
+  private var fileWarnings: ImportWarnings = ImportWarnings()
+  private var repetitionWarnings: ImportWarnings = ImportWarnings()
   /// The rows that earlier runs have committed.
   package private(set) var resumedRows: Int = 0
   package private(set) var headerLine: Int = 1
@@ -52,36 +61,49 @@ package struct CollectionImport {
   package var committedRows: Int { number("rows") }
   /// Those of the committed rows that existed or had expired.
   package var skippedRows: Int { number("skipped") }
+  /// Each record counts once, even if several rows have its id.
+  package var importedRecords: Int { committedRows - skippedRows - repeatedRows }
+  /// Those of the imported records that existed before.
+  package var changedRecords: Int { number("changed") - repeatedRows }
 
-  /// - Parameter again: another reader of the same file; nil for a pipe
-  package mutating func run(_ source: @escaping ChunkSource, again: ChunkSource? = nil) throws {
-    var file = try ImportFile(source, again: again, options, fields: try server.fields(of: options.collection))
-    headerLine = file.table?.headerLine ?? 1
-    try checkRenames(against: file.table)
+  /// Each names the lines of values that were dropped, emptied or rounded.
+  package var warnings: [String] {
+    fileWarnings.messages + repetitionWarnings.messages + (mark["warnings"]?.elements ?? []).compactMap(\.text)
+  }
+
+  /// - Parameter reopen: gives another reader of the same file; nil for a pipe
+  package mutating func run(_ source: @escaping ChunkSource, reopen: (() -> ChunkSource)? = nil) throws {
+    let fields: [DeclaredField] = try server.fields(of: options.collection)
+    let file: any ImportRows = try ImportFile.rows(of: source, reopen: reopen, options: options, fields: fields)
+    let table: CSVTable? = (file as? TableRows)?.table
+    headerLine = table?.headerLine ?? 1
+    try checkRenames(against: table)
     var row: [UInt8]? = try file.next()
     guard let name: UInt64 = row?.withUnsafeBytes(XXH3.hash) else { return }
     command = ["RECORDS", "IMPORT", options.collection, String(name, radix: 16)]
-    try resume(&file, at: &row)
-    var rules: [String] = options.rules + options.renames.flatMap { ["RENAME", $0.column, $0.field] }
-    if let table: CSVTable = file.table { rules += ["CSV", String(Unicode.Scalar(table.delimiter))] }
+    try resume(file, at: &row)
     while row != nil {
-      let request: [UInt8]
-      do { request = try batch(of: &file, from: &row, rules) } catch {
+      do { flights.append(try sendBatch(of: file, from: &row)) } catch {
         // An earlier line may be bad, too.
         try land(keeping: 0)
         throw error
       }
-      flights.append(Flight(request: request, fileOffset: file.offset, wait: server.send(request)))
       try land(keeping: row == nil ? 0 : Self.flightsMax - 1)
     }
     guard isAtMark else { throw Malformed("another import with the same first row has run at the same time") }
+    fileWarnings = file.warnings
     if number("deferred") > 0, !options.rules.contains("DEFER") { try checkReferences() }
     _ = try ask("RESET")
   }
 
   private var isAtMark: Bool { position.rows == committedRows && mark["hash"]?.text == String(position.hash) }
+  /// The server has an earlier release, which knows fewer options.
+  private var isServerOlder: Bool { mark["keys"] == nil }
   private func number(_ name: String) -> Int { Int(mark[name]?.integerValue ?? 0) }
-  private func ask(_ verb: String) throws(Malformed) -> RESPValue { try server.reply(to: RESPCommand.encode(words: command + [verb])) }
+
+  private func ask(_ words: String...) throws(Malformed) -> RESPValue {
+    try server.reply(to: RESPCommand.encode(words: command + words))
+  }
 
   /// With a misspelt `--ignore`, a column that must stay out would be imported.
   private mutating func checkRenames(against table: CSVTable?) throws(Malformed) {
@@ -98,7 +120,7 @@ package struct CollectionImport {
     absentColumns.removeAll(where: present.contains)
   }
 
-  private mutating func resume(_ file: inout ImportFile, at row: inout [UInt8]?) throws {
+  private mutating func resume(_ file: any ImportRows, at row: inout [UInt8]?) throws {
     mark = try ask(options.restarts ? "RESET" : "STATUS")
     resumedRows = committedRows
     while position.rows < resumedRows, let done: [UInt8] = row {
@@ -111,19 +133,39 @@ package struct CollectionImport {
     throw Malformed("an unfinished import has stored \(resumedRows) rows, but \(cause): add --restart, and perhaps --existing replace")
   }
 
-  private mutating func batch(of file: inout ImportFile, from row: inout [UInt8]?, _ rules: [String]) throws -> [UInt8] {
+  private mutating func sendBatch(of file: any ImportRows, from row: inout [UInt8]?) throws -> Flight {
     let start: Position = position
     var rows: [[UInt8]] = []
+    var lines: [Int] = []
     var bytes: Int = 0
-    while let next: [UInt8] = row, position.rows - start.rows < Self.batchRowsMax, bytes < Self.batchBytesMax {
+    while let next: [UInt8] = row, lines.count < Self.batchRowsMax, bytes < Self.batchBytesMax {
+      lines.append(file.line)
       rows.append(Array(String(file.line).utf8))
-      rows.append(next)
+      rows.append(try sendable(next, line: file.line))
       bytes += next.count
       pass(next)
       row = try file.next()
     }
+    let renames: [String] = options.renames.flatMap { ["RENAME", $0.column, $0.field] }
+    // If one batch is the whole file, a broken reference undoes it.
+    let extent: [String] = start.rows == 0 && row == nil && !isServerOlder ? ["WHOLE"] : []
+    let rules: [String] = options.rules + renames + file.rules + extent
+    if isServerOlder, options.needsPresentServer || file.rules.contains("NOTATION") {
+      throw Malformed("the program has an earlier release of Tern, which cannot import this file with these options")
+    }
     let words: [[String]] = [command, ["AFTER"], start.words, [String(position.hash)], rules, ["ROWS"]]
-    return RESPCommand.encode(words.joined().map { Array($0.utf8) } + rows)
+    let request: [UInt8] = RESPCommand.encode(words.joined().map { Array($0.utf8) } + rows)
+    return Flight(request: request, fileOffset: file.offset, lines: lines, wait: server.send(request))
+  }
+
+  /// Spares the running program a row that cannot become a record. An ignored column may have any length.
+  private func sendable(_ row: [UInt8], line: Int) throws(Malformed) -> [UInt8] {
+    guard row.count > RowText.bytesMax else { return row }
+    let ignored: [String] = options.renames.filter(\.field.isEmpty).map(\.column)
+    var shorter: [UInt8] = row
+    if !ignored.isEmpty { shorter = RowText.object(of: RowText.members(of: row).filter { !ignored.contains($0.name) }) }
+    guard shorter.count <= RowText.bytesMax else { throw Malformed("line \(line): \(RowText.tooLong)") }
+    return shorter
   }
 
   private mutating func land(keeping count: Int) throws(Malformed) {
@@ -132,14 +174,37 @@ package struct CollectionImport {
       let result: Result<RESPValue, LeaderLinkFailure> = flight.wait()
       mark = try server.reply(to: flight.request, first: result)
       if result.isTemporaryFailure { for index in flights.indices { flights[index].wait = server.send(flights[index].request) } }
+      findRepeatedIDs(inLines: flight.lines)
       progress(committedRows, flight.fileOffset)
+    }
+  }
+
+  /// The server names the key of each row, unless it had committed the batch before and its first reply was lost.
+  private mutating func findRepeatedIDs(inLines lines: [Int]) {
+    for (line, key) in zip(lines, mark["keys"]?.elements ?? []) {
+      guard let hash: Int64 = key.integerValue, !seenKeys.insert(hash).inserted else { continue }
+      let isSkipped: Bool = options.existing == "skip"
+      if !isSkipped { repeatedRows += 1 }
+      let outcome: String = isSkipped ? "was skipped" : "has overwritten it"
+      repetitionWarnings.add("an earlier row has the same record, and this one \(outcome)", line: line)
     }
   }
 
   /// Rows may refer to later rows, so these references can only be checked at the end.
   private func checkReferences() throws(Malformed) {
-    let problems: [RESPValue] = try server.reply(to: RESPCommand.encode("RECORDS", "PROBLEMS", options.collection)).elements ?? []
-    guard let message: String = problems.first(where: { $0["code"]?.text == "reference" })?["message"]?.text else { return }
-    throw Malformed("\(message). Add the missing rows at the end of the file; RECORDS PROBLEMS \(options.collection) lists them")
+    guard !isServerOlder else {
+      throw Malformed("some rows refer to later ones: upgrade the program, or add --defer-references")
+    }
+    var problems: [String] = []
+    var start: Int64? = 0
+    while let first: Int64 = start, problems.count < Self.problemsMax {
+      let page: RESPValue = try ask("REFERENCES", String(first))
+      problems += (page["problems"]?.elements ?? []).compactMap(\.text)
+      start = page["next"]?.integerValue
+    }
+    guard !problems.isEmpty else { return }
+    let remedy: String =
+      "Add the missing rows at the end of the file, or correct these and add --restart --existing replace."
+    throw Malformed((problems.prefix(Self.problemsMax) + [remedy]).joined(separator: "\n"))
   }
 }

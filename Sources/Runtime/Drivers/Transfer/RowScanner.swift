@@ -26,6 +26,8 @@ struct RowScanner {
   private var nextLineNumber: Int = 1
   /// Where the latest row begins.
   private(set) var line: Int = 0
+  /// A line so far has ended with a carriage return.
+  private(set) var hasCarriageReturns: Bool = false
   /// A space after a delimiter is not a part of the cell.
   var skipsSpace: Bool = false
 
@@ -65,6 +67,23 @@ struct RowScanner {
     throw Malformed("line \(line): the row has more than \(Self.cellsMax) columns")
   }
 
+  /// Skips white space, and begins a row with the byte that it returns. nil at the end.
+  mutating func nextVisibleByte() throws -> UInt8? {
+    while try beginRow(), let byte: UInt8 = try nextByte() {
+      if byte > .space { return byte }
+    }
+    return nil
+  }
+
+  /// Continues the row. A line break of two bytes gives only its first. nil at the end.
+  mutating func nextByte() throws -> UInt8? {
+    guard try hasMore() else { return nil }
+    let byte: UInt8 = chunk[position]
+    position += 1
+    if byte == .lineFeed || byte == .carriageReturn { try finishBreak(byte) }
+    return byte
+  }
+
   private mutating func beginRow() throws -> Bool {
     line = nextLineNumber
     rowOffset = offset
@@ -85,6 +104,7 @@ struct RowScanner {
   @discardableResult
   private mutating func finishBreak(_ first: UInt8) throws -> Bool {
     nextLineNumber += 1
+    if first == .carriageReturn { hasCarriageReturns = true }
     return try first == .carriageReturn && skip(.lineFeed)
   }
 

@@ -7,6 +7,10 @@ package enum RowText {
   /// The end of the record's lifetime.
   package static let expiryName: String = "tern:expires"
 
+  /// No longer row can become a record, which has at most 1 MB. Escapes can make a row three times as long.
+  package static let bytesMax: Int = 4 << 20
+  package static let tooLong: String = "the row is far longer than a record may be, which is 1 MB"
+
   /// The position of the field that a column means. `Created At` and `created_at` mean `createdAt`, and `author_id` may mean `author`.
   package static func field(for column: String, among fields: [String]) -> Int? {
     func folded(_ name: String) -> String { name.lowercased().filter { $0.isLetter || $0.isNumber } }
@@ -69,7 +73,7 @@ package enum RowText {
   }
 
   /// The members of an object, with their values as JSON. It does not validate them.
-  static func members(of json: [UInt8]) -> [(name: String, value: ArraySlice<UInt8>)] {
+  package static func members(of json: [UInt8]) -> [(name: String, value: ArraySlice<UInt8>)] {
     var members: [(name: String, value: ArraySlice<UInt8>)] = []
     var name: String?
     var depth: Int = 0
@@ -101,6 +105,18 @@ package enum RowText {
     return members
   }
 
+  /// The inverse of `members`.
+  package static func object(of members: [(name: String, value: ArraySlice<UInt8>)]) -> [UInt8] {
+    var json: [UInt8] = [UInt8(ascii: "{")]
+    for member in members {
+      if json.count > 1 { json.append(.comma) }
+      append(quoting: Array(member.name.utf8), to: &json)
+      json.append(UInt8(ascii: ":"))
+      json += member.value
+    }
+    return json + [UInt8(ascii: "}")]
+  }
+
   package static func trimmed(_ text: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
     var rest: ArraySlice<UInt8> = text.drop { $0 <= .space }
     while let last: UInt8 = rest.last, last <= .space { rest = rest.dropLast() }
@@ -108,7 +124,7 @@ package enum RowText {
   }
 
   /// The text of a JSON string.
-  static func unquoted(_ string: ArraySlice<UInt8>) -> [UInt8] { unescaped(string.dropFirst().dropLast()) }
+  package static func unquoted(_ string: ArraySlice<UInt8>) -> [UInt8] { unescaped(string.dropFirst().dropLast()) }
 
   /// Resolves the escapes of JSON, which include those that COPY applies to a line of JSON.
   static func unescaped(_ escaped: ArraySlice<UInt8>) -> [UInt8] {
@@ -134,11 +150,15 @@ package enum RowText {
 }
 
 extension UInt8 {
+  static var tab: UInt8 { 9 }
   static var lineFeed: UInt8 { 10 }
   static var carriageReturn: UInt8 { 13 }
   static var space: UInt8 { 32 }
   static var quote: UInt8 { 34 }
   static var apostrophe: UInt8 { 39 }
   static var comma: UInt8 { 44 }
+  static var point: UInt8 { 46 }
   static var backslash: UInt8 { 92 }
+
+  var isDigit: Bool { self &- UInt8(ascii: "0") < 10 }
 }

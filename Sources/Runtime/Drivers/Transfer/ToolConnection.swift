@@ -33,11 +33,14 @@ extension TransferServer {
   }
 
   /// The declared fields. As the first request, it does not wait for a server that cannot be reached.
-  func fields(of collection: String) throws(Malformed) -> [String] {
+  func fields(of collection: String) throws(Malformed) -> [DeclaredField] {
     let request: [UInt8] = RESPCommand.encode("RECORDS", "COLUMNS", collection)
     let first: Result<RESPValue, LeaderLinkFailure> = send(request)()
     if case .failure(let failure) = first { throw Malformed(failure.reason) }
-    return try reply(to: request, first: first).elements?.compactMap { $0["name"]?.text } ?? []
+    return try (reply(to: request, first: first).elements ?? []).compactMap { column in
+      guard let name: String = column["name"]?.text else { return nil }
+      return DeclaredField(name: name, typeName: column["type"]?.text ?? "", isID: column["property"]?.text == "id")
+    }
   }
 }
 

@@ -5,9 +5,12 @@ internal import TernNode
 package struct TransferOptions {
   package enum Format: String {
     case csv, jsonl
-    /// Lines of JSON in the text format of PostgreSQL's COPY.
+    /// The text format of PostgreSQL's COPY: a table with a header, or lines of JSON.
     case copy
   }
+
+  /// What happens to a row of totals.
+  enum Totals: String { case skip, keep }
 
   private static let directivesOutsideTable: Set<String> = ["include", "user", "loadmodule", "rename-command"]
 
@@ -24,6 +27,17 @@ package struct TransferOptions {
   /// Options of RECORDS IMPORT.
   private(set) var rules: [String] = []
   private(set) var restarts: Bool = false
+  /// The value of `--existing`.
+  private(set) var existing: String = "refuse"
+  private(set) var namesDecimalMark: Bool = false
+  private(set) var namesDateForm: Bool = false
+  private(set) var nullText: [UInt8]?
+  /// nil refuses such a row.
+  private(set) var totals: Totals?
+  /// CSV has no `FormulaGuard`.
+  private(set) var isPlain: Bool = false
+  /// The field, the operator and the value of each `--where`.
+  package private(set) var conditions: [[String]] = []
 
   /// - Parameter arguments: those after `--import` or `--export`
   package init(_ arguments: [String], isImport: Bool) throws(Malformed) {
@@ -33,8 +47,9 @@ package struct TransferOptions {
     path = names[1] == "-" ? nil : names[1]
     if !isImport, names[1].lowercased().hasSuffix(".csv") { format = .csv }
     var rest: ArraySlice<String> = arguments.dropFirst(2).flatMap { word -> [String] in
-      word.hasPrefix("--") ? word.split(separator: "=", maxSplits: 1).map(String.init) : [word]
+      word.hasPrefix("--") ? Self.nameAndValue(in: word) : [word]
     }[...]
+    var isInDirective: Bool = false
     while let option: String = rest.popFirst() {
       func value(among choices: [String] = []) throws(Malformed) -> String {
         guard let word: String = rest.popFirst(), choices.isEmpty || choices.contains(word) else {
@@ -42,26 +57,72 @@ package struct TransferOptions {
         }
         return word
       }
+      let followsDirective: Bool = exchange(&isInDirective, with: false)
       switch (option, isImport) {
       case ("--to", true), ("--from", false): address = try value()
-      case ("--format", _): format = Format(rawValue: try value(among: isImport ? ["csv", "jsonl", "copy"] : ["csv", "jsonl"]))
+      case ("--format", _):
+        let name: String = try value(among: isImport ? ["csv", "jsonl", "json", "copy"] : ["csv", "jsonl"])
+        // An import tells an array from lines by itself.
+        format = Format(rawValue: name) ?? .jsonl
+      case ("--plain", _): isPlain = true
+      case ("--where", false): conditions.append(try Self.condition(in: try value()))
+      case ("--null", true): nullText = Array(try value().utf8)
+      case ("--totals", true): totals = Totals(rawValue: try value(among: ["skip", "keep"]))
       case ("--id", false): ids.insert(try value())
       case ("--ignore", true): renames.append((try value(), ""))
       case ("--rename", true):
-        let parts: [Substring] = try value().split(separator: "=")
-        guard parts.count == 2 else { throw Malformed("--rename needs COLUMN=FIELD") }
+        let parts: [Substring] = try value().split(separator: "=", omittingEmptySubsequences: false)
+        guard parts.count == 2, !parts[1].isEmpty else { throw Malformed("--rename needs COLUMN=FIELD") }
         renames.append((String(parts[0]), String(parts[1])))
-      case ("--existing", true): rules += ["EXISTING", try value(among: ["refuse", "skip", "replace"])]
-      case ("--dates", true): rules += ["DATES", try value(among: ["dmy", "mdy", "unix", "unix-ms"])]
-      case ("--decimal", true): rules += ["DECIMAL", try value(among: ["point", "comma"])]
+      case ("--existing", true):
+        existing = try value(among: ["refuse", "skip", "replace", "update"])
+        rules += ["EXISTING", existing]
+      case ("--match", true): rules += ["MATCH", try value()]
+      case ("--dates", true):
+        rules += ["DATES", try value(among: ["dmy", "mdy", "unix", "unix-ms"])]
+        namesDateForm = true
+      case ("--years-from", true):
+        guard let year = Int(try value()), (1000...9900).contains(year) else {
+          throw Malformed("--years-from needs a year such as 1930")
+        }
+        rules += ["YEARS", String(year)]
+      case ("--decimal", true):
+        rules += ["DECIMAL", try value(among: ["point", "comma"])]
+        namesDecimalMark = true
       case ("--zone", true): rules += ["ZONE", try value()]
       case ("--defer-references", true): rules.append("DEFER")
       case ("--restart", true): restarts = true
       default:
-        if option.hasPrefix("--") { try Self.checkDirective(option, isImport: isImport) }
+        if option.hasPrefix("--") {
+          try Self.checkDirective(option, isImport: isImport)
+        } else if !followsDirective {
+          throw Malformed("'\(option)' is neither an option nor the value of one")
+        }
+        isInDirective = true
         directives.append(option)
       }
     }
+  }
+
+  /// A server of release 0.6 does not know these rules.
+  var needsPresentServer: Bool { existing == "update" || rules.contains("MATCH") || rules.contains("YEARS") }
+
+  /// Splits `--name=value`, whose value may be empty.
+  private static func nameAndValue(in word: String) -> [String] {
+    word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+  }
+
+  /// Splits `state = open`, `seats>=3` or `title PREFIX King L`. The server checks the three parts.
+  private static func condition(in text: String) throws(Malformed) -> [String] {
+    func isSign(_ character: Character) -> Bool { "=!<>".contains(character) }
+    let field: Substring = text.drop(while: \.isWhitespace).prefix { !isSign($0) && !$0.isWhitespace }
+    let rest: Substring = text[field.endIndex...].drop(while: \.isWhitespace)
+    let hasSign: Bool = rest.first.map(isSign) == true
+    let comparison: Substring = hasSign ? rest.prefix(while: isSign) : rest.prefix(while: \.isLetter)
+    guard !field.isEmpty, !comparison.isEmpty else {
+      throw Malformed("--where needs a condition such as 'state = open'")
+    }
+    return [field, comparison, rest[comparison.endIndex...].drop(while: \.isWhitespace)].map(String.init)
   }
 
   /// The parser of directives would report an unknown name as an error in a configuration file, which the user has not written.

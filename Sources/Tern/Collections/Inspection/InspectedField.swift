@@ -53,6 +53,14 @@ struct InspectedField {
     return comparison == .unequal ? node.negated : node
   }
 
+  /// For a value from a file, in which `nil` is a text like any other.
+  func condition(equalTo text: [UInt8]) throws(CommandError) -> ConditionNode {
+    guard let value: any Indexable = WrittenValue.parse(text, as: valueType) else {
+      throw CommandError("ERR \(name): '\(readable(text))' is not \(WrittenValue.expectation(of: valueType))")
+    }
+    return .field(field, ValueRanges([ByteRange(value: encoding(of: value))]))
+  }
+
   /// One value, or all moments of a day.
   private func range(of word: [UInt8], isBound: Bool) throws(CommandError) -> ByteRange {
     var word: [UInt8] = word

@@ -103,7 +103,10 @@ enum RecordCommands {
         ("CALLS [CLUSTER] [LIMIT <count>]", ["Lists the places in the program's code whose calls take the most time."]),
         ("RESETCALLS [CLUSTER]", ["Clears the figures of CALLS."]),
         ("LIST", ["Lists the collections whose keys you may read, with their counts, versions and indexes."]),
-        ("EXPORT <collection> [DECLARED] [AFTER <cursor>]", ["Returns a page of one snapshot. Used by tern-server --export."]),
+        (
+          "EXPORT <collection> [DECLARED] [WHERE <field> <operator> <value> ...] [AFTER <cursor>]",
+          ["Returns a page of one snapshot. Used by tern-server --export."]
+        ),
         ("IMPORT <collection> <name> <argument> ...", ["Stores a batch of rows. Used by tern-server --import."]),
         ("FIELDS <collection>", ["Describes the fields that conditions and orders can name."]),
         (

@@ -60,8 +60,7 @@ extension RecordSchema {
   ///
   /// - Parameter old: the stored value. The JSON may repeat its unknown fields, and lack a version if that does.
   func checkTyped(_ json: [UInt8], replacing old: Bytes?) throws(TernError) {
-    let anyID: String = layout.ids == .uuid ? "\"00000000-0000-4000-8000-000000000000\"" : "1"
-    guard let new: JSONDocument = Self.examined(completion(of: json)?(anyID) ?? json) else { return }
+    guard let new: JSONDocument = examinedWithID(json) else { return }
     let stored: JSONDocument? = old.flatMap { Self.examined($0.array) }
     if version > 1, new.member(VersionField.key, of: 0) == nil, (try? stored?.version(at: 0)) != 1 {
       throw TernError(.notConvertible, "\(Value.self) has versions: add \"\(VersionField.key)\":\(version) for the present form")
@@ -69,6 +68,19 @@ extension RecordSchema {
     let kept = Set<[UInt8]>(stored?.unknownMembers(for: Value.self).map(\.text) ?? [])
     guard let unknown = new.unknownMembers(for: Value.self).first(where: { !kept.contains($0.text) }) else { return }
     throw TernError(.notConvertible, "\(Value.self) has no field '\(JSONKey.text(of: new.path(to: unknown.index)))'")
+  }
+
+  /// The path of a member that the type does not know, without the positions in arrays; nil if there is none.
+  func unknownFieldPath(in json: [UInt8]) -> String? {
+    guard let document: JSONDocument = examinedWithID(json), let member = document.unknownMembers(for: Value.self).first
+    else { return nil }
+    return readable(JSONKey.text(of: document.path(to: member.index).filter { $0.intValue == nil }).utf8)
+  }
+
+  /// A missing id that would be generated gets any value, so that the type can read the JSON.
+  private func examinedWithID(_ json: [UInt8]) -> JSONDocument? {
+    let anyID: String = layout.ids == .uuid ? "\"00000000-0000-4000-8000-000000000000\"" : "1"
+    return Self.examined(completion(of: json)?(anyID) ?? json)
   }
 
   /// nil unless the JSON is an object.

@@ -9,7 +9,9 @@ internal import TernEngine
 
 /// What an import needs to know of a field's type.
 indirect enum CellKind {
-  case text, integer, real, boolean, date, data, bytes
+  case text, integer, boolean, date, data, bytes
+  /// A `Double`, `Float` or `Decimal`, which holds any number of so many digits.
+  case real(any Codable.Type, exactDigits: Int)
   case list(of: CellKind)
   /// nil if the type is unknown.
   case other((any Decodable.Type)?)
@@ -20,10 +22,20 @@ indirect enum CellKind {
       return
     }
     let known: [(type: Any.Type, kind: CellKind)] = [
-      (String.self, .text), (Double.self, .real), (Float.self, .real), (CodingKind.decimalType, .real), (Bool.self, .boolean),
+      (String.self, .text), (Bool.self, .boolean), (Double.self, .real(Double.self, exactDigits: 15)),
+      (Float.self, .real(Float.self, exactDigits: 6)),
+      (CodingKind.decimalType, .real(CodingKind.decimalType, exactDigits: 38)),
       (Date.self, .date), (Data.self, .data), (Bytes.self, .bytes),
     ]
     self = known.first { $0.type == type }?.kind ?? (type is any FixedWidthInteger.Type ? .integer : .other(type as? any Decodable.Type))
+  }
+
+  var hasBytes: Bool {
+    switch self {
+    case .bytes: true
+    case .list(let element): element.hasBytes
+    default: false
+    }
   }
 
   var mayBeJSON: Bool {
@@ -50,9 +62,27 @@ struct CellReader {
   /// All values are text, also those that hold JSON.
   var isCSV: Bool = false
 
-  private static let booleans: [String: Bool] = [
-    "t": true, "true": true, "1": true, "y": true, "yes": true, "on": true,
-    "f": false, "false": false, "0": false, "n": false, "no": false, "off": false,
+  /// What has happened to the values since the owner last emptied it. Copies of the reader share it.
+  let remarks: Remarks = Remarks()
+  private let nestedNames: NestedNames = NestedNames()
+
+  final class Remarks {
+    var texts: [String] = []
+    var hasNestedObjects: Bool = false
+  }
+
+  /// As databases write them, and as spreadsheets and people do in their languages.
+  private static let trueWords: Set<String> = [
+    "t", "true", "1", "y", "yes", "on", "wahr", "vrai", "verdadero", "verdadeiro", "vero", "waar", "sant", "sand",
+    "sann", "tosi", "prawda", "pravda", "igaz", "doğru", "истина", "ja", "oui", "si", "sí", "sì", "sim", "tak", "да",
+  ]
+  private static let falseWords: Set<String> = [
+    "f", "false", "0", "n", "no", "off", "falsch", "faux", "falso", "onwaar", "falskt", "falsk", "usann", "epätosi",
+    "fałsz", "nepravda", "hamis", "yanliş", "yanlış", "ложь", "nein", "non", "nee", "nej", "nei", "não", "nie", "нет",
+  ]
+  /// The members with which mongoexport wraps numbers and ids.
+  private static let mongoWrappers: Set<String> = [
+    "$oid", "$numberInt", "$numberLong", "$numberDouble", "$numberDecimal",
   ]
 
   /// Appends a value of a document. The record's decoder checks values that need no conversion.
@@ -64,6 +94,14 @@ struct CellReader {
       let text: [UInt8] = isPlain ? Array(document.text(at: index, inset: 1)) : Array(try document.value(String.self, at: index).utf8)
       try append(text, as: kind, to: &json)
     case (.integer, .date), (.real, .date), (.integer, .boolean): try append(Array(document.text(at: index)), as: kind, to: &json)
+    case (.integer, .real), (.real, .real):
+      json += document.text(at: index)
+      noteRounding(of: document.text(at: index), as: kind)
+    case (.object, .other(let type?)):
+      remarks.hasNestedObjects = true
+      nestedNames.append(index, of: document, as: type, to: &json)
+    case (.object, .text), (.object, .integer), (.object, .real), (.object, .date):
+      try append(mongoValue: index, of: document, as: kind, to: &json)
     case (.array, .list(let element)):
       var inner: CellReader = self
       inner.isCSV = false
@@ -77,18 +115,82 @@ struct CellReader {
     }
   }
 
+  /// `{"$date":"2026-03-01T12:00:00Z"}`, `{"$date":{"$numberLong":"0"}}`, `{"$oid":"65f1"}` and so on.
+  private func append(
+    mongoValue index: Int, of document: JSONDocument, as kind: CellKind, to json: inout [UInt8]
+  ) throws {
+    let members: [Int] = Array(document.children(of: index).prefix(2))
+    guard members.count == 1, let member: Int = members.first else { return json += document.text(at: index) }
+    let name: String = document.name(of: member)
+    if case .date = kind, name == "$date" {
+      var inner: CellReader = self
+      inner.dates.form = .unixMilliseconds
+      let isWrapped: Bool = document.tokens[member].kind == .object
+      let time: Int = isWrapped ? document.member("$numberLong", of: member) ?? member : member
+      guard document.tokens[time].kind != .object else { throw Malformed("is not a date") }
+      try inner.append(time, of: document, as: kind, to: &json)
+    } else if Self.mongoWrappers.contains(name), document.tokens[member].kind == .string {
+      // The text has the notation of JSON, whatever the options say.
+      var inner: CellReader = self
+      inner.numbers.mark = "."
+      try inner.append(member, of: document, as: kind, to: &json)
+    } else {
+      json += document.text(at: index)
+    }
+  }
+
+  private func warn(_ text: String) { remarks.texts.append(text) }
+
+  /// Warns if the field's type cannot hold all digits of the number.
+  private func noteRounding(of number: some Collection<UInt8>, as kind: CellKind) {
+    guard case .real(let type, let exactDigits) = kind, number.count > exactDigits else { return }
+    func significantDigits(_ text: some Collection<UInt8>) -> [UInt8] {
+      let digits: [UInt8] = text.prefix { $0 | 32 != UInt8(ascii: "e") }.filter(NumberSpelling.isDigit)
+      return Array(digits.drop { $0 == UInt8(ascii: "0") }.reversed().drop { $0 == UInt8(ascii: "0") })
+    }
+    let digits: [UInt8] = significantDigits(number)
+    guard digits.count > exactDigits else { return }
+    // Programs print a binary fraction with up to 17 digits, of which the last ones mean nothing.
+    if type == Double.self, digits.count <= 17, number.contains(UInt8(ascii: ".")) { return }
+    guard let stored: [UInt8] = Self.storedForm(of: Array(number), as: type) else { return }
+    if significantDigits(stored) != digits { warn("a number was rounded, since a \(type) cannot hold all its digits") }
+  }
+
+  private static func storedForm(of json: [UInt8], as type: (some Codable).Type) -> [UInt8]? {
+    json.withUnsafeBytes { try? RecordJSON.encode(RecordJSON.decode(type, from: $0)) }
+  }
+
+  /// A `Date` holds microseconds, but not all nanoseconds.
+  private func noteRounding(ofDate json: [UInt8]) {
+    func fraction(_ text: [UInt8]) -> [UInt8] {
+      let rest: ArraySlice<UInt8> = text.drop { $0 != UInt8(ascii: ".") }.dropFirst()
+      let digits: ArraySlice<UInt8> = rest.prefix(while: NumberSpelling.isDigit)
+      return Array(digits.reversed().drop { $0 == UInt8(ascii: "0") })
+    }
+    guard json.count > #""2026-03-01T12:00:00.123456Z""#.utf8.count, fraction(json).count > 6,
+      let stored: [UInt8] = Self.storedForm(of: json, as: Date.self), fraction(stored) != fraction(json)
+    else { return }
+    warn("a time was rounded, since a Date cannot hold all its digits")
+  }
+
   private func append(_ text: [UInt8], as kind: CellKind, to json: inout [UInt8]) throws {
     var word: ArraySlice<UInt8> = RowText.trimmed(text[...])
     switch kind {
     case .text: RowText.append(quoting: text, to: &json)
-    case .integer: json += try numbers.json(of: word, isInteger: true)
-    case .real: json += try numbers.json(of: word, isInteger: false)
-    case .date: json += try dates.json(of: word)
+    case .integer: json += try numbers.json(of: word, isInteger: true, warn: warn)
+    case .real:
+      let number: ArraySlice<UInt8> = try numbers.json(of: word, isInteger: false, warn: warn)
+      noteRounding(of: number, as: kind)
+      json += number
+    case .date:
+      let date: [UInt8] = try dates.json(of: word, warn: warn)
+      noteRounding(ofDate: date)
+      json += date
     case .boolean:
-      guard let value: Bool = Self.booleans[String(decoding: word, as: UTF8.self).lowercased()] else {
-        throw Malformed("is neither true nor false")
-      }
-      json += String(value).utf8
+      let name: String = String(decoding: word, as: UTF8.self).lowercased()
+      let isTrue: Bool = Self.trueWords.contains(name)
+      guard isTrue || Self.falseWords.contains(name) else { throw Malformed("is neither true nor false") }
+      json += String(isTrue).utf8
     case .data, .bytes:
       guard let bytes: [UInt8] = Self.bytea(text[...]) else { return RowText.append(quoting: text, to: &json) }
       if case .data = kind { json += try RecordJSON.encode(Data(bytes)) } else { json += try RecordJSON.encode(Bytes(bytes)) }
@@ -111,12 +213,21 @@ struct CellReader {
     RowText.append(quoting: text, to: &quoted)
     guard let type else { return isCSV && text.withUnsafeBytes({ try? JSONDocument($0) }) != nil ? text : quoted }
     let isNested: Bool = isCSV && (text.first == UInt8(ascii: "{") || text.first == UInt8(ascii: "["))
-    let forms: [[UInt8]] = isNested ? [text, quoted] : [quoted, text]
+    let nested: [UInt8] = isNested ? withDeclaredNames(text, as: type) : text
+    let forms: [[UInt8]] = isNested ? [nested, quoted] : [quoted, text]
     if let form: [UInt8] = forms.first(where: { Self.decodes($0, as: type) }) { return form }
     if let value = WrittenValue.parse(Array(RowText.trimmed(text[...])), as: type) as? any Encodable { return try RecordJSON.encode(value) }
     // The decoder names the inner field.
-    if isNested, text.withUnsafeBytes({ try? JSONDocument($0) }) != nil { return text }
+    if isNested, text.withUnsafeBytes({ try? JSONDocument($0) }) != nil { return nested }
     throw Malformed("is not \(WrittenValue.expectation(of: type))")
+  }
+
+  private func withDeclaredNames(_ text: [UInt8], as type: any Decodable.Type) -> [UInt8] {
+    guard let document: JSONDocument = text.withUnsafeBytes({ try? JSONDocument($0) }) else { return text }
+    var json: [UInt8] = []
+    remarks.hasNestedObjects = true
+    nestedNames.append(0, of: document, as: type, to: &json)
+    return json
   }
 
   static func decodes(_ json: [UInt8], as type: (some Decodable).Type) -> Bool {
@@ -128,7 +239,7 @@ struct CellReader {
   private static let notAList = Malformed(#"is not a list such as ["a","b"] or {a,b}"#)
 
   /// `\x01ff`
-  private static func bytea(_ text: ArraySlice<UInt8>) -> [UInt8]? {
+  static func bytea(_ text: ArraySlice<UInt8>) -> [UInt8]? {
     guard text.starts(with: "\\x".utf8), text.count.isMultiple(of: 2) else { return nil }
     let bytes: [UInt8] = stride(from: text.startIndex + 2, to: text.endIndex, by: 2).compactMap {
       UInt8(String(decoding: text[$0...$0 + 1], as: UTF8.self), radix: 16)

@@ -14,7 +14,17 @@ struct DateSpelling {
     case unixMilliseconds = "unix-ms"
   }
 
+  static let firstYears: ClosedRange<Int> = 1000...9900
+  /// As in POSIX.
+  private static let defaultFirstYear: Int64 = 1969
+
+  /// The form that the user has named.
   var form: Form?
+  /// The order of day and month that other cells of the column show.
+  var shownForm: Form?
+  /// The earliest year that two digits can mean, if the user has named it.
+  var firstYear: Int64?
+  var advice: ImportAdvice = .commandLine
   /// The offset from UTC at a moment, both in seconds, for times that name no zone.
   private var zone: (Int64) -> Int64 = { _ in 0 }
 
@@ -35,7 +45,9 @@ struct DateSpelling {
   }
 
   /// The date as records store it.
-  func json(of bytes: ArraySlice<UInt8>) throws -> [UInt8] {
+  ///
+  /// - Parameter warn: hears of a century that was assumed
+  func json(of bytes: ArraySlice<UInt8>, warn: (String) -> Void) throws -> [UInt8] {
     let word = String(decoding: bytes, as: UTF8.self)
     if word == "infinity" || word == "-infinity" { return try RecordJSON.encode(word == "infinity" ? Date.distantFuture : .distantPast) }
     if !bytes.dropFirst().contains(UInt8(ascii: "-")), let number = Double(word) { return try json(ofUnixTime: number) }
@@ -44,7 +56,7 @@ struct DateSpelling {
       return try RecordJSON.encode(word)
     }
     var text = DateText(rest: bytes)
-    var seconds: Int64 = try day(&text) * 86400
+    var seconds: Int64 = try day(&text, warn: warn) * 86400
     var fraction: String = ""
     if !text.rest.isEmpty { seconds += try Self.time(&text, fraction: &fraction) }
     seconds -= try text.rest.isEmpty ? offset(atLocal: seconds) : Self.offset(&text)
@@ -56,7 +68,7 @@ struct DateSpelling {
     guard form == .unix || form == .unixMilliseconds else {
       throw Malformed(
         "is ambiguous, since a number shows neither its unit nor its epoch. In a spreadsheet, format the column as dates. "
-          + "For a time since 1970, add --dates unix or unix-ms")
+          + "For a time since 1970, \(advice.unixTime)")
     }
     let seconds: Double = form == .unix ? number : number / 1000
     guard seconds.magnitude < 1e11 else { throw Malformed("is thousands of years away: check its unit") }
@@ -64,7 +76,7 @@ struct DateSpelling {
   }
 
   /// Days since 1970.
-  private func day(_ text: inout DateText) throws(Malformed) -> Int64 {
+  private func day(_ text: inout DateText, warn: (String) -> Void) throws(Malformed) -> Int64 {
     // The name of a month has the width 0.
     func part() throws(Malformed) -> (value: Int64, width: Int) {
       let digits: ArraySlice<UInt8> = text.digits(atMost: 4)
@@ -80,18 +92,33 @@ struct DateSpelling {
     guard text.skip(anyOf: "-/., ") else { throw Self.invalid }
     let third: (value: Int64, width: Int) = try part()
     if first.width == 4, third.width > 0 { return try Self.days(first.value, second.value, third.value) }
-    guard third.width == 4 else { throw Malformed("is ambiguous: write its year with four digits") }
+    let year: Int64 = third.width == 4 ? third.value : try self.year(endingWith: third, warn: warn)
     let isDayFirst: Bool
     if first.width == 0 || second.width == 0 {
       isDayFirst = second.width == 0
     } else if form == .dmy || form == .mdy {
       isDayFirst = form == .dmy
+    } else if let shownForm, !hasDots {
+      isDayFirst = shownForm == .dmy
     } else if hasDots || max(first.value, second.value) > 12 || first.value == second.value {
       isDayFirst = hasDots || first.value > 12
     } else {
-      throw Malformed("is ambiguous, since the day or the month may come first: add --dates dmy or --dates mdy")
+      throw Malformed("is ambiguous, since the day or the month may come first: \(advice.dateOrder)")
     }
-    return try Self.days(third.value, isDayFirst ? second.value : first.value, isDayFirst ? first.value : second.value)
+    return try Self.days(year, isDayFirst ? second.value : first.value, isDayFirst ? first.value : second.value)
+  }
+
+  /// Without an option, `01/02/03` could also begin with its year.
+  private func year(endingWith digits: (value: Int64, width: Int), warn: (String) -> Void) throws(Malformed) -> Int64 {
+    guard digits.width == 2 else { throw Self.invalid }
+    guard form == .dmy || form == .mdy else {
+      throw Malformed("is ambiguous: write its year with four digits, or \(advice.dateOrder)")
+    }
+    let first: Int64 = firstYear ?? Self.defaultFirstYear
+    if firstYear == nil {
+      warn("a year of two digits was taken to be from \(first) to \(first + 99); \(advice.century)")
+    }
+    return first + (digits.value - first % 100 + 100) % 100
   }
 
   private static func days(_ year: Int64, _ month: Int64, _ day: Int64) throws(Malformed) -> Int64 {

@@ -1,3 +1,4 @@
+internal import TernDrivers
 internal import TernEngine
 internal import TernIndex
 
@@ -12,6 +13,9 @@ struct ImportCommand {
     /// Its absence shows that somebody has deleted the imported records, which a later run must then not skip.
     var lastKey: Bytes?
     var firstNewID: Int?
+    // The mark of an earlier release lacks these two.
+    var changed: Int?
+    var warnings: ImportWarnings?
   }
 
   static var spec: CommandSpec {
@@ -29,6 +33,10 @@ struct ImportCommand {
   private var batch: ImportBatch = ImportBatch()
   /// The next argument.
   private var position: Int = 4
+  /// The batch is the whole file.
+  private var isWhole: Bool = false
+  /// A hash of each row's key, from which the tool finds ids that occur twice.
+  private var keyHashes: [RESPValue] = []
 
   private init(_ call: Call, _ schema: any InspectedSchema) {
     self.call = call
@@ -40,22 +48,31 @@ struct ImportCommand {
   private static func run(_ call: Call) throws(CommandError) {
     try RecordCommands.write(call) { schema, db in
       var command = ImportCommand(call, schema)
-      let mark: Mark = try command.perform(in: db)
+      // With a colon, a name could reach the mark of another collection.
+      guard UInt64(call.text(3), radix: 16) != nil else {
+        throw CommandError("ERR the name of an import is a hexadecimal number")
+      }
+      let verb: String = try command.word().uppercased()
+      if verb == "REFERENCES" { return try command.checkReferences(in: db) }
+      let mark: Mark = try command.perform(verb, in: db)
       var isGone: Bool = false
       if let key: Bytes = mark.lastKey { isGone = !db.exists(key) }
       return .named([
         "rows": .integer(Int64(mark.rows)), "hash": .words(mark.hash), "skipped": .integer(Int64(mark.skipped)),
         "deferred": .integer(Int64(mark.deferred)), "gone": .integer(isGone ? 1 : 0),
+        "changed": .integer(Int64(mark.changed ?? 0)), "keys": .array(command.keyHashes),
+        "warnings": .array((mark.warnings?.messages ?? []).map(RESPValue.words)),
       ])
     }
   }
 
-  private mutating func perform(in db: borrowing Writer) throws -> Mark {
-    // With a colon, a name could reach the mark of another collection.
-    guard UInt64(call.text(3), radix: 16) != nil else { throw CommandError("ERR the name of an import is a hexadecimal number") }
-    let key = Bytes("\(OnceRecord.prefix)import:\(schema.layout.name):\(call.text(3))")
-    let verb: String = try word().uppercased()
-    if verb == "RESET" { _ = db.delete(key) }
+  private var markKey: Bytes { Bytes("\(OnceRecord.prefix)import:\(schema.layout.name):\(call.text(3))") }
+  /// A list with the line and the key of each row that has referred to a later one.
+  private var deferredKey: Bytes { Bytes(markKey.array + ":references".utf8) }
+
+  private mutating func perform(_ verb: String, in db: borrowing Writer) throws -> Mark {
+    let key: Bytes = markKey
+    if verb == "RESET" { for name in [key, deferredKey] { _ = db.delete(name) } }
     var mark: Mark = try db.get(key, as: Bytes.self)?.array.withUnsafeBytes { try RecordJSON.decode(Mark.self, from: $0) } ?? Mark()
     if verb == "RESET" || verb == "STATUS", position == call.count { return mark }
     guard verb == "AFTER", let start = Int(try word()), (0..<Int.max / 2).contains(start) else { throw CommandError.syntax }
@@ -69,42 +86,115 @@ struct ImportCommand {
       throw CommandError("ERR the batch does not continue the import: a failover has undone rows, or the import runs twice")
     }
     batch.firstNewID = mark.firstNewID
-    while position < call.count { if try !storeRow(in: db) { mark.skipped &+= 1 } }
+    batch.warnings = mark.warnings ?? ImportWarnings()
+    while position < call.count { note(try storeRow(in: db), in: &mark) }
     batch.raiseCounter(in: db)
+    try settleDeferredRows(&mark, in: db)
     mark.rows += count
     mark.hash = after
     mark.firstNewID = batch.firstNewID
-    mark.deferred &+= batch.deferredCount
+    mark.warnings = batch.warnings
     mark.lastKey = batch.lastKey ?? mark.lastKey
     try db.set(key, Bytes(RecordJSON.encode(mark)))
     return mark
   }
 
-  private mutating func storeRow(in db: borrowing Writer) throws -> Bool {
+  private mutating func storeRow(in db: borrowing Writer) throws -> ImportedRow {
     guard let line = Int(try word()), position < call.count else { throw CommandError.syntax }
     position += 1
-    do { return try schema.store(converter.convert(call[position - 1].buffer), &batch, in: db) } catch {
+    do {
+      let row: RowConverter.Row = try converter.convert(call[position - 1].buffer, lineNumber: line)
+      return try schema.store(row, &batch, in: db)
+    } catch {
       if (error as? TernError)?.code == .loading { throw error }
       throw CommandError("ERR \(TernError(inLine: line, error).message)")
     }
   }
 
+  private mutating func note(_ row: ImportedRow, in mark: inout Mark) {
+    var key: Bytes?
+    switch row {
+    case .added(let name): key = name
+    case .changed(let name):
+      key = name
+      mark.changed = (mark.changed ?? 0) &+ 1
+    case .skipped(let name):
+      key = name
+      mark.skipped &+= 1
+    case .expired: mark.skipped &+= 1
+    }
+    guard batch.existing != .refuse else { return }
+    keyHashes.append(key.map { .integer(Int64(bitPattern: $0.withKeyspaceBytes(XXH3.hash))) } ?? .null)
+  }
+
+  // MARK: references to later rows
+
+  /// Forgets the references that this batch has fulfilled, and keeps the others for `checkReferences`.
+  private func settleDeferredRows(_ mark: inout Mark, in db: borrowing Writer) throws {
+    for row in batch.deferredRows {
+      guard let error: TernError = try schema.brokenReference(at: row.key, in: db) else { continue }
+      guard !isWhole else { throw CommandError("ERR \(TernError(inLine: row.line, error).message)") }
+      _ = try db.command("RPUSH", deferredKey, Bytes(Array("\(row.line) ".utf8) + row.key.array))
+      mark.deferred &+= 1
+    }
+  }
+
+  /// Checks a part of the list, from the position that the next argument names.
+  private mutating func checkReferences(in db: borrowing Writer) throws -> RESPValue {
+    guard let start = Int(try word()), (0..<Int.max / 2).contains(start) else { throw CommandError.syntax }
+    let entries: [Reply] = try db.command("LRANGE", deferredKey, start, start + Self.rowsMax - 1).elements ?? []
+    var problems: [RESPValue] = []
+    for entry in entries {
+      let parts: [ArraySlice<UInt8>] = (entry.bytes?.array ?? []).split(separator: UInt8(ascii: " "), maxSplits: 1)
+      guard parts.count == 2, let line = Int(String(decoding: parts[0], as: UTF8.self)),
+        let error: TernError = try schema.brokenReference(at: Bytes(Array(parts[1])), in: db)
+      else { continue }
+      problems.append(.words(TernError(inLine: line, error).message))
+    }
+    let next: RESPValue = entries.count == Self.rowsMax ? .integer(Int64(start + entries.count)) : .null
+    return .named(["problems": .array(problems), "next": next])
+  }
+
+  // MARK: arguments
+
   private mutating func readOptions() throws {
-    while true {
-      switch try word().uppercased() {
-      case "ROWS": return
+    var notations: [(column: String, notation: String)] = []
+    while case let option = try word().uppercased(), option != "ROWS" {
+      switch option {
       case "DEFER": batch.references = .deferred
-      case "EXISTING": batch.mode = try choice { ["refuse": StoreMode.insert, "skip": .insertIfAbsent, "replace": .upsert][$0] }
+      case "WHOLE": isWhole = true
+      case "EXISTING": batch.existing = try choice(ExistingRecordRule.init)
+      case "MATCH": batch.match = try schema.match(forField: word())
       case "DATES": converter.cells.dates.form = .some(try choice(DateSpelling.Form.init))
+      case "YEARS":
+        let year: Int = try choice { Int($0) }
+        guard DateSpelling.firstYears.contains(year) else { throw CommandError.syntax }
+        converter.cells.dates.firstYear = Int64(year)
       case "DECIMAL": converter.cells.numbers.mark = .some(try choice { ["point": Character("."), "comma": ","][$0] })
       case "ZONE": try converter.cells.dates.setZone(word())
       case "RENAME": converter.renames.append((try word(), try word()))
+      case "NOTATION": notations.append((try word(), try word()))
       case "CSV":
         converter.cells.isCSV = true
         converter.cells.numbers.expectsPoint = try word() == ","
       default: throw CommandError.syntax
       }
     }
+    converter.listsFields = batch.existing != .refuse || batch.match != nil
+    for (column, notation) in notations { converter.columnReaders[column] = try reader(forNotation: notation) }
+  }
+
+  /// - Parameter notation: what the tool's `ColumnNotations` has found
+  private func reader(forNotation notation: String) throws(CommandError) -> CellReader {
+    var reader: CellReader = converter.cells
+    switch notation {
+    case "point": reader.numbers.mark = "."
+    case "comma": reader.numbers.mark = ","
+    case "unknown": reader.numbers.expectsPoint = false
+    case "dmy", "mdy": reader.dates.shownForm = DateSpelling.Form(rawValue: notation)
+    default: throw .syntax
+    }
+    return reader
   }
 
   private mutating func word() throws(CommandError) -> String {

@@ -6,18 +6,21 @@ struct NumberSpelling {
   var mark: Character?
   /// Whether `1.234` is a fraction. That holds in JSON and between commas, since spreadsheets with a decimal comma use other delimiters.
   var expectsPoint: Bool = true
+  var advice: ImportAdvice = .commandLine
 
   private static let invalid = Malformed("is not a number")
 
   static func isDigit(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "0") < 10 }
 
-  func json(of bytes: ArraySlice<UInt8>, isInteger: Bool) throws(Malformed) -> ArraySlice<UInt8> {
+  /// - Parameter warn: hears of a currency, which the number loses
+  func json(
+    of bytes: ArraySlice<UInt8>, isInteger: Bool, warn: (String) -> Void
+  ) throws(Malformed) -> ArraySlice<UInt8> {
     if isJSON(bytes, isInteger: isInteger) { return bytes }
-    var text = Substring(decoding: bytes, as: UTF8.self)
-    let isNegative: Bool = text.first == "-" || text.first == "\u{2212}"
-    if isNegative || text.first == "+" { text.removeFirst() }
-    // PostgreSQL's money.
-    if text.first == "$" { text.removeFirst() }
+    let amount = try Amount(Substring(decoding: bytes, as: UTF8.self))
+    if let currency: Substring = amount.currency { warn("the currency \(currency) was dropped") }
+    var text: Substring = amount.number
+    let isNegative: Bool = amount.isNegative
     let exponent: Substring = text.drop { $0 != "e" && $0 != "E" }
     text = text[..<exponent.startIndex]
     guard exponent.isEmpty || Int(exponent.dropFirst()) != nil, text.utf8.contains(where: Self.isDigit) else { throw Self.invalid }
@@ -44,7 +47,7 @@ struct NumberSpelling {
   private func decimalMark(in text: Substring, isInteger: Bool) throws(Malformed) -> Character? {
     guard let last: Character = text.last(where: { $0 == "." || $0 == "," }), text.count(where: { $0 == last }) == 1 else { return nil }
     guard Self.ungrouped(text) != nil, last == "," || isInteger || !expectsPoint else { return last }
-    throw Malformed("is ambiguous, since '\(last)' may mark decimals or thousands: add --decimal point or --decimal comma")
+    throw Malformed("is ambiguous, since '\(last)' may mark decimals or thousands: \(advice.decimalMark)")
   }
 
   /// nil unless it has only digits, or groups of three with one kind of separator.
@@ -55,5 +58,47 @@ struct NumberSpelling {
       groups.dropFirst().allSatisfy({ $0.count == 3 }), groups.allSatisfy({ $0.utf8.allSatisfy(isDigit) })
     else { return nil }
     return groups.joined()
+  }
+}
+
+/// A number with its sign and currency in any of the usual places: `-$5`, `$-5`, `(5.00)`, `12,50 €` or `CHF 5`.
+private struct Amount {
+  private static let currencyWords: Set<Substring> = [
+    "R$", "US$", "A$", "C$", "kr", "kr.", "Fr.", "zł", "Kč", "Ft", "lei", "руб.", "円", "元", "USD", "EUR", "GBP", "CHF",
+    "JPY", "CNY", "CAD", "AUD", "NZD", "SEK", "NOK", "DKK", "PLN", "CZK", "HUF", "RON", "INR", "BRL", "MXN", "ZAR",
+  ]
+
+  private(set) var number: Substring
+  private(set) var isNegative: Bool = false
+  private(set) var currency: Substring?
+  private var hasSign: Bool = false
+
+  init(_ text: Substring) throws(Malformed) {
+    number = text
+    takeSign()
+    takeCurrency(number.prefix { !$0.isNumber && !$0.isWhitespace && !"+-\u{2212}(".contains($0) })
+    takeSign()
+    let suffixCount: Int = number.reversed().prefix { !$0.isNumber && !$0.isWhitespace }.count
+    takeCurrency(number.suffix(suffixCount))
+    guard !number.isEmpty else { throw Malformed("is not a number") }
+  }
+
+  /// Accountants put a negative amount in parentheses.
+  private mutating func takeSign() {
+    guard !hasSign, let first: Character = number.first else { return }
+    let hasParentheses: Bool = first == "(" && number.last == ")"
+    isNegative = hasParentheses || first == "-" || first == "\u{2212}"
+    hasSign = isNegative || first == "+"
+    if hasSign { number = number.dropFirst().dropLast(hasParentheses ? 1 : 0) }
+  }
+
+  /// - Parameter word: the start or the end of `number`
+  private mutating func takeCurrency(_ word: Substring) {
+    let isSign: Bool = word.count == 1 && word.first?.isCurrencySymbol == true
+    guard currency == nil, isSign || Self.currencyWords.contains(word) else { return }
+    currency = word
+    number = word.startIndex == number.startIndex ? number[word.endIndex...] : number[..<word.startIndex]
+    number = number.drop(while: \.isWhitespace)
+    while number.last?.isWhitespace == true { number = number.dropLast() }
   }
 }

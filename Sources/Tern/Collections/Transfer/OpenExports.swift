@@ -11,13 +11,21 @@ final class OpenExports: MemoryKeeper {
     var usedAt: Int64
   }
 
+  private struct Request {
+    let isDeclared: Bool
+    let cursor: [UInt8]?
+    var query: WrittenQuery?
+  }
+
   private static let idleMillisecondsMax: Int64 = 600_000
 
   private var bySession: [Int64: Export] = [:]
 
   static var spec: CommandSpec {
+    let parts: [CommandArgument] = [.init("field", .string), .init("operator", .string), .init("value", .string)]
     let arguments: [CommandArgument] = [
       .init("collection", .string), .init("declared", .pureToken, token: "DECLARED", optional: true),
+      .init("condition", .block(parts), token: "WHERE", optional: true, multiple: true, tokenRepeated: true),
       .init("cursor", .string, token: "AFTER", optional: true),
     ]
     return CommandSpec(
@@ -30,13 +38,22 @@ final class OpenExports: MemoryKeeper {
     let schema: any InspectedSchema = try RecordCommands.schema(call)
     guard call.mayReadOnSnapshot else { throw CommandError("ERR an export needs a connection; in Swift, use exportJSONLines") }
     let isDeclared: Bool = call.count > 3 && call.is(3, "DECLARED")
-    let rest: Int = isDeclared ? 4 : 3
+    var rest: Int = isDeclared ? 4 : 3
+    var words: [[UInt8]] = []
+    while rest + 3 < call.count, call.is(rest, "WHERE"), words.count < WrittenQuery.wordsMax {
+      words += (rest + 1...rest + 3).map(call.bytes)
+      rest += 4
+    }
     guard call.count == rest || call.count == rest + 2 && call.is(rest, "AFTER") else { throw .syntax }
+    var request = Request(isDeclared: isDeclared, cursor: call.count > rest ? call.bytes(rest + 1) : nil)
+    if !words.isEmpty {
+      request.query = try WrittenQuery(words, fields: schema.inspectedFields, columns: schema.columns, hasPages: false)
+    }
     let exports: OpenExports = of(call.engine)
-    call.reply.value(
-      try CommandError.converting {
-        try DeepStack.run { try exports.page(of: schema, from: call.count > rest ? call.bytes(rest + 1) : nil, isDeclared, call) }
-      })
+    let page: RESPValue = try CommandError.converting {
+      try DeepStack.run { try exports.page(of: schema, for: request, call: call) }
+    }
+    call.reply.value(page)
   }
 
   private static func of(_ engine: Engine) -> OpenExports {
@@ -46,10 +63,10 @@ final class OpenExports: MemoryKeeper {
     return new
   }
 
-  private func page(of schema: any InspectedSchema, from cursor: [UInt8]?, _ isDeclared: Bool, _ call: Call) throws -> RESPValue {
+  private func page(of schema: any InspectedSchema, for request: Request, call: Call) throws -> RESPValue {
     let session: Int64 = call.session.id
     var total: RESPValue?
-    if cursor == nil {
+    if request.cursor == nil {
       end(session, in: call.engine)
       guard let present = IndexView(call.engine, where: { $0.schema === schema }) else { throw schema.noIndexes }
       total = .integer(Int64(try schema.exportCount(in: present)))
@@ -59,7 +76,8 @@ final class OpenExports: MemoryKeeper {
       let view = IndexView(export.snapshot, schema: schema, now: export.snapshot.time)
     else { throw CommandError("ERR the export has lost its snapshot, by a new connection, a long pause or lack of memory: start it again") }
     bySession[session]?.usedAt = call.engine.dataTime
-    let (records, next): ([RESPValue.KeyValue], [UInt8]?) = try schema.exportPage(from: cursor ?? [], isDeclared: isDeclared, in: view)
+    let (records, next): ([RESPValue.KeyValue], [UInt8]?) = try schema.exportPage(
+      from: request.cursor ?? [], isDeclared: request.isDeclared, matching: request.query, in: view)
     return .named(["records": .map(records), "total": total, "next": next.map(RESPValue.bulkString) ?? RESPValue.null])
   }
 

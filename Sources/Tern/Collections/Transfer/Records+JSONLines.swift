@@ -1,46 +1,86 @@
 internal import TernDrivers
 internal import TernEngine
+internal import TernIndex
 
 extension RecordCollection {
   /// Adds a record for each line of JSON, in short transactions. It reads exports, and PostgreSQL's names, dates and bytes, and skips empty
   /// lines. A line without its integer id or UUID gets a new one. See <doc:ImportAndExport>.
   ///
-  /// - Parameter migration: a name under which the progress is stored with each batch. A call with that name continues after the lines that
-  ///   were imported, and does nothing after the migration has finished.
+  /// - Parameters:
+  ///   - options: how names and ambiguous values are read, and what happens to records that exist.
+  ///   - migration: a name under which the progress is stored with each batch. A call with that name continues after
+  ///     the lines that were imported, and does nothing after the migration has finished.
   /// - Returns: the number of lines that are not empty; for a migration, that of all its calls.
   /// - Throws: ``TernError/Code/notConvertible`` for a line that does not fit the type; as `insertInBatches`. The message names the line.
   ///   Earlier batches stay.
   @discardableResult
   public nonisolated(nonsending) func importJSONLines<Lines: AsyncSequence>(
-    _ lines: Lines, migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID,
-    line: UInt = #line
+    _ lines: Lines, options: ImportOptions = ImportOptions(), migration: String? = nil,
+    progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int where Lines.Element: StringProtocol {
-    try await insert(NumberedLines(lines.makeAsyncIterator()) { Array($0.utf8) }, migration, progress, at: CallSite(fileID, line))
+    let numbered = NumberedLines(lines.makeAsyncIterator()) { Array($0.utf8) }
+    return try await insert(
+      numbered, options: options, migration: migration, progress: progress, at: CallSite(fileID, line))
   }
 
   /// Imports a file of JSON lines, which it reads in small pieces on the caller's thread.
   @discardableResult
   public nonisolated(nonsending) func importJSONLines(
-    fromFile path: String, migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID,
-    line: UInt = #line
+    fromFile path: String, options: ImportOptions = ImportOptions(), migration: String? = nil,
+    progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int {
-    try await insert(NumberedLines(FileInput(file: LineFile(path))) { $0 }, migration, progress, at: CallSite(fileID, line))
+    let numbered = NumberedLines(FileInput(file: LineFile(path))) { $0 }
+    return try await insert(
+      numbered, options: options, migration: migration, progress: progress, at: CallSite(fileID, line))
   }
 
   private nonisolated(nonsending) func insert<Base>(
-    _ lines: NumberedLines<Base>, _ migration: String?, _ progress: RecordProgress.Handler, at site: CallSite
+    _ lines: NumberedLines<Base>, options: ImportOptions, migration: String?, progress: RecordProgress.Handler,
+    at site: CallSite
   ) async throws -> Int {
-    var converter = RowConverter(schema)
+    var converter = RowConverter(schema, advice: .swift)
+    var rules = ImportBatch()
+    do { try apply(options, to: &converter, and: &rules) } catch { throw TernError(.configuration, "\(error)") }
     var run = try BatchRun("import", self, migration: migration, at: site)
+    // The batches before an error stay, so their warnings count, too.
+    defer { report(rules.warnings.messages, to: options.onWarning) }
     return try await run.finish(InputSource(lines, total: nil) { $0.text }, progress) { line, db in
-      var batch = ImportBatch()
-      do { _ = try schema.store(line.text.withUnsafeBytes { try converter.convert($0) }, &batch, in: db) } catch {
+      var batch: ImportBatch = rules
+      do {
+        let row: RowConverter.Row = try line.text.withUnsafeBytes { try converter.convert($0, lineNumber: line.number) }
+        _ = try schema.store(row, &batch, in: db)
+      } catch {
         throw TernError(inLine: line.number, error)
       }
       batch.raiseCounter(in: db)
+      rules.warnings = batch.warnings
       // A migration skips as many lines as it has counted, so an expired record counts, too.
       return true
     }
+  }
+
+  private func apply(
+    _ options: ImportOptions, to converter: inout RowConverter, and rules: inout ImportBatch
+  ) throws(Malformed) {
+    rules.advice = .swift
+    rules.existing = options.existing.rule
+    if let name: String = options.matchedField { rules.match = try schema.match(forField: name) }
+    converter.listsFields = rules.existing != .refuse || rules.match != nil
+    converter.renames = options.ignoredColumns.map { ($0, "") } + options.renamedColumns.map { ($0.key, $0.value) }
+    converter.cells.numbers.mark = options.decimalMark?.character
+    converter.cells.dates.form = options.dates?.form
+    if let zone: String = options.timeZone { try converter.cells.dates.setZone(zone) }
+    guard let year: Int = options.yearsFrom else { return }
+    guard DateSpelling.firstYears.contains(year) else { throw Malformed("yearsFrom needs a year such as 1930") }
+    converter.cells.dates.firstYear = Int64(year)
+  }
+
+  private func report(_ warnings: [String], to handler: (@Sendable (String) -> Void)?) {
+    guard let handler else {
+      backend.types?.warn(warnings.map { "import into '\(schema.layout.name)', \($0)" })
+      return
+    }
+    for warning in warnings { handler(warning) }
   }
 }
 

@@ -16,6 +16,22 @@ struct RowConverter {
     var json: [UInt8] = []
     /// Milliseconds since 1970.
     var expiry: Int64?
+    let line: Int
+    /// The version of the type whose fields it has.
+    var version: Int = 1
+    /// The fields that have a column, also an empty one, except for an empty id. Only if `listsFields` is set.
+    var namedFields: [String] = []
+    /// The name of the type's id in JSON; nil if the id is computed.
+    var idField: String?
+    /// They may have members that the type does not know. That is no surprise in a stored record, so it is false there.
+    var hasNestedObjects: Bool = false
+    /// What has happened to its values.
+    var warnings: [String] = []
+
+    /// nil if the field is missing or null.
+    func value(of field: String) -> ArraySlice<UInt8>? {
+      RowText.members(of: json).first { $0.name == field && !$0.value.elementsEqual("null".utf8) }?.value
+    }
   }
 
   private enum Meaning {
@@ -35,35 +51,48 @@ struct RowConverter {
   var cells: CellReader = CellReader()
   /// An empty field drops the column.
   var renames: [(column: String, field: String)] = []
+  /// Readers for the columns whose own cells have shown their notation.
+  var columnReaders: [String: CellReader] = [:]
+  /// Whether rows get their `namedFields`, which only matter for records that exist.
+  var listsFields: Bool = false
+  private let advice: ImportAdvice
+  private let idField: String?
   private var fields: [Field]
   private let version: Int
   private var meanings: [String: Meaning] = [:]
   private var rowNumber: Int = 0
 
-  init(_ schema: any InspectedSchema) {
+  init(_ schema: any InspectedSchema, advice: ImportAdvice = .commandLine) {
+    self.advice = advice
     version = schema.version
     fields = schema.columns.map { column in
       var key: [UInt8] = []
       RowText.append(quoting: Array(column.name.utf8), to: &key)
       return Field(column: column, kind: CellKind(column.type), key: key + ":".utf8)
     }
+    idField = fields.first { $0.column.property == "id" }?.column.name
+    cells.dates.advice = advice
+    cells.numbers.advice = advice
   }
 
-  mutating func convert(_ line: UnsafeRawBufferPointer) throws -> Row {
+  mutating func convert(_ line: UnsafeRawBufferPointer, lineNumber: Int) throws -> Row {
+    guard line.count <= RowText.bytesMax else { throw Malformed(RowText.tooLong) }
     guard line.withMemoryRebound(to: UInt8.self, JSONText.validated) != nil else {
       throw Malformed("the text is not UTF-8: save the file in that encoding")
     }
     return try JSONDocument.withPooled(line) { document, _ in
-      if document.tokens[0].kind == .object { return try convert(document, bytes: line.count) }
+      if document.tokens[0].kind == .object { return try convert(document, bytes: line.count, line: lineNumber) }
       guard fields.isEmpty else { throw Malformed("expected one JSON object in each line") }
-      return Row(json: Array(line))
+      return Row(json: Array(line), line: lineNumber)
     }
   }
 
-  private mutating func convert(_ document: JSONDocument, bytes: Int) throws -> Row {
+  private mutating func convert(_ document: JSONDocument, bytes: Int, line: Int) throws -> Row {
     let isStored: Bool = fields.isEmpty || !cells.isCSV && document.mayHaveVersions && document.member(VersionField.key, of: 0) != nil
     rowNumber += 1
-    var row = Row()
+    var row = Row(line: line, idField: idField)
+    cells.remarks.texts.removeAll()
+    cells.remarks.hasNestedObjects = false
     row.json.reserveCapacity(bytes + 32)
     row.json.append(UInt8(ascii: "{"))
     for member in document.children(of: 0) {
@@ -75,41 +104,57 @@ struct RowConverter {
         guard !isStored, document.tokens[member].kind != .null, try document.value(String.self, at: member) != "\(version)" else { break }
         throw Malformed("the row does not have version \(version) of the type: only JSON lines can be migrated")
       case .field(let number) where !isStored || renames.contains(where: { $0.column == name }):
-        try append(member, of: document, toField: number, &row.json)
+        let reader: CellReader = columnReaders.isEmpty ? cells : columnReaders[name] ?? cells
+        try append(member, of: document, toField: number, using: reader, in: &row)
       case .field, .unknown:
         guard isStored else { throw unknown(readable(name.utf8)) }
+        if listsFields { row.namedFields.append(name) }
         row.json += Array(document.text(at: member - 1)) + ":".utf8
         row.json += Array(document.text(at: member)) + ",".utf8
       }
     }
-    let own: Int = isStored ? try document.version(at: 0) : version
-    if own != 1 { row.json += "\"\(VersionField.key)\":\(own)".utf8 }
+    row.hasNestedObjects = cells.remarks.hasNestedObjects && !isStored
+    row.version = isStored ? try document.version(at: 0) : version
+    if row.version != 1 { row.json += "\"\(VersionField.key)\":\(row.version)".utf8 }
     if row.json.last == UInt8(ascii: ",") { row.json.removeLast() }
     row.json.append(UInt8(ascii: "}"))
     return row
   }
 
-  private mutating func append(_ member: Int, of document: JSONDocument, toField number: Int, _ json: inout [UInt8]) throws {
+  private mutating func append(
+    _ member: Int, of document: JSONDocument, toField number: Int, using reader: CellReader, in row: inout Row
+  ) throws {
     let field: Field = fields[number]
-    guard field.seenIn != rowNumber else { throw Malformed("\(field.column.name): two columns have this field; drop one with --ignore") }
+    let name: String = field.column.name
+    guard field.seenIn != rowNumber else {
+      throw Malformed("\(name): two columns have this field; \(advice.dropColumn)")
+    }
     fields[number].seenIn = rowNumber
-    let isNull: Bool = document.tokens[member].kind == .null
-    if isNull || cells.isCSV && document.text(at: member, inset: 1).allSatisfy({ $0 == UInt8(ascii: " ") }) && !field.kind.mayBeEmpty {
+    let isEmpty: Bool = document.tokens[member].kind == .null || isBlank(member, of: document) && !field.kind.mayBeEmpty
+    if listsFields, !isEmpty || name != idField { row.namedFields.append(name) }
+    if isEmpty {
       guard let value: String = emptyValue(of: field) else { return }
-      json += field.key
-      json += value.utf8
+      if value != "null" { row.warnings.append("\(name): a missing value became an empty text") }
+      row.json += field.key
+      row.json += value.utf8
     } else {
-      json += field.key
-      do { try cells.append(member, of: document, as: field.kind, to: &json) } catch let error as Malformed {
+      row.json += field.key
+      do { try reader.append(member, of: document, as: field.kind, to: &row.json) } catch let error as Malformed {
         let text: [UInt8] = (try? Array(document.value(String.self, at: member).utf8)) ?? Array(document.text(at: member))
         // PostgreSQL prints this for the null of a JSON column.
         guard cells.isCSV, field.column.isOptional, field.kind.mayBeJSON, text.elementsEqual("null".utf8) else {
           throw Malformed("\(field.column.name): '\(readable(text))' \(error)")
         }
-        json += text
+        row.json += text
       }
+      while let text: String = reader.remarks.texts.popLast() { row.warnings.append("\(name): \(text)") }
     }
-    json.append(UInt8(ascii: ","))
+    row.json.append(UInt8(ascii: ","))
+  }
+
+  private func isBlank(_ member: Int, of document: JSONDocument) -> Bool {
+    cells.isCSV && document.tokens[member].kind == .string
+      && document.text(at: member, inset: 1).allSatisfy { $0 == UInt8(ascii: " ") }
   }
 
   /// nil leaves the field out, so that it gets its default or a new id.
@@ -140,11 +185,41 @@ struct RowConverter {
 
   private func unknown(_ column: String) -> Malformed {
     let names: String = fields.map(\.column.name).joined(separator: ", ")
-    return Malformed("\(column): there is no such field among \(names): add --rename '\(column)=FIELD' or --ignore '\(column)'")
+    return Malformed("\(column): there is no such field among \(names): \(advice.renameOrIgnore(column))")
   }
 
   /// A stored record as a line of an export. It names its version unless an import would read it unchanged without that.
   mutating func line(of json: [UInt8], expiry: Int64?) -> [UInt8] {
-    RowText.line(of: json, namesVersion: json.withUnsafeBytes { try? convert($0).json } != json, expiry: expiry)
+    let imported: [UInt8]? = json.withUnsafeBytes { try? convert($0, lineNumber: 0).json }
+    return RowText.line(of: json, namesVersion: imported != json, expiry: expiry)
+  }
+
+  /// A record in the type's present form as a line from which the tool makes a row of CSV.
+  func cellsLine(of json: [UInt8], expiry: Int64?) -> [UInt8] {
+    var json: [UInt8] = json
+    if json.contains(UInt8(ascii: "\\")), case let byteFields = fields.filter(\.kind.hasBytes), !byteFields.isEmpty {
+      let members: [(name: String, value: ArraySlice<UInt8>)] = RowText.members(of: json).map { name, value in
+        (name, byteFields.contains { $0.column.name == name } ? Self.withoutByteaLookalikes(value) : value)
+      }
+      json = RowText.object(of: members)
+    }
+    return RowText.line(of: json, namesVersion: false, expiry: expiry)
+  }
+
+  /// An import would read the four bytes `\x41` as PostgreSQL's notation for one byte. So they get that notation here.
+  ///
+  /// - Parameter value: the JSON of `Bytes`, or of a list of them
+  private static func withoutByteaLookalikes(_ value: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+    guard let document: JSONDocument = value.withUnsafeBytes({ try? JSONDocument($0) }) else { return value }
+    var json: [UInt8] = Array(value)
+    for index in (0..<document.absent).reversed() where document.tokens[index].kind == .string {
+      guard let text: String = try? document.value(String.self, at: index),
+        CellReader.bytea(ArraySlice(text.utf8)) != nil
+      else { continue }
+      let digits: String = text.utf8.map { String($0, radix: 16) }.joined()
+      let range: Range<Int> = Int(document.tokens[index].start)..<Int(document.tokens[index].end)
+      json.replaceSubrange(range, with: #""\\x\#(digits)""#.utf8)
+    }
+    return json[...]
   }
 }
