@@ -42,6 +42,7 @@ tutorial      release  none      20       0       1       any
 debian        release  none      25       0       1       root
 image         release  none      25       0       1       root
 theater_image release  none      25       0       1       root
+builds        release  tests     4        0       1       any
 macos         release  tests     3        0       1       any
 swift62       release  unstable  40       0       1       root
 arm64_cluster release  arm64     3        0       1       root
@@ -177,6 +178,7 @@ check_swiftbuild() { Tests/Scripts/readme.sh --path --build-system swiftbuild; }
 check_tutorial() { Tests/Scripts/tutorial.sh; }
 
 unstable() { Tests/Scripts/Platforms/unstable.sh "$@"; }
+check_builds() { Tests/Scripts/Platforms/builds.sh; }
 check_macos() { Tests/Scripts/Platforms/macos.py; }
 check_compile62() { unstable Tests/Scripts/Platforms/shipped.py --oldest; }
 check_swift62() { unstable Tests/run.sh --all && unstable Tests/Scripts/Platforms/macos.py; }

@@ -70,6 +70,13 @@ final class RecentRecords: @unchecked Sendable {
     }
   }
 
+  /// The JSON of every record that is kept.
+  var allJSON: [[UInt8]] {
+    lock.lock()
+    defer { lock.unlock() }
+    return slots.filter { $0.idCount >= 0 }.map { Array($0.bytes[$0.idCount..<$0.fieldsStart]) }
+  }
+
   func targets(in json: RawBytes, id: RawBytes) -> [Bytes?]? {
     withSlot(for: json, id: id) { slot, hash in slot.holds(json, id: id, hash: hash) ? slot.targets : nil }
   }

@@ -55,12 +55,14 @@ extension Record {
 
 /// One of a record type's ``Record/indexes``.
 public struct RecordIndex<Value>: Sendable {
-  let fields: [RecordField]
+  var fields: [RecordField]
   let isUnique: Bool
   /// Its first field is the partition key.
   var isPartition: Bool = false
   /// A `Reference`, if it is one.
   var reference: (any Sendable)?
+  /// The argument of ``named(_:)``.
+  var names: [String]?
 }
 
 extension RecordIndex where Value: Record {
@@ -72,6 +74,8 @@ struct RecordField: @unchecked Sendable {
   let path: AnyKeyPath
   let isArray: Bool
   let reader: FieldReader
+  /// nil unless a declaration names the field.
+  private(set) var declaredIdentity: FieldIdentity?
 
   init<Value, Field: IndexField>(_ path: KeyPath<Value, Field>) {
     self.path = path
@@ -84,6 +88,12 @@ struct RecordField: @unchecked Sendable {
 
   /// `owner`, `address.city`
   var name: String { FieldIdentity.of(self).name }
+
+  func named(_ name: String) -> RecordField {
+    var copy: RecordField = self
+    copy.declaredIdentity = FieldIdentity(path, declaredName: name)
+    return copy
+  }
 }
 
 /// Encodes a property of the record at an address. It is not generic, so its callers look up no types at run time.

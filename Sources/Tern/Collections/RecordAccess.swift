@@ -70,6 +70,12 @@ package struct RecordAccess<Value: Record>: Sendable {
     return (keys, plan.isExact)
   }
 
+  /// The readable records with the lowest ids.
+  package func firstRecords(_ count: Int, in db: borrowing Reader) throws -> [Value] {
+    let search: RecordSearch<Value> = try RecordSearch(Value.where(.all).skippingUnreadable(), schema)
+    return try search.page(count, after: nil, in: try indexes(in: db).complete()).records
+  }
+
   /// Runs the condition's subqueries. `candidates` and `holds` need that.
   package func resolved(_ condition: RecordCondition<Value>, in db: borrowing Reader) throws -> RecordCondition<Value> {
     RecordCondition(node: try condition.node.resolved(in: db), problem: condition.problem, compared: condition.compared)

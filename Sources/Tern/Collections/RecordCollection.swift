@@ -39,7 +39,7 @@ public struct RecordCollection<Value: Record>: Sendable {
       state = CollectionState(backend, refusal: refusal)
       return
     }
-    backend.types?.warn(Value.nearMisses)
+    backend.types?.warn(Value.nearMisses + schema.warnings)
     do { try backend.types?.claim(Value.collectionName, as: .collection, for: Value.self) } catch {
       state = CollectionState(backend, refusal: error)
       return

@@ -46,7 +46,7 @@ extension Record {
 
 /// A field of `Value` with the id of another record. Its closures only hold key paths and types.
 struct Reference<Value: Record>: @unchecked Sendable {
-  let field: RecordField
+  var field: RecordField
   let rule: RecordRemovalRule
   /// The name of the other collection.
   let target: String

@@ -19,16 +19,15 @@ extension RecordSchema {
   private func doubt(about field: RecordField) -> String? {
     let own: FieldIdentity = .of(field)
     // A stored property is known not to be the id.
-    let candidates: [RecordField] = fields + (own.naming == .exact ? [] : [.id(of: Value.self)])
+    let candidates: [RecordField] = fields + (own.certainty == .exact ? [] : [.id(of: Value.self)])
     for candidate in candidates where type(of: candidate.path).valueType == type(of: field.path).valueType {
-      let other: FieldIdentity = .of(candidate)
-      if own.name == other.name, own.naming != .subscripted {
-        return "its '\(own.name)' may be another property than the indexed one, since one is private or only in an extension. "
-          + "Make it a requirement of the protocol, or use the same key path in both places."
+      if field.mayBeSame(as: candidate) {
+        return "this build cannot match a computed id, or a key path through a protocol, with its index. Use one key "
+          + "path value for the index and the query, or keep the program's symbols (strip --strip-debug)."
       }
-      if own.naming == .stripped || other.naming == .stripped, [field, candidate].contains(where: { FieldPath($0.path).hasRequirement }) {
-        return "a computed id or a key path through a protocol has no symbol, and so cannot be matched with its index. "
-          + "Keep the symbols (strip --strip-debug), or add an index with the query's key path to \(Value.self).indexes."
+      if own.propertyName == FieldIdentity.of(candidate).propertyName, own.certainty != .subscripted {
+        return "its '\(own.name)' may be another property than the indexed one, since one is private or only in an "
+          + "extension. Make it a requirement of the protocol, or use the same key path in both places."
       }
     }
     return nil

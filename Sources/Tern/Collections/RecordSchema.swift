@@ -27,6 +27,10 @@ final class RecordSchema<Value: Record>: NamedSchema {
   let versions: RecordVersions = RecordVersions(Value.self)
   var version: Int { versions.current }
   let fields: [RecordField]
+  /// The names of `fields` that people see and type. A getter whose name is unknown is called `computed1`.
+  let labels: [String]
+  /// What the log should say once about the declarations.
+  let warnings: [String]
   /// The trees of indexes with a computed property, whose entries queries verify.
   let computedTrees: [Int]
   let references: [Reference<Value>]
@@ -59,7 +63,10 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 
   private init() {
-    let (name, declared): (String, [RecordIndex<Value>]) = (Value.collectionName, Value.declaredIndexes)
+    let name: String = Value.collectionName
+    let unnamed: [RecordIndex<Value>] = Value.declaredIndexes
+    let declaredNames = DeclaredNames(in: unnamed)
+    let declared: [RecordIndex<Value>] = unnamed.map(declaredNames.applied)
     let version: Int = versions.current
     var fields: [RecordField] = []
     var indexes: [DocumentLayout.Index] = []
@@ -79,27 +86,61 @@ final class RecordSchema<Value: Record>: NamedSchema {
     let partitionKeys: [RecordField] = declared.filter(\.isPartition).compactMap(\.fields.first)
     if let key: RecordField = partitionKeys.first, !fields.contains(where: key.isSame) { fields.append(key) }
     self.fields = fields
-    references = declared.compactMap { $0.reference as? Reference<Value> }
+    references = declared.compactMap { index in
+      var reference = index.reference as? Reference<Value>
+      if let field: RecordField = index.fields.first { reference?.field = field }
+      return reference
+    }
     hasReferences = !references.isEmpty
     let identities: [FieldIdentity] = fields.map(FieldIdentity.of)
+    let layoutFields: [DocumentLayout.Field] = zip(Self.distinctNames(of: identities), fields).map { name, field in
+      DocumentLayout.Field(name, isArray: field.isArray, format: field.valueFormat)
+    }
     layout = DocumentLayout(
-      name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format,
-      fields: zip(identities, fields).map { DocumentLayout.Field($0.name, isArray: $1.isArray, format: $1.valueFormat) }, indexes: indexes,
+      name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format, fields: layoutFields, indexes: indexes,
       isEvictable: Value.isEvictable)
+    labels = Self.labels(of: fields)
+    warnings = DeclaredNames<Value>.warnings(about: fields, labels: labels)
     computedTrees = indexes.indices.filter { indexes[$0].fields.contains { identities[$0].isDerived } }.map(DocumentLayout.tree)
     fingerprints = IndexFingerprints(of: "\(name) \(Value.ID.self) \(version)", identities, indexes)
     clusterLayout = ClusterLayout(layout, fields, spellings: spellings, partitionKey: partitionKeys.first, version: version)
     uniqueIndexes = layout.uniqueIndexNames.joined(separator: "; ")
     counterKey = layout.counterKey
-    var reason: String? = Value.ignoredIndexes
+    var reason: String? = Value.ignoredIndexes ?? declaredNames.problem
     if name.isEmpty { reason = "an empty collectionName" }
     if declared.count > DocumentLayout.indexesMax { reason = "more than \(DocumentLayout.indexesMax) indexes" }
-    if partitionKeys.contains(where: { !$0.isSame(as: partitionKeys[0]) }) { reason = "more than one partition key" }
+    if partitionKeys.contains(where: { !$0.mayBeSame(as: partitionKeys[0]) }) { reason = "more than one partition key" }
     if !partitionKeys.isEmpty, Bytes(name).hashTag != nil { reason = "both a partition key and a hash tag in its collectionName" }
     if let reference: Reference<Value> = references.first(where: { $0.rule == .setNull && $0.clear == nil }) {
       reason = "`onDelete: .setNull` for its \(reference.name), which is not an optional `var`"
     }
     problem = (reason ?? search?.problem).map { TernError(.configuration, "\(Value.self) has \($0)") }
+  }
+
+  /// Unnamed getters may share their function, but an error must tell their indexes apart.
+  private static func distinctNames(of identities: [FieldIdentity]) -> [String] {
+    identities.enumerated().map { position, identity in
+      let isRepeated: Bool = !identity.isNamed && identities[..<position].contains { $0.name == identity.name }
+      return isRepeated ? "\(identity.name)\(position)" : identity.name
+    }
+  }
+
+  private static func labels(of fields: [RecordField]) -> [String] {
+    let names: [String] = fields.map(\.name)
+    var unnamedCount: Int = 0
+    return zip(names, fields).map { name, field in
+      let known: Substring = name.prefix { $0 != "<" }
+      if known == name { return name }
+      let isOnlyGetter: Bool = names.count { $0.hasPrefix(known) } == 1
+      if !known.isEmpty, isOnlyGetter, type(of: field.path).valueType == FoldedText.self { return known + "folded" }
+      unnamedCount += 1
+      return "\(known)computed\(unnamedCount)"
+    }
+  }
+
+  /// Some of the records that this process has written last, or has tried to write.
+  func recentRecords() -> [Value] {
+    recent.allJSON.compactMap { json in json.withUnsafeBytes { try? RecordJSON.decode(Value.self, from: $0) } }
   }
 
   /// Whether `Writer.check` can refuse a record.

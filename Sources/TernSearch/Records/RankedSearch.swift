@@ -27,7 +27,7 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
   private let page: Range<Int>
   private let skipsUnreadable: Bool
 
-  init(_ wanted: SearchQuery<Value>, count: Int, offset: Int) throws(TernError) {
+  init(_ wanted: SearchQuery<Value>, count: Int, offset: Int, in db: borrowing Reader) throws {
     let schema: SearchSchema<Value> = records.searchFields as? SearchSchema<Value> ?? SearchSchema()
     func invalid(_ reason: String) -> TernError { TernError(.invalidQuery, "a search of '\(Value.collectionName)' \(reason)") }
     if let problem: String = schema.problem { throw TernError(.configuration, "\(Value.self) has \(problem)") }
@@ -40,14 +40,14 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
     if let (search, paths) = wanted.text {
       query.root = try search.node()
       for path in paths {
-        guard let number: Int = schema.position(of: path), case .text = schema.fields[number].content else {
+        guard let number: Int = try schema.position(of: path, in: db), case .text = schema.fields[number].content else {
           throw invalid("names \(path), which is not a text of its searchFields")
         }
         query.root.fields = (query.root.fields ?? []) + [[UInt8(number)]]
       }
     }
     guard let (path, vector, candidates) = wanted.nearest else { return }
-    guard let number: Int = schema.position(of: path), case .vector(let layout, _) = schema.fields[number].content else {
+    guard let number: Int = try schema.position(of: path, in: db), case .vector(let layout, _) = schema.fields[number].content else {
       throw invalid("names \(path), which is not a vector of its searchFields")
     }
     if let problem: String = layout.problem(of: vector) { throw invalid("has \(problem) for \(path)") }

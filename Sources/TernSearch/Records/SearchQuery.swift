@@ -82,7 +82,7 @@ extension Reader {
   ///
   /// - Throws: `invalidQuery`; `noIndex` if this node has not declared the collection; `loading` while its indexes are being built.
   public borrowing func best<Value>(_ count: Int, of query: SearchQuery<Value>, skipping offset: Int = 0) throws -> SearchHits<Value> {
-    let search: RankedSearch<Value> = try RankedSearch(query, count: count, offset: offset)
+    let search: RankedSearch<Value> = try RankedSearch(query, count: count, offset: offset, in: self)
     let isInterrupted: () -> Bool = interruption
     let found: RankedSearch<Value>.Found = try search.find(in: self, WorkLimit { _ in isInterrupted() })
     try checkInterruption()

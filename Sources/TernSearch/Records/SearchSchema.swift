@@ -8,6 +8,7 @@ internal import TernVectors
 /// The text and vector fields of a record type, and their index in an engine. A field's name there is its position.
 struct SearchSchema<Value: SearchableRecord>: RecordSearchFields, @unchecked Sendable {
   private static var fieldsMax: Int { 64 }
+  private static var comparedRecordsMax: Int { 500 }
 
   /// Those with texts and vectors.
   private(set) var fields: [SearchField<Value>] = []
@@ -44,6 +45,33 @@ struct SearchSchema<Value: SearchableRecord>: RecordSearchFields, @unchecked Sen
   }
 
   func position(of path: AnyKeyPath) -> Int? { fields.firstIndex { FieldPath.areSameField($0.path, path) } }
+
+  /// The field that a query means by a key path; nil if the type does not declare it.
+  ///
+  /// A stripped build may be unable to tell where a key path through a protocol leads. The field is then the one that
+  /// has the same values in the stored records.
+  func position(of path: AnyKeyPath, in db: borrowing Reader) throws -> Int? {
+    if let known: Int = position(of: path) { return known }
+    var candidates: [Int] = fields.indices.filter { FieldPath.mayBeSameField(fields[$0].path, path) }
+    for count in [4, Self.comparedRecordsMax] {
+      guard !candidates.isEmpty else { return nil }
+      let records: [Value] = try RecordAccess<Value>().firstRecords(count, in: db)
+      candidates.removeAll { number in
+        !records.allSatisfy { Self.areEqual($0[keyPath: path], $0[keyPath: fields[number].path]) }
+      }
+      // If these are all records, it does not matter which of several equal fields is searched.
+      if candidates.count <= 1 || records.count < count { return candidates.first }
+    }
+    throw TernError(
+      .invalidQuery,
+      "this build cannot tell which of the searchFields of \(Value.self) a key path means. Use one key path value for "
+        + "the declaration and the search, or keep the program's symbols (strip --strip-debug)")
+  }
+
+  private static func areEqual(_ a: Any?, _ b: Any?) -> Bool {
+    (a as? any SearchableText)?.searchableTexts ?? [] == (b as? any SearchableText)?.searchableTexts ?? []
+      && (a as? any SearchableVector)?.searchableVector ?? [] == (b as? any SearchableVector)?.searchableVector ?? []
+  }
 
   func problem(of record: Any) -> String? {
     guard let record: Value = record as? Value else { return nil }

@@ -10,6 +10,12 @@ import Testing
     static let indexes = [index(\.owner, \.opened), index(\.state), index(\.tags)]
   }
 
+  struct Page: Record {
+    var id: Int, site: Int, title: String
+    var slug: String { title.lowercased() }
+    static let indexes = [unique(\.site, \.slug).named("site", "slug")]
+  }
+
   struct Project: Record { var id: Int, name: String }
 
   struct Issue: Record {

@@ -50,7 +50,8 @@ private struct Postcard: Sent, Titled {
     let cards = try await cards(on: node)
     func check(_ condition: RecordCondition<Postcard>, finds id: String, sourceLocation: SourceLocation = #_sourceLocation) throws {
       let query = cards.where(condition)
-      #expect(try query.all().map(\.id) == [id] && !query.explain().scans, sourceLocation: sourceLocation)
+      #expect(try query.all().map(\.id) == [id], sourceLocation: sourceLocation)
+      if Build.namesGetters { #expect(try !query.explain().scans, sourceLocation: sourceLocation) }
     }
     for path in [Postcard.senderPath, \.sender] { try check(path == "bob", finds: "2") }
     for path in [Postcard.subjectPath, \.subject] { try check(path == "bob", finds: "1") }
@@ -58,6 +59,7 @@ private struct Postcard: Sent, Titled {
     try check(Postcard.foldedCityPath == "ROME", finds: "2")
     try check(Postcard.lengthPath == 3, finds: "1")
     try check(Postcard.senderPath == "ada" && Postcard.subjectPath == "bob", finds: "1")
+    guard Build.namesGetters else { return }
     #expect(try !cards.where(\.sender == "ada").order(by: \.id).explain(limit: 1).sorts)
     #expect(try !cards.where(Postcard.senderPath == "ada").order(by: \.rank).explain(limit: 1).sorts)
     let cursor = try cards.order(by: \.subject).page(1).next
@@ -69,10 +71,12 @@ private struct Postcard: Sent, Titled {
     let node = try runningNode(log: log)
     defer { node.stop() }
     #expect(try await cards(on: node).where(Postcard.rankPath == 0).count() == 2)
+    guard Build.namesGetters else { return }
     try await waitUntil("the warning") { !log.containing("its 'rank' may be another property").isEmpty }
   }
 
-  @Test func `only the entries of a computed property depend on the build`() {
+  @Test(.enabled(if: Build.namesGetters))
+  func `only the entries of a computed property depend on the build`() {
     #expect(FieldIdentity.of(Postcard.senderPath).entries == "sender: String")
     #expect(FieldIdentity.of(Postcard.foldedCityPath).entries == "place.city.folded: FoldedText")
     #expect(FieldIdentity.of(Postcard.lengthPath).entries != "length: Int" && FieldIdentity.of(Postcard.rankPath).entries != "rank: Int")
@@ -84,15 +88,16 @@ private struct Postcard: Sent, Titled {
     #expect(found == [true, false, false, false])
   }
 
-  @Test func `the getters in a key path are found, whatever precedes them`() {
+  @Test(.enabled(if: RuntimeImitation.current != .otherLayout))
+  func `the getters in a key path are found, whatever precedes them`() {
     let paths: [(path: AnyKeyPath, getters: Int, requirements: Int)] = [
       (\Postcard.self, 0, 0), (\Postcard.place.city, 0, 0), (\Postcard.length, 1, 0), (Postcard.foldedCityPath, 2, 1),
       ((\[Postcard].[0]).appending(path: Postcard.senderPath), 2, 1),
       ((\[Int8: Postcard].[1]!).appending(path: Postcard.foldedCityPath), 3, 1),
     ]
     for (path, getters, requirements) in paths {
-      #expect(Reflection.getters(in: path).count == getters, "\(path)")
-      #expect(Reflection.getters(in: path).count(where: \.isRequirement) == requirements, "\(path)")
+      #expect(KeyPathLayout.getters(in: path)?.count == getters, "\(path)")
+      #expect(KeyPathLayout.getters(in: path)?.count(where: \.isRequirement) == requirements, "\(path)")
     }
   }
 }

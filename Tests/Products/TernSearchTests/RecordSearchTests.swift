@@ -16,6 +16,17 @@ struct Note: SearchableRecord {
   ]
 }
 
+private protocol Summarized: SearchableRecord { var summary: String { get } }
+
+extension Summarized {
+  static var summaryPath: KeyPath<Self, String> { \.summary }
+}
+
+private struct Report: Summarized {
+  var id: Int, title: String, summary: String
+  static let searchFields = [text(\.title), text(\.summary)]
+}
+
 @Suite struct RecordSearchTests {
   private let node: Node
   private let notes: RecordCollection<Note>
@@ -26,6 +37,18 @@ struct Note: SearchableRecord {
   }
 
   private func ids(_ selection: SearchSelection<Note>) throws -> [Int] { try selection.best(.max).map(\.record.id) }
+
+  @Test func `a search field is found through a protocol, in every build`() throws {
+    defer { node.stop() }
+    let reports = node.collection(Report.self)
+    #expect(try reports.search("tern", in: [Report.summaryPath]).best(5).isEmpty)
+    try node.write { db in
+      for id in 1...10 { try db.insert(Report(id: id, title: "gull", summary: "gull")) }
+      try db.insert(Report(id: 11, title: "tern", summary: "gull"))
+      try db.insert(Report(id: 12, title: "gull", summary: "tern"))
+    }
+    #expect(try reports.search("tern", in: [Report.summaryPath]).best(5).map(\.record.id) == [12])
+  }
 
   @Test func `words are found inside Chinese sentences, and İ is an i`() throws {
     defer { node.stop() }

@@ -240,8 +240,9 @@ void tern_kill(int process);
 
 // MARK: the program's code
 
-/// Writes the demangled symbol of a Swift function without a terminator, and returns its length; 0 if it has none, or several.
-size_t tern_function_name(uintptr_t address, void *name, size_t capacity);
+/// Writes the demangled Swift symbol at an address, without a terminator, and returns its length; 0 if there is none, or
+/// several. A function without a symbol has that of the function to which it forwards.
+size_t tern_symbol(uintptr_t address, bool is_function, void *name, size_t capacity);
 /// A hash of the build, and of the function's place in it.
 uint64_t tern_function_identity(uintptr_t address);
 

@@ -2,7 +2,7 @@ internal import TernEngine
 internal import TernIndex
 
 /// The replies of RECORDS for a `RecordSchema` of any type. As in `RecordSearch`, a method returns nil if its budget is not enough.
-protocol InspectedSchema: RuledSchema, TransferredSchema {
+protocol InspectedSchema: RuledSchema, ImportingSchema, ExportingSchema {
   var version: Int { get }
   var noIndexes: TernError { get }
   var lockedBudget: Int { get }
@@ -33,24 +33,12 @@ extension RecordSchema: InspectedSchema {
   var lockedBudget: Int { RecordSearch<Value>.lockedBudget * 8 / 5 }
   var referredCollections: [String] { references.map(\.target) }
 
-  /// The names of `fields`. A getter whose name is unknown gets one that can be typed: `computed1`.
-  private var fieldNames: [String] {
-    var unnamed: Int = 0
-    return zip(layout.fields.map(\.name), fields).map { name, field in
-      let known: Substring = name.prefix { $0 != "<" }
-      if known == name { return name }
-      let isOnlyGetter: Bool = layout.fields.count { $0.name.hasPrefix(known) } == 1
-      if !known.isEmpty, isOnlyGetter, type(of: field.path).valueType == FoldedText.self { return known + "folded" }
-      unnamed += 1
-      return "\(known)computed\(unnamed)"
-    }
-  }
-
   var inspectedFields: [InspectedField] {
-    let indexed: [InspectedField] = zip(fieldNames, fields).map { name, field in
+    let indexed: [InspectedField] = zip(labels, fields).map { name, field in
       InspectedField(name: name, field: field, target: references.first { $0.field.isSame(as: field) }?.target)
     }
-    let id = InspectedField(name: "id", field: .id(of: Value.self), target: references.first { $0.field.name == "id" }?.target)
+    let idTarget: String? = references.first { $0.field.isID(of: Value.self) }?.target
+    let id = InspectedField(name: "id", field: .id(of: Value.self), target: idTarget)
     return [id] + indexed.filter { $0.name != id.name }
   }
 
@@ -64,9 +52,8 @@ extension RecordSchema: InspectedSchema {
       unreadable = .integer(Int64(view.unreadableCount))
     }
     let stored: Int = versions.stored(final: RecordVersions.final(in: versions.key.array.withUnsafeBytes(view.keys.entry)))
-    let names: [String] = fieldNames
     let indexes: [RESPValue] = layout.indexes.map { index in
-      .words((index.isUnique ? "unique (" : "(") + index.fields.map { names[$0] }.joined(separator: ", ") + ")")
+      .words((index.isUnique ? "unique (" : "(") + index.fields.map { labels[$0] }.joined(separator: ", ") + ")")
     }
     return .named([
       "name": .words(layout.name), "records": records, "unreadable": unreadable, "version": .integer(Int64(version)),
