@@ -29,10 +29,14 @@ let package = Package(
   targets: [
     suite(
       "InProcess",
-      [.product(name: "Tern", package: "tern"), .product(name: "NIOConcurrencyHelpers", package: "swift-nio"), "CAllocations"]),
+      [
+        .product(name: "Tern", package: "tern"), .product(name: "NIOConcurrencyHelpers", package: "swift-nio"),
+        "CAllocations",
+      ]),
     suite("Micro", [.product(name: "_TernMicro", package: "tern")]),
     .executableTarget(
-      name: "Records", dependencies: [.product(name: "Tern", package: "tern"), .product(name: "GRDB", package: "GRDB.swift")],
+      name: "Records",
+      dependencies: [.product(name: "Tern", package: "tern"), .product(name: "GRDB", package: "GRDB.swift")],
       path: "Records", swiftSettings: settings),
     .target(name: "CAllocations", path: "Allocations"),
   ]
@@ -41,7 +45,8 @@ let package = Package(
 // It uses epoll, and service.py needs Linux too.
 #if os(Linux)
   package.targets += [
-    .executableTarget(name: "PostgresService", dependencies: ["CLibPQ"], path: "PostgresService", swiftSettings: settings),
+    .executableTarget(
+      name: "PostgresService", dependencies: ["CLibPQ"], path: "PostgresService", swiftSettings: settings),
     .systemLibrary(name: "CLibPQ", path: "LibPQ", pkgConfig: "libpq", providers: [.apt(["libpq-dev"])]),
   ]
 #endif

@@ -17,13 +17,18 @@ enum DictionaryOperations {
 
   private struct Failure: Error {}
 
-  private static func bytes(_ name: String, _ body: @escaping @Sendable (inout [[UInt8]: [UInt8]], Int) -> Int) -> Operation {
+  private static func bytes(_ name: String, _ body: @escaping @Sendable (inout [[UInt8]: [UInt8]], Int) -> Int)
+    -> Operation
+  {
     operation(name, body) { Dictionary(uniqueKeysWithValues: Sample.keys.map { (copy($0), copy(Sample.value)) }) }
   }
 
-  private static func strings(_ name: String, _ body: @escaping @Sendable (inout [String: String], Int) -> Int) -> Operation {
+  private static func strings(_ name: String, _ body: @escaping @Sendable (inout [String: String], Int) -> Int)
+    -> Operation
+  {
     operation(name, body) {
-      Dictionary(uniqueKeysWithValues: Sample.texts.map { (String(decoding: Array($0.utf8), as: UTF8.self), "a value") })
+      Dictionary(
+        uniqueKeysWithValues: Sample.texts.map { (String(decoding: Array($0.utf8), as: UTF8.self), "a value") })
     }
   }
 

@@ -1,9 +1,9 @@
 import Benchmark
 import CAllocations
 
-/// Operations on an in-process node from 1, 2 and 8 tasks, compared with a Dictionary protected by the same kind of lock, and with
-/// redis-server over loopback (one request at a time on each task's own connection). Reports nanoseconds per operation (over all tasks) and
-/// malloc calls per operation.
+/// Operations on an in-process node from 1, 2 and 8 tasks, compared with a Dictionary protected by the same kind of
+/// lock, and with redis-server over loopback (one request at a time on each task's own connection). Reports nanoseconds
+/// per operation (over all tasks) and malloc calls per operation.
 let benchmarks: @Sendable () -> Void = {
   for tasks in [1, 2, 8] {
     for operation in NodeOperations.all + DictionaryOperations.all { add(operation, tasks, .mega) }

@@ -23,7 +23,8 @@ final class LoopbackServer: @unchecked Sendable {
       let process = Process()
       process.executableURL = URL(filePath: "/usr/bin/env")
       process.arguments = [
-        "redis-server", "--port", "\(port)", "--save", "", "--appendonly", "no", "--bind", "127.0.0.1", "--dir", NSTemporaryDirectory(),
+        "redis-server", "--port", "\(port)", "--save", "", "--appendonly", "no", "--bind", "127.0.0.1", "--dir",
+        NSTemporaryDirectory(),
       ]
       process.standardOutput = FileHandle.nullDevice
       process.standardError = FileHandle.nullDevice
@@ -43,8 +44,8 @@ final class LoopbackServer: @unchecked Sendable {
 
   func stop() { LoopbackServer.end(process) }
 
-  /// Uses SIGKILL: all other signals are blocked on the threads that run tasks, and in processes started from them. The server has nothing
-  /// to save.
+  /// Uses SIGKILL: all other signals are blocked on the threads that run tasks, and in processes started from them. The
+  /// server has nothing to save.
   private static func end(_ process: Process) {
     kill(process.processIdentifier, SIGKILL)
     for _ in 0..<5000 where process.isRunning { usleep(1000) }
@@ -67,7 +68,9 @@ final class LoopbackClient: @unchecked Sendable {
     address.sin_port = in_port_t(port.bigEndian)
     address.sin_addr.s_addr = inet_addr("127.0.0.1")
     let result = withUnsafePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size)) }
+      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+        connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
+      }
     }
     guard result == 0 else { return nil }
     var on: Int32 = 1
@@ -76,10 +79,12 @@ final class LoopbackClient: @unchecked Sendable {
 
   deinit { close(descriptor) }
 
-  /// Sends a request, and reads replies of so many lines in all; no value may have a line's end in it. False if the connection is lost, or
-  /// the first reply is an error.
+  /// Sends a request, and reads replies of so many lines in all; no value may have a line's end in it. False if the
+  /// connection is lost, or the first reply is an error.
   func exchange(_ request: [UInt8], lines: Int) -> Bool {
-    guard request.withUnsafeBytes({ send(descriptor, $0.baseAddress, $0.count, 0) }) == request.count else { return false }
+    guard request.withUnsafeBytes({ send(descriptor, $0.baseAddress, $0.count, 0) }) == request.count else {
+      return false
+    }
     var seen = 0
     var isError = false
     while seen < lines {

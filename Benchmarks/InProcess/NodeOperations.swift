@@ -1,7 +1,8 @@
 import Tern
 
-/// A node without a port and without files. It holds 10,000 keys of 11 bytes with values of 32 bytes, or as many Strings. This fits into
-/// the processor's caches, so the results show the work done and not memory latency (the table benchmarks in Micro measure that).
+/// A node without a port and without files. It holds 10,000 keys of 11 bytes with values of 32 bytes, or as many
+/// Strings. This fits into the processor's caches, so the results show the work done and not memory latency (the table
+/// benchmarks in Micro measure that).
 enum NodeOperations {
   static let all = [
     operation("get, bytes") { node, range in
@@ -14,13 +15,15 @@ enum NodeOperations {
       for i in range { sum &+= try node.withBytes(at: Sample.keys[Sample.place(i)]) { $0.count } ?? 0 }
       try check(sum)
     },
-    operation("set, bytes") { node, range in for i in range { try node.set(Sample.keys[Sample.place(i)], Sample.value) } },
+    operation("set, bytes") { node, range in for i in range { try node.set(Sample.keys[Sample.place(i)], Sample.value) }
+    },
     operation("get, String") { node, range in
       var sum = 0
       for i in range { sum &+= try node.get(Sample.texts[Sample.place(i)], as: String.self)?.utf8.count ?? 0 }
       try check(sum)
     },
-    operation("set, String") { node, range in for i in range { try node.set(Sample.texts[Sample.place(i)], "a value") } },
+    operation("set, String") { node, range in for i in range { try node.set(Sample.texts[Sample.place(i)], "a value") }
+    },
     operation("get, Int") { node, range in
       var sum = 0
       for _ in range { sum &+= try node.get("number", as: Int.self) ?? 0 }
@@ -37,7 +40,9 @@ enum NodeOperations {
   ]
 
   static let slow = [
-    operation("strlen, by its spec") { node, range in for i in range { _ = try node.strlen(Sample.keys[Sample.place(i)]) } },
+    operation("strlen, by its spec") { node, range in
+      for i in range { _ = try node.strlen(Sample.keys[Sample.place(i)]) }
+    },
     operation("read of three") { node, range in
       for i in range {
         let sum = try node.read { db in
@@ -77,12 +82,18 @@ enum NodeOperations {
   /// The sum is used, so that no read is left out.
   private static func check(_ sum: Int) throws { if sum == 0 { throw Failure() } }
 
-  private static func operation(_ name: String, _ body: @escaping @Sendable (Node, Range<Int>) throws -> Void) -> Operation {
+  private static func operation(_ name: String, _ body: @escaping @Sendable (Node, Range<Int>) throws -> Void)
+    -> Operation
+  {
     Operation(name) { _ in
       let node = try Node()
       try node.start()
       for i in 0..<Sample.count {
-        if name.hasSuffix("String") { try node.set(Sample.texts[i], "a value") } else { try node.set(Sample.keys[i], Sample.value) }
+        if name.hasSuffix("String") {
+          try node.set(Sample.texts[i], "a value")
+        } else {
+          try node.set(Sample.keys[i], Sample.value)
+        }
       }
       try node.set("number", 1)
       return { _, range in try body(node, range) }

@@ -7,7 +7,8 @@ let benchmarks: @Sendable () -> Void = {
     Benchmark(
       micro.name,
       configuration: .init(
-        metrics: [.wallClock], timeUnits: .nanoseconds, scalingFactor: micro.operations == 1000 ? .kilo : .mega, maxDuration: .seconds(1),
+        metrics: [.wallClock], timeUnits: .nanoseconds, scalingFactor: micro.operations == 1000 ? .kilo : .mega,
+        maxDuration: .seconds(1),
         maxIterations: 10_000)
     ) { (benchmark: Benchmark, prepared: MicroRun) in
       prepared.restore()

@@ -53,7 +53,9 @@ final class Connection: @unchecked Sendable {
     let values: [UnsafeMutablePointer<CChar>?] = parameters.map { strdup($0) }
     defer { for value in values { free(value) } }
     let binaryFormat: Int32 = 1
-    try check(PQsendQueryPrepared(handle, name, Int32(values.count), values.map { UnsafePointer($0) }, nil, nil, binaryFormat) == 1)
+    try check(
+      PQsendQueryPrepared(handle, name, Int32(values.count), values.map { UnsafePointer($0) }, nil, nil, binaryFormat)
+        == 1)
   }
 
   private func open() async throws {
@@ -61,7 +63,8 @@ final class Connection: @unchecked Sendable {
     var status: PostgresPollingStatusType = PGRES_POLLING_WRITING
     while status != PGRES_POLLING_OK {
       try check(status != PGRES_POLLING_FAILED && PQstatus(handle) != CONNECTION_BAD)
-      try await poller.wait(for: status == PGRES_POLLING_READING ? Poller.readable : Poller.writable, on: PQsocket(handle))
+      try await poller.wait(
+        for: status == PGRES_POLLING_READING ? Poller.readable : Poller.writable, on: PQsocket(handle))
       status = PQconnectPoll(handle)
     }
     try check(PQsetnonblocking(handle, 1) == 0)
@@ -78,7 +81,8 @@ final class Connection: @unchecked Sendable {
     return name
   }
 
-  /// Reads all results and returns the last. The rows of a write may arrive before its commit, so the first result is not enough.
+  /// Reads all results and returns the last. The rows of a write may arrive before its commit, so the first result is
+  /// not enough.
   private func result() async throws -> Rows {
     while case let status = PQflush(handle), status != 0 {
       try check(status == 1)

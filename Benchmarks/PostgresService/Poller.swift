@@ -20,7 +20,11 @@ final class Poller: Sendable {
     try await withCheckedThrowingContinuation { (continuation: CheckedContinuation<Void, any Error>) in
       waiters.withLock { $0[socket] = continuation }
       var event = epoll_event(events: events | EPOLLONESHOT.rawValue, data: epoll_data_t(fd: socket))
-      if epoll_ctl(descriptor, EPOLL_CTL_MOD, socket, &event) == 0 || epoll_ctl(descriptor, EPOLL_CTL_ADD, socket, &event) == 0 { return }
+      if epoll_ctl(descriptor, EPOLL_CTL_MOD, socket, &event) == 0
+        || epoll_ctl(descriptor, EPOLL_CTL_ADD, socket, &event) == 0
+      {
+        return
+      }
       resume(socket, with: .failure(Failure(reason: "cannot wait for a socket: errno \(errno)")))
     }
   }

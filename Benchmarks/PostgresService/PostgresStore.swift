@@ -12,11 +12,15 @@ struct PostgresStore<Item: TableTicket>: TicketStore {
   }
 
   func page(of owner: String, size: Int) async throws -> [Item] {
-    try await connection.query("SELECT * FROM tickets WHERE owner = $1 ORDER BY opened DESC LIMIT $2", [owner, "\(size)"]).map(
+    try await connection.query(
+      "SELECT * FROM tickets WHERE owner = $1 ORDER BY opened DESC LIMIT $2", [owner, "\(size)"]
+    ).map(
       Item.init(row:))
   }
 
-  func insert(for owner: String) async throws -> Int { try await integer(Item.insertion, Item.insertionParameters(owner: owner)) }
+  func insert(for owner: String) async throws -> Int {
+    try await integer(Item.insertion, Item.insertionParameters(owner: owner))
+  }
 
   func edit(_ id: Int) async throws -> Int? {
     if decider == .program { return try await editWithLock(id) }
@@ -84,7 +88,9 @@ struct PostgresStore<Item: TableTicket>: TicketStore {
   }
 
   private func integer(_ sql: String, _ parameters: [String] = []) async throws -> Int {
-    guard let row: Row = try await connection.query(sql, parameters).first else { throw Failure(reason: "no row from \(sql)") }
+    guard let row: Row = try await connection.query(sql, parameters).first else {
+      throw Failure(reason: "no row from \(sql)")
+    }
     return try row.integer(0)
   }
 }

@@ -25,9 +25,12 @@ struct Row {
   /// A `text` or an enum.
   func text(_ column: Int32) throws -> String { try read(column) { String(decoding: $0.bytes, as: UTF8.self) } }
   /// A `timestamptz`, which counts microseconds from 1 January 2000.
-  func date(_ column: Int32) throws -> Date { Date(timeIntervalSince1970: 946_684_800 + Double(try integer(column)) / 1e6) }
+  func date(_ column: Int32) throws -> Date {
+    Date(timeIntervalSince1970: 946_684_800 + Double(try integer(column)) / 1e6)
+  }
 
-  /// A `text[]` of one dimension. Its header has the number of dimensions, flags, the element type, the length and the lower bound.
+  /// A `text[]` of one dimension. Its header has the number of dimensions, flags, the element type, the length and the
+  /// lower bound.
   func texts(_ column: Int32) throws -> [String] {
     try read(column) { field in
       guard try field.integer(Int32.self) > 0 else { return [] }

@@ -11,15 +11,16 @@ protocol TableTicket: ServiceTicket {
 }
 
 extension TableTicket {
-  /// The free space in each page lets an update stay there, and leave the indexes unchanged. A transfer locks its wallets in the order of
-  /// their ids, which prevents deadlocks.
+  /// The free space in each page lets an update stay there, and leave the indexes unchanged. A transfer locks its
+  /// wallets in the order of their ids, which prevents deadlocks.
   static var schema: String {
     """
     CREATE TYPE status AS ENUM ('open', 'assigned', 'closed');
     CREATE TABLE tickets (\(columns)) WITH (fillfactor = 90);
     CREATE INDEX ON tickets (owner, opened);
     CREATE TABLE wallets (id bigint PRIMARY KEY, balance bigint NOT NULL) WITH (fillfactor = 90);
-    CREATE TABLE ledger (id bigserial PRIMARY KEY, payer bigint NOT NULL, payee bigint NOT NULL, amount bigint NOT NULL);
+    CREATE TABLE ledger (id bigserial PRIMARY KEY, payer bigint NOT NULL, payee bigint NOT NULL, amount bigint NOT \
+    NULL);
     CREATE TABLE jobs (id bigserial PRIMARY KEY, ledger_row bigint NOT NULL);
     CREATE FUNCTION transfer(amount bigint, payer bigint, payee bigint) RETURNS void LANGUAGE plpgsql AS $$
     DECLARE
@@ -37,9 +38,15 @@ extension TableTicket {
 
 extension Ticket: TableTicket {
   static let columns: String =
-    "id bigserial PRIMARY KEY, owner text NOT NULL, opened bigint NOT NULL, title text NOT NULL, text text NOT NULL, edits bigint NOT NULL"
+    """
+    id bigserial PRIMARY KEY, owner text NOT NULL, opened bigint NOT NULL, title text NOT NULL, text text NOT \
+    NULL, edits bigint NOT NULL
+    """
   static let insertion: String =
-    "INSERT INTO tickets SELECT id, $1, $2 + id, $3::text || id, $4, 0 FROM nextval('tickets_id_seq') AS id RETURNING id"
+    """
+    INSERT INTO tickets SELECT id, $1, $2 + id, $3::text || id, $4, 0 FROM nextval('tickets_id_seq') AS id \
+    RETURNING id
+    """
 
   static func insertionParameters(owner: String) -> [String] {
     let draft = Ticket(id: 0, owner: owner)
@@ -48,15 +55,18 @@ extension Ticket: TableTicket {
 
   init(row: Row) throws {
     try self.init(
-      id: row.integer(0), owner: row.text(1), opened: row.integer(2), title: row.text(3), text: row.text(4), edits: row.integer(5))
+      id: row.integer(0), owner: row.text(1), opened: row.integer(2), title: row.text(3), text: row.text(4),
+      edits: row.integer(5))
   }
 }
 
 extension RichTicket: TableTicket {
   static let columns: String =
-    Ticket.columns + ", created timestamptz NOT NULL, due timestamptz NOT NULL, status status NOT NULL, labels text[] NOT NULL"
+    Ticket.columns
+    + ", created timestamptz NOT NULL, due timestamptz NOT NULL, status status NOT NULL, labels text[] NOT NULL"
   static let insertion: String = """
-    INSERT INTO tickets SELECT id, $1, $2 + id, $3::text || id, $4, 0, to_timestamp($5), to_timestamp($6), $7, string_to_array($8, ',')
+    INSERT INTO tickets SELECT id, $1, $2 + id, $3::text || id, $4, 0, to_timestamp($5), to_timestamp($6), $7, \
+    string_to_array($8, ',')
     FROM nextval('tickets_id_seq') AS id RETURNING id
     """
 
@@ -69,9 +79,12 @@ extension RichTicket: TableTicket {
   }
 
   init(row: Row) throws {
-    guard let status = Status(rawValue: try row.text(8)) else { throw Failure(reason: "a ticket has an unknown status") }
+    guard let status = Status(rawValue: try row.text(8)) else {
+      throw Failure(reason: "a ticket has an unknown status")
+    }
     try self.init(
-      id: row.integer(0), owner: row.text(1), opened: row.integer(2), title: row.text(3), text: row.text(4), edits: row.integer(5),
+      id: row.integer(0), owner: row.text(1), opened: row.integer(2), title: row.text(3), text: row.text(4),
+      edits: row.integer(5),
       created: row.date(6), due: row.date(7), status: status, labels: row.texts(9))
   }
 }

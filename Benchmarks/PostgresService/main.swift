@@ -1,7 +1,8 @@
 import Foundation
 import Synchronization
 
-// One instance of the service of Programs/Service on PostgreSQL, for Benchmarks/Scripts/service.py. Shared/Orders.swift describes its input.
+// One instance of the service of Programs/Service on PostgreSQL, for Benchmarks/Scripts/service.py. Shared/Orders.swift
+// describes its input.
 
 func serveOnPostgres<Item: TableTicket>(_ type: Item.Type, address: String) throws {
   let poller = try Poller()
@@ -20,4 +21,5 @@ guard CommandLine.arguments.count == 2, let address: String = CommandLine.argume
   FileHandle.standardError.write(Data("usage: PostgresService 'hostaddr=ADDRESS port=PORT …'\n".utf8))
   exit(2)
 }
-try Workload.current.isRich ? serveOnPostgres(RichTicket.self, address: address) : serveOnPostgres(Ticket.self, address: address)
+try Workload.current.isRich
+  ? serveOnPostgres(RichTicket.self, address: address) : serveOnPostgres(Ticket.self, address: address)

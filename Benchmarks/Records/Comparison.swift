@@ -20,10 +20,14 @@ struct Comparison {
         times[i].append(start.duration(to: .now) / .microseconds(1) / Double(steps))
         next += steps
       }
-      if results.count != 1 { throw CocoaError(.coderInvalidValue, userInfo: [NSDebugDescriptionErrorKey: "\(name): results differ"]) }
+      if results.count != 1 {
+        throw CocoaError(.coderInvalidValue, userInfo: [NSDebugDescriptionErrorKey: "\(name): results differ"])
+      }
     }
     let medians: [Double] = times.map { $0.sorted()[Self.rounds / 2] }
-    let cells: [String] = medians.enumerated().map { String(format: $0 == 0 ? "%.3g" : "%.3g (%.2f ×)", $1, $1 / medians[0]) }
+    let cells: [String] = medians.enumerated().map {
+      String(format: $0 == 0 ? "%.3g" : "%.3g (%.2f ×)", $1, $1 / medians[0])
+    }
     print("| \(name) | \(cells.joined(separator: " | ")) |")
   }
 }

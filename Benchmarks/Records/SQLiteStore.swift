@@ -3,8 +3,8 @@ import GRDB
 
 extension Ticket: FetchableRecord, PersistableRecord {}
 
-/// GRDB on SQLite in memory, with the same indexes. It is used in two ways: with Codable records and the query interface, as the collections
-/// are, and tuned by hand, with cached statements and columns by position.
+/// GRDB on SQLite in memory, with the same indexes. It is used in two ways: with Codable records and the query
+/// interface, as the collections are, and tuned by hand, with cached statements and columns by position.
 struct SQLiteStore {
   let queue: DatabaseQueue
 
@@ -13,7 +13,8 @@ struct SQLiteStore {
     try queue.write { db in
       try db.execute(
         sql: """
-          CREATE TABLE ticket (id INTEGER PRIMARY KEY, owner TEXT, assignee TEXT, state TEXT, opened DATETIME, tags TEXT, title TEXT, text TEXT);
+          CREATE TABLE ticket (id INTEGER PRIMARY KEY, owner TEXT, assignee TEXT, state TEXT, opened DATETIME, tags \
+          TEXT, title TEXT, text TEXT);
           CREATE INDEX byOwner ON ticket (owner, opened);
           CREATE INDEX byState ON ticket (state);
           CREATE INDEX byAssignee ON ticket (assignee);
@@ -45,7 +46,8 @@ struct SQLiteStore {
         }
         tickets.append(
           Ticket(
-            id: row[0], owner: row[1], assignee: row[2], state: Ticket.State(rawValue: row[3]) ?? .open, opened: row[4], tags: tags,
+            id: row[0], owner: row[1], assignee: row[2], state: Ticket.State(rawValue: row[3]) ?? .open, opened: row[4],
+            tags: tags,
             title: row[6], text: row[7]))
       }
       return tickets
@@ -55,7 +57,8 @@ struct SQLiteStore {
   static func insertTuned(_ ticket: Ticket, _ db: Database) throws {
     let tags: String = "[\"" + ticket.tags.joined(separator: "\",\"") + "\"]"
     try db.cachedStatement(sql: "INSERT INTO ticket VALUES (?, ?, ?, ?, ?, ?, ?, ?)").execute(arguments: [
-      ticket.id, ticket.owner, ticket.assignee, ticket.state.rawValue, ticket.opened.timeIntervalSince1970, tags, ticket.title, ticket.text,
+      ticket.id, ticket.owner, ticket.assignee, ticket.state.rawValue, ticket.opened.timeIntervalSince1970, tags,
+      ticket.title, ticket.text,
     ])
   }
 }

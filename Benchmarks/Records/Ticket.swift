@@ -31,7 +31,8 @@ struct Workload {
 
   func ticket(_ id: Int) -> Ticket {
     Ticket(
-      id: id, owner: owner(id), assignee: "agent-\(Self.mixed(id + 1) % 500)", state: Ticket.State.allCases[Self.mixed(id + 2) % 3],
+      id: id, owner: owner(id), assignee: "agent-\(Self.mixed(id + 1) % 500)",
+      state: Ticket.State.allCases[Self.mixed(id + 2) % 3],
       opened: Date(timeIntervalSince1970: 1_800_000_000 + Double(id) * 1.125), tags: ["printer", "floor-\(id % 9)"],
       title: "The printer jams again, no. \(id)",
       text: "It takes the first sheet, makes a noise, and stops. Turning it off and on helps for about ten minutes.")

@@ -20,7 +20,9 @@ struct TernStore {
 
   static func fill(_ node: Node, _ workload: Workload) throws {
     for start in stride(from: 1, through: workload.count, by: 1000) {
-      try node.write { db in for id in start..<min(start + 1000, workload.count + 1) { try db.insert(workload.ticket(id)) } }
+      try node.write { db in
+        for id in start..<min(start + 1000, workload.count + 1) { try db.insert(workload.ticket(id)) }
+      }
     }
   }
 
@@ -31,7 +33,9 @@ struct TernStore {
     return line.flatMap { Double($0.dropFirst(12)) } ?? .nan
   }
 
-  func page(_ owner: String) throws -> Int { try tickets.where(\.owner == owner).order(by: \.opened, .descending).page(20).count }
+  func page(_ owner: String) throws -> Int {
+    try tickets.where(\.owner == owner).order(by: \.opened, .descending).page(20).count
+  }
 }
 
 func measureMemory(_ workload: Workload, indexed: TernStore) async throws {
@@ -85,7 +89,8 @@ func run(_ workload: Workload) async throws {
     { try $0.sum { try sqlite.getTuned(workload.id($0))?.tags.count ?? 0 } })
   try await comparison.row(
     "a page of 20 by index", steps: 500, { try $0.sum { try tern.page(workload.owner($0)) } },
-    { try $0.sum { try sqlite.page(workload.owner($0)).count } }, { try $0.sum { try sqlite.pageTuned(workload.owner($0)).count } })
+    { try $0.sum { try sqlite.page(workload.owner($0)).count } },
+    { try $0.sum { try sqlite.pageTuned(workload.owner($0)).count } })
   let (own, theirs): (NewTickets, NewTickets) = (NewTickets(workload, 36_000), NewTickets(workload, 72_000))
   func write(_ body: (Database) throws -> Void) throws { try sqlite.queue.write(body) }
   try await comparison.row(
@@ -102,7 +107,8 @@ func run(_ workload: Workload) async throws {
   let decoder: JSONDecoder = JSONDecoder()
   decoder.dateDecodingStrategy = .iso8601
   try await comparison.row(
-    "decoding: Tern, Foundation", steps: 5000, { try $0.sum { _ in try JSONValueCoder().decode(Ticket.self, from: json).tags.count } },
+    "decoding: Tern, Foundation", steps: 5000,
+    { try $0.sum { _ in try JSONValueCoder().decode(Ticket.self, from: json).tags.count } },
     { try $0.sum { _ in try decoder.decode(Ticket.self, from: Data(json)).tags.count } })
   let tenth: Workload = Workload(count: workload.count / 10)
   let (small, watched): (TernStore, TernStore) = (try TernStore(tenth), try TernStore(tenth))
@@ -111,7 +117,8 @@ func run(_ workload: Workload) async throws {
     "a page: a tenth of the records, all", steps: 500, { try $0.sum { try small.page(tenth.owner($0)) } },
     { try $0.sum { try tern.page(workload.owner($0)) } })
   try await comparison.row(
-    "a count: a tenth of the records, all", steps: 5000, { try $0.sum { _ in try small.tickets.where(\.state == .open).count().signum() } },
+    "a count: a tenth of the records, all", steps: 5000,
+    { try $0.sum { _ in try small.tickets.where(\.state == .open).count().signum() } },
     { try $0.sum { _ in try tern.tickets.where(\.state == .open).count().signum() } })
 
   // Between the owners that exist, so that a write has to search the watches.
@@ -122,7 +129,8 @@ func run(_ workload: Workload) async throws {
   try await Task.sleep(for: .seconds(1))
   let (quiet, observed): (NewTickets, NewTickets) = (NewTickets(tenth, 18_000), NewTickets(tenth, 18_000))
   try await comparison.row(
-    "an insert: no live query, a thousand", steps: 2000, quiet.side { for ticket in $0 { try await small.tickets.insert(ticket) } },
+    "an insert: no live query, a thousand", steps: 2000,
+    quiet.side { for ticket in $0 { try await small.tickets.insert(ticket) } },
     observed.side { for ticket in $0 { try await watched.tickets.insert(ticket) } })
 
   let (bare, declared): (Node, TernStore) = (try Node(), try TernStore(Workload(count: 1)))

@@ -3,13 +3,15 @@ import SampleSupport
 import TernWire
 import UnixSignals
 
-/// A client application: finds the master through the sentinels, increments a counter across failovers, and reports what happened.
+/// A client application: finds the master through the sentinels, increments a counter across failovers, and reports
+/// what happened.
 @main
 struct Counter: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "Counter",
     abstract: "Increments a counter on the master that the sentinels name, across failovers, and reports the result.",
-    discussion: "Runs until Ctrl-C, --count or --duration. Exit status: 0, or 2 when an acknowledged increment was lost.")
+    discussion:
+      "Runs until Ctrl-C, --count or --duration. Exit status: 0, or 2 when an acknowledged increment was lost.")
 
   @Option(help: ArgumentHelp("The sentinels.", valueName: "host:port,…"))
   var sentinels = "127.0.0.1:5000,127.0.0.1:5001,127.0.0.1:5002"
@@ -35,12 +37,16 @@ struct Counter: AsyncParsableCommand {
     guard (1...100_000).contains(rate) else { throw ValidationError("--rate is from 1 to 100000 increments a second") }
     guard timeout > 0 else { throw ValidationError("--timeout is at least 1 millisecond") }
     if let count, count < 1 { throw ValidationError("--count is at least 1") }
-    if let duration, !(duration > 0 && duration < 1e9) { throw ValidationError("--duration is a number of seconds above 0") }
+    if let duration, !(duration > 0 && duration < 1e9) {
+      throw ValidationError("--duration is a number of seconds above 0")
+    }
   }
 
   private func endpoints() throws -> [ServerAddress] {
     let list = try sentinels.split(separator: ",").map { text in
-      guard let endpoint = ServerAddress(text) else { throw ValidationError("'\(text)' in --sentinels is not host:port") }
+      guard let endpoint = ServerAddress(text) else {
+        throw ValidationError("'\(text)' in --sentinels is not host:port")
+      }
       return endpoint
     }
     guard !list.isEmpty else { throw ValidationError("--sentinels names no sentinel") }

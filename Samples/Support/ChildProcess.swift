@@ -4,7 +4,8 @@ import Synchronization
 /// A started program. It never outlives this process:
 ///
 /// 1. `terminate` ends it, and so does dropping the object.
-/// 2. It is in a process group of its own, so Ctrl-C at the terminal reaches this process alone, which then ends its children in order.
+/// 2. It is in a process group of its own, so Ctrl-C at the terminal reaches this process alone, which then ends its
+///    children in order.
 /// 3. If this process dies in whatever way, `kill -9` included, the watchdog (see `Watchdog`) ends what is left.
 ///
 /// Signals go to a pid only while that child has not been reaped, so a reused pid is never hit.
@@ -29,11 +30,14 @@ package final class ChildProcess: Sendable {
   package let pid: Int32
   private let life: Life
 
-  /// Starts `executable` (a path) with `arguments`. Standard input is empty; output and errors are appended to the file `log`.
+  /// Starts `executable` (a path) with `arguments`. Standard input is empty; output and errors are appended to the file
+  /// `log`.
   ///
   /// - Parameter output: another file for the output, so that `log` gets only the errors
   package init(executable: String, arguments: [String], log: String, output: String? = nil) throws(LaunchError) {
-    guard access(executable, X_OK) == 0 else { throw LaunchError("cannot run '\(executable)': \(String(cString: strerror(errno)))") }
+    guard access(executable, X_OK) == 0 else {
+      throw LaunchError("cannot run '\(executable)': \(String(cString: strerror(errno)))")
+    }
     pid = try Watchdog.shared.spawn(executable: executable, arguments: arguments, output: output ?? log, errors: log)
     let life = Life(pid: pid)
     self.life = life
@@ -52,7 +56,8 @@ package final class ChildProcess: Sendable {
   @discardableResult
   package func signal(_ number: Int32) -> Bool { life.signal(number) }
 
-  /// Waits for the end of the child. Throws `CancellationError` when the task is cancelled; the child is left alone then.
+  /// Waits for the end of the child. Throws `CancellationError` when the task is cancelled; the child is left alone
+  /// then.
   package func waitForExit() async throws -> ExitStatus { try await life.waitForExit() }
 
   /// nil when the child was still running after `duration`, or when the task was cancelled.
@@ -69,7 +74,8 @@ package final class ChildProcess: Sendable {
     }
   }
 
-  /// SIGTERM, and SIGKILL when the child has not ended after `grace`. Not cut short by cancellation: it is what clean-up calls.
+  /// SIGTERM, and SIGKILL when the child has not ended after `grace`. Not cut short by cancellation: it is what
+  /// clean-up calls.
   @discardableResult
   package func terminate(grace: Duration) async -> ExitStatus {
     await Task.detached { [life, self] in
@@ -157,8 +163,8 @@ package final class ChildProcess: Sendable {
 }
 
 extension ChildProcess {
-  /// The file that a shell would run for `program`: a path is used as it is, a bare name is looked up in PATH. Returns nil if there is no
-  /// such file.
+  /// The file that a shell would run for `program`: a path is used as it is, a bare name is looked up in PATH. Returns
+  /// nil if there is no such file.
   package static func locate(_ program: String) -> String? {
     if program.contains("/") {
       return access(program, X_OK) == 0 ? URL(fileURLWithPath: program).path : nil

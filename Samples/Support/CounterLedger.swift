@@ -1,9 +1,9 @@
-/// Records the increments of one counter by one client: which were acknowledged, which were refused, and which have an unknown outcome.
-/// Compares them with the returned values to detect lost increments.
+/// Records the increments of one counter by one client: which were acknowledged, which were refused, and which have an
+/// unknown outcome. Compares them with the returned values to detect lost increments.
 ///
-/// If there are no other writers, the reply to an increment is in `last + 1 ... last + 1 + inDoubt`, because each increment in doubt may or
-/// may not have been applied. A lower reply means that acknowledged increments were lost. A higher one means that another client writes
-/// too.
+/// If there are no other writers, the reply to an increment is in `last + 1 ... last + 1 + inDoubt`, because each
+/// increment in doubt may or may not have been applied. A lower reply means that acknowledged increments were lost. A
+/// higher one means that another client writes too.
 package struct CounterLedger: Sendable {
   /// A time in which nothing was acknowledged, from the last acknowledgement before it to the first one after it.
   package struct Outage: Sendable, Hashable {
@@ -25,7 +25,8 @@ package struct CounterLedger: Sendable {
   package private(set) var unknown = 0
   /// The unknown increments that later replies proved to have been applied.
   package private(set) var unknownApplied = 0
-  /// Acknowledged increments that were definitely lost. This is a lower bound: an applied increment in doubt hides a lost one.
+  /// Acknowledged increments that were definitely lost. This is a lower bound: an applied increment in doubt hides a
+  /// lost one.
   package private(set) var lost = 0
   /// How far the counter moved beyond all increments of this client.
   package private(set) var byOthers = 0

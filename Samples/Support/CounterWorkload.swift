@@ -3,8 +3,10 @@ package import TernWire
 /// A client that increments a counter at a steady rate, across failovers.
 ///
 /// - An increment that was definitely not applied (no connection; refused by a replica or a loading server) is retried.
-/// - An increment with an unknown outcome (sent, but no reply) is *not* retried, because it might count twice. It is recorded as in doubt.
-/// - After an error, or when a sentinel announces a new master, the client closes its connection and asks the sentinels for the master.
+/// - An increment with an unknown outcome (sent, but no reply) is *not* retried, because it might count twice. It is
+///   recorded as in doubt.
+/// - After an error, or when a sentinel announces a new master, the client closes its connection and asks the sentinels
+///   for the master.
 package actor CounterWorkload {
   package enum Event: Sendable {
     case connected(ServerAddress, value: Int64)
@@ -43,7 +45,8 @@ package actor CounterWorkload {
   }
 
   /// Counts until the task is cancelled (which is its normal end), or until `incrementsMax`.
-  /// - Throws: `RedisClientError` when going on is pointless: the counter's key holds something else, or the password is wrong.
+  /// - Throws: `RedisClientError` when going on is pointless: the counter's key holds something else, or the password
+  ///   is wrong.
   package func run() async throws(RedisClientError) {
     let follower = Task { [directory, weak self] in
       await directory.followSwitches { [weak self] endpoint in await self?.masterSwitched(to: endpoint) }
@@ -52,7 +55,8 @@ package actor CounterWorkload {
     try await count()
   }
 
-  /// Makes the next increment ask the sentinels again. An increment in progress keeps its connection until it has its reply.
+  /// Makes the next increment ask the sentinels again. An increment in progress keeps its connection until it has its
+  /// reply.
   private func masterSwitched(to endpoint: ServerAddress) {
     if let connection, connection.endpoint != endpoint { self.connection = nil }
   }
@@ -90,10 +94,13 @@ package actor CounterWorkload {
       let reply = try await connection.command("INCR", key)
       guard case .integer(let value) = reply else {
         throw RedisClientError(
-          .protocolViolation, "\(connection.endpoint.bracketed) answered INCR without a number", mayHaveBeenApplied: true)
+          .protocolViolation, "\(connection.endpoint.bracketed) answered INCR without a number",
+          mayHaveBeenApplied: true)
       }
       let lostBefore = ledger.lost
-      if let outage = ledger.acknowledged(value, now: clock.now) { onEvent(.recovered(outage, master: connection.endpoint)) }
+      if let outage = ledger.acknowledged(value, now: clock.now) {
+        onEvent(.recovered(outage, master: connection.endpoint))
+      }
       if ledger.lost > lostBefore { onEvent(.lost(ledger.lost - lostBefore, value: value)) }
       master = connection.endpoint
     } catch {
@@ -153,8 +160,8 @@ package actor CounterWorkload {
     ledger.resumed(now: clock.now)
   }
 
-  /// Reads the counter from the master, to detect increments that were lost after the last acknowledgement. Returns nil if no master can be
-  /// reached.
+  /// Reads the counter from the master, to detect increments that were lost after the last acknowledgement. Returns nil
+  /// if no master can be reached.
   package func readFinalValue(within limit: Duration) async -> Int64? {
     let deadline = clock.now + limit
     while clock.now < deadline, !Task.isCancelled {
@@ -177,7 +184,8 @@ extension CounterLedger {
   package func summary(final: Int64?) -> [String] {
     var lines = ["increments acknowledged    \(acknowledged)"]
     lines.append("refused, tried again       \(refused) (certainly not applied)")
-    lines.append("outcome unknown            \(unknown)" + (unknown == 0 ? "" : " (\(unknownApplied) of them proved applied)"))
+    lines.append(
+      "outcome unknown            \(unknown)" + (unknown == 0 ? "" : " (\(unknownApplied) of them proved applied)"))
     lines.append("longest time without write \(longestGap.seconds(2))")
     for (index, outage) in outages.enumerated() {
       lines.append("  outage \(index + 1): \(outage.duration.seconds(2)), \(outage.reason)")

@@ -9,7 +9,8 @@ package enum LoopbackPort {
     do throws(SystemError) {
       let descriptor: Int32 = try Sockets.open(for: address)
       defer { Descriptor.close(descriptor) }
-      // It does not listen: a child that is just being started holds the socket for a moment, and would keep the port taken.
+      // It does not listen: a child that is just being started holds the socket for a moment, and would keep the port
+      // taken.
       var isOn: Int32 = 1
       setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isOn, 4)
       try Sockets.bind(descriptor, to: address)

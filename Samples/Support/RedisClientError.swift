@@ -11,7 +11,8 @@ package struct RedisClientError: Error, Sendable, CustomStringConvertible {
     package static let cannotConnect = Code("cannotConnect")
     /// The connection ended while replies were outstanding, or had ended before the command was sent.
     package static let connectionClosed = Code("connectionClosed")
-    /// The reply did not arrive in time. The connection is closed, because the next reply would be mistaken for that of another command.
+    /// The reply did not arrive in time. The connection is closed, because the next reply would be mistaken for that of
+    /// another command.
     package static let timeout = Code("timeout")
     /// The peer does not speak RESP, or answered with a shape that the command does not have.
     package static let protocolViolation = Code("protocolViolation")
@@ -38,16 +39,18 @@ package struct RedisClientError: Error, Sendable, CustomStringConvertible {
     self.reply = reply
   }
 
-  /// The server refused the command. Only error codes that servers are known to return before executing anything count as "not applied". An
-  /// unknown code (for example for a missing quorum) leaves the outcome open.
+  /// The server refused the command. Only error codes that servers are known to return before executing anything count
+  /// as "not applied". An unknown code (for example for a missing quorum) leaves the outcome open.
   package init(reply line: String, from endpoint: ServerAddress) {
     let word = String(line.prefix { $0 != " " })
     self.init(
-      .refused, "\(endpoint.bracketed) answered: \(line)", mayHaveBeenApplied: !Self.refusalsBeforeExecution.contains(word), reply: line)
+      .refused, "\(endpoint.bracketed) answered: \(line)",
+      mayHaveBeenApplied: !Self.refusalsBeforeExecution.contains(word), reply: line)
   }
 
   private static let refusalsBeforeExecution: Set<String> = [
-    "ERR", "READONLY", "LOADING", "MASTERDOWN", "NOREPLICAS", "MISCONF", "OOM", "BUSY", "NOAUTH", "WRONGPASS", "NOPERM", "NOPROTO",
+    "ERR", "READONLY", "LOADING", "MASTERDOWN", "NOREPLICAS", "MISCONF", "OOM", "BUSY", "NOAUTH", "WRONGPASS", "NOPERM",
+    "NOPROTO",
     "WRONGTYPE", "EXECABORT", "NOMASTERLINK", "DENIED",
   ]
 

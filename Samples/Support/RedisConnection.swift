@@ -21,7 +21,9 @@ package final class RedisConnection: Sendable {
     (messages, inbox) = Messages.makeStream(bufferingPolicy: .bufferingNewest(4096))
     connection = ServerConnection(endpoint) { [inbox] parts in
       let words: [String] = parts.compactMap(\.text)
-      if words.count > 2, ["message", "pmessage"].contains(words[0]) { inbox.yield((words[words.count - 2], words[words.count - 1])) }
+      if words.count > 2, ["message", "pmessage"].contains(words[0]) {
+        inbox.yield((words[words.count - 2], words[words.count - 1]))
+      }
     } onEnd: { [inbox] in
       inbox.finish(throwing: RedisClientError(.connectionClosed, $0))
     }
@@ -32,7 +34,8 @@ package final class RedisConnection: Sendable {
   ///   - timeout: for the TCP connection, name lookup included.
   ///   - commandTimeout: for each reply, AUTH's included. A reply that is late closes the connection.
   package static func connect(
-    to endpoint: ServerAddress, password: String? = nil, timeout: Duration = .seconds(2), commandTimeout: Duration = .seconds(2)
+    to endpoint: ServerAddress, password: String? = nil, timeout: Duration = .seconds(2),
+    commandTimeout: Duration = .seconds(2)
   ) async throws(RedisClientError) -> RedisConnection {
     let connection = RedisConnection(endpoint: endpoint, commandTimeout: commandTimeout)
     do throws(RedisClientError) {
@@ -49,9 +52,12 @@ package final class RedisConnection: Sendable {
     try await exchange([RESPCommand.encode(arguments)], within: commandTimeout).first ?? .null
   }
 
-  package func send(_ arguments: String...) async throws(RedisClientError) -> RESPValue { try await send(arguments.map { Array($0.utf8) }) }
+  package func send(_ arguments: String...) async throws(RedisClientError) -> RESPValue {
+    try await send(arguments.map { Array($0.utf8) })
+  }
 
-  /// The reply of a command that is expected to succeed: an error of the server is thrown (`RedisClientError.Code.refused`).
+  /// The reply of a command that is expected to succeed: an error of the server is thrown
+  /// (`RedisClientError.Code.refused`).
   package func command(_ arguments: String...) async throws(RedisClientError) -> RESPValue {
     let reply = try await send(arguments.map { Array($0.utf8) })
     if reply.isError { throw RedisClientError(reply: reply.text ?? "", from: endpoint) }
@@ -63,14 +69,19 @@ package final class RedisConnection: Sendable {
     try await exchange(commands.map { RESPCommand.encode(words: $0) }, within: commandTimeout)
   }
 
-  /// Makes this connection a subscriber, for good. Returns when the server has confirmed every channel and pattern. The messages end with
-  /// a `RedisClientError` when the connection does, and the connection ends when they and this object are dropped.
+  /// Makes this connection a subscriber, for good. Returns when the server has confirmed every channel and pattern. The
+  /// messages end with a `RedisClientError` when the connection does, and the connection ends when they and this object
+  /// are dropped.
   package func subscribe(channels: [String] = [], patterns: [String] = []) async throws(RedisClientError) -> Messages {
     _ = try await command("HELLO", "3")
     // In RESP3 the confirmations are push messages, so the first reply is a refusal, or that of PING.
-    let commands: [[String]] = [["SUBSCRIBE"] + channels, ["PSUBSCRIBE"] + patterns].filter { $0.count > 1 } + [["PING"]]
-    let replies: [RESPValue] = try await exchange([commands.flatMap { RESPCommand.encode(words: $0) }], within: commandTimeout)
-    if let refusal: RESPValue = replies.first, refusal.isError { throw RedisClientError(reply: refusal.text ?? "", from: endpoint) }
+    let commands: [[String]] =
+      [["SUBSCRIBE"] + channels, ["PSUBSCRIBE"] + patterns].filter { $0.count > 1 } + [["PING"]]
+    let replies: [RESPValue] = try await exchange(
+      [commands.flatMap { RESPCommand.encode(words: $0) }], within: commandTimeout)
+    if let refusal: RESPValue = replies.first, refusal.isError {
+      throw RedisClientError(reply: refusal.text ?? "", from: endpoint)
+    }
     // A server that has vanished closes no connection, but it misses a PING.
     let pings = Task { [connection] in
       while true {
@@ -87,7 +98,9 @@ package final class RedisConnection: Sendable {
 
   /// - Parameter requests: encoded, with one reply each
   private func exchange(_ requests: [[UInt8]], within limit: Duration) async throws(RedisClientError) -> [RESPValue] {
-    if Task.isCancelled { throw RedisClientError(.cancelled, "cancelled before a command was sent to \(endpoint.bracketed)") }
+    if Task.isCancelled {
+      throw RedisClientError(.cancelled, "cancelled before a command was sent to \(endpoint.bracketed)")
+    }
     // Unlike a continuation, a stream ends when the task is cancelled. The replies still come, and are dropped.
     let (outcomes, outcome) = AsyncStream<Result<[RESPValue], RedisClientError>>.makeStream()
     // Not `joined()`, which copies byte by byte in an unoptimized build.
@@ -95,7 +108,9 @@ package final class RedisConnection: Sendable {
     connection.send(bytes, replies: requests.count, withinMilliseconds: Int64(limit / .milliseconds(1))) {
       result, isLate in
       outcome.yield(
-        result.mapError { RedisClientError(isLate ? .timeout : .connectionClosed, $0.reason, mayHaveBeenApplied: $0 == .lost($0.reason)) })
+        result.mapError {
+          RedisClientError(isLate ? .timeout : .connectionClosed, $0.reason, mayHaveBeenApplied: $0 == .lost($0.reason))
+        })
     }
     defer { withExtendedLifetime(self) {} }
     for await result in outcomes { return try result.get() }

@@ -1,10 +1,11 @@
 /// Repeats `attempt` until it returns an answer.
 ///
-/// `attempt` returns either the answer or a description of what is still missing. The error thrown after `limit` contains the last
-/// description.
+/// `attempt` returns either the answer or a description of what is still missing. The error thrown after `limit`
+/// contains the last description.
 /// - Throws: `DeadlineExceeded`, `CancellationError`, or any error of `attempt`.
 package func waitUntil<Answer: Sendable>(
-  _ what: String, within limit: Duration, every interval: Duration = .milliseconds(100), isolation: isolated (any Actor)? = #isolation,
+  _ what: String, within limit: Duration, every interval: Duration = .milliseconds(100),
+  isolation: isolated (any Actor)? = #isolation,
   _ attempt: () async throws -> Attempt<Answer>
 ) async throws -> Answer {
   let clock = ContinuousClock()

@@ -5,12 +5,13 @@ import TernSystem
 
 /// Starts programs, and ends them when this process ends, even by `kill -9`.
 ///
-/// A shell in its own process group reads the pids of running programs from a pipe. Only this process holds the other end. When this
-/// process ends, the kernel closes the pipe, the shell reads end-of-file and ends the remaining pids: SIGTERM first, so that servers can
-/// save, and SIGKILL two seconds later.
+/// A shell in its own process group reads the pids of running programs from a pipe. Only this process holds the other
+/// end. When this process ends, the kernel closes the pipe, the shell reads end-of-file and ends the remaining pids:
+/// SIGTERM first, so that servers can save, and SIGKILL two seconds later.
 ///
-/// Linux's PR_SET_PDEATHSIG was the alternative. It is bound to the *thread* that started the child, which for a Swift task is a pool
-/// thread that may end at any time. It also has to be set between fork and exec, and is not available on other systems.
+/// Linux's PR_SET_PDEATHSIG was the alternative. It is bound to the *thread* that started the child, which for a Swift
+/// task is a pool thread that may end at any time. It also has to be set between fork and exec, and is not available on
+/// other systems.
 final class Watchdog: Sendable {
   static let shared = Watchdog()
 
@@ -65,7 +66,8 @@ final class Watchdog: Sendable {
   }
 
   private static func tell(_ pipe: Int32, _ line: String) {
-    // Shorter than PIPE_BUF, so the write is atomic. If the shell was killed, the children are simply no longer watched.
+    // Shorter than PIPE_BUF, so the write is atomic. If the shell was killed, the children are simply no longer
+    // watched.
     _ = Array(line.utf8).withUnsafeBytes { write(pipe, $0.baseAddress, $0.count) }
   }
 
@@ -73,7 +75,9 @@ final class Watchdog: Sendable {
     // A write to a pipe whose reader is gone must be an error here, not the end of this process.
     signal(SIGPIPE, SIG_IGN)
     var ends: [Int32] = [-1, -1]
-    guard pipe(&ends) == 0 else { throw ChildProcess.LaunchError("cannot make a pipe: \(String(cString: strerror(errno)))") }
+    guard pipe(&ends) == 0 else {
+      throw ChildProcess.LaunchError("cannot make a pipe: \(String(cString: strerror(errno)))")
+    }
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
     defer { close(ends[0]) }
     do throws(ChildProcess.LaunchError) {

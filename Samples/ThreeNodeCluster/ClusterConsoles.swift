@@ -24,7 +24,8 @@ struct ClusterConsoles: Sendable {
     var lines: [String] = []
     if let sentinel { lines.append("in a browser: http://127.0.0.1:\(sentinel)     shows the cluster") }
     if !servers.isEmpty {
-      lines.append("              \(servers.joined(separator: "  ·  "))     the password is '\(ClusterLayout.password)'")
+      lines.append(
+        "              \(servers.joined(separator: "  ·  "))     the password is '\(ClusterLayout.password)'")
     }
     return lines
   }

@@ -2,7 +2,8 @@ import Foundation
 import SampleSupport
 import TernWire
 
-/// The names, ports and files of the set-up: three data servers and three sentinels on loopback, after Redis's documentation.
+/// The names, ports and files of the set-up: three data servers and three sentinels on loopback, after Redis's
+/// documentation.
 struct ClusterLayout: Sendable {
   enum Kind: Sendable, Hashable { case redis, sentinel }
 
@@ -46,7 +47,8 @@ struct ClusterLayout: Sendable {
 
   var sentinelDirectory: SentinelDirectory {
     SentinelDirectory(
-      sentinels: sentinels.map(\.endpoint), masterName: Self.masterName, password: Self.password, timeout: .milliseconds(1000))
+      sentinels: sentinels.map(\.endpoint), masterName: Self.masterName, password: Self.password,
+      timeout: .milliseconds(1000))
   }
 }
 

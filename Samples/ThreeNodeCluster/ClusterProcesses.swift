@@ -58,7 +58,8 @@ actor ClusterProcesses {
     _ = try await child.waitForExit()
   }
 
-  /// Ends all of them: the sentinels first, lest they start an election, and all data servers together. Each gets `grace` to save.
+  /// Ends all of them: the sentinels first, lest they start an election, and all data servers together. Each gets
+  /// `grace` to save.
   func stopAll(grace: Duration) async {
     isStopping = true
     for kind in [ClusterLayout.Kind.sentinel, .redis] {

@@ -32,7 +32,8 @@ struct ClusterSession: Sendable {
   ]
 
   init(
-    layout: ClusterLayout, programs: [ClusterLayout.Member: String], consoles: ClusterConsoles, console: Console, rate: Int,
+    layout: ClusterLayout, programs: [ClusterLayout.Member: String], consoles: ClusterConsoles, console: Console,
+    rate: Int,
     roundCount: Int, stay: Bool,
     duration: Double?, requireNoLoss: Bool, electionLimit: Duration, downTime: Duration
   ) {
@@ -112,10 +113,13 @@ struct ClusterSession: Sendable {
     case .signal: if roundCount > 0 && !stay { throw ExitCode(130) }
     case .storyOver: break
     }
-    if requireNoLoss && ledger.lost > 0 { throw ClusterFailure("at least \(ledger.lost) acknowledged increments were lost") }
+    if requireNoLoss && ledger.lost > 0 {
+      throw ClusterFailure("at least \(ledger.lost) acknowledged increments were lost")
+    }
   }
 
-  /// Runs the session next to its helper tasks (the view, the counter, the sentinels' events), and cancels them when it ends.
+  /// Runs the session next to its helper tasks (the view, the counter, the sentinels' events), and cancels them when it
+  /// ends.
   private func story() async throws {
     console.event("starting \(layout.members.map(\.name).joined(separator: ", "))")
     let outputs: [FileTail] = layout.redis.map { FileTail(path: layout.outputFile(of: $0)) }
@@ -182,8 +186,13 @@ struct ClusterSession: Sendable {
       let lost = outcome.lostAfter - outcome.lostBefore
       console.event(
         "round \(number) of \(roundCount) passed: \(outcome.masters.map(\.name).joined(separator: " → ")), election "
-          + "\(outcome.electionTime.seconds(2)), no writes for \(outcome.writesRefusedTime.seconds(2)), old master in sync after "
-          + "\(outcome.returnTime.seconds(2)), lost \(lost == 0 ? "nothing" : "at least \(lost)"), digest \(outcome.digest)")
+          + "\(outcome.electionTime.seconds(2)), no writes for \(outcome.writesRefusedTime.seconds(2)), old master "
+          + "in sync after "
+            + """
+            \(outcome.returnTime.seconds(2)), lost \(lost == 0 ? "nothing" : "at least \(lost)"), digest \
+            \(outcome.digest)
+            """
+      )
     }
   }
 

@@ -25,8 +25,8 @@ struct ClusterSnapshot: Sendable {
     return masters.count == 1 ? masters.first : nil
   }
 
-  /// Why the cluster is not complete yet, or nil if it is. A complete cluster has one master that all members agree on, two connected
-  /// replicas that have finished loading and syncing, and three sentinels that know all of them.
+  /// Why the cluster is not complete yet, or nil if it is. A complete cluster has one master that all members agree on,
+  /// two connected replicas that have finished loading and syncing, and three sentinels that know all of them.
   var missing: String? {
     for row in redis {
       if case .failure(let error) = row.answer { return "\(row.member.name): \(error)" }
@@ -36,7 +36,9 @@ struct ClusterSnapshot: Sendable {
       switch row.answer {
       case .failure(let error): return "\(row.member.name): \(error)"
       case .success(let status):
-        if status.flags != ["master"] { return "\(row.member.name) sees the master as \(status.flags.sorted().joined(separator: ","))" }
+        if status.flags != ["master"] {
+          return "\(row.member.name) sees the master as \(status.flags.sorted().joined(separator: ","))"
+        }
         if status.replicaCount != redis.count - 1 { return "\(row.member.name) knows \(status.replicaCount) replicas" }
         if status.otherSentinelCount != sentinels.count - 1 {
           return "\(row.member.name) knows \(status.otherSentinelCount) other sentinels"
@@ -52,7 +54,9 @@ struct ClusterSnapshot: Sendable {
       return "\(masters.count) servers report that they are the master"
         + (masters.isEmpty ? "" : ": " + masters.map(\.member.name).joined(separator: ", "))
     }
-    guard master.member.port == agreed.port else { return "the sentinels name \(agreed), but the master is \(master.member.name)" }
+    guard master.member.port == agreed.port else {
+      return "the sentinels name \(agreed), but the master is \(master.member.name)"
+    }
     for row in redis where row.member != master.member {
       guard let replica = row.status else { continue }
       if replica.masterPort != agreed.port {
@@ -60,7 +64,9 @@ struct ClusterSnapshot: Sendable {
         let port: Int = replica.masterPort ?? 0
         return "\(row.member.name) follows \(port), not \(agreed.port), for up to --failover-timeout"
       }
-      if !replica.masterLinkIsUp || replica.syncInProgress { return "\(row.member.name) is not yet in sync with its master" }
+      if !replica.masterLinkIsUp || replica.syncInProgress {
+        return "\(row.member.name) is not yet in sync with its master"
+      }
       guard status.replicas.contains(where: { $0.port == row.member.port && $0.state == "online" }) else {
         return "the master does not list \(row.member.name) as online"
       }
@@ -95,7 +101,9 @@ struct ClusterSnapshot: Sendable {
 
   /// The bytes of the stream that `row` has not acknowledged to the master; nil if unknown.
   func lag(of row: Row<RedisStatus>) -> Int64? {
-    guard let master = master?.status, let replica = master.replicas.first(where: { $0.port == row.member.port }) else { return nil }
+    guard let master = master?.status, let replica = master.replicas.first(where: { $0.port == row.member.port }) else {
+      return nil
+    }
     return max(0, master.offset - replica.offset)
   }
 }

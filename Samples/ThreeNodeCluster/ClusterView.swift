@@ -31,7 +31,8 @@ struct ClusterView {
       case .success(let status):
         let isMaster = status.role == "master"
         cells += [
-          isMaster ? "master" : "replica", "\(status.offset)", isMaster ? "-" : snapshot.lag(of: row).map { "\($0) B" } ?? "?",
+          isMaster ? "master" : "replica", "\(status.offset)",
+          isMaster ? "-" : snapshot.lag(of: row).map { "\($0) B" } ?? "?",
           status.counter.map { "\($0)" } ?? "-", note(status),
         ]
       case .failure(let error): cells += ["-", "-", "-", "-", row.pid == nil ? "not running" : error.message]
@@ -87,7 +88,10 @@ struct ClusterView {
     let sentinel = layout.sentinels.first?.port ?? 0
     return [
       "look inside:  redis-cli -p \(masterPort)     then type:",
-      "                auth \(ClusterLayout.password)  ·  keys *  ·  get \(ClusterLayout.counterKey)  ·  info replication",
+      """
+                      auth \(ClusterLayout.password)  ·  keys *  ·  get \(ClusterLayout.counterKey)  ·  info \
+      replication
+      """,
       "              redis-cli -p \(sentinel) sentinel master \(ClusterLayout.masterName)",
     ] + consoles.lines(layout)
   }
@@ -97,7 +101,8 @@ struct ClusterView {
     let roles = snapshot.redis.map { row in
       guard let status = row.status else { return "\(row.member.name) down" }
       if status.role == "master" { return "\(row.member.name) master at \(status.offset)" }
-      return "\(row.member.name) replica" + (status.masterLinkIsUp ? snapshot.lag(of: row).map { " lag \($0) B" } ?? "" : " link down")
+      return "\(row.member.name) replica"
+        + (status.masterLinkIsUp ? snapshot.lag(of: row).map { " lag \($0) B" } ?? "" : " link down")
     }
     let counter = snapshot.master?.status?.counter.map { "\($0)" } ?? "-"
     let wait: String = snapshot.missing.map { "; not whole: \($0)" } ?? ""

@@ -2,8 +2,9 @@ import Foundation
 import SampleSupport
 import TernWire
 
-/// The six configuration files. Existing files are kept, because the servers rewrite them: sentinels store all their state, and data
-/// servers store whom they follow since the last failover. An embedded node stores that in its directory instead.
+/// The six configuration files. Existing files are kept, because the servers rewrite them: sentinels store all their
+/// state, and data servers store whom they follow since the last failover. An embedded node stores that in its
+/// directory instead.
 struct ConfigurationFiles {
   let layout: ClusterLayout
   /// nil: the default in a new file; an existing file keeps its value.
@@ -98,7 +99,10 @@ struct ConfigurationFiles {
         }
         if !files.fileExists(atPath: path) {
           // The password is in it.
-          guard files.createFile(atPath: path, contents: Data(text(for: member).utf8), attributes: [.posixPermissions: 0o600]) else {
+          guard
+            files.createFile(
+              atPath: path, contents: Data(text(for: member).utf8), attributes: [.posixPermissions: 0o600])
+          else {
             throw ClusterFailure("cannot write '\(path)'")
           }
           preparation.written.append(member.name + ".conf")
@@ -115,19 +119,22 @@ struct ConfigurationFiles {
     return preparation
   }
 
-  /// A kept file must still fit this run: started on other ports, or with another `dir`, it would talk about servers that are not there.
+  /// A kept file must still fit this run: started on other ports, or with another `dir`, it would talk about servers
+  /// that are not there.
   private func check(_ member: ClusterLayout.Member, text: String, _ preparation: inout Preparation) throws {
     let path = layout.configurationFile(of: member)
     var port: Int?
     for line in text.split(whereSeparator: \.isNewline) {
-      guard let words = QuotedArguments.split(Array(line.utf8))?.map({ String(decoding: $0, as: UTF8.self) }), let first = words.first
+      guard let words = QuotedArguments.split(Array(line.utf8))?.map({ String(decoding: $0, as: UTF8.self) }),
+        let first = words.first
       else { continue }
       switch (first.lowercased(), words.count) {
       case ("port", 2...): port = Int(words[1])
       case ("dir", 2...):
         let expected = member.kind == .redis ? layout.dataDirectory(of: member) : layout.directory
         guard URL(fileURLWithPath: words[1]).standardizedFileURL.path == expected else {
-          throw ClusterFailure("'\(path)' contains dir '\(words[1])' instead of '\(expected)' (was it moved?); use --fresh to start again")
+          throw ClusterFailure(
+            "'\(path)' contains dir '\(words[1])' instead of '\(expected)' (was it moved?); use --fresh to start again")
         }
       case ("sentinel", 4...) where words[1].lowercased() == "down-after-milliseconds":
         preparation.downAfter = max(preparation.downAfter, .milliseconds(Int(words[3]) ?? 0))

@@ -1,8 +1,8 @@
 import SampleSupport
 import Synchronization
 
-/// Events and the view of the cluster. On a terminal the view is redrawn in place with the newest events below it; anywhere else each
-/// event is a line, and the view is printed when it is worth it.
+/// Events and the view of the cluster. On a terminal the view is redrawn in place with the newest events below it;
+/// anywhere else each event is a line, and the view is printed when it is worth it.
 final class Console: Sendable {
   private struct State {
     var view: [String] = []

@@ -17,7 +17,8 @@ struct DirectoryLock {
     guard descriptor >= 0 else { throw ClusterFailure("cannot open '\(path)': \(String(cString: strerror(errno)))") }
     guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
       close(descriptor)
-      throw ClusterFailure("another ThreeNodeCluster runs in '\(directory)'; end it, or choose another folder with --directory")
+      throw ClusterFailure(
+        "another ThreeNodeCluster runs in '\(directory)'; end it, or choose another folder with --directory")
     }
   }
 

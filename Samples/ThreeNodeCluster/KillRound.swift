@@ -1,12 +1,12 @@
 import SampleSupport
 import TernWire
 
-/// One round of `--kill-master`: the master is killed by `kill -9` while the counter runs, the sentinels elect another, and the old master
-/// returns as a replica. At the end, all three servers must hold the same data.
+/// One round of `--kill-master`: the master is killed by `kill -9` while the counter runs, the sentinels elect another,
+/// and the old master returns as a replica. At the end, all three servers must hold the same data.
 struct KillRound {
   struct Outcome: Sendable {
-    /// The killed master, the one that the sentinels then named, and the final one if it is different: under load, a sentinel may consider
-    /// the new master too slow and start a second failover.
+    /// The killed master, the one that the sentinels then named, and the final one if it is different: under load, a
+    /// sentinel may consider the new master too slow and start a second failover.
     var masters: [ClusterLayout.Member]
     /// From the kill until all three sentinels named another master.
     var electionTime: Duration
@@ -35,8 +35,11 @@ struct KillRound {
     let before = await workload.ledger
     _ = try await waitUntil("the counter to run", within: returnLimit) { () -> Attempt<Bool> in
       let ledger = await workload.ledger
-      if ledger.currentTrouble == nil && ledger.acknowledged >= before.acknowledged + max(3, rate / 2) { return .done(true) }
-      return .missing(ledger.currentTrouble?.reason ?? "\(ledger.acknowledged - before.acknowledged) increments acknowledged so far")
+      if ledger.currentTrouble == nil && ledger.acknowledged >= before.acknowledged + max(3, rate / 2) {
+        return .done(true)
+      }
+      return .missing(
+        ledger.currentTrouble?.reason ?? "\(ledger.acknowledged - before.acknowledged) increments acknowledged so far")
     }
     let whole = try await observer.waitUntilWhole(within: returnLimit)
     guard let oldMaster = whole.master?.member else { throw ClusterFailure("there is no master to kill") }
@@ -53,7 +56,8 @@ struct KillRound {
       guard let agreed = snapshot.agreedMaster, let member = layout.redis(at: agreed), member != oldMaster else {
         return .missing(
           "they name "
-            + snapshot.sentinels.map { "\($0.status?.master.description ?? "no master") (\($0.member.name))" }.joined(separator: ", "))
+            + snapshot.sentinels.map { "\($0.status?.master.description ?? "no master") (\($0.member.name))" }.joined(
+              separator: ", "))
       }
       return .done(member)
     }
@@ -62,7 +66,9 @@ struct KillRound {
 
     let outage = try await waitUntil("writes to succeed again", within: returnLimit) {
       let ledger = await workload.ledger
-      if ledger.currentTrouble == nil, let outage = ledger.outages.dropFirst(outagesBefore).first { return .done(outage) }
+      if ledger.currentTrouble == nil, let outage = ledger.outages.dropFirst(outagesBefore).first {
+        return .done(outage)
+      }
       return .missing(ledger.currentTrouble?.reason ?? "the counter has not noticed the kill")
     }
 
@@ -73,7 +79,8 @@ struct KillRound {
     let returnTime = clock.now - restartedAt
     console.event("the cluster is whole again, \(returnTime.seconds(2)) after the start of \(oldMaster.name)")
 
-    // There are no writes while the three servers are compared. The value itself is compared with the acknowledged increments.
+    // There are no writes while the three servers are compared. The value itself is compared with the acknowledged
+    // increments.
     await workload.pause()
     defer { Task { await workload.resume() } }
     let digest = try await observer.commonDigest(within: returnLimit)

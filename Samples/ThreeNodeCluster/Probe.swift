@@ -31,7 +31,8 @@ struct RedisStatus: Sendable {
     isLoading = info["loading"] == "1"
     replicas = info.fields.filter { $0.name.hasPrefix("slave") && $0.name.dropFirst(5).allSatisfy(\.isNumber) }.map {
       let parts: [String: String] = InfoText.parts($0.value)
-      return Replica(port: Int(parts["port"] ?? "") ?? 0, state: parts["state"] ?? "", offset: Int64(parts["offset"] ?? "") ?? 0)
+      return Replica(
+        port: Int(parts["port"] ?? "") ?? 0, state: parts["state"] ?? "", offset: Int64(parts["offset"] ?? "") ?? 0)
     }
   }
 }
@@ -92,13 +93,18 @@ actor Probe {
   }
 
   func redisStatus() async throws(RedisClientError) -> RedisStatus {
-    let replies = try await pipeline([["INFO", "replication"], ["INFO", "persistence"], ["GET", ClusterLayout.counterKey]])
-    for reply in replies.prefix(2) where reply.isError { throw RedisClientError(reply: reply.text ?? "", from: member.endpoint) }
+    let replies = try await pipeline([
+      ["INFO", "replication"], ["INFO", "persistence"], ["GET", ClusterLayout.counterKey],
+    ])
+    for reply in replies.prefix(2) where reply.isError {
+      throw RedisClientError(reply: reply.text ?? "", from: member.endpoint)
+    }
     guard replies.count == 3, let replication = replies[0].text, let persistence = replies[1].text else {
       throw RedisClientError(.protocolViolation, "\(member.name) answered INFO with something else")
     }
     // GET is refused while the server is loading; `isLoading` already reports that.
-    return RedisStatus(info: replication + "\n" + persistence, counter: replies[2].isError ? nil : replies[2].integerValue)
+    return RedisStatus(
+      info: replication + "\n" + persistence, counter: replies[2].isError ? nil : replies[2].integerValue)
   }
 
   func sentinelStatus() async throws(RedisClientError) -> SentinelStatus {

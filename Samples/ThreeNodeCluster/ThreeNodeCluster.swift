@@ -14,8 +14,10 @@ struct ThreeNodeCluster: AsyncParsableCommand {
 
       Kill, freeze or SHUTDOWN any of the six processes: it comes back four seconds after --down-after has elapsed.
 
-      With --kill-master the master is killed (-9) while the counter counts, once for each of --rounds; the program ends after the last \
-      one. Exit status 0: after each round there was one master, there were two connected replicas, and DEBUG DIGEST was the same on all \
+      With --kill-master the master is killed (-9) while the counter counts, once for each of --rounds; the program \
+      ends after the last \
+      one. Exit status 0: after each round there was one master, there were two connected replicas, and DEBUG DIGEST \
+      was the same on all \
       three. 1: it was not, or the cluster could not be started.
       """)
 
@@ -23,7 +25,13 @@ struct ThreeNodeCluster: AsyncParsableCommand {
   var directory = "cluster"
   @Option(help: "redis-0 listens on this port, redis-1 and redis-2 on the next two.")
   var basePort = 6379
-  @Option(help: "sentinel-0 listens on this port, sentinel-1 and sentinel-2 on the next two. (default: 5000, or 26379 if that is taken)")
+  @Option(
+    help:
+      """
+      sentinel-0 listens on this port, sentinel-1 and sentinel-2 on the next two. (default: 5000, or 26379 if that \
+      is taken)
+      """
+  )
   var sentinelBasePort: Int?
   @Option(
     help: """
@@ -48,7 +56,8 @@ struct ThreeNodeCluster: AsyncParsableCommand {
   var fresh = false
   @Option(
     help: ArgumentHelp(
-      "Milliseconds of silence after which a sentinel considers a server down. (default: 1000)", valueName: "milliseconds"))
+      "Milliseconds of silence after which a sentinel considers a server down. (default: 1000)",
+      valueName: "milliseconds"))
   var downAfter: Int?
   @Option(help: ArgumentHelp("The sentinels' failover-timeout. (default: 60000)", valueName: "milliseconds"))
   var failoverTimeout: Int?
@@ -58,7 +67,8 @@ struct ThreeNodeCluster: AsyncParsableCommand {
   var killMaster = false
   @Option(help: "How often to kill the master; implies --kill-master. (default: 1)")
   var rounds: Int?
-  @Flag(help: "Exit with status 1 if an acknowledged increment was lost, which Redis's asynchronous replication allows.")
+  @Flag(
+    help: "Exit with status 1 if an acknowledged increment was lost, which Redis's asynchronous replication allows.")
   var requireNoLoss = false
   @Flag(help: "Continue after the last round, until Ctrl-C.")
   var stay = false
@@ -76,14 +86,19 @@ struct ThreeNodeCluster: AsyncParsableCommand {
       throw ValidationError("--base-port and --sentinel-base-port must be at least 3 apart")
     }
     guard (0...65530).contains(consoleBasePort) else { throw ValidationError("--console-base-port is from 0 to 65530") }
-    for (name, list) in [("--server", server), ("--sentinel-server", sentinelServer)] where ![0, 1, 3].contains(list.count) {
+    for (name, list) in [("--server", server), ("--sentinel-server", sentinelServer)]
+    where ![0, 1, 3].contains(list.count) {
       throw ValidationError("\(name) is given once for all three, or three times")
     }
     guard (1...100_000).contains(rate) else { throw ValidationError("--rate is from 1 to 100000 increments a second") }
     if let rounds, rounds < 1 { throw ValidationError("--rounds is at least 1") }
     if let downAfter, downAfter < 1 { throw ValidationError("--down-after is at least 1 millisecond") }
-    if let failoverTimeout, failoverTimeout < 1 { throw ValidationError("--failover-timeout is at least 1 millisecond") }
-    if let duration, !(duration > 0 && duration < 1e9) { throw ValidationError("--duration is a number of seconds above 0") }
+    if let failoverTimeout, failoverTimeout < 1 {
+      throw ValidationError("--failover-timeout is at least 1 millisecond")
+    }
+    if let duration, !(duration > 0 && duration < 1e9) {
+      throw ValidationError("--duration is a number of seconds above 0")
+    }
   }
 
   /// 0: no kills.
@@ -92,19 +107,27 @@ struct ThreeNodeCluster: AsyncParsableCommand {
   func run() async throws {
     do {
       let sentinelPort: Int =
-        if let sentinelBasePort { sentinelBasePort } else { await LoopbackPorts.forSentinels(in: directory, isFresh: fresh) }
+        if let sentinelBasePort { sentinelBasePort } else {
+          await LoopbackPorts.forSentinels(in: directory, isFresh: fresh)
+        }
       let layout = ClusterLayout(directory: directory, basePort: basePort, sentinelBasePort: sentinelPort)
       let programs = try ClusterPrograms.paths(for: layout, servers: server, sentinels: sentinelServer)
       // Held until the process ends, so that two runs never write the same files.
       let lock = try DirectoryLock(layout.directory)
       defer { lock.release() }
       try await LoopbackPorts.requireFree(layout.members)
-      let files = ConfigurationFiles(layout: layout, downAfterMilliseconds: downAfter, failoverTimeoutMilliseconds: failoverTimeout)
+      let files = ConfigurationFiles(
+        layout: layout, downAfterMilliseconds: downAfter, failoverTimeoutMilliseconds: failoverTimeout)
       let preparation = try files.prepare(fresh: fresh)
       let console = Console(isLive: StandardOutput.isTerminal && !plain)
       console.event(
-        "files in \(layout.directory): \(preparation.written.count) written, \(preparation.kept.count) kept from an earlier run")
-      let consoles = consoleBasePort == 0 ? ClusterConsoles() : ClusterConsoles(programs, layout, basePort: consoleBasePort)
+        """
+        files in \(layout.directory): \(preparation.written.count) written, \(preparation.kept.count) kept from an \
+        earlier run
+        """
+      )
+      let consoles =
+        consoleBasePort == 0 ? ClusterConsoles() : ClusterConsoles(programs, layout, basePort: consoleBasePort)
       let session = ClusterSession(
         layout: layout, programs: programs, consoles: consoles, console: console, rate: rate, roundCount: roundCount,
         stay: stay || roundCount == 0,

@@ -22,18 +22,21 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let notAnInteger = Code(rawValue: "notAnInteger")
     /// The value cannot be read as the type that was asked for (``Reader/get(_:as:)``).
     public static let notConvertible = Code(rawValue: "notConvertible")
-    /// This node is a replica; writes go to its primary, which the message names (``Node/leader`` sends commands there).
+    /// This node is a replica; writes go to its primary, which the message names (``Node/leader`` sends commands
+    /// there).
     public static let readOnly = Code(rawValue: "readOnly")
     /// The data are still being loaded, or indexed.
     public static let loading = Code(rawValue: "loading")
     /// The node refuses this for now: a failing disk, too few replicas, too little memory, or a pause.
     public static let refused = Code(rawValue: "refused")
-    /// A write may or may not have been applied, or may not survive: no quorum acknowledged it in time, this node no longer leads, or the
-    /// reply was lost. Errors with other codes can also follow a write: check ``TernError/isOutcomeUnknown``.
+    /// A write may or may not have been applied, or may not survive: no quorum acknowledged it in time, this node no
+    /// longer leads, or the reply was lost. Errors with other codes can also follow a write: check
+    /// ``TernError/isOutcomeUnknown``.
     public static let outcomeUnknown = Code(rawValue: "outcomeUnknown")
     /// No leader was found, or none accepted the command, in time. Nothing was applied.
     public static let unavailable = Code(rawValue: "unavailable")
-    /// This node's data did not become fresh enough in time (``ReadConsistency``), or did not reach the position of a change feed.
+    /// This node's data did not become fresh enough in time (``ReadConsistency``), or did not reach the position of a
+    /// change feed.
     public static let stale = Code(rawValue: "stale")
     /// The database's number is out of range.
     public static let noSuchDatabase = Code(rawValue: "noSuchDatabase")
@@ -45,7 +48,8 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let storage = Code(rawValue: "storage")
     /// ``Node/start()`` was called on a node that has been started or stopped already.
     public static let notStartable = Code(rawValue: "notStartable")
-    /// The node has not been started, or has been stopped. An awaited call first waits for the start, until its deadline.
+    /// The node has not been started, or has been stopped. An awaited call first waits for the start, until its
+    /// deadline.
     public static let notRunning = Code(rawValue: "notRunning")
     /// A method of the node was called inside a closure of the same node, on the same thread. It would wait for itself.
     public static let reentrant = Code(rawValue: "reentrant")
@@ -57,34 +61,41 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let tooOld = Code(rawValue: "tooOld")
     /// A value could not be encoded (``ValueCoder``).
     public static let notEncodable = Code(rawValue: "notEncodable")
-    /// The leader, or this node, does not know a command of the program (``Node/register(_:)``) or of a ``NodeModule``. Nothing was applied.
+    /// The leader, or this node, does not know a command of the program (``Node/register(_:)``) or of a ``NodeModule``.
+    /// Nothing was applied.
     public static let unknownCommand = Code(rawValue: "unknownCommand")
     /// The data are on another server or a cluster now, which the message names (``Node/Mirror``). Nothing was applied.
     public static let moved = Code(rawValue: "moved")
     /// The keys of a command, a script or a transaction are in different slots of a Redis Cluster. Nothing was applied.
     public static let severalSlots = Code(rawValue: "severalSlots")
-    /// A newer version of the program has written the value (``Versioned``), so this one must neither read nor update it.
+    /// A newer version of the program has written the value (``Versioned``), so this one must neither read nor update
+    /// it.
     public static let newerVersion = Code(rawValue: "newerVersion")
     /// A ``Reversible`` type is still stored in an old form, and the call needs the new one. The value was not written.
     public static let notFinal = Code(rawValue: "notFinal")
     /// A record with this id exists, or another has the same values in a unique index. Nothing was applied.
     /// ``TernError/isDuplicate(of:_:)`` tells which.
     public static let duplicate = Code(rawValue: "duplicate")
-    /// A record refers to one that does not exist, or another refers to the one that was to be removed. Nothing was applied.
+    /// A record refers to one that does not exist, or another refers to the one that was to be removed. Nothing was
+    /// applied.
     public static let reference = Code(rawValue: "reference")
     /// The record that was to be updated does not exist. Nothing was applied.
     public static let notFound = Code(rawValue: "notFound")
-    /// The call needs the indexes of a collection, which this node does not declare, or which a Redis Cluster does not have.
+    /// The call needs the indexes of a collection, which this node does not declare, or which a Redis Cluster does not
+    /// have.
     public static let noIndex = Code(rawValue: "noIndex")
     /// A query compares with NaN, asks for an empty page, or has a cursor of another query.
     public static let invalidQuery = Code(rawValue: "invalidQuery")
-    /// An indexed property no longer gives the value that the index has for a record, for example because it reads the clock.
+    /// An indexed property no longer gives the value that the index has for a record, for example because it reads the
+    /// clock.
     public static let staleIndex = Code(rawValue: "staleIndex")
     /// Any other error. The message describes it, and ``TernError/serverCode`` holds the server's code.
     public static let other = Code(rawValue: "other")
 
     /// The first word of the reply for an error that Tern has raised inside a command of the program.
-    var serverCode: String { [.newerVersion, .notConvertible, .notFinal].contains(self) ? rawValue.uppercased() : "ERR" }
+    var serverCode: String {
+      [.newerVersion, .notConvertible, .notFinal].contains(self) ? rawValue.uppercased() : "ERR"
+    }
   }
 
   /// One word, so that errors do not make the results of calls larger.
@@ -118,8 +129,8 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
   /// For people. Do not parse it.
   public var message: String { parts.message }
 
-  /// The first word of the command's error reply: `BUSYGROUP`, `NOGROUP`, `BUSYKEY`, `NOSCRIPT`, `WRONGTYPE`, or `ERR` if it has no other.
-  /// Nil for Tern's own errors.
+  /// The first word of the command's error reply: `BUSYGROUP`, `NOGROUP`, `BUSYKEY`, `NOSCRIPT`, `WRONGTYPE`, or `ERR`
+  /// if it has no other. Nil for Tern's own errors.
   public var serverCode: String? { parts.serverCode }
   /// The error occurred after the write had run.
   var followsWrite: Bool { parts.followsWrite }
@@ -136,9 +147,10 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The ``message``.
   public var description: String { message }
 
-  /// Whether a failed write may have been applied. False: nothing was applied. True: it may have been applied, and may or may not survive.
-  /// That is the case for ``Code/outcomeUnknown``, and for other errors after a command has written: its reply was missing or could not be
-  /// converted (``KeyspaceCommand/map(_:)``), a script failed after it had written, or earlier batches of a change have committed.
+  /// Whether a failed write may have been applied. False: nothing was applied. True: it may have been applied, and may
+  /// or may not survive. That is the case for ``Code/outcomeUnknown``, and for other errors after a command has
+  /// written: its reply was missing or could not be converted (``KeyspaceCommand/map(_:)``), a script failed after it
+  /// had written, or earlier batches of a change have committed.
   public var isOutcomeUnknown: Bool { code == .outcomeUnknown || followsWrite }
 
   /// The node's disk fails or replicas are missing, which may pass: a call that is repeated anyway waits for it.
@@ -147,7 +159,9 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The same error, marked as having occurred after a write.
   func after(write: Bool) -> TernError {
     guard write else { return self }
-    return TernError(code, message.replacing("nothing was applied", with: "the last request had no effect"), serverCode, followsWrite: true)
+    return TernError(
+      code, message.replacing("nothing was applied", with: "the last request had no effect"), serverCode,
+      followsWrite: true)
   }
 
   /// From a server's error reply.
@@ -183,13 +197,16 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     self.init(code, error.line, serverCode: isCode ? String(word) : nil)
   }
 
-  /// For a command of a module that the table of this process lacks. The error of another server also quotes the arguments.
+  /// For a command of a module that the table of this process lacks. The error of another server also quotes the
+  /// arguments.
   private static func missingModule(_ line: String) -> TernError? {
     let start: String = "ERR unknown command '"
     guard line.hasPrefix(start), line.hasSuffix("'") else { return nil }
     let remark: String = MissingModule.remark(onCommand: String(line.dropFirst(start.count)))
     guard !remark.isEmpty else { return nil }
-    return TernError(.unknownCommand, line + remark + ", or to `modules:` of a SimulatedCluster or RedisClusterKeyspace", serverCode: "ERR")
+    return TernError(
+      .unknownCommand, line + remark + ", or to `modules:` of a SimulatedCluster or RedisClusterKeyspace",
+      serverCode: "ERR")
   }
 }
 

@@ -7,8 +7,8 @@ internal import TernNode
 public import TernServices
 package import TernWeb
 
-/// A web page that shows a node: its cluster, its figures, its keys, and a prompt for commands. It also has metrics for Prometheus and checks
-/// for health. The article Console of the module Tern describes it.
+/// A web page that shows a node: its cluster, its figures, its keys, and a prompt for commands. It also has metrics for
+/// Prometheus and checks for health. The article Console of the module Tern describes it.
 ///
 /// As a service, it has a port of its own:
 ///
@@ -29,8 +29,8 @@ public final class Console: Service, Sendable {
     public var port: Int? = 8080
     /// Whether viewers may change data and settings, as far as their rights go.
     public var allowsWrites = false
-    /// Whether viewers log in as a user of the node. A viewer on the node's own machine need not if the node has no password. If this is
-    /// false, each request has all rights, so the program must check its users itself.
+    /// Whether viewers log in as a user of the node. A viewer on the node's own machine need not if the node has no
+    /// password. If this is false, each request has all rights, so the program must check its users itself.
     public var requiresLogin = true
     /// The number of pages that may be open at once.
     public var viewersMax = 64

@@ -12,8 +12,8 @@ extension RouterMethods {
   /// let app = Application(router: router, services: [node, console])
   /// ```
   ///
-  /// Viewers log in as users of the node. With a request context that conforms to `RemoteAddressRequestContext`, those on the same machine
-  /// need not if the node has no password.
+  /// Viewers log in as users of the node. With a request context that conforms to `RemoteAddressRequestContext`, those
+  /// on the same machine need not if the node has no password.
   ///
   /// - Parameter path: without parameters
   @discardableResult
@@ -40,7 +40,9 @@ extension RouterMethods {
 
 extension Console {
   /// - Parameter path: below the console's own
-  fileprivate func respond(to request: Request, _ path: String, _ address: NIOCore.SocketAddress?) async throws -> Response {
+  fileprivate func respond(to request: Request, _ path: String, _ address: NIOCore.SocketAddress?) async throws
+    -> Response
+  {
     var headers: [String: String] = [:]
     for field in request.headers {
       let name = field.name.canonicalName
@@ -48,7 +50,9 @@ extension Console {
     }
     headers["host"] = headers["host"] ?? request.head.authority
     let body = try await request.body.collect(upTo: WebRequest.bodyBytesMax)
-    let peer = address?.ipAddress.map { $0.contains(":") ? "[\($0)]:\(address?.port ?? 0)" : "\($0):\(address?.port ?? 0)" } ?? "?"
+    let peer =
+      address?.ipAddress.map { $0.contains(":") ? "[\($0)]:\(address?.port ?? 0)" : "\($0):\(address?.port ?? 0)" }
+      ?? "?"
     let answer = await site.respond(
       to: WebRequest(
         method: request.method.rawValue, path: path, headers: headers, body: Array(body.readableBytesView),

@@ -16,8 +16,8 @@ public struct RateLimitMiddleware<Context: RequestContext>: RouterMiddleware {
 
   /// - Parameters:
   ///   - admitsWithoutLeader: whether to admit requests while no leader can be reached; otherwise they get 503.
-  ///   - client: returns the client that a request counts for, or `nil` not to count it. If there is a proxy, take the address from a
-  ///     header that it sets.
+  ///   - client: returns the client that a request counts for, or `nil` not to count it. If there is a proxy, take the
+  ///     address from a header that it sets.
   public init(
     _ limiter: RateLimiter, admitsWithoutLeader: Bool = true, client: @escaping @Sendable (Request, Context) -> String?
   ) {

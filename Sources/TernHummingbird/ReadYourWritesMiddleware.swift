@@ -8,11 +8,12 @@ public import Tern
 /// router.add(middleware: ReadYourWritesMiddleware(node))
 /// ```
 ///
-/// The response to a request that has written carries a `ConsistencyToken` in a cookie, and in the header `Tern-Token` for clients without
-/// cookies. A request with either waits until this instance has the writes, so its handler can use local reads. A handler that throws
-/// sends no token.
+/// The response to a request that has written carries a `ConsistencyToken` in a cookie, and in the header `Tern-Token`
+/// for clients without cookies. A request with either waits until this instance has the writes, so its handler can use
+/// local reads. A handler that throws sends no token.
 public struct ReadYourWritesMiddleware<Context: RequestContext>: RouterMiddleware {
-  /// The wait for a token, which may be forged, or belong to writes that a failover has lost. Then the leader is asked instead.
+  /// The wait for a token, which may be forged, or belong to writes that a failover has lost. Then the leader is asked
+  /// instead.
   private static var patience: Duration { .seconds(1) }
 
   private let store: any KeyspaceTransacting
@@ -26,7 +27,10 @@ public struct ReadYourWritesMiddleware<Context: RequestContext>: RouterMiddlewar
   ///   - cookie: the name of the cookie and of the header.
   ///   - lifetime: how long a client keeps the cookie. It should exceed the lag of any instance that gets requests.
   ///   - isSecure: whether browsers send the cookie over HTTPS only. Turn it off for tests without HTTPS.
-  public init(_ store: any KeyspaceTransacting, cookie: String = "tern-token", lifetime: Duration = .seconds(60), isSecure: Bool = true) {
+  public init(
+    _ store: any KeyspaceTransacting, cookie: String = "tern-token", lifetime: Duration = .seconds(60),
+    isSecure: Bool = true
+  ) {
     self.store = store
     self.cookie = cookie
     header = HTTPField.Name(cookie)
@@ -46,13 +50,16 @@ public struct ReadYourWritesMiddleware<Context: RequestContext>: RouterMiddlewar
       guard let token = ConsistencyToken(text) else { continue }
       do { try await catchUp(with: token) } catch let error as TernError { throw error.asHTTPError(context) }
     }
-    let outcome: (value: Response, token: ConsistencyToken?) = try await ConsistencyToken.ofWrites { try await next(request, context) }
+    let outcome: (value: Response, token: ConsistencyToken?) = try await ConsistencyToken.ofWrites {
+      try await next(request, context)
+    }
     guard let token: ConsistencyToken = outcome.token else { return outcome.value }
     var response: Response = outcome.value
     if let header { response.headers[header] = "\(token)" }
     let seconds: Int = max(1, Int(lifetime.components.seconds))
     response.setCookie(
-      Cookie(name: cookie, value: "\(token)", maxAge: seconds, path: "/", secure: isSecure, httpOnly: true, sameSite: .lax))
+      Cookie(
+        name: cookie, value: "\(token)", maxAge: seconds, path: "/", secure: isSecure, httpOnly: true, sameSite: .lax))
     return response
   }
 

@@ -26,11 +26,14 @@ public final class RequestSession<Value: Codable & Sendable>: Sendable {
     }
   }
 
-  /// Gives the session a new id with the response. Call it after signing in, so that an id that was known before is useless.
+  /// Gives the session a new id with the response. Call it after signing in, so that an id that was known before is
+  /// useless.
   public func renewID() { state.withLock { $0.needsID = true } }
 
   fileprivate func begin(_ value: Value?) { state.withLock { $0 = State(value: value) } }
-  fileprivate var outcome: (value: Value?, isChanged: Bool, needsID: Bool) { state.withLock { ($0.value, $0.isChanged, $0.needsID) } }
+  fileprivate var outcome: (value: Value?, isChanged: Bool, needsID: Bool) {
+    state.withLock { ($0.value, $0.isChanged, $0.needsID) }
+  }
 }
 
 /// A request's context with a session:
@@ -97,17 +100,24 @@ public struct SessionMiddleware<Context: SessionRequestContext>: RouterMiddlewar
       if let value {
         if let known, isReadable {
           // If another request has ended the session meanwhile, it stays ended: a new one would undo a logout.
-          let isAlive: Bool = needsID ? try await sessions.end(known) : try await sessions.set(known, value, expecting: stored)
+          let isAlive: Bool =
+            needsID ? try await sessions.end(known) : try await sessions.set(known, value, expecting: stored)
           guard isAlive, needsID else { return }
         } else if let known {
           try await sessions.end(known)
         }
-        // A new value with a new id may be another user's, so it gets none of the fields that this version does not know.
-        let new: String = if !isChanged, let stored { try await sessions.begin(stored: stored) } else { try await sessions.begin(value) }
-        response.setCookie(Cookie(name: cookie, value: new, path: "/", secure: isSecure, httpOnly: true, sameSite: .lax))
+        // A new value with a new id may be another user's, so it gets none of the fields that this version does not
+        // know.
+        let new: String =
+          if !isChanged, let stored { try await sessions.begin(stored: stored) } else {
+            try await sessions.begin(value)
+          }
+        response.setCookie(
+          Cookie(name: cookie, value: new, path: "/", secure: isSecure, httpOnly: true, sameSite: .lax))
       } else if let known {
         try await sessions.end(known)
-        response.setCookie(Cookie(name: cookie, value: "", maxAge: 0, path: "/", secure: isSecure, httpOnly: true, sameSite: .lax))
+        response.setCookie(
+          Cookie(name: cookie, value: "", maxAge: 0, path: "/", secure: isSecure, httpOnly: true, sameSite: .lax))
       }
     }
     return response

@@ -1,14 +1,16 @@
 public import Hummingbird
 public import Tern
 
-/// Hummingbird's storage for values that outlive a request, shared by all instances. The keys are `{tern:persist}:value:KEY`.
+/// Hummingbird's storage for values that outlive a request, shared by all instances. The keys are
+/// `{tern:persist}:value:KEY`.
 ///
 /// ```swift
 /// let persist = TernPersistDriver(node.keyspace)
 /// try await persist.set(key: "greeting", value: "hello", expires: .seconds(60))
 /// ```
 ///
-/// Every value is read from the leader, and written as durably as the cluster is configured for. The driver needs no `shutdown`.
+/// Every value is read from the leader, and written as durably as the cluster is configured for. The driver needs no
+/// `shutdown`.
 public struct TernPersistDriver: PersistDriver {
   private let leader: any KeyspaceLeading
 
@@ -29,7 +31,9 @@ public struct TernPersistDriver: PersistDriver {
     do { return try leader.coder.value(type, in: bytes, at: "") } catch { throw PersistError.invalidConversion }
   }
 
-  private static func milliseconds(_ duration: Duration) -> Int { Int(max(1, min(Double(1 << 50), duration / .milliseconds(1)))) }
+  private static func milliseconds(_ duration: Duration) -> Int {
+    Int(max(1, min(Double(1 << 50), duration / .milliseconds(1))))
+  }
 
   /// Stores a value under a key that does not exist.
   ///
@@ -69,7 +73,8 @@ public struct TernPersistDriver: PersistDriver {
   public func getWithTTL<Object: Codable & Sendable>(
     key: String, as type: Object.Type
   ) async throws -> (object: Object, ttl: Duration?)? {
-    let replies: [Reply] = try await leader.readTogether(.command("GET", Self.name(key)), .command("PTTL", Self.name(key)))
+    let replies: [Reply] = try await leader.readTogether(
+      .command("GET", Self.name(key)), .command("PTTL", Self.name(key)))
     guard let bytes = replies.first?.bytes else { return nil }
     let milliseconds = replies.last?.integer ?? -1
     return (try decoded(bytes, as: type), milliseconds < 0 ? nil : .milliseconds(milliseconds))

@@ -1,22 +1,24 @@
 public import Tern
 
-/// Documents and their parts as values of the program's types. They are always coded by `JSONValueCoder`, whatever coder the node has, so
-/// `@Default` and `Versioned` work.
+/// Documents and their parts as values of the program's types. They are always coded by `JSONValueCoder`, whatever
+/// coder the node has, so `@Default` and `Versioned` work.
 extension KeyspaceCommand {
   /// Sets or adds a value at a path; by default the whole document. The result is false if nothing was set.
   ///
   /// - Throws: `notEncodable`.
   public static func jsonSet(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", value: some Encodable, condition: JSONSET.Condition? = nil
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", value: some Encodable,
+    condition: JSONSET.Condition? = nil
   ) throws(TernError) -> Self where Value == Bool {
     .jsonSet(key, path: path, json: try text(of: value), condition: condition)
   }
 
-  /// Merges the properties of a value into the objects at a path (RFC 7396). Synthesized encoders omit nil, so such properties stay as they
-  /// are.
+  /// Merges the properties of a value into the objects at a path (RFC 7396). Synthesized encoders omit nil, so such
+  /// properties stay as they are.
   ///
   /// - Throws: `notEncodable`.
-  public static func jsonMerge(_ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", value: some Encodable) throws(TernError) -> Self
+  public static func jsonMerge(_ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", value: some Encodable)
+    throws(TernError) -> Self
   where Value == Void {
     .jsonMerge(key, path: path, json: try text(of: value))
   }
@@ -24,29 +26,37 @@ extension KeyspaceCommand {
   /// Appends values to the arrays at a path. The result has their new lengths.
   ///
   /// - Throws: `notEncodable`.
-  public static func jsonArrappend(_ key: some KeyspaceBytes, path: some KeyspaceBytes, values: [some Encodable]) throws(TernError) -> Self
+  public static func jsonArrappend(_ key: some KeyspaceBytes, path: some KeyspaceBytes, values: [some Encodable])
+    throws(TernError) -> Self
   where Value == [Int?] {
     var texts: [[UInt8]] = []
     for value in values { texts.append(try text(of: value)) }
     return .jsonArrappend(key, path: path, jsons: texts)
   }
 
-  /// The first value at a path; by default the whole document. The result is nil if there is no such key, or a path with `$` has no match.
+  /// The first value at a path; by default the whole document. The result is nil if there is no such key, or a path
+  /// with `$` has no match.
   public static func jsonGet<Part: Decodable & SendableMetatype>(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", as type: Part.Type
   )
     -> Self where Value == Part?
   {
     let (key, path): (Bytes, Bytes) = (Bytes(key), Bytes(path))
-    return Self(KeyspaceRequest("JSON.GET").value(key).value(path)) { try $0.decoded(Part.self, key, path, countMax: 1).first }
+    return Self(KeyspaceRequest("JSON.GET").value(key).value(path)) {
+      try $0.decoded(Part.self, key, path, countMax: 1).first
+    }
   }
 
   /// All values at a path.
-  public static func jsonGet<Part: Decodable & SendableMetatype>(_ key: some KeyspaceBytes, path: some KeyspaceBytes, allAs type: Part.Type)
+  public static func jsonGet<Part: Decodable & SendableMetatype>(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, allAs type: Part.Type
+  )
     -> Self where Value == [Part]
   {
     let (key, path): (Bytes, Bytes) = (Bytes(key), Bytes(path))
-    return Self(KeyspaceRequest("JSON.GET").value(key).value(path)) { try $0.decoded(Part.self, key, path, countMax: .max) }
+    return Self(KeyspaceRequest("JSON.GET").value(key).value(path)) {
+      try $0.decoded(Part.self, key, path, countMax: .max)
+    }
   }
 
   /// For each key, the first value at a path, or nil.
@@ -75,12 +85,15 @@ private struct FirstMatch<Part: Decodable>: Decodable {
 }
 
 extension Reply {
-  fileprivate func decoded<Part: Decodable>(_ type: Part.Type, _ key: Bytes, _ path: Bytes, countMax: Int) throws(TernError) -> [Part] {
+  fileprivate func decoded<Part: Decodable>(_ type: Part.Type, _ key: Bytes, _ path: Bytes, countMax: Int)
+    throws(TernError) -> [Part]
+  {
     guard let text: [UInt8] = try asOptionalBytes("jsonGet")?.array else { return [] }
     let coder: JSONValueCoder = JSONValueCoder()
     do {
       guard path.listsMatches else { return [try coder.decode(Part.self, from: text)] }
-      return countMax == 1 ? try coder.decode(FirstMatch<Part>.self, from: text).parts : try coder.decode([Part].self, from: text)
+      return countMax == 1
+        ? try coder.decode(FirstMatch<Part>.self, from: text).parts : try coder.decode([Part].self, from: text)
     } catch {
       throw TernError(reading: Part.self, at: key, error)
     }

@@ -8,7 +8,9 @@ extension KeyspaceReading where Self: ~Copyable {
   /// `JSON.ARRINDEX`, since Redis's module ReJSON 1.0.0. Complexity: O(N) in the searched elements.
   public func jsonArrindex(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsonScalar: some KeyspaceBytes, start: Int = 0, end: Int? = nil
-  ) throws(TernError) -> [Int?] { try run(.jsonArrindex(key, path: path, jsonScalar: jsonScalar, start: start, end: end)) }
+  ) throws(TernError) -> [Int?] {
+    try run(.jsonArrindex(key, path: path, jsonScalar: jsonScalar, start: start, end: end))
+  }
 
   /// Returns the lengths of the arrays at a path.
   ///
@@ -26,14 +28,18 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns the values at paths as JSON text.
   ///
-  /// `JSON.GET`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
-  public func jsonGet(_ key: some KeyspaceBytes, indent: Bytes? = nil, newline: Bytes? = nil, space: Bytes? = nil, paths: [Bytes] = [])
+  /// `JSON.GET`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a
+  /// value of size M.
+  public func jsonGet(
+    _ key: some KeyspaceBytes, indent: Bytes? = nil, newline: Bytes? = nil, space: Bytes? = nil, paths: [Bytes] = []
+  )
     throws(TernError) -> Bytes?
   { try run(.jsonGet(key, indent: indent, newline: newline, space: space, paths: paths)) }
 
   /// Returns the values at a path in several keys as JSON text.
   ///
-  /// `JSON.MGET`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
+  /// `JSON.MGET`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a
+  /// value of size M.
   public func jsonMget(keys: [some KeyspaceBytes], path: some KeyspaceBytes) throws(TernError) -> [Bytes?] {
     try run(.jsonMget(keys: keys, path: path))
   }
@@ -54,7 +60,8 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns the JSON values at a path as nested replies.
   ///
-  /// `JSON.RESP`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
+  /// `JSON.RESP`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a
+  /// value of size M.
   public func jsonResp(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") throws(TernError) -> Reply {
     try run(.jsonResp(key, path: path))
   }
@@ -78,7 +85,9 @@ extension KeyspaceLeading {
   /// Finds a JSON value in the arrays at a path. `JSON.ARRINDEX`.
   public func jsonArrindex(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsonScalar: some KeyspaceBytes, start: Int = 0, end: Int? = nil
-  ) async throws -> [Int?] { try await run(.jsonArrindex(key, path: path, jsonScalar: jsonScalar, start: start, end: end)) }
+  ) async throws -> [Int?] {
+    try await run(.jsonArrindex(key, path: path, jsonScalar: jsonScalar, start: start, end: end))
+  }
   /// Returns the lengths of the arrays at a path. `JSON.ARRLEN`.
   public func jsonArrlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws -> [Int?] {
     try await run(.jsonArrlen(key, path: path))
@@ -88,7 +97,9 @@ extension KeyspaceLeading {
     try await run(.jsonDebug(subcommandArguments: subcommandArguments))
   }
   /// Returns the values at paths as JSON text. `JSON.GET`.
-  public func jsonGet(_ key: some KeyspaceBytes, indent: Bytes? = nil, newline: Bytes? = nil, space: Bytes? = nil, paths: [Bytes] = [])
+  public func jsonGet(
+    _ key: some KeyspaceBytes, indent: Bytes? = nil, newline: Bytes? = nil, space: Bytes? = nil, paths: [Bytes] = []
+  )
     async throws -> Bytes?
   { try await run(.jsonGet(key, indent: indent, newline: newline, space: space, paths: paths)) }
   /// Returns the values at a path in several keys as JSON text. `JSON.MGET`.
@@ -122,10 +133,13 @@ extension KeyspaceCommand {
   public static func jsonArrindex(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsonScalar: some KeyspaceBytes, start: Int = 0, end: Int? = nil
   ) -> Self where Value == [Int?] {
-    Self(.init("JSON.ARRINDEX").value(key).value(path).value(jsonScalar).value(start).part(end)) { try $0.asJSONIntegers() }
+    Self(.init("JSON.ARRINDEX").value(key).value(path).value(jsonScalar).value(start).part(end)) {
+      try $0.asJSONIntegers()
+    }
   }
   /// Returns the lengths of the arrays at a path. `JSON.ARRLEN`.
-  public static func jsonArrlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") -> Self where Value == [Int?] {
+  public static func jsonArrlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") -> Self
+  where Value == [Int?] {
     Self(.init("JSON.ARRLEN").value(key).value(path)) { try $0.asJSONIntegers() }
   }
   /// With MEMORY, estimates the bytes of the JSON values at a path. `JSON.DEBUG`.
@@ -137,7 +151,9 @@ extension KeyspaceCommand {
     _ key: some KeyspaceBytes, indent: Bytes? = nil, newline: Bytes? = nil, space: Bytes? = nil, paths: [Bytes] = []
   ) -> Self where Value == Bytes? {
     Self(
-      .init("JSON.GET").value(key).part(indent, after: "INDENT").part(newline, after: "NEWLINE").part(space, after: "SPACE").parts(paths)
+      .init("JSON.GET").value(key).part(indent, after: "INDENT").part(newline, after: "NEWLINE").part(
+        space, after: "SPACE"
+      ).parts(paths)
     ) { try $0.asOptionalBytes() }
   }
   /// Returns the values at a path in several keys as JSON text. `JSON.MGET`.
@@ -149,7 +165,8 @@ extension KeyspaceCommand {
     Self(.init("JSON.OBJKEYS").value(key).part(path)) { try $0.asJSONNames(at: path) }
   }
   /// Counts the members of the objects at a path. `JSON.OBJLEN`.
-  public static func jsonObjlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") -> Self where Value == [Int?] {
+  public static func jsonObjlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") -> Self
+  where Value == [Int?] {
     Self(.init("JSON.OBJLEN").value(key).value(path)) { try $0.asJSONIntegers() }
   }
   /// Returns the JSON values at a path as nested replies. `JSON.RESP`.
@@ -157,11 +174,13 @@ extension KeyspaceCommand {
     Self(.init("JSON.RESP").value(key).value(path)) { $0 }
   }
   /// Returns the lengths in bytes of the strings at a path. `JSON.STRLEN`.
-  public static func jsonStrlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") -> Self where Value == [Int?] {
+  public static func jsonStrlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") -> Self
+  where Value == [Int?] {
     Self(.init("JSON.STRLEN").value(key).value(path)) { try $0.asJSONIntegers() }
   }
   /// Returns the types of the JSON values at a path. `JSON.TYPE`.
-  public static func jsonType(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") -> Self where Value == [String] {
+  public static func jsonType(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") -> Self
+  where Value == [String] {
     Self(.init("JSON.TYPE").value(key).value(path)) { try $0.asJSONTypes() }
   }
 }
@@ -169,19 +188,24 @@ extension KeyspaceCommand {
 extension TernKeyspace {
   /// Finds a JSON value in the arrays at a path. `JSON.ARRINDEX`.
   public func jsonArrindex(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsonScalar: some KeyspaceBytes, start: Int = 0, end: Int? = nil,
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsonScalar: some KeyspaceBytes, start: Int = 0,
+    end: Int? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [Int?] {
-    try await run(.jsonArrindex(key, path: path, jsonScalar: jsonScalar, start: start, end: end), fileID: fileID, line: line)
+    try await run(
+      .jsonArrindex(key, path: path, jsonScalar: jsonScalar, start: start, end: end), fileID: fileID, line: line)
   }
 
   /// Returns the lengths of the arrays at a path. `JSON.ARRLEN`.
-  public func jsonArrlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line)
+  public func jsonArrlen(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Int?]
   { try await run(.jsonArrlen(key, path: path), fileID: fileID, line: line) }
 
   /// With MEMORY, estimates the bytes of the JSON values at a path. `JSON.DEBUG`.
-  public func jsonDebug(subcommandArguments: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> Reply
+  public func jsonDebug(subcommandArguments: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Reply
   { try await run(.jsonDebug(subcommandArguments: subcommandArguments), fileID: fileID, line: line) }
 
   /// Returns the values at paths as JSON text. `JSON.GET`.
@@ -189,36 +213,49 @@ extension TernKeyspace {
     _ key: some KeyspaceBytes, indent: Bytes? = nil, newline: Bytes? = nil, space: Bytes? = nil, paths: [Bytes] = [],
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Bytes? {
-    try await run(.jsonGet(key, indent: indent, newline: newline, space: space, paths: paths), fileID: fileID, line: line)
+    try await run(
+      .jsonGet(key, indent: indent, newline: newline, space: space, paths: paths), fileID: fileID, line: line)
   }
 
   /// Returns the values at a path in several keys as JSON text. `JSON.MGET`.
-  public func jsonMget(keys: [some KeyspaceBytes], path: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+  public func jsonMget(
+    keys: [some KeyspaceBytes], path: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Bytes?]
   { try await run(.jsonMget(keys: keys, path: path), fileID: fileID, line: line) }
 
   /// Returns the names in the objects at a path. `JSON.OBJKEYS`.
-  public func jsonObjkeys(_ key: some KeyspaceBytes, path: Bytes? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func jsonObjkeys(
+    _ key: some KeyspaceBytes, path: Bytes? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> [[String]?]
   { try await run(.jsonObjkeys(key, path: path), fileID: fileID, line: line) }
 
   /// Counts the members of the objects at a path. `JSON.OBJLEN`.
-  public func jsonObjlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line)
+  public func jsonObjlen(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Int?]
   { try await run(.jsonObjlen(key, path: path), fileID: fileID, line: line) }
 
   /// Returns the JSON values at a path as nested replies. `JSON.RESP`.
-  public func jsonResp(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line)
+  public func jsonResp(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Reply
   { try await run(.jsonResp(key, path: path), fileID: fileID, line: line) }
 
   /// Returns the lengths in bytes of the strings at a path. `JSON.STRLEN`.
-  public func jsonStrlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line)
+  public func jsonStrlen(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Int?]
   { try await run(.jsonStrlen(key, path: path), fileID: fileID, line: line) }
 
   /// Returns the types of the JSON values at a path. `JSON.TYPE`.
-  public func jsonType(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line)
+  public func jsonType(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [String]
   { try await run(.jsonType(key, path: path), fileID: fileID, line: line) }
 }

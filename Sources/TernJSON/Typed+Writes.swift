@@ -18,7 +18,9 @@ public enum JSONMSET {
       self.path = Bytes(path)
       self.json = Bytes(json)
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(key).value(path).value(json) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(key).value(path).value(json)
+    }
   }
 }
 
@@ -36,135 +38,181 @@ public enum JSONSET {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Appends JSON values to the arrays at a path.
   ///
-  /// `JSON.ARRAPPEND`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
-  @discardableResult public func jsonArrappend(_ key: some KeyspaceBytes, path: some KeyspaceBytes, jsons: [some KeyspaceBytes])
+  /// `JSON.ARRAPPEND`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and
+  /// a value of size M.
+  @discardableResult public func jsonArrappend(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsons: [some KeyspaceBytes]
+  )
     throws(TernError) -> [Int?]
   { try run(.jsonArrappend(key, path: path, jsons: jsons)) }
 
   /// Inserts JSON values into the arrays at a path.
   ///
-  /// `JSON.ARRINSERT`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
-  @discardableResult public func jsonArrinsert(_ key: some KeyspaceBytes, path: some KeyspaceBytes, index: Int, jsons: [some KeyspaceBytes])
+  /// `JSON.ARRINSERT`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and
+  /// a value of size M.
+  @discardableResult public func jsonArrinsert(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, index: Int, jsons: [some KeyspaceBytes]
+  )
     throws(TernError) -> [Int?]
   { try run(.jsonArrinsert(key, path: path, index: index, jsons: jsons)) }
 
   /// Removes and returns an element of the arrays at a path.
   ///
-  /// `JSON.ARRPOP`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
-  @discardableResult public func jsonArrpop(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", index: Int? = nil) throws(TernError)
+  /// `JSON.ARRPOP`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a
+  /// value of size M.
+  @discardableResult public func jsonArrpop(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", index: Int? = nil
+  ) throws(TernError)
     -> [Bytes?]
   { try run(.jsonArrpop(key, path: path, index: index)) }
 
   /// Keeps only a range of the arrays at a path.
   ///
   /// `JSON.ARRTRIM`, since Redis's module ReJSON 1.0.0. Complexity: O(N) in the removed elements.
-  @discardableResult public func jsonArrtrim(_ key: some KeyspaceBytes, path: some KeyspaceBytes, start: Int, end: Int) throws(TernError)
+  @discardableResult public func jsonArrtrim(_ key: some KeyspaceBytes, path: some KeyspaceBytes, start: Int, end: Int)
+    throws(TernError)
     -> [Int?]
   { try run(.jsonArrtrim(key, path: path, start: start, end: end)) }
 
   /// Empties the arrays and objects at a path, and sets its numbers to 0.
   ///
-  /// `JSON.CLEAR`, since Redis's module ReJSON 2.0.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
-  @discardableResult public func jsonClear(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") throws(TernError) -> Int {
+  /// `JSON.CLEAR`, since Redis's module ReJSON 2.0.0. Complexity: O(log N + M) for each match, with N siblings and a
+  /// value of size M.
+  @discardableResult public func jsonClear(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") throws(TernError)
+    -> Int
+  {
     try run(.jsonClear(key, path: path))
   }
 
   /// Deletes the JSON values at a path.
   ///
-  /// `JSON.DEL`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
-  @discardableResult public func jsonDel(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") throws(TernError) -> Int {
+  /// `JSON.DEL`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a
+  /// value of size M.
+  @discardableResult public func jsonDel(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") throws(TernError)
+    -> Int
+  {
     try run(.jsonDel(key, path: path))
   }
 
   /// Deletes the JSON values at a path, as JSON.DEL.
   ///
-  /// `JSON.FORGET`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
-  @discardableResult public func jsonForget(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") throws(TernError) -> Int {
+  /// `JSON.FORGET`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a
+  /// value of size M.
+  @discardableResult public func jsonForget(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") throws(TernError)
+    -> Int
+  {
     try run(.jsonForget(key, path: path))
   }
 
   /// Applies a JSON merge patch to the values at a path.
   ///
-  /// `JSON.MERGE`, since Redis's module ReJSON 2.6.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
-  public func jsonMerge(_ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes) throws(TernError) {
+  /// `JSON.MERGE`, since Redis's module ReJSON 2.6.0. Complexity: O(log N + M) for each match, with N siblings and a
+  /// value of size M.
+  public func jsonMerge(_ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes) throws(TernError)
+  {
     try run(.jsonMerge(key, path: path, json: json))
   }
 
   /// Sets JSON values in several keys, all or none.
   ///
-  /// `JSON.MSET`, since Redis's module ReJSON 2.6.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
+  /// `JSON.MSET`, since Redis's module ReJSON 2.6.0. Complexity: O(log N + M) for each match, with N siblings and a
+  /// value of size M.
   public func jsonMset(data: [JSONMSET.Data]) throws(TernError) { try run(.jsonMset(data: data)) }
 
   /// Adds to the numbers at a path.
   ///
   /// `JSON.NUMINCRBY`, since Redis's module ReJSON 1.0.0. Complexity: O(log N) for each match, with N siblings.
-  @discardableResult public func jsonNumincrby(_ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes)
+  @discardableResult public func jsonNumincrby(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes
+  )
     throws(TernError) -> [Double?]
   { try run(.jsonNumincrby(key, path: path, number: number)) }
 
   /// Multiplies the numbers at a path.
   ///
   /// `JSON.NUMMULTBY`, since Redis's module ReJSON 1.0.0. Complexity: O(log N) for each match, with N siblings.
-  @discardableResult public func jsonNummultby(_ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes)
+  @discardableResult public func jsonNummultby(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes
+  )
     throws(TernError) -> [Double?]
   { try run(.jsonNummultby(key, path: path, number: number)) }
 
   /// Raises the numbers at a path to a power.
   ///
   /// `JSON.NUMPOWBY`, since Redis's module ReJSON 1.0.0. Complexity: O(log N) for each match, with N siblings.
-  @discardableResult public func jsonNumpowby(_ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes)
+  @discardableResult public func jsonNumpowby(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes
+  )
     throws(TernError) -> [Double?]
   { try run(.jsonNumpowby(key, path: path, number: number)) }
 
   /// Sets or adds the JSON value at a path.
   ///
-  /// `JSON.SET`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
+  /// `JSON.SET`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a
+  /// value of size M.
   @discardableResult public func jsonSet(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes, condition: JSONSET.Condition? = nil
   ) throws(TernError) -> Bool { try run(.jsonSet(key, path: path, json: json, condition: condition)) }
 
   /// Appends a JSON string to the strings at a path.
   ///
-  /// `JSON.STRAPPEND`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and a value of size M.
-  @discardableResult public func jsonStrappend(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", jsonString: some KeyspaceBytes)
+  /// `JSON.STRAPPEND`, since Redis's module ReJSON 1.0.0. Complexity: O(log N + M) for each match, with N siblings and
+  /// a value of size M.
+  @discardableResult public func jsonStrappend(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", jsonString: some KeyspaceBytes
+  )
     throws(TernError) -> [Int?]
   { try run(.jsonStrappend(key, path: path, jsonString: jsonString)) }
 
   /// Inverts the booleans at a path.
   ///
   /// `JSON.TOGGLE`, since Redis's module ReJSON 2.0.0. Complexity: O(log N) for each match, with N siblings.
-  @discardableResult public func jsonToggle(_ key: some KeyspaceBytes, path: some KeyspaceBytes) throws(TernError) -> [Bool?] {
+  @discardableResult public func jsonToggle(_ key: some KeyspaceBytes, path: some KeyspaceBytes) throws(TernError)
+    -> [Bool?]
+  {
     try run(.jsonToggle(key, path: path))
   }
 }
 
 extension KeyspaceLeading {
   /// Appends JSON values to the arrays at a path. `JSON.ARRAPPEND`.
-  @discardableResult public func jsonArrappend(_ key: some KeyspaceBytes, path: some KeyspaceBytes, jsons: [some KeyspaceBytes])
+  @discardableResult public func jsonArrappend(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsons: [some KeyspaceBytes]
+  )
     async throws -> [Int?]
   { try await run(.jsonArrappend(key, path: path, jsons: jsons)) }
   /// Inserts JSON values into the arrays at a path. `JSON.ARRINSERT`.
-  @discardableResult public func jsonArrinsert(_ key: some KeyspaceBytes, path: some KeyspaceBytes, index: Int, jsons: [some KeyspaceBytes])
+  @discardableResult public func jsonArrinsert(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, index: Int, jsons: [some KeyspaceBytes]
+  )
     async throws -> [Int?]
   { try await run(.jsonArrinsert(key, path: path, index: index, jsons: jsons)) }
   /// Removes and returns an element of the arrays at a path. `JSON.ARRPOP`.
-  @discardableResult public func jsonArrpop(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", index: Int? = nil) async throws
+  @discardableResult public func jsonArrpop(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", index: Int? = nil
+  ) async throws
     -> [Bytes?]
   { try await run(.jsonArrpop(key, path: path, index: index)) }
   /// Keeps only a range of the arrays at a path. `JSON.ARRTRIM`.
-  @discardableResult public func jsonArrtrim(_ key: some KeyspaceBytes, path: some KeyspaceBytes, start: Int, end: Int) async throws
+  @discardableResult public func jsonArrtrim(_ key: some KeyspaceBytes, path: some KeyspaceBytes, start: Int, end: Int)
+    async throws
     -> [Int?]
   { try await run(.jsonArrtrim(key, path: path, start: start, end: end)) }
   /// Empties the arrays and objects at a path, and sets its numbers to 0. `JSON.CLEAR`.
-  @discardableResult public func jsonClear(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws -> Int {
+  @discardableResult public func jsonClear(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws
+    -> Int
+  {
     try await run(.jsonClear(key, path: path))
   }
   /// Deletes the JSON values at a path. `JSON.DEL`.
-  @discardableResult public func jsonDel(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws -> Int {
+  @discardableResult public func jsonDel(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws -> Int
+  {
     try await run(.jsonDel(key, path: path))
   }
   /// Deletes the JSON values at a path, as JSON.DEL. `JSON.FORGET`.
-  @discardableResult public func jsonForget(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws -> Int {
+  @discardableResult public func jsonForget(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws
+    -> Int
+  {
     try await run(.jsonForget(key, path: path))
   }
   /// Applies a JSON merge patch to the values at a path. `JSON.MERGE`.
@@ -174,15 +222,21 @@ extension KeyspaceLeading {
   /// Sets JSON values in several keys, all or none. `JSON.MSET`.
   public func jsonMset(data: [JSONMSET.Data]) async throws { try await run(.jsonMset(data: data)) }
   /// Adds to the numbers at a path. `JSON.NUMINCRBY`.
-  @discardableResult public func jsonNumincrby(_ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes) async throws
+  @discardableResult public func jsonNumincrby(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes
+  ) async throws
     -> [Double?]
   { try await run(.jsonNumincrby(key, path: path, number: number)) }
   /// Multiplies the numbers at a path. `JSON.NUMMULTBY`.
-  @discardableResult public func jsonNummultby(_ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes) async throws
+  @discardableResult public func jsonNummultby(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes
+  ) async throws
     -> [Double?]
   { try await run(.jsonNummultby(key, path: path, number: number)) }
   /// Raises the numbers at a path to a power. `JSON.NUMPOWBY`.
-  @discardableResult public func jsonNumpowby(_ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes) async throws
+  @discardableResult public func jsonNumpowby(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes
+  ) async throws
     -> [Double?]
   { try await run(.jsonNumpowby(key, path: path, number: number)) }
   /// Sets or adds the JSON value at a path. `JSON.SET`.
@@ -190,27 +244,38 @@ extension KeyspaceLeading {
     _ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes, condition: JSONSET.Condition? = nil
   ) async throws -> Bool { try await run(.jsonSet(key, path: path, json: json, condition: condition)) }
   /// Appends a JSON string to the strings at a path. `JSON.STRAPPEND`.
-  @discardableResult public func jsonStrappend(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", jsonString: some KeyspaceBytes)
+  @discardableResult public func jsonStrappend(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", jsonString: some KeyspaceBytes
+  )
     async throws -> [Int?]
   { try await run(.jsonStrappend(key, path: path, jsonString: jsonString)) }
   /// Inverts the booleans at a path. `JSON.TOGGLE`.
-  @discardableResult public func jsonToggle(_ key: some KeyspaceBytes, path: some KeyspaceBytes) async throws -> [Bool?] {
+  @discardableResult public func jsonToggle(_ key: some KeyspaceBytes, path: some KeyspaceBytes) async throws -> [Bool?]
+  {
     try await run(.jsonToggle(key, path: path))
   }
 }
 
 extension KeyspaceCommand {
   /// Appends JSON values to the arrays at a path. `JSON.ARRAPPEND`.
-  public static func jsonArrappend(_ key: some KeyspaceBytes, path: some KeyspaceBytes, jsons: [some KeyspaceBytes]) -> Self
-  where Value == [Int?] { Self(.init("JSON.ARRAPPEND").value(key).value(path).values(jsons)) { try $0.asJSONIntegers() } }
+  public static func jsonArrappend(_ key: some KeyspaceBytes, path: some KeyspaceBytes, jsons: [some KeyspaceBytes])
+    -> Self
+  where Value == [Int?] {
+    Self(.init("JSON.ARRAPPEND").value(key).value(path).values(jsons)) { try $0.asJSONIntegers() }
+  }
   /// Inserts JSON values into the arrays at a path. `JSON.ARRINSERT`.
-  public static func jsonArrinsert(_ key: some KeyspaceBytes, path: some KeyspaceBytes, index: Int, jsons: [some KeyspaceBytes]) -> Self
-  where Value == [Int?] { Self(.init("JSON.ARRINSERT").value(key).value(path).value(index).values(jsons)) { try $0.asJSONIntegers() } }
+  public static func jsonArrinsert(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, index: Int, jsons: [some KeyspaceBytes]
+  ) -> Self
+  where Value == [Int?] {
+    Self(.init("JSON.ARRINSERT").value(key).value(path).value(index).values(jsons)) { try $0.asJSONIntegers() }
+  }
   /// Removes and returns an element of the arrays at a path. `JSON.ARRPOP`.
   public static func jsonArrpop(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", index: Int? = nil) -> Self
   where Value == [Bytes?] { Self(.init("JSON.ARRPOP").value(key).value(path).part(index)) { try $0.asJSONTexts() } }
   /// Keeps only a range of the arrays at a path. `JSON.ARRTRIM`.
-  public static func jsonArrtrim(_ key: some KeyspaceBytes, path: some KeyspaceBytes, start: Int, end: Int) -> Self where Value == [Int?] {
+  public static func jsonArrtrim(_ key: some KeyspaceBytes, path: some KeyspaceBytes, start: Int, end: Int) -> Self
+  where Value == [Int?] {
     Self(.init("JSON.ARRTRIM").value(key).value(path).value(start).value(end)) { try $0.asJSONIntegers() }
   }
   /// Empties the arrays and objects at a path, and sets its numbers to 0. `JSON.CLEAR`.
@@ -226,27 +291,45 @@ extension KeyspaceCommand {
     Self(.init("JSON.FORGET").value(key).value(path)) { try $0.asInteger() }
   }
   /// Applies a JSON merge patch to the values at a path. `JSON.MERGE`.
-  public static func jsonMerge(_ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes) -> Self where Value == Void {
+  public static func jsonMerge(_ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes) -> Self
+  where Value == Void {
     Self(.init("JSON.MERGE").value(key).value(path).value(json)) { _ in }
   }
   /// Sets JSON values in several keys, all or none. `JSON.MSET`.
-  public static func jsonMset(data: [JSONMSET.Data]) -> Self where Value == Void { Self(.init("JSON.MSET").parts(data)) { _ in } }
+  public static func jsonMset(data: [JSONMSET.Data]) -> Self where Value == Void {
+    Self(.init("JSON.MSET").parts(data)) { _ in }
+  }
   /// Adds to the numbers at a path. `JSON.NUMINCRBY`.
-  public static func jsonNumincrby(_ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes) -> Self
-  where Value == [Double?] { Self(.init("JSON.NUMINCRBY").value(key).value(path).value(number)) { try $0.asJSONNumbers() } }
+  public static func jsonNumincrby(_ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes)
+    -> Self
+  where Value == [Double?] {
+    Self(.init("JSON.NUMINCRBY").value(key).value(path).value(number)) { try $0.asJSONNumbers() }
+  }
   /// Multiplies the numbers at a path. `JSON.NUMMULTBY`.
-  public static func jsonNummultby(_ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes) -> Self
-  where Value == [Double?] { Self(.init("JSON.NUMMULTBY").value(key).value(path).value(number)) { try $0.asJSONNumbers() } }
+  public static func jsonNummultby(_ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes)
+    -> Self
+  where Value == [Double?] {
+    Self(.init("JSON.NUMMULTBY").value(key).value(path).value(number)) { try $0.asJSONNumbers() }
+  }
   /// Raises the numbers at a path to a power. `JSON.NUMPOWBY`.
-  public static func jsonNumpowby(_ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes) -> Self
-  where Value == [Double?] { Self(.init("JSON.NUMPOWBY").value(key).value(path).value(number)) { try $0.asJSONNumbers() } }
+  public static func jsonNumpowby(_ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes)
+    -> Self
+  where Value == [Double?] {
+    Self(.init("JSON.NUMPOWBY").value(key).value(path).value(number)) { try $0.asJSONNumbers() }
+  }
   /// Sets or adds the JSON value at a path. `JSON.SET`.
   public static func jsonSet(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes, condition: JSONSET.Condition? = nil
-  ) -> Self where Value == Bool { Self(.init("JSON.SET").value(key).value(path).value(json).part(condition)) { try $0.asJSONWasSet() } }
+  ) -> Self where Value == Bool {
+    Self(.init("JSON.SET").value(key).value(path).value(json).part(condition)) { try $0.asJSONWasSet() }
+  }
   /// Appends a JSON string to the strings at a path. `JSON.STRAPPEND`.
-  public static func jsonStrappend(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", jsonString: some KeyspaceBytes) -> Self
-  where Value == [Int?] { Self(.init("JSON.STRAPPEND").value(key).value(path).value(jsonString)) { try $0.asJSONIntegers() } }
+  public static func jsonStrappend(
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", jsonString: some KeyspaceBytes
+  ) -> Self
+  where Value == [Int?] {
+    Self(.init("JSON.STRAPPEND").value(key).value(path).value(jsonString)) { try $0.asJSONIntegers() }
+  }
   /// Inverts the booleans at a path. `JSON.TOGGLE`.
   public static func jsonToggle(_ key: some KeyspaceBytes, path: some KeyspaceBytes) -> Self where Value == [Bool?] {
     Self(.init("JSON.TOGGLE").value(key).value(path)) { try $0.asJSONBooleans() }
@@ -256,24 +339,32 @@ extension KeyspaceCommand {
 extension TernKeyspace {
   /// Appends JSON values to the arrays at a path. `JSON.ARRAPPEND`.
   @discardableResult public func jsonArrappend(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsons: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsons: [some KeyspaceBytes], fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> [Int?] { try await run(.jsonArrappend(key, path: path, jsons: jsons), fileID: fileID, line: line) }
 
   /// Inserts JSON values into the arrays at a path. `JSON.ARRINSERT`.
   @discardableResult public func jsonArrinsert(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, index: Int, jsons: [some KeyspaceBytes], fileID: StaticString = #fileID,
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, index: Int, jsons: [some KeyspaceBytes],
+    fileID: StaticString = #fileID,
     line: UInt = #line
-  ) async throws -> [Int?] { try await run(.jsonArrinsert(key, path: path, index: index, jsons: jsons), fileID: fileID, line: line) }
+  ) async throws -> [Int?] {
+    try await run(.jsonArrinsert(key, path: path, index: index, jsons: jsons), fileID: fileID, line: line)
+  }
 
   /// Removes and returns an element of the arrays at a path. `JSON.ARRPOP`.
   @discardableResult public func jsonArrpop(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", index: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", index: Int? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> [Bytes?] { try await run(.jsonArrpop(key, path: path, index: index), fileID: fileID, line: line) }
 
   /// Keeps only a range of the arrays at a path. `JSON.ARRTRIM`.
   @discardableResult public func jsonArrtrim(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, start: Int, end: Int, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> [Int?] { try await run(.jsonArrtrim(key, path: path, start: start, end: end), fileID: fileID, line: line) }
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, start: Int, end: Int, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> [Int?] {
+    try await run(.jsonArrtrim(key, path: path, start: start, end: end), fileID: fileID, line: line)
+  }
 
   /// Empties the arrays and objects at a path, and sets its numbers to 0. `JSON.CLEAR`.
   @discardableResult public func jsonClear(
@@ -292,7 +383,8 @@ extension TernKeyspace {
 
   /// Applies a JSON merge patch to the values at a path. `JSON.MERGE`.
   public func jsonMerge(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws { try await run(.jsonMerge(key, path: path, json: json), fileID: fileID, line: line) }
 
   /// Sets JSON values in several keys, all or none. `JSON.MSET`.
@@ -302,30 +394,44 @@ extension TernKeyspace {
 
   /// Adds to the numbers at a path. `JSON.NUMINCRBY`.
   @discardableResult public func jsonNumincrby(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> [Double?] { try await run(.jsonNumincrby(key, path: path, number: number), fileID: fileID, line: line) }
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> [Double?] {
+    try await run(.jsonNumincrby(key, path: path, number: number), fileID: fileID, line: line)
+  }
 
   /// Multiplies the numbers at a path. `JSON.NUMMULTBY`.
   @discardableResult public func jsonNummultby(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> [Double?] { try await run(.jsonNummultby(key, path: path, number: number), fileID: fileID, line: line) }
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> [Double?] {
+    try await run(.jsonNummultby(key, path: path, number: number), fileID: fileID, line: line)
+  }
 
   /// Raises the numbers at a path to a power. `JSON.NUMPOWBY`.
   @discardableResult public func jsonNumpowby(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> [Double?] { try await run(.jsonNumpowby(key, path: path, number: number), fileID: fileID, line: line) }
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> [Double?] {
+    try await run(.jsonNumpowby(key, path: path, number: number), fileID: fileID, line: line)
+  }
 
   /// Sets or adds the JSON value at a path. `JSON.SET`.
   @discardableResult public func jsonSet(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes, condition: JSONSET.Condition? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Bool { try await run(.jsonSet(key, path: path, json: json, condition: condition), fileID: fileID, line: line) }
+  ) async throws -> Bool {
+    try await run(.jsonSet(key, path: path, json: json, condition: condition), fileID: fileID, line: line)
+  }
 
   /// Appends a JSON string to the strings at a path. `JSON.STRAPPEND`.
   @discardableResult public func jsonStrappend(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", jsonString: some KeyspaceBytes, fileID: StaticString = #fileID,
+    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", jsonString: some KeyspaceBytes,
+    fileID: StaticString = #fileID,
     line: UInt = #line
-  ) async throws -> [Int?] { try await run(.jsonStrappend(key, path: path, jsonString: jsonString), fileID: fileID, line: line) }
+  ) async throws -> [Int?] {
+    try await run(.jsonStrappend(key, path: path, jsonString: jsonString), fileID: fileID, line: line)
+  }
 
   /// Inverts the booleans at a path. `JSON.TOGGLE`.
   @discardableResult public func jsonToggle(

@@ -15,10 +15,12 @@ public struct VectorAlgorithm: Hashable, Sendable {
   struct Graph: Hashable { let m: Int, efConstruction: Int, efRuntime: Int }
   let graph: Graph?
 
-  /// Compares all vectors, so the result is exact. Writes are quick, and a query takes time in proportion to the vectors.
+  /// Compares all vectors, so the result is exact. Writes are quick, and a query takes time in proportion to the
+  /// vectors.
   public static var flat: VectorAlgorithm { VectorAlgorithm(graph: nil) }
 
-  /// Follows the links of a graph, so it may miss a neighbor. Queries are quick, and a write takes as long as several of them.
+  /// Follows the links of a graph, so it may miss a neighbor. Queries are quick, and a write takes as long as several
+  /// of them.
   ///
   /// - Parameters:
   ///   - m: the links of each vector, from 2 to 512.

@@ -13,9 +13,10 @@ package struct LeaseMark: Codable, Hashable, Sendable {
   }
 }
 
-/// Decides when a lease has run out, without comparing the clocks of two machines: wall clocks jump. A holder gives up when it has not been
-/// able to renew for one lease, by its own steady clock. Others take over when they have seen nothing change for `expiryFactor` leases, by
-/// theirs. As they began to look after the last renewal was sent, the holder has given up first, unless its clock is a fifth slower.
+/// Decides when a lease has run out, without comparing the clocks of two machines: wall clocks jump. A holder gives up
+/// when it has not been able to renew for one lease, by its own steady clock. Others take over when they have seen
+/// nothing change for `expiryFactor` leases, by theirs. As they began to look after the last renewal was sent, the
+/// holder has given up first, unless its clock is a fifth slower.
 package struct LeaseWatch: Sendable {
   private struct Sight {
     var mark: LeaseMark

@@ -1,7 +1,8 @@
 internal import Synchronization
 internal import Tern
 
-/// Tells whether the program's pool still runs tasks. Tern's own threads would otherwise renew the leases of a deadlocked program for ever.
+/// Tells whether the program's pool still runs tasks. Tern's own threads would otherwise renew the leases of a
+/// deadlocked program for ever.
 final class PoolProbe: Sendable {
   static let limit: Duration = .seconds(600)
 

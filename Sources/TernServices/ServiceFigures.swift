@@ -6,7 +6,9 @@
 struct Tally: Sendable {
   #if Metrics
     private let counter: Counter
-    init(_ name: String, _ dimensions: [(String, String)] = []) { counter = Counter(label: "tern." + name, dimensions: dimensions) }
+    init(_ name: String, _ dimensions: [(String, String)] = []) {
+      counter = Counter(label: "tern." + name, dimensions: dimensions)
+    }
     func add(_ amount: Int = 1) { counter.increment(by: amount) }
   #else
     init(_ name: String, _ dimensions: [(String, String)] = []) {}
@@ -18,7 +20,9 @@ struct Tally: Sendable {
 struct Watch: Sendable {
   #if Metrics
     private let timer: Timer
-    init(_ name: String, _ dimensions: [(String, String)] = []) { timer = Timer(label: "tern." + name, dimensions: dimensions) }
+    init(_ name: String, _ dimensions: [(String, String)] = []) {
+      timer = Timer(label: "tern." + name, dimensions: dimensions)
+    }
     func note(_ duration: Duration) { timer.recordNanoseconds(duration.wholeMilliseconds * 1_000_000) }
   #else
     init(_ name: String, _ dimensions: [(String, String)] = []) {}

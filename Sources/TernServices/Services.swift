@@ -1,17 +1,17 @@
 public import Logging
 public import Tern
 
-/// Locks, jobs, recurring tasks, caches, rate limits and sessions that all instances of a program share. They need nothing but the
-/// program's own nodes.
+/// Locks, jobs, recurring tasks, caches, rate limits and sessions that all instances of a program share. They need
+/// nothing but the program's own nodes.
 ///
 /// ```swift
 /// let services = Services(node.keyspace)
 /// let report = try await services.withLock("report") { fence in try await makeReport() }
 /// ```
 ///
-/// Create one on every instance before it does any work. This also registers the modules' commands, which run on the leading instance.
-/// Copies share their state, and a node can have several `Services`. The article Services of the module Tern has an example of each module,
-/// and the guarantees.
+/// Create one on every instance before it does any work. This also registers the modules' commands, which run on the
+/// leading instance. Copies share their state, and a node can have several `Services`. The article Services of the
+/// module Tern has an example of each module, and the guarantees.
 public struct Services: Sendable {
   /// A failure for a `KeyspaceLeading` from outside of this package, and for the queue of a refused type.
   private var knownStore: Result<any ServiceStore, TernError>
@@ -40,15 +40,18 @@ public struct Services: Sendable {
     let node: NodeServiceStore = NodeServiceStore(store: store)
     self.init(node, clock: node.clock, store.coder, logger)
     store.register(
-      TakeLock.self, KeepLock.self, FreeLock.self, AddJob.self, SyncJobs.self, ReportJob.self, CountJobs.self, FindJob.self, CancelJob.self,
-      ReviveJob.self, ListDeadJobs.self, TickSchedule.self, ReadCache.self, FillCache.self, EmptyCache.self, InvalidateTag.self,
-      TakeRate.self, UseSession.self, WriteSession.self, EndSession.self, PauseJobs.self, ResumeJobs.self, FindPause.self, AbortJob.self)
+      TakeLock.self, KeepLock.self, FreeLock.self, AddJob.self, SyncJobs.self, ReportJob.self, CountJobs.self,
+      FindJob.self, CancelJob.self,
+      ReviveJob.self, ListDeadJobs.self, TickSchedule.self, ReadCache.self, FillCache.self, EmptyCache.self,
+      InvalidateTag.self,
+      TakeRate.self, UseSession.self, WriteSession.self, EndSession.self, PauseJobs.self, ResumeJobs.self,
+      FindPause.self, AbortJob.self)
   }
 
   /// Services on a `RedisClusterKeyspace`, or on the node of a `node.leader`, so that a program can choose.
   ///
-  /// On a cluster, the data of each module are in one slot. Locks and queues whose names have a hash tag are in the tag's slot,
-  /// and the queue of a ``PartitionedJob`` is spread over all shards.
+  /// On a cluster, the data of each module are in one slot. Locks and queues whose names have a hash tag are in the
+  /// tag's slot, and the queue of a ``PartitionedJob`` is spread over all shards.
   ///
   /// - Parameter logger: receives warnings, such as those about failed jobs and lost locks.
   public init(_ store: any KeyspaceLeading, logger: Logger? = nil) {
@@ -83,7 +86,9 @@ public struct Services: Sendable {
   }
 
   /// Whether the cluster that has the data can lose this instance.
-  func expendability() async -> Expendability { (try? await store.withCurrent { try await $0.expendability() }) ?? .needed }
+  func expendability() async -> Expendability {
+    (try? await store.withCurrent { try await $0.expendability() }) ?? .needed
+  }
 
   /// Runs one of the modules' commands on the leader.
   ///
@@ -97,8 +102,9 @@ public struct Services: Sendable {
   }
 
   /// Sends `second` along, if the store can. Without its output, the caller has to run it alone.
-  func run<First: CustomCommand, Second: CustomCommand>(_ first: First, then second: Second) async throws -> (First.Output, Second.Output?)
-  {
+  func run<First: CustomCommand, Second: CustomCommand>(_ first: First, then second: Second) async throws -> (
+    First.Output, Second.Output?
+  ) {
     guard let leader = try store.keyspace as? any NodeLeading else { return (try await run(first), nil) }
     return try await leader.run(first, then: second)
   }
@@ -111,8 +117,8 @@ enum Names {
   }
 }
 
-/// The keys of one module begin with its name as a hash tag: `{tern:jobs}:`. A name that the program chose comes last, so that it may
-/// contain any bytes.
+/// The keys of one module begin with its name as a hash tag: `{tern:jobs}:`. A name that the program chose comes last,
+/// so that it may contain any bytes.
 struct ModuleKeys: Sendable {
   private let prefix: [UInt8]
   /// For names with a hash tag of their own.

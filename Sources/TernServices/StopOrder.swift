@@ -1,8 +1,8 @@
 internal import ServiceLifecycle
 internal import Tern
 
-/// Tells a service to end its work. A `ServiceGroup` stops its services one after the other, so the process may be killed before a
-/// service's turn. The order therefore comes as soon as the instance knows that it will stop.
+/// Tells a service to end its work. A `ServiceGroup` stops its services one after the other, so the process may be
+/// killed before a service's turn. The order therefore comes as soon as the instance knows that it will stop.
 struct StopOrder: Sendable {
   private let notice: StopNotice = StopNotice()
   private let clock: TaskClock
@@ -33,7 +33,8 @@ struct StopOrder: Sendable {
     if order.isGiven { try? await gracefulShutdown() }
   }
 
-  /// - Parameter onStop: gets the time since the stop has begun. It is called at most once, on any thread, and must not block.
+  /// - Parameter onStop: gets the time since the stop has begun. It is called at most once, on any thread, and must not
+  ///   block.
   func during(_ body: () async -> Void, onStop: @escaping @Sendable (_ elapsed: Duration) -> Void) async {
     let endObservation: () -> Void = notice.observe { [clock] in onStop(clock.uptime - $0) }
     await body()

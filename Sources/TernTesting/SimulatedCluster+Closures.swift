@@ -4,15 +4,16 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// Closures run inside the leading node, like those of a program that embeds it. Each is one transaction, at one moment of virtual time.
-/// Time passes while nobody leads, and until the transaction is acknowledged: ``commandLimit`` at most, unless the call says otherwise.
+/// Closures run inside the leading node, like those of a program that embeds it. Each is one transaction, at one moment
+/// of virtual time. Time passes while nobody leads, and until the transaction is acknowledged: ``commandLimit`` at
+/// most, unless the call says otherwise.
 ///
-/// They throw the errors of `Node` and `Node.leader`: `unavailable` if nobody led in time, and nothing was applied; `outcomeUnknown` if the
-/// write was applied but may not survive (no quorum in time, or the leader crashed meanwhile). Inside a closure, calls of the cluster throw
-/// `reentrant`, and no time passes.
+/// They throw the errors of `Node` and `Node.leader`: `unavailable` if nobody led in time, and nothing was applied;
+/// `outcomeUnknown` if the write was applied but may not survive (no quorum in time, or the leader crashed meanwhile).
+/// Inside a closure, calls of the cluster throw `reentrant`, and no time passes.
 extension SimulatedCluster: KeyspaceTransacting {
-  /// Reads one consistent state. Where writes wait for a quorum, no failover can undo any of it. An unconfirmed read is repeated, so `body`
-  /// may run several times.
+  /// Reads one consistent state. Where writes wait for a quorum, no failover can undo any of it. An unconfirmed read is
+  /// repeated, so `body` may run several times.
   ///
   /// - Throws: errors of `body`, `noSuchDatabase`, `unavailable`, `reentrant`.
   public func read<Value>(
@@ -32,7 +33,8 @@ extension SimulatedCluster: KeyspaceTransacting {
     try readOnLeader(.asked(durability), nil, database, fileID, line, body)
   }
 
-  /// The counterpart of `Node.read` with a required freshness. It reads on the leader. ``read(on:database:_:)`` reads other nodes.
+  /// The counterpart of `Node.read` with a required freshness. It reads on the leader. ``read(on:database:_:)`` reads
+  /// other nodes.
   ///
   /// - Throws: as above; `stale` if a failover has lost the token's writes.
   public func read<Value: Sendable>(
@@ -47,20 +49,25 @@ extension SimulatedCluster: KeyspaceTransacting {
   }
 
   func readOnLeader<Value>(
-    _ wait: Wait, after token: ConsistencyToken? = nil, _ limit: Duration?, _ database: Int, _ fileID: StaticString, _ line: UInt,
+    _ wait: Wait, after token: ConsistencyToken? = nil, _ limit: Duration?, _ database: Int, _ fileID: StaticString,
+    _ line: UInt,
     _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
     let target = ReadTarget(database: database, site: CallSite(fileID, line))
     return try onLeader(limit, fileID, line) { node, end in
-      try attemptRead(on: node, wait, after: token, target, checksSlots: true, while: { world.now <= end && leadingNode === node }, body)
+      try attemptRead(
+        on: node, wait, after: token, target, checksSlots: true, while: { world.now <= end && leadingNode === node },
+        body)
     }
   }
 
   /// Reads the current data of one node, as `node.read` does in its process. On a follower they may be out of date.
   ///
-  /// - Throws: errors of `body`, `noSuchDatabase`, `loading`, `reentrant`; `notRunning` if the node is down or suspended, `other` if there
-  ///   is no node with that name.
-  public func read<Value>(on name: String, database: Int = 0, _ body: (borrowing Reader) throws -> Value) throws -> Value {
+  /// - Throws: errors of `body`, `noSuchDatabase`, `loading`, `reentrant`; `notRunning` if the node is down or
+  ///   suspended, `other` if there is no node with that name.
+  public func read<Value>(on name: String, database: Int = 0, _ body: (borrowing Reader) throws -> Value) throws
+    -> Value
+  {
     try read(on: name, .nothing, ReadTarget(database: database), checksSlots: false, body)
   }
 
@@ -70,7 +77,9 @@ extension SimulatedCluster: KeyspaceTransacting {
     turn.lock()
     defer { turn.unlock() }
     let end: Int64 = world.now + commandLimit.wholeMilliseconds
-    switch try attemptRead(on: try running(name), wait, after: nil, target, checksSlots: checksSlots, while: { world.now <= end }, body) {
+    switch try attemptRead(
+      on: try running(name), wait, after: nil, target, checksSlots: checksSlots, while: { world.now <= end }, body)
+    {
     case .done(let value): return value
     case .refused(let line): throw TernError(line: line)
     case .notHere: throw TernError(.notRunning, "\(name) is down or suspended")
@@ -95,13 +104,15 @@ extension SimulatedCluster: KeyspaceTransacting {
       let value: Value? = try reads.finish(
         call, checksSlots: checksSlots, while: { isWanted() && (!needsQuorum || core.leaderPlace == .here) }, body)
       return value.map { .done($0) } ?? .refused("UNCERTAIN no quorum has confirmed the read")
-    } catch let error as TernError where error.serverCode == NotLeading.indexing || NotLeading.isSaid(by: error.message) {
+    } catch let error as TernError where error.serverCode == NotLeading.indexing || NotLeading.isSaid(by: error.message)
+    {
       return .refused(error.message)
     }
   }
 
-  /// Writes, as one transaction, which is undone if `body` throws. Like `Node.write`, it does not wait for the quorum: a few milliseconds
-  /// pass, in which the others usually get the write, but a leader that is cut off loses it. `transaction` waits.
+  /// Writes, as one transaction, which is undone if `body` throws. Like `Node.write`, it does not wait for the quorum:
+  /// a few milliseconds pass, in which the others usually get the write, but a leader that is cut off loses it.
+  /// `transaction` waits.
   ///
   /// - Throws: errors of `body`, `noSuchDatabase`, `refused`, `unavailable`, `outcomeUnknown`, `reentrant`.
   @discardableResult
@@ -124,15 +135,20 @@ extension SimulatedCluster: KeyspaceTransacting {
   }
 
   /// The same, and also returns the position in the leader's log after the write.
-  @available(*, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token")
+  @available(
+    *, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token"
+  )
   public func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
   ) throws -> (value: Value, token: ConsistencyToken) {
-    try writeOnLeader(.asked(durability), database, fileID, line, body) { core, value in (value, ConsistencyToken(core.notePosition())) }
+    try writeOnLeader(.asked(durability), database, fileID, line, body) { core, value in
+      (value, ConsistencyToken(core.notePosition()))
+    }
   }
 
-  /// Waits as `transaction` does, for callers without tasks. It keeps no receipt, so a lost answer leaves the outcome unknown.
+  /// Waits as `transaction` does, for callers without tasks. It keeps no receipt, so a lost answer leaves the outcome
+  /// unknown.
   package func writeAndWait<Value>(
     fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
   ) throws -> Value {
@@ -159,7 +175,8 @@ extension SimulatedCluster {
   private static let momentMilliseconds: Int64 = 10
 
   static let reentrant = TernError(
-    .reentrant, "a closure of this cluster called the cluster again: use the closure's argument, or call it after the closure")
+    .reentrant,
+    "a closure of this cluster called the cluster again: use the closure's argument, or call it after the closure")
 
   /// When a transaction returns.
   enum Wait {
@@ -190,17 +207,21 @@ extension SimulatedCluster {
     case notHere
   }
 
-  /// Among the running nodes that consider themselves leaders, the one that most sentinels name. Another may have been deposed without
-  /// knowing it.
+  /// Among the running nodes that consider themselves leaders, the one that most sentinels name. Another may have been
+  /// deposed without knowing it.
   var leadingNode: SimulatedNode? {
     let able = world.nodes.filter { $0.isUp && !world.isAsleep($0.host) && $0.core?.leaderPlace == .here }
-    func voices(_ node: SimulatedNode) -> Int { world.sentinels.count { $0.isUp && $0.primaryAddress?.host == node.address } }
+    func voices(_ node: SimulatedNode) -> Int {
+      world.sentinels.count { $0.isUp && $0.primaryAddress?.host == node.address }
+    }
     return able.max { voices($0) < voices($1) }
   }
 
   /// - Throws: `notRunning` if the node is down or suspended, `other` if there is none with that name.
   func running(_ name: String) throws(TernError) -> SimulatedNode {
-    guard let node: SimulatedNode = world.nodes.first(where: { $0.name == name }) else { throw unknown(name, among: nodeNames) }
+    guard let node: SimulatedNode = world.nodes.first(where: { $0.name == name }) else {
+      throw unknown(name, among: nodeNames)
+    }
     guard node.isUp, !world.isAsleep(node.host) else { throw TernError(.notRunning, "\(name) is down or suspended") }
     return node
   }
@@ -208,8 +229,12 @@ extension SimulatedCluster {
   /// The leader that a node knows, if it can reach it.
   func leadingNode(knownTo name: String) throws(TernError) -> SimulatedNode? {
     let node: SimulatedNode = try running(name)
-    guard case .at(let address, _)? = node.core?.leaderPlace else { return node.core?.leaderPlace == .here ? node : nil }
-    return world.nodes.first { $0.address == address && $0.core?.leaderPlace == .here && world.canReach(node.host, $0.host) }
+    guard case .at(let address, _)? = node.core?.leaderPlace else {
+      return node.core?.leaderPlace == .here ? node : nil
+    }
+    return world.nodes.first {
+      $0.address == address && $0.core?.leaderPlace == .here && world.canReach(node.host, $0.host)
+    }
   }
 
   /// Runs `body` on one node as one transaction, and lets time pass until that is durable enough.
@@ -222,24 +247,27 @@ extension SimulatedCluster {
     let end: Int64 = world.now + (limit ?? commandLimit).wholeMilliseconds
     switch try attempt(on: try running(name), writes: writes, wait, until: end, body, after: after) {
     case .done(let outcome): return outcome
-    case .refused(let line): throw writes && line.hasPrefix("NOLEADER") ? TernError(.readOnly, line) : TernError(line: line)
+    case .refused(let line):
+      throw writes && line.hasPrefix("NOLEADER") ? TernError(.readOnly, line) : TernError(line: line)
     case .notHere: throw TernError(.notRunning, "\(name) is down or suspended")
     }
   }
 
-  /// Runs `body` on the leader as one transaction, and lets time pass until that is durable enough. If it was certainly not applied, it is
-  /// tried again.
+  /// Runs `body` on the leader as one transaction, and lets time pass until that is durable enough. If it was certainly
+  /// not applied, it is tried again.
   ///
   /// - Parameter after: makes the result, after everything is logged.
   func perform<Value, Outcome>(
-    writes: Bool, _ wait: Wait, _ limit: Duration?, _ fileID: StaticString, _ line: UInt, _ body: (NodeCore) throws -> Value,
+    writes: Bool, _ wait: Wait, _ limit: Duration?, _ fileID: StaticString, _ line: UInt,
+    _ body: (NodeCore) throws -> Value,
     after: (NodeCore, Value) -> Outcome
   ) throws -> Outcome {
     try onLeader(limit, fileID, line) { try attempt(on: $0, writes: writes, wait, until: $1, body, after: after) }
   }
 
   private func onLeader<Outcome>(
-    _ limit: Duration?, _ fileID: StaticString, _ line: UInt, _ attempt: (SimulatedNode, _ end: Int64) throws -> Attempt<Outcome>
+    _ limit: Duration?, _ fileID: StaticString, _ line: UInt,
+    _ attempt: (SimulatedNode, _ end: Int64) throws -> Attempt<Outcome>
   ) throws -> Outcome {
     turn.lock()
     defer { turn.unlock() }
@@ -313,7 +341,8 @@ extension SimulatedCluster {
         throw TernError(line: refusal.line)
       }
       let outcome: Outcome
-      do { outcome = after(core, try inTransaction(core, body)) } catch let error as TernError where error.serverCode == NotLeading.indexing
+      do { outcome = after(core, try inTransaction(core, body)) } catch let error as TernError
+        where error.serverCode == NotLeading.indexing
       {
         return .refused(error.message)
       }

@@ -3,16 +3,18 @@ public import Tern
 internal import TernEngine
 internal import TernSimulation
 
-/// Every command is a method of the cluster, by the names that `Node` has for them. Code written for `some KeyspaceWriting` runs in a
-/// transaction, on a node, and here, where a test can crash the leader in the middle of it.
+/// Every command is a method of the cluster, by the names that `Node` has for them. Code written for
+/// `some KeyspaceWriting` runs in a transaction, on a node, and here, where a test can crash the leader in the middle
+/// of it.
 ///
-/// A command goes over the simulated network to the primary that the sentinels name. Virtual time passes until it is answered. While nobody
-/// leads, it waits for ``commandLimit`` at most, like a command of `Node.leader`.
+/// A command goes over the simulated network to the primary that the sentinels name. Virtual time passes until it is
+/// answered. While nobody leads, it waits for ``commandLimit`` at most, like a command of `Node.leader`.
 extension SimulatedCluster: KeyspaceWriting {
   /// Runs a command on the primary, on database 0.
   ///
-  /// - Throws: the command's error reply. `unavailable`: no primary accepted it in time, and nothing was applied. `outcomeUnknown`: it was
-  ///   sent, and may or may not have been applied, or may not survive. `reentrant`: the call was made inside a closure of the cluster.
+  /// - Throws: the command's error reply. `unavailable`: no primary accepted it in time, and nothing was applied.
+  ///   `outcomeUnknown`: it was sent, and may or may not have been applied, or may not survive. `reentrant`: the call
+  ///   was made inside a closure of the cluster.
   public func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
     turn.lock()
     defer { turn.unlock() }
@@ -32,7 +34,8 @@ extension SimulatedCluster: KeyspaceWriting {
       throw TernError(.outcomeUnknown, "UNCERTAIN the connection was lost; the write may or may not have been applied")
     case .reply(let value): return Reply(value)
     case .notSent(let reason): throw TernError.notApplied("no primary took the call in \(commandLimit)", reason)
-    case .unknown(let reason): throw TernError(.outcomeUnknown, "UNCERTAIN \(reason); the write may or may not have been applied")
+    case .unknown(let reason):
+      throw TernError(.outcomeUnknown, "UNCERTAIN \(reason); the write may or may not have been applied")
     }
   }
 }

@@ -10,7 +10,8 @@ extension SimulatedCluster {
   /// The sentinels' names.
   public var sentinelNames: [String] { turn.withLock { world.sentinels.map { $0.name } } }
 
-  /// The name of the current leader, even if nobody follows it yet; nil while nobody leads. ``primary`` is the leader of a settled cluster.
+  /// The name of the current leader, even if nobody follows it yet; nil while nobody leads. ``primary`` is the leader
+  /// of a settled cluster.
   public var leader: String? {
     turn.withLock {
       countQuestion()
@@ -36,8 +37,9 @@ extension SimulatedCluster {
     return isUp
   }
 
-  /// Crashes the leader after the next write, which becomes as durable as requested but is not acknowledged. Transactions,
-  /// collections and `leader()` get the result from the next leader. Other calls, and those of the crashed instance, throw `outcomeUnknown`.
+  /// Crashes the leader after the next write, which becomes as durable as requested but is not acknowledged.
+  /// Transactions, collections and `leader()` get the result from the next leader. Other calls, and those of the
+  /// crashed instance, throw `outcomeUnknown`.
   public func crashBeforeNextAcknowledgement() { turn.withLock { crashesNext = true } }
 
   func crashUnacknowledged(_ node: SimulatedNode) {
@@ -45,8 +47,8 @@ extension SimulatedCluster {
     world.crash(node.host)
   }
 
-  /// Fills the disk of a node: until ``freeDisk(_:)`` every write to the disk fails, also after a restart. Like a real node, it then
-  /// refuses writes of clients.
+  /// Fills the disk of a node: until ``freeDisk(_:)`` every write to the disk fails, also after a restart. Like a real
+  /// node, it then refuses writes of clients.
   ///
   /// - Throws: `other` if there is no node with that name.
   public func fillDisk(_ name: String) throws(TernError) { try setDisk(name, isFull: true) }
@@ -75,7 +77,8 @@ extension SimulatedCluster {
     return !isUp
   }
 
-  /// Cuts a process off from all others until ``heal()``. The process itself goes on, and so do closures if it is the leader.
+  /// Cuts a process off from all others until ``heal()``. The process itself goes on, and so do closures if it is the
+  /// leader.
   ///
   /// - Throws: `other` if there is no process with that name.
   public func isolate(_ name: String) throws(TernError) {
@@ -94,8 +97,8 @@ extension SimulatedCluster {
     world.lags[try process(name).host] = min(lag.wholeMilliseconds, 60_000)
   }
 
-  /// Sets the time of day of a process forward, or back if `step` is negative, by ten years at most. Keys expire by the leader's time of
-  /// day. Timeouts and ``elapsed`` do not change.
+  /// Sets the time of day of a process forward, or back if `step` is negative, by ten years at most. Keys expire by the
+  /// leader's time of day. Timeouts and ``elapsed`` do not change.
   ///
   /// - Throws: `other` if there is no process with that name.
   public func moveClock(of name: String, by step: Duration) throws(TernError) {
@@ -105,7 +108,8 @@ extension SimulatedCluster {
     world.moveWallClock(of: try process(name).host, by: step < .zero ? -length : length)
   }
 
-  /// Suspends a process, as SIGSTOP does, until ``wake(_:)`` or ``wakeAll()``. Returns false if it is down, or already suspended.
+  /// Suspends a process, as SIGSTOP does, until ``wake(_:)`` or ``wakeAll()``. Returns false if it is down, or already
+  /// suspended.
   ///
   /// - Throws: `other` if there is no process with that name.
   @discardableResult
@@ -131,8 +135,8 @@ extension SimulatedCluster {
     return true
   }
 
-  /// Replaces the leader on an operator's request (`SENTINEL FAILOVER … COORDINATED`, or `TERN HANDOVER`), and lets time pass until the cluster has settled
-  /// with a new one. No acknowledged write is lost, whatever the durability.
+  /// Replaces the leader on an operator's request (`SENTINEL FAILOVER … COORDINATED`, or `TERN HANDOVER`), and lets
+  /// time pass until the cluster has settled with a new one. No acknowledged write is lost, whatever the durability.
   ///
   /// - Returns: whether the leader was replaced in time; false at once if nobody leads, or all sentinels are down.
   @discardableResult

@@ -4,17 +4,19 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// The program's own commands. They run on the leading node like the cluster's closures, and clients reach them over the simulated network:
-/// `cluster.command("SHOP.RELEASE", "report", 7)`.
+/// The program's own commands. They run on the leading node like the cluster's closures, and clients reach them over
+/// the simulated network: `cluster.command("SHOP.RELEASE", "report", 7)`.
 extension SimulatedCluster {
   /// Makes commands known to all nodes, also to those that start later. See `Node.register`.
   ///
   /// If the name of a command is invalid or taken, its first call throws.
   public func register(_ commands: any CustomCommand.Type...) { add(SimulatedProgram(commands: commands)) }
 
-  /// Runs a command on the leader, as one transaction, without waiting for the quorum, like `Node.run`. `leader().run` waits.
+  /// Runs a command on the leader, as one transaction, without waiting for the quorum, like `Node.run`. `leader().run`
+  /// waits.
   ///
-  /// - Throws: errors of the command, and those of ``write(database:fileID:line:_:)``; `unknownCommand` if it is not registered.
+  /// - Throws: errors of the command, and those of ``write(database:fileID:line:_:)``; `unknownCommand` if it is not
+  ///   registered.
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command, database: Int) throws -> Command.Output {
     let output: () throws -> Command.Output = try perform(writes: true, .moment, nil, #fileID, #line) { core in
@@ -25,7 +27,8 @@ extension SimulatedCluster {
     return try output()
   }
 
-  /// Returns a closure, as the reply of another version is read after the transaction, which has happened even if that fails.
+  /// Returns a closure, as the reply of another version is read after the transaction, which has happened even if that
+  /// fails.
   ///
   /// - Parameter converted: makes the caller's error of one that the command has thrown.
   fileprivate func run<Command: CustomCommand>(
@@ -49,7 +52,8 @@ extension SimulatedCluster {
   }
 
   /// Nil if the node's version of the program has another type for the command's name, or none.
-  private func record(of type: any CustomCommand.Type, in core: NodeCore) throws -> UnsafeMutablePointer<CommandRecord>? {
+  private func record(of type: any CustomCommand.Type, in core: NodeCore) throws -> UnsafeMutablePointer<CommandRecord>?
+  {
     guard deployments.common.has(type) || deployments.deployed.has(type) else { throw TernError.unregistered(type) }
     if let problem = CommandTable.problem(withName: type.name) { throw TernError(.configuration, problem) }
     if let problem = TernError.versioned(type) { throw problem }
@@ -59,7 +63,9 @@ extension SimulatedCluster {
     let taken: TernError = TernError(.configuration, "\(type.name) is the name of another command")
     if !deployments.deployed.has(type), let other = first(in: deployments.common), other != type { throw taken }
     let node: SimulatedNode? = world.nodes.first { $0.core === core }
-    guard let own = first(in: node.flatMap { deployments.byNode[$0.name] }) ?? first(in: deployments.common), own == type else {
+    guard let own = first(in: node.flatMap { deployments.byNode[$0.name] }) ?? first(in: deployments.common),
+      own == type
+    else {
       return nil
     }
     guard let record = core.engine.table.find(type.name), record.pointee.custom != nil else { throw taken }

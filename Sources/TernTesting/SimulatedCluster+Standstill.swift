@@ -1,7 +1,8 @@
 internal import Tern
 internal import TernSimulation
 
-/// Virtual time passes only in some calls. A loop without one of them, such as `while cluster.leader == nil {}`, would never end.
+/// Virtual time passes only in some calls. A loop without one of them, such as `while cluster.leader == nil {}`, would
+/// never end.
 extension SimulatedCluster {
   private static let questionsMax = 100_000
   private static let advice = "virtual time stands still: let it pass in the loop, with advance(by:)"

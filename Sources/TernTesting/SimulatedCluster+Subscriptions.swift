@@ -31,25 +31,30 @@ final class SimulatedSubscription {
   }
 }
 
-/// `subscribe` of `KeyspaceTransacting` listens on the leader, so a message is there when its `publish` returns. When the leader changes,
-/// the subscription moves and reports `missed`. Waiting for a message lets no virtual time pass.
+/// `subscribe` of `KeyspaceTransacting` listens on the leader, so a message is there when its `publish` returns. When
+/// the leader changes, the subscription moves and reports `missed`. Waiting for a message lets no virtual time pass.
 extension SimulatedCluster {
-  /// Subscribes in the process of one node, like a program that embeds it. Messages arrive while virtual time passes. The subscription
-  /// lasts through failovers, and ends with the process.
+  /// Subscribes in the process of one node, like a program that embeds it. Messages arrive while virtual time passes.
+  /// The subscription lasts through failovers, and ends with the process.
   ///
-  /// - Throws: as `subscribe(to:buffer:)`; `notRunning` if the node is down, `other` if there is no node with that name, `reentrant`.
+  /// - Throws: as `subscribe(to:buffer:)`; `notRunning` if the node is down, `other` if there is no node with that
+  ///   name, `reentrant`.
   public func subscribe<Value: Decodable>(
     to channel: MessageChannel<Value>, on name: String, buffer: MessageBuffer = MessageBuffer()
   ) throws -> MessageSubscription<Value> {
     turn.lock()
     defer { turn.unlock() }
     if isInClosure { throw Self.reentrant }
-    guard let node: SimulatedNode = world.nodes.first(where: { $0.name == name }) else { throw unknown(name, among: nodeNames) }
+    guard let node: SimulatedNode = world.nodes.first(where: { $0.name == name }) else {
+      throw unknown(name, among: nodeNames)
+    }
     guard let core: NodeCore = node.core else { throw TernError(.notRunning, "\(name) is down") }
-    return MessageSubscription(subscriber(for: try MessageInbox([channel.name], isPattern: false, buffer), in: core, home: node))
+    return MessageSubscription(
+      subscriber(for: try MessageInbox([channel.name], isPattern: false, buffer), in: core, home: node))
   }
 
-  /// Cancellation only ends the inbox, as its handler must not wait for the cluster's lock. The next event unsubscribes.
+  /// Cancellation only ends the inbox, as its handler must not wait for the cluster's lock. The next event
+  /// unsubscribes.
   fileprivate func subscriber(for inbox: MessageInbox, in core: NodeCore, home: SimulatedNode?) -> Subscriber {
     subscriptions.append(SimulatedSubscription(inbox, in: core, home: home))
     world.onChange = { [unowned self] in

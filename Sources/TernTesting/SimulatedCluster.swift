@@ -4,8 +4,9 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// Data nodes and sentinels in one process, in virtual time. They run the same state machines as real ones, on a simulated network and
-/// simulated disks, with faults on demand. A simulated minute takes a few seconds at most, and a seed replays a run exactly.
+/// Data nodes and sentinels in one process, in virtual time. They run the same state machines as real ones, on a
+/// simulated network and simulated disks, with faults on demand. A simulated minute takes a few seconds at most, and a
+/// seed replays a run exactly.
 ///
 /// ```swift
 /// let cluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum, storage: .always)
@@ -16,8 +17,9 @@ internal import TernSimulation
 /// #expect(visits == 2)
 /// ```
 ///
-/// Every command is a method, as on a node, and so are ``read(database:fileID:line:_:)`` and ``write(database:fileID:line:_:)``. The
-/// article Testing of the module Tern shows how to test your own code with it. The built-in workloads check what they were told:
+/// Every command is a method, as on a node, and so are ``read(database:fileID:line:_:)`` and
+/// ``write(database:fileID:line:_:)``. The article Testing of the module Tern shows how to test your own code with it.
+/// The built-in workloads check what they were told:
 ///
 /// ```swift
 /// cluster.startWorkload(clients: 3)
@@ -26,7 +28,8 @@ internal import TernSimulation
 /// #expect(cluster.verify().isEmpty, "\(cluster.transcript.suffix(50))")
 /// ```
 ///
-/// Several tasks may use it; their calls run one after the other. A seed replays a run only if the calls come in the same order.
+/// Several tasks may use it; their calls run one after the other. A seed replays a run only if the calls come in the
+/// same order.
 ///
 /// The cluster's own subscriptions listen on the leader, and report `.missed` whenever the leader changes. Waiting for
 /// a message lets virtual time pass only if the subscription is that of a `keyspace`.
@@ -48,7 +51,8 @@ public final class SimulatedCluster: @unchecked Sendable {
     set { turn.withLock { valueCoder = newValue } }
   }
   private var valueCoder: any ValueCoder = JSONValueCoder()
-  /// Whether a closure or a command of the program may use keys of several slots, as `Node.Configuration.slotCheck` says for a node.
+  /// Whether a closure or a command of the program may use keys of several slots, as `Node.Configuration.slotCheck`
+  /// says for a node.
   public var slotCheck: SlotCheck {
     get { turn.withLock { slotRule } }
     set { turn.withLock { slotRule = newValue } }
@@ -88,25 +92,28 @@ public final class SimulatedCluster: @unchecked Sendable {
     case always
   }
 
-  /// Starts `nodes` data nodes, `sentinels`, and `clients` that each increment a counter of their own. With `.async` the first node is the
-  /// primary, and the others follow it. With `.quorum` the sentinels elect one.
+  /// Starts `nodes` data nodes, `sentinels`, and `clients` that each increment a counter of their own. With `.async`
+  /// the first node is the primary, and the others follow it. With `.quorum` the sentinels elect one.
   ///
   /// - Parameters:
   ///   - seed: decides everything random. The same seed and the same calls give the same run, to the byte.
   ///   - downAfter: the silence after which a sentinel considers a node down (`down-after-milliseconds`).
   ///   - storage: with `.async`, nodes always save snapshots.
   public convenience init(
-    seed: UInt64, nodes: Int = 3, sentinels: Int = 3, clients: Int = 1, downAfter: Duration = .seconds(1), durability: Durability = .async,
+    seed: UInt64, nodes: Int = 3, sentinels: Int = 3, clients: Int = 1, downAfter: Duration = .seconds(1),
+    durability: Durability = .async,
     storage: Storage = .snapshots
   ) {
     self.init(
-      seed: seed, nodes: nodes, sentinels: sentinels, clients: clients, downAfter: downAfter, durability: durability, storage: storage,
+      seed: seed, nodes: nodes, sentinels: sentinels, clients: clients, downAfter: downAfter, durability: durability,
+      storage: storage,
       modules: [])
   }
 
   /// The same, with nodes that have `modules`, as in `Node.Configuration.modules`.
   public init(
-    seed: UInt64, nodes: Int = 3, sentinels: Int = 3, clients: Int = 1, downAfter: Duration = .seconds(1), durability: Durability = .async,
+    seed: UInt64, nodes: Int = 3, sentinels: Int = 3, clients: Int = 1, downAfter: Duration = .seconds(1),
+    durability: Durability = .async,
     storage: Storage = .snapshots, modules: [NodeModule]
   ) {
     commands = CommandTable(NodeModules(of: modules).nodeCommands)
@@ -116,7 +123,8 @@ public final class SimulatedCluster: @unchecked Sendable {
     let downAfter = max(1, Int(clamping: downAfter.wholeMilliseconds))
     switch durability {
     case .async:
-      world.startCluster(nodes: max(1, nodes), sentinels: max(0, sentinels), clients: max(0, clients), downAfter: downAfter)
+      world.startCluster(
+        nodes: max(1, nodes), sentinels: max(0, sentinels), clients: max(0, clients), downAfter: downAfter)
     case .quorum:
       var setup = QuorumSetup()
       setup.members = min(max(1, nodes), 31)
@@ -129,11 +137,12 @@ public final class SimulatedCluster: @unchecked Sendable {
     add(SimulatedProgram())
   }
 
-  /// Starts instances that find each other and elect a leader, as with `tern-join`, and lets time pass until they have settled. Use them
-  /// through ``instances``. They append to a file with `appendfsync always`, and up to five of them vote.
+  /// Starts instances that find each other and elect a leader, as with `tern-join`, and lets time pass until they have
+  /// settled. Use them through ``instances``. They append to a file with `appendfsync always`, and up to five of them
+  /// vote.
   ///
-  /// Messages reach `node-1` 20 ms late and `node-2` 40 ms late, and so on in turns, so that a local read there misses the latest writes.
-  /// ``setLag(_:of:)`` changes that.
+  /// Messages reach `node-1` 20 ms late and `node-2` 40 ms late, and so on in turns, so that a local read there misses
+  /// the latest writes. ``setLag(_:of:)`` changes that.
   ///
   /// - Parameter seed: decides everything random.
   public init(seed: UInt64, instances: Int, modules: [NodeModule] = []) {
@@ -152,7 +161,8 @@ public final class SimulatedCluster: @unchecked Sendable {
       world.lags[node.host] = Int64(node.host % 3) * 20
       world.restart(node.host)
     }
-    _ = world.run(for: 60_000) { [size = setup.size] in $0.workingLeader != nil && $0.voters.count == size && $0.isWhole }
+    _ = world.run(for: 60_000) { [size = setup.size] in $0.workingLeader != nil && $0.voters.count == size && $0.isWhole
+    }
   }
 
   deinit { for subscription in subscriptions { subscription.inbox.end(keepsReady: true) } }
@@ -185,8 +195,8 @@ public final class SimulatedCluster: @unchecked Sendable {
     }
   }
 
-  /// Differences between the nodes, as text: roles, offsets, contents. Empty if there are none. Stop the clients first and let a moment
-  /// pass, as data in transit count as differences. O(keys).
+  /// Differences between the nodes, as text: roles, offsets, contents. Empty if there are none. Stop the clients first
+  /// and let a moment pass, as data in transit count as differences. O(keys).
   public var disagreements: [String] { turn.withLock { world.divergences() } }
 
   /// The number of writes that were acknowledged to clients.
@@ -208,14 +218,14 @@ public final class SimulatedCluster: @unchecked Sendable {
   /// A log of events, with virtual milliseconds in front; at most 20 000 lines.
   public var transcript: [String] { turn.withLock { world.transcript } }
 
-  /// The first thousand faults, injected at random or by the test, with virtual milliseconds in front. ``verify()`` lists them after the
-  /// violations.
+  /// The first thousand faults, injected at random or by the test, with virtual milliseconds in front. ``verify()``
+  /// lists them after the violations.
   public var faultLog: [String] { turn.withLock { world.faultLog } }
 
   // MARK: workloads
 
-  /// Adds clients that ask the sentinels for the primary, or take any instance if there are none, run `workload` there, and record the
-  /// replies for ``verify()``. They begin at once. May be called again, with another workload.
+  /// Adds clients that ask the sentinels for the primary, or take any instance if there are none, run `workload` there,
+  /// and record the replies for ``verify()``. They begin at once. May be called again, with another workload.
   public func startWorkload(clients: Int, _ workload: Workload = Workload()) {
     turn.lock()
     defer { turn.unlock() }
@@ -224,16 +234,17 @@ public final class SimulatedCluster: @unchecked Sendable {
     world.startWorkload(clients: max(0, clients), settings)
   }
 
-  /// Ends all faults, stops the clients, waits until the cluster has settled, reads every key, and returns violations of the promises. An
-  /// empty result means that there are none.
+  /// Ends all faults, stops the clients, waits until the cluster has settled, reads every key, and returns violations
+  /// of the promises. An empty result means that there are none.
   ///
-  /// Always checked: the cluster settles, all nodes become equal, and nodes at the same offset of the same log hold the same data. With
-  /// ``Durability/quorum`` also: the history of every key is linearizable (no stale read, no torn transaction), no acknowledged write is
-  /// lost, each epoch had one leader, and no leader undid what another had committed. If more nodes lost acknowledged data than the quorum
-  /// survives, writes may be lost, and that is not a violation.
+  /// Always checked: the cluster settles, all nodes become equal, and nodes at the same offset of the same log hold the
+  /// same data. With ``Durability/quorum`` also: the history of every key is linearizable (no stale read, no torn
+  /// transaction), no acknowledged write is lost, each epoch had one leader, and no leader undid what another had
+  /// committed. If more nodes lost acknowledged data than the quorum survives, writes may be lost, and that is not a
+  /// violation.
   ///
-  /// Takes time in proportion to the operations. The search behind linearizability is exponential at worst, and then gives up and reports
-  /// that.
+  /// Takes time in proportion to the operations. The search behind linearizability is exponential at worst, and then
+  /// gives up and reports that.
   public func verify() -> [String] {
     turn.lock()
     defer { turn.unlock() }
@@ -253,7 +264,9 @@ public final class SimulatedCluster: @unchecked Sendable {
     if durability == .quorum, world.ledger.disasters == 0 {
       violations += world.history.violations()
       let lost = world.history.lostWrites { end[$0] ?? .nothing }
-      if lost > 0, world.history.byKey.allSatisfy({ end[$0.key] != nil }) { violations.append("\(lost) acknowledged writes were lost") }
+      if lost > 0, world.history.byKey.allSatisfy({ end[$0.key] != nil }) {
+        violations.append("\(lost) acknowledged writes were lost")
+      }
     }
     if !world.run(for: 10_000, until: { $0.divergences().isEmpty }) { violations += world.divergences() }
     return violations

@@ -4,7 +4,8 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// Runs the commit queue of one run of an instance, under the cluster's lock. The queue of the test itself runs inside whichever node leads.
+/// Runs the commit queue of one run of an instance, under the cluster's lock. The queue of the test itself runs inside
+/// whichever node leads.
 final class SimulatedCommitDriver: CommitDriver, @unchecked Sendable {
   /// Commands for a leader without a relay. They do not cross the simulated network.
   private final class Request: @unchecked Sendable {
@@ -43,7 +44,9 @@ final class SimulatedCommitDriver: CommitDriver, @unchecked Sendable {
   /// Waiting calls run it every millisecond.
   func wake() {}
   func review(at time: Int64) {}
-  func proceed(resuming resumptions: [UnsafeContinuation<Void, Never>], hasEntries: Bool) { for next in resumptions { next.resume() } }
+  func proceed(resuming resumptions: [UnsafeContinuation<Void, Never>], hasEntries: Bool) {
+    for next in resumptions { next.resume() }
+  }
 
   func soon(_ body: @escaping @Sendable (NodeCore) -> Void) { if let carrier { body(carrier.core) } }
 
@@ -80,7 +83,9 @@ final class SimulatedCommitDriver: CommitDriver, @unchecked Sendable {
         queue.loseFlights("\(node.name) has ended, or no longer leads")
       }
     }
-    if instance == nil, let node: SimulatedNode = cluster.leadingNode, let core: NodeCore = node.core { carrier = (node, core) }
+    if instance == nil, let node: SimulatedNode = cluster.leadingNode, let core: NodeCore = node.core {
+      carrier = (node, core)
+    }
   }
 
   // MARK: a leader without a relay
@@ -96,21 +101,28 @@ final class SimulatedCommitDriver: CommitDriver, @unchecked Sendable {
   }
 
   private func serve(_ request: Request) {
-    if request.connection == nil, let failure: LeaderLinkFailure = connect(request) { return finish(request, .failure(failure)) }
+    if request.connection == nil, let failure: LeaderLinkFailure = connect(request) {
+      return finish(request, .failure(failure))
+    }
     guard let (node, core, session) = request.connection, node.core === core, !session.gates.contains(.closing) else {
       return finish(request, .failure(.lost("the connection to the leader has ended")))
     }
     cluster.world.perform(in: node) { core, now in
-      if session.blocked == nil { request.input.removeFirst(request.input.withUnsafeBytes { core.receive(session, $0, now: now) }) }
+      if session.blocked == nil {
+        request.input.removeFirst(request.input.withUnsafeBytes { core.receive(session, $0, now: now) })
+      }
       request.output += core.takeOutput(of: session)
     }
-    if case .success(let replies) = ProgramCall.replies(in: .success(request.output)), replies.count >= request.commands.count {
+    if case .success(let replies) = ProgramCall.replies(in: .success(request.output)),
+      replies.count >= request.commands.count
+    {
       finish(request, .success(replies))
     }
   }
 
   private func connect(_ request: Request) -> LeaderLinkFailure? {
-    guard let instance, let node: SimulatedNode = try? cluster.leadingNode(knownTo: instance.name), let core: NodeCore = node.core,
+    guard let instance, let node: SimulatedNode = try? cluster.leadingNode(knownTo: instance.name),
+      let core: NodeCore = node.core,
       !cluster.world.isAsleep(node.host)
     else { return .notSent("there is no leader") }
     guard request.commands.database < core.engine.databaseCount else { return .refused("ERR DB index is out of range") }
@@ -128,7 +140,9 @@ final class SimulatedCommitDriver: CommitDriver, @unchecked Sendable {
 
   private func finish(_ request: Request, _ result: Result<[RESPValue], LeaderLinkFailure>) {
     requests.removeAll { $0 === request }
-    if let (node, core, session) = request.connection.take(), node.core === core { core.closeSession(session, now: core.now) }
+    if let (node, core, session) = request.connection.take(), node.core === core {
+      core.closeSession(session, now: core.now)
+    }
     request.completion.take()?(result)
   }
 }

@@ -1,7 +1,8 @@
 internal import TernSimulation
 
 extension SimulatedCluster {
-  /// The faults to inject, and how often. Periods are averages, and nil means never. Lengths are chosen uniformly from their ranges.
+  /// The faults to inject, and how often. Periods are averages, and nil means never. Lengths are chosen uniformly from
+  /// their ranges.
   public struct Faults: Sendable {
     /// The time between crashes of any process (`kill -9`). It is started again after `restartDelay`.
     public var crashPeriod: Duration?
@@ -11,15 +12,17 @@ extension SimulatedCluster {
     public var powerLossShare = 0.5
     /// The share of nodes' crashes after which the disk is empty.
     public var wipeShare = 0.0
-    /// The share of nodes' power losses after which unsynced bytes may have become zeros or garbage, in blocks of 512 bytes. A member of
-    /// a quorum repairs itself. Another node that refuses to start with them gets an empty disk after another `restartDelay`.
+    /// The share of nodes' power losses after which unsynced bytes may have become zeros or garbage, in blocks of 512
+    /// bytes. A member of a quorum repairs itself. Another node that refuses to start with them gets an empty disk
+    /// after another `restartDelay`.
     public var garbageShare = 0.0
-    /// The share of nodes' crashes without a power loss after which one file is damaged, cut or missing, or the log is another member's.
-    /// The node reacts as with `garbageShare`.
+    /// The share of nodes' crashes without a power loss after which one file is damaged, cut or missing, or the log is
+    /// another member's. The node reacts as with `garbageShare`.
     public var rotShare = 0.0
     /// The time between periods, of 50 ms to 2 s, in which every other write and sync of one node's disk fails.
     public var failingDiskPeriod: Duration?
-    /// The time between power failures of all nodes at once. Only nodes with ``SimulatedCluster/Storage/always`` keep all their data then.
+    /// The time between power failures of all nodes at once. Only nodes with ``SimulatedCluster/Storage/always`` keep
+    /// all their data then.
     public var blackoutPeriod: Duration?
     /// The time between orderly shutdowns of a node (SIGTERM). It is started again.
     public var shutdownPeriod: Duration?
@@ -31,8 +34,8 @@ extension SimulatedCluster {
     public var oneWayShare = 0.3
     /// The time between resets of a connection.
     public var resetPeriod: Duration?
-    /// The time between connections that break at one end first. Data sent on them arrive up to 800 ms later, when they may have been sent
-    /// again on another connection. Sentinels' orders then certainly arrive twice.
+    /// The time between connections that break at one end first. Data sent on them arrive up to 800 ms later, when they
+    /// may have been sent again on another connection. Sentinels' orders then certainly arrive twice.
     public var halfResetPeriod: Duration?
     /// The share of a workload's operations that the client sends again after the connection broke before the reply.
     public var resendShare = 0.0
@@ -54,8 +57,8 @@ extension SimulatedCluster {
     public var failoverPeriod: Duration?
     /// The time that a message takes.
     public var latency: ClosedRange<Duration> = .zero...(.milliseconds(3))
-    /// With ``SimulatedCluster/Durability/quorum``: never lets more nodes lose acknowledged data at one time than the protocol survives
-    /// (one of three). Further crashes are not injected.
+    /// With ``SimulatedCluster/Durability/quorum``: never lets more nodes lose acknowledged data at one time than the
+    /// protocol survives (one of three). Further crashes are not injected.
     public var sparesQuorum = true
 
     /// Creates a set without faults, apart from the network's latency.

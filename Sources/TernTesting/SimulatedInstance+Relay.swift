@@ -38,7 +38,8 @@ extension SimulatedInstance {
     -> LeaderAttempt<ForwardedBatch.Outcome>
   {
     let left: Int64 = max(1, end - cluster.world.now)
-    let forwarding: Forwarding = Forwarding(batch, isRelayed: true, database: database, durability: durability, withinMilliseconds: left)
+    let forwarding: Forwarding = Forwarding(
+      batch, isRelayed: true, database: database, durability: durability, withinMilliseconds: left)
     let outcome: ProgramCall.Outcome = try relay(.commands(forwarding.commands), until: end)
     return try forwarding.verdict(on: ProgramCall.replies(in: outcome))
   }

@@ -4,12 +4,14 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// One instance of your program in a ``SimulatedCluster``. It stands where the program has its `Node`, and behaves like one: it reads its
-/// own data, which may be behind, and while it follows, it only writes through `transaction`, collections and `leader()`.
+/// One instance of your program in a ``SimulatedCluster``. It stands where the program has its `Node`, and behaves like
+/// one: it reads its own data, which may be behind, and while it follows, it only writes through `transaction`,
+/// collections and `leader()`.
 ///
 /// Give your code its `keyspace`, which has the same type as that of a node.
 ///
-/// The handle stays valid when the instance restarts. While the instance is down or suspended, its calls throw `notRunning`.
+/// The handle stays valid when the instance restarts. While the instance is down or suspended, its calls throw
+/// `notRunning`.
 public struct SimulatedInstance: KeyspaceTransacting {
   let cluster: SimulatedCluster
   /// For the cluster's faults: `node-0`.
@@ -27,13 +29,16 @@ public struct SimulatedInstance: KeyspaceTransacting {
   public var health: Node.Health {
     get throws {
       try cluster.turn.withLock {
-        guard let core: NodeCore = try cluster.running(name).core else { throw TernError(.notRunning, "\(name) is down") }
+        guard let core: NodeCore = try cluster.running(name).core else {
+          throw TernError(.notRunning, "\(name) is down")
+        }
         return Node.Health(of: core)
       }
     }
   }
 
-  /// Whether its version of the program has this record type. During a deploy, use it to choose the code that runs on the instance.
+  /// Whether its version of the program has this record type. During a deploy, use it to choose the code that runs on
+  /// the instance.
   public func declares(_ record: any Record.Type) -> Bool {
     cluster.turn.withLock {
       let own: SimulatedProgram? = cluster.deployments.byNode[name]
@@ -42,12 +47,17 @@ public struct SimulatedInstance: KeyspaceTransacting {
   }
 
   /// Sends commands to the leader that this instance knows, as soon as it can reach it.
-  public func leader(database: Int = 0, within limit: Duration? = nil, durability: Node.Durability? = nil) -> SimulatedLeader {
-    SimulatedLeader(cluster: cluster, database: database, limit: limit, durability: durability, instance: name, sender: name)
+  public func leader(database: Int = 0, within limit: Duration? = nil, durability: Node.Durability? = nil)
+    -> SimulatedLeader
+  {
+    SimulatedLeader(
+      cluster: cluster, database: database, limit: limit, durability: durability, instance: name, sender: name)
   }
 
   /// Makes commands known to this instance, also after its restarts. See `Node.register`.
-  public func register(_ commands: any CustomCommand.Type...) { cluster.add(SimulatedProgram(commands: commands), to: name) }
+  public func register(_ commands: any CustomCommand.Type...) {
+    cluster.add(SimulatedProgram(commands: commands), to: name)
+  }
 
   /// Runs a command here, on database 0.
   public func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
@@ -74,7 +84,8 @@ public struct SimulatedInstance: KeyspaceTransacting {
   public func read<Value>(
     database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
-    try cluster.read(on: name, .nothing, ReadTarget(database: database, site: CallSite(fileID, line)), checksSlots: true, body)
+    try cluster.read(
+      on: name, .nothing, ReadTarget(database: database, site: CallSite(fileID, line)), checksSlots: true, body)
   }
 
   /// Reads what no failover can undo. On a follower it throws `refused`.
@@ -102,7 +113,8 @@ public struct SimulatedInstance: KeyspaceTransacting {
       // A real call would end with its process. This one goes on after a restart.
       while true {
         let reads: SimulatedReads = try .of(try cluster.running(name), in: cluster)
-        let call: ReadCall = reads.begin(consistency, within: limit ?? cluster.commandLimit, elapsed: cluster.world.now - began, target)
+        let call: ReadCall = reads.begin(
+          consistency, within: limit ?? cluster.commandLimit, elapsed: cluster.world.now - began, target)
         if let value: Value = try reads.perform(call, body) { return value }
       }
     }
@@ -127,7 +139,9 @@ public struct SimulatedInstance: KeyspaceTransacting {
   }
 
   /// The same, and also returns the position in the log after the write.
-  @available(*, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token")
+  @available(
+    *, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token"
+  )
   public func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value

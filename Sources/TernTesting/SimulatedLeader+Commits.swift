@@ -9,14 +9,18 @@ extension SimulatedLeader: CommitHost {
   private static let stepsMax: Int = 10
 
   var timeLimit: Duration { limit ?? cluster.commandLimit }
-  package var commitOptions: CommitOptions { CommitOptions(database: database, limit: timeLimit, durability: durability) }
+  package var commitOptions: CommitOptions {
+    CommitOptions(database: database, limit: timeLimit, durability: durability)
+  }
   package var checksSlots: Bool { cluster.slotCheck != .off }
   package var newestSnapshot: RecordSnapshot? {
     sender.flatMap { name in SimulatedInstance(cluster: cluster, name: name).snapshot { $0.newest } }
   }
   package var commitDriver: any CommitDriver { get throws { try cluster.commitDriver(of: instance) } }
 
-  package nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async {
+  package nonisolated(nonsending) func perform(
+    _ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver
+  ) async {
     cluster.turn.withLock { driver.submit(request, of: call) }
     while !cluster.turn.withLock({ driver.withQueue { $0.start(call) } }) {
       await Task.yield()
@@ -45,11 +49,14 @@ extension SimulatedLeader: CommitHost {
     return write.outcome
   }
 
-  package func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?) throws
+  package func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?)
+    throws
     -> CommitRequest?
   {
     try cluster.turn.withLock {
-      guard let own: SimulatedCommitDriver = cluster.deployments.queues.first(where: { $0 === driver }) else { return .lock }
+      guard let own: SimulatedCommitDriver = cluster.deployments.queues.first(where: { $0 === driver }) else {
+        return .lock
+      }
       let request: CommitRequest?? = try own.withNode { pump in
         cluster.isInClosure = true
         defer { cluster.isInClosure = false }

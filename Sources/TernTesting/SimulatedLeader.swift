@@ -4,8 +4,8 @@ package import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// The counterpart of `Node.leader` for a simulated cluster: runs commands on the leader, alone or as a transaction. Writes go through
-/// the same commit queue as on a node.
+/// The counterpart of `Node.leader` for a simulated cluster: runs commands on the leader, alone or as a transaction.
+/// Writes go through the same commit queue as on a node.
 public struct SimulatedLeader: KeyspaceLeading {
   /// The cluster's.
   public var coder: any ValueCoder { cluster.coder }
@@ -35,9 +35,13 @@ public struct SimulatedLeader: KeyspaceLeading {
     try runWithPosition(command)
   }
 
-  package func runWithPosition<Value>(_ command: KeyspaceCommand<Value>) throws -> (value: Value, token: ConsistencyToken) {
+  package func runWithPosition<Value>(_ command: KeyspaceCommand<Value>) throws -> (
+    value: Value, token: ConsistencyToken
+  ) {
     let outcome: ForwardedBatch.Outcome = try perform([command.request], wantsToken: true)
-    guard let token: ConsistencyToken = outcome.token else { throw TernError(.other, "the leader did not report its position") }
+    guard let token: ConsistencyToken = outcome.token else {
+      throw TernError(.other, "the leader did not report its position")
+    }
     return (try decoded(command, outcome.replies.first).get(), token)
   }
 
@@ -45,7 +49,9 @@ public struct SimulatedLeader: KeyspaceLeading {
   ///
   /// - Throws: as ``run(_:)``, except for errors of the commands themselves.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
-  public func transaction<each Value>(_ commands: repeat KeyspaceCommand<each Value>) throws -> (repeat Result<each Value, TernError>) {
+  public func transaction<each Value>(_ commands: repeat KeyspaceCommand<each Value>) throws -> (
+    repeat Result<each Value, TernError>
+  ) {
     var requests: [KeyspaceRequest] = []
     repeat requests.append((each commands).request)
     var replies = try self.replies(toTransaction: requests).makeIterator()
@@ -101,10 +107,13 @@ public struct SimulatedLeader: KeyspaceLeading {
   private func write(_ batch: ForwardedBatch, _ requests: [KeyspaceRequest]) throws -> ForwardedBatch.Outcome {
     guard checksSlots else { return try commitNow(CommandWrite(batch, commitOptions)) }
     if let instance, !SimulatedInstance(cluster: cluster, name: instance).isLeader {
-      try cluster.turn.withLock { try cluster.slotRule.check(requests, in: cluster.commands) { cluster.warnings.append($0.message) } }
+      try cluster.turn.withLock {
+        try cluster.slotRule.check(requests, in: cluster.commands) { cluster.warnings.append($0.message) }
+      }
     }
     var replies: [Result<Reply, TernError>] = []
-    var outcome: ForwardedBatch.Outcome = try commitNow(CommandWrite(batch, commitOptions) { replies = try execute(requests, in: $0) })
+    var outcome: ForwardedBatch.Outcome = try commitNow(
+      CommandWrite(batch, commitOptions) { replies = try execute(requests, in: $0) })
     if outcome.replies.isEmpty { outcome.replies = replies }
     return outcome
   }
@@ -135,7 +144,9 @@ public struct SimulatedLeader: KeyspaceLeading {
     }
   }
 
-  private func decoded<Value>(_ command: KeyspaceCommand<Value>, _ reply: Result<Reply, TernError>?) -> Result<Value, TernError> {
+  private func decoded<Value>(_ command: KeyspaceCommand<Value>, _ reply: Result<Reply, TernError>?) -> Result<
+    Value, TernError
+  > {
     command.decoded(reply) { (try? command.request.writes(in: cluster.commands)) ?? false }
   }
 }
@@ -155,7 +166,9 @@ extension SimulatedLeader: NodeLeading {
       instance: instance, sender: sender)
   }
 
-  package func makeBatch(of requests: [KeyspaceRequest]) -> ForwardedBatch { ForwardedBatch(requests, cluster.commands) }
+  package func makeBatch(of requests: [KeyspaceRequest]) -> ForwardedBatch {
+    ForwardedBatch(requests, cluster.commands)
+  }
 
   package func readHere<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value? {
     guard let sender else { return nil }
@@ -178,7 +191,9 @@ extension SimulatedCluster {
   /// - Parameters:
   ///   - limit: how long a call may take, in virtual time; nil: ``commandLimit``.
   ///   - durability: how durable a write must be before a call returns; nil: as the cluster is configured.
-  public func leader(database: Int = 0, within limit: Duration? = nil, durability: Node.Durability? = nil) -> SimulatedLeader {
+  public func leader(database: Int = 0, within limit: Duration? = nil, durability: Node.Durability? = nil)
+    -> SimulatedLeader
+  {
     SimulatedLeader(cluster: self, database: database, limit: limit, durability: durability)
   }
 }

@@ -4,7 +4,8 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// What one version of your program registers on its node. ``SimulatedCluster/deploy(_:to:within:)`` gives nodes different versions.
+/// What one version of your program registers on its node. ``SimulatedCluster/deploy(_:to:within:)`` gives nodes
+/// different versions.
 public struct SimulatedProgram: Sendable {
   private(set) var commands: [any CustomCommand.Type] = []
   /// The types whose collections a deploy declares.
@@ -16,13 +17,16 @@ public struct SimulatedProgram: Sendable {
   /// A version with these commands. Different versions may have different types for one name.
   public init(_ commands: any CustomCommand.Type...) { self.commands = commands }
 
-  /// A version with these record types and commands. Different versions may have different types for one `collectionName`.
+  /// A version with these record types and commands. Different versions may have different types for one
+  /// `collectionName`.
   public init(records: [any Record.Type], commands: [any CustomCommand.Type] = []) {
     self.records = records
     self.commands = commands
   }
 
-  init(commands: [any CustomCommand.Type], collections: [Declaration] = []) { (self.commands, self.collections) = (commands, collections) }
+  init(commands: [any CustomCommand.Type], collections: [Declaration] = []) {
+    (self.commands, self.collections) = (commands, collections)
+  }
 
   /// Adds the parts that it lacks, and returns them.
   @discardableResult
@@ -41,10 +45,12 @@ public struct SimulatedProgram: Sendable {
   /// Without the collections for which a node's deployed version has a type of its own.
   func overridden(by own: SimulatedProgram?) -> SimulatedProgram {
     let names: [String] = own?.records.map { $0.collectionName } ?? []
-    return SimulatedProgram(commands: commands, collections: collections.filter { !names.contains($0.type.collectionName) })
+    return SimulatedProgram(
+      commands: commands, collections: collections.filter { !names.contains($0.type.collectionName) })
   }
 
-  /// Registers everything on a node, which has just been created or is running. Names that are taken keep their meaning.
+  /// Registers everything on a node, which has just been created or is running. Names that are taken keep their
+  /// meaning.
   func install(in core: NodeCore, for cluster: SimulatedCluster) {
     for definition in definitions(for: cluster) { _ = try? core.engine.register(definition) }
     ReplicatedOnceIDs.install(in: core)
@@ -77,20 +83,22 @@ struct Deployments {
 
 /// Two versions of a program side by side.
 extension SimulatedCluster {
-  /// Restarts one node with another version of the program, as a rolling deploy does: a leader hands over its role, the node saves its data
-  /// and stops, and time passes until the cluster has settled again.
+  /// Restarts one node with another version of the program, as a rolling deploy does: a leader hands over its role, the
+  /// node saves its data and stops, and time passes until the cluster has settled again.
   ///
-  /// The node keeps this version through later restarts, along with the commands of ``register(_:)``. A call of a command reaches the
-  /// leader's version of it by name and arguments, as between real instances.
+  /// The node keeps this version through later restarts, along with the commands of ``register(_:)``. A call of a
+  /// command reaches the leader's version of it by name and arguments, as between real instances.
   ///
   /// The node loses the procedures that were declared on its instance. Declare the new version's after the deploy.
   ///
-  /// The version's record types replace the node's earlier ones, and the deploy waits until the node is ready. To roll back, deploy the
-  /// earlier version again.
+  /// The version's record types replace the node's earlier ones, and the deploy waits until the node is ready. To roll
+  /// back, deploy the earlier version again.
   ///
-  /// - Throws: `unavailable` if that takes longer than `limit`, or if the node is not ready because it cannot read its records; `other` if
-  ///   there is no node with that name; `reentrant`.
-  public func deploy(_ program: SimulatedProgram, to name: String, within limit: Duration = .seconds(120)) throws(TernError) {
+  /// - Throws: `unavailable` if that takes longer than `limit`, or if the node is not ready because it cannot read its
+  ///   records; `other` if there is no node with that name; `reentrant`.
+  public func deploy(_ program: SimulatedProgram, to name: String, within limit: Duration = .seconds(120))
+    throws(TernError)
+  {
     turn.lock()
     defer { turn.unlock() }
     if isInClosure { throw Self.reentrant }
@@ -101,8 +109,11 @@ extension SimulatedCluster {
         throw TernError(.unavailable, "the deploy to \(name) did not finish within \(limit): it waited until \(what)")
       }
     }
-    // Without sentinels, the stop hands over. After an earlier handover, a node with newer records would take the role back.
-    if leadingNode === node, !world.sentinels.isEmpty || node.core?.program.versions.isEmpty == true, world.nodes.count(where: \.isUp) > 1 {
+    // Without sentinels, the stop hands over. After an earlier handover, a node with newer records would take the role
+    // back.
+    if leadingNode === node, !world.sentinels.isEmpty || node.core?.program.versions.isEmpty == true,
+      world.nodes.count(where: \.isUp) > 1
+    {
       failover(within: limit / 2)
     }
     deployments.byNode[name] = program
@@ -118,9 +129,13 @@ extension SimulatedCluster {
     world.restart(node.host)
     try wait(until: "the cluster settled") { $0.settledPrimary != nil }
     guard !program.records.isEmpty else { return }
-    try wait(until: "the node was ready") { _ in node.core.map { $0.status.unreadiness == $0.status.recordUnreadiness } ?? false }
+    try wait(until: "the node was ready") { _ in
+      node.core.map { $0.status.unreadiness == $0.status.recordUnreadiness } ?? false
+    }
     world.run(for: Self.gossipMilliseconds)
-    if let reason: String = node.core?.status.recordUnreadiness { throw TernError(.unavailable, "\(name) is not ready: \(reason)") }
+    if let reason: String = node.core?.status.recordUnreadiness {
+      throw TernError(.unavailable, "\(name) is not ready: \(reason)")
+    }
   }
 
   /// The time in which the members learn each other's record types.
@@ -130,7 +145,8 @@ extension SimulatedCluster {
     _ = SimulatedInstance(cluster: self, name: name).collection(record)
   }
 
-  /// Deploys a version to all nodes, one after the other, and last to the one that leads at the start. See ``deploy(_:to:within:)``.
+  /// Deploys a version to all nodes, one after the other, and last to the one that leads at the start. See
+  /// ``deploy(_:to:within:)``.
   ///
   /// - Parameter step: called after each node, with its name. Run the old and the new version of your code here.
   /// - Throws: errors of `step` and of ``deploy(_:to:within:)``.
@@ -161,11 +177,15 @@ extension SimulatedCluster {
     turn.lock()
     defer { turn.unlock() }
     let added: SimulatedProgram =
-      if let name { deployments.byNode[name, default: SimulatedProgram()].add(parts) } else { deployments.common.add(parts) }
+      if let name { deployments.byNode[name, default: SimulatedProgram()].add(parts) } else {
+        deployments.common.add(parts)
+      }
     if name != nil { deployments.deployed.add(parts) }
     prepare(added)
     for node in world.nodes where name == nil || node.name == name {
-      node.core.map { added.overridden(by: name == nil ? deployments.byNode[node.name] : nil).install(in: $0, for: self) }
+      node.core.map {
+        added.overridden(by: name == nil ? deployments.byNode[node.name] : nil).install(in: $0, for: self)
+      }
     }
   }
 

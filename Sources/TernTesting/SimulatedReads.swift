@@ -51,7 +51,9 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   func runClosure(for target: ReadTarget, _ body: (KeyWatch?) throws -> Void) throws {
     let site: CallSite = target.site
     guard let cluster else { throw notRunning }
-    try cluster.turn.withLock { try cluster.running("\(site)") { try checksSlots ? cluster.checkingSlots("\(site)", body) : body(nil) } }
+    try cluster.turn.withLock {
+      try cluster.running("\(site)") { try checksSlots ? cluster.checkingSlots("\(site)", body) : body(nil) }
+    }
   }
 
   func withNode<Value>(_ body: (NodeCore, Int64) throws -> Value) throws -> Value {
@@ -62,18 +64,23 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
     }
   }
 
-  func underLock(_ body: @escaping @Sendable (NodeCore) -> Void) { cluster?.turn.withLock { if let core { body(core) } } }
+  func underLock(_ body: @escaping @Sendable (NodeCore) -> Void) {
+    cluster?.turn.withLock { if let core { body(core) } }
+  }
 
   func relay(_ call: ProgramCall) { try? withNode { core, _ in core.relay?.begin(call) } }
 
   /// A read of the instance's program.
   ///
   /// - Parameter elapsed: the part of the limit that is already used, in milliseconds
-  func begin(_ consistency: ReadConsistency, within limit: Duration, elapsed: Int64 = 0, _ target: ReadTarget) -> ReadCall {
+  func begin(_ consistency: ReadConsistency, within limit: Duration, elapsed: Int64 = 0, _ target: ReadTarget)
+    -> ReadCall
+  {
     ReadCall(consistency, within: ReadCall.Limit(limit), target, context, commits, now: steadyTime - elapsed)
   }
 
-  /// A read of the test. It includes the writes that are under way, since the test may have sent them through any instance.
+  /// A read of the test. It includes the writes that are under way, since the test may have sent them through any
+  /// instance.
   func beginForTest(_ consistency: ReadConsistency, _ target: ReadTarget) -> ReadCall {
     var target: ReadTarget = target
     target.isAwaited = false
@@ -90,7 +97,8 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
     return try finish(call, after: value, body)
   }
 
-  /// Returns nil if the call has declined, the node has ended, or the caller has lost interest. The caller has the cluster's turn.
+  /// Returns nil if the call has declined, the node has ended, or the caller has lost interest. The caller has the
+  /// cluster's turn.
   ///
   /// - Parameter earlier: the result of a run that has yet to be confirmed
   func finish<Value>(
@@ -105,7 +113,9 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
     while isCurrent, isWanted() {
       _ = try cluster.running(name)
       let end: Int64 = world.now + min(max(1, call.deadline - steadyTime), .max / 2)
-      func wait(until isDone: () -> Bool) { while !isDone(), isCurrent, isWanted(), world.now < end { world.run(for: 1) } }
+      func wait(until isDone: () -> Bool) {
+        while !isDone(), isCurrent, isWanted(), world.now < end { world.run(for: 1) }
+      }
       switch try call.next(at: steadyTime) {
       case .done: return call.hasDeclined ? nil : value
       case .run:
@@ -128,8 +138,10 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
       case .askPrimary:
         let askedAt: Int64 = steadyTime
         do {
-          let token: ConsistencyToken = try instance.leader(within: .milliseconds(end - world.now)).runWithPosition(.command("EXISTS", ""))
-            .token
+          let token: ConsistencyToken = try instance.leader(within: .milliseconds(end - world.now)).runWithPosition(
+            .command("EXISTS", "")
+          )
+          .token
           call.take(LeaderSight(token.position, askedAt: askedAt))
         } catch {
           try call.failed(error)

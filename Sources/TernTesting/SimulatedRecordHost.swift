@@ -5,11 +5,14 @@ internal import TernNode
 internal import TernSimulation
 
 extension SimulatedCluster {
-  /// A collection as the instance of one node has it. Only that node declares the type's indexes, until another version is deployed to it.
-  /// Reads and live queries use its data, and writes go to the leader. `collection(_:)` declares them on all nodes, and reads on the leader.
+  /// A collection as the instance of one node has it. Only that node declares the type's indexes, until another version
+  /// is deployed to it. Reads and live queries use its data, and writes go to the leader. `collection(_:)` declares
+  /// them on all nodes, and reads on the leader.
   ///
   /// - Throws: `other` if there is no node with that name.
-  public func collection<Value: Record>(_ type: Value.Type, on name: String) throws(TernError) -> RecordCollection<Value> {
+  public func collection<Value: Record>(_ type: Value.Type, on name: String) throws(TernError) -> RecordCollection<
+    Value
+  > {
     guard nodeNames.contains(name) else { throw unknown(name, among: nodeNames) }
     return SimulatedLeader(cluster: self, database: 0, durability: nil, instance: name).collection(type)
   }
@@ -28,21 +31,31 @@ struct SimulatedRecordHost: RecordHost {
   /// The time limit of awaited reads; nil for the cluster's.
   var limit: Duration?
 
-  func declare(_ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void) {
+  func declare(
+    _ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void
+  ) {
     cluster.add(SimulatedProgram(commands: commands, collections: [(type, declare)]), to: name)
   }
 
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value {
-    if let name { try cluster.read(on: name, body) } else { try cluster.readOnLeader(.nothing, nil, 0, #fileID, #line, body) }
+    if let name {
+      try cluster.read(on: name, body)
+    } else {
+      try cluster.readOnLeader(.nothing, nil, 0, #fileID, #line, body)
+    }
   }
 
-  nonisolated(nonsending) func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value)
+  nonisolated(nonsending) func read<Value: Sendable>(
+    _ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value
+  )
     async throws -> Value
   {
     try readNow(consistency, body)
   }
 
-  private func readNow<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value) throws -> Value {
+  private func readNow<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value)
+    throws -> Value
+  {
     guard let instance else { return try cluster.read(consistency, within: limit, body) }
     return try instance.read(consistency, within: limit, body)
   }

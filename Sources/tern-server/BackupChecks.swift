@@ -8,7 +8,9 @@ import TernNode
 enum BackupChecks {
   static func list(_ arguments: [String]) -> Int32 {
     report { () throws(BackupError) in
-      guard arguments.count == 1, let place = arguments.first else { throw BackupError("Usage: tern-server --restore-list FOLDER") }
+      guard arguments.count == 1, let place = arguments.first else {
+        throw BackupError("Usage: tern-server --restore-list FOLDER")
+      }
       let lines: [String] = try BackupRunner(try store(at: place)).surveyPeriods().periodLines
       guard !lines.isEmpty else { throw BackupError("There is no complete backup in \(place)") }
       lines.forEach(say)

@@ -39,7 +39,9 @@ enum FileChecks {
       say("Usage: redis-check-aof [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>")
       return 1
     }
-    let check = AOFCheck(PosixFileSystem(), repair: repair, modules: modules, now: HostClock.system.wallMilliseconds(), confirm: confirm) {
+    let check = AOFCheck(
+      PosixFileSystem(), repair: repair, modules: modules, now: HostClock.system.wallMilliseconds(), confirm: confirm
+    ) {
       say($0)
     }
     return check.check(path) ? 0 : 1

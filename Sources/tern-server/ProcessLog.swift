@@ -4,7 +4,8 @@ import TernNode
 
 /// The log of a server process, in redis-server's format: to standard output, or appended to a file.
 ///
-/// The file is opened for each line, as redis-server does. A rotated file is released at once, and no descriptor stays open.
+/// The file is opened for each line, as redis-server does. A rotated file is released at once, and no descriptor stays
+/// open.
 final class ProcessLog: LogSink {
   /// Empty for standard output.
   let path: String
@@ -28,7 +29,8 @@ final class ProcessLog: LogSink {
   func log(_ level: LogLevel, _ role: LogLine.Role, _ text: String) {
     let now = HostClock.system.wallMilliseconds()
     let line = LogLine.format(
-      pid: processID, role: role, milliseconds: now, utcOffsetSeconds: SystemClock.utcOffsetSeconds(at: now), level: level, text)
+      pid: processID, role: role, milliseconds: now, utcOffsetSeconds: SystemClock.utcOffsetSeconds(at: now),
+      level: level, text)
     write(line + "\n")
     if isInSystemLog { SystemLog.write(Self.severity(level), text) }
   }

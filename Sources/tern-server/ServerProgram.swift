@@ -48,10 +48,12 @@ enum ServerProgram {
       ProcessLog.write(usage, to: Descriptor.standardError)
       CurrentProcess.exit(1)
     case .checkSystem:
-      ProcessLog.write("[tern] nothing to check: no fork, no overcommit, no huge pages\n", to: Descriptor.standardOutput)
+      ProcessLog.write(
+        "[tern] nothing to check: no fork, no overcommit, no huge pages\n", to: Descriptor.standardOutput)
       CurrentProcess.exit(0)
     case .testMemory:
-      ProcessLog.write("tern-server has no memory test. Use a tool such as memtest86 instead.\n", to: Descriptor.standardError)
+      ProcessLog.write(
+        "tern-server has no memory test. Use a tool such as memtest86 instead.\n", to: Descriptor.standardError)
       CurrentProcess.exit(1)
     case .checkRDB(let arguments): CurrentProcess.exit(FileChecks.rdb(arguments))
     case .checkAOF(let arguments): CurrentProcess.exit(FileChecks.aof(arguments))
@@ -107,7 +109,8 @@ enum ServerProgram {
       tern-server --tern-join NAME --tern-size 3 --appendonly yes --requirepass SECRET --masterauth SECRET
       tern-server --doctor HOST[:PORT]              says whether it is safe; the password is in REDISCLI_AUTH
       tern-server --ready HOST[:PORT]               for probes: fails while that instance catches up
-      tern-server --ready-strict HOST[:PORT]        for deploys that replace machines: also fails while it waits for others
+      tern-server --ready-strict HOST[:PORT]        for deploys that replace machines: also fails while it waits for \
+    others
       tern-server --alive HOST[:PORT]               fails only if the process hangs
 
     Move the records of a Swift program, as CSV or JSON lines (--import alone lists the options):
@@ -125,7 +128,8 @@ enum ServerProgram {
       --check-system   accepted for scripts that use it; does nothing
 
     Then try: redis-cli -p 6379 ping
-    A link to this program with the name redis-server, redis-sentinel, redis-check-rdb or redis-check-aof behaves like that program.
+    A link to this program with the name redis-server, redis-sentinel, redis-check-rdb or redis-check-aof behaves \
+    like that program.
 
     """
 }

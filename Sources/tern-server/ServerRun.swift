@@ -21,7 +21,9 @@ final class ServerRun: @unchecked Sendable {
   private var host: NodeHost?
   private var startedAt = HostClock.system.monotonicNanoseconds()
 
-  init(_ launch: LaunchArguments, _ environment: ConfigurationEnvironment, _ supervisor: Supervisor, _ arguments: [String]) {
+  init(
+    _ launch: LaunchArguments, _ environment: ConfigurationEnvironment, _ supervisor: Supervisor, _ arguments: [String]
+  ) {
     self.launch = launch
     self.environment = environment
     self.supervisor = supervisor
@@ -30,7 +32,8 @@ final class ServerRun: @unchecked Sendable {
     let path = configuration.logfile.isEmpty ? "" : FilePaths.join(configuration.dir.path, configuration.logfile)
     progress = path.isEmpty && !configuration.daemonize && TerminalProgress.hasTerminal ? TerminalProgress() : nil
     if configuration.syslogEnabled {
-      SystemLog.open(name: configuration.syslogIdent, local: configuration.syslogFacility.rawValue.last?.wholeNumberValue)
+      SystemLog.open(
+        name: configuration.syslogIdent, local: configuration.syslogFacility.rawValue.last?.wholeNumberValue)
     }
     log = ProcessLog(path: path, progress: progress, isInSystemLog: configuration.syslogEnabled)
   }
@@ -50,10 +53,14 @@ final class ServerRun: @unchecked Sendable {
     let ignored: [String] = configuration.ignoredDirectivesSet + configuration.ignoredModuleSettings
     if !ignored.isEmpty { say(.notice, role, "Directives without effect here: \(ignored.joined(separator: " "))") }
     for warning in UnreadVariables.warnings(for: configuration) { say(.warning, role, warning) }
-    if let advice = ControlGroupMemory.current()?.advice(maxmemory: configuration.maxmemory) { say(.warning, role, advice) }
+    if let advice = ControlGroupMemory.current()?.advice(maxmemory: configuration.maxmemory) {
+      say(.warning, role, advice)
+    }
     progress?.begin { host.withCore { $0.loading?.progress } }
     // On another thread, because signals must be handled while the data is loading: a sender waits at most ten seconds.
-    guard BackgroundThread({ [self] in load(host) }) != nil else { fail("Fatal: the thread that loads the data can't be created") }
+    guard BackgroundThread({ [self] in load(host) }) != nil else {
+      fail("Fatal: the thread that loads the data can't be created")
+    }
     serveSignals(host)
   }
 
@@ -73,14 +80,17 @@ final class ServerRun: @unchecked Sendable {
     hasServed = true
     for kind in host.listeners.kinds { say(.notice, role, "Ready to accept connections \(kind)") }
     // The wording of Redis up to 7.0.
-    if let socket = configuration.unixsocket { say(.notice, role, "The server is now ready to accept connections at \(socket)") }
+    if let socket = configuration.unixsocket {
+      say(.notice, role, "The server is now ready to accept connections at \(socket)")
+    }
     supervisor.ready()
   }
 
   private func refuse(_ promise: (name: String, reason: String)?) {
     guard let promise else { return }
     ProcessLog.write(
-      ConfigurationError(.fatal(line: nil, reason: "\(promise.name): \(promise.reason)"), product: environment.product).description,
+      ConfigurationError(.fatal(line: nil, reason: "\(promise.name): \(promise.reason)"), product: environment.product)
+        .description,
       to: Descriptor.standardError)
     CurrentProcess.exit(1)
   }
@@ -108,7 +118,9 @@ final class ServerRun: @unchecked Sendable {
     } catch {
       fail("\(error)")
     }
-    let host = SentinelHost(configuration: configuration, sentinel: sentinel, state: state, options: options) { [self] in end($0) }
+    let host = SentinelHost(configuration: configuration, sentinel: sentinel, state: state, options: options) {
+      [self] in end($0)
+    }
     self.host = host.node
     sentinelHost = host
     loadUsers(host.node)
@@ -187,7 +199,9 @@ final class ServerRun: @unchecked Sendable {
     writePIDFile()
   }
 
-  private var role: LogLine.Role { launch.mode == .sentinel ? .sentinel : configuration.replicaof.address == nil ? .primary : .replica }
+  private var role: LogLine.Role {
+    launch.mode == .sentinel ? .sentinel : configuration.replicaof.address == nil ? .primary : .replica
+  }
 
   private func say(_ level: LogLevel, _ role: LogLine.Role, _ text: String) {
     if level >= configuration.loglevel { log.log(level, role, text) }
@@ -203,11 +217,15 @@ final class ServerRun: @unchecked Sendable {
     say(.notice, .child, "oO0OoO0OoO0Oo Tern is starting oO0OoO0OoO0Oo")
     say(
       .notice, .child,
-      "Tern version=\(ServerProgram.version), compatible with Redis version=\(ServerProgram.compatibleVersion), bits=\(Int.bitWidth), "
-        + "pid=\(processID), just started")
+      "Tern version=\(ServerProgram.version), compatible with Redis version=\(ServerProgram.compatibleVersion), "
+        + "bits=\(Int.bitWidth), pid=\(processID), just started")
     for name in launch.replacedPasswords {
       say(
-        .warning, .child, "--\(name) replaces a different password in the configuration file. To use the file's, start without that option."
+        .warning, .child,
+        """
+        --\(name) replaces a different password in the configuration file. To use the file's, start without that \
+        option.
+        """
       )
     }
     if launch.hasArguments {
@@ -223,13 +241,15 @@ final class ServerRun: @unchecked Sendable {
   /// Process managers read the pid from the banner. Without the banner, one line shows the mode and the port.
   private func showBanner() {
     let showsLogo =
-      configuration.alwaysShowLogo || (configuration.logfile.isEmpty && Descriptor.terminalColumns(of: Descriptor.standardOutput) != nil)
+      configuration.alwaysShowLogo
+      || (configuration.logfile.isEmpty && Descriptor.terminalColumns(of: Descriptor.standardOutput) != nil)
     guard showsLogo else { return say(.notice, role, "Running mode=\(mode), port=\(configuration.ports.main).") }
     log.write(
       """
 
             __
-        ___( o)>   Tern \(ServerProgram.version) (compatible with Redis \(ServerProgram.compatibleVersion)) \(Int.bitWidth) bit
+        ___( o)>   Tern \(ServerProgram.version) (compatible with Redis \(ServerProgram.compatibleVersion)) \
+      \(Int.bitWidth) bit
         \\ <_. )
          `---'     Running in \(mode) mode
                    Port: \(configuration.ports.main)
@@ -279,7 +299,8 @@ final class ServerRun: @unchecked Sendable {
       host.log(.notice, "Received \(signal.rawValue) scheduling shutdown...")
       let options = signal == .interrupt ? configuration.shutdownOnSigint : configuration.shutdownOnSigterm
       let save: Bool? = options.contains(.save) ? true : options.contains(.nosave) ? false : nil
-      host.requestShutdown(save: save, now: options.contains(.now), force: options.contains(.force), insists: signal == .interrupt)
+      host.requestShutdown(
+        save: save, now: options.contains(.now), force: options.contains(.force), insists: signal == .interrupt)
     }
   }
 
@@ -298,7 +319,8 @@ final class ServerRun: @unchecked Sendable {
   }
 
   private func endFiles(of host: NodeHost) {
-    // Nothing is written while data is loading, so there is nothing to complete. Otherwise shutdown would have to wait for the load.
+    // Nothing is written while data is loading, so there is nothing to complete. Otherwise shutdown would have to wait
+    // for the load.
     if host.withCore({ $0.loading == nil }) { host.endFiles() }
   }
 
@@ -310,7 +332,8 @@ final class ServerRun: @unchecked Sendable {
         endFiles(of: host)
         let configuration = host.withCore { $0.rewritableConfiguration }
         if let path = configurationFile,
-          let failure = ConfigurationFiles.rewrite(path, for: configuration, environment: environment, modules: host.modules)
+          let failure = ConfigurationFiles.rewrite(
+            path, for: configuration, environment: environment, modules: host.modules)
         {
           host.log(.warning, "CONFIG REWRITE failed: \(failure)")
         }

@@ -2,7 +2,8 @@ import TernDrivers
 import TernEngine
 import TernNode
 
-/// `supervised`: notifies the service manager when the server is ready. systemd (`Type=notify`) ends a service that does not do so.
+/// `supervised`: notifies the service manager when the server is ready. systemd (`Type=notify`) ends a service that
+/// does not do so.
 struct Supervisor {
   enum Kind: String { case none = "no", upstart, systemd }
 
@@ -44,7 +45,10 @@ struct Supervisor {
     kind = .systemd
     remark = (
       .notice,
-      "Supervised by systemd. Please make sure you set appropriate values for TimeoutStartSec and TimeoutStopSec in your service unit."
+      """
+      Supervised by systemd. Please make sure you set appropriate values for TimeoutStartSec and TimeoutStopSec in \
+      your service unit.
+      """
     )
   }
 

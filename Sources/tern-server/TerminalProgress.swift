@@ -2,8 +2,8 @@ import Synchronization
 import TernDrivers
 import TernNode
 
-/// A progress bar on the terminal while a server that was started by hand loads its data. It appears after half a second and disappears when
-/// loading ends. Log lines go above it.
+/// A progress bar on the terminal while a server that was started by hand loads its data. It appears after half a
+/// second and disappears when loading ends. Log lines go above it.
 final class TerminalProgress: @unchecked Sendable {
   private static let firstAfterMicroseconds: Int = 500_000
   private static let everyMicroseconds: Int = 100_000
@@ -61,7 +61,8 @@ final class TerminalProgress: @unchecked Sendable {
     state.withLock {
       guard !$0.isOver else { return }
       $0.isShown = true
-      ProcessLog.write("\r\u{1B}[K" + TerminalProgress.bar(progress, columns: TerminalProgress.columns), to: Descriptor.standardError)
+      ProcessLog.write(
+        "\r\u{1B}[K" + TerminalProgress.bar(progress, columns: TerminalProgress.columns), to: Descriptor.standardError)
     }
   }
 

@@ -29,7 +29,8 @@ final class Transfers {
              --plain                         CSV for programs, without guards against the formulas of spreadsheets
              --where 'FIELD = VALUE'         only matching records, also by != < <= > >=; may be repeated
              --id ID                         only this record; may be repeated
-    FILE may be - for the standard input or output. The password is in REDISCLI_AUTH. Other options are the directives of a replica:
+    FILE may be - for the standard input or output. The password is in REDISCLI_AUTH. Other options are the \
+    directives of a replica:
     --masteruser, --masterauth, --tls-replication yes and the files for TLS.
     """
   private static let chunkBytes: Int = 1 << 16
@@ -59,7 +60,8 @@ final class Transfers {
     configuration = try Self.configuration(from: options.directives)
     let namesBackup: Bool = options.directives.contains { $0.hasPrefix("--restore") || $0.hasPrefix("--tern-restore") }
     guard options.address == nil ? !isImport && !configuration.backup.restore.isEmpty : !namesBackup else {
-      throw Malformed(isImport ? "name an instance with --to" : "name either an instance with --from, or a backup with --restore")
+      throw Malformed(
+        isImport ? "name an instance with --to" : "name either an instance with --from, or a backup with --restore")
     }
     guard options.conditions.isEmpty || options.address != nil else {
       throw Malformed("--where needs the program's types, which a backup lacks: use --id, or export all records")
@@ -99,12 +101,15 @@ final class Transfers {
       }
     }
     let isFile: Bool = status.kind == .file
-    var work = CollectionImport(options, to: try connect()) { self.show($0, done: $1, of: isFile ? status.byteCount : 0) }
+    var work = CollectionImport(options, to: try connect()) {
+      self.show($0, done: $1, of: isFile ? status.byteCount : 0)
+    }
     do {
       try work.run({ try Descriptor.read(file, atMost: Self.chunkBytes) }, reopen: isFile ? { reopen() } : nil)
     } catch {
       guard work.committedRows > 0 else { throw error }
-      throw Malformed("\(error)\nThe import has stopped after \(Self.text(work.committedRows)). Run the command again to continue.")
+      throw Malformed(
+        "\(error)\nThe import has stopped after \(Self.text(work.committedRows)). Run the command again to continue.")
     }
     guard work.committedRows > 0 else { return say("Warning: the file has no rows, so nothing was imported.") }
     for column in work.absentColumns { say("Warning: no row had the column '\(column)' of --rename or --ignore.") }
@@ -117,11 +122,14 @@ final class Transfers {
   }
 
   private func exportFile() throws {
-    let export: CollectionExport = try options.address == nil ? readBackup() : CollectionExport(options, from: connect())
+    let export: CollectionExport =
+      try options.address == nil ? readBackup() : CollectionExport(options, from: connect())
     let count: Int = try withOutput { file in
       try export.run(
         write: { try Descriptor.writeAll(file, $0) },
-        progress: { pass, done, total in show(done, done: done, of: total, step: pass == .findingColumns ? "Finding the columns: " : "") })
+        progress: { pass, done, total in
+          show(done, done: done, of: total, step: pass == .findingColumns ? "Finding the columns: " : "")
+        })
     }
     say("Exported \(Self.text(count)) of '\(options.collection)'.")
   }
@@ -158,10 +166,14 @@ final class Transfers {
     guard shownAt.duration(to: .now) >= .milliseconds(isTerminal ? 200 : 3000) else { return }
     shownAt = .now
     let share: String = total > 0 ? ", \(min(100, done * 100 / total)) %" : ""
-    say("\(step)\(Self.text(records))\(share) after \(began.duration(to: shownAt).components.seconds) s", endsLine: !isTerminal)
+    say(
+      "\(step)\(Self.text(records))\(share) after \(began.duration(to: shownAt).components.seconds) s",
+      endsLine: !isTerminal)
   }
 
   private func say(_ text: String, endsLine: Bool = true) {
-    ProcessLog.write((isTerminal ? "\r\u{1B}[K" : "") + Credentials.hidden(in: text) + (endsLine ? "\n" : ""), to: Descriptor.standardError)
+    ProcessLog.write(
+      (isTerminal ? "\r\u{1B}[K" : "") + Credentials.hidden(in: text) + (endsLine ? "\n" : ""),
+      to: Descriptor.standardError)
   }
 }

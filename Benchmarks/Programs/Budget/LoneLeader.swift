@@ -31,7 +31,8 @@ final class LoneLeader: Sendable {
     for port in (0..<10).map({ _ in Int.random(in: 10_000..<20_000) }) {
       var cluster: Node.Configuration.Cluster = .discovering(by: .custom { ["127.0.0.1:\(port)"] }, size: 1)
       cluster.sentinelPort = port + 1
-      var configuration = Node.Configuration(port: port, directory: "\(directory)/\(port)", password: "\(UUID())", cluster: cluster)
+      var configuration = Node.Configuration(
+        port: port, directory: "\(directory)/\(port)", password: "\(UUID())", cluster: cluster)
       configuration.metricsInterval = nil
       configuration.leaderTimeout = .seconds(300)
       do {

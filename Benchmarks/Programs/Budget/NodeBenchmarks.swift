@@ -1,7 +1,8 @@
 import Tern
 import TernMicro
 
-/// The cost of an operation that a program runs on its own node: checks, lock, engine and log. The node has no port and no files.
+/// The cost of an operation that a program runs on its own node: checks, lock, engine and log. The node has no port and
+/// no files.
 enum NodeBenchmarks {
   static let all = [
     benchmark("node: get of an integer") { node, _ in
@@ -67,7 +68,9 @@ enum NodeBenchmarks {
   ]
 
   /// Benchmarks that must not call malloc.
-  static let allocatingNothing: Set<String> = ["node: get of an integer", "node: 32 bytes in place", "node: is there a key"]
+  static let allocatingNothing: Set<String> = [
+    "node: get of an integer", "node: 32 bytes in place", "node: is there a key",
+  ]
 
   private static let operations = 1000
   static let keys = (0..<operations).map { Array("key:\($0 + 1_000_000)".utf8) }
@@ -80,7 +83,9 @@ enum NodeBenchmarks {
     MicroBenchmark(name, operations: operations) {
       let names = NodeBenchmarks.keys
       // A run that gives 0 is an error.
-      guard let running = try? RunningNode(names, NodeBenchmarks.texts, NodeBenchmarks.value) else { return MicroRun(run: { 0 }) }
+      guard let running = try? RunningNode(names, NodeBenchmarks.texts, NodeBenchmarks.value) else {
+        return MicroRun(run: { 0 })
+      }
       return MicroRun(run: { (try? body(running.node, names)) ?? 0 })
     }
   }

@@ -69,8 +69,10 @@ enum RecordBenchmarks {
       nonisolated(unsafe) var observers: [LiveResult<Int>.AsyncIterator] = []
       _ = CallingThread.run { [node = running.node] in
         for number in 0..<count {
-          var counts: LiveResult<Int>.AsyncIterator = node.observe { try $0.count(of: Ticket.where(\.owner == "user-\(number)x")) }
-            .makeAsyncIterator()
+          var counts: LiveResult<Int>.AsyncIterator = node.observe {
+            try $0.count(of: Ticket.where(\.owner == "user-\(number)x"))
+          }
+          .makeAsyncIterator()
           _ = try await counts.next()
           observers.append(counts)
         }
@@ -84,7 +86,10 @@ enum RecordBenchmarks {
   private static func decoding<Value: Codable & Sendable>(_ name: String, _ value: Value) -> MicroBenchmark {
     MicroBenchmark(name) {
       let json: [UInt8] = (try? RecordJSON.encode(value)) ?? []
-      return MicroRun { json.withUnsafeBytes { json in (0..<1000).count { _ in (try? RecordJSON.decode(Value.self, from: json)) != nil } } }
+      return MicroRun {
+        json.withUnsafeBytes { json in (0..<1000).count { _ in (try? RecordJSON.decode(Value.self, from: json)) != nil }
+        }
+      }
     }
   }
 

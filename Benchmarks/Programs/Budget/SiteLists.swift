@@ -1,26 +1,33 @@
 import Foundation
 import Tern
 
-/// The lists of Samples/Conduit, for Scripts/lists.py. It loads that script's tables from the current folder. Then it answers each line of
-/// its input, `LIST OFFSET`, with the list's rows as psql prints them, and `end MICROSECONDS` of processor time.
+/// The lists of Samples/Conduit, for Scripts/lists.py. It loads that script's tables from the current folder. Then it
+/// answers each line of its input, `LIST OFFSET`, with the list's rows as psql prints them, and `end MICROSECONDS` of
+/// processor time.
 enum SiteLists {
   struct User: Record {
     var id: Int, name: String, bio: String
   }
 
   struct Article: Record {
-    static let indexes = [index(\.created), index(\.author, \.created), index(\.tags, \.created), index(\.tags, \.author, \.created)]
+    static let indexes = [
+      index(\.created), index(\.author, \.created), index(\.tags, \.created), index(\.tags, \.author, \.created),
+    ]
     var id: Int, author: Int, created: Date, tags: [String], title: String, description: String, body: String
   }
 
   struct Follow: Record {
-    static let indexes = [reference(\.follower, to: User.self), reference(\.author, to: User.self), index(\.follower, \.author)]
+    static let indexes = [
+      reference(\.follower, to: User.self), reference(\.author, to: User.self), index(\.follower, \.author),
+    ]
     var follower: Int, author: Int
     var id: PairID<Int, Int> { PairID(follower, author) }
   }
 
   struct Favorite: Record {
-    static let indexes = [reference(\.user, to: User.self), reference(\.article, to: Article.self), index(\.user, \.article)]
+    static let indexes = [
+      reference(\.user, to: User.self), reference(\.article, to: Article.self), index(\.user, \.article),
+    ]
     var user: Int, article: Int
     var id: PairID<Int, Int> { PairID(user, article) }
   }
@@ -64,8 +71,8 @@ enum SiteLists {
     }
     let rows: [String] = page.map { article, details in
       let (author, favorites, isFavorite, isFollowed) = details
-      return "\(page.total)|\(article.id)|\(Int(article.created.timeIntervalSince1970))|{\(article.tags.joined(separator: ","))}|"
-        + "\(article.title)|\(article.description)|\(author?.name ?? "")|\(author?.bio ?? "")|\(favorites)|\(isFavorite)|\(isFollowed)"
+      return
+        "\(page.total)|\(article.id)|\(Int(article.created.timeIntervalSince1970))|{\(article.tags.joined(separator: ","))}|\(article.title)|\(article.description)|\(author?.name ?? "")|\(author?.bio ?? "")|\(favorites)|\(isFavorite)|\(isFollowed)"
     }
     return (rows, time)
   }
@@ -78,24 +85,33 @@ enum SiteLists {
 
   /// The files have only numbers. Both sides derive the same texts from them.
   private static func load(into node: Node) throws {
-    _ = (node.collection(User.self), node.collection(Article.self), node.collection(Follow.self), node.collection(Favorite.self))
+    _ = (
+      node.collection(User.self), node.collection(Article.self), node.collection(Follow.self),
+      node.collection(Favorite.self)
+    )
     let (line, body) = (String(repeating: "word ", count: 12), String(repeating: "word ", count: 100))
     try load("users", columns: 1, into: node) { User(id: $0[0], name: "user\($0[0])", bio: line) }
     try load("articles", columns: 3, into: node) { row in
       Article(
-        id: row[0], author: row[1], created: Date(timeIntervalSince1970: Double(row[2])), tags: row[3...].map { "tag\($0)" },
+        id: row[0], author: row[1], created: Date(timeIntervalSince1970: Double(row[2])),
+        tags: row[3...].map { "tag\($0)" },
         title: "The article number \(row[0])", description: line, body: body)
     }
     try load("follows", columns: 2, into: node) { Follow(follower: $0[0], author: $0[1]) }
     try load("favorites", columns: 2, into: node) { Favorite(user: $0[0], article: $0[1]) }
   }
 
-  private static func load<Value: Record>(_ file: String, columns: Int, into node: Node, _ make: ([Int]) -> Value) throws {
-    let lines: [ArraySlice<UInt8>] = try [UInt8](Data(contentsOf: URL(filePath: file))).split(separator: UInt8(ascii: "\n"))
+  private static func load<Value: Record>(_ file: String, columns: Int, into node: Node, _ make: ([Int]) -> Value)
+    throws
+  {
+    let lines: [ArraySlice<UInt8>] = try [UInt8](Data(contentsOf: URL(filePath: file))).split(
+      separator: UInt8(ascii: "\n"))
     for start in stride(from: 0, to: lines.count, by: 100) {
       try node.write { db in
         for line in lines[start...].prefix(100) {
-          let row: [Int] = line.split { $0 <= UInt8(ascii: " ") }.compactMap { Int(String(decoding: $0, as: UTF8.self)) }
+          let row: [Int] = line.split { $0 <= UInt8(ascii: " ") }.compactMap {
+            Int(String(decoding: $0, as: UTF8.self))
+          }
           guard row.count >= columns else { fail("a row of \(file) is too short") }
           try db.insert(make(row))
         }

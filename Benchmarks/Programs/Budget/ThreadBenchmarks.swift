@@ -4,7 +4,8 @@ import Synchronization
 import Tern
 import TernMicro
 
-/// Gets and sets of 32 bytes from several threads. The numbers of threads take turns in short rounds, so that other load affects all alike.
+/// Gets and sets of 32 bytes from several threads. The numbers of threads take turns in short rounds, so that other
+/// load affects all alike.
 enum ThreadBenchmarks {
   private static let rounds: Int = 15
   private static let operations: Int = 1_200_000
@@ -12,15 +13,22 @@ enum ThreadBenchmarks {
   static func run() throws {
     let running = try RunningNode(NodeBenchmarks.keys, [], NodeBenchmarks.value)
     print(
-      "| operations | one thread, ns | two threads / one | eight threads / one | p99.99 of two, µs | of eight |\n|---|---|---|---|---|---|")
+      """
+      | operations | one thread, ns | two threads / one | eight threads / one | p99.99 of two, µs | of eight |\n\
+      |---|---|---|---|---|---|
+      """
+    )
     let mixes: [(name: String, period: Int)] = [
       ("only gets", .max), ("1 set in 1000", 1000), ("1 in 100", 100), ("1 in 30", 30), ("1 in 10", 10), ("1 in 2", 2),
       ("only sets", 1),
     ]
     for (name, period) in mixes {
       let times: [[Double]] = (0..<rounds).map { _ in [1, 2, 8].map { nanoseconds(running.node, threads: $0, period) } }
-      let columns: [String] = [spread(times.map { $0[0] }, "%.0f")] + [1, 2].map { i in spread(times.map { $0[0] / $0[i] }, "%.2f") }
-      let tails: [String] = [2, 8].map { threads in spread((0..<5).map { _ in tail(running.node, threads: threads, period) }, "%.0f") }
+      let columns: [String] =
+        [spread(times.map { $0[0] }, "%.0f")] + [1, 2].map { i in spread(times.map { $0[0] / $0[i] }, "%.2f") }
+      let tails: [String] = [2, 8].map { threads in
+        spread((0..<5).map { _ in tail(running.node, threads: threads, period) }, "%.0f")
+      }
       print("| \(name) | \((columns + tails).joined(separator: " | ")) |")
     }
   }
@@ -28,7 +36,8 @@ enum ThreadBenchmarks {
   /// Compares a closure with its two operations alone.
   static func compareClosure() {
     let names: [String] = ["set of 32 bytes", "increment", "transaction of a set and an increment"]
-    let runs: [MicroRun] = names.compactMap { name in NodeBenchmarks.all.first { $0.name == "node: " + name }?.prepare() }
+    let runs: [MicroRun] = names.compactMap { name in NodeBenchmarks.all.first { $0.name == "node: " + name }?.prepare()
+    }
     let ratios: [Double] = (0..<rounds).map { _ in
       var times: [Double] = [0, 0, 0]
       for turn in 0..<300 {
@@ -38,7 +47,8 @@ enum ThreadBenchmarks {
       }
       return times[2] / (times[0] + times[1])
     }
-    print("\nA `write` closure with a set and an increment takes \(spread(ratios, "%.2f")) times as long as the two alone.")
+    print(
+      "\nA `write` closure with a set and an increment takes \(spread(ratios, "%.2f")) times as long as the two alone.")
   }
 
   /// Compares pages on two threads with those on one, while a task updates a record each millisecond.
@@ -55,14 +65,21 @@ enum ThreadBenchmarks {
       ContinuousClock().measure {
         run(threads: threads) {
           for _ in 0..<20_000 / threads {
-            let page: RecordPage<Ticket>? = try? leader.tickets.where(\.owner == "user-7").order(by: \.opened, .descending).page(10)
+            let page: RecordPage<Ticket>? = try? leader.tickets.where(\.owner == "user-7").order(
+              by: \.opened, .descending
+            ).page(10)
             if page?.count != 10 { fail("a page is incomplete") }
           }
         }
       }
     }
     let ratios: [Double] = (0..<rounds).map { _ in time(threads: 1) / time(threads: 2) }
-    print("\nBeside a writer, two threads of a quorum's leader read \(spread(ratios, "%.2f")) times as many pages of ten as one.")
+    print(
+      """
+      \nBeside a writer, two threads of a quorum's leader read \(spread(ratios, "%.2f")) times as many pages of \
+      ten as one.
+      """
+    )
   }
 
   /// The elapsed time for each operation of all threads together.
@@ -74,7 +91,8 @@ enum ThreadBenchmarks {
     return Double(DispatchTime.now().uptimeNanoseconds - began.uptimeNanoseconds) / Double(operations)
   }
 
-  /// The microseconds that one operation in 10 000 exceeds. It has runs of its own, since reading the clock takes as long as a get.
+  /// The microseconds that one operation in 10 000 exceeds. It has runs of its own, since reading the clock takes as
+  /// long as a get.
   private static func tail(_ node: Node, threads: Int, _ period: Int) -> Double {
     let slow: Mutex<[UInt64]> = Mutex([])
     run(threads: threads) {
@@ -129,6 +147,7 @@ enum ThreadBenchmarks {
   /// The median, the least and the greatest.
   private static func spread(_ values: [Double], _ format: String) -> String {
     let sorted: [Double] = values.sorted()
-    return String(format: "\(format) (\(format)-\(format))", sorted[sorted.count / 2], sorted[0], sorted[sorted.count - 1])
+    return String(
+      format: "\(format) (\(format)-\(format))", sorted[sorted.count / 2], sorted[0], sorted[sorted.count - 1])
   }
 }

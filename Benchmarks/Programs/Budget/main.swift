@@ -6,13 +6,16 @@ import TernMicro
   import Darwin
 #endif
 
-// Runs micro-benchmarks under a tool that counts instructions. `measuredRegion` is called once for each benchmark named on the command
-// line, in that order. The data is created before that, and two runs warm up the caches; neither is to be counted. See budget.sh.
+// Runs micro-benchmarks under a tool that counts instructions. `measuredRegion` is called once for each benchmark named
+// on the command line, in that order. The data is created before that, and two runs warm up the caches; neither is to
+// be counted. See budget.sh.
 //
-// With --time as the first argument, it prints nanoseconds per operation instead: the minimum and the median of many runs, in CPU time of
-// this thread, so that other load matters little. Without names, it runs the operations on a node and on a Dictionary.
+// With --time as the first argument, it prints nanoseconds per operation instead: the minimum and the median of many
+// runs, in CPU time of this thread, so that other load matters little. Without names, it runs the operations on a node
+// and on a Dictionary.
 //
-// With --threads, it compares the throughput of a node on several threads with that on one, and a closure with single operations.
+// With --threads, it compares the throughput of a node on several threads with that on one, and a closure with single
+// operations.
 //
 // With --lists, it is Tern's side of Scripts/lists.py.
 
@@ -53,7 +56,8 @@ for name in names {
   }
   prepared.restore()
   guard measuredRegion(prepared.run) != 0 else { fail("'\(name)' did nothing") }
-  print("\(benchmark.operations)\t\(name)\t\(NodeBenchmarks.allocatingNothing.contains(name) ? "allocates nothing" : "")")
+  print(
+    "\(benchmark.operations)\t\(name)\t\(NodeBenchmarks.allocatingNothing.contains(name) ? "allocates nothing" : "")")
 }
 
 func time(_ benchmark: MicroBenchmark, _ prepared: MicroRun) {

@@ -1,6 +1,7 @@
 import Tern
 
-/// Commands a second of many tasks that share a client of a cluster. Benchmarks/Scripts/cluster.py compares it with redis-benchmark.
+/// Commands a second of many tasks that share a client of a cluster. Benchmarks/Scripts/cluster.py compares it with
+/// redis-benchmark.
 enum ClusterClient {
   /// - Parameter arguments: `host:port`, the number of commands, and of tasks
   static func measure(_ arguments: [String]) async throws {
@@ -11,12 +12,16 @@ enum ClusterClient {
     try await run("get", count, tasks) { _ = try await store.get("key:\($0 % 100_000)", as: String.self) }
   }
 
-  private static func run(_ name: String, _ count: Int, _ tasks: Int, _ command: @escaping @Sendable (Int) async throws -> Void)
+  private static func run(
+    _ name: String, _ count: Int, _ tasks: Int, _ command: @escaping @Sendable (Int) async throws -> Void
+  )
     async throws
   {
     let time = try await ContinuousClock().measure {
       try await withThrowingTaskGroup(of: Void.self) { group in
-        for part in 0..<tasks { group.addTask { for number in stride(from: part, to: count, by: tasks) { try await command(number) } } }
+        for part in 0..<tasks {
+          group.addTask { for number in stride(from: part, to: count, by: tasks) { try await command(number) } }
+        }
         try await group.waitForAll()
       }
     }

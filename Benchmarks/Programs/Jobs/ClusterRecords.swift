@@ -29,7 +29,8 @@ struct ClusterRecords {
   static func serve(_ address: String) async throws {
     var records: ClusterRecords = ClusterRecords(try await RedisClusterKeyspace([address]))
     while let words: [Substring] = readLine()?.split(separator: " "), let count: Int = words.last.flatMap({ Int($0) }) {
-      let answer: String = words[0] == "move" ? try await records.move(count, to: address) : try await records.measure(words[0], count)
+      let answer: String =
+        words[0] == "move" ? try await records.move(count, to: address) : try await records.measure(words[0], count)
       FileHandle.standardOutput.write(Data("\(answer)\n".utf8))
     }
   }
@@ -68,17 +69,21 @@ struct ClusterRecords {
       times.append(try await ContinuousClock().measure { try await run(name, ticket) })
     }
     times.sort()
-    return times.isEmpty ? "0 0" : "\(times[times.count / 2] / .microseconds(1)) \(times[times.count - 1] / .microseconds(1))"
+    return times.isEmpty
+      ? "0 0" : "\(times[times.count / 2] / .microseconds(1)) \(times[times.count - 1] / .microseconds(1))"
   }
 
   private func run(_ name: Substring, _ ticket: Ticket) async throws {
     let later: RecordSelection<Ticket> = tickets.where(\.opened >= ticket.opened).order(by: \.opened)
     switch name {
     case "insert": try await tickets.insert { Self.ticket($0, number: ticket.opened) }
-    case "upsert": try await tickets.upsert(Ticket(id: ticket.id, owner: ticket.owner, state: .random(in: 0..<5), opened: ticket.opened))
+    case "upsert":
+      try await tickets.upsert(
+        Ticket(id: ticket.id, owner: ticket.owner, state: .random(in: 0..<5), opened: ticket.opened))
     case "update": try await tickets.update(ticket.id) { $0.state += 1 }
     case "get": _ = try await tickets.get(ticket.id, .leader)
-    case "own-page": _ = try await tickets.where(\.owner == ticket.owner).order(by: \.opened, .descending).page(10, .leader)
+    case "own-page":
+      _ = try await tickets.where(\.owner == ticket.owner).order(by: \.opened, .descending).page(10, .leader)
     case "page": _ = try await later.page(20, .leader)
     case "count": _ = try await later.count(.leader)
     case "enqueue": try await reviews.enqueue(Review(owner: ticket.owner))

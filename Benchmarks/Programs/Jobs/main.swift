@@ -3,7 +3,8 @@ import Synchronization
 import Tern
 import TernServices
 
-// Measures jobs and locks per second, in this process. Benchmarks/Scripts/jobs.py compares the jobs with a job queue on redis-server.
+// Measures jobs and locks per second, in this process. Benchmarks/Scripts/jobs.py compares the jobs with a job queue on
+// redis-server.
 //
 //   tern-jobs [jobs] [waiting]      runs 100000 jobs by default, while `waiting` others stay in the queue (by default none)
 //   tern-jobs --cluster host:port [commands] [tasks]      measures the client of a cluster instead
@@ -43,14 +44,20 @@ let services = Services(node)
 let jobs = services.jobs(Work.self)
 let clock = ContinuousClock()
 
-func report(_ name: String, _ count: Int, _ time: Duration) { print("\(name) \(Int(Double(count) / (time / .seconds(1))))") }
+func report(_ name: String, _ count: Int, _ time: Duration) {
+  print("\(name) \(Int(Double(count) / (time / .seconds(1))))")
+}
 
-for first in stride(from: 0, to: waiting, by: 1000) { try node.run(Rest(first: first, count: min(1000, waiting - first))) }
+for first in stride(from: 0, to: waiting, by: 1000) {
+  try node.run(Rest(first: first, count: min(1000, waiting - first)))
+}
 
 let enqueuing = try await clock.measure {
   try await withThrowingTaskGroup(of: Void.self) { group in
     for part in 0..<16 {
-      group.addTask { for number in stride(from: part, to: count, by: 16) { try await jobs.enqueue(Work(number: number)) } }
+      group.addTask {
+        for number in stride(from: part, to: count, by: 16) { try await jobs.enqueue(Work(number: number)) }
+      }
     }
     try await group.waitForAll()
   }

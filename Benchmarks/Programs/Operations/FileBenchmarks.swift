@@ -1,8 +1,8 @@
 import TernEngine
 import TernFormats
 
-/// The cost of RDB files and of the log in memory, without a disk. The RDB files have 1000 keys: strings, or lists, hashes, sets and sorted
-/// sets of ten elements. (Streams use a different loading path.)
+/// The cost of RDB files and of the log in memory, without a disk. The RDB files have 1000 keys: strings, or lists,
+/// hashes, sets and sorted sets of ten elements. (Streams use a different loading path.)
 enum FileBenchmarks {
   static let all = [
     MicroBenchmark("RDB: encode a string") {

@@ -1,8 +1,9 @@
 import TernDataTypes
 import TernEngine
 
-/// A keyspace to measure, without a network or a node. It is identical in every run: its clock stands still (so the results exclude the two
-/// clock readings per batch of up to 64 commands), and its random numbers are seeded. Names have 16 bytes and values 32.
+/// A keyspace to measure, without a network or a node. It is identical in every run: its clock stands still (so the
+/// results exclude the two clock readings per batch of up to 64 commands), and its random numbers are seeded. Names
+/// have 16 bytes and values 32.
 final class Keyspace {
   static let now: Int64 = 1_700_000_000_000
 
@@ -15,7 +16,9 @@ final class Keyspace {
   private var position: UInt64 = 0
 
   init() {
-    engine = Engine(databases: 1, commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: 20_261), now: Keyspace.now) {
+    engine = Engine(
+      databases: 1, commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: 20_261), now: Keyspace.now
+    ) {
       0
     }
     session = engine.openSession(address: "benchmark", localAddress: "benchmark")
@@ -37,8 +40,8 @@ final class Keyspace {
   @inline(__always)
   func key(_ i: Int) -> KeyView { database.key(name(i)) }
 
-  /// The next of a sequence that visits all of 0..<count about equally often, in an order that no prefetcher guesses, and costs next to
-  /// nothing (multiples of the golden ratio).
+  /// The next of a sequence that visits all of 0..<count about equally often, in an order that no prefetcher guesses,
+  /// and costs next to nothing (multiples of the golden ratio).
   @inline(__always)
   func next(below count: Int) -> Int {
     position &+= 0x9E37_79B9_7F4A_7C15
@@ -60,7 +63,8 @@ final class Keyspace {
     return consumed == requests.count && session.reply.errorCount == 0 ? session.reply.count : 0
   }
 
-  /// Runs later requests as a user who may run everything except administrative commands, on keys with the prefix that all names here have.
+  /// Runs later requests as a user who may run everything except administrative commands, on keys with the prefix that
+  /// all names here have.
   func restrictUser() {
     for command in [["ACL", "SETUSER", "app", "on", "nopass", "~xxxx*", "+@all", "-@admin"], ["AUTH", "app", "any"]] {
       var request: [UInt8] = []

@@ -1,8 +1,8 @@
 /// An internal operation of Tern, repeated `operations` times in each run.
 ///
-/// The measured code has `package` access, so it is not visible to other packages. The benchmarks are therefore part of Tern's own package,
-/// and both `Micro` in Benchmarks/Package.swift (time) and `tern-budget` (instructions) run them. Tern itself does not depend on this
-/// module.
+/// The measured code has `package` access, so it is not visible to other packages. The benchmarks are therefore part of
+/// Tern's own package, and both `Micro` in Benchmarks/Package.swift (time) and `tern-budget` (instructions) run them.
+/// Tern itself does not depend on this module.
 public struct MicroBenchmark: Sendable {
   public let name: String
   /// 1000 or 1 000 000: the factors that package-benchmark divides by.

@@ -1,12 +1,15 @@
 import TernEngine
 
-/// From request bytes to reply bytes, with a thousand requests in one pipeline: the work per connection without the network.
+/// From request bytes to reply bytes, with a thousand requests in one pipeline: the work per connection without the
+/// network.
 enum RequestBenchmarks {
   static let all =
     [(10_000, "10 thousand"), (1_000_000, "1 million")].flatMap { count, size in
       [
         MicroBenchmark("requests, \(size) keys: GET") { run(count) { _, key in [Array("GET".utf8), key] } },
-        MicroBenchmark("requests, \(size) keys: SET") { run(count) { keyspace, key in [Array("SET".utf8), key, Array(keyspace.value)] } },
+        MicroBenchmark("requests, \(size) keys: SET") {
+          run(count) { keyspace, key in [Array("SET".utf8), key, Array(keyspace.value)] }
+        },
       ]
     } + [
       MicroBenchmark("requests, 10 thousand keys: GET by a restricted user") {
@@ -35,13 +38,15 @@ enum RequestBenchmarks {
       MicroBenchmark("requests: SADD, known") { additions("SADD", areNew: false) },
       MicroBenchmark("requests: BF.ADD, known") { additions("BF.ADD", areNew: false) },
       MicroBenchmark("requests: ZADD") {
-        run(0) { keyspace, key in [Array("ZADD".utf8), Array("scores".utf8), Array("\(keyspace.next(below: 1 << 20))".utf8), key] }
+        run(0) { keyspace, key in
+          [Array("ZADD".utf8), Array("scores".utf8), Array("\(keyspace.next(below: 1 << 20))".utf8), key]
+        }
       },
       MicroBenchmark("requests: MULTI, SET, INCR, EXEC") { transactions() },
     ]
 
-  /// A thousand requests for keys of a keyspace with `count` keys (0: 10,000 missing keys). A large keyspace uses 64 such pipelines in
-  /// turn, so that the previous pipeline has not already loaded the keys into the cache.
+  /// A thousand requests for keys of a keyspace with `count` keys (0: 10,000 missing keys). A large keyspace uses 64
+  /// such pipelines in turn, so that the previous pipeline has not already loaded the keys into the cache.
   private static func run(
     _ count: Int, isRestricted: Bool = false, _ request: (Keyspace, [UInt8]) -> [[UInt8]],
     and second: ((Keyspace, [UInt8]) -> [[UInt8]])? = nil
@@ -62,12 +67,15 @@ enum RequestBenchmarks {
     return MicroRun { keyspace.execute(turn.next()) }
   }
 
-  /// A thousand items for one key. A filter is reserved for ten times as many, at 1 %. With `areNew`, the key is removed before each run.
+  /// A thousand items for one key. A filter is reserved for ten times as many, at 1 %. With `areNew`, the key is
+  /// removed before each run.
   private static func additions(_ command: String, areNew: Bool) -> MicroRun {
     let keyspace: Keyspace = Keyspace()
     var setup: [UInt8] = RESPCommand.encode("DEL", "seen")
     if command == "BF.ADD" { setup += RESPCommand.encode("BF.RESERVE", "seen", "0.01", "10000") }
-    let items: [UInt8] = (0..<1000).flatMap { RESPCommand.encode([Array(command.utf8), Array("seen".utf8), Array(keyspace.name($0))]) }
+    let items: [UInt8] = (0..<1000).flatMap {
+      RESPCommand.encode([Array(command.utf8), Array("seen".utf8), Array(keyspace.name($0))])
+    }
     _ = keyspace.execute(setup + items)
     let pipeline: [UInt8] = areNew ? setup + items : items
     return MicroRun { keyspace.execute(pipeline) }

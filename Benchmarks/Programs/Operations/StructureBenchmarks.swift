@@ -1,8 +1,8 @@
 import TernDataTypes
 import TernEngine
 
-/// Values of each type: small ones (ten elements under each of a thousand keys, in one flat block) and a large one (a hundred thousand
-/// under one key). The lookup of the key is part of each figure.
+/// Values of each type: small ones (ten elements under each of a thousand keys, in one flat block) and a large one (a
+/// hundred thousand under one key). The lookup of the key is part of each figure.
 enum StructureBenchmarks {
   private static let large = 100_000
 
@@ -43,7 +43,9 @@ enum StructureBenchmarks {
       return MicroRun {
         Keyspace.figure {
           var set = 1
-          for _ in 0..<1000 { if try keyspace.database.setBit(keyspace.key(0), at: keyspace.next(below: 1 << 20), to: true) { set &+= 1 } }
+          for _ in 0..<1000 {
+            if try keyspace.database.setBit(keyspace.key(0), at: keyspace.next(below: 1 << 20), to: true) { set &+= 1 }
+          }
           return set
         }
       }
@@ -55,7 +57,9 @@ enum StructureBenchmarks {
   private static let lists = [
     MicroBenchmark("list of 10: push and pop") {
       let keyspace = Keyspace()
-      for i in 0..<10_000 { _ = try? keyspace.database.push(keyspace.key(i / 10), at: .right, count: 1) { _ in keyspace.value } }
+      for i in 0..<10_000 {
+        _ = try? keyspace.database.push(keyspace.key(i / 10), at: .right, count: 1) { _ in keyspace.value }
+      }
       return MicroRun { pushesAndPops(keyspace) { $0 } }
     },
     MicroBenchmark("list of 100 thousand: push and pop") {
@@ -79,7 +83,9 @@ enum StructureBenchmarks {
 
   private static func largeList() -> Keyspace {
     let keyspace = Keyspace()
-    for _ in 0..<large { _ = try? keyspace.database.push(keyspace.key(0), at: .right, count: 1) { _ in keyspace.value } }
+    for _ in 0..<large {
+      _ = try? keyspace.database.push(keyspace.key(0), at: .right, count: 1) { _ in keyspace.value }
+    }
     return keyspace
   }
 
@@ -119,7 +125,8 @@ enum StructureBenchmarks {
           Keyspace.figure {
             var fresh = 1
             for i in 0..<1000 {
-              fresh &+= try keyspace.database.setHashField(keyspace.name(i % keys), names[keyspace.next(below: count)], keyspace.value)
+              fresh &+= try keyspace.database.setHashField(
+                keyspace.name(i % keys), names[keyspace.next(below: count)], keyspace.value)
             }
             return fresh
           }
@@ -148,7 +155,9 @@ enum StructureBenchmarks {
             Keyspace.figure {
               var found = 0
               for i in 0..<1000 {
-                if try keyspace.database.isMember(keyspace.name(i % keys), names[keyspace.next(below: count)]) { found &+= 1 }
+                if try keyspace.database.isMember(keyspace.name(i % keys), names[keyspace.next(below: count)]) {
+                  found &+= 1
+                }
               }
               return found
             }
@@ -180,7 +189,9 @@ enum StructureBenchmarks {
           Keyspace.figure {
             var found = 0
             for i in 0..<1000 {
-              if try numbers[i % 100].withUnsafeBytes({ try keyspace.database.isMember(keyspace.name(0), $0) }) { found &+= 1 }
+              if try numbers[i % 100].withUnsafeBytes({ try keyspace.database.isMember(keyspace.name(0), $0) }) {
+                found &+= 1
+              }
             }
             return found
           }
@@ -191,7 +202,9 @@ enum StructureBenchmarks {
   private static func set(_ count: Int, _ keys: Int) -> (Keyspace, Names) {
     let keyspace = Keyspace()
     let names = Names(count)
-    for i in 0..<count * keys { _ = try? keyspace.database.addToSet(keyspace.key(i / count), 1) { _ in names[i % count] } }
+    for i in 0..<count * keys {
+      _ = try? keyspace.database.addToSet(keyspace.key(i / count), 1) { _ in names[i % count] }
+    }
     return (keyspace, names)
   }
 
@@ -204,7 +217,9 @@ enum StructureBenchmarks {
         return MicroRun {
           Keyspace.figure {
             var sum = 1.0
-            for i in 0..<1000 { sum += try keyspace.database.score(keyspace.name(i % keys), names[keyspace.next(below: count)]) ?? 0 }
+            for i in 0..<1000 {
+              sum += try keyspace.database.score(keyspace.name(i % keys), names[keyspace.next(below: count)]) ?? 0
+            }
             return Int(sum)
           }
         }
@@ -216,7 +231,9 @@ enum StructureBenchmarks {
             var updated = 1
             for i in 0..<1000 {
               let score = Double(keyspace.next(below: 1 << 20))
-              updated &+= try keyspace.database.setScore(keyspace.name(i % keys), names[keyspace.next(below: count)], score).updated
+              updated &+= try keyspace.database.setScore(
+                keyspace.name(i % keys), names[keyspace.next(below: count)], score
+              ).updated
             }
             return updated
           }
@@ -230,10 +247,13 @@ enum StructureBenchmarks {
             for i in 0..<1000 {
               let name = i % keys
               var number = 0
-              _ = try keyspace.database.popScored(keyspace.key(name), fromEnd: false, count: 1, found: { _ in }) { member, _ in
+              _ = try keyspace.database.popScored(keyspace.key(name), fromEnd: false, count: 1, found: { _ in }) {
+                member, _ in
                 number = Names.number(of: member)
               }
-              added &+= try keyspace.database.setScore(keyspace.name(name), names[number], Double(keyspace.next(below: 1 << 20))).added
+              added &+= try keyspace.database.setScore(
+                keyspace.name(name), names[number], Double(keyspace.next(below: 1 << 20))
+              ).added
             }
             return added
           }
@@ -246,7 +266,8 @@ enum StructureBenchmarks {
     let keyspace = Keyspace()
     let names = Names(count)
     for i in 0..<count * keys {
-      _ = try? keyspace.database.setScore(keyspace.name(i / count), names[i % count], Double(keyspace.next(below: 1 << 20)))
+      _ = try? keyspace.database.setScore(
+        keyspace.name(i / count), names[i % count], Double(keyspace.next(below: 1 << 20)))
     }
     return (keyspace, names)
   }
@@ -270,7 +291,8 @@ enum StructureBenchmarks {
           var sum = 0
           let id = UInt64(Keyspace.now)
           for _ in 0..<1000 {
-            var cursor = try keyspace.database.stream(keyspace.key(0))?.cursor(from: StreamID(id, UInt64(keyspace.next(below: large))))
+            var cursor = try keyspace.database.stream(keyspace.key(0))?.cursor(
+              from: StreamID(id, UInt64(keyspace.next(below: large))))
             cursor?.next()?.forEachField { _, value in sum &+= byteCount(value) }
           }
           return sum
@@ -313,7 +335,9 @@ private final class Names {
   init(_ count: Int) {
     bytes = .allocate(byteCount: 16 * count, alignment: 16)
     bytes.initializeMemory(as: UInt8.self, repeating: UInt8(ascii: "m"), count: 16 * count)
-    for i in 0..<count { bytes.storeBytes(of: UInt64(i).bigEndian &* 0x10_0001, toByteOffset: 16 * i + 8, as: UInt64.self) }
+    for i in 0..<count {
+      bytes.storeBytes(of: UInt64(i).bigEndian &* 0x10_0001, toByteOffset: 16 * i + 8, as: UInt64.self)
+    }
     for i in 0..<count { bytes.storeBytes(of: UInt32(i), toByteOffset: 16 * i + 4, as: UInt32.self) }
   }
 

@@ -1,6 +1,7 @@
 import TernEngine
 
-/// The table of keys, by the calls that commands and the typed API make: the hash of the name, the lookup, and the value's 32 bytes.
+/// The table of keys, by the calls that commands and the typed API make: the hash of the name, the lookup, and the
+/// value's 32 bytes.
 enum TableBenchmarks {
   static let all =
     [(10_000, "10 thousand"), (1_000_000, "1 million"), (10_000_000, "10 million")].flatMap { sized($0, $1) } + [growth]
@@ -57,7 +58,9 @@ enum TableBenchmarks {
     Keyspace.figure {
       var sum = 0
       for _ in 0..<1000 {
-        if case .bytes(let bytes) = try keyspace.database.string(at: keyspace.name(first &+ keyspace.next(below: count))) {
+        if case .bytes(let bytes) = try keyspace.database.string(
+          at: keyspace.name(first &+ keyspace.next(below: count)))
+        {
           sum &+= bytes.count
         }
       }

@@ -14,7 +14,8 @@ struct Backfill<Item: IndexedTicket>: Sendable {
     let numbers: [Int] = order.dropFirst().compactMap { UInt32($0).map(Int.init) }
     switch (order.first, numbers.count) {
     case ("calls", 3):
-      return try await call(tasks: numbers[0], pause: .milliseconds(numbers[1]), until: numbers[2] > 0 ? .now + .seconds(numbers[2]) : nil)
+      return try await call(
+        tasks: numbers[0], pause: .milliseconds(numbers[1]), until: numbers[2] > 0 ? .now + .seconds(numbers[2]) : nil)
     case ("backfill", 2):
       async let others: Answer = call(tasks: numbers[0], pause: .milliseconds(numbers[1]), until: nil)
       let batches: Int = try await backfill()
@@ -41,7 +42,9 @@ struct Backfill<Item: IndexedTicket>: Sendable {
       guard changes == 1 else { throw Failure(reason: "the backfill has changed ticket \(ticket.id) \(changes) times") }
       count += 1
     }
-    guard count == Mix.recordCount else { throw Failure(reason: "the export has \(count) of \(Mix.recordCount) tickets") }
+    guard count == Mix.recordCount else {
+      throw Failure(reason: "the export has \(count) of \(Mix.recordCount) tickets")
+    }
     return Answer(operations: count)
   }
 

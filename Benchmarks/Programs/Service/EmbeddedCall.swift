@@ -5,7 +5,9 @@ import TernServices
 enum EmbeddedCall: String {
   case closure, session, limiter, miss
 
-  func measure<Item: IndexedTicket>(_ run: TimedRun, of type: Item.Type, node: Node, services: Services) async throws -> Answer {
+  func measure<Item: IndexedTicket>(_ run: TimedRun, of type: Item.Type, node: Node, services: Services) async throws
+    -> Answer
+  {
     let body: @Sendable (_ random: Int) async throws -> Void
     switch self {
     case .closure:

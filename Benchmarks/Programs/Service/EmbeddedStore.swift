@@ -78,7 +78,9 @@ final class EmbeddedStore<Item: IndexedTicket>: TicketStore {
     notices = services.jobs(PaymentNotice.self)
   }
 
-  func get(_ id: Int) async throws -> Item? { isLinearizable ? try await tickets.get(id, .leader) : try tickets.get(id) }
+  func get(_ id: Int) async throws -> Item? {
+    isLinearizable ? try await tickets.get(id, .leader) : try tickets.get(id)
+  }
 
   func page(of owner: String, size: Int) async throws -> [Item] {
     let newest: RecordSelection<Item> = Item.newest(of: owner, in: tickets)
@@ -104,10 +106,14 @@ final class EmbeddedStore<Item: IndexedTicket>: TicketStore {
     let ids: [Int] = try await node.transaction { db in
       try new.map { ticket in try db.insert(Item.self) { Item(id: $0, owner: ticket.owner) }.id }
     }
-    guard ids == new.map(\.id) else { throw Failure(reason: "the mixes need consecutive ids, but loading has left a gap") }
+    guard ids == new.map(\.id) else {
+      throw Failure(reason: "the mixes need consecutive ids, but loading has left a gap")
+    }
   }
 
-  func load(_ new: [Wallet]) async throws { try await node.transaction { db in for wallet in new { try db.insert(wallet) } } }
+  func load(_ new: [Wallet]) async throws {
+    try await node.transaction { db in for wallet in new { try db.insert(wallet) } }
+  }
 
   func inventory() async throws -> Inventory {
     var edits: [Int?] = []

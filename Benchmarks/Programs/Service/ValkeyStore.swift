@@ -25,14 +25,16 @@ private let library: String = """
     add(keys[1], '"balance":()(%-?%d+)()', -args[1])
     add(keys[2], '"balance":()(%-?%d+)()', args[1])
     local row = redis.call('INCR', 'rows')
-    redis.call('HSET', 'ledger', row, string.format('{"amount":%s,"id":%d,"payee":%s,"payer":%s}', args[1], row, args[3], args[2]))
+    redis.call('HSET', 'ledger', row, string.format('{"amount":%s,"id":%d,"payee":%s,"payer":%s}', args[1], row, \
+  args[3], args[2]))
     local job = redis.call('INCR', 'jobs')
     redis.call('HSET', 'jobs:data', job, '{"row":' .. row .. '}')
     return redis.call('RPUSH', 'jobs:waiting', job)
   end)
   """
 
-/// WAITAOF would wait for a later write, or up to a second. With `appendfsync always`, a server syncs before it sends its replies anyway.
+/// WAITAOF would wait for a later write, or up to a second. With `appendfsync always`, a server syncs before it sends
+/// its replies anyway.
 let waitForQuorum: [UInt8] = RESPCommand.encode("WAIT", "1", "0")
 
 /// The same on a Valkey primary, with a sorted set for each owner. Each script is one round trip to the primary.
@@ -52,7 +54,8 @@ struct ValkeyStore<Item: ServiceTicket>: TicketStore {
   func get(_ id: Int) async throws -> Item? { try await stored(id).map { try coder.decode(Item.self, from: $0) } }
 
   func page(of owner: String, size: Int) async throws -> [Item] {
-    let sort: [UInt8] = RESPCommand.encode("SORT_RO", "owner:\(owner)", "BY", "nosort", "LIMIT", "0", "\(size)", "GET", "*", "DESC")
+    let sort: [UInt8] = RESPCommand.encode(
+      "SORT_RO", "owner:\(owner)", "BY", "nosort", "LIMIT", "0", "\(size)", "GET", "*", "DESC")
     let values: RESPValue = try await send([sort], on: reads)[0]
     return try (values.elements ?? []).compactMap(\.bytes).map { try coder.decode(Item.self, from: $0) }
   }
@@ -62,7 +65,8 @@ struct ValkeyStore<Item: ServiceTicket>: TicketStore {
     // The script replaces this id, whose digits occur nowhere else in the text.
     let draft = Item(id: 7_654_321_987, owner: owner)
     let text = String(decoding: try coder.encode(draft), as: UTF8.self)
-    let call: [UInt8] = RESPCommand.encode("FCALL", "insert", "1", "owner:\(owner)", text, "\(draft.id)", "\(draft.opened)")
+    let call: [UInt8] = RESPCommand.encode(
+      "FCALL", "insert", "1", "owner:\(owner)", text, "\(draft.id)", "\(draft.opened)")
     return Int(try await send([call, waitForQuorum], on: writes)[0].integerValue ?? 0)
   }
 
@@ -79,12 +83,15 @@ struct ValkeyStore<Item: ServiceTicket>: TicketStore {
     _ = try await send([call, waitForQuorum], on: writes)
   }
 
-  func beginLoading() async throws { _ = try await send([RESPCommand.encode("FUNCTION", "LOAD", "REPLACE", library)], on: writes) }
+  func beginLoading() async throws {
+    _ = try await send([RESPCommand.encode("FUNCTION", "LOAD", "REPLACE", library)], on: writes)
+  }
 
   func load(_ new: [Item]) async throws {
     var commands: [[UInt8]] = [RESPCommand.encode("MULTI"), RESPCommand.encode("INCRBY", "tickets", "\(new.count)")]
     for ticket in new {
-      commands.append(RESPCommand.encode([Array("SET".utf8), Array("ticket:\(ticket.id)".utf8), try coder.encode(ticket)]))
+      commands.append(
+        RESPCommand.encode([Array("SET".utf8), Array("ticket:\(ticket.id)".utf8), try coder.encode(ticket)]))
       commands.append(RESPCommand.encode("ZADD", "owner:\(ticket.owner)", "\(ticket.opened)", "ticket:\(ticket.id)"))
     }
     _ = try await send(commands + [RESPCommand.encode("EXEC")], on: writes)
@@ -102,11 +109,13 @@ struct ValkeyStore<Item: ServiceTicket>: TicketStore {
       edits: records(Item.self, prefix: "ticket", count: Mix.recordCount).map { $0?.edits },
       balances: records(Wallet.self, prefix: "wallet", count: Wallet.count).map { $0?.balance },
       ticketCount: sum(of: (0..<Mix.ownerCount).map { RESPCommand.encode("ZCARD", "owner:\(Mix.owner(of: $0))") }),
-      rowCount: sum(of: [RESPCommand.encode("HLEN", "ledger")]), jobCount: sum(of: [RESPCommand.encode("LLEN", "jobs:waiting")]))
+      rowCount: sum(of: [RESPCommand.encode("HLEN", "ledger")]),
+      jobCount: sum(of: [RESPCommand.encode("LLEN", "jobs:waiting")]))
   }
 
   private func records<Value: Decodable>(_ type: Value.Type, prefix: String, count: Int) async throws -> [Value?] {
-    let replies: [RESPValue] = try await send((1...count).map { RESPCommand.encode("GET", "\(prefix):\($0)") }, on: reads)
+    let replies: [RESPValue] = try await send(
+      (1...count).map { RESPCommand.encode("GET", "\(prefix):\($0)") }, on: reads)
     return try replies.map { reply in try reply.bytes.map { try coder.decode(type, from: $0) } }
   }
 

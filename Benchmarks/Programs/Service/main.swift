@@ -4,7 +4,8 @@ import TernDrivers
 import TernServices
 import TernWire
 
-// One instance of a service, for Benchmarks/Scripts/service.py and backfill.py. Shared/Orders.swift and Backfill.swift describe its input.
+// One instance of a service, for Benchmarks/Scripts/service.py and backfill.py. Shared/Orders.swift and Backfill.swift
+// describe its input.
 //
 //   tern-service REDIS_CONF | --valkey [HOST] PORT
 
@@ -43,5 +44,6 @@ if arguments.first == "--valkey", let port: Int = arguments.last.flatMap({ Int($
   let address = ServerAddress(host: arguments.count > 2 ? arguments[1] : "127.0.0.1", port: port)
   try Workload.current.isRich ? serveOnValkey(RichTicket.self, at: address) : serveOnValkey(Ticket.self, at: address)
 } else {
-  try Workload.current.isRich ? serveEmbedded(RichTicket.self, file: arguments.first) : serveEmbedded(Ticket.self, file: arguments.first)
+  try Workload.current.isRich
+    ? serveEmbedded(RichTicket.self, file: arguments.first) : serveEmbedded(Ticket.self, file: arguments.first)
 }

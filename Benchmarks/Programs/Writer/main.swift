@@ -13,7 +13,9 @@ struct Ticket: Record {
 }
 
 /// The time of each write. The first half second is not counted.
-func write(to node: Node, _ tickets: RecordCollection<Ticket>?, seconds: Double, valueBytes: Int) async throws -> [Duration] {
+func write(to node: Node, _ tickets: RecordCollection<Ticket>?, seconds: Double, valueBytes: Int) async throws
+  -> [Duration]
+{
   let title: String = String(repeating: "x", count: valueBytes)
   let value: [UInt8] = Array(repeating: 120, count: valueBytes)
   let begin: ContinuousClock.Instant = .now + .milliseconds(500)
@@ -41,13 +43,17 @@ try node.start()
 while let order: [Double] = readLine()?.split(separator: " ").compactMap({ Double($0) }), order.count == 4 {
   let times: [Duration] = try await withThrowingTaskGroup(of: [Duration].self) { group in
     for _ in 0..<Int(order[0]) {
-      group.addTask { try await write(to: node, order[3] == 1 ? tickets : nil, seconds: order[1], valueBytes: Int(order[2])) }
+      group.addTask {
+        try await write(to: node, order[3] == 1 ? tickets : nil, seconds: order[1], valueBytes: Int(order[2]))
+      }
     }
     var all: [Duration] = []
     for try await part in group { all += part }
     return all.sorted()
   }
-  let quantiles: [Int] = [50, 99].map { Int((times.dropFirst(times.count * $0 / 100).first ?? .zero) / .microseconds(1)) }
+  let quantiles: [Int] = [50, 99].map {
+    Int((times.dropFirst(times.count * $0 / 100).first ?? .zero) / .microseconds(1))
+  }
   FileHandle.standardOutput.write(Data("\(Double(times.count) / order[1]) \(quantiles[0]) \(quantiles[1]) 0\n".utf8))
 }
 node.stop()

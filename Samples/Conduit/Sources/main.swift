@@ -7,7 +7,8 @@ import Logging
 actor CryptoHasher: SecretHasher {
   func hash(password: String, salt: String) throws -> String {
     let key: SymmetricKey = try KDF.Scrypt.deriveKey(
-      from: Data(password.utf8), salt: Data(salt.utf8), outputByteCount: 32, rounds: 1 << 15, blockSize: 8, parallelism: 3)
+      from: Data(password.utf8), salt: Data(salt.utf8), outputByteCount: 32, rounds: 1 << 15, blockSize: 8,
+      parallelism: 3)
     return key.withUnsafeBytes { Data($0).base64EncodedString() }
   }
 

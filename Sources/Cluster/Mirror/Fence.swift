@@ -1,8 +1,9 @@
 internal import TernEngine
 internal import TernSharding
 
-/// Ends the other connections of mirrors to a server. One that was closed or lost may still deliver commands, which must not be executed
-/// after later ones: an old write would change a key that was copied since, and an old `CLIENT UNPAUSE` would end a later pause.
+/// Ends the other connections of mirrors to a server. One that was closed or lost may still deliver commands, which
+/// must not be executed after later ones: an old write would change a key that was copied since, and an old
+/// `CLIENT UNPAUSE` would end a later pause.
 enum Fence {
   /// A server that forbids `CLIENT LIST` or `CLIENT KILL` is used without a fence.
   ///
@@ -13,7 +14,9 @@ enum Fence {
       let problem: String = "\(link.address) did not answer"
       link.ask([["CLIENT", "LIST"]], withinMilliseconds: 5000) { outcome in
         guard let reply = try? outcome.get().first else { return open.step(problem: problem) }
-        let kills: [[String]] = mirrors(in: reply.text ?? "").filter { $0 != link.clientID }.map { ["CLIENT", "KILL", "ID", "\($0)"] }
+        let kills: [[String]] = mirrors(in: reply.text ?? "").filter { $0 != link.clientID }.map {
+          ["CLIENT", "KILL", "ID", "\($0)"]
+        }
         guard !kills.isEmpty else { return open.step() }
         link.ask(kills, withinMilliseconds: 5000) { open.step(problem: (try? $0.get()) == nil ? problem : nil) }
       }

@@ -2,7 +2,8 @@ internal import TernEngine
 internal import TernNode
 internal import TernSharding
 
-/// The state that all phases of a mirror share: the node, the connections to the target, and the status that INFO shows.
+/// The state that all phases of a mirror share: the node, the connections to the target, and the status that INFO
+/// shows.
 final class MirrorContext: @unchecked Sendable {
   let environment: any MirrorEnvironment
   let limits: MirrorLimits
@@ -49,10 +50,13 @@ final class MirrorContext: @unchecked Sendable {
 
   /// Why clients could not come back after a switch.
   var returnObstacle: String? {
-    status.forbidden.first { $0.hasPrefix("CLIENT") }.map { "the target forbids \($0), so after a switch only RETURN FORCE leads back" }
+    status.forbidden.first { $0.hasPrefix("CLIENT") }.map {
+      "the target forbids \($0), so after a switch only RETURN FORCE leads back"
+    }
   }
 
-  /// Every policy but one evicts, at least locks and other keys that expire. A limit of 0 is no excuse: it may be set at any time.
+  /// Every policy but one evicts, at least locks and other keys that expire. A limit of 0 is no excuse: it may be set
+  /// at any time.
   func notePolicy(of server: ServerAddress, in facts: InfoText) {
     policies[server] = facts["maxmemory_policy"] ?? policies[server]
     status.obstacles = (primaries + replicas).compactMap { server in
@@ -74,7 +78,9 @@ final class MirrorContext: @unchecked Sendable {
     let now: Int64 = self.now
     copyBegan = status.phase == .copying ? copyBegan ?? now : nil
     status.secondsLeft = copyBegan.map {
-      Int(Double(now - $0) / 1e9 / Double(max(1, status.keysCopied)) * Double(max(0, status.keysTotal - status.keysCopied)))
+      Int(
+        Double(now - $0) / 1e9 / Double(max(1, status.keysCopied))
+          * Double(max(0, status.keysTotal - status.keysCopied)))
     }
     withCore { core in
       core.program.isTargetUnsharded = pool.map.map { !$0.isRedisCluster }
@@ -91,14 +97,19 @@ final class MirrorContext: @unchecked Sendable {
 extension InfoText {
   /// The databases that have keys, in ascending order.
   var databases: [Int] {
-    Set(fields.compactMap { $0.name.hasPrefix("db") ? Int($0.name.dropFirst(2)) : nil }).filter { (0..<(1 << 20)).contains($0) }.sorted()
+    Set(fields.compactMap { $0.name.hasPrefix("db") ? Int($0.name.dropFirst(2)) : nil }).filter {
+      (0..<(1 << 20)).contains($0)
+    }.sorted()
   }
 
   /// The sum over lines such as `db0:keys=3,expires=0,avg_ttl=0`. Whatever a server claims, it does not overflow.
-  var keyCount: Int { databases.reduce(0) { $0 + max(0, min(Int(Self.parts(self["db\($1)"] ?? "")["keys"] ?? "") ?? 0, 1 << 30)) } }
+  var keyCount: Int {
+    databases.reduce(0) { $0 + max(0, min(Int(Self.parts(self["db\($1)"] ?? "")["keys"] ?? "") ?? 0, 1 << 30)) }
+  }
 }
 
-/// Calls its body after this number of steps, or at once if that is 0. The body takes the first problem that a step has named.
+/// Calls its body after this number of steps, or at once if that is 0. The body takes the first problem that a step has
+/// named.
 final class Countdown: @unchecked Sendable {
   private var left: Int
   private var problem: String?

@@ -2,7 +2,8 @@ package import TernEngine
 package import TernNode
 package import TernSharding
 
-/// Everything that a mirror takes from outside: `MirrorDriver` implements it for a real node, and `Tests/Simulate/Mirror` in virtual time.
+/// Everything that a mirror takes from outside: `MirrorDriver` implements it for a real node, and
+/// `Tests/Simulate/Mirror` in virtual time.
 package protocol MirrorEnvironment: Sendable {
   var network: any ServerNetwork { get }
   /// Milliseconds since 1970.
@@ -11,11 +12,14 @@ package protocol MirrorEnvironment: Sendable {
   func withCore<Value>(_ body: (NodeCore) throws -> Value) rethrows -> Value
   /// See `NodeStatus.hasLed(until:)`.
   func hasLed(until time: Int64) -> Bool
-  /// Runs `body` on the mirror's thread, after the present call. May be called from any thread, also under the node's lock.
+  /// Runs `body` on the mirror's thread, after the present call. May be called from any thread, also under the node's
+  /// lock.
   func soon(_ body: @escaping @Sendable () -> Void)
-  /// Reads the log from the append-only file. Returns no bytes if the file is briefly behind, and nil if it does not reach back.
+  /// Reads the log from the append-only file. Returns no bytes if the file is briefly behind, and nil if it does not
+  /// reach back.
   func readLogFile(from offset: Int64, limit: Int) -> [UInt8]?
-  /// Writes the node's data to a file. The completion runs on the mirror's thread, and takes the file's place; nil if there are no files.
+  /// Writes the node's data to a file. The completion runs on the mirror's thread, and takes the file's place; nil if
+  /// there are no files.
   func saveSnapshot(_ completion: @escaping @Sendable (Result<String?, ServerFailure>) -> Void)
   func log(_ level: LogLevel, _ text: String)
 }

@@ -2,16 +2,18 @@ package import TernEngine
 internal import TernNode
 package import TernSharding
 
-/// Copies the data of a node to another server or a Redis Cluster, keeps the copy up to date, sends the clients there, and takes them back.
+/// Copies the data of a node to another server or a Redis Cluster, keeps the copy up to date, sends the clients there,
+/// and takes them back.
 ///
 ///     waiting ──▶ starting ──▶ forwarding ──(SwitchAttempt)──▶ switched ──(ReturnAttempt)──▶ waiting
 ///                 MirrorStart  Forwarder                       ReturnPath
 ///
-/// Each state is an object that is closed when the state ends, so late replies cannot reach the next one. A refusal leads back to `waiting`,
-/// and so does the end of the node's leadership. A node that has switched before, or takes over from one that has, begins in `switched`.
+/// Each state is an object that is closed when the state ends, so late replies cannot reach the next one. A refusal
+/// leads back to `waiting`, and so does the end of the node's leadership. A node that has switched before, or takes
+/// over from one that has, begins in `switched`.
 ///
-/// The machine has no sockets, threads or clock, only its `MirrorEnvironment`. All calls come from one thread. It takes the node's lock only
-/// to read the log, to take a snapshot and to look up keys.
+/// The machine has no sockets, threads or clock, only its `MirrorEnvironment`. All calls come from one thread. It takes
+/// the node's lock only to read the log, to take a snapshot and to look up keys.
 package final class MirrorMachine: @unchecked Sendable {
   private enum State {
     case waiting(until: Int64)
@@ -32,7 +34,8 @@ package final class MirrorMachine: @unchecked Sendable {
   private var switchAttempt: SwitchAttempt?
 
   /// The node shows the mirror's status from here on.
-  package init(_ environment: any MirrorEnvironment, to targets: [ServerAddress], limits: MirrorLimits = MirrorLimits()) {
+  package init(_ environment: any MirrorEnvironment, to targets: [ServerAddress], limits: MirrorLimits = MirrorLimits())
+  {
     context = MirrorContext(environment, targets, limits)
     context.publish()
     environment.soon { self.tick() }
@@ -71,7 +74,9 @@ package final class MirrorMachine: @unchecked Sendable {
   private func tick() {
     if case .stopped = state { return }
     context.pool.network.schedule(inMilliseconds: Self.tickMilliseconds) { self.tick() }
-    let (leads, hasSwitched) = context.withCore { ($0.leaderPlace == .here && $0.loading == nil, $0.engine.relocation != nil) }
+    let (leads, hasSwitched) = context.withCore {
+      ($0.leaderPlace == .here && $0.loading == nil, $0.engine.relocation != nil)
+    }
     switch state {
     case _ where !leads:
       wait(milliseconds: 0, because: nil)
@@ -109,7 +114,9 @@ package final class MirrorMachine: @unchecked Sendable {
     }
   }
 
-  private func deadline(in milliseconds: Int64) -> Int64 { context.now + min(milliseconds, Self.millisecondsMax) * 1_000_000 }
+  private func deadline(in milliseconds: Int64) -> Int64 {
+    context.now + min(milliseconds, Self.millisecondsMax) * 1_000_000
+  }
 
   /// Sends the clients to the target.
   ///
@@ -117,11 +124,14 @@ package final class MirrorMachine: @unchecked Sendable {
   ///   - limit: for all of it. If it takes longer, everything stays as it was.
   ///   - isForced: ignores `MirrorStatus.obstacles`
   package func switchOver(
-    withinMilliseconds limit: Int64, isForced: Bool = false, _ completion: @escaping @Sendable (Result<MirrorSwitch, ServerFailure>) -> Void
+    withinMilliseconds limit: Int64, isForced: Bool = false,
+    _ completion: @escaping @Sendable (Result<MirrorSwitch, ServerFailure>) -> Void
   ) {
     func refuse(_ reason: String) {
       completion(
-        .failure(ServerFailure(description: "the mirror cannot switch: \(reason)\(context.status.problem.map { ", \($0)" } ?? "")")))
+        .failure(
+          ServerFailure(
+            description: "the mirror cannot switch: \(reason)\(context.status.problem.map { ", \($0)" } ?? "")")))
     }
     guard switchAttempt == nil else { return refuse("a switch is under way") }
     guard case .forwarding(let forwarder) = state, context.status.phase == .following else {
@@ -153,13 +163,18 @@ package final class MirrorMachine: @unchecked Sendable {
     _ completion: @escaping @Sendable (Result<Int64, ServerFailure>) -> Void
   ) {
     func refuse(_ reason: String) { completion(.failure(ServerFailure(description: reason))) }
-    guard case .switched(let path) = state else { return refuse("nothing has to return, or this instance does not lead") }
+    guard case .switched(let path) = state else {
+      return refuse("nothing has to return, or this instance does not lead")
+    }
     if let obstacle = context.returnObstacle { return refuse(obstacle) }
     guard path.attempt == nil else { return refuse("a return is under way") }
     let hold: Int64 = min(hold, Self.millisecondsMax)
-    path.attempt = ReturnAttempt(path, deadline: deadline(in: limit), holdMilliseconds: hold, acceptsLoss: acceptsLoss) { [self] outcome in
+    path.attempt = ReturnAttempt(path, deadline: deadline(in: limit), holdMilliseconds: hold, acceptsLoss: acceptsLoss)
+    { [self] outcome in
       if case .success(let pause) = outcome {
-        wait(milliseconds: hold, because: hold == 0 ? nil : "writes to the target are paused for clients that have not returned yet")
+        wait(
+          milliseconds: hold,
+          because: hold == 0 ? nil : "writes to the target are paused for clients that have not returned yet")
         context.status.phase = .connecting
         context.status.handover.pauseMilliseconds = pause
         context.publish()

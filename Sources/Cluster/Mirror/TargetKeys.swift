@@ -3,8 +3,8 @@ internal import TernIndex
 internal import TernNode
 internal import TernSharding
 
-/// What each key of the target should hold. Most have the value of the node's key with the same name. Records have other names and index
-/// entries there (`RecordPlacement`), and some keys only exist there.
+/// What each key of the target should hold. Most have the value of the node's key with the same name. Records have
+/// other names and index entries there (`RecordPlacement`), and some keys only exist there.
 ///
 /// The ledger, the sweep and the audit all work with the target's names, and ask here.
 struct TargetKeys {
@@ -37,7 +37,8 @@ struct TargetKeys {
 
   /// For the collections that the node has declared.
   init(_ engine: Engine, isRedisCluster: Bool) {
-    for case let set as IndexSet in engine.derived.followers where !placements.contains(where: { $0.layout.name == set.layout.name }) {
+    for case let set as IndexSet in engine.derived.followers
+    where !placements.contains(where: { $0.layout.name == set.layout.name }) {
       if let schema: any PlacedSchema = set.schema as? any PlacedSchema {
         placements.append(RecordPlacement(schema, isRedisCluster: isRedisCluster))
       }
@@ -54,7 +55,9 @@ struct TargetKeys {
 
   func role(of key: MirrorKey) -> Role {
     guard key.database == 0 else { return .plain }
-    if key.name == Checkpoint.key || key.name == NodeCore.relocationKey || key.name == Relocation.recordKey { return .ignored }
+    if key.name == Checkpoint.key || key.name == NodeCore.relocationKey || key.name == Relocation.recordKey {
+      return .ignored
+    }
     guard !placements.isEmpty else { return .plain }
     let tagged: (bucket: Int, rest: ArraySlice<UInt8>)? = Bucket.split(key.name)
     for placement in placements {
@@ -63,8 +66,12 @@ struct TargetKeys {
     return .plain
   }
 
-  private static func role(of name: [UInt8], _ tagged: (bucket: Int, rest: ArraySlice<UInt8>)?, in placement: RecordPlacement) -> Role? {
-    if placement.id(of: name) != nil { return placement.isSpread ? .source(placement) : .record(PlacedRecord(name, in: 0, placement)) }
+  private static func role(
+    of name: [UInt8], _ tagged: (bucket: Int, rest: ArraySlice<UInt8>)?, in placement: RecordPlacement
+  ) -> Role? {
+    if placement.id(of: name) != nil {
+      return placement.isSpread ? .source(placement) : .record(PlacedRecord(name, in: 0, placement))
+    }
     guard let (bucket, rest) = placement.isSpread ? tagged : nil else {
       guard name.starts(with: "tern:".utf8) else { return nil }
       if name == placement.layoutKey { return .note(Array(placement.layoutText.utf8)) }
@@ -82,7 +89,9 @@ struct TargetKeys {
   }
 
   /// Claims are looked up in the node's indexes.
-  func areIndexesBuilt(in core: NodeCore) -> Bool { placements.allSatisfy { Self.view(of: $0, in: core)?.progress == nil } }
+  func areIndexesBuilt(in core: NodeCore) -> Bool {
+    placements.allSatisfy { Self.view(of: $0, in: core)?.progress == nil }
+  }
 
   private static func view(of placement: RecordPlacement, in core: NodeCore) -> IndexView? {
     IndexView(core.engine) { $0.schema === placement.schema }
@@ -93,16 +102,19 @@ struct TargetKeys {
     switch role {
     case .plain, .source: key.entry(in: core)
     case .record(let record): MirrorKey(record.key).entry(in: core)
-    case .claim(let placement, let index?, let values): Self.view(of: placement, in: core)?.holder(of: values, inIndex: index)
+    case .claim(let placement, let index?, let values):
+      Self.view(of: placement, in: core)?.holder(of: values, inIndex: index)
     case .claim(let placement, nil, let id): MirrorKey(id.withUnsafeBytes(placement.layout.key)).entry(in: core)
     case .index, .note, .ignored: nil
     }
   }
 
-  /// The record in an entry of the node; nil if it is something else, or stays in the slot of its own hash tag. Decodes the value, so a
-  /// snapshot should hold the entry instead of the lock.
+  /// The record in an entry of the node; nil if it is something else, or stays in the slot of its own hash tag. Decodes
+  /// the value, so a snapshot should hold the entry instead of the lock.
   static func record(in entry: Entry?, _ placement: RecordPlacement) -> PlacedRecord? {
-    guard let entry, entry.type == .string, case let key = Array(entry.keyBytes), placement.isIndexed(key) else { return nil }
+    guard let entry, entry.type == .string, case let key = Array(entry.keyBytes), placement.isIndexed(key) else {
+      return nil
+    }
     let record: PlacedRecord = entry.withStringBytes { placement.place(key, $0) }
     return record.error?.isForeign == true ? nil : record
   }
@@ -118,7 +130,9 @@ struct TargetKeys {
       }
       return .record(record, entry)
     case .claim(let placement, _, _):
-      guard let record: PlacedRecord = Self.record(in: entry, placement), record.claims.contains(where: { $0.key == key.name }) else {
+      guard let record: PlacedRecord = Self.record(in: entry, placement),
+        record.claims.contains(where: { $0.key == key.name })
+      else {
         return .text(nil)
       }
       return .text(ClaimToken(bucket: record.bucket).bytes)
@@ -141,16 +155,19 @@ struct TargetKeys {
 
   /// Where the value of a key of the node is in the target.
   func location(of key: MirrorKey, _ entry: Entry) -> MirrorKey {
-    guard case .source(let placement) = role(of: key), let record: PlacedRecord = Self.record(in: entry, placement) else { return key }
+    guard case .source(let placement) = role(of: key), let record: PlacedRecord = Self.record(in: entry, placement)
+    else { return key }
     return MirrorKey(record.storedKey)
   }
 
-  /// The keys that the target's reply to a copy shows to be outdated: the claims that a record has given up, and the record that the
-  /// claim of an id led to.
+  /// The keys that the target's reply to a copy shows to be outdated: the claims that a record has given up, and the
+  /// record that the claim of an id led to.
   func outdated(after reply: RESPValue, to key: MirrorKey) -> [MirrorKey] {
     switch role(of: key) {
     case .record:
-      return (reply.elements?.dropFirst(2).first?.elements ?? []).compactMap(\.bytes).map { MirrorKey($0.dropLast(ClaimToken.length)) }
+      return (reply.elements?.dropFirst(2).first?.elements ?? []).compactMap(\.bytes).map {
+        MirrorKey($0.dropLast(ClaimToken.length))
+      }
     case .claim(let placement, nil, let id):
       guard let bucket: Int = reply.bytes.flatMap({ ClaimToken($0).bucket }) else { return [] }
       return [MirrorKey(placement.tag(bucket) + id.withUnsafeBytes(placement.layout.key))]
@@ -169,8 +186,11 @@ extension TargetKeys.Wanted {
 }
 
 extension MirrorContext {
-  /// Calls `body` with what each key should hold at one moment, without the lock. Returns false, and does not, while indexes are being built.
-  func withWanted(_ keys: [MirrorKey], _ body: (_ position: Int, TargetKeys.Role, Entry?, TargetKeys.Wanted?) -> Void) -> Bool {
+  /// Calls `body` with what each key should hold at one moment, without the lock. Returns false, and does not, while
+  /// indexes are being built.
+  func withWanted(_ keys: [MirrorKey], _ body: (_ position: Int, TargetKeys.Role, Entry?, TargetKeys.Wanted?) -> Void)
+    -> Bool
+  {
     let roles: [TargetKeys.Role] = keys.map(targetKeys.role)
     let found: (snapshot: Snapshot, entries: [Entry?])? = withCore { core in
       guard targetKeys.areIndexesBuilt(in: core) else { return nil }

@@ -1,10 +1,11 @@
 import TernWire
 
-/// Runs a cluster from inside one of its instances, without I/O: finds the others, founds the cluster, holds elections, and keeps the
-/// voters complete.
+/// Runs a cluster from inside one of its instances, without I/O: finds the others, founds the cluster, holds elections,
+/// and keeps the voters complete.
 ///
-/// Instances send each other nothing but their `PeerStatus`, periodically and after each change. A campaign, a vote and a verdict are parts
-/// of a status, so a lost or repeated message needs no handling. Each `step` decides from the latest statuses alone.
+/// Instances send each other nothing but their `PeerStatus`, periodically and after each change. A campaign, a vote and
+/// a verdict are parts of a status, so a lost or repeated message needs no handling. Each `step` decides from the
+/// latest statuses alone.
 ///
 /// The coordinator decides when to act. What is safe is decided by the node's `QuorumMachine` and by `Election`.
 package struct Coordinator: Sendable {
@@ -64,7 +65,8 @@ package struct Coordinator: Sendable {
     if !state.isWorking, state.defect == nil, lacksMasterauth { own.state.defect = LoginRefusal.masterauthDefect }
     own.instance = settings.instance
     if !own.instance.votes { own.instance.size = 0 }
-    own.isChangingVoters = discovers && state.role == .leader && state.voters.count.isMultiple(of: 2) && !local.mayChangeMembers
+    own.isChangingVoters =
+      discovers && state.role == .leader && state.voters.count.isMultiple(of: 2) && !local.mayChangeMembers
     leavingSince = state.isLeaving ? leavingSince ?? now : nil
     own.uptime = now
     own.outlook = local.outlook
@@ -86,7 +88,9 @@ package struct Coordinator: Sendable {
     let formerWait: String? = wait
     wait = nil
     defer { if let wait, wait != formerWait { log(.warning, "No leader yet: \(wait)") } }
-    guard state.role != .mixed, !state.isStopping, !isHeldBack() else { return endCampaign(failure: "this member cannot take part") }
+    guard state.role != .mixed, !state.isStopping, !isHeldBack() else {
+      return endCampaign(failure: "this member cannot take part")
+    }
     if adoptRoster() || vote() || applyVerdict() || advanceCampaign() || followLeader() { return }
     guard membersElect, own.campaign == nil else { return }
     if state.role == .leader, !own.isOrphaned { return lead() }
@@ -105,7 +109,8 @@ package struct Coordinator: Sendable {
   /// decide then. With discovery, only a member of an earlier release can leave the epochs, and the others go on.
   package var membersElect: Bool {
     if discovers { return true }
-    guard state.role != .mixed, !present.contains(where: { $0.status.state.role == .mixed && $0.status.instance.votes }) else {
+    guard state.role != .mixed, !present.contains(where: { $0.status.state.role == .mixed && $0.status.instance.votes })
+    else {
       return false
     }
     return !table.links.contains { $0.trouble?.isStranger == true && state.voters.contains($0.memberName) }
@@ -114,7 +119,8 @@ package struct Coordinator: Sendable {
   mutating func log(_ level: LogLevel, _ text: String) { actions.append(.log(level, text)) }
 }
 
-/// Counts only the time in which the process has run. After a pause of the process or its machine, the silence of others proves nothing.
+/// Counts only the time in which the process has run. After a pause of the process or its machine, the silence of
+/// others proves nothing.
 struct RunningClock: Sendable {
   private(set) var now: Int64 = 0
   /// The end of the latest pause.

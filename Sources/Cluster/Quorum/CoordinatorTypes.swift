@@ -36,7 +36,8 @@ package struct LocalState: Sendable {
   package var hasHeardLeader: Bool = false
   /// Since the last step, the stream has had any bytes.
   package var hasStreamMoved: Bool = false
-  /// Since the last step, bytes of a handshake or a full sync have arrived, or the link has waited for this node itself.
+  /// Since the last step, bytes of a handshake or a full sync have arrived, or the link has waited for this node
+  /// itself.
   package var hasLinkAdvanced: Bool = false
   /// The leader has refused or closed the previous link before its stream began.
   package var isRetryingLink: Bool = false

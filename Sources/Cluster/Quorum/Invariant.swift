@@ -15,7 +15,8 @@ internal import Synchronization
   @inlinable @inline(__always) package func invariant(_ holds: @autoclosure () -> Bool, _ what: StaticString) {}
 #endif
 
-/// Reports violated invariants to the simulator and to tests. Without a listener, as in a user's debug build, a violation has no effect.
+/// Reports violated invariants to the simulator and to tests. Without a listener, as in a user's debug build, a
+/// violation has no effect.
 package enum Invariants {
   /// Unless its closure is `Sendable`, only the thread that calls `watch` uses it.
   fileprivate struct Listener: @unchecked Sendable {

@@ -2,7 +2,8 @@
 package struct Lineage: Hashable, Sendable {
   /// Drawn by the first leader that found none.
   package let cluster: String
-  /// The history epoch of that leader's data; 0 if the cluster began then. Leaders of earlier versions drop the lineage.
+  /// The history epoch of that leader's data; 0 if the cluster began then. Leaders of earlier versions drop the
+  /// lineage.
   private let since: UInt64
   /// The epoch and the first offset of each, oldest first.
   private var starts: [QuorumPosition]
@@ -20,11 +21,14 @@ package struct Lineage: Hashable, Sendable {
   package init(continuing previous: Lineage?, epoch: UInt64, data: QuorumPosition, random: String) {
     cluster = previous?.cluster ?? String(random.prefix(16))
     since = previous?.since ?? data.historyEpoch
-    starts = (previous?.starts.suffix(Self.startsMax - 1) ?? []) + [QuorumPosition(historyEpoch: epoch, offset: data.offset)]
+    starts =
+      (previous?.starts.suffix(Self.startsMax - 1) ?? []) + [QuorumPosition(historyEpoch: epoch, offset: data.offset)]
   }
 
   /// `<cluster>,<since>,<epoch>@<offset>,…`
-  package var text: String { (["\(cluster),\(since)"] + starts.map { "\($0.historyEpoch)@\($0.offset)" }).joined(separator: ",") }
+  package var text: String {
+    (["\(cluster),\(since)"] + starts.map { "\($0.historyEpoch)@\($0.offset)" }).joined(separator: ",")
+  }
 
   package init?(_ text: some StringProtocol) {
     let words: [String] = text.split(separator: ",").map { String($0) }
@@ -42,7 +46,9 @@ package struct Lineage: Hashable, Sendable {
   }
 
   /// Whether data of that epoch and cluster have never been part of this one.
-  package func isForeign(to other: String?, historyEpoch: UInt64) -> Bool { other.map { $0 != cluster } == true && since < historyEpoch }
+  package func isForeign(to other: String?, historyEpoch: UInt64) -> Bool {
+    other.map { $0 != cluster } == true && since < historyEpoch
+  }
 
   /// Whether a later leadership began before `position`, so that this log does not contain it.
   package func lacks(_ position: QuorumPosition) -> Bool {

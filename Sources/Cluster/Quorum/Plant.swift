@@ -103,7 +103,8 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case closedLinkEndsLease, leaderVotesAtOnce, restartVotesAtOnce, handsOverWithoutRecall
 }
 
-/// The planted bugs of a member, a coordinator or a sentinel. They have an effect only in builds with `TERN_PLANTED_BUGS`.
+/// The planted bugs of a member, a coordinator or a sentinel. They have an effect only in builds with
+/// `TERN_PLANTED_BUGS`.
 package struct QuorumPlants: ExpressibleByArrayLiteral, Hashable, Sendable {
   private let bits: UInt128
 

@@ -1,7 +1,7 @@
 /// The members of a group, as in redis.conf or in the newest log entry that changes them (rule 9).
 ///
-/// An entry counts as soon as it is appended, and differs from the one before by one member. So every majority before the change has a
-/// member in common with every majority after it.
+/// An entry counts as soon as it is appended, and differs from the one before by one member. So every majority before
+/// the change has a member in common with every majority after it.
 /// Source: D. Ongaro, Consensus: Bridging Theory and Practice (2014), chapter 4.
 package struct QuorumMembership: Hashable, Sendable {
   package var version: Version
@@ -51,7 +51,8 @@ package struct QuorumMembership: Hashable, Sendable {
   /// How many trusted answers certainly include every acknowledged write.
   package var answersNeeded: Int { Self.answersNeeded(members: names.count, copies: copies, version: version) }
 
-  /// After a change of the members at least a majority, since only that meets every majority before and after the change.
+  /// After a change of the members at least a majority, since only that meets every majority before and after the
+  /// change.
   package static func answersNeeded(members: Int, copies: Int, version: Version = .configured) -> Int {
     max(1, members - copies + 1, version > .configured ? members / 2 + 1 : 1)
   }
@@ -64,7 +65,8 @@ package struct QuorumMembership: Hashable, Sendable {
   /// nil for anything but the `text` of a change.
   package init?(text: String) {
     let words = text.split(separator: " ")
-    guard words.count == 3, let version = Version(String(words[0])), version > .configured, let copies = Int(words[1]) else { return nil }
+    guard words.count == 3, let version = Version(String(words[0])), version > .configured, let copies = Int(words[1])
+    else { return nil }
     self.init(version: version, copies: copies, list: String(words[2]))
   }
 

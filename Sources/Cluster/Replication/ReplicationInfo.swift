@@ -38,7 +38,10 @@ package struct ReplicationInfo {
       // No field more: clients that look for replicas pass over a line that they cannot parse.
       info.field(
         "slave\(number)",
-        "ip=\(other.shownAddress),port=\(other.listeningPort),state=\(state),offset=\(other.acknowledged),lag=\(other.lagSeconds(now: now))"
+        """
+        ip=\(other.shownAddress),port=\(other.listeningPort),state=\(state),offset=\(other.acknowledged),\
+        lag=\(other.lagSeconds(now: now))
+        """
       )
     }
     let bounds = primary.backlogIsActive ? log : nil
@@ -56,7 +59,9 @@ package struct ReplicationInfo {
 
   /// Fields that redis-server does not have, for INFO's section about Tern.
   package func ownLines(_ primary: DownstreamMachine) -> [String] {
-    var lines = FullResyncReason.Kind.allCases.map { "sync_full_reason_\($0.rawValue):\(primary.fullSyncReasons[$0] ?? 0)" }
+    var lines = FullResyncReason.Kind.allCases.map {
+      "sync_full_reason_\($0.rawValue):\(primary.fullSyncReasons[$0] ?? 0)"
+    }
     let counts = primary.compression
     lines += [
       "sync_full_last_reason:\(primary.lastFullSyncReason ?? "")",
@@ -94,7 +99,8 @@ package struct ReplicationInfo {
       return .array([bulk("master"), .integer(primary.logEnd), .array(online)])
     }
     return .array([
-      bulk("slave"), bulk(endpoint.host), .integer(Int64(endpoint.port)), bulk(replica.isReplica ? replica.stateName : "connect"),
+      bulk("slave"), bulk(endpoint.host), .integer(Int64(endpoint.port)),
+      bulk(replica.isReplica ? replica.stateName : "connect"),
       .integer(replica.isConnected ? replica.appliedOffset ?? -1 : -1),
     ])
   }
@@ -118,7 +124,9 @@ package struct ReplicationInfo {
       info.field("master_sync_perc", Self.percentage(of: progress.readBytes, in: progress.totalBytes))
       info.field("master_sync_last_io_seconds_ago", seconds(since: progress.movedAt))
     }
-    if !replica.isConnected { info.field("master_link_down_since_seconds", replica.downSince.map { seconds(since: $0) } ?? -1) }
+    if !replica.isConnected {
+      info.field("master_link_down_since_seconds", replica.downSince.map { seconds(since: $0) } ?? -1)
+    }
     info.field("slave_priority", replicaPriority)
     info.field("slave_read_only", isReadOnly)
     info.field("replica_announced", isAnnounced)

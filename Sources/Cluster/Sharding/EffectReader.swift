@@ -12,7 +12,9 @@ package struct MirrorKey: Hashable, Comparable, Sendable, CustomStringConvertibl
   }
 
   package var slot: Int { HashSlot.of(name) }
-  package var description: String { database == 0 ? "'\(printable(name))'" : "'\(printable(name))' in database \(database)" }
+  package var description: String {
+    database == 0 ? "'\(printable(name))'" : "'\(printable(name))' in database \(database)"
+  }
 
   package static func < (a: MirrorKey, b: MirrorKey) -> Bool {
     a.database == b.database ? a.name.lexicographicallyPrecedes(b.name) : a.database < b.database
@@ -83,7 +85,9 @@ package struct EffectReader {
       case "PING", "REPLCONF": continue
       default:
         let effect = effect(name, words)
-        if !effect.changed.isEmpty || effect.isWhole || effect.changesFunctions || effect.changesDefinitions { return effect }
+        if !effect.changed.isEmpty || effect.isWhole || effect.changesFunctions || effect.changesDefinitions {
+          return effect
+        }
       }
     }
     return nil

@@ -3,8 +3,9 @@ internal import TernFormats
 
 /// Writes keys as commands that set their whole values on another server, whatever it has there.
 ///
-/// `RESTORE` copies a value of moderate size in one step. Larger ones are sent in parts, as servers refuse strings above 512 MB and would
-/// stand still for long. A part that is lost does no harm, since the first one always begins anew.
+/// `RESTORE` copies a value of moderate size in one step. Larger ones are sent in parts, as servers refuse strings
+/// above 512 MB and would stand still for long. A part that is lost does no harm, since the first one always begins
+/// anew.
 package struct KeyCopier {
   /// Encoded commands, and their number.
   package struct Commands: Sendable {
@@ -42,9 +43,12 @@ package struct KeyCopier {
     if !avoidsRestore, entry.type != .module, entry.nextFieldExpiry == nil, stringBytes(entry) <= restoreBytesMax {
       let payload = ValuePayload.encode(entry, with: &writer)
       if payload.count <= restoreBytesMax || entry.type == .stream {
-        guard payload.count < 512 << 20 else { throw Malformed("the stream has more than 512 MB, the most that a server takes at once") }
+        guard payload.count < 512 << 20 else {
+          throw Malformed("the stream has more than 512 MB, the most that a server takes at once")
+        }
         commands.add(
-          "RESTORE", key, [Self.text(expiry ?? 0), payload, Array("REPLACE".utf8)] + (expiry == nil ? [] : [Array("ABSTTL".utf8)]))
+          "RESTORE", key,
+          [Self.text(expiry ?? 0), payload, Array("REPLACE".utf8)] + (expiry == nil ? [] : [Array("ABSTTL".utf8)]))
         return
       }
     }

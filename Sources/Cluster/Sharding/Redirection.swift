@@ -6,7 +6,8 @@ package enum Redirection: Hashable, Sendable {
   case moved(slot: Int, to: ServerAddress)
   /// The slot is being moved, and this key is there already, or is new. Only this command goes there, after `ASKING`.
   case ask(slot: Int, to: ServerAddress)
-  /// The same server may take it in a moment: slots are being moved, a failover is under way, or it is loading its data.
+  /// The same server may take it in a moment: slots are being moved, a failover is under way, or it is loading its
+  /// data.
   case later(String)
   /// This server is no longer the shard's primary, or is cut off from the cluster.
   case elsewhere(String)

@@ -1,7 +1,7 @@
 package import TernEngine
 
-/// Connections and timers: all that a `ServerPool` needs from outside. `Drivers` implements it with sockets, and the simulator in virtual
-/// time. Timers and completions run on one thread.
+/// Connections and timers: all that a `ServerPool` needs from outside. `Drivers` implements it with sockets, and the
+/// simulator in virtual time. Timers and completions run on one thread.
 package protocol ServerNetwork: Sendable {
   var monotonicNanoseconds: Int64 { get }
   func schedule(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void)
@@ -36,7 +36,9 @@ extension ServerChannel {
     _ commands: [[String]], withinMilliseconds limit: Int64,
     _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void = { _ in }
   ) {
-    send(commands.flatMap { RESPCommand.encode(words: $0) }, replies: commands.count, withinMilliseconds: limit, completion)
+    send(
+      commands.flatMap { RESPCommand.encode(words: $0) }, replies: commands.count, withinMilliseconds: limit, completion
+    )
   }
 }
 

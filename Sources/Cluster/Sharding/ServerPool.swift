@@ -12,7 +12,8 @@ package struct ServerFailure: Error, Hashable, Sendable, CustomStringConvertible
   }
 }
 
-/// The connections to the servers of a cluster, or to a single server, and what is known of its slots. On the network's thread.
+/// The connections to the servers of a cluster, or to a single server, and what is known of its slots. On the network's
+/// thread.
 package final class ServerPool: @unchecked Sendable {
   private struct Place: Hashable {
     let address: ServerAddress
@@ -76,7 +77,9 @@ package final class ServerPool: @unchecked Sendable {
     for address in (map?.shards.flatMap { [$0.primary] + $0.replicas } ?? []) + seeds where !known.contains(address) {
       known.append(address)
     }
-    guard !known.isEmpty else { return finish(.failure(ServerFailure(description: "no addresses to connect to", isFinal: true))) }
+    guard !known.isEmpty else {
+      return finish(.failure(ServerFailure(description: "no addresses to connect to", isFinal: true)))
+    }
     turn = (turn + 1) % known.count
     ask(Array(known[turn...] + known[..<turn]), [])
   }
@@ -90,7 +93,10 @@ package final class ServerPool: @unchecked Sendable {
     self.link(to: address).send(request, replies: 1, withinMilliseconds: Self.questionMilliseconds) { [self] in
       switch $0 {
       case .failure(.refused(let line)):
-        finish(.failure(ServerFailure(description: "\(address) refuses the connection: \(line)", isFinal: !line.hasPrefix("LOADING"))))
+        finish(
+          .failure(
+            ServerFailure(
+              description: "\(address) refuses the connection: \(line)", isFinal: !line.hasPrefix("LOADING"))))
       case .failure(.notSent(let reason)), .failure(.lost(let reason)): ask(others, problems + [reason])
       case .success(let replies): take(replies.first ?? .null, address, others, problems)
       }
@@ -116,13 +122,23 @@ package final class ServerPool: @unchecked Sendable {
   }
 
   /// Managed services forbid or remove CLUSTER. That only matters if the server is part of a cluster.
-  private func askForMode(_ address: ServerAddress, after refusal: String, _ others: [ServerAddress], _ problems: [String]) {
-    self.link(to: address).send(RESPCommand.encode("INFO", "cluster"), replies: 1, withinMilliseconds: Self.questionMilliseconds) {
+  private func askForMode(
+    _ address: ServerAddress, after refusal: String, _ others: [ServerAddress], _ problems: [String]
+  ) {
+    self.link(to: address).send(
+      RESPCommand.encode("INFO", "cluster"), replies: 1, withinMilliseconds: Self.questionMilliseconds
+    ) {
       [self] in
-      guard case .success(let replies) = $0, let reply = replies.first else { return ask(others, problems + ["\(address): \(refusal)"]) }
-      let isSingle: Bool = reply.isError ? refusal.hasPrefix("ERR unknown command") : reply.text?.contains("cluster_enabled:1") == false
+      guard case .success(let replies) = $0, let reply = replies.first else {
+        return ask(others, problems + ["\(address): \(refusal)"])
+      }
+      let isSingle: Bool =
+        reply.isError ? refusal.hasPrefix("ERR unknown command") : reply.text?.contains("cluster_enabled:1") == false
       if isSingle { return finish(.success(.single(address))) }
-      finish(.failure(ServerFailure(description: "\(address) forbids CLUSTER SLOTS, which a cluster needs: \(refusal)", isFinal: true)))
+      finish(
+        .failure(
+          ServerFailure(
+            description: "\(address) forbids CLUSTER SLOTS, which a cluster needs: \(refusal)", isFinal: true)))
     }
   }
 

@@ -32,8 +32,9 @@ package struct ServerScript: Sendable {
       self.arguments = arguments
     }
 
-    /// For a script that uses more keys of the slot than it names. While the slot moves, a server would fail it halfway, at the first key
-    /// that has left. A further key that never exists makes both servers answer `TRYAGAIN` instead, until the move is over.
+    /// For a script that uses more keys of the slot than it names. While the slot moves, a server would fail it
+    /// halfway, at the first key that has left. A further key that never exists makes both servers answer `TRYAGAIN`
+    /// instead, until the move is over.
     ///
     /// - Parameter key: has a hash tag
     package init(_ script: ServerScript, inSlotOf key: [UInt8], _ arguments: [[UInt8]]) {

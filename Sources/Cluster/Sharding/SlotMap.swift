@@ -37,11 +37,15 @@ package struct SlotMap: Hashable, Sendable {
     guard case .array(let ranges) = reply else { throw Malformed("CLUSTER SLOTS: \(reply.text ?? "no list")") }
     for range in ranges {
       let parts = range.elements ?? []
-      guard parts.count >= 3, let first = parts[0].integerValue, let last = parts[1].integerValue, first >= 0, first <= last,
+      guard parts.count >= 3, let first = parts[0].integerValue, let last = parts[1].integerValue, first >= 0,
+        first <= last,
         last < HashSlot.count, let primary = Self.address(parts[2], server)
       else { throw Malformed("CLUSTER SLOTS: a range that is not understood") }
-      guard let index = index(of: primary) else { throw Malformed("CLUSTER SLOTS: more than \(Self.shardsMax) primaries") }
-      for replica in parts.dropFirst(3).compactMap({ Self.address($0, server) }) where !shards[index].replicas.contains(replica) {
+      guard let index = index(of: primary) else {
+        throw Malformed("CLUSTER SLOTS: more than \(Self.shardsMax) primaries")
+      }
+      for replica in parts.dropFirst(3).compactMap({ Self.address($0, server) })
+      where !shards[index].replicas.contains(replica) {
         shards[index].replicas.append(replica)
       }
       for slot in Int(first)...Int(last) { owners[slot] = Int16(index) }
@@ -49,7 +53,8 @@ package struct SlotMap: Hashable, Sendable {
   }
 
   private static func address(_ node: RESPValue, _ server: ServerAddress) -> ServerAddress? {
-    guard let parts = node.elements, parts.count >= 2, let port = parts[1].integerValue, (1...65_535).contains(port) else { return nil }
+    guard let parts = node.elements, parts.count >= 2, let port = parts[1].integerValue, (1...65_535).contains(port)
+    else { return nil }
     let host = parts[0].text ?? ""
     return ServerAddress(host: host.isEmpty || host == "?" ? server.host : host, port: Int(port))
   }
@@ -88,6 +93,7 @@ package struct SlotMap: Hashable, Sendable {
 
   /// For clients that ask here after the data have moved there.
   package var relocation: Relocation {
-    Relocation(addresses: shards.map { "\($0.primary)" }, owners: isRedisCluster ? owners.map { UInt16(max(0, $0)) } : [])
+    Relocation(
+      addresses: shards.map { "\($0.primary)" }, owners: isRedisCluster ? owners.map { UInt16(max(0, $0)) } : [])
   }
 }

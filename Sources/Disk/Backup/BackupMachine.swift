@@ -1,5 +1,6 @@
-/// The continuous backup of one node, as a state machine without I/O. While the node leads, it takes the place over (`Takeover`), writes
-/// the log (`Shipper`), and looks after snapshots and old objects (`Keeper`). It only reads from the node, so no client waits for the store.
+/// The continuous backup of one node, as a state machine without I/O. While the node leads, it takes the place over
+/// (`Takeover`), writes the log (`Shipper`), and looks after snapshots and old objects (`Keeper`). It only reads from
+/// the node, so no client waits for the store.
 ///
 /// A driver runs the requests of `calls`, and calls `step` after each answer and at least ten times a second.
 package final class BackupMachine {
@@ -53,7 +54,9 @@ package final class BackupMachine {
   }
 
   /// Whether a node that leads has writes that the backup lacks.
-  package var owesWrites: Bool { node.turn().map { turn in writers.map { $0.session.cursor < turn.committed } ?? !hasFinished } ?? false }
+  package var owesWrites: Bool {
+    node.turn().map { turn in writers.map { $0.session.cursor < turn.committed } ?? !hasFinished } ?? false
+  }
 
   /// The object that is being read to check the store, so that a simulator can tell that request from the writer's.
   package var probedName: String? { probe.sample?.name }
@@ -70,10 +73,14 @@ package final class BackupMachine {
   private func checkedTurn() -> BackupTurn? {
     let turn: BackupTurn? = node.turn()
     let before: Int64? = exchange(&clockOffset, with: turn.map { $0.now - $0.steady })
-    guard let before, let clockOffset, !(-BackupCatalog.clockTolerance...Self.clockStepMax).contains(clockOffset - before) else {
+    guard let before, let clockOffset,
+      !(-BackupCatalog.clockTolerance...Self.clockStepMax).contains(clockOffset - before)
+    else {
       return turn
     }
-    node.say("The clock has moved by \((clockOffset - before) / 1000) seconds. The backup begins a new timeline.", isWarning: true)
+    node.say(
+      "The clock has moved by \((clockOffset - before) / 1000) seconds. The backup begins a new timeline.",
+      isWarning: true)
     node.journal { $0.interrupt(isReplica: false) }
     return node.turn()
   }
@@ -154,7 +161,8 @@ package final class BackupMachine {
     isAsking = true
     place.remove([token.name]) { [self] failure in
       isAsking = false
-      takeovers.note(failure.map { BackupError("its idle writer cannot be woken: \($0). \(advice)", $0.kind) }, at: calls.steady)
+      takeovers.note(
+        failure.map { BackupError("its idle writer cannot be woken: \($0). \(advice)", $0.kind) }, at: calls.steady)
       if failure != nil { hasStopped = isStopping }
     }
   }
@@ -167,7 +175,8 @@ package final class BackupMachine {
     }
     guard isInTime == true else { return }
     writers = Writers(
-      session: session, shipper: Shipper(node, place, session, plants: plants), keeper: Keeper(node, place, session, plants: plants))
+      session: session, shipper: Shipper(node, place, session, plants: plants),
+      keeper: Keeper(node, place, session, plants: plants))
     let verb: String = session.hasSnapshot ? "continues" : "begins"
     node.say("The backup \(verb) the timeline \(session.run.timeline) at offset \(session.run.fork)", isWarning: false)
   }
@@ -175,9 +184,12 @@ package final class BackupMachine {
   // MARK: the status
 
   private func problem(_ turn: BackupTurn) -> String? {
-    if let error = writers.map({ $0.shipper.attempts.error ?? $0.keeper.error }) ?? takeovers.error { return error.description }
+    if let error = writers.map({ $0.shipper.attempts.error ?? $0.keeper.error }) ?? takeovers.error {
+      return error.description
+    }
     guard node.journal({ $0.lag(now: turn.now) }) ?? 0 > Self.lagMax, !plants.has(.ignoresLag) else { return nil }
-    return writers == nil ? "another node still writes it, or its store is slow" : "it is more than \(Self.lagMax / 1000) seconds behind"
+    return writers == nil
+      ? "another node still writes it, or its store is slow" : "it is more than \(Self.lagMax / 1000) seconds behind"
   }
 
   private func report(_ turn: BackupTurn?) {
@@ -198,7 +210,9 @@ package final class BackupMachine {
       if !status.isCurrent { status.error = status.error ?? reported.error }
     }
     guard status != reported else { return }
-    if reported.error == nil, let error = status.error { node.say("ALARM: the backup fails: \(error)", isWarning: true) }
+    if reported.error == nil, let error = status.error {
+      node.say("ALARM: the backup fails: \(error)", isWarning: true)
+    }
     if reported.error != nil, status.error == nil, turn != nil { node.say("The backup works again", isWarning: false) }
     if reported.probeError == nil, let error = status.probeError {
       node.say("This node could not continue the backup as the leader: \(error)", isWarning: true)

@@ -40,7 +40,8 @@ extension Configuration {
     var settings = engine.scripting.settings
     settings.busyMilliseconds = busyReplyThreshold
     settings.millisecondsMax = ternScriptTimeLimit > 0 ? ternScriptTimeLimit : nil
-    settings.blockingMillisecondsMax = membersElect && hasFellowMembers && ternScriptTimeLimit == 0 ? clusterScriptMillisecondsMax : nil
+    settings.blockingMillisecondsMax =
+      membersElect && hasFellowMembers && ternScriptTimeLimit == 0 ? clusterScriptMillisecondsMax : nil
     settings.bytesMax = ternScriptMemoryLimit
     settings.undoesOnError = ternScriptUndoOnError
     engine.scripting.settings = settings
@@ -169,7 +170,8 @@ extension KeyspaceNotifications {
     guard keyspace || keyevent else { return nil }
     let kinds: [(KeyspaceEventClasses, KeyEventKind)] = [
       (.generic, .generic), (.string, .string), (.list, .list), (.set, .set), (.hash, .hash), (.sortedSet, .sortedSet),
-      (.expired, .expired), (.evicted, .evicted), (.stream, .stream), (.module, .module), (.newKey, .new), (.keyMiss, .miss),
+      (.expired, .expired), (.evicted, .evicted), (.stream, .stream), (.module, .module), (.newKey, .new),
+      (.keyMiss, .miss),
     ]
     for (flag, kind) in kinds where classes.contains(flag) { insert(kind) }
   }

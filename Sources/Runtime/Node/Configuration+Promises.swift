@@ -1,8 +1,8 @@
 package import TernEngine
 internal import TernFormats
 
-/// Unsupported settings that promise safety or restrict access prevent the start, since users would rely on them. Other directives without
-/// effect are only listed in the log.
+/// Unsupported settings that promise safety or restrict access prevent the start, since users would rely on them. Other
+/// directives without effect are only listed in the log.
 extension Configuration {
   /// Why a node must not start with this configuration; nil if it may.
   package var unkeptPromise: (name: String, reason: String)? { unkeptPromise(with: NodeModules()) }
@@ -24,7 +24,8 @@ extension Configuration {
     return isClusterEnabled ? ("cluster-enabled", "cluster mode is not supported") : nil
   }
 
-  /// The files of Redis 8 and Redis Stack, by a word in their names, with the modules that replace them. `rediscompat` does nothing.
+  /// The files of Redis 8 and Redis Stack, by a word in their names, with the modules that replace them. `rediscompat`
+  /// does nothing.
   private static let moduleFiles: [(word: String, module: String?)] = [
     ("rejson", "ReJSON"), ("redisjson", "ReJSON"), ("redisearch", "search"), ("redisbloom", "bf"), ("rediscompat", nil),
   ]
@@ -36,7 +37,9 @@ extension Configuration {
       guard let known = Self.moduleFiles.first(where: { file.lowercased().contains($0.word) }) else {
         return ("loadmodule", "modules are not supported, and Tern has nothing in place of '\(file)'")
       }
-      if let name = known.module, !present.contains(name) { return ("loadmodule", "'\(file)' stands for \(MissingModule.advice(name))") }
+      if let name = known.module, !present.contains(name) {
+        return ("loadmodule", "'\(file)' stands for \(MissingModule.advice(name))")
+      }
     }
     for name in moduleSettings.compactMap(\.first).map({ String(decoding: $0, as: UTF8.self) }) {
       if name.contains(".") { return (name, "names with a dot are settings of modules, which are not supported") }
@@ -56,9 +59,9 @@ extension Configuration {
     guard !users.isEmpty else { return nil }
     guard aclfile.isEmpty else {
       return
-        "Configuring Redis with users defined in redis.conf and at the same setting an ACL file path is invalid. This setup is very likely "
-        + "to lead to configuration errors and security holes, please define either an ACL file or declare users directly in your "
-        + "redis.conf, but not both."
+        "Configuring Redis with users defined in redis.conf and at the same setting an ACL file path is invalid. "
+        + "This setup is very likely to lead to configuration errors and security holes, please define either an ACL "
+        + "file or declare users directly in your redis.conf, but not both."
     }
     return AccessControl(commands: NodeCommands.all + more, isOpen: isEmbedded).adopt(lines: users)
   }

@@ -29,8 +29,8 @@ final class Housekeeping: NodePart {
     if engine.isEvicting { _ = engine.relieveMemory() }
   }
 
-  /// Removes expired keys, frees removed data and compacts the heap. These take time in proportion to the data, and clients wait for the
-  /// lock meanwhile. So the work stops after a time limit, and continues a millisecond later.
+  /// Removes expired keys, frees removed data and compacts the heap. These take time in proportion to the data, and
+  /// clients wait for the lock meanwhile. So the work stops after a time limit, and continues a millisecond later.
   func removeExpired(now: Int64) {
     let started = engine.monotonicNanoseconds()
     let end = started + Self.removalNanosecondsMax
@@ -59,8 +59,8 @@ final class Housekeeping: NodePart {
     while steps > 0, engine.derived.build(steps: 1), engine.monotonicNanoseconds() < end { steps -= 1 }
   }
 
-  /// Whether the indexes of the present keys have been complete. An index that is created later is built on all members at once, and must
-  /// not make them all unready.
+  /// Whether the indexes of the present keys have been complete. An index that is created later is built on all members
+  /// at once, and must not make them all unready.
   var hasBuiltIndexes: Bool { !engine.derived.needsBuilding || indexedGeneration == engine.derived.generation }
 
   /// Called at each tick.
@@ -95,8 +95,8 @@ final class Housekeeping: NodePart {
     nextHTTPWarning = steadyTime + 60_000
     log(
       .warning,
-      "Possible SECURITY ATTACK detected: an HTTP request was sent to this port. A web page may be trying to run commands. "
-        + "Connection from \(session.address) aborted.")
+      "Possible SECURITY ATTACK detected: an HTTP request was sent to this port. A web page may be trying to run "
+        + "commands. Connection from \(session.address) aborted.")
   }
 
   /// At most once a minute, since such pauses come in series.
@@ -115,9 +115,12 @@ final class Housekeeping: NodePart {
     rates.note(engine.statistics, commands: engine.commandsProcessed, now: now)
     capacity.memory = budget.capacity
     // The average of the event loops, which have equal numbers of clients.
-    capacity.load.note(busyNanoseconds: process.cpu.eventLoop.busyNanoseconds / Int64(configuration.ioThreads), now: now)
+    capacity.load.note(
+      busyNanoseconds: process.cpu.eventLoop.busyNanoseconds / Int64(configuration.ioThreads), now: now)
     capacity.note(.init(engine.table), now: now)
-    for warning in capacity.warnings(isCache: configuration.maxmemory > 0 && configuration.maxmemoryPolicy != .noeviction) {
+    for warning in capacity.warnings(
+      isCache: configuration.maxmemory > 0 && configuration.maxmemoryPolicy != .noeviction)
+    {
       log(.warning, warning)
     }
   }

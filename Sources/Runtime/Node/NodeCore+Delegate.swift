@@ -29,8 +29,8 @@ extension NodeCore: EngineDelegate {
 
   // MARK: limits on the memory that clients use
 
-  /// The limit for unsent output of this client. It is nil for replicas, whose lag in the log is limited by `downstream`, and for
-  /// connections that many clients share.
+  /// The limit for unsent output of this client. It is nil for replicas, whose lag in the log is limited by
+  /// `downstream`, and for connections that many clients share.
   package func outputLimit(of session: Session) -> OutputBufferLimits.Limit? {
     if session.gates.contains(.replica) || session.origin != nil { return nil }
     let limits = configuration.clientOutputBufferLimits
@@ -53,7 +53,9 @@ extension NodeCore: EngineDelegate {
     guard bytes > replyBytesMax(of: session) else { return false }
     if session.gates.contains(.closing) { return true }
     guard bytes != .max else {
-      log(.warning, "Client id=\(session.id) addr=\(session.address) is disconnected: the system has no memory for its reply.")
+      log(
+        .warning,
+        "Client id=\(session.id) addr=\(session.address) is disconnected: the system has no memory for its reply.")
       engine.kill(session)
       return true
     }
@@ -97,7 +99,9 @@ extension NodeCore: LibraryCoder {
     } catch {
       throw CommandError("ERR given type is not a function")
     }
-    guard reader.isEnded, !sources.isEmpty || payload.count == 10 else { throw CommandError("ERR given type is not a function") }
+    guard reader.isEnded, !sources.isEmpty || payload.count == 10 else {
+      throw CommandError("ERR given type is not a function")
+    }
     return sources
   }
 }

@@ -2,7 +2,8 @@ package import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// Passes the configuration on to the parts of the node, and derives the engine's gates from it and from the node's state.
+/// Passes the configuration on to the parts of the node, and derives the engine's gates from it and from the node's
+/// state.
 extension NodeCore {
   /// Copies every setting to the place that uses it. Called at the start and after CONFIG SET.
   func applySettings() {
@@ -40,7 +41,9 @@ extension NodeCore {
     applySettings()
     if changed.contains("requirepass") { changeDefaultPassword() }
     // Scripts search for Redis's wording.
-    if wasOn, !new.appendonly, aof.isRewriting { log(.notice, "Killing running AOF rewrite child: the append only file is switched off") }
+    if wasOn, !new.appendonly, aof.isRewriting {
+      log(.notice, "Killing running AOF rewrite child: the append only file is switched off")
+    }
     // It was switched off a moment ago, and its thread has not seen that yet. New files will follow.
     if new.appendonly, !wasOn, aof.phase != .off { giveUpAOF() }
     if new.appendonly != wasOn { effects.append(new.appendonly ? .startAOF : .stopAOF) }
@@ -48,7 +51,9 @@ extension NodeCore {
       perform(downstream.renegotiateCompression(now: steadyTime))
       perform(upstream.renegotiate(now: steadyTime))
     }
-    if changed.contains("appendfsync") || changed.contains("aof-disable-auto-gc") { effects.append(.aofSettingsChanged) }
+    if changed.contains("appendfsync") || changed.contains("aof-disable-auto-gc") {
+      effects.append(.aofSettingsChanged)
+    }
     effects.append(.configurationChanged(changed))
   }
 
@@ -82,7 +87,8 @@ extension NodeCore {
     if engine.settings.primary != address { engine.settings.primary = address }
     var gates = engine.gates
     func set(_ gate: Engine.Gates, _ isShut: Bool) { if isShut { gates.insert(gate) } else { gates.remove(gate) } }
-    let followsReadOnly: Bool = isReplica && safeStart.reclaim == nil && (configuration.replicaReadOnly || quorum != nil)
+    let followsReadOnly: Bool =
+      isReplica && safeStart.reclaim == nil && (configuration.replicaReadOnly || quorum != nil)
     set(.readOnlyReplica, followsReadOnly || configuration.backup.restoresReadOnly)
     set(.localWrites, isReplica && !gates.contains(.readOnlyReplica))
     set(.notLeader, isReplica && offersQuorum && quorum?.plants.has(.servesWithoutLeading) == false)
@@ -95,7 +101,8 @@ extension NodeCore {
     let servesStale = hasMadeRoom ? isReceivingSync : configuration.replicaServeStaleData
     let refusesStale: Bool = isReplica && !servesStale && !upstream.isConnected && !gates.contains(.notLeader)
     set(.stale, refusesStale || syncs.hidesData)
-    let isIsolated: Bool = leads && quorum?.reviewIsolation(electionTimeout: Int64(configuration.electionTimeout), now: steadyTime) == true
+    let isIsolated: Bool =
+      leads && quorum?.reviewIsolation(electionTimeout: Int64(configuration.electionTimeout), now: steadyTime) == true
     set(.tooFewReplicas, isIsolated || !isReplica && !inPlace(&downstream) { $0.mayWrite(now: steadyTime) })
     let saveFailed = persistence.refusesWrites
     set(.diskError, saveFailed || (aof.isOn && !aof.lastWriteSucceeded))
@@ -103,7 +110,12 @@ extension NodeCore {
       engine.settings.diskErrorText = "MISCONF Errors writing to the AOF file: \(failure)"
     } else if saveFailed {
       engine.settings.diskErrorText =
-        "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error."
+        """
+        MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands \
+        that may modify the data set are disabled, because this instance is configured to report errors during \
+        writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for \
+        details about the RDB error.
+        """
     }
     let isSlowlogFine = configuration.slowlogLogSlowerThan >= 0 && configuration.slowlogLogSlowerThan < 1000
     set(.timed, isSlowlogFine || configuration.latencyMonitorThreshold > 0)
@@ -169,7 +181,8 @@ extension NodeCore {
   /// The configuration with the present users, for CONFIG REWRITE.
   package var rewritableConfiguration: Configuration {
     var rewritable = configuration
-    rewritable.users = configuration.aclfile.isEmpty ? engine.access.configurationLines(requirepass: configuration.requirepass) : []
+    rewritable.users =
+      configuration.aclfile.isEmpty ? engine.access.configurationLines(requirepass: configuration.requirepass) : []
     return rewritable
   }
 }

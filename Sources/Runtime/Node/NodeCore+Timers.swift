@@ -10,7 +10,9 @@ extension NodeCore {
   ///
   /// Inlined into both callers, since `nextDeadline` is read after every event with effects.
   @inline(__always)
-  private func forEachTimer(_ timer: (_ deadline: @autoclosure () -> Int64?, _ advance: @autoclosure () -> Void) -> Void) {
+  private func forEachTimer(
+    _ timer: (_ deadline: @autoclosure () -> Int64?, _ advance: @autoclosure () -> Void) -> Void
+  ) {
     timer(replicas.backpressure.deadline, checkBackpressure())
     timer(engine.gates.contains(.paused) ? engine.pause.nextEnd : nil, engine.endOverduePauses())
     timer(releasesStream ? steadyTime + 1 : nil, releaseStream())
@@ -44,7 +46,8 @@ extension NodeCore {
     afterEvent()
   }
 
-  /// Handles only what is due. Otherwise many waiting clients, each with its own timeout, would run all the periodic work every time.
+  /// Handles only what is due. Otherwise many waiting clients, each with its own timeout, would run all the periodic
+  /// work every time.
   package func meetDeadlines(now: Int64) {
     setTime(now)
     advanceLinks()
@@ -74,7 +77,8 @@ extension NodeCore {
     updateSource()
     let roundTrip: Int64 = quorum?.machine?.configuration.roundTrip ?? 0
     let arriving: Int = stream.unlogged.count + (stream.session?.neededBytes ?? 0)
-    let awaitsLargeWrite: Bool = offersQuorum && (leads || isConnectedToPrimary) && quorum?.noteBacklog(arriving: arriving) == true
+    let awaitsLargeWrite: Bool =
+      offersQuorum && (leads || isConnectedToPrimary) && quorum?.noteBacklog(arriving: arriving) == true
     holding.failedTransactions.tick()
     relay?.tick(progress: quorumProgress, awaitsLargeWrite: awaitsLargeWrite, roundTrip: roundTrip)
     clientLimit.refuseUnidentified(roundTrip: roundTrip)

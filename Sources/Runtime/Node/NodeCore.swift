@@ -3,15 +3,16 @@ package import TernEngine
 internal import TernQuorum
 package import TernReplication
 
-/// A node: engine, replication and persistence as one state machine without I/O. Methods take events, and `NodeEffect`s are the results.
-/// The same code runs with sockets (`Sources/Runtime/Drivers`) and in virtual time (`Sources/Runtime/Simulation`).
+/// A node: engine, replication and persistence as one state machine without I/O. Methods take events, and `NodeEffect`s
+/// are the results. The same code runs with sockets (`Sources/Runtime/Drivers`) and in virtual time
+/// (`Sources/Runtime/Simulation`).
 ///
-/// Not thread-safe: all calls are made under the node's lock. No method does I/O, reads a clock or waits. Work in proportion to the data is
-/// split into steps (`tick`), or runs on a snapshot outside the lock.
+/// Not thread-safe: all calls are made under the node's lock. No method does I/O, reads a clock or waits. Work in
+/// proportion to the data is split into steps (`tick`), or runs on a snapshot outside the lock.
 ///
-/// After each call, the driver takes `engine.takeTouched()` (sessions with output), `engine.sessions.killed`, `engine.sessions.resumed` and `takeEffects()`,
-/// still under the lock. It carries them out after it has released the lock. `holdsReplies(of:)` tells whether a session's output must
-/// wait.
+/// After each call, the driver takes `engine.takeTouched()` (sessions with output), `engine.sessions.killed`,
+/// `engine.sessions.resumed` and `takeEffects()`, still under the lock. It carries them out after it has released the
+/// lock. `holdsReplies(of:)` tells whether a session's output must wait.
 package final class NodeCore {
   // The parts of every node.
   package let engine: Engine
@@ -87,7 +88,8 @@ package final class NodeCore {
     /// How the event loops wait for sockets.
     package var multiplexer: String = "epoll"
     package init(
-      runID: String, processID: Int = 0, operatingSystem: String = "", executable: String = "", configurationFile: String = ""
+      runID: String, processID: Int = 0, operatingSystem: String = "", executable: String = "",
+      configurationFile: String = ""
     ) {
       self.runID = runID
       self.processID = processID
@@ -99,21 +101,29 @@ package final class NodeCore {
 
   /// - Parameter commands: the command table without the modules; sentinels have a different one
   package init(
-    configuration: Configuration, identity: Identity, commands: [CommandSpec] = NodeCommands.all, modules: NodeModules = NodeModules(),
+    configuration: Configuration, identity: Identity, commands: [CommandSpec] = NodeCommands.all,
+    modules: NodeModules = NodeModules(),
     random: some RandomNumberGenerator & Sendable, now: Int64, monotonicNanoseconds: @escaping @Sendable () -> Int64
   ) {
     var random = random
     (self.configuration, self.modules, self.now) = (configuration, modules, now)
     process = NodeProcess(identity, ports: configuration.ports, startedAt: now)
     history = ReplicationHistory(replid: .random(using: &random))
-    downstream = DownstreamMachine(configuration: configuration.downstreamConfiguration, logEnd: 0, random: SplitMix64(seed: random.next()))
+    downstream = DownstreamMachine(
+      configuration: configuration.downstreamConfiguration, logEnd: 0, random: SplitMix64(seed: random.next()))
     upstream = UpstreamMachine(
-      configuration: configuration.upstreamConfiguration(port: configuration.linkPort), random: SplitMix64(seed: random.next()))
+      configuration: configuration.upstreamConfiguration(port: configuration.linkPort),
+      random: SplitMix64(seed: random.next()))
     engine = Engine(
-      databases: configuration.databases, commands: commands + ModulePeers.guarded(modules), renames: configuration.renamedCommands,
+      databases: configuration.databases, commands: commands + ModulePeers.guarded(modules),
+      renames: configuration.renamedCommands,
       random: SplitMix64(seed: random.next()), now: now, monotonicNanoseconds: monotonicNanoseconds)
-    (housekeeping, replicas, checks) = (Housekeeping(engine, effects), ReplicaConnections(engine, effects), Checks(engine, effects))
-    (waits, program, safeStart) = (ClientWaits(engine, effects), EmbeddingProgram(engine, effects), SafeStart(engine, effects))
+    (housekeeping, replicas, checks) = (
+      Housekeeping(engine, effects), ReplicaConnections(engine, effects), Checks(engine, effects)
+    )
+    (waits, program, safeStart) = (
+      ClientWaits(engine, effects), EmbeddingProgram(engine, effects), SafeStart(engine, effects)
+    )
     (persistence, holding) = (PersistenceState(engine, effects, now: now), Holding(replicas))
     (reads, modulePeers) = (PendingReads(engine, effects), ModulePeers(modules.all, engine, effects))
     clientLimit = ClientLimit(engine, effects)
@@ -145,7 +155,8 @@ package final class NodeCore {
 
   /// Changes the role and everything that depends on the role alone. `Roles/NodeCore+Roles.swift` has the transitions.
   func enter(_ role: NodeRole) {
-    backup.roleChanged(isReplica: role.isReplica, logEnd: engine.log.endOffset, committed: leads ? quorum?.point.settled : nil)
+    backup.roleChanged(
+      isReplica: role.isReplica, logEnd: engine.log.endOffset, committed: leads ? quorum?.point.settled : nil)
     self.role = role
     program.snapshots.withdraw()
     // A new leader's replies wait until a quorum has its marker. Those of an earlier leadership have failed.
@@ -170,7 +181,8 @@ package final class NodeCore {
 
   /// Opens a session for a new connection. After a failure, the driver sends the error and closes the connection.
   package func openSession(
-    address: String, localAddress: String, isUnixSocket: Bool = false, isLoopback: Bool = true, certificate: CertificateNames? = nil,
+    address: String, localAddress: String, isUnixSocket: Bool = false, isLoopback: Bool = true,
+    certificate: CertificateNames? = nil,
     now: Int64
   ) -> Result<Session, CommandError> {
     setTime(now)
@@ -242,8 +254,8 @@ package final class NodeCore {
     }
   }
 
-  /// Runs work of the embedding program on the caller's thread. All writes of `body` are one unit of effects. Writes that a client could
-  /// not make, on a read-only replica or with a failing disk, are refused before `body` runs.
+  /// Runs work of the embedding program on the caller's thread. All writes of `body` are one unit of effects. Writes
+  /// that a client could not make, on a read-only replica or with a failing disk, are refused before `body` runs.
   package func perform<R>(writes: Bool, now: Int64, _ body: (Engine) throws -> R) throws -> R {
     setTime(now)
     if let refusal = engine.hostRefusal(writes: writes) { throw refusal }
@@ -286,5 +298,16 @@ package final class NodeCore {
   }
 
   static let protectedModeText =
-    "DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user. In this mode connections are only accepted from the loopback interface. If you want to connect from external computers to Redis you may adopt one of the following solutions: 1) Just disable protected mode sending the command 'CONFIG SET protected-mode no' from the loopback interface by connecting to Redis from the same host the server is running, however MAKE SURE Redis is not publicly accessible from internet if you do so. Use CONFIG REWRITE to make this change permanent. 2) Alternatively you can just disable the protected mode by editing the Redis configuration file, and setting the protected mode option to 'no', and then restarting the server. 3) If you started the server manually just for testing, restart it with the '--protected-mode no' option. 4) Setup a an authentication password for the default user. NOTE: You only need to do one of the above things in order for the server to start accepting connections from the outside."
+    """
+    DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the \
+    default user. In this mode connections are only accepted from the loopback interface. If you want to connect \
+    from external computers to Redis you may adopt one of the following solutions: 1) Just disable protected mode \
+    sending the command 'CONFIG SET protected-mode no' from the loopback interface by connecting to Redis from the \
+    same host the server is running, however MAKE SURE Redis is not publicly accessible from internet if you do \
+    so. Use CONFIG REWRITE to make this change permanent. 2) Alternatively you can just disable the protected mode \
+    by editing the Redis configuration file, and setting the protected mode option to 'no', and then restarting \
+    the server. 3) If you started the server manually just for testing, restart it with the '--protected-mode no' \
+    option. 4) Setup a an authentication password for the default user. NOTE: You only need to do one of the above \
+    things in order for the server to start accepting connections from the outside.
+    """
 }

@@ -1,8 +1,8 @@
 package import TernEngine
 internal import TernFormats
 
-/// An order from the node to its driver. The driver takes the list with `NodeCore.takeEffects` after every call, and carries it out in this
-/// order, without the lock.
+/// An order from the node to its driver. The driver takes the list with `NodeCore.takeEffects` after every call, and
+/// carries it out in this order, without the lock.
 package enum NodeEffect {
   case log(LogLevel, String)
 
@@ -19,8 +19,8 @@ package enum NodeEffect {
   // Replicas.
   /// `NodeCore.takeStream` has new bytes for this replica.
   case pump(Session)
-  /// Encode the snapshot, and write preamble, RDB and trailer to the session's connection as fast as the replica reads. Call
-  /// `transferMoved` for progress and `transferCompleted` at the end.
+  /// Encode the snapshot, and write preamble, RDB and trailer to the session's connection as fast as the replica reads.
+  /// Call `transferMoved` for progress and `transferCompleted` at the end.
   case transfer(Transfer)
   /// Encode the snapshot to count its bytes, then call `snapshotSized`.
   case measure(group: Int, RDBJob)
@@ -68,7 +68,8 @@ package enum NodeEffect {
   case sleep(milliseconds: Int64)
   /// DEBUG SEGFAULT, PANIC and similar commands. Ignored if the process belongs to another program.
   case crash(String)
-  /// DEBUG RESTART and CRASH-AND-RECOVER: run the program again in this process. `isClean` closes the files properly first.
+  /// DEBUG RESTART and CRASH-AND-RECOVER: run the program again in this process. `isClean` closes the files properly
+  /// first.
   case restart(milliseconds: Int64, isClean: Bool)
 
   /// A full sync to one replica.
@@ -106,7 +107,8 @@ package enum NodeEffect {
   }
 }
 
-/// A snapshot to encode as an RDB, with the facts for its header. The node releases the snapshot when the job has ended.
+/// A snapshot to encode as an RDB, with the facts for its header. The node releases the snapshot when the job has
+/// ended.
 package struct RDBJob: Sendable {
   package let id: Int
   package let snapshot: Snapshot

@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Orders to the driver. All parts of a node share one list, so that orders are carried out in the sequence in which they were given.
+/// Orders to the driver. All parts of a node share one list, so that orders are carried out in the sequence in which
+/// they were given.
 final class EffectList {
   @exclusivity(unchecked) private(set) var pending: [NodeEffect] = []
 
@@ -12,8 +13,9 @@ final class EffectList {
   }
 }
 
-/// A part of a node that acts on the engine and gives orders to the driver. It does not know `NodeCore`: other facts are arguments, and
-/// consequences for other parts are results. Parts are classes because waking a session can enter the node again.
+/// A part of a node that acts on the engine and gives orders to the driver. It does not know `NodeCore`: other facts
+/// are arguments, and consequences for other parts are results. Parts are classes because waking a session can enter
+/// the node again.
 package class NodePart {
   let engine: Engine
   let effects: EffectList

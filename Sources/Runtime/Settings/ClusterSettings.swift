@@ -26,12 +26,17 @@ extension Configuration {
       return ("tern-members", "'tern-cluster' needs the list of the members (host:port each), or 'tern-join'")
     }
     guard let own = ownMember, discovers || ternMembers.names.contains(own) else {
-      return ("tern-member", "'tern-members' (\(ternMembers.text)) must name this node; say which of them it is by 'tern-member host:port'")
+      return (
+        "tern-member",
+        "'tern-members' (\(ternMembers.text)) must name this node; say which of them it is by 'tern-member host:port'"
+      )
     }
     guard discovers || ternSentinelQuorum <= ternMembers.names.count else {
       return ("tern-sentinel-quorum", "there are only \(ternMembers.names.count) members")
     }
-    guard let cluster else { return ("tern-sentinel-port", "the sentinels' ports must be from 1 to 65535, each as far above its node's") }
+    guard let cluster else {
+      return ("tern-sentinel-port", "the sentinels' ports must be from 1 to 65535, each as far above its node's")
+    }
     return cluster.portDistance == 0 ? ("tern-sentinel-port", "must be another than the node's") : nil
   }
 
@@ -41,21 +46,24 @@ extension Configuration {
     let names: [String] = discovers ? [name] : ternMembers.names
     let members = names.compactMap { ServerAddress($0) }
     let distance = ternSentinelPort == 0 ? 20_000 : ternSentinelPort - own.port
-    guard members.count == names.count, members.allSatisfy({ (1...65535).contains($0.port + distance) }) else { return nil }
+    guard members.count == names.count, members.allSatisfy({ (1...65535).contains($0.port + distance) }) else {
+      return nil
+    }
     return ClusterSettings(
       name: ternCluster, own: own, members: members,
       quorum: ternSentinelQuorum > 0 ? ternSentinelQuorum : (discovers ? membership.size : members.count) / 2 + 1,
-      portDistance: distance, downAfter: Int64(ternSentinelDownAfter), failoverTimeout: Int64(ternSentinelFailoverTimeout))
+      portDistance: distance, downAfter: Int64(ternSentinelDownAfter),
+      failoverTimeout: Int64(ternSentinelFailoverTimeout))
   }
 
-  /// Half of the time after which the sentinel in this process considers a node down. With a longer lease, a failover may have to wait for
-  /// the old leader's lease to expire. nil without leases, or if the sentinels run elsewhere.
+  /// Half of the time after which the sentinel in this process considers a node down. With a longer lease, a failover
+  /// may have to wait for the old leader's lease to expire. nil without leases, or if the sentinels run elsewhere.
   private var leaseLongest: Int? {
     ternDurability == .quorum && (discovers || cluster != nil) ? ternSentinelDownAfter / 2 : nil
   }
 
-  /// The default lease is short, so that a crashed leader is replaced soon. A follower that is slow for a moment must not make the program's
-  /// writes fail because of that, so they go on for this much longer.
+  /// The default lease is short, so that a crashed leader is replaced soon. A follower that is slow for a moment must
+  /// not make the program's writes fail because of that, so they go on for this much longer.
   var leaseGrace: Int {
     guard !givenDirectives.contains("tern-lease") else { return 0 }
     return max(0, min(Self.graceMillisecondsMax, leaseLongest ?? .max) - ternLease)
@@ -66,12 +74,16 @@ extension Configuration {
   package var leaseWarning: String? {
     guard let leaseLongest, ternLease > leaseLongest else { return nil }
     return
-      "tern-lease is \(ternLease) ms, more than half of tern-sentinel-down-after (\(ternSentinelDownAfter) ms): a failover may have to wait "
-      + "until the lease of the old leader has run out. Lower tern-lease, or raise tern-sentinel-down-after, on all members."
+      "tern-lease is \(ternLease) ms, more than half of tern-sentinel-down-after (\(ternSentinelDownAfter) ms): a "
+      + "failover may have to wait "
+        + """
+        until the lease of the old leader has run out. Lower tern-lease, or raise tern-sentinel-down-after, on all \
+        members.
+        """
   }
 
-  /// Announces this node by its name in the list, whatever address its connections come from, and chooses defaults that suit a member.
-  /// Returns a warning about settings that are ignored.
+  /// Announces this node by its name in the list, whatever address its connections come from, and chooses defaults that
+  /// suit a member. Returns a warning about settings that are ignored.
   package mutating func announceMember() -> String? {
     guard discovers || cluster != nil else {
       // An unset variable in a script has this effect. An empty value is valid, since CONFIG GET prints it.

@@ -4,9 +4,9 @@ import TernWire
 extension Configuration {
   package typealias Parameter = (name: [UInt8], value: [UInt8])
 
-  /// The parameters that match any of the patterns, each once. A pattern without `*`, `?` and `[` is a name, and the result keeps its
-  /// spelling. Hidden directives are found only by name. Names that Redis 7.2 lacks appear only if all patterns ask for them, as `primary*`
-  /// does.
+  /// The parameters that match any of the patterns, each once. A pattern without `*`, `?` and `[` is a name, and the
+  /// result keeps its spelling. Hidden directives are found only by name. Names that Redis 7.2 lacks appear only if all
+  /// patterns ask for them, as `primary*` does.
   package func parameters(matching patterns: [[UInt8]]) -> [Parameter] {
     var parameters: [Parameter] = []
     // A single pattern finds no name twice.
@@ -16,7 +16,8 @@ extension Configuration {
       parameters.append((name, Directive.table[index].value(self)))
     }
     for pattern in patterns {
-      guard pattern.contains(where: { $0 == UInt8(ascii: "*") || $0 == UInt8(ascii: "?") || $0 == UInt8(ascii: "[") }) else {
+      guard pattern.contains(where: { $0 == UInt8(ascii: "*") || $0 == UInt8(ascii: "?") || $0 == UInt8(ascii: "[") })
+      else {
         if let index: Int = Directive.index(named: pattern) { add(pattern, index) }
         continue
       }
@@ -32,8 +33,10 @@ extension Configuration {
   package func value(of name: String) -> [UInt8]? { Directive.named(name.utf8)?.value(self) }
 
   package static let help = [
-    "GET <pattern>", "    Return parameters matching the glob-like <pattern> and their values.", "SET <directive> <value>",
-    "    Set the configuration <directive> to <value>.", "RESETSTAT", "    Reset statistics reported by the INFO command.", "REWRITE",
+    "GET <pattern>", "    Return parameters matching the glob-like <pattern> and their values.",
+    "SET <directive> <value>",
+    "    Set the configuration <directive> to <value>.", "RESETSTAT",
+    "    Reset statistics reported by the INFO command.", "REWRITE",
     "    Rewrite the configuration file.",
   ]
 }
@@ -64,7 +67,8 @@ package struct ConfigurationSetError: Error, Equatable, Sendable, CustomStringCo
     Self("ERR Unknown option or number of arguments for CONFIG SET - '\(String(decoding: name, as: UTF8.self))'")
   }
 
-  /// Callers use it, too, when a change cannot be applied: `.failed("port", "Unable to listen on this port. Check server logs.")`.
+  /// Callers use it, too, when a change cannot be applied: `.failed("port", "Unable to listen on this port. Check
+  /// server logs.")`.
   package static func failed(_ name: String, _ reason: String) -> Self {
     Self("ERR CONFIG SET failed (possibly related to argument '\(name)') - \(reason)")
   }
@@ -87,7 +91,9 @@ extension Configuration {
       let directive = Directive.table[index]
       var words = [pair.value]
       if directive.traits.contains(.multipleArguments) {
-        words = pair.value.isEmpty ? [] : pair.value.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: false).map(Array.init)
+        words =
+          pair.value.isEmpty
+          ? [] : pair.value.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: false).map(Array.init)
       }
       do throws(ConfigurationReason) {
         try directive.assign(&candidate, words, context)
@@ -114,27 +120,35 @@ extension Configuration {
     return appendonly ? "the append only file is open in the present one: set 'appendonly no' first" : nil
   }
 
-  private func admitted(_ pairs: [Parameter], isLocalClient: Bool, isLoading: Bool) throws(ConfigurationSetError) -> [Int] {
+  private func admitted(_ pairs: [Parameter], isLocalClient: Bool, isLoading: Bool) throws(ConfigurationSetError)
+    -> [Int]
+  {
     var indexes: [Int] = []
     var seen: Set<String> = []
     for (name, value) in pairs {
       guard let index = Directive.index(named: name) else { throw .unknown(name) }
       let traits = Directive.table[index].traits
       let spelled = String(decoding: name, as: UTF8.self)
-      if traits.contains(.immutable), !isUnchanged(index, value) { throw .failed(spelled, "can't set immutable config") }
+      if traits.contains(.immutable), !isUnchanged(index, value) {
+        throw .failed(spelled, "can't set immutable config")
+      }
       if traits.contains(.protected), !enableProtectedConfigs.permits(isLocalClient: isLocalClient) {
         throw .failed(spelled, "can't set protected config")
       }
       if traits.contains(.deniedWhileLoading), isLoading { throw .loading }
       if Directive.table[index].name == "dir", let reason = staysInDirectory { throw .failed(spelled, reason) }
-      // An alias counts as a separate name: `slave-priority 1 replica-priority 2` assigns twice, and the later value wins.
-      guard pairs.count == 1 || seen.insert(Directive.lowercased(name)).inserted else { throw .failed(spelled, "duplicate parameter") }
+      // An alias counts as a separate name: `slave-priority 1 replica-priority 2` assigns twice, and the later value
+      // wins.
+      guard pairs.count == 1 || seen.insert(Directive.lowercased(name)).inserted else {
+        throw .failed(spelled, "duplicate parameter")
+      }
       indexes.append(index)
     }
     return indexes
   }
 
-  /// Programs that set every parameter to its present value leave out the immutable ones of Redis, but do not know Tern's.
+  /// Programs that set every parameter to its present value leave out the immutable ones of Redis, but do not know
+  /// Tern's.
   private func isUnchanged(_ index: Int, _ value: [UInt8]) -> Bool {
     let directive = Directive.table[index]
     return directive.name.hasPrefix("tern-") && directive.value(self) == value

@@ -1,11 +1,11 @@
 package import TernWire
 
-/// Every setting of a server. Each stored property has the default at first, and `Directive.table` connects directives with properties.
-/// Directives without a property have no effect: they are parsed, validated, shown and kept in `passive`, and the table marks them as
-/// ignored.
+/// Every setting of a server. Each stored property has the default at first, and `Directive.table` connects directives
+/// with properties. Directives without a property have no effect: they are parsed, validated, shown and kept in
+/// `passive`, and the table marks them as ignored.
 ///
-/// The value has several hundred bytes but few references. Keep one copy, read its properties in place, and replace it by the result of
-/// `applying`.
+/// The value has several hundred bytes but few references. Keep one copy, read its properties in place, and replace it
+/// by the result of `applying`.
 package struct Configuration: Sendable {
   /// The node is embedded in a program, which may define commands that users' rules already name. Not a directive.
   package var isEmbedded = false
@@ -46,8 +46,8 @@ package struct Configuration: Sendable {
   package var syslogIdent = "redis"
   package var syslogFacility = SyslogFacility.local0
   package var databases = 16
-  /// An absolute path once the configuration is loaded. Relative file names start here. The working directory of the process does not
-  /// change, as it belongs to the embedding program.
+  /// An absolute path once the configuration is loaded. Relative file names start here. The working directory of the
+  /// process does not change, as it belongs to the embedding program.
   package var dir = WorkingDirectory()
   /// The location of this server, for clients that prefer a near one. INFO shows it.
   package var availabilityZone = ""
@@ -83,7 +83,8 @@ package struct Configuration: Sendable {
   package var rdbcompression = RDBCompression.yes
   package var rdbchecksum = true
   package var stopWritesOnBgsaveError = true
-  /// Microseconds between keys while a snapshot is written or read, for tests. With -n, one microsecond after every n keys.
+  /// Microseconds between keys while a snapshot is written or read, for tests. With -n, one microsecond after every n
+  /// keys.
   package var rdbKeySaveDelay = 0
   /// The maximum speed for writing a snapshot or sending it to a replica, in bytes per second; 0 is no limit.
   package var saveRateLimit = 0
@@ -238,7 +239,8 @@ package struct Configuration: Sendable {
   package var modules: [[[UInt8]]] = []
   /// `rename-command`, in order; an empty new name removes the command.
   package var renamedCommands: [(from: [UInt8], to: [UInt8])] = []
-  /// Lines such as `module.name value` and Redis 8's `search-timeout 100`, split into words. They prevent the start if no module has them.
+  /// Lines such as `module.name value` and Redis 8's `search-timeout 100`, split into words. They prevent the start if
+  /// no module has them.
   package var moduleSettings: [[[UInt8]]] = []
 
   /// DEBUG CONFIG-REWRITE-FORCE-ALL: a rewritten file contains every directive, even with its default value.
@@ -280,7 +282,9 @@ package enum Supervision: String, CaseIterable, Sendable {
   case no
 }
 
-package enum SyslogFacility: String, CaseIterable, Sendable { case user, local0, local1, local2, local3, local4, local5, local6, local7 }
+package enum SyslogFacility: String, CaseIterable, Sendable {
+  case user, local0, local1, local2, local3, local4, local5, local6, local7
+}
 
 package enum AppendFsync: String, CaseIterable, Sendable { case everysec, always, no }
 
@@ -293,7 +297,8 @@ package enum DisklessLoad: String, CaseIterable, Sendable {
 /// `repl-compression` as in Valkey 9.2: `yes` means `lz4`.
 package enum LinkCompression: String, CaseIterable, Sendable { case no, yes, lz4 }
 
-/// A replica's reaction to a failed command from the primary. For a command in the append-only file, only `panic` prevents the start.
+/// A replica's reaction to a failed command from the primary. For a command in the append-only file, only `panic`
+/// prevents the start.
 package enum PropagationErrorBehavior: String, CaseIterable, Sendable {
   case ignore, panic
   case panicOnReplicas = "panic-on-replicas"
@@ -303,7 +308,8 @@ package enum PropagationErrorBehavior: String, CaseIterable, Sendable {
 package enum RDBCompression: String, CaseIterable, Sendable {
   case no, yes, lzf, lz4
 
-  /// Whether strings are compressed if the file as a whole is not. This applies to full syncs, and to the base of the append-only file.
+  /// Whether strings are compressed if the file as a whole is not. This applies to full syncs, and to the base of the
+  /// append-only file.
   package var compressesStrings: Bool { self != .no }
 }
 
@@ -321,8 +327,8 @@ package enum MaxmemoryPolicy: String, CaseIterable, Sendable {
 /// The meaning of an acknowledgement.
 package enum DurabilityMode: String, CaseIterable, Sendable { case async, quorum }
 
-/// Where a sentinel keeps its state: in its configuration file, or in a separate one. `auto` chooses the former if there is one and it is
-/// writable.
+/// Where a sentinel keeps its state: in its configuration file, or in a separate one. `auto` chooses the former if
+/// there is one and it is writable.
 package enum SentinelStatePlace: String, CaseIterable, Sendable { case auto, file, own }
 
 /// `dir`.
@@ -335,7 +341,8 @@ package struct WorkingDirectory: SpecialSetting, Equatable {
     guard let given = String(validating: Directive.cString(try Directive.only(arguments)), as: UTF8.self) else {
       throw ConfigurationReason("argument must be valid UTF-8")
     }
-    // As the operating system does. Joining an empty path with the current directory would silently select that directory.
+    // As the operating system does. Joining an empty path with the current directory would silently select that
+    // directory.
     guard !given.isEmpty else { throw ConfigurationReason("No such file or directory") }
     path = try context.enterDirectory(given, path)
   }

@@ -1,4 +1,5 @@
-/// Access to files and to the command table while a configuration is loaded. CONFIG SET dir uses `enterDirectory` later, too.
+/// Access to files and to the command table while a configuration is loaded. CONFIG SET dir uses `enterDirectory`
+/// later, too.
 package struct ConfigurationEnvironment: Sendable {
   package typealias Source = (name: String, text: [UInt8])
 
@@ -9,26 +10,30 @@ package struct ConfigurationEnvironment: Sendable {
   /// In the container image, where `protected-mode` is off by default, as in Redis's.
   package var isContainerImage: Bool = false
 
-  /// Returns the absolute path for a `dir` directive, relative to `current`, if the process can enter that directory. Otherwise throws the
-  /// operating system's message (`No such file or directory`).
-  package var enterDirectory: @Sendable (_ path: String, _ current: String) throws(ConfigurationReason) -> String = { path, current in
+  /// Returns the absolute path for a `dir` directive, relative to `current`, if the process can enter that directory.
+  /// Otherwise throws the operating system's message (`No such file or directory`).
+  package var enterDirectory: @Sendable (_ path: String, _ current: String) throws(ConfigurationReason) -> String = {
+    path, current in
     path.hasPrefix("/") ? path : current + (current.hasSuffix("/") ? "" : "/") + path
   }
 
-  /// Reads the named file, or all files that match a pattern with `*`, `?` or `[`, in order. A pattern may match no file; a missing file is
-  /// an error. Relative paths start at `directory`. Errors go to the log in redis-server's form: `Fatal error, can't open config file
-  /// '<name>': <why>`.
+  /// Reads the named file, or all files that match a pattern with `*`, `?` or `[`, in order. A pattern may match no
+  /// file; a missing file is an error. Relative paths start at `directory`. Errors go to the log in redis-server's
+  /// form: `Fatal error, can't open config file '<name>': <why>`.
   package var load: @Sendable (_ pattern: String, _ directory: String) throws(ConfigurationReason) -> [Source] = {
     pattern, _ throws(ConfigurationReason) in throw .cannotOpen(pattern, "No such file or directory")
   }
 
   /// For `-` on the command line.
-  package var readStandardInput: @Sendable (_ isSentinel: Bool) throws(ConfigurationReason) -> [UInt8] = { _ throws(ConfigurationReason) in
+  package var readStandardInput: @Sendable (_ isSentinel: Bool) throws(ConfigurationReason) -> [UInt8] = {
+    _ throws(ConfigurationReason) in
     []
   }
 
   /// Throws the operating system's message if the log file cannot be opened for appending.
-  package var checkLogFile: @Sendable (_ path: String, _ directory: String) throws(ConfigurationReason) -> Void = { _, _ in }
+  package var checkLogFile: @Sendable (_ path: String, _ directory: String) throws(ConfigurationReason) -> Void = {
+    _, _ in
+  }
 
   /// Whether a command with this name exists, in any case. Used by `rename-command`.
   package var hasCommand: @Sendable (_ name: [UInt8]) -> Bool = { _ in true }

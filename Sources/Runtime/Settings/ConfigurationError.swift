@@ -45,8 +45,8 @@ package struct ConfigurationError: Error, Equatable, Sendable, CustomStringConve
     self.product = product
   }
 
-  /// The exact text that process managers and test suites expect. For an included file there is one more line with its name, which
-  /// redis-server does not print.
+  /// The exact text that process managers and test suites expect. For an included file there is one more line with its
+  /// name, which redis-server does not print.
   package var description: String {
     switch report {
     case .log(let message): return message
@@ -54,7 +54,11 @@ package struct ConfigurationError: Error, Equatable, Sendable, CustomStringConve
     case .fatal(let line, let reason):
       var text = "\n*** FATAL CONFIG FILE ERROR (\(product)) ***\n"
       if let line {
-        text += "Reading the configuration file, at line \(line.number)\n>>> '\(String(decoding: line.text, as: UTF8.self))'\n"
+        text +=
+          """
+          Reading the configuration file, at line \(line.number)\n>>> \
+          '\(String(decoding: line.text, as: UTF8.self))'\n
+          """
       }
       text += reason + "\n"
       if let file = line?.includedFrom { text += "The line is in the included file \(file)\n" }

@@ -1,7 +1,8 @@
 /// The number formats of the configuration. They accept exactly what Redis accepts.
 package enum ConfigurationNumbers {
-  /// A size in bytes with an optional unit, in any case: `k m g` are powers of 1000, `kb mb gb` powers of 1024, and `b` is one byte. A unit
-  /// without digits means zero. Returns nil for a sign, an unknown unit, or a size of more than 64 bits.
+  /// A size in bytes with an optional unit, in any case: `k m g` are powers of 1000, `kb mb gb` powers of 1024, and `b`
+  /// is one byte. A unit without digits means zero. Returns nil for a sign, an unknown unit, or a size of more than 64
+  /// bits.
   package static func memory(_ bytes: some Collection<UInt8>) -> UInt64? {
     let digits = bytes.prefix { $0 >= UInt8(ascii: "0") && $0 <= UInt8(ascii: "9") }
     let factor: UInt64
@@ -39,7 +40,8 @@ package enum ConfigurationNumbers {
 
   /// The text for CONFIG REWRITE, with the largest binary unit that divides `bytes`.
   package static func memoryText(_ bytes: Int128) -> String {
-    for (unit, name) in [(Int128(1) << 30, "gb"), (1 << 20, "mb"), (1 << 10, "kb")] where bytes != 0 && bytes % unit == 0 {
+    for (unit, name) in [(Int128(1) << 30, "gb"), (1 << 20, "mb"), (1 << 10, "kb")]
+    where bytes != 0 && bytes % unit == 0 {
       return "\(bytes / unit)\(name)"
     }
     return "\(bytes)"
@@ -47,12 +49,14 @@ package enum ConfigurationNumbers {
 
   /// A decimal 64-bit integer in canonical form: no plus sign, leading zero, `-0` or white space.
   package static func integer(_ bytes: some Collection<UInt8>) -> Int64? {
-    guard let value = Int64(String(decoding: bytes, as: UTF8.self)), "\(value)".utf8.elementsEqual(bytes) else { return nil }
+    guard let value = Int64(String(decoding: bytes, as: UTF8.self)), "\(value)".utf8.elementsEqual(bytes) else {
+      return nil
+    }
     return value
   }
 
-  /// An integer as C's strtoll parses it, if that consumes the whole text. White space and a sign may precede it, an empty text is zero,
-  /// and large values are clamped to 64 bits.
+  /// An integer as C's strtoll parses it, if that consumes the whole text. White space and a sign may precede it, an
+  /// empty text is zero, and large values are clamped to 64 bits.
   package static func lenientInteger(_ bytes: some Collection<UInt8>) -> Int64? {
     guard let (value, _) = scan(bytes, radix: 10) else { return nil }
     return value

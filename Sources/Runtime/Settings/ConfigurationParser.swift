@@ -1,6 +1,7 @@
 import TernWire
 
-/// Parses a configuration as redis-server does: line by line, the last value wins, and included files are parsed in place.
+/// Parses a configuration as redis-server does: line by line, the last value wins, and included files are parsed in
+/// place.
 package struct ConfigurationParser {
   /// A `sentinel …` line, which the Sentinel module interprets.
   package struct SentinelLine: Equatable, Sendable {
@@ -31,12 +32,14 @@ package struct ConfigurationParser {
   private var addedCommands: Set<String> = []
   /// The first `save` replaces the default points, and later ones add to them.
   private var hasSavePoints = false
-  /// After an include, redis-server forgets that it reads a file, and each `save` replaces the earlier ones. Files that rely on this must
-  /// give the same points here.
+  /// After an include, redis-server forgets that it reads a file, and each `save` replaces the earlier ones. Files that
+  /// rely on this must give the same points here.
   private var hasIncluded = false
 
   /// - Parameter configuration: the text changes this value. If it has no `dir`, the environment's is used.
-  package init(_ configuration: Configuration = Configuration(), environment: ConfigurationEnvironment, isSentinel: Bool = false) {
+  package init(
+    _ configuration: Configuration = Configuration(), environment: ConfigurationEnvironment, isSentinel: Bool = false
+  ) {
     self.configuration = configuration
     if configuration.dir.path.isEmpty { self.configuration.dir.path = environment.currentDirectory }
     self.environment = environment
@@ -49,7 +52,8 @@ package struct ConfigurationParser {
     try finish()
   }
 
-  private mutating func read(_ text: some Collection<UInt8>, from file: String?, depth: Int) throws(ConfigurationError) {
+  private mutating func read(_ text: some Collection<UInt8>, from file: String?, depth: Int) throws(ConfigurationError)
+  {
     var number = 0
     for rawLine in text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
       number += 1
@@ -75,7 +79,9 @@ package struct ConfigurationParser {
   }
 
   private mutating func readLine(_ line: [UInt8], number: Int, from file: String?, depth: Int) throws(LineError) {
-    guard let words = QuotedArguments.split(line) else { throw .reason(ConfigurationReason.unbalancedQuotes.description) }
+    guard let words = QuotedArguments.split(line) else {
+      throw .reason(ConfigurationReason.unbalancedQuotes.description)
+    }
     guard let first = words.first else { return }
     let name = Directive.lowercased(first)
     let arguments = Array(words.dropFirst())
@@ -87,7 +93,9 @@ package struct ConfigurationParser {
       } catch {
         throw .reason(error.description)
       }
-      if depth == 0, wasGiven, before != (configuration.requirepass, configuration.masterauth) { replacedPasswords.append((number, name)) }
+      if depth == 0, wasGiven, before != (configuration.requirepass, configuration.masterauth) {
+        replacedPasswords.append((number, name))
+      }
       return
     }
     // Non-breaking spaces, as copied from a web page, look correct but are part of the word.
@@ -115,7 +123,8 @@ package struct ConfigurationParser {
     if !directive.traits.contains(.multipleArguments) {
       guard arguments.count == 1 else { throw .wrongNumberOfArguments }
     } else if arguments.count == 1, !arguments[0].isEmpty {
-      // `--replicaof "host port"`. redis-server ignores words that cannot be split, so that with `save "900 '1"` it never saves.
+      // `--replicaof "host port"`. redis-server ignores words that cannot be split, so that with `save "900 '1"` it
+      // never saves.
       guard let words = QuotedArguments.split(arguments[0]) else { throw .unbalancedQuotes }
       arguments = words
     }
@@ -176,12 +185,14 @@ package struct ConfigurationParser {
     addedCommands.contains(name) || (!removedCommands.contains(name) && environment.hasCommand(bytes))
   }
 
-  /// A line of the main file replaces a user of a file that it has included before: that is how CONFIG REWRITE saves a change.
+  /// A line of the main file replaces a user of a file that it has included before: that is how CONFIG REWRITE saves a
+  /// change.
   private mutating func addUser(_ arguments: [[UInt8]], in file: String) throws(LineError) {
     let earlier: String? = userFiles.updateValue(file, forKey: arguments.first ?? [])
     guard earlier == nil || file.isEmpty && earlier != file else {
       let shown = String(decoding: arguments.first ?? [], as: UTF8.self)
-      throw .reason("Error in user declaration '\(shown)': Duplicate user found. A user can only be defined once in config files")
+      throw .reason(
+        "Error in user declaration '\(shown)': Duplicate user found. A user can only be defined once in config files")
     }
     if earlier != nil { configuration.users.removeAll { $0.first == arguments.first } }
     configuration.users.append(arguments)
@@ -192,11 +203,13 @@ package struct ConfigurationParser {
       do throws(ConfigurationReason) {
         try environment.checkLogFile(configuration.logfile, configuration.dir.path)
       } catch {
-        throw ConfigurationError(.fatal(line: nil, reason: "Can't open the log file: \(error)"), product: environment.product)
+        throw ConfigurationError(
+          .fatal(line: nil, reason: "Can't open the log file: \(error)"), product: environment.product)
       }
     }
     if configuration.isClusterEnabled, configuration.replicaof.address != nil {
-      throw ConfigurationError(.fatal(line: nil, reason: "replicaof directive not allowed in cluster mode"), product: environment.product)
+      throw ConfigurationError(
+        .fatal(line: nil, reason: "replicaof directive not allowed in cluster mode"), product: environment.product)
     }
     configuration.clampFrequency()
     configuration.disarmIfReadOnly()
@@ -205,7 +218,9 @@ package struct ConfigurationParser {
 
 extension Configuration {
   /// Parses a text alone. `LaunchArguments` handles the command line.
-  package static func parse(_ text: some Collection<UInt8>, environment: ConfigurationEnvironment) throws(ConfigurationError) -> Self {
+  package static func parse(_ text: some Collection<UInt8>, environment: ConfigurationEnvironment)
+    throws(ConfigurationError) -> Self
+  {
     var parser = ConfigurationParser(environment: environment)
     try parser.parse(text)
     return parser.configuration

@@ -1,10 +1,11 @@
 import TernWire
 
-/// CONFIG REWRITE: updates the text of a configuration file. Comments and the order of lines stay. New values replace the lines of their
-/// directive, and surplus lines are removed. Missing directives with a value other than the default are appended below a signature.
+/// CONFIG REWRITE: updates the text of a configuration file. Comments and the order of lines stay. New values replace
+/// the lines of their directive, and surplus lines are removed. Missing directives with a value other than the default
+/// are appended below a signature.
 package struct ConfigurationRewrite: Sendable {
-  /// Lines that do not belong to a directive of the table, such as `user` and `sentinel monitor`. If there are none, those in the file are
-  /// removed.
+  /// Lines that do not belong to a directive of the table, such as `user` and `sentinel monitor`. If there are none,
+  /// those in the file are removed.
   package struct Option: Sendable {
     package var name: String
     package var lines: [String]
@@ -36,13 +37,17 @@ package struct ConfigurationRewrite: Sendable {
   ) -> [UInt8] {
     var rewrite = ConfigurationRewrite(old)
     for directive in Directive.table {
-      var lines = isSentinel && directive.name == "save" || !isSaved(directive, of: configuration) ? [] : directive.lines(configuration)
+      var lines =
+        isSentinel && directive.name == "save" || !isSaved(directive, of: configuration)
+        ? [] : directive.lines(configuration)
       let hasOtherDefault: Bool = directive.name == "appendfsync" && configuration.discovers
       if configuration.isWrittenWhole || hasOtherDefault { for i in lines.indices { lines[i].isForced = true } }
       rewrite.replace(directive.name, with: lines)
     }
     // The users of a sentinel stay as they are in the file.
-    if !isSentinel { rewrite.replace("user", with: configuration.users.map { RewriteLine(line(ofUser: $0), isForced: true) }) }
+    if !isSentinel {
+      rewrite.replace("user", with: configuration.users.map { RewriteLine(line(ofUser: $0), isForced: true) })
+    }
     for option in options {
       rewrite.replace(option.name, with: option.lines.map { RewriteLine($0, isForced: true) })
     }
@@ -54,7 +59,8 @@ package struct ConfigurationRewrite: Sendable {
     if directive.name == "replicaof" { return configuration.ternCluster.isEmpty && !configuration.discovers }
     if directive.name == "appendfsync" { return !configuration.discovers || configuration.chosenAppendfsync != nil }
     // Their defaults depend on tern-sentinel-down-after, and on the machine.
-    return !["tern-lease", "io-threads"].contains(directive.name) || configuration.givenDirectives.contains(directive.name)
+    return !["tern-lease", "io-threads"].contains(directive.name)
+      || configuration.givenDirectives.contains(directive.name)
   }
 
   package static func line(ofUser words: [[UInt8]]) -> String { "user " + words.map(word).joined(separator: " ") }
@@ -63,12 +69,15 @@ package struct ConfigurationRewrite: Sendable {
 
   package static func includesFiles(_ text: [UInt8]) -> Bool { ConfigurationRewrite(text).places["include"] != nil }
 
-  /// The directives that `loaded` has other values for, each with one line that sets the value of `configuration` whatever came before.
+  /// The directives that `loaded` has other values for, each with one line that sets the value of `configuration`
+  /// whatever came before.
   package static func differences(of loaded: Configuration, from configuration: Configuration) -> [Option] {
-    Directive.table.filter { isSaved($0, of: configuration) && $0.value(loaded) != $0.value(configuration) }.map { directive in
+    Directive.table.filter { isSaved($0, of: configuration) && $0.value(loaded) != $0.value(configuration) }.map {
+      directive in
       let value: [UInt8] = directive.value(configuration)
       return Option(
-        name: directive.name, lines: ["\(directive.name) \(directive.name == "replicaof" && value.isEmpty ? "no one" : word(value))"])
+        name: directive.name,
+        lines: ["\(directive.name) \(directive.name == "replicaof" && value.isEmpty ? "no one" : word(value))"])
     }
   }
 
@@ -86,7 +95,9 @@ package struct ConfigurationRewrite: Sendable {
   private static func word(_ bytes: [UInt8]) -> String {
     let isPlain =
       !bytes.isEmpty
-      && bytes.allSatisfy { (33...126).contains($0) && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "'") && $0 != UInt8(ascii: "\\") }
+      && bytes.allSatisfy {
+        (33...126).contains($0) && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "'") && $0 != UInt8(ascii: "\\")
+      }
     return isPlain ? String(decoding: bytes, as: UTF8.self) : QuotedArguments.quote(bytes)
   }
 

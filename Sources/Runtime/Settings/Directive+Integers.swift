@@ -52,7 +52,9 @@ package struct IntegerRule: Equatable, Sendable {
       }
       return Int128(value)
     case .volume:
-      guard let value = ConfigurationNumbers.volume(bytes) else { throw ConfigurationReason("argument must be a size like 5gb or 5Gi") }
+      guard let value = ConfigurationNumbers.volume(bytes) else {
+        throw ConfigurationReason("argument must be a size like 5gb or 5Gi")
+      }
       return value
     case .seconds:
       guard let value = ConfigurationNumbers.integer(bytes) ?? TimeSpan.seconds(bytes) else {
@@ -61,7 +63,8 @@ package struct IntegerRule: Equatable, Sendable {
       return Int128(value)
     case .memoryOrPercent:
       if let value = ConfigurationNumbers.memory(Directive.cString(bytes)) { return Int128(value) }
-      guard bytes.last == UInt8(ascii: "%"), let value = ConfigurationNumbers.integer(bytes.dropLast()), value >= 0 else {
+      guard bytes.last == UInt8(ascii: "%"), let value = ConfigurationNumbers.integer(bytes.dropLast()), value >= 0
+      else {
         throw ConfigurationReason("argument must be a memory or percent value")
       }
       return -Int128(value)
@@ -105,7 +108,8 @@ extension Directive {
   }
 
   static func ignoredInteger(
-    _ name: String, default fallback: Int128, _ range: ClosedRange<Int128>, in notation: IntegerRule.Notation = .decimal,
+    _ name: String, default fallback: Int128, _ range: ClosedRange<Int128>,
+    in notation: IntegerRule.Notation = .decimal,
     aliases: [String] = [], _ traits: Traits = []
   ) -> Directive {
     let rule = IntegerRule(range: range, notation: notation)

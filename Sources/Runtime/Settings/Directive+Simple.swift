@@ -7,7 +7,9 @@ extension Directive {
     bool(name, Place(path), aliases, traits, isIgnored: false)
   }
 
-  static func ignoredBool(_ name: String, default fallback: Bool, aliases: [String] = [], _ traits: Traits = []) -> Directive {
+  static func ignoredBool(_ name: String, default fallback: Bool, aliases: [String] = [], _ traits: Traits = [])
+    -> Directive
+  {
     bool(name, .passive(name, default: fallback), aliases, traits, isIgnored: true)
   }
 
@@ -30,7 +32,8 @@ extension Directive {
   }
 
   static func choice<Choice: RawRepresentable<String> & CaseIterable & Sendable>(
-    _ name: String, _ path: any SettingPath<Choice>, aliases: [String] = [], synonyms: [String: String] = [:], _ traits: Traits = []
+    _ name: String, _ path: any SettingPath<Choice>, aliases: [String] = [], synonyms: [String: String] = [:],
+    _ traits: Traits = []
   ) -> Directive {
     let place: Place<String?> = Place(path).converted({ $0.rawValue }, { $0.flatMap(Choice.init(rawValue:)) })
     return choice(name, Choice.allCases.map(\.rawValue), place, synonyms, aliases, traits, isIgnored: false)
@@ -44,7 +47,8 @@ extension Directive {
   }
 
   private static func choice(
-    _ name: String, _ words: [String], _ place: Place<String?>, _ synonyms: [String: String], _ aliases: [String], _ traits: Traits,
+    _ name: String, _ words: [String], _ place: Place<String?>, _ synonyms: [String: String], _ aliases: [String],
+    _ traits: Traits,
     isIgnored: Bool
   ) -> Directive {
     let fallback = place.get(Configuration())
@@ -76,11 +80,13 @@ extension Directive {
   }
 
   static func ignoredString(
-    _ name: String, default fallback: String? = nil, _ traits: Traits = [], validate: (@Sendable (String) -> String?)? = nil
+    _ name: String, default fallback: String? = nil, _ traits: Traits = [],
+    validate: (@Sendable (String) -> String?)? = nil
   ) -> Directive {
     let emptyIsNone = fallback == nil
     return string(
-      name, .passive(name, default: fallback), emptyIsNone: emptyIsNone, [], traits, isIgnored: true, validate: validate)
+      name, .passive(name, default: fallback), emptyIsNone: emptyIsNone, [], traits, isIgnored: true, validate: validate
+    )
   }
 
   private static func string(

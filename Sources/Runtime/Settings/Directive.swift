@@ -1,4 +1,5 @@
-/// The declaration of a directive (see `Directive.table`). The parser, CONFIG GET, SET and REWRITE, and all error texts follow from it.
+/// The declaration of a directive (see `Directive.table`). The parser, CONFIG GET, SET and REWRITE, and all error texts
+/// follow from it.
 package struct Directive: Sendable {
   package struct Traits: OptionSet, Sendable {
     package let rawValue: Int
@@ -49,7 +50,8 @@ package struct Directive: Sendable {
   package var defaultValue: [UInt8] { value(Configuration()) }
 }
 
-/// A line for CONFIG REWRITE. It is written even if the old file has none when `isForced` is set, as the value is not the default.
+/// A line for CONFIG REWRITE. It is written even if the old file has none when `isForced` is set, as the value is not
+/// the default.
 struct RewriteLine: Sendable {
   var text: [UInt8]
   var isForced: Bool
@@ -65,7 +67,9 @@ package struct AssignmentContext: Sendable {
   /// Whether `save` adds to the earlier save points instead of replacing them.
   var appendsSavePoints = false
   /// See `ConfigurationEnvironment.enterDirectory`.
-  var enterDirectory: @Sendable (_ path: String, _ current: String) throws(ConfigurationReason) -> String = { path, _ in path }
+  var enterDirectory: @Sendable (_ path: String, _ current: String) throws(ConfigurationReason) -> String = { path, _ in
+    path
+  }
 }
 
 extension Directive {
@@ -96,7 +100,9 @@ extension Directive {
   /// Directives that Redis 7.2 lacks.
   static let newerListedNames: [ListedName] = listed(names { $0.traits.contains(.newer) } + newerNames.keys.sorted())
 
-  private static func names(_ isListed: (Directive) -> Bool) -> [String] { table.filter(isListed).flatMap { [$0.name] + $0.aliases } }
+  private static func names(_ isListed: (Directive) -> Bool) -> [String] {
+    table.filter(isListed).flatMap { [$0.name] + $0.aliases }
+  }
 
   private static func listed(_ names: [String]) -> [ListedName] {
     names.compactMap { name in indexes[name].map { (Array(name.utf8), $0) } }
@@ -116,7 +122,8 @@ struct Place<Value: Sendable>: Sendable {
   let get: @Sendable (Configuration) -> Value
   let set: @Sendable (inout Configuration, Value) -> Void
 
-  init(get: @escaping @Sendable (Configuration) -> Value, set: @escaping @Sendable (inout Configuration, Value) -> Void) {
+  init(get: @escaping @Sendable (Configuration) -> Value, set: @escaping @Sendable (inout Configuration, Value) -> Void)
+  {
     self.get = get
     self.set = set
   }
@@ -125,14 +132,18 @@ struct Place<Value: Sendable>: Sendable {
     set = { $0[keyPath: path] = $1 }
     // A key path would copy the whole configuration to read one property.
     if let offset: Int = MemoryLayout<Configuration>.offset(of: path) {
-      get = { withUnsafePointer(to: $0) { (UnsafeRawPointer($0) + offset).assumingMemoryBound(to: Value.self).pointee } }
+      get = {
+        withUnsafePointer(to: $0) { (UnsafeRawPointer($0) + offset).assumingMemoryBound(to: Value.self).pointee }
+      }
     } else {
       get = { $0[keyPath: path] }
     }
   }
 
   /// The same place, with its value as another type.
-  func converted<Other>(_ read: @escaping @Sendable (Value) -> Other, _ write: @escaping @Sendable (Other) -> Value?) -> Place<Other> {
+  func converted<Other>(_ read: @escaping @Sendable (Value) -> Other, _ write: @escaping @Sendable (Other) -> Value?)
+    -> Place<Other>
+  {
     Place<Other>(get: { read(get($0)) }, set: { if let value: Value = write($1) { set(&$0, value) } })
   }
 }
@@ -147,7 +158,8 @@ enum PassiveValue: Sendable {
 extension Place where Value == Bool {
   static func passive(_ name: String, default fallback: Bool) -> Self {
     Place(
-      get: { if case .bool(let value)? = $0.passive[name] { value } else { fallback } }, set: { $0.passive[name] = .bool($1) })
+      get: { if case .bool(let value)? = $0.passive[name] { value } else { fallback } },
+      set: { $0.passive[name] = .bool($1) })
   }
 }
 

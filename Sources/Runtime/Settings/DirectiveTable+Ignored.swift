@@ -1,5 +1,5 @@
-/// Directives of redis-server without effect in Tern. They concern its threads, allocator, child processes or cluster mode, or a feature
-/// that Tern lacks. To implement one, give it a property and move it to the other file.
+/// Directives of redis-server without effect in Tern. They concern its threads, allocator, child processes or cluster
+/// mode, or a feature that Tern lacks. To implement one, give it a property and move it to the other file.
 extension Directive {
   static let ignoredServer: [Directive] = [
     .ignoredBool("set-proc-title", default: true, .immutable),
@@ -21,7 +21,8 @@ extension Directive {
     .ignoredString("aof_rewrite_cpulist", .immutable),
     .ignoredString("bgsave_cpulist", .immutable),
     .ignoredBool("disable-thp", default: true, .immutable),
-    .ignoredChoice("oom-score-adj", ["no", "yes", "relative", "absolute"], default: "no", synonyms: ["relative": "yes"]),
+    .ignoredChoice(
+      "oom-score-adj", ["no", "yes", "relative", "absolute"], default: "no", synonyms: ["relative": "yes"]),
     .oomScoreAdjValues,
     .ignoredBool("lua-enable-deprecated-api", default: false, [.immutable, .hidden]),
     .ignoredChoice("sanitize-dump-payload", ["no", "yes", "clients"], default: "no"),
@@ -61,7 +62,8 @@ extension Directive {
     .ignoredChoice("cluster-preferred-endpoint-type", ["ip", "hostname", "unknown-endpoint"], default: "ip"),
     .ignoredInteger("cluster-link-sendbuf-limit", default: 0, 0...Int128(UInt64.max), in: .memory),
     .ignoredInteger("cluster-migration-barrier", default: 1, natural32),
-    .ignoredInteger("cluster-replica-validity-factor", default: 10, natural32, aliases: ["cluster-slave-validity-factor"]),
+    .ignoredInteger(
+      "cluster-replica-validity-factor", default: 10, natural32, aliases: ["cluster-slave-validity-factor"]),
     .ignoredBool("cluster-replica-no-failover", default: false, aliases: ["cluster-slave-no-failover"]),
     .ignoredBool("cluster-require-full-coverage", default: true),
     .ignoredBool("cluster-allow-reads-when-down", default: false),
@@ -80,7 +82,8 @@ extension Directive {
         guard arguments.count == 3 else { throw .wrongNumberOfArguments }
         var values: [String] = []
         for argument in arguments {
-          guard let value = ConfigurationNumbers.lenientInteger(cString(argument)), (-2000...2000).contains(value) else {
+          guard let value = ConfigurationNumbers.lenientInteger(cString(argument)), (-2000...2000).contains(value)
+          else {
             throw ConfigurationReason("Invalid oom-score-adj-values, elements must be between -2000 and 2000.")
           }
           values.append("\(value)")
@@ -95,7 +98,8 @@ extension Directive {
     guard name.utf8.count < 256 else { return "Hostnames must be less than 256 characters" }
     let isPlain = name.utf8.allSatisfy { byte in
       switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "0")...UInt8(ascii: "9"),
+      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
+        UInt8(ascii: "0")...UInt8(ascii: "9"),
         UInt8(ascii: "-"), UInt8(ascii: "."):
         true
       default: false
@@ -104,9 +108,13 @@ extension Directive {
     return isPlain ? nil : "Hostnames may only contain alphanumeric characters, hyphens or dots"
   }
 
-  /// All `{variable}` names must be valid, and the title must not be empty when optional variables are. `{{` is a brace.
+  /// All `{variable}` names must be valid, and the title must not be empty when optional variables are. `{{` is a
+  /// brace.
   private static func isProcessTitle(_ template: String) -> Bool {
-    let variables = ["title": "", "listen-addr": "*", "server-mode": "", "port": "0", "tls-port": "0", "unixsocket": "", "config-file": ""]
+    let variables = [
+      "title": "", "listen-addr": "*", "server-mode": "", "port": "0", "tls-port": "0", "unixsocket": "",
+      "config-file": "",
+    ]
     var rest = template[...]
     var title = ""
     while let brace = rest.firstIndex(of: "{") {

@@ -2,9 +2,11 @@
 extension Directive {
   /// Newer names for directives of the table.
   static let newerNames: [String: String] = [
-    "primaryauth": "masterauth", "primaryuser": "masteruser", "server-cpulist": "server_cpulist", "bio-cpulist": "bio_cpulist",
+    "primaryauth": "masterauth", "primaryuser": "masteruser", "server-cpulist": "server_cpulist",
+    "bio-cpulist": "bio_cpulist",
     "aof-rewrite-cpulist": "aof_rewrite_cpulist", "bgsave-cpulist": "bgsave_cpulist",
-    "commandlog-execution-slower-than": "slowlog-log-slower-than", "commandlog-slow-execution-max-len": "slowlog-max-len",
+    "commandlog-execution-slower-than": "slowlog-log-slower-than",
+    "commandlog-slow-execution-max-len": "slowlog-max-len",
     "lua-enable-insecure-api": "lua-enable-deprecated-api",
   ]
 

@@ -30,7 +30,9 @@ extension Directive {
   ]
 
   /// Whether a change opens or closes ports, or loads certificates. This can fail, so CONFIG SET waits for the result.
-  package static func concernsListeners(_ name: String) -> Bool { name == "port" || name == "bind" || concernsTLS(name) }
+  package static func concernsListeners(_ name: String) -> Bool {
+    name == "port" || name == "bind" || concernsTLS(name)
+  }
 
   package static func concernsTLS(_ name: String) -> Bool { name.hasPrefix("tls-") || name.hasPrefix("tern-tls-") }
 }

@@ -1,10 +1,11 @@
 internal import TernWire
 
 extension Directive {
-  /// All directives: those of redis-server 7.2 and later versions, and Tern's own. CONFIG GET and the lines that CONFIG REWRITE appends
-  /// have the same order.
+  /// All directives: those of redis-server 7.2 and later versions, and Tern's own. CONFIG GET and the lines that CONFIG
+  /// REWRITE appends have the same order.
   package static let table: [Directive] =
-    network + process + security + snapshots + appendOnlyFile + replication + clientsAndMemory + encodings + observation + ownDirectives
+    network + process + security + snapshots + appendOnlyFile + replication + clientsAndMemory + encodings + observation
+    + ownDirectives
     + ignoredServer + ignoredMemory + ignoredCluster + tls + newer
 
   static let int32: ClosedRange<Int128> = Int128(Int32.min)...Int128(Int32.max)
@@ -62,7 +63,9 @@ extension Directive {
 
   private static let snapshots: [Directive] = [
     .special("save", \.savePoints, .multipleArguments),
-    .string("dbfilename", \.dbfilename, .protected) { isFileName($0) ? nil : "dbfilename can't be a path, just a filename" },
+    .string("dbfilename", \.dbfilename, .protected) {
+      isFileName($0) ? nil : "dbfilename can't be a path, just a filename"
+    },
     .choice("rdbcompression", \.rdbcompression),
     .bool("rdbchecksum", \.rdbchecksum, .immutable),
     .bool("stop-writes-on-bgsave-error", \.stopWritesOnBgsaveError),
@@ -135,10 +138,16 @@ extension Directive {
   ]
 
   private static let encodings: [Directive] = [
-    .integer("hash-max-listpack-entries", \.encodingLimits.hashEntries, natural64, aliases: ["hash-max-ziplist-entries"]),
-    .integer("hash-max-listpack-value", \.encodingLimits.hashValueBytes, natural64, in: .memory, aliases: ["hash-max-ziplist-value"]),
-    .integer("zset-max-listpack-entries", \.encodingLimits.sortedSetEntries, natural64, aliases: ["zset-max-ziplist-entries"]),
-    .integer("zset-max-listpack-value", \.encodingLimits.sortedSetValueBytes, natural64, in: .memory, aliases: ["zset-max-ziplist-value"]),
+    .integer(
+      "hash-max-listpack-entries", \.encodingLimits.hashEntries, natural64, aliases: ["hash-max-ziplist-entries"]),
+    .integer(
+      "hash-max-listpack-value", \.encodingLimits.hashValueBytes, natural64, in: .memory,
+      aliases: ["hash-max-ziplist-value"]),
+    .integer(
+      "zset-max-listpack-entries", \.encodingLimits.sortedSetEntries, natural64, aliases: ["zset-max-ziplist-entries"]),
+    .integer(
+      "zset-max-listpack-value", \.encodingLimits.sortedSetValueBytes, natural64, in: .memory,
+      aliases: ["zset-max-ziplist-value"]),
     .integer("set-max-intset-entries", \.encodingLimits.setIntegers, natural64),
     .integer("set-max-listpack-entries", \.encodingLimits.setEntries, natural64),
     .integer("set-max-listpack-value", \.encodingLimits.setValueBytes, natural64, in: .memory),
@@ -217,5 +226,7 @@ extension Directive {
     .bool("tern-restore-read-only", \.backup.restoresReadOnly, .immutable).notAdded,
   ]
 
-  private static func isFileName(_ text: String) -> Bool { !text.utf8.contains { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "\\") } }
+  private static func isFileName(_ text: String) -> Bool {
+    !text.utf8.contains { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "\\") }
+  }
 }

@@ -20,11 +20,14 @@ package struct KeyspaceEventClasses: OptionSet, SpecialSetting, Hashable {
   package static let keyspaceChannel = Self(rawValue: 1 << 12)
   /// Publishes to `__keyevent@<db>__:<event>`.
   package static let keyeventChannel = Self(rawValue: 1 << 13)
-  package static let all: Self = [.generic, .string, .list, .set, .hash, .sortedSet, .expired, .evicted, .stream, .module]
+  package static let all: Self = [
+    .generic, .string, .list, .set, .hash, .sortedSet, .expired, .evicted, .stream, .module,
+  ]
 
   /// In display order.
   private static let letters: [(Character, Self)] = [
-    ("g", .generic), ("$", .string), ("l", .list), ("s", .set), ("h", .hash), ("z", .sortedSet), ("x", .expired), ("e", .evicted),
+    ("g", .generic), ("$", .string), ("l", .list), ("s", .set), ("h", .hash), ("z", .sortedSet), ("x", .expired),
+    ("e", .evicted),
     ("t", .stream), ("d", .module), ("n", .newKey), ("K", .keyspaceChannel), ("E", .keyeventChannel), ("m", .keyMiss),
   ]
 
@@ -86,5 +89,7 @@ package struct ShutdownOptions: OptionSet, SpecialSetting, Hashable {
     isEmpty ? "default" : Self.words.filter { !$0.1.isEmpty && contains($0.1) }.map(\.0).joined(separator: " ")
   }
 
-  func lines(_ name: String, default fallback: Self) -> [RewriteLine] { [RewriteLine("\(name) \(text)", isForced: self != fallback)] }
+  func lines(_ name: String, default fallback: Self) -> [RewriteLine] {
+    [RewriteLine("\(name) \(text)", isForced: self != fallback)]
+  }
 }

@@ -36,7 +36,8 @@ package struct LaunchArguments: Sendable {
 
   /// - Parameter arguments: the program's name first
   package init(_ arguments: [String], environment: ConfigurationEnvironment) throws(ConfigurationError) {
-    let program = arguments.first.map { String($0[($0.lastIndex(of: "/").map($0.index(after:)) ?? $0.startIndex)...]) } ?? ""
+    let program =
+      arguments.first.map { String($0[($0.lastIndex(of: "/").map($0.index(after:)) ?? $0.startIndex)...]) } ?? ""
     let options: [String] = arguments.dropFirst().flatMap(Self.splitAtEqualsSign)
     if program.contains("redis-check-rdb") || program.contains("tern-check-rdb") {
       self.init(mode: .checkRDB(options), environment)
@@ -85,7 +86,8 @@ package struct LaunchArguments: Sendable {
       return
     default: break
     }
-    let isSentinel = program.contains("redis-sentinel") || program.contains("tern-sentinel") || options.contains("--sentinel")
+    let isSentinel =
+      program.contains("redis-sentinel") || program.contains("tern-sentinel") || options.contains("--sentinel")
     try self.init(options, mode: isSentinel ? .sentinel : .server, environment)
   }
 
@@ -108,7 +110,8 @@ package struct LaunchArguments: Sendable {
     hasArguments = true
   }
 
-  /// The configuration is one text: the file, then standard input, then a line for each option. Errors refer to its line numbers.
+  /// The configuration is one text: the file, then standard input, then a line for each option. Errors refer to its
+  /// line numbers.
   private init(_ options: [String], mode: Mode, _ environment: ConfigurationEnvironment) throws(ConfigurationError) {
     let isSentinel: Bool = mode == .sentinel
     var defaults = Configuration()
@@ -155,7 +158,8 @@ private struct OptionLines {
   private(set) var readsStandardInput = false
 
   init(_ options: [String], hasFile: Bool) {
-    // A word with `--` begins a new option only if the one before it has a value, so that `--requirepass --secret` sets a password.
+    // A word with `--` begins a new option only if the one before it has a value, so that `--requirepass --secret` sets
+    // a password.
     var mayBeginOption = true
     for (i, option) in options.enumerated().dropFirst(hasFile ? 1 : 0) {
       let isLast = i == options.count - 1

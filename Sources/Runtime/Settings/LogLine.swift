@@ -10,8 +10,9 @@ package enum LogLine {
     case primary = "M"
   }
 
-  /// `pid:role day month year hours:minutes:seconds.milliseconds sign message`, without a line end. A line end within `message` would forge
-  /// a line of its own, so control bytes are shown as `\xHH`; a tab stays.
+  /// `pid:role day month year hours:minutes:seconds.milliseconds sign
+  /// message`, without a line end. A line end within `message` would forge a line of its own, so control bytes are
+  /// shown as `\xHH`; a tab stays.
   /// - Parameters:
   ///   - milliseconds: since 1970 in UTC
   ///   - utcOffsetSeconds: east of Greenwich is positive

@@ -9,7 +9,9 @@ package struct MemberList: SpecialSetting, Equatable {
   package init() {}
 
   mutating func assign(_ arguments: [[UInt8]], _ context: AssignmentContext) throws(ConfigurationReason) {
-    guard arguments.count <= MemberNames.countMax else { throw ConfigurationReason("more than \(MemberNames.countMax) members") }
+    guard arguments.count <= MemberNames.countMax else {
+      throw ConfigurationReason("more than \(MemberNames.countMax) members")
+    }
     var given: [MemberName] = []
     for argument in arguments == [[]] ? [] : arguments {
       let name = try Self.checked(Directive.cString(argument))
@@ -23,7 +25,8 @@ package struct MemberList: SpecialSetting, Equatable {
   package static func checked(_ bytes: some Collection<UInt8>) throws(ConfigurationReason) -> MemberName {
     let name = Directive.lowercased(bytes)
     guard let colon = name.lastIndex(of: ":"), colon != name.startIndex,
-      let port = ConfigurationNumbers.integer(Array(name[name.index(after: colon)...].utf8)), (1...65535).contains(port),
+      let port = ConfigurationNumbers.integer(Array(name[name.index(after: colon)...].utf8)),
+      (1...65535).contains(port),
       bytes.allSatisfy({ $0 > 0x20 && $0 < 0x7f && $0 != UInt8(ascii: ",") })
     else { throw ConfigurationReason("'\(printable(Array(bytes)))' is not a member: use host:port") }
     return name
@@ -45,9 +48,12 @@ package struct MemberList: SpecialSetting, Equatable {
 }
 
 extension Configuration {
-  /// Why `tern-durability quorum` or `tern-votes no` is impossible with these settings; nil if it works or is not requested.
+  /// Why `tern-durability quorum` or `tern-votes no` is impossible with these settings; nil if it works or is not
+  /// requested.
   package var quorumProblem: (name: String, reason: String)? {
-    guard membership.votes || discovers else { return ("tern-votes", "only an instance with 'tern-join' can do without a vote") }
+    guard membership.votes || discovers else {
+      return ("tern-votes", "only an instance with 'tern-join' can do without a vote")
+    }
     guard ternDurability == .quorum else { return nil }
     if let problem = membershipProblem { return problem }
     guard !discovers else { return nil }
@@ -58,12 +64,18 @@ extension Configuration {
     guard ternMembers.names.contains(own) else {
       return (
         "tern-member",
-        "this node is \(own), which 'tern-members' (\(ternMembers.text)) does not name; say which of them it is by 'tern-member host:port'"
+        """
+        this node is \(own), which 'tern-members' (\(ternMembers.text)) does not name; say which of them it is by \
+        'tern-member host:port'
+        """
       )
     }
     let count = ternMembers.names.count
     if ternCopies != 0, ternCopies <= count / 2 || ternCopies > count {
-      return ("tern-copies", "must be more than half of the \(count) members, and not more than all: \(count / 2 + 1) to \(count)")
+      return (
+        "tern-copies",
+        "must be more than half of the \(count) members, and not more than all: \(count / 2 + 1) to \(count)"
+      )
     }
     return nil
   }
@@ -88,8 +100,11 @@ extension Configuration {
   package var keepsData: Bool { appendonly || !savePoints.points.isEmpty }
 
   package var quorumMachine: QuorumConfiguration? {
-    guard ternDurability == .quorum, quorumProblem == nil, let own = discovers ? membership.newID : ownMember else { return nil }
-    var machine = QuorumConfiguration(members: discovers ? [] : ternMembers.names, own: own, copies: ternCopies == 0 ? nil : ternCopies)
+    guard ternDurability == .quorum, quorumProblem == nil, let own = discovers ? membership.newID : ownMember else {
+      return nil
+    }
+    var machine = QuorumConfiguration(
+      members: discovers ? [] : ternMembers.names, own: own, copies: ternCopies == 0 ? nil : ternCopies)
     machine.timeoutMilliseconds = Int64(ternQuorumTimeout)
     machine.leaseMilliseconds = Int64(ternLease)
     machine.graceMilliseconds = Int64(leaseGrace)

@@ -30,13 +30,16 @@ package struct JoinList: SpecialSetting, Equatable {
   package private(set) var entries: [String] = []
 
   mutating func assign(_ arguments: [[UInt8]], _ context: AssignmentContext) throws(ConfigurationReason) {
-    let names: [ArraySlice<UInt8>] = arguments.flatMap { $0.split { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: " ") } }
+    let names: [ArraySlice<UInt8>] = arguments.flatMap {
+      $0.split { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: " ") }
+    }
     guard names.count <= 64 else { throw ConfigurationReason("more than 64 names") }
     guard !names.isEmpty || arguments.allSatisfy(\.isEmpty) else { throw ConfigurationReason("it names no instance") }
     entries = []
     for argument in names {
       let entry: String = Directive.lowercased(argument)
-      let isHost: Bool = Self.address(entry, port: 1)?.host.allSatisfy { $0.isLetter || $0.isNumber || ".-_:%".contains($0) } == true
+      let isHost: Bool =
+        Self.address(entry, port: 1)?.host.allSatisfy { $0.isLetter || $0.isNumber || ".-_:%".contains($0) } == true
       guard isHost, MemberNames.isPlain(entry) else {
         throw ConfigurationReason("'\(printable(argument))' is not a name or an address, with or without :port")
       }
@@ -68,10 +71,12 @@ extension Configuration {
     ternDurability == .quorum && (discovers ? membership.size > 1 || !membership.votes : ternMembers.names.count > 1)
   }
 
-  /// A node whose list has only itself may be waiting to be added to another group, so it does not elect itself without `tern-cluster`.
+  /// A node whose list has only itself may be waiting to be added to another group, so it does not elect itself without
+  /// `tern-cluster`.
   package var membersElect: Bool {
     guard ternDurability == .quorum, membership.electors != .sentinels else { return false }
-    return discovers || membership.electors == .members || hasDefaultCopies && (ternMembers.names.count > 1 || !ternCluster.isEmpty)
+    return discovers || membership.electors == .members
+      || hasDefaultCopies && (ternMembers.names.count > 1 || !ternCluster.isEmpty)
   }
 
   private var hasDefaultCopies: Bool { ternCopies == 0 || ternCopies == ternMembers.names.count / 2 + 1 }
@@ -95,7 +100,9 @@ extension Configuration {
 
   /// The host at which the others reach this node; nil: where its connections come from.
   package var announcedHost: String? {
-    discovers ? ServerAddress(ternMember.lowercased())?.host ?? replicaAnnounceIP : ownMember.flatMap { ServerAddress($0)?.host }
+    discovers
+      ? ServerAddress(ternMember.lowercased())?.host ?? replicaAnnounceIP
+      : ownMember.flatMap { ServerAddress($0)?.host }
   }
 
   /// The words after AUTH for other members.
@@ -106,10 +113,14 @@ extension Configuration {
       return ("tern-elections", "members can only elect with the default tern-copies")
     }
     guard discovers else { return nil }
-    if membership.size.isMultiple(of: 2) { return ("tern-size", "must be odd: \(membership.size) voters survive no more than one fewer") }
+    if membership.size.isMultiple(of: 2) {
+      return ("tern-size", "must be odd: \(membership.size) voters survive no more than one fewer")
+    }
     if ternCopies != 0 { return ("tern-copies", "with 'tern-join', a majority of the voters holds each write") }
     if membership.electors == .sentinels { return ("tern-elections", "with 'tern-join', the members elect") }
-    if !ternMember.isEmpty, ownMember == nil { return ("tern-member", "'\(ternMember)' is not an address: use host:port") }
+    if !ternMember.isEmpty, ownMember == nil {
+      return ("tern-member", "'\(ternMember)' is not an address: use host:port")
+    }
     return announcedPort > 0 ? nil : ("port", "'tern-join' needs a fixed port")
   }
 }

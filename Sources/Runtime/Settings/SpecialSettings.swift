@@ -54,7 +54,8 @@ package struct SavePoints: SpecialSetting, Equatable {
     for i in stride(from: 0, to: arguments.count, by: 2) {
       // redis-server wraps the number of changes around at 32 bits. An error is better than a different save point.
       guard let seconds = ConfigurationNumbers.lenientInteger(Directive.cString(arguments[i])), seconds >= 1,
-        let changes = ConfigurationNumbers.lenientInteger(Directive.cString(arguments[i + 1])), (0...Int64(Int32.max)).contains(changes)
+        let changes = ConfigurationNumbers.lenientInteger(Directive.cString(arguments[i + 1])),
+        (0...Int64(Int32.max)).contains(changes)
       else { throw invalid }
       given.append(Point(seconds: Int(seconds), changes: Int(changes)))
     }
@@ -108,7 +109,8 @@ package struct OutputBufferLimits: SpecialSetting, Equatable {
       }
       guard let hard = ConfigurationNumbers.memory(Directive.cString(arguments[i + 1])),
         let soft = ConfigurationNumbers.memory(Directive.cString(arguments[i + 2])),
-        let seconds = ConfigurationNumbers.lenientInteger(Directive.cString(arguments[i + 3])), (0...Int64(Int32.max)).contains(seconds)
+        let seconds = ConfigurationNumbers.lenientInteger(Directive.cString(arguments[i + 3])),
+        (0...Int64(Int32.max)).contains(seconds)
       else { throw ConfigurationReason("Error in hard, soft or soft_seconds setting in buffer limit configuration.") }
       limits[keyPath: path] = Limit(hardBytes: hard, softBytes: soft, softSeconds: Int(seconds))
     }
@@ -121,7 +123,9 @@ package struct OutputBufferLimits: SpecialSetting, Equatable {
   }
 
   func lines(_ name: String, default fallback: Self) -> [RewriteLine] {
-    let classes = [("normal", normal, fallback.normal), ("replica", replica, fallback.replica), ("pubsub", pubsub, fallback.pubsub)]
+    let classes = [
+      ("normal", normal, fallback.normal), ("replica", replica, fallback.replica), ("pubsub", pubsub, fallback.pubsub),
+    ]
     return classes.map { word, limit, standard in
       let hard = ConfigurationNumbers.memoryText(Int128(limit.hardBytes))
       let soft = ConfigurationNumbers.memoryText(Int128(limit.softBytes))
@@ -130,7 +134,8 @@ package struct OutputBufferLimits: SpecialSetting, Equatable {
   }
 }
 
-/// `bind`. A leading `-` marks an address that may be missing on this machine. `*` and `::*` mean all IPv4 and IPv6 addresses.
+/// `bind`. A leading `-` marks an address that may be missing on this machine. `*` and `::*` mean all IPv4 and IPv6
+/// addresses.
 package struct BindAddresses: SpecialSetting, Equatable {
   package static let countMax = 16
   package var addresses = ["*", "-::*"]
@@ -177,7 +182,9 @@ package struct ReplicationSource: SpecialSetting, Equatable {
     guard let port = ConfigurationNumbers.lenientInteger(port), (0...65535).contains(port) else {
       throw ConfigurationReason("Invalid master port")
     }
-    guard let host = String(validating: host, as: UTF8.self) else { throw ConfigurationReason("argument must be valid UTF-8") }
+    guard let host = String(validating: host, as: UTF8.self) else {
+      throw ConfigurationReason("argument must be valid UTF-8")
+    }
     address = ServerAddress(host: host, port: Int(port))
   }
 
@@ -185,7 +192,8 @@ package struct ReplicationSource: SpecialSetting, Equatable {
 
   func lines(_ name: String, default fallback: Self) -> [RewriteLine] {
     guard let address else { return [] }
-    let isPlain = !address.host.isEmpty && address.host.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7f && $0 != 0x22 && $0 != 0x27 }
+    let isPlain =
+      !address.host.isEmpty && address.host.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7f && $0 != 0x22 && $0 != 0x27 }
     let host = isPlain ? address.host : QuotedArguments.quote(address.host.utf8)
     return [RewriteLine("\(name) \(host) \(address.port)", isForced: true)]
   }

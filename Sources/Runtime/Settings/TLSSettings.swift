@@ -1,5 +1,5 @@
-/// The `tls-` directives: certificates, keys and rules for encrypted connections. Files are in PEM format, and relative names start in
-/// `dir`.
+/// The `tls-` directives: certificates, keys and rules for encrypted connections. Files are in PEM format, and relative
+/// names start in `dir`.
 package struct TLSSettings: Equatable, Sendable {
   package var certFile: String?
   package var keyFile: String?

@@ -1,8 +1,8 @@
 package import TernEngine
 internal import TernNode
 
-/// A client that a test controls. It asks the sentinels for the primary, sends one request there, and lets virtual time pass until the
-/// reply. Requests that were certainly not executed are repeated.
+/// A client that a test controls. It asks the sentinels for the primary, sends one request there, and lets virtual time
+/// pass until the reply. Requests that were certainly not executed are repeated.
 package final class CommandClient: SimulatedProcess {
   package enum Outcome {
     case reply(RESPValue)
@@ -82,8 +82,11 @@ package final class CommandClient: SimulatedProcess {
   private func findPrimary() -> String? {
     let sentinels = world.sentinels.filter { $0.isUp && world.canReach(host, $0.host) }
     guard isUp else { return nil }
-    let named: (host: String, port: Int)? = sentinels.randomElement(using: &world.random)?.primaryAddress.map { ($0.host, $0.port) }
-    guard let address = world.sentinels.isEmpty ? world.workingLeader.map({ (host: $0.address, port: $0.port) }) : named else { return nil }
+    let named: (host: String, port: Int)? = sentinels.randomElement(using: &world.random)?.primaryAddress.map {
+      ($0.host, $0.port)
+    }
+    guard let address = world.sentinels.isEmpty ? world.workingLeader.map({ (host: $0.address, port: $0.port) }) : named
+    else { return nil }
     parser = RESPReplyParser()
     isReady = false
     connection = world.connect(from: host, token: 0, to: address.host, port: address.port)

@@ -1,4 +1,5 @@
-/// The part of the log that a simulated node's files have for replicas. It stands in for the drivers' index of those files.
+/// The part of the log that a simulated node's files have for replicas. It stands in for the drivers' index of those
+/// files.
 struct DiskBacklog {
   private(set) var start: Int64
   /// Where the files that the manifest lists begin. Older ones are kept only while a replica reads them.

@@ -41,7 +41,9 @@ package struct EventQueue<Event> {
     return events[first.slot].take().map { (first.time, $0) }
   }
 
-  private func before(_ a: Int, _ b: Int) -> Bool { (heap[a].time, heap[a].sequence) < (heap[b].time, heap[b].sequence) }
+  private func before(_ a: Int, _ b: Int) -> Bool {
+    (heap[a].time, heap[a].sequence) < (heap[b].time, heap[b].sequence)
+  }
 }
 
 private struct EventPlace {

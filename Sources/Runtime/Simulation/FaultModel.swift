@@ -1,7 +1,7 @@
 /// The faults of a simulated world and their frequency. All times are in virtual milliseconds.
 ///
-/// Every sequence of these faults is survivable: once everything is healed and running again, the cluster must converge. A peer that sends
-/// false data is not included, since no cluster survives that.
+/// Every sequence of these faults is survivable: once everything is healed and running again, the cluster must
+/// converge. A peer that sends false data is not included, since no cluster survives that.
 package struct FaultModel: Sendable {
   /// One way of a message over the network, uniform.
   package var latency: ClosedRange<Int64> = 0...3
@@ -43,12 +43,15 @@ package struct FaultModel: Sendable {
   package var diskFailureShare = 0.0
   /// The share of crashes in which the whole machine loses power, and with it some or all of the unsynced data.
   package var powerLossShare = 0.5
-  /// The share of power failures of nodes after which the remains of unsynced data may contain blocks of zeros or garbage.
+  /// The share of power failures of nodes after which the remains of unsynced data may contain blocks of zeros or
+  /// garbage.
   package var garbageShare = 0.0
-  /// The share of crashes of nodes after which a synced file is damaged, shortened or missing, or the log is another member's. Both cases count as a lost disk
-  /// (`sparesQuorum`). A member repairs itself; another node that refuses to start gets an empty disk.
+  /// The share of crashes of nodes after which a synced file is damaged, shortened or missing, or the log is another
+  /// member's. Both cases count as a lost disk (`sparesQuorum`). A member repairs itself; another node that refuses to
+  /// start gets an empty disk.
   package var rotShare = 0.0
-  /// Mean time between periods in which a node's disk fails: it is full, returns errors, or loses data during a sync; 0: none.
+  /// Mean time between periods in which a node's disk fails: it is full, returns errors, or loses data during a sync;
+  /// 0: none.
   package var failingDiskPeriod: Int64 = 0
   package var failingDiskLength: ClosedRange<Int64> = 50...2_000
   /// The share of writes, truncations and syncs that fail during such a time.
@@ -60,18 +63,20 @@ package struct FaultModel: Sendable {
   package var lostMajorityPeriod: Int64 = 0
   /// Mean time between comparisons of the members' data (TERN CHECK); 0 for none.
   package var checkPeriod: Int64 = 0
-  /// Mean time between power failures of all nodes at once; 0 for none. Without `appendfsync always` nothing can survive it for certain.
+  /// Mean time between power failures of all nodes at once; 0 for none. Without `appendfsync always` nothing can
+  /// survive it for certain.
   package var blackoutPeriod: Int64 = 0
   /// Mean time between orderly shutdowns of a node (SIGTERM), which is started again; 0 for none.
   package var shutdownPeriod: Int64 = 0
   /// Mean time between resets of a connection; 0 for none.
   package var resetPeriod: Int64 = 0
-  /// Mean time between connections that break at one end first. Data in transit still arrives at the other end, possibly after it was sent
-  /// again on a new connection. An order of a sentinel certainly is; 0: none.
+  /// Mean time between connections that break at one end first. Data in transit still arrives at the other end,
+  /// possibly after it was sent again on a new connection. An order of a sentinel certainly is; 0: none.
   package var halfResetPeriod: Int64 = 0
   /// The delay of data on such a connection.
   package var halfResetDelay: ClosedRange<Int64> = 20...800
-  /// Mean time between spells in which a firewall makes a live node look dead to its peers; 0: none. They last `healDelay`.
+  /// Mean time between spells in which a firewall makes a live node look dead to its peers; 0: none. They last
+  /// `healDelay`.
   package var firewallPeriod: Int64 = 0
   /// The share of ended processes whose peers get no reset.
   package var silentEndShare: Double = 0
@@ -79,8 +84,8 @@ package struct FaultModel: Sendable {
   package var proxyShare: Double = 0
   /// How long it takes in these three cases until the other end finds that the connection is gone.
   package var halfOpenLength: ClosedRange<Int64> = 1...3_000
-  /// The share of workload operations that the client repeats after their connection broke before the reply. The history records the
-  /// repetition as another, equal operation.
+  /// The share of workload operations that the client repeats after their connection broke before the reply. The
+  /// history records the repetition as another, equal operation.
   package var resendShare = 0.0
   /// Mean time between spells in which one direction between two hosts is slow; 0 for none.
   package var slowLinkPeriod: Int64 = 0
@@ -88,16 +93,17 @@ package struct FaultModel: Sendable {
   package var slowLinkLength: ClosedRange<Int64> = 500...5_000
   /// Mean time between failovers that an operator requests; 0: none.
   package var failoverPeriod: Int64 = 0
-  /// Mean time between late or outdated orders to members: to follow a node that still believes that it leads, or to lead by an old
-  /// election; 0: none.
+  /// Mean time between late or outdated orders to members: to follow a node that still believes that it leads, or to
+  /// lead by an old election; 0: none.
   package var strayOrderPeriod: Int64 = 0
   /// Mean time between changes of the members that an operator orders, one at a time; 0 for none.
   package var memberOrderPeriod: Int64 = 0
-  /// The share of role changes after which the member or the leader is soon hit by a fault. Most rules concern nodes in the middle of a
-  /// change, which chance alone seldom hits.
+  /// The share of role changes after which the member or the leader is soon hit by a fault. Most rules concern nodes in
+  /// the middle of a change, which chance alone seldom hits.
   package var ambushShare = 0.0
-  /// Never lets more members forget acknowledged data than the protocol survives: one of three. Faults beyond that are not injected. (A
-  /// crash makes a member forget unless its log, and the note that it is complete, are on disk; a lost or damaged disk always does.)
+  /// Never lets more members forget acknowledged data than the protocol survives: one of three. Faults beyond that are
+  /// not injected. (A crash makes a member forget unless its log, and the note that it is complete, are on disk; a lost
+  /// or damaged disk always does.)
   package var sparesQuorum = true
 
   package init() {}
@@ -118,10 +124,13 @@ package struct FaultModel: Sendable {
 
 /// The kinds of injected faults, for statistics.
 package enum Fault: String, CaseIterable, Sendable {
-  case crash, powerLoss = "power loss", wipe = "wiped disk", blackout, shutdown, partition, oneWay = "one-way partition", sleep
+  case crash, powerLoss = "power loss", wipe = "wiped disk", blackout, shutdown, partition, oneWay =
+    "one-way partition", sleep
   case clockJump = "clock jump", slowDisk = "slow disk", slowLink = "slow link", reset = "connection reset"
-  case failover = "failover on demand", diskFailure = "failed write", strayOrder = "stray order", memberOrder = "member order"
-  case garbage = "garbage for unsynced bytes", rot = "damaged file", refusedStart = "refused start", failingDisk = "failing disk"
+  case failover = "failover on demand", diskFailure = "failed write", strayOrder = "stray order", memberOrder =
+    "member order"
+  case garbage = "garbage for unsynced bytes", rot = "damaged file", refusedStart = "refused start", failingDisk =
+    "failing disk"
   case halfReset = "half reset", duplicate = "request sent twice", ambush
   case firewall = "rejecting firewall", halfOpen = "half-open connection", proxy = "proxy for a dead server"
   case unmounted = "unmounted volume", swappedLog = "log of another member"

@@ -7,7 +7,8 @@ package struct History: Sendable {
     package let key: String
     package let action: KeyAction
     package let invoked: Int
-    /// Nil: no reply, or one that says that the outcome is unknown. The operation may have been executed at any later time, or never.
+    /// Nil: no reply, or one that says that the outcome is unknown. The operation may have been executed at any later
+    /// time, or never.
     package fileprivate(set) var returned: Int?
     package fileprivate(set) var result: KeyResult?
     /// The server replied that it did not execute the operation.
@@ -54,7 +55,9 @@ package struct History: Sendable {
 
   /// By key, in the order of invocation.
   package var byKey: [(key: String, operations: [Operation])] {
-    Dictionary(grouping: operations.filter { !$0.isRefused }, by: \.key).sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+    Dictionary(grouping: operations.filter { !$0.isRefused }, by: \.key).sorted { $0.key < $1.key }.map {
+      ($0.key, $0.value)
+    }
   }
 
   package var acknowledgedWrites: Int { operations.count { $0.isAcknowledged && $0.action.isWrite } }

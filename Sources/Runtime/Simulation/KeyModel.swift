@@ -1,5 +1,5 @@
-/// The operations of a simulated workload on one key, and their effects: the sequential specification for checking histories. Written from
-/// the commands' documentation, not from the engine.
+/// The operations of a simulated workload on one key, and their effects: the sequential specification for checking
+/// histories. Written from the commands' documentation, not from the engine.
 package enum KeyAction: Hashable, Sendable, CustomStringConvertible {
   case get
   case set(String)

@@ -1,9 +1,10 @@
-/// Whether a history of operations on one key could have been made by a single server that executes one operation at a time, each between
-/// its invocation and its return.
+/// Whether a history of operations on one key could have been made by a single server that executes one operation at a
+/// time, each between its invocation and its return.
 ///
-/// The search of Wing and Gong (Testing and verifying concurrent objects, 1993) with Lowe's memoization (Testing for linearizability,
-/// 2017). It tries orders of the operations that their times allow, and searches a state only once for the same set of preceding
-/// operations. An operation with an unknown outcome may come at any time after its invocation, or never.
+/// The search of Wing and Gong (Testing and verifying concurrent objects, 1993) with Lowe's memoization (Testing for
+/// linearizability, 2017). It tries orders of the operations that their times allow, and searches a state only once for
+/// the same set of preceding operations. An operation with an unknown outcome may come at any time after its
+/// invocation, or never.
 package struct Linearizability {
   package enum Verdict: Equatable, Sendable {
     case linearizable
@@ -36,7 +37,8 @@ package struct Linearizability {
     var steps = 0
     func isTaken(_ i: Int) -> Bool { taken[i >> 6] >> UInt64(i & 63) & 1 == 1 }
     func flip(_ i: Int) { taken[i >> 6] ^= 1 << UInt64(i & 63) }
-    // Among equal operations with unknown outcomes, the earlier can replace the later in any order, so one order is enough.
+    // Among equal operations with unknown outcomes, the earlier can replace the later in any order, so one order is
+    // enough.
     var sameBefore = [Int?](repeating: nil, count: operations.count)
     var last: [KeyAction: Int] = [:]
     for i in operations.indices where operations[i].returned == nil {
@@ -76,7 +78,9 @@ package struct Linearizability {
         let explained = Set(longest)
         return .violated(
           explained: longest.suffix(12).map { operations[$0].description },
-          unexplained: operations.indices.filter { !explained.contains($0) }.prefix(12).map { operations[$0].description })
+          unexplained: operations.indices.filter { !explained.contains($0) }.prefix(12).map {
+            operations[$0].description
+          })
       }
       flip(undone)
       lowest = min(lowest, undone)
@@ -102,13 +106,16 @@ extension History {
     }
   }
 
-  /// Counts acknowledged writes that are missing in the final state: members that were added and never removed, elements that were pushed
-  /// and never popped, and counts. `violations` finds them too; this number can be compared with that of another system.
+  /// Counts acknowledged writes that are missing in the final state: members that were added and never removed,
+  /// elements that were pushed and never popped, and counts. `violations` finds them too; this number can be compared
+  /// with that of another system.
   package func lostWrites(in end: (String) -> KeyState?) -> Int {
     var lost = 0
     for (key, operations) in byKey {
       let removed = Set(operations.compactMap { if case .remove(let member) = $0.action { member } else { nil } })
-      let increments = operations.count { $0.isAcknowledged && ($0.action == .increment || $0.action == .incrementBoth) }
+      let increments = operations.count {
+        $0.isAcknowledged && ($0.action == .increment || $0.action == .incrementBoth)
+      }
       let pops = operations.contains { $0.action == .pop }
       guard let state = end(key) else { continue }
       switch state {
@@ -121,7 +128,9 @@ extension History {
       case .number(let count): lost += max(0, increments - Int(count))
       case .set(let members):
         for operation in operations where operation.isAcknowledged {
-          if case .add(let member) = operation.action, !removed.contains(member), !members.contains(member) { lost += 1 }
+          if case .add(let member) = operation.action, !removed.contains(member), !members.contains(member) {
+            lost += 1
+          }
         }
       case .list(let elements):
         guard !pops else { continue }

@@ -3,8 +3,8 @@ internal import TernNode
 import TernQuorum
 internal import TernReplication
 
-/// One seed for a cluster that runs itself: instances start in any order with unreliable discovery, and then come, go, move and fail,
-/// while clients use any of them. Nobody gives an order.
+/// One seed for a cluster that runs itself: instances start in any order with unreliable discovery, and then come, go,
+/// move and fail, while clients use any of them. Nobody gives an order.
 package struct MembershipTrial: Sendable {
   package enum Event: Sendable { case start, stop, kill, restart, move, suspend, cut, split, resize, handOver }
 
@@ -18,8 +18,11 @@ package struct MembershipTrial: Sendable {
   package var period: Int64
   package var duration: Int64 = 12_000
   /// Each event is drawn from this list.
-  package var events: [Event] = [.start, .start, .start, .stop, .kill, .restart, .move, .suspend, .cut, .cut, .split, .resize, .handOver]
-  /// Single connections stall for a moment, as after a lost packet. So a follower's log may be behind the answers of its leader.
+  package var events: [Event] = [
+    .start, .start, .start, .stop, .kill, .restart, .move, .suspend, .cut, .cut, .split, .resize, .handOver,
+  ]
+  /// Single connections stall for a moment, as after a lost packet. So a follower's log may be behind the answers of
+  /// its leader.
   package var losesPackets: Bool
   /// See `MemoryPressure`.
   package var hasMemoryPressure: Bool
@@ -34,10 +37,16 @@ package struct MembershipTrial: Sendable {
     func draw(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &random) }
     losesPackets = seed.isMultiple(of: 3)
     hasMemoryPressure = seed % 5 == 2
-    (setup.size, setup.zones, setup.replaceAfter) = ([1, 3, 3, 3, 5][draw(0...4)], [0, 3][draw(0...1)], [500, 2000][draw(0...1)])
+    (setup.size, setup.zones, setup.replaceAfter) = (
+      [1, 3, 3, 3, 5][draw(0...4)], [0, 3][draw(0...1)], [500, 2000][draw(0...1)]
+    )
     (setup.forwards, setup.syncsAlways) = (draw(0...2) > 0, draw(0...1) == 0)
-    (startsPartitioned, period, latency) = (draw(0...1) == 0, [400, 1000, 2500][draw(0...2)], [0...1, 0...5, 1...12][draw(0...2)])
-    (workload.usesAnyMember, workload.readers, workload.keysPerKind, workload.period) = (true, 2, 1, [10, 40][draw(0...1)])
+    (startsPartitioned, period, latency) = (
+      draw(0...1) == 0, [400, 1000, 2500][draw(0...2)], [0...1, 0...5, 1...12][draw(0...2)]
+    )
+    (workload.usesAnyMember, workload.readers, workload.keysPerKind, workload.period) = (
+      true, 2, 1, [10, 40][draw(0...1)]
+    )
     (workload.generationPeriod, workload.timeout) = (1500, 2500)
     if draw(0...1) == 0 { workload.kinds = [.register, .counter] }
     setup.timeout = [1000, 2000, 2000, 5000][draw(0...3)]
@@ -63,7 +72,8 @@ package struct MembershipTrial: Sendable {
     let application: UntidyClient? = untidiness.isEmpty ? nil : UntidyClient(world, untidiness)
     SocketFaults.inject(untidiness, into: world, for: duration)
     var size: Int = setup.size
-    var progress: ProgressWatch = ProgressWatch(bound: 2000 + 16 * latency.upperBound + (losesPackets ? 4 * Self.stallMax : 0))
+    var progress: ProgressWatch = ProgressWatch(
+      bound: 2000 + 16 * latency.upperBound + (losesPackets ? 4 * Self.stallMax : 0))
     if hasMemoryPressure { MemoryPressure.inject(into: world, seed: seed, for: duration) }
     let end: Int64 = world.now + duration
     while world.now < end, report.violations.isEmpty, world.ledger.violations.isEmpty {
@@ -80,8 +90,9 @@ package struct MembershipTrial: Sendable {
     return report
   }
 
-  /// Discovery names all instances, but each answer may lack some or fail. Two groups that know nothing of each other cannot be told from
-  /// two clusters, so an answer always has more than half of them, and all while the network is cut.
+  /// Discovery names all instances, but each answer may lack some or fail. Two groups that know nothing of each other
+  /// cannot be told from two clusters, so an answer always has more than half of them, and all while the network is
+  /// cut.
   ///
   /// - Returns: whether a cluster has formed
   private func begin(_ world: World) -> Bool {
@@ -94,16 +105,19 @@ package struct MembershipTrial: Sendable {
     let start: Int64 = world.now
     world.discovery = { [unowned world] _ in
       if world.draws(0.05) { return nil }
-      return startsPartitioned || world.now > start + 2500 ? hosts : Array(hosts.shuffled(using: &world.random).prefix(count / 2 + 1))
+      return startsPartitioned || world.now > start + 2500
+        ? hosts : Array(hosts.shuffled(using: &world.random).prefix(count / 2 + 1))
     }
     for host in hosts { world.after(Int64.random(in: 0...1500, using: &world.random)) { $0.restart(host) } }
     world.run(for: 5000)
     world.heal()
     world.discovery = { [unowned world] _ in world.draws(0.1) ? nil : hosts }
     guard world.run(for: 20_000, until: { $0.workingLeader != nil }) else { return false }
-    // From here on, an answer has the instances that are up, and some that are gone. Before the founding, new dead addresses in each answer
-    // would rightly prevent it (rule 13).
-    world.discovery = { [unowned world] _ in world.draws(0.1) ? nil : world.nodes.filter { $0.isUp || world.draws(0.2) }.map(\.host) }
+    // From here on, an answer has the instances that are up, and some that are gone. Before the founding, new dead
+    // addresses in each answer would rightly prevent it (rule 13).
+    world.discovery = { [unowned world] _ in
+      world.draws(0.1) ? nil : world.nodes.filter { $0.isUp || world.draws(0.2) }.map(\.host)
+    }
     world.run(for: 1000)
     return true
   }
@@ -125,7 +139,8 @@ package struct MembershipTrial: Sendable {
       world.crash(victim.host, losesPower: world.draws(0.5))
       world.after(pause) { $0.restart(victim.host) }
     case .move where isSpared && (free?.votes == true || !victim.votes):
-      guard let free, !free.remembers || world.mayForget([free.host, victim.host], wiped: [free.host, victim.host]) else { return }
+      guard let free, !free.remembers || world.mayForget([free.host, victim.host], wiped: [free.host, victim.host])
+      else { return }
       world.crash(victim.host)
       world.moveVolume(of: victim, to: free)
       world.after(pause) { $0.restart(free.host) }
@@ -134,8 +149,14 @@ package struct MembershipTrial: Sendable {
       world.after(pause) { $0.wake(victim.host) }
     case .cut where world.cuts.isEmpty:
       // Clients reach both sides.
-      let others: [Int] = world.nodes.map(\.host).filter { $0 != victim.host && (victim === leader || world.draws(0.7)) }
-      if world.draws(0.3) { world.cut(from: others, to: [victim.host]) } else { world.partition([victim.host], from: others) }
+      let others: [Int] = world.nodes.map(\.host).filter {
+        $0 != victim.host && (victim === leader || world.draws(0.7))
+      }
+      if world.draws(0.3) {
+        world.cut(from: others, to: [victim.host])
+      } else {
+        world.partition([victim.host], from: others)
+      }
       world.after(pause + 500) { if $0.draws(0.5) { $0.healSlowly() } else { $0.heal() } }
     case .split where world.cuts.isEmpty:
       let side: [Int] = Array(Set([victim, running.randomElement(using: &world.random) ?? victim].map(\.host))).sorted()
@@ -152,23 +173,32 @@ package struct MembershipTrial: Sendable {
     world.restart(node.host)
   }
 
-  /// Without faults, the cluster must reach its size with instances that are up, and the clients' replies must be consistent.
-  private func conclude(_ world: World, _ size: Int, _ application: UntidyClient?, _ fail: (Trial.Kind, String) -> Void) {
+  /// Without faults, the cluster must reach its size with instances that are up, and the clients' replies must be
+  /// consistent.
+  private func conclude(_ world: World, _ size: Int, _ application: UntidyClient?, _ fail: (Trial.Kind, String) -> Void)
+  {
     application?.stop()
     world.run(for: 3500)
     world.heal()
     world.wakeAll()
-    func wanted(_ world: World) -> Int { world.nodes.filter { $0.isUp && $0.votes }.map(\.configuration.membership.size).max() ?? size }
+    func wanted(_ world: World) -> Int {
+      world.nodes.filter { $0.isUp && $0.votes }.map(\.configuration.membership.size).max() ?? size
+    }
     let isComplete: Bool = world.run(for: 60_000) { world in
       // An instance that has lost its disk does not return. Others may still be ending.
       for node in world.nodes where !node.isUp && node.remembersWhenDown { start(node, world, size) }
       let eligible: [SimulatedNode] = world.nodes.filter(\.votes)
-      if eligible.count(where: \.isUp) < wanted(world), let free = eligible.first(where: { !$0.isUp }) { start(free, world, size) }
-      return world.workingLeader != nil && world.voters.count == wanted(world) && world.voters.allSatisfy { $0?.remembers == true }
+      if eligible.count(where: \.isUp) < wanted(world), let free = eligible.first(where: { !$0.isUp }) {
+        start(free, world, size)
+      }
+      return world.workingLeader != nil && world.voters.count == wanted(world)
+        && world.voters.allSatisfy { $0?.remembers == true }
         && world.nodes.allSatisfy { !$0.isUp || $0.core?.status.unreadiness == nil }
     }
     guard isComplete, let leader = world.workingLeader else {
-      return fail(.convergence, "\(world.voters.map { $0?.name ?? "absent" }) are not \(wanted(world)) voters: \(Self.waits(world))")
+      return fail(
+        .convergence,
+        "\(world.voters.map { $0?.name ?? "absent" }) are not \(wanted(world)) voters: \(Self.waits(world))")
     }
     let states: [String: KeyState] = world.concludeHistory(at: leader)
     for conflict in world.digestConflicts() { fail(.digest, conflict) }
@@ -179,6 +209,8 @@ package struct MembershipTrial: Sendable {
   }
 
   private static func waits(_ world: World) -> [String] {
-    world.nodes.compactMap { node in node.core.map { "\(node.name): \($0.clusterWait ?? $0.status.unreadiness ?? "ready")" } }
+    world.nodes.compactMap { node in
+      node.core.map { "\(node.name): \($0.clusterWait ?? $0.status.unreadiness ?? "ready")" }
+    }
   }
 }

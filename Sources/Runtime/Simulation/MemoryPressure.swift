@@ -1,9 +1,11 @@
 internal import TernEngine
 internal import TernNode
 
-/// A period in which the program beside a simulated node holds most of its container's memory. Saves and full syncs last until it ends.
+/// A period in which the program beside a simulated node holds most of its container's memory. Saves and full syncs
+/// last until it ends.
 ///
-/// The model counts the heap and the unwritten log. Limits are tiny, so that few writes reach the shares of the `MemoryBudget`.
+/// The model counts the heap and the unwritten log. Limits are tiny, so that few writes reach the shares of the
+/// `MemoryBudget`.
 struct MemoryPressure {
   let limitBytes: Int
   /// The world's time at which saves and full syncs may finish.
@@ -21,10 +23,14 @@ struct MemoryPressure {
   }
 
   fileprivate func neededBytes(_ core: NodeCore) -> Int {
-    max(0, programBytes + core.engine.usedBytes + (core.aof.isFollowing ? Int(core.engine.log.endOffset - core.aof.cursor) : 0))
+    max(
+      0,
+      programBytes + core.engine.usedBytes
+        + (core.aof.isFollowing ? Int(core.engine.log.endOffset - core.aof.cursor) : 0))
   }
 
-  /// Gives random nodes short periods of pressure. It has its own random numbers, so seeds without it keep their course.
+  /// Gives random nodes short periods of pressure. It has its own random numbers, so seeds without it keep their
+  /// course.
   static func inject(into world: World, seed: UInt64, for duration: Int64) {
     var random = SplitMix64(seed: seed ^ 0x6d65_6d6f_7279)
     for start in stride(from: 0, through: duration - 2000, by: 2000) {
@@ -50,7 +56,9 @@ extension SimulatedNode {
 
   func beginPressure(limitBytes: Int, percent: Int, busyFor duration: Int64) {
     world.noteFault("the program of \(name) fills \(percent) % of \(limitBytes) bytes of memory")
-    pressure = core.map { MemoryPressure($0, limitBytes: limitBytes, percent: percent, busyUntil: world.now + duration) }
+    pressure = core.map {
+      MemoryPressure($0, limitBytes: limitBytes, percent: percent, busyUntil: world.now + duration)
+    }
   }
 
   func endPressure() {
@@ -68,7 +76,9 @@ extension SimulatedNode {
     // The program has also mapped a large file.
     core.process.memory.droppableBytes = pressure.limitBytes
     core.process.memory.residentBytes = needed + core.engine.sparedBytes + pressure.limitBytes
-    if core.persistence.isSavingInBackground { _ = core.saveMoved(SaveProgress(.rdb, keysTotal: 1, startedAt: now), now: now) }
+    if core.persistence.isSavingInBackground {
+      _ = core.saveMoved(SaveProgress(.rdb, keysTotal: 1, startedAt: now), now: now)
+    }
     if pressure.isEnforced, world.now < pressure.busyUntil, needed > pressure.limitBytes {
       world.ledger.note("\(name) needs \(needed) bytes of memory, and has \(pressure.limitBytes)")
     }

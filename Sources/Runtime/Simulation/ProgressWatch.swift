@@ -2,9 +2,11 @@ internal import TernNode
 import TernQuorum
 internal import TernReplication
 
-/// The liveness check: whenever a majority of the voters can talk, the log is committed further within a bound after the latest fault.
+/// The liveness check: whenever a majority of the voters can talk, the log is committed further within a bound after
+/// the latest fault.
 struct ProgressWatch {
-  /// A silenced connection takes up to three election timeouts to notice, in addition to the fault that made it necessary.
+  /// A silenced connection takes up to three election timeouts to notice, in addition to the fault that made it
+  /// necessary.
   private static let silenceMilliseconds: Int64 = 4200
 
   /// In milliseconds.
@@ -18,8 +20,11 @@ struct ProgressWatch {
 
   mutating func look(at world: World) {
     defer { (faults, committed) = (world.faultLog.count, world.ledger.committedEnd) }
-    guard world.ledger.committedEnd == committed, world.faultLog.count == faults, world.hasTalkingMajority else { return since = nil }
-    if let leader = world.presentLeader?.node, let machine = leader.core?.quorum?.machine, machine.committed == machine.logEnd,
+    guard world.ledger.committedEnd == committed, world.faultLog.count == faults, world.hasTalkingMajority else {
+      return since = nil
+    }
+    if let leader = world.presentLeader?.node, let machine = leader.core?.quorum?.machine,
+      machine.committed == machine.logEnd,
       machine.holdsLease(now: leader.steadyTime)
     {
       // There is nothing to commit.
@@ -29,12 +34,14 @@ struct ProgressWatch {
     since = since ?? world.now
     let followsSilence: Bool = world.now - stalled - world.silencer.silencedAt < Self.silenceMilliseconds
     guard stalled > bound + (followsSilence ? Self.silenceMilliseconds : 0), violation == nil else { return }
-    violation = "nothing was committed for \(stalled) ms until \(world.now - World.beginning), although a majority could talk"
+    violation =
+      "nothing was committed for \(stalled) ms until \(world.now - World.beginning), although a majority could talk"
   }
 }
 
 extension World {
-  /// Whether each membership that may count has a majority of members that remember their data, and can all reach each other.
+  /// Whether each membership that may count has a majority of members that remember their data, and can all reach each
+  /// other.
   fileprivate var hasTalkingMajority: Bool {
     let fit: [SimulatedNode] = nodes.filter {
       $0.isUp && asleep[$0.host] == nil && $0.remembers && !$0.isEnding && $0.slowUntil < now - 1000
@@ -56,7 +63,8 @@ extension World {
     }
   }
 
-  /// Ends all partitions, but the connections that crossed one stay silent for a long time, as after many retransmissions of TCP.
+  /// Ends all partitions, but the connections that crossed one stay silent for a long time, as after many
+  /// retransmissions of TCP.
   package func healSlowly() {
     let delay: Int64 = 25_000
     for (id, connection) in connections.sorted(by: { $0.key < $1.key })

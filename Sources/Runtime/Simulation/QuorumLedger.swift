@@ -6,7 +6,8 @@ import TernReplication
 /// Checks at every step that the members of a quorum keep the protocol's promises:
 ///
 /// - there is one cluster, and an epoch has one leader;
-/// - everything that one leader has committed is in the log of each later one: all committed logs are prefixes of one sequence of bytes;
+/// - everything that one leader has committed is in the log of each later one: all committed logs are prefixes of one
+///   sequence of bytes;
 /// - a node that leads or answers a fence has its promise on disk;
 /// - nobody leads while the leader of a lower epoch holds a lease, with which it answers reads;
 /// - a member with a valid read lease has all that anybody takes for committed, and nobody leads a later epoch;
@@ -68,7 +69,11 @@ package struct QuorumLedger {
     let at = Int(offset - start)
     if let different = (0..<overlap).first(where: { bytes[at + $0] != piece[$0] }) {
       violations.append(
-        "\(name), leader of epoch \(epoch), has committed another log from offset \(offset + Int64(different)) on than leaders before it")
+        """
+        \(name), leader of epoch \(epoch), has committed another log from offset \(offset + Int64(different)) on \
+        than leaders before it
+        """
+      )
     }
     bytes.append(contentsOf: piece[overlap...])
   }
@@ -142,7 +147,9 @@ extension World {
       ledger.cluster = cluster
     }
     // The first time, compares everything that is there; later only new bytes.
-    let from = node.watched.committed < 0 ? core.engine.log.startOffset : max(node.watched.committed, core.engine.log.startOffset)
+    let from =
+      node.watched.committed < 0
+      ? core.engine.log.startOffset : max(node.watched.committed, core.engine.log.startOffset)
     node.watched.committed = committed
     guard from < committed, let bytes = core.engine.log.bytes(from: from, limit: Int(committed - from)) else { return }
     ledger.commit(bytes, from: from, by: node.name, epoch: epoch)
@@ -151,7 +158,9 @@ extension World {
   /// Nodes at the same offset of the same history must have the same data; returns contradictions.
   package func digestConflicts() -> [String] {
     var conflicts: [String] = []
-    let candidates = nodes.compactMap { node in node.core.map { (node, $0) } }.filter { $0.1.engine.log.isActive && $0.1.loading == nil }
+    let candidates = nodes.compactMap { node in node.core.map { (node, $0) } }.filter {
+      $0.1.engine.log.isActive && $0.1.loading == nil
+    }
     var digests: [Int: [UInt8]] = [:]
     func digest(_ i: Int) -> [UInt8] {
       if let known = digests[i] { return known }
@@ -161,11 +170,13 @@ extension World {
     }
     for (i, (node, core)) in candidates.enumerated() {
       for (j, (other, otherCore)) in candidates.enumerated().dropFirst(i + 1)
-      where core.history.replid == otherCore.history.replid && core.engine.log.endOffset == otherCore.engine.log.endOffset
+      where core.history.replid == otherCore.history.replid
+        && core.engine.log.endOffset == otherCore.engine.log.endOffset
         && digest(i) != digest(j)
       {
         let keys = node.differences(from: other).prefix(3).joined(separator: "; ")
-        conflicts.append("\(node.name) and \(other.name) differ at offset \(core.engine.log.endOffset) of one history: \(keys)")
+        conflicts.append(
+          "\(node.name) and \(other.name) differ at offset \(core.engine.log.endOffset) of one history: \(keys)")
       }
     }
     return conflicts

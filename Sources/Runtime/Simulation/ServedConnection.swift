@@ -1,7 +1,8 @@
 internal import TernEngine
 internal import TernNode
 
-/// A client's connection at a simulated node. It passes input on by the same rules as `ClientConnection` in Sources/Runtime/Drivers.
+/// A client's connection at a simulated node. It passes input on by the same rules as `ClientConnection` in
+/// Sources/Runtime/Drivers.
 final class ServedConnection {
   let session: Session
   let connection: Int
@@ -19,7 +20,8 @@ final class ServedConnection {
   init(_ session: Session, connection: Int) { (self.session, self.connection) = (session, connection) }
 
   var hasInput: Bool {
-    !isBlocked && session.gates.isDisjoint(with: [.blocked, .closing]) && !pending.isEmpty && pending.count >= neededBytes
+    !isBlocked && session.gates.isDisjoint(with: [.blocked, .closing]) && !pending.isEmpty
+      && pending.count >= neededBytes
   }
 
   /// One turn of the node's lock. Returns whether anything was consumed.

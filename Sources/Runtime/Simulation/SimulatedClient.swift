@@ -56,7 +56,9 @@ package final class SimulatedClient: SimulatedProcess {
 
   private func findPrimary() {
     let sentinels = world.sentinels.filter(\.isUp)
-    guard let sentinel = sentinels.randomElement(using: &world.random), let address = sentinel.primaryAddress else { return }
+    guard let sentinel = sentinels.randomElement(using: &world.random), let address = sentinel.primaryAddress else {
+      return
+    }
     link.open(world, from: host, to: address)
   }
 

@@ -16,7 +16,8 @@ extension SimulatedDisk {
         try staged.simulateDefinitions(event)
         switch event {
         case .selectDB(let index): database = index
-        case .key(let key): if case .corrupt(let reason) = staged.insert(key, into: database) { throw CommandError(reason) }
+        case .key(let key):
+          if case .corrupt(let reason) = staged.insert(key, into: database) { throw CommandError(reason) }
         case .aux(let name, let value):
           if name == Array("repl-id".utf8) { id = String(decoding: value, as: UTF8.self) }
           if name == Array("repl-offset".utf8) { offset = Int64(String(decoding: value, as: UTF8.self)) ?? -1 }
@@ -38,6 +39,8 @@ extension StagedKeyspace {
   /// Takes the definitions in a simulated file.
   func simulateDefinitions(_ event: RDBEvent) throws(CommandError) {
     if case .key = event { return }
-    if case .refusal(let reason)? = DefinitionLoader(engine.table.modules).take(event, into: &followers) { throw CommandError(reason) }
+    if case .refusal(let reason)? = DefinitionLoader(engine.table.modules).take(event, into: &followers) {
+      throw CommandError(reason)
+    }
   }
 }

@@ -3,7 +3,8 @@ internal import TernEngine
 internal import TernFormats
 internal import TernNode
 
-/// The files of a simulated node, on a disk in memory. Like a real one, it loses data at a power failure; faults and damage are injected.
+/// The files of a simulated node, on a disk in memory. Like a real one, it loses data at a power failure; faults and
+/// damage are injected.
 struct SimulatedDisk {
   private static let directory = "/data"
   private static let snapshotPath = "/data/dump.rdb"
@@ -18,7 +19,8 @@ struct SimulatedDisk {
   var isFull = false { didSet { planFaults() } }
   /// Files are damaged, and no start has established yet that nothing depends on the lost data.
   var isDamaged = false
-  /// The file of promises was replaced, and its directory could not be synced: a power failure may bring the old one back.
+  /// The file of promises was replaced, and its directory could not be synced: a power failure may bring the old one
+  /// back.
   private(set) var promiseIsInDoubt = false
 
   init() { makeDirectory() }
@@ -38,10 +40,11 @@ struct SimulatedDisk {
     makeDirectory()
   }
 
-  /// Discards unsynced data, except for a random part: the ends of files, and changes of directories, each independently.
+  /// Discards unsynced data, except for a random part: the ends of files, and changes of directories, each
+  /// independently.
   ///
-  /// - Parameter leavesGarbage: some blocks of the remaining ends contain other data, since the file had grown on disk before its bytes
-  ///   were written. Returns whether there are such blocks.
+  /// - Parameter leavesGarbage: some blocks of the remaining ends contain other data, since the file had grown on disk
+  ///   before its bytes were written. Returns whether there are such blocks.
   @discardableResult
   mutating func losePower(using random: inout some RandomNumberGenerator, leavesGarbage: Bool = false) -> Bool {
     var draws = SplitMix64(seed: random.next())
@@ -69,7 +72,8 @@ struct SimulatedDisk {
     return true
   }
 
-  /// Damages one of the files: overwrites a block, flips a bit, cuts its end, or removes it. Returns what it has done; nil if there is no file.
+  /// Damages one of the files: overwrites a block, flips a bit, cuts its end, or removes it. Returns what it has done;
+  /// nil if there is no file.
   mutating func rot(using random: inout some RandomNumberGenerator) -> String? {
     var draws = SplitMix64(seed: random.next())
     var found: [(path: String, byteCount: Int)] = []
@@ -119,7 +123,9 @@ struct SimulatedDisk {
 
   private func overwrite(_ block: Range<Int>, of path: String, using random: inout SplitMix64) {
     guard var bytes = read(path), block.upperBound <= bytes.count else { return }
-    for i in block { bytes[i] = (i - block.lowerBound).isMultiple(of: 16) ? 10 : UInt8.random(in: 0x80...0xff, using: &random) }
+    for i in block {
+      bytes[i] = (i - block.lowerBound).isMultiple(of: 16) ? 10 : UInt8.random(in: 0x80...0xff, using: &random)
+    }
     put(bytes, at: path)
   }
 
@@ -167,7 +173,9 @@ struct SimulatedDisk {
 
   var promise: [UInt8]? { read(Self.promisePath) }
 
-  private func read(_ path: String) -> [UInt8]? { (try? files.base.contents(of: path, byteCountMax: Self.bytesMax)) ?? nil }
+  private func read(_ path: String) -> [UInt8]? {
+    (try? files.base.contents(of: path, byteCountMax: Self.bytesMax)) ?? nil
+  }
 
   /// Returns nil if there is no snapshot.
   func openSnapshot() throws -> RDBFileLoader? { try RDBFileLoader(files, path: Self.snapshotPath) }

@@ -4,8 +4,9 @@ internal import TernNode
 internal import TernQuorum
 internal import TernReplication
 
-/// The append-only file of a simulated node: the real `AOFStore`, used in steps as in Sources/Runtime/Drivers. It handles disk errors in the same
-/// way: failed writes are repeated after a second, and files in doubt are replaced by new ones from the data in memory.
+/// The append-only file of a simulated node: the real `AOFStore`, used in steps as in Sources/Runtime/Drivers. It
+/// handles disk errors in the same way: failed writes are repeated after a second, and files in doubt are replaced by
+/// new ones from the data in memory.
 ///
 /// Times are the node's wall clock's milliseconds.
 final class SimulatedLog {
@@ -46,7 +47,8 @@ final class SimulatedLog {
     } else {
       let (scan, database): (AOFLogScan, Int) = try replay(core, upTo: .max, now)
       if let id = scan.replicationID {
-        core.adoptLoggedHistory(epoch: scan.historyEpoch, id: id, start: scan.start, offset: scan.offset, streamDatabase: database)
+        core.adoptLoggedHistory(
+          epoch: scan.historyEpoch, id: id, start: scan.start, offset: scan.offset, streamDatabase: database)
         store.index?.adopt(scan.increments)
         core.adoptLoadedCheckpoints(scan, log: store.index?.readToEnd(from: scan.marks.first ?? scan.offset) ?? [])
       }
@@ -89,7 +91,9 @@ final class SimulatedLog {
 
   /// Reads the files to find out, whatever the node believes.
   func canReload(upTo end: Int64) -> Bool {
-    guard failure == nil, restartAt == nil, rewrite == nil, let plan: AOFLoadPlan = try? store.loadPlan() else { return false }
+    guard failure == nil, restartAt == nil, rewrite == nil, let plan: AOFLoadPlan = try? store.loadPlan() else {
+      return false
+    }
     var replay: AOFReplay = AOFReplay(files, plan, chunkByteCount: 16 << 10)
     replay.isReadOnly = true
     return (try? scan(&replay, AOFLogScan(), upTo: end) { _, _, _ in })?.offset == end
@@ -125,13 +129,16 @@ final class SimulatedLog {
     }
     let scan: AOFLogScan = try scan(&replay, core.checkpointScan(for: plan), upTo: limit) { event, position, mark in
       func execute(_ arguments: [[UInt8]]) throws {
-        if let reason = core.load(arguments, session) { throw AOFError(.malformed, file: position.file, offset: position.offset, reason) }
+        if let reason = core.load(arguments, session) {
+          throw AOFError(.malformed, file: position.file, offset: position.offset, reason)
+        }
       }
       if case .rdb(let event) = event { try keys.simulateDefinitions(event) }
       switch event {
       case .file(let file): if file.byteCount > 0 { session.databaseIndex = 0 }
       case .rdb(.selectDB(let index)): database = index
-      case .rdb(.key(let key)): if case .corrupt(let reason) = keys.insert(key, into: database) { throw CommandError(reason) }
+      case .rdb(.key(let key)):
+        if case .corrupt(let reason) = keys.insert(key, into: database) { throw CommandError(reason) }
       case .rdb(.aux(let name, let value)): core.noteQuorumField(String(decoding: name, as: UTF8.self), value)
       case .rdb(.end):
         core.engine.install(keys)
@@ -252,8 +259,8 @@ final class SimulatedLog {
 
   // MARK: rewriting
 
-  /// Starts new files from the data in memory, because the data was replaced or the files are in doubt. The old ones stay valid until the
-  /// new ones are complete.
+  /// Starts new files from the data in memory, because the data was replaced or the files are in doubt. The old ones
+  /// stay valid until the new ones are complete.
   func beginAnew(_ core: NodeCore, now: Int64) {
     guard !truncateIfRequested(core, now), !core.lacksData else { return }
     retryAt = nil

@@ -17,7 +17,8 @@ extension SimulatedNode {
       if case .moduleAux(let aux) = event { contents["the definitions of \(aux.name)"] = "\(aux.items ?? [])" }
       if case .selectDB(let index) = event { prefix = index == 0 ? "" : "database \(index): " }
       guard case .key(let key) = event else { continue }
-      contents[prefix + String(decoding: key.name, as: UTF8.self)] = "\(Self.text(of: key.value)) until \(key.expireAt ?? -1)"
+      contents[prefix + String(decoding: key.name, as: UTF8.self)] =
+        "\(Self.text(of: key.value)) until \(key.expireAt ?? -1)"
     }
     return contents
   }

@@ -9,11 +9,14 @@ extension SimulatedNode {
 
   /// The epoch of `TERN FENCE`, if a sentinel has sent this command.
   static func fencedEpoch(_ bytes: [UInt8]) -> UInt64? {
-    guard bytes.count < 100, bytes.starts(with: "*3\r\n$4\r\nTERN\r\n$5\r\nFENCE".utf8) || bytes.starts(with: "*5\r\n$4\r\nTERN".utf8)
+    guard bytes.count < 100,
+      bytes.starts(with: "*3\r\n$4\r\nTERN\r\n$5\r\nFENCE".utf8) || bytes.starts(with: "*5\r\n$4\r\nTERN".utf8)
     else { return nil }
     var parser = RESPReplyParser()
     parser.append(bytes)
-    guard let words = (try? parser.next())?.elements, words.count > 2, words[1].bytes == Array("FENCE".utf8) else { return nil }
+    guard let words = (try? parser.next())?.elements, words.count > 2, words[1].bytes == Array("FENCE".utf8) else {
+      return nil
+    }
     return words[2].bytes.flatMap { UInt64(String(decoding: $0, as: UTF8.self)) }
   }
 
@@ -26,7 +29,9 @@ extension SimulatedNode {
       guard let fields = reply.elements, fields.count >= 6, let epoch = entry.fences.first else { continue }
       entry.fences.removeFirst()
       let promised = storedPromise?.epoch ?? 0
-      if promised < epoch { world.ledger.note("\(name) has answered the fence of epoch \(epoch), and its disk has promised \(promised)") }
+      if promised < epoch {
+        world.ledger.note("\(name) has answered the fence of epoch \(epoch), and its disk has promised \(promised)")
+      }
     }
   }
 }

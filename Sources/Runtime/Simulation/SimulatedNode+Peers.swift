@@ -25,14 +25,21 @@ extension SimulatedNode {
     switch effect {
     case .open(let link, let address):
       peerLinks[link] = world.connect(from: host, token: Self.token(of: link), to: address.host, port: address.port)
-    case .send(let link, let bytes): if let connection = peerLinks[link] { world.send(bytes, on: connection, fromClient: true) }
-    case .close(let link): if let connection = peerLinks.removeValue(forKey: link) { world.close(connection, byClient: true) }
+    case .send(let link, let bytes):
+      if let connection = peerLinks[link] { world.send(bytes, on: connection, fromClient: true) }
+    case .close(let link):
+      if let connection = peerLinks.removeValue(forKey: link) { world.close(connection, byClient: true) }
     case .announce(let view): peers = view.nodes
     case .checkDirectory(let check):
-      if let core { check.finish(problem: check.run(on: disk.files.base, isWritable: true, room: disk.isFull ? 0 : nil), core) }
+      if let core {
+        check.finish(problem: check.run(on: disk.files.base, isWritable: true, room: disk.isFull ? 0 : nil), core)
+      }
     case .discover:
       let answer: [ServerAddress]? = world.discovery(self)?.map { ServerAddress(host: World.address($0), port: port) }
-      later { $0.core?.discovered(answer ?? [], problem: answer == nil ? "Temporary failure in name resolution" : nil, now: $0.now) }
+      later {
+        $0.core?.discovered(
+          answer ?? [], problem: answer == nil ? "Temporary failure in name resolution" : nil, now: $0.now)
+      }
     }
   }
 

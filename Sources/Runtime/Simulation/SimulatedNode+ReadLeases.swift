@@ -9,7 +9,11 @@ extension SimulatedNode {
 
   /// The data that a linearizable read of its program gets at once.
   func findBasis() -> ReadBasis? {
-    if case .found(let basis)? = core?.program.snapshots.board.find(.linearizable, at: steadyTime) { basis } else { nil }
+    if case .found(let basis)? = core?.program.snapshots.board.find(.linearizable, at: steadyTime) {
+      basis
+    } else {
+      nil
+    }
   }
 
   /// After a read, a follower asks for a lease with its next answer to a heartbeat.
@@ -19,7 +23,11 @@ extension SimulatedNode {
   func watchReadLeases() {
     guard configuration.discovers, world.ledger.violations.isEmpty else { return }
     for holder in world.nodes where holder.holdsReadLease {
-      if holder === self { for other in world.nodes { checkLease(against: other) } } else { holder.checkLease(against: self) }
+      if holder === self {
+        for other in world.nodes { checkLease(against: other) }
+      } else {
+        holder.checkLease(against: self)
+      }
     }
   }
 
@@ -27,8 +35,15 @@ extension SimulatedNode {
     guard let core, let theirs: NodeCore = other.core else { return }
     if theirs.history.replid == core.history.replid {
       guard let committed: Int64 = theirs.quorum?.point.committed, committed > core.engine.log.endOffset else { return }
-      world.ledger.note("\(name) holds a read lease at offset \(core.engine.log.endOffset), and \(other.name) has committed \(committed)")
-    } else if let epoch: UInt64 = theirs.leadingEpoch, epoch > core.quorum?.machine?.epoch ?? 0, theirs.clusterID == core.clusterID {
+      world.ledger.note(
+        """
+        \(name) holds a read lease at offset \(core.engine.log.endOffset), and \(other.name) has committed \
+        \(committed)
+        """
+      )
+    } else if let epoch: UInt64 = theirs.leadingEpoch, epoch > core.quorum?.machine?.epoch ?? 0,
+      theirs.clusterID == core.clusterID
+    {
       world.ledger.note("\(other.name) leads epoch \(epoch), and \(name) holds a read lease of an earlier one")
     }
   }

@@ -4,8 +4,9 @@ package import TernNode
 package import TernQuorum
 internal import TernReplication
 
-/// A data node: the real `NodeCore`, with the simulated network, clock and disk instead of the drivers in Sources/Runtime/Drivers. The disk keeps
-/// synced data after a crash: RDB files, the file of promises, and the log with `appendonly yes`.
+/// A data node: the real `NodeCore`, with the simulated network, clock and disk instead of the drivers in
+/// Sources/Runtime/Drivers. The disk keeps synced data after a crash: RDB files, the file of promises, and the log with
+/// `appendonly yes`.
 package final class SimulatedNode: SimulatedProcess {
   package let host: Int
   package let name: String
@@ -62,9 +63,9 @@ package final class SimulatedNode: SimulatedProcess {
   private var lastMembership: QuorumMembership?
   var membership: QuorumMembership? { core?.quorum?.machine?.membership ?? lastMembership }
   private var acknowledgesDisk: Bool { configuration.appendonly && configuration.appendfsync == .always }
-  /// Whether the next start would vouch for everything that this node has acknowledged. Only the file of promises decides this, as the rest
-  /// of the machine's state is lost with the process. (The file is replaced as a whole and synced, so it also survives a power failure,
-  /// unless its directory could not be synced.)
+  /// Whether the next start would vouch for everything that this node has acknowledged. Only the file of promises
+  /// decides this, as the rest of the machine's state is lost with the process. (The file is replaced as a whole and
+  /// synced, so it also survives a power failure, unless its directory could not be synced.)
   var remembersWhenDown: Bool {
     guard !disk.isDamaged, !disk.promiseIsInDoubt, let stored = storedPromise, !stored.isLearner else { return false }
     return stored.cleanEnd != nil || stored.acknowledgesDisk && acknowledgesDisk
@@ -96,12 +97,16 @@ package final class SimulatedNode: SimulatedProcess {
 
   /// Whether it follows, and holds a reply to a client whose next command waits for the leader.
   var isFollowerInMidPipeline: Bool {
-    core?.isReplica == true && sessions.values.contains { $0.session.held != nil && $0.session.gates.contains(.blocked) }
+    core?.isReplica == true
+      && sessions.values.contains { $0.session.held != nil && $0.session.gates.contains(.blocked) }
   }
 
-  /// Sends requests on a new connection, and lets time pass until this number of replies has arrived. Returns nil after 2 s.
+  /// Sends requests on a new connection, and lets time pass until this number of replies has arrived. Returns nil after
+  /// 2 s.
   package func ask(_ request: [UInt8], replies count: Int) -> [RESPValue]? {
-    guard let core, case .success(let session) = core.openSession(address: "10.0.255.1:1", localAddress: "\(address):\(port)", now: now)
+    guard let core,
+      case .success(let session) = core.openSession(
+        address: "10.0.255.1:1", localAddress: "\(address):\(port)", now: now)
     else { return nil }
     defer { core.closeSession(session, now: now) }
     var pending = request
@@ -126,7 +131,9 @@ package final class SimulatedNode: SimulatedProcess {
   ///
   /// - Parameter asSentinel: members that elect take the orders of an election only from sentinels
   package func take(_ order: [String], asSentinel: Bool = false) {
-    guard let core, case .success(let session) = core.openSession(address: "10.0.255.2:1", localAddress: "\(address):\(port)", now: now)
+    guard let core,
+      case .success(let session) = core.openSession(
+        address: "10.0.255.2:1", localAddress: "\(address):\(port)", now: now)
     else { return }
     if asSentinel { core.execute(session, Self.sentinelGreeting.map { Array($0.utf8) }, now: now) }
     core.execute(session, order.map { Array($0.utf8) }, now: now)
@@ -151,7 +158,8 @@ package final class SimulatedNode: SimulatedProcess {
     let runID = (0..<5).map { _ in String(random.next() & 0xffff_ffff | 0x1_0000_0000, radix: 16).dropFirst() }.joined()
     let clock = VirtualClock(world, host)
     let core = NodeCore(
-      configuration: configuration, identity: .init(runID: runID), modules: world.modules(self), random: random, now: now,
+      configuration: configuration, identity: .init(runID: runID), modules: world.modules(self), random: random,
+      now: now,
       monotonicNanoseconds: { clock.nanoseconds })
     self.core = core
     core.process.memory.systemBytes = memoryBytes ?? 0
@@ -162,7 +170,8 @@ package final class SimulatedNode: SimulatedProcess {
     defer { for notice in repair.notices { world.note("\(name): \(notice.text)") } }
     do {
       if configuration.appendonly {
-        log = try SimulatedLog(disk, try repair.openLog(disk.placed(configuration).logFiles(tag: "1")), into: core, now: now)
+        log = try SimulatedLog(
+          disk, try repair.openLog(disk.placed(configuration).logFiles(tag: "1")), into: core, now: now)
       } else {
         try repair.checkSnapshot()
         try disk.loadSnapshot(into: core)
@@ -205,7 +214,8 @@ package final class SimulatedNode: SimulatedProcess {
     disk.outliveProcess()
   }
 
-  /// The machine has lost power, and with it everything that was not synced. Returns whether this has left garbage in a file.
+  /// The machine has lost power, and with it everything that was not synced. Returns whether this has left garbage in a
+  /// file.
   func losePower(leavesGarbage: Bool = false) -> Bool {
     disk.losePower(using: &world.random, leavesGarbage: leavesGarbage)
   }
@@ -329,7 +339,9 @@ package final class SimulatedNode: SimulatedProcess {
     if let log {
       if log.isRestartDue(now) { rewriteLog(anew: true) }
       // A member writes at once, unless its disk is slow.
-      while isMember, !acknowledgesDisk, world.now >= slowUntil, self.core === core, log.isFollowing(now), core.hasAOFBytes {
+      while isMember, !acknowledgesDisk, world.now >= slowUntil, self.core === core, log.isFollowing(now),
+        core.hasAOFBytes
+      {
         log.follow(core, now: now)
         drain(core)
       }
@@ -453,7 +465,8 @@ package final class SimulatedNode: SimulatedProcess {
     case .rewriteConfiguration(let session): core.completeHostWait(session, failure: nil, now: now)
     case .saveRole: break
     case .listen(let relisten): core.listened(relisten, succeeded: true, now: now)
-    case .startAOF where core.pendingTruncation != nil: later { if core.pendingTruncation != nil { $0.rewriteLog(anew: true) } }
+    case .startAOF where core.pendingTruncation != nil:
+      later { if core.pendingTruncation != nil { $0.rewriteLog(anew: true) } }
     case .startAOF: rewriteLog(anew: true)
     case .rewriteAOF: rewriteLog(anew: false)
     case .stopAOF, .aofSettingsChanged, .reload, .configurationChanged, .sleep, .crash, .command, .readOnSnapshot: break

@@ -3,7 +3,8 @@ internal import TernNode
 package import TernQuorum
 package import TernSentinel
 
-/// A sentinel: the real `SentinelCore`, with a small RESP server in front, driven by the world. Its configuration file survives a crash.
+/// A sentinel: the real `SentinelCore`, with a small RESP server in front, driven by the world. Its configuration file
+/// survives a crash.
 package final class SimulatedSentinel: SimulatedProcess {
   package let host: Int
   package let name: String
@@ -104,9 +105,12 @@ package final class SimulatedSentinel: SimulatedProcess {
     settle()
   }
 
-  /// Serves one command at a time, so that a reply that waits for a vote to be on disk precedes the replies to later commands.
+  /// Serves one command at a time, so that a reply that waits for a vote to be on disk precedes the replies to later
+  /// commands.
   private func serve(client: Int) {
-    while clients[client]?.isWaiting == false, let value = try? clients[client]?.parser.next() { serve(value, client: client) }
+    while clients[client]?.isWaiting == false, let value = try? clients[client]?.parser.next() {
+      serve(value, client: client)
+    }
   }
 
   private func serve(_ request: RESPValue, client: Int) {
@@ -163,7 +167,9 @@ package final class SimulatedSentinel: SimulatedProcess {
     case .send(let id, let arguments):
       guard let link = links[id] else { return }
       world.send(RESPCommand.encode(arguments), on: link.connection, fromClient: true)
-      guard arguments.count == 6, arguments[1] == Array("PROMOTE".utf8), let host = world.connections[link.connection]?.server else {
+      guard arguments.count == 6, arguments[1] == Array("PROMOTE".utf8),
+        let host = world.connections[link.connection]?.server
+      else {
         return
       }
       world.promotions = world.promotions.suffix(2) + [(host, arguments.map { String(decoding: $0, as: UTF8.self) })]

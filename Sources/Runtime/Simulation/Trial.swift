@@ -14,7 +14,8 @@ package struct Trial: Sendable {
     /// A history that no single server could have made: a lost write, a stale read, a torn transaction.
     case history
     case lostWrites = "lost writes"
-    /// An election in which too few members remembered their data, although no more had forgotten it than the protocol survives.
+    /// An election in which too few members remembered their data, although no more had forgotten it than the protocol
+    /// survives.
     case disaster
     /// A majority could talk, and nothing was committed in time.
     case progress
@@ -69,7 +70,8 @@ package struct Trial: Sendable {
       var first: Violation?
       func note(_ what: StaticString) {
         world.note("violated: \(what)")
-        first = first ?? Violation(kind: .invariant, text: "\"\(what)\" does not hold at \(world.now - World.beginning)")
+        first =
+          first ?? Violation(kind: .invariant, text: "\"\(what)\" does not hold at \(world.now - World.beginning)")
       }
       var report: Report = Invariants.watch(note, during: trial)
       if let first { report.violations.insert(first, at: 0) }
@@ -201,7 +203,9 @@ package struct Trial: Sendable {
     report.setup = setup
     func fail(_ kind: Kind, _ text: String) { report.violations.append(Violation(kind: kind, text: text)) }
 
-    if !world.run(for: 20_000, until: { $0.settledPrimary != nil }) { fail(.convergence, "never began: \(world.divergences())") }
+    if !world.run(for: 20_000, until: { $0.settledPrimary != nil }) {
+      fail(.convergence, "never began: \(world.divergences())")
+    }
     world.faults = faults
     world.sufferFaults(among: world.faultyHosts, for: duration)
     let application: UntidyClient? = untidiness.isEmpty ? nil : UntidyClient(world, untidiness)
@@ -221,7 +225,13 @@ package struct Trial: Sendable {
   private func checkLedger(_ world: World, _ fail: (Kind, String) -> Void) {
     if let first = world.ledger.violations.first { fail(.ledger, first) }
     if world.ledger.disasters > 0, faults.sparesQuorum {
-      fail(.disaster, "too few members remembered in \(world.ledger.disasters) elections, though no more were made to forget than that")
+      fail(
+        .disaster,
+        """
+        too few members remembered in \(world.ledger.disasters) elections, though no more were made to forget than \
+        that
+        """
+      )
     }
   }
 
@@ -235,17 +245,22 @@ package struct Trial: Sendable {
     if let primary = world.settledPrimary { end = world.concludeHistory(at: primary) }
     for conflict in world.digestConflicts() { fail(.digest, conflict) }
     checkLedger(world, fail)
-    // Where an operator allowed losses (`sparesQuorum`), data may be missing, and values that were read before may disappear.
+    // Where an operator allowed losses (`sparesQuorum`), data may be missing, and values that were read before may
+    // disappear.
     if world.ledger.disasters == 0 || faults.sparesQuorum {
       for violation in world.history.violations() { fail(.history, violation) }
       let unread = world.history.byKey.map(\.key).filter { end[$0] == nil }
-      if !unread.isEmpty, settles { fail(.convergence, "keys that cannot be read at the end: \(unread.joined(separator: " "))") }
+      if !unread.isEmpty, settles {
+        fail(.convergence, "keys that cannot be read at the end: \(unread.joined(separator: " "))")
+      }
       let lost = world.history.lostWrites { end[$0] }
       if lost > 0 { fail(.lostWrites, "\(lost) acknowledged writes were lost") }
     }
     guard settles else { return }
     let findings: [Violation] = application?.conclude() ?? []
-    if world.ledger.disasters == 0 || faults.sparesQuorum { for finding in findings { fail(finding.kind, finding.text) } }
+    if world.ledger.disasters == 0 || faults.sparesQuorum {
+      for finding in findings { fail(finding.kind, finding.text) }
+    }
     if !world.run(for: 10_000, until: { $0.divergences().isEmpty }) { fail(.convergence, "\(world.divergences())") }
   }
 }

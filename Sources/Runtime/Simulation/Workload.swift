@@ -13,8 +13,8 @@ package struct Workload: Sendable {
   package var generationPeriod: Int64 = 4_000
   /// The share of operations that only read.
   package var readShare = 0.4
-  /// The number of clients that only read. A leader delays reads that follow an unacknowledged write, so these clients see more of a
-  /// deposed leader than others.
+  /// The number of clients that only read. A leader delays reads that follow an unacknowledged write, so these clients
+  /// see more of a deposed leader than others.
   package var readers = 0
   /// Mean time between a client's operations, when answered.
   package var period: Int64 = 20
@@ -42,14 +42,16 @@ package struct Workload: Sendable {
     }
   }
 
-  func action(_ kind: Kind, value: String, isReader: Bool, using random: inout some RandomNumberGenerator) -> KeyAction {
+  func action(_ kind: Kind, value: String, isReader: Bool, using random: inout some RandomNumberGenerator) -> KeyAction
+  {
     if isReader { return Self.reading(kind) }
     if Double.random(in: 0..<1, using: &random) < readShare { return Self.reading(kind) }
     switch kind {
     case .register: return .set(value)
     case .exchange: return .exchange(value)
     case .counter: return .increment
-    case .set: return Double.random(in: 0..<1, using: &random) < 0.2 ? .remove(recent(value, using: &random)) : .add(value)
+    case .set:
+      return Double.random(in: 0..<1, using: &random) < 0.2 ? .remove(recent(value, using: &random)) : .add(value)
     case .list: return Double.random(in: 0..<1, using: &random) < 0.2 ? .pop : .push(value)
     case .pair: return .incrementBoth
     }
@@ -57,14 +59,17 @@ package struct Workload: Sendable {
 
   /// A value that the client wrote lately: `name-number`, a little lower than `value`.
   private func recent(_ value: String, using random: inout some RandomNumberGenerator) -> String {
-    guard let dash = value.lastIndex(of: "-"), let number = Int(value[value.index(after: dash)...]) else { return value }
+    guard let dash = value.lastIndex(of: "-"), let number = Int(value[value.index(after: dash)...]) else {
+      return value
+    }
     return "\(value[..<dash])-\(number - Int.random(in: 1...20, using: &random))"
   }
 
   /// The requests of an action, and how many replies belong to it.
   ///
   /// - Parameter readsInScript: a single read is made by a script, which must pass the same gates
-  static func encode(_ action: KeyAction, _ key: String, readsInScript: Bool = false) -> (bytes: [UInt8], replies: Int) {
+  static func encode(_ action: KeyAction, _ key: String, readsInScript: Bool = false) -> (bytes: [UInt8], replies: Int)
+  {
     func one(_ words: String...) -> (bytes: [UInt8], replies: Int) {
       let isRead: Bool = ["GET", "SMEMBERS", "LRANGE"].contains(words.first)
       let script: [String] = readsInScript && isRead ? ["EVAL", "return redis.call(unpack(ARGV))", "0"] : []

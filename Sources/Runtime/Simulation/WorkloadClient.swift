@@ -1,8 +1,8 @@
 internal import TernEngine
 internal import TernNode
 
-/// A client that asks the sentinels for the primary, runs a `Workload`, one operation at a time, and records the replies in the world's
-/// history.
+/// A client that asks the sentinels for the primary, runs a `Workload`, one operation at a time, and records the
+/// replies in the world's history.
 package final class WorkloadClient: SimulatedProcess {
   package let host: Int
   package let name: String
@@ -11,7 +11,8 @@ package final class WorkloadClient: SimulatedProcess {
   package private(set) var incarnation = 0
   /// Stops after the current operation.
   package var isStopped = false
-  /// The client stays with the first primary that it finds, whatever the sentinels say later, as in the classic partition experiment.
+  /// The client stays with the first primary that it finds, whatever the sentinels say later, as in the classic
+  /// partition experiment.
   package var staysWithPrimary = false
   private let isReader: Bool
   private unowned let world: World
@@ -61,7 +62,8 @@ package final class WorkloadClient: SimulatedProcess {
     guard let kind = workload.kinds.randomElement(using: &world.random) else { return }
     written += 1
     let key = workload.key(kind, at: world.now, using: &world.random)
-    send(workload.action(kind, value: "\(name)-\(written)", isReader: isReader, using: &world.random), on: key, connection)
+    send(
+      workload.action(kind, value: "\(name)-\(written)", isReader: isReader, using: &world.random), on: key, connection)
   }
 
   private func send(_ action: KeyAction, on key: String, _ connection: Int) {
@@ -135,9 +137,9 @@ extension World {
 
   package var workloadClients: [WorkloadClient] { processes.compactMap { $0 as? WorkloadClient } }
 
-  /// Stops the clients, waits for their operations, and reads every key of the history once at `node`, to check acknowledged writes. The
-  /// reads become part of the history. If `node` no longer leads, the current leader is asked. A key without a reply after several attempts
-  /// has no state.
+  /// Stops the clients, waits for their operations, and reads every key of the history once at `node`, to check
+  /// acknowledged writes. The reads become part of the history. If `node` no longer leads, the current leader is asked.
+  /// A key without a reply after several attempts has no state.
   package func concludeHistory(at node: SimulatedNode) -> [String: KeyState] {
     for client in workloadClients { client.isStopped = true }
     _ = run(for: 5_000) { $0.workloadClients.allSatisfy(\.isIdle) }
@@ -161,7 +163,8 @@ extension World {
     let action = Workload.reading(kind)
     let (bytes, count) = Workload.encode(action, key)
     let operation = history.invoke(action, on: key, by: "reader", at: now)
-    guard let replies = node.ask(bytes, replies: count), case .result(let result) = Workload.decode(replies, of: action) else { return nil }
+    guard let replies = node.ask(bytes, replies: count), case .result(let result) = Workload.decode(replies, of: action)
+    else { return nil }
     history.complete(operation, result, at: now)
     switch (kind, result) {
     case (.counter, .text(let text)): return text.flatMap { Int64($0) }.map { .number($0) } ?? .nothing

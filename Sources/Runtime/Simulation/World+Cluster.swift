@@ -8,7 +8,9 @@ internal import TernSentinel
 extension World {
   package var clients: [SimulatedClient] { processes.compactMap { $0 as? SimulatedClient } }
   package var hosts: [Int] { Array(processes.indices) }
-  package var faultyHosts: [Int] { processes.indices.filter { !(processes[$0] is SimulatedClient || processes[$0] is UntidyClient) } }
+  package var faultyHosts: [Int] {
+    processes.indices.filter { !(processes[$0] is SimulatedClient || processes[$0] is UntidyClient) }
+  }
 
   /// Starts `nodes` data nodes (the first is the primary), `sentinels`, and `clients` that count.
   package func startCluster(
@@ -84,8 +86,8 @@ extension World {
     let members = core.quorum?.machine?.membership.names
     func isCounted(_ node: SimulatedNode) -> Bool { node.memberName.map { members?.contains($0) ?? true } ?? false }
     var obstacles: [String] = []
-    // A spare node follows no primary until it gets an order. Another replica that is not a member, and has never been connected to the
-    // primary, follows its last order. As with Redis, sentinels do not know it.
+    // A spare node follows no primary until it gets an order. Another replica that is not a member, and has never been
+    // connected to the primary, follows its last order. As with Redis, sentinels do not know it.
     for node in up where node !== primary && !follows(node, primary) {
       guard !isCounted(node), node.isMember || replicas.contains(where: { follows(node, $0) }) else {
         obstacles.append("\(node.name) does not follow \(primary.name)")
@@ -95,7 +97,8 @@ extension World {
     let online = core.downstream.replicas.filter(\.isOnline)
     if online.count != replicas.count {
       let names = online.map { "\($0.shownAddress):\($0.listeningPort)" }
-      obstacles.append("\(primary.name) has \(online.count) online replicas (\(names.joined(separator: " "))) of \(replicas.count)")
+      obstacles.append(
+        "\(primary.name) has \(online.count) online replicas (\(names.joined(separator: " "))) of \(replicas.count)")
     }
     for sentinel in sentinels where sentinel.isUp {
       guard let group = sentinel.core?.groups.first, let address = sentinel.primaryAddress else {
@@ -144,7 +147,9 @@ extension World {
       } else if node.digest != digest {
         problems.append("\(node.name) differs from the primary")
       }
-      if other.history.replid != core.history.replid { problems.append("\(node.name) has replication id \(other.history.replid)") }
+      if other.history.replid != core.history.replid {
+        problems.append("\(node.name) has replication id \(other.history.replid)")
+      }
     }
     return problems
   }

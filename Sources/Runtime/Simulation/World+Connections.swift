@@ -2,10 +2,11 @@ internal import TernEngine
 
 /// Connections that break at one end before they do at the other: the way in which one message comes twice.
 extension World {
-  /// From now on nothing that one end sends arrives. A while later that end's connection is reset, and it may reconnect and repeat its
-  /// data. At last the original data arrives on the old connection, followed by its end.
+  /// From now on nothing that one end sends arrives. A while later that end's connection is reset, and it may reconnect
+  /// and repeat its data. At last the original data arrives on the old connection, followed by its end.
   func resetHalf() {
-    guard let id = connections.keys.sorted().randomElement(using: &random), let connection = connections[id], connection.isAccepted,
+    guard let id = connections.keys.sorted().randomElement(using: &random), let connection = connections[id],
+      connection.isAccepted,
       !connection.clientIsClosed, !connection.serverIsClosed
     else { return }
     // Usually the connecting side has data to repeat.
@@ -37,7 +38,9 @@ extension World {
     guard processes[host] is SimulatedNode else { return }
     var parser = RESPReplyParser()
     parser.append(bytes)
-    guard let words = (try? parser.next())?.elements?.compactMap(\.bytes), words.first == Array("TERN".utf8) else { return }
+    guard let words = (try? parser.next())?.elements?.compactMap(\.bytes), words.first == Array("TERN".utf8) else {
+      return
+    }
     let order = words.map { String(decoding: $0, as: UTF8.self) }
     count(.duplicate)
     note("again to \(processes[host].name): \(order.joined(separator: " "))")

@@ -31,7 +31,8 @@ extension World {
     // The leader is among them: with it, the others could go on.
     let leader: SimulatedNode? = presentLeader?.node
     let order: [SimulatedNode] = counted.shuffled(using: &random)
-    let lost: [SimulatedNode] = Array((order.filter { $0 === leader } + order.filter { $0 !== leader }).prefix(members.copies))
+    let lost: [SimulatedNode] = Array(
+      (order.filter { $0 === leader } + order.filter { $0 !== leader }).prefix(members.copies))
     guard leader != nil, lost.count < counted.count else { return }
     count(.unmounted)
     let returnsIn: Int64 = Int64.random(in: 500...6_000, using: &random)
@@ -53,7 +54,9 @@ extension World {
   /// A node refuses to start, as its disk was damaged. That must say where; then an operator gives it an empty disk.
   func replaceDisk(of node: SimulatedNode, _ error: any Error) {
     noteFault("\(node.name) refuses to start: \(error)")
-    if !Self.namesPlace(error) { ledger.note("\(node.name) refuses to start without saying which file is damaged, and where: \(error)") }
+    if !Self.namesPlace(error) {
+      ledger.note("\(node.name) refuses to start without saying which file is damaged, and where: \(error)")
+    }
     if node.repairsItself {
       ledger.note("\(node.name) does not repair itself: \(error)")
     }

@@ -47,7 +47,9 @@ extension World {
     closeConnections(of: host)
     processes[host].crash()
     onChange?()
-    guard losesPower, let node = processes[host] as? SimulatedNode, node.losePower(leavesGarbage: leavesGarbage) else { return }
+    guard losesPower, let node = processes[host] as? SimulatedNode, node.losePower(leavesGarbage: leavesGarbage) else {
+      return
+    }
     count(.garbage)
     noteFault("what \(node.name) had not synced is garbage")
   }
@@ -94,7 +96,9 @@ extension World {
     // Clients take part in partitions, but have no other faults.
     let machines = hosts.filter { !(processes[$0] is WorkloadClient) }
     if faults.clockDriftMax > 0 {
-      for host in hosts { setClockRate(of: host, 1 + Double.random(in: -faults.clockDriftMax...faults.clockDriftMax, using: &random)) }
+      for host in hosts {
+        setClockRate(of: host, 1 + Double.random(in: -faults.clockDriftMax...faults.clockDriftMax, using: &random))
+      }
     }
     recur(faults.crashPeriod, until: end) { world in
       guard let host = machines.randomElement(using: &world.random) else { return }
@@ -104,7 +108,8 @@ extension World {
       guard world.mayForget(nodes) else { return }
       var damaged: Set<Int> = []
       for host in nodes {
-        let leavesGarbage = world.draws(world.faults.garbageShare) && world.mayForget(nodes, wiped: damaged.union([host]))
+        let leavesGarbage =
+          world.draws(world.faults.garbageShare) && world.mayForget(nodes, wiped: damaged.union([host]))
         if leavesGarbage { damaged.insert(host) }
         world.crash(host, losesPower: true, leavesGarbage: leavesGarbage)
       }
@@ -112,7 +117,8 @@ extension World {
       for host in nodes { world.restartLater(host) }
     }
     recur(faults.shutdownPeriod, until: end) { world in
-      guard let host = nodes.randomElement(using: &world.random), let node = world.processes[host] as? SimulatedNode, node.isUp,
+      guard let host = nodes.randomElement(using: &world.random), let node = world.processes[host] as? SimulatedNode,
+        node.isUp,
         world.asleep[host] == nil
       else { return }
       // A shutdown that cannot be clean is a crash, and a node that was asked to stop may be killed before it has.
@@ -132,13 +138,16 @@ extension World {
       world.moveWallClock(of: host, by: Int64.random(in: world.faults.clockJump, using: &world.random))
     }
     recur(faults.slowDiskPeriod, until: end) { world in
-      guard let host = nodes.randomElement(using: &world.random), let node = world.processes[host] as? SimulatedNode else { return }
+      guard let host = nodes.randomElement(using: &world.random), let node = world.processes[host] as? SimulatedNode
+      else { return }
       world.count(.slowDisk)
       node.slowUntil = world.now + Int64.random(in: world.faults.slowDiskLength, using: &world.random)
       world.noteFault("the disk of \(node.name) is slow")
     }
     recur(faults.slowLinkPeriod, until: end) { world in
-      guard let from = hosts.randomElement(using: &world.random), let to = hosts.randomElement(using: &world.random), from != to else {
+      guard let from = hosts.randomElement(using: &world.random), let to = hosts.randomElement(using: &world.random),
+        from != to
+      else {
         return
       }
       world.count(.slowLink)
@@ -147,7 +156,9 @@ extension World {
         world.now + Int64.random(in: world.faults.slowLinkLength, using: &world.random)
     }
     recur(faults.resetPeriod, until: end) { world in
-      guard let id = world.connections.keys.sorted().randomElement(using: &world.random), world.connections[id]?.isAccepted == true else {
+      guard let id = world.connections.keys.sorted().randomElement(using: &world.random),
+        world.connections[id]?.isAccepted == true
+      else {
         return
       }
       world.count(.reset)
@@ -156,7 +167,9 @@ extension World {
       world.reset(id)
     }
     recur(faults.failingDiskPeriod, until: end) { world in
-      guard let host = nodes.randomElement(using: &world.random), let node = world.processes[host] as? SimulatedNode, node.isUp else {
+      guard let host = nodes.randomElement(using: &world.random), let node = world.processes[host] as? SimulatedNode,
+        node.isUp
+      else {
         return
       }
       world.failDisk(of: node)
@@ -171,7 +184,9 @@ extension World {
     recur(faults.strayOrderPeriod, until: end) { $0.strayOrder() }
     recur(faults.memberOrderPeriod, until: end) { $0.memberOrder() }
     recur(faults.failoverPeriod, until: end) { world in
-      guard let sentinel = world.sentinels.filter(\.isUp).randomElement(using: &world.random), world.asleep[sentinel.host] == nil else {
+      guard let sentinel = world.sentinels.filter(\.isUp).randomElement(using: &world.random),
+        world.asleep[sentinel.host] == nil
+      else {
         return
       }
       world.count(.failover)
@@ -191,7 +206,8 @@ extension World {
       guard case .leading(let epoch, _)? = node.core?.quorum?.machine?.role else { return nil }
       return (node, epoch)
     }
-    guard let (leader, epoch) = leading.randomElement(using: &random), let node = members.randomElement(using: &random), node !== leader
+    guard let (leader, epoch) = leading.randomElement(using: &random), let node = members.randomElement(using: &random),
+      node !== leader
     else { return }
     count(.strayOrder)
     noteFault("order to \(node.name): follow \(leader.name) in epoch \(epoch)")
@@ -266,8 +282,8 @@ extension World {
     after(Int64.random(in: faults.healDelay, using: &random)) { $0.heal() }
   }
 
-  /// Whether the protocol survives a crash of these nodes now, with the disks of `wiped` lost: whether enough members will remember their
-  /// data.
+  /// Whether the protocol survives a crash of these nodes now, with the disks of `wiped` lost: whether enough members
+  /// will remember their data.
   func mayForget(_ hosts: [Int], wiped: Set<Int> = []) -> Bool {
     guard faults.sparesQuorum else { return true }
     return countingMemberships.allSatisfy { membership in

@@ -4,11 +4,13 @@ internal import TernReplication
 
 /// The members, and their changes by an operator while the cluster runs.
 extension World {
-  /// The memberships that an election may use: the newest that a quorum has acknowledged, and all later changes that any node knows.
+  /// The memberships that an election may use: the newest that a quorum has acknowledged, and all later changes that
+  /// any node knows.
   var countingMemberships: [QuorumMembership] {
     guard let settled = ledger.members else { return [] }
     var memberships = [settled]
-    for membership in nodes.compactMap(\.membership) where membership.version > settled.version && !memberships.contains(membership) {
+    for membership in nodes.compactMap(\.membership)
+    where membership.version > settled.version && !memberships.contains(membership) {
       memberships.append(membership)
     }
     return memberships
@@ -16,7 +18,9 @@ extension World {
 
   /// Whether enough members remember their data for an election to find all acknowledged writes.
   func isSpared(_ membership: QuorumMembership, _ remembers: (SimulatedNode) -> Bool) -> Bool {
-    let remembering = nodes.count { node in node.memberName.map { membership.names.contains($0) } == true && remembers(node) }
+    let remembering = nodes.count { node in
+      node.memberName.map { membership.names.contains($0) } == true && remembers(node)
+    }
     let majority = membership.version > .configured ? membership.names.count / 2 + 1 : 1
     return remembering >= max(majority, membership.names.count - membership.copies + 1)
   }
@@ -25,7 +29,8 @@ extension World {
   var presentLeader: (node: SimulatedNode, epoch: UInt64, members: QuorumMembership)? {
     var leader: (node: SimulatedNode, epoch: UInt64, members: QuorumMembership)?
     for node in nodes where node.isUp && asleep[node.host] == nil {
-      guard let machine = node.core?.quorum?.machine, case .leading(let epoch, _) = machine.role, epoch > leader?.epoch ?? 0
+      guard let machine = node.core?.quorum?.machine, case .leading(let epoch, _) = machine.role,
+        epoch > leader?.epoch ?? 0
       else { continue }
       leader = (node, epoch, machine.membership)
     }
@@ -44,12 +49,15 @@ extension World {
       return change(.remove(name), epoch)
     }
     guard let spare = spares.randomElement(using: &random), let name = spare.memberName else { return }
-    // A new member first has to follow, as the documentation says. For one that already does, the order changes nothing.
+    // A new member first has to follow, as the documentation says. For one that already does, the order changes
+    // nothing.
     isChangingMembers = true
     note("\(spare.name) is to follow \(leader.name) in epoch \(epoch), and to be a member")
     spare.take(["TERN", "FENCE", "\(epoch)"], asSentinel: true)
     after(Int64.random(in: 20...300, using: &random)) { world in
-      guard world.faults.memberOrderPeriod > 0, spare.isUp, world.asleep[spare.host] == nil else { return world.isChangingMembers = false }
+      guard world.faults.memberOrderPeriod > 0, spare.isUp, world.asleep[spare.host] == nil else {
+        return world.isChangingMembers = false
+      }
       spare.take(["TERN", "FOLLOW", "\(epoch)", leader.address, "\(leader.port)"], asSentinel: true)
       world.after(Int64.random(in: 100...1_500, using: &world.random)) { world in
         world.isChangingMembers = false

@@ -23,7 +23,12 @@ extension World {
       return node.logWatch = LogWatch(fullSyncs: fullSyncs)
     }
     if log.endOffset < node.logWatch.matched {
-      ledger.note("\(node.name) has cut its log at offset \(log.endOffset), although it was committed up to \(node.logWatch.matched)")
+      ledger.note(
+        """
+        \(node.name) has cut its log at offset \(log.endOffset), although it was committed up to \
+        \(node.logWatch.matched)
+        """
+      )
       node.logWatch.matched = 0
     }
     // Logs of the same id are equal. The leader's id is valid for all of its followers' logs.
@@ -34,19 +39,29 @@ extension World {
   /// A member sends PSYNC.
   func noteRequest(of node: SimulatedNode, _ core: NodeCore) {
     let fork: Int64? = core.fork?.offset
-    node.logWatch.fork = fork.flatMap { $0 == core.engine.log.endOffset || node.log?.canReload(upTo: $0) == true ? $0 : nil }
+    node.logWatch.fork = fork.flatMap {
+      $0 == core.engine.log.endOffset || node.log?.canReload(upTo: $0) == true ? $0 : nil
+    }
   }
 
   /// Its leader has answered with a full sync.
   func checkNeed(ofFullSyncOf node: SimulatedNode, _ core: NodeCore) {
-    guard let fork: Int64 = node.logWatch.fork, let leader: NodeCore = leader(of: core), leader.engine.log.startOffset <= fork,
+    guard let fork: Int64 = node.logWatch.fork, let leader: NodeCore = leader(of: core),
+      leader.engine.log.startOffset <= fork,
       leader.engine.log.endOffset - fork <= leader.configuration.replBacklogSize
     else { return }
-    ledger.note("\(node.name) gets a needless full sync: it shares the log up to offset \(fork) with its leader, which has the rest")
+    ledger.note(
+      """
+      \(node.name) gets a needless full sync: it shares the log up to offset \(fork) with its leader, which has \
+      the rest
+      """
+    )
   }
 
   private func leader(of core: NodeCore) -> NodeCore? {
-    guard let epoch: UInt64 = core.quorum?.machine?.epoch, let host: Int = ledger.leaders[epoch]?.host else { return nil }
+    guard let epoch: UInt64 = core.quorum?.machine?.epoch, let host: Int = ledger.leaders[epoch]?.host else {
+      return nil
+    }
     return (processes[host] as? SimulatedNode)?.core.flatMap { $0.leadingEpoch == epoch ? $0 : nil }
   }
 }

@@ -1,13 +1,14 @@
-/// Misleading signs of life and death. Sentinels replace a leader at once if its connections break and its port refuses new ones. That must
-/// be safe if the leader is alive, and a dead leader must be replaced even without these signs.
+/// Misleading signs of life and death. Sentinels replace a leader at once if its connections break and its port refuses
+/// new ones. That must be safe if the leader is alive, and a dead leader must be replaced even without these signs.
 extension World {
-  /// For a while, a firewall rejects everything from the other nodes and the sentinels to one node. They see what they would see after a
-  /// crash. The node notices nothing, and its clients still reach it.
+  /// For a while, a firewall rejects everything from the other nodes and the sentinels to one node. They see what they
+  /// would see after a crash. The node notices nothing, and its clients still reach it.
   func rejectPeers(of host: Int) {
     guard processes[host].isUp, rejecting.insert(host).inserted else { return }
     count(.firewall)
     noteFault("a firewall rejects the peers of \(processes[host].name)")
-    for (id, connection) in connections.sorted(by: { $0.key < $1.key }) where connection.isAccepted && !connection.isSilent {
+    for (id, connection) in connections.sorted(by: { $0.key < $1.key })
+    where connection.isAccepted && !connection.isSilent {
       if isRejected(connection) {
         breakOneEnd(id, atServer: false)
       } else if connection.client == host {
@@ -22,7 +23,8 @@ extension World {
       && (processes[connection.client] is SimulatedNode || processes[connection.client] is SimulatedSentinel)
   }
 
-  /// Resets one end. The other one stays half-open until `faults.halfOpenLength` is over, as if its keepalive had failed then.
+  /// Resets one end. The other one stays half-open until `faults.halfOpenLength` is over, as if its keepalive had
+  /// failed then.
   func breakOneEnd(_ id: Int, atServer: Bool) {
     connections[id]?.toServer = []
     connections[id]?.toClient = []

@@ -3,7 +3,8 @@ internal import TernNode
 
 /// Long commands.
 extension World {
-  /// The node's lock is held for that long. Its events wait, and another thread sends its signs of life, as `BusyWatch` in Sources/Runtime/Drivers does.
+  /// The node's lock is held for that long. Its events wait, and another thread sends its signs of life, as `BusyWatch`
+  /// in Sources/Runtime/Drivers does.
   package func occupy(_ node: SimulatedNode, for duration: Int64) {
     guard let identity = node.core?.process.identity, asleep[node.host] == nil else { return }
     noteFault("\(node.name) is busy for \(duration) ms")
@@ -22,20 +23,26 @@ extension World {
 
   private func sendSign(_ request: [UInt8], of sender: SimulatedNode) {
     sender.workedAt = sender.steadyTime
-    for peer in nodes where sender.peers.contains(where: { $0.host == peer.address }) && canReach(sender.host, peer.host) {
+    for peer in nodes
+    where sender.peers.contains(where: { $0.host == peer.address }) && canReach(sender.host, peer.host) {
       after(latency(), on: peer.host) { _ = $0.deliver(request, from: sender, to: peer) }
     }
   }
 
   /// As `LeaseWatch` does.
-  private func renew(_ lease: BusyLease, of sender: SimulatedNode, with peer: SimulatedNode, answering questions: Int64, until end: Int64) {
+  private func renew(
+    _ lease: BusyLease, of sender: SimulatedNode, with peer: SimulatedNode, answering questions: Int64, until end: Int64
+  ) {
     guard now < end, sender.core?.program.snapshots.board.busyLease === lease else { return }
-    guard canReach(sender.host, peer.host), let request: BusyLease.Request = lease.request(answering: questions, now: sender.steadyTime)
+    guard canReach(sender.host, peer.host),
+      let request: BusyLease.Request = lease.request(answering: questions, now: sender.steadyTime)
     else {
       return after(10) { $0.renew(lease, of: sender, with: peer, answering: 0, until: end) }
     }
     after(latency(), on: peer.host) { [incarnation = peer.incarnation] world in
-      guard world.isAlive(peer.host, incarnation), let reply: RESPValue = world.deliver(request.bytes, from: sender, to: peer) else {
+      guard world.isAlive(peer.host, incarnation),
+        let reply: RESPValue = world.deliver(request.bytes, from: sender, to: peer)
+      else {
         return
       }
       world.after(1 + world.latency()) { world in
@@ -49,7 +56,9 @@ extension World {
   private func deliver(_ request: [UInt8], from sender: SimulatedNode, to peer: SimulatedNode) -> RESPValue? {
     var parser = RESPReplyParser(limits: .trusted)
     perform(in: peer) { core, now in
-      guard case .success(let session) = core.openSession(address: "\(sender.address):1", localAddress: "\(peer.address):6379", now: now)
+      guard
+        case .success(let session) = core.openSession(
+          address: "\(sender.address):1", localAddress: "\(peer.address):6379", now: now)
       else { return }
       _ = request.withUnsafeBytes { core.receive(session, $0, now: now) }
       parser.append(session.reply.bytes)

@@ -1,7 +1,8 @@
 internal import TernEngine
 package import TernNode
 
-/// A cluster in virtual time: the real machines on a simulated network, with faults drawn from a seed. The same seed replays exactly.
+/// A cluster in virtual time: the real machines on a simulated network, with faults drawn from a seed. The same seed
+/// replays exactly.
 package final class World {
   package private(set) var now = World.beginning
   package static let beginning: Int64 = 1_700_000_000_000
@@ -102,7 +103,9 @@ package final class World {
     var steps: Int = 0
 
     /// A connection that is closed at one end is kept until the other end has learned of it.
-    var isOver: Bool { serverIsClosed && clientIsClosed && !toServer.contains(where: \.isEnd) && !toClient.contains(where: \.isEnd) }
+    var isOver: Bool {
+      serverIsClosed && clientIsClosed && !toServer.contains(where: \.isEnd) && !toClient.contains(where: \.isEnd)
+    }
   }
 
   package init(seed: UInt64, faults: FaultModel = .calm) {
@@ -130,9 +133,13 @@ package final class World {
   // MARK: time
 
   func schedule(_ event: Event, after delay: Int64) { queue.schedule(event, at: now + max(0, delay)) }
-  package func after(_ delay: Int64, _ body: @escaping (World) -> Void) { schedule(.run(host: nil, body), after: delay) }
+  package func after(_ delay: Int64, _ body: @escaping (World) -> Void) {
+    schedule(.run(host: nil, body), after: delay)
+  }
   /// Work of a process, which waits while the process is suspended.
-  func after(_ delay: Int64, on host: Int, _ body: @escaping (World) -> Void) { schedule(.run(host: host, body), after: delay) }
+  func after(_ delay: Int64, on host: Int, _ body: @escaping (World) -> Void) {
+    schedule(.run(host: host, body), after: delay)
+  }
 
   /// Lets virtual time pass.
   package func run(for duration: Int64) {
@@ -165,7 +172,8 @@ package final class World {
     case .arrive(let id): arrive(id)
     case .deliver(let id, let toServer): deliver(id, toServer: toServer)
     case .connectResult(let id, let failure):
-      guard let connection = connections[id], !connection.clientIsClosed, isAlive(connection.client, connection.clientIncarnation)
+      guard let connection = connections[id], !connection.clientIsClosed,
+        isAlive(connection.client, connection.clientIncarnation)
       else { return }
       if failure != nil { connections[id] = nil }
       processes[connection.client].connected(id, token: connection.clientToken, failure: failure)
@@ -213,14 +221,17 @@ package final class World {
     let id = nextConnection
     nextConnection += 1
     connections[id] = Connection(
-      client: host, clientIncarnation: processes[host].incarnation, clientToken: token, server: self.host(at: address) ?? -1, port: port)
+      client: host, clientIncarnation: processes[host].incarnation, clientToken: token,
+      server: self.host(at: address) ?? -1, port: port)
     if !silencer.silencesNextStep(on: id, in: self) { schedule(.arrive(connection: id), after: latency()) }
     return id
   }
 
   private func arrive(_ id: Int) {
     guard var connection = connections[id] else { return }
-    guard connection.server >= 0 else { return schedule(.connectResult(connection: id, failure: "No route to host"), after: 1) }
+    guard connection.server >= 0 else {
+      return schedule(.connectResult(connection: id, failure: "No route to host"), after: 1)
+    }
     if isCut(connection.client, connection.server) || isCut(connection.server, connection.client) {
       return schedule(.connectResult(connection: id, failure: "Connection timed out"), after: faults.connectTimeout)
     }
@@ -239,12 +250,15 @@ package final class World {
   func send(_ bytes: [UInt8], on id: Int, fromClient: Bool) {
     guard !silencer.silencesNextStep(on: id, in: self) else { return }
     if connections[id]?.isAccepted == true, draws(faults.cutShare) {
-      enqueue(.bytes(Array(bytes.prefix(Int.random(in: 1...max(1, bytes.count), using: &random)))), on: id, toServer: fromClient)
+      enqueue(
+        .bytes(Array(bytes.prefix(Int.random(in: 1...max(1, bytes.count), using: &random)))), on: id,
+        toServer: fromClient)
       count(.reset)
       return reset(id)
     }
     // The checks of fences, and the repetition of orders, need the whole messages of sentinels.
-    guard bytes.count > 1, draws(faults.fragmentShare), let client = connections[id]?.client, !(processes[client] is SimulatedSentinel)
+    guard bytes.count > 1, draws(faults.fragmentShare), let client = connections[id]?.client,
+      !(processes[client] is SimulatedSentinel)
     else { return enqueue(.bytes(bytes), on: id, toServer: fromClient) }
     let cut: Int = Int.random(in: 1..<bytes.count, using: &random)
     for piece in [bytes[..<cut], bytes[cut...]] { enqueue(.bytes(Array(piece)), on: id, toServer: fromClient) }

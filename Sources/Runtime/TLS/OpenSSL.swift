@@ -23,7 +23,8 @@ enum OpenSSL {
       guard !isLoaded else { return }
       try open(CurrentProcess.variable(variable).flatMap { $0.isEmpty ? nil : [$0] } ?? files)
       // OpenSSL's exit handler would free its state while the node's threads still use it.
-      let options: UInt64 = TERN_OPENSSL_INIT_NO_ATEXIT | TERN_OPENSSL_INIT_LOAD_SSL_STRINGS | TERN_OPENSSL_INIT_LOAD_CRYPTO_STRINGS
+      let options: UInt64 =
+        TERN_OPENSSL_INIT_NO_ATEXIT | TERN_OPENSSL_INIT_LOAD_SSL_STRINGS | TERN_OPENSSL_INIT_LOAD_CRYPTO_STRINGS
       guard openSSL.OPENSSL_init_ssl(options, nil) == 1 else { throw TLSError("OpenSSL cannot start: \(takeError())") }
       isLoaded = true
     }
@@ -36,21 +37,29 @@ enum OpenSSL {
       reasons.append(String(cString: reason))
       // musl's words. Installing OpenSSL would not help.
       if reasons.last == "Dynamic loading not supported" {
-        throw TLSError("TLS is not available in a statically linked program, which cannot load OpenSSL. Link the program dynamically")
+        throw TLSError(
+          "TLS is not available in a statically linked program, which cannot load OpenSSL. Link the program dynamically"
+        )
       }
     }
     throw TLSError(
-      "TLS needs OpenSSL 3 or 4, which cannot be loaded (\(reasons.joined(separator: "; "))). Install it with 'apt-get install libssl3', "
-        + "'dnf install openssl-libs' or 'brew install openssl@3', or set \(variable) to the path of its libssl")
+      "TLS needs OpenSSL 3 or 4, which cannot be loaded (\(reasons.joined(separator: "; "))). Install it with "
+        + "'apt-get install libssl3', 'dnf install openssl-libs' or 'brew install openssl@3', or set \(variable) to "
+        + "the path of its libssl")
   }
 
-  /// The first error of the thread's last call, such as `no start line`. Discards the others, which only say where it was noticed.
-  /// Every failed call must be followed by this: OpenSSL would take a leftover error for one of the thread's next connection.
+  /// The first error of the thread's last call, such as `no start line`. Discards the others, which only say where it
+  /// was noticed. Every failed call must be followed by this: OpenSSL would take a leftover error for one of the
+  /// thread's next connection.
   static func takeError() -> String {
     let code: UInt = openSSL.ERR_get_error()
     openSSL.ERR_clear_error()
-    if code & TERN_ERR_SYSTEM_FLAG != 0 { return SystemError(Int32(truncatingIfNeeded: code & ~TERN_ERR_SYSTEM_FLAG)).description }
-    guard code != 0, let text: UnsafePointer<CChar> = openSSL.ERR_reason_error_string(code) else { return "unknown error" }
+    if code & TERN_ERR_SYSTEM_FLAG != 0 {
+      return SystemError(Int32(truncatingIfNeeded: code & ~TERN_ERR_SYSTEM_FLAG)).description
+    }
+    guard code != 0, let text: UnsafePointer<CChar> = openSSL.ERR_reason_error_string(code) else {
+      return "unknown error"
+    }
     return String(cString: text)
   }
 }

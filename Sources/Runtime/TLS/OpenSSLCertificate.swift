@@ -28,7 +28,9 @@ struct OpenSSLCertificate {
   }
 
   private var uris: [[UInt8]] {
-    guard let names: OpaquePointer = OpaquePointer(openSSL.X509_get_ext_d2i(pointer, TERN_NID_subject_alt_name, nil, nil)) else {
+    guard
+      let names: OpaquePointer = OpaquePointer(openSSL.X509_get_ext_d2i(pointer, TERN_NID_subject_alt_name, nil, nil))
+    else {
       openSSL.ERR_clear_error()
       return []
     }

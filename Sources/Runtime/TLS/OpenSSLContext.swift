@@ -19,7 +19,9 @@ final class OpenSSLContext: @unchecked Sendable {
   deinit { openSSL.SSL_CTX_free(pointer) }
 
   /// - Parameter credentials: nil if this side shows no certificate
-  init(_ side: TLSSide, _ settings: TLSSettings, _ credentials: CertificateAndKey?, in directory: String) throws(TLSError) {
+  init(_ side: TLSSide, _ settings: TLSSettings, _ credentials: CertificateAndKey?, in directory: String)
+    throws(TLSError)
+  {
     // This may be a thread of the program, with errors from its own use of OpenSSL.
     openSSL.ERR_clear_error()
     defer { openSSL.ERR_clear_error() }
@@ -67,11 +69,14 @@ final class OpenSSLContext: @unchecked Sendable {
     let names: [String] = text.lowercased().split(separator: " ").map(String.init)
     let versions: [Int] = names.compactMap { Self.protocolNames[$0]?.version }
     guard versions.count == names.count, let lowest: Int = versions.min(), let highest: Int = versions.max() else {
-      throw TLSError("Invalid tls-protocols specified. Use a combination of 'TLSv1', 'TLSv1.1', 'TLSv1.2' and 'TLSv1.3'.")
+      throw TLSError(
+        "Invalid tls-protocols specified. Use a combination of 'TLSv1', 'TLSv1.1', 'TLSv1.2' and 'TLSv1.3'.")
     }
     control(TERN_SSL_CTRL_SET_MIN_PROTO_VERSION, lowest)
     control(TERN_SSL_CTRL_SET_MAX_PROTO_VERSION, highest)
-    for (name, known) in Self.protocolNames where !names.contains(name) { _ = openSSL.SSL_CTX_set_options(pointer, known.option) }
+    for (name, known) in Self.protocolNames where !names.contains(name) {
+      _ = openSSL.SSL_CTX_set_options(pointer, known.option)
+    }
     // These versions sign with SHA-1, which every higher level forbids.
     if lowest < TERN_TLS1_2_VERSION { openSSL.SSL_CTX_set_security_level(pointer, 0) }
   }
@@ -84,7 +89,8 @@ final class OpenSSLContext: @unchecked Sendable {
       password.map { Unmanaged<Password>.fromOpaque($0).takeUnretainedValue().copy(to: room, count) } ?? -1
     }
     let certificate: String = path(credentials.certificate)
-    try check(openSSL.SSL_CTX_use_certificate_chain_file(pointer, certificate), "Failed to load certificate: \(certificate)")
+    try check(
+      openSSL.SSL_CTX_use_certificate_chain_file(pointer, certificate), "Failed to load certificate: \(certificate)")
     let key: String = path(credentials.key)
     let password: Password = Password(credentials.password)
     openSSL.SSL_CTX_set_default_passwd_cb_userdata(pointer, Unmanaged.passUnretained(password).toOpaque())
@@ -92,7 +98,8 @@ final class OpenSSLContext: @unchecked Sendable {
       openSSL.SSL_CTX_set_default_passwd_cb_userdata(pointer, nil)
       withExtendedLifetime(password) {}
     }
-    try check(openSSL.SSL_CTX_use_PrivateKey_file(pointer, key, TERN_SSL_FILETYPE_PEM), "Failed to load private key: \(key)")
+    try check(
+      openSSL.SSL_CTX_use_PrivateKey_file(pointer, key, TERN_SSL_FILETYPE_PEM), "Failed to load private key: \(key)")
     guard openSSL.SSL_CTX_check_private_key(pointer) == 1 else {
       throw TLSError("Failed to load private key: \(key): it is not the key of \(certificate)")
     }
@@ -115,12 +122,15 @@ final class OpenSSLContext: @unchecked Sendable {
     try check(openSSL.SSL_CTX_load_verify_locations(pointer, file, folder), failure)
   }
 
-  /// Takes the intermediate certificates from the authorities if the certificate's file has none. OpenSSL would otherwise look for them,
-  /// and verify them, in every handshake.
+  /// Takes the intermediate certificates from the authorities if the certificate's file has none. OpenSSL would
+  /// otherwise look for them, and verify them, in every handshake.
   private func completeChain() {
     var chain: OpaquePointer?
     _ = openSSL.SSL_CTX_ctrl(pointer, TERN_SSL_CTRL_GET_CHAIN_CERTS, 0, &chain)
-    if chain == nil { control(TERN_SSL_CTRL_BUILD_CERT_CHAIN, TERN_SSL_BUILD_CHAIN_FLAG_NO_ROOT | TERN_SSL_BUILD_CHAIN_FLAG_IGNORE_ERROR) }
+    if chain == nil {
+      control(
+        TERN_SSL_CTRL_BUILD_CERT_CHAIN, TERN_SSL_BUILD_CHAIN_FLAG_NO_ROOT | TERN_SSL_BUILD_CHAIN_FLAG_IGNORE_ERROR)
+    }
     openSSL.ERR_clear_error()
   }
 
@@ -142,7 +152,11 @@ final class OpenSSLContext: @unchecked Sendable {
     case .optional: openSSL.SSL_CTX_set_verify(pointer, TERN_SSL_VERIFY_PEER, nil)
     case .yes: openSSL.SSL_CTX_set_verify(pointer, TERN_SSL_VERIFY_PEER | TERN_SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nil)
     }
-    if let file: String = settings.dhParamsFile { try loadGroup(path(file)) } else { control(TERN_SSL_CTRL_SET_DH_AUTO, 1) }
+    if let file: String = settings.dhParamsFile {
+      try loadGroup(path(file))
+    } else {
+      control(TERN_SSL_CTRL_SET_DH_AUTO, 1)
+    }
     if settings.preferServerCiphers { _ = openSSL.SSL_CTX_set_options(pointer, TERN_SSL_OP_CIPHER_SERVER_PREFERENCE) }
     _ = openSSL.SSL_CTX_set_num_tickets(pointer, settings.sessionCaching ? 1 : 0)
     guard settings.sessionCaching else {

@@ -1,11 +1,13 @@
 package import TernDrivers
 package import TernNode
 
-/// TLS by the system's OpenSSL 3, which redis-server uses too: both accept the same keys, certificates and cipher lists.
+/// TLS by the system's OpenSSL 3, which redis-server uses too: both accept the same keys, certificates and cipher
+/// lists.
 package struct OpenSSLLibrary: TLSLibrary {
   package init() {}
 
-  package func identity(_ settings: TLSSettings, serves: Bool, in directory: String) throws(TLSError) -> any TLSIdentity {
+  package func identity(_ settings: TLSSettings, serves: Bool, in directory: String) throws(TLSError) -> any TLSIdentity
+  {
     try OpenSSL.load()
     return try OpenSSLIdentity(settings, serves: serves, in: directory)
   }
@@ -28,7 +30,11 @@ private final class OpenSSLIdentity: TLSIdentity {
     let verifiesServers: Bool = (settings.replication || settings.cluster) && !settings.trustsSystem
     guard !verifiesClients && !verifiesServers || settings.caCertFile != nil || settings.caCertDir != nil else {
       throw TLSError(
-        "Either tls-ca-cert-file or tls-ca-cert-dir must be specified when tls-cluster, tls-replication or tls-auth-clients are enabled!")
+        """
+        Either tls-ca-cert-file or tls-ca-cert-dir must be specified when tls-cluster, tls-replication or \
+        tls-auth-clients are enabled!
+        """
+      )
     }
     server = serves ? try OpenSSLContext(.server, settings, own, in: directory) : nil
     var shown: OpenSSLContext.CertificateAndKey? = own

@@ -33,7 +33,8 @@ final class OpenSSLStream: SecureStream {
     if let name: String = server?.name {
       // SNI. OpenSSL copies the name.
       _ = name.withCString {
-        openSSL.SSL_ctrl(ssl, TERN_SSL_CTRL_SET_TLSEXT_HOSTNAME, TERN_TLSEXT_NAMETYPE_host_name, UnsafeMutableRawPointer(mutating: $0))
+        openSSL.SSL_ctrl(
+          ssl, TERN_SSL_CTRL_SET_TLSEXT_HOSTNAME, TERN_TLSEXT_NAMETYPE_host_name, UnsafeMutableRawPointer(mutating: $0))
       }
     }
     acceptedNames = server?.acceptedNames ?? []
@@ -86,11 +87,15 @@ final class OpenSSLStream: SecureStream {
 
   // MARK: input
 
-  func open(_ received: UnsafeRawBufferPointer, into room: UnsafeMutableRawBufferPointer, records: ReplyBuffer) -> OpenedInput {
+  func open(_ received: UnsafeRawBufferPointer, into room: UnsafeMutableRawBufferPointer, records: ReplyBuffer)
+    -> OpenedInput
+  {
     with(received, records) { read(into: room) }
   }
 
-  func peek(_ received: UnsafeRawBufferPointer, into room: UnsafeMutableRawBufferPointer, records: ReplyBuffer) -> OpenedInput {
+  func peek(_ received: UnsafeRawBufferPointer, into room: UnsafeMutableRawBufferPointer, records: ReplyBuffer)
+    -> OpenedInput
+  {
     with(received, records) {
       if let end { return end }
       let count = openSSL.SSL_peek(ssl, room.baseAddress, Int32(clamping: room.count))

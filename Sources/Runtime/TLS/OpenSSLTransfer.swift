@@ -18,7 +18,9 @@ struct OpenSSLTransfer {
 
   /// Made once, and never changed.
   nonisolated(unsafe) private static let method: OpaquePointer? = {
-    guard let method = openSSL.BIO_meth_new(openSSL.BIO_get_new_index() | TERN_BIO_TYPE_SOURCE_SINK, "Tern") else { return nil }
+    guard let method = openSSL.BIO_meth_new(openSSL.BIO_get_new_index() | TERN_BIO_TYPE_SOURCE_SINK, "Tern") else {
+      return nil
+    }
     _ = openSSL.BIO_meth_set_read(method) { bio, room, count in OpenSSLTransfer.read(bio, room, count) }
     _ = openSSL.BIO_meth_set_write(method) { bio, bytes, count in OpenSSLTransfer.write(bio, bytes, count) }
     _ = openSSL.BIO_meth_set_ctrl(method) { _, command, _, _ in command == TERN_BIO_CTRL_FLUSH ? 1 : 0 }

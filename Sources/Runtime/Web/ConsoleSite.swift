@@ -7,8 +7,8 @@ internal import TernNode
 
 /// The web console of one node or sentinel: answers requests, whichever server they come from.
 ///
-/// It is a client of the node, by connections inside the process. So users have their own rights, commands are counted and logged, and
-/// nothing runs on the node's event loop but these commands.
+/// It is a client of the node, by connections inside the process. So users have their own rights, commands are counted
+/// and logged, and nothing runs on the node's event loop but these commands.
 package final class ConsoleSite: Sendable {
   package struct Settings: Sendable {
     package enum Entry: Sendable {
@@ -84,7 +84,8 @@ package final class ConsoleSite: Sendable {
   private func route(_ request: WebRequest) async throws(WebError) -> WebResponse {
     let changes = ["api/login", "api/logout", "api/command", "api/scan", "api/sample"].contains(request.path)
     guard changes ? request.method == "POST" : request.method == "GET" || request.method == "HEAD" else {
-      throw WebError(status: 405, text: "This address takes another method.", headers: [("Allow", changes ? "POST" : "GET, HEAD")])
+      throw WebError(
+        status: 405, text: "This address takes another method.", headers: [("Allow", changes ? "POST" : "GET, HEAD")])
     }
     switch request.path {
     case "api/session": return try session(request)
@@ -95,7 +96,8 @@ package final class ConsoleSite: Sendable {
     case "api/sample": return try await sample(request)
     case "api/live": return try await live(request)
     case "metrics": return try await metrics(request)
-    case "health/live": return host.effects.ticker.isAlive ? WebResponse(text: "live") : WebResponse(text: "unresponsive", status: 503)
+    case "health/live":
+      return host.effects.ticker.isAlive ? WebResponse(text: "live") : WebResponse(text: "unresponsive", status: 503)
     case "health/ready": return ready
     default:
       guard let response = page.response(to: request) else { throw .notFound }

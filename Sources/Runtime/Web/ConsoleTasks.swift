@@ -1,6 +1,7 @@
 internal import Synchronization
 
-/// The tasks that use the console's event loop. The loop must outlive them: NIO reports an error for work that arrives after its end.
+/// The tasks that use the console's event loop. The loop must outlive them: NIO reports an error for work that arrives
+/// after its end.
 final class ConsoleTasks: Sendable {
   private static let pause: Duration = .milliseconds(5)
   private static let pausesMax: Int = 400

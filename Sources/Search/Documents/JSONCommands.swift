@@ -15,24 +15,33 @@ package enum JSONCommands {
   @_optimize(none)
   private static func documents() -> [CommandSpec] {
     let condition: CommandArgument = CommandArgument(
-      "condition", .oneOf([CommandArgument("nx", .pureToken, token: "NX"), CommandArgument("xx", .pureToken, token: "XX")]), optional: true)
+      "condition",
+      .oneOf([CommandArgument("nx", .pureToken, token: "NX"), CommandArgument("xx", .pureToken, token: "XX")]),
+      optional: true)
     return [
       spec(
-        "JSON.SET", -4, [grows, .direct], "Sets or adds the JSON value at a path.", cost: bySize, [.key, path, value, condition],
+        "JSON.SET", -4, [grows, .direct], "Sets or adds the JSON value at a path.", cost: bySize,
+        [.key, path, value, condition],
         DocumentWrites.set),
       spec(
         "JSON.MSET", -4, grows, "Sets JSON values in several keys, all or none.", cost: bySize, since: "2.6.0",
-        keys: .rest([.readWrite, .access, .update], step: 3), [CommandArgument("triplet", .block([.key, path, value]), multiple: true)],
+        keys: .rest([.readWrite, .access, .update], step: 3),
+        [CommandArgument("triplet", .block([.key, path, value]), multiple: true)],
         DocumentWrites.setMany),
       spec(
-        "JSON.MERGE", 4, grows, "Applies a JSON merge patch to the values at a path.", cost: bySize, since: "2.6.0", [.key, path, value],
+        "JSON.MERGE", 4, grows, "Applies a JSON merge patch to the values at a path.", cost: bySize, since: "2.6.0",
+        [.key, path, value],
         DocumentWrites.merge),
-      spec("JSON.DEL", -2, .write, "Deletes the JSON values at a path.", cost: bySize, [.key, optionalPath], DocumentWrites.delete),
       spec(
-        "JSON.FORGET", -2, .write, "Deletes the JSON values at a path, as JSON.DEL.", cost: bySize, [.key, optionalPath],
+        "JSON.DEL", -2, .write, "Deletes the JSON values at a path.", cost: bySize, [.key, optionalPath],
         DocumentWrites.delete),
       spec(
-        "JSON.CLEAR", -2, .write, "Empties the arrays and objects at a path, and sets its numbers to 0.", cost: bySize, since: "2.0.0",
+        "JSON.FORGET", -2, .write, "Deletes the JSON values at a path, as JSON.DEL.", cost: bySize,
+        [.key, optionalPath],
+        DocumentWrites.delete),
+      spec(
+        "JSON.CLEAR", -2, .write, "Empties the arrays and objects at a path, and sets its numbers to 0.", cost: bySize,
+        since: "2.0.0",
         [.key, optionalPath], DocumentWrites.clear),
       spec(
         "JSON.GET", -2, [.readonly, .direct], "Returns the values at paths as JSON text.", cost: bySize,
@@ -44,15 +53,22 @@ package enum JSONCommands {
         ], TextReads.get),
       spec(
         "JSON.MGET", -3, .readonly, "Returns the values at a path in several keys as JSON text.", cost: bySize,
-        keys: .rest([.readOnly, .access], last: -2), [CommandArgument("key", .key, keySpec: 0, multiple: true), path], TextReads.getMany),
+        keys: .rest([.readOnly, .access], last: -2), [CommandArgument("key", .key, keySpec: 0, multiple: true), path],
+        TextReads.getMany),
       spec(
-        "JSON.RESP", -2, .readonly, "Returns the JSON values at a path as nested replies.", cost: bySize, [.key, optionalPath],
+        "JSON.RESP", -2, .readonly, "Returns the JSON values at a path as nested replies.", cost: bySize,
+        [.key, optionalPath],
         ValueReads.resp),
-      spec("JSON.TYPE", -2, .readonly, "Returns the types of the JSON values at a path.", [.key, optionalPath], ValueReads.type),
+      spec(
+        "JSON.TYPE", -2, .readonly, "Returns the types of the JSON values at a path.", [.key, optionalPath],
+        ValueReads.type),
       spec(
         "JSON.DEBUG", -2, .readonly, "With MEMORY, estimates the bytes of the JSON values at a path.",
         keys: .one([.readOnly, .access], at: 2),
-        [CommandArgument("subcommand", .string), CommandArgument("key", .key, keySpec: 0, optional: true), optionalPath], ValueReads.debug),
+        [
+          CommandArgument("subcommand", .string), CommandArgument("key", .key, keySpec: 0, optional: true),
+          optionalPath,
+        ], ValueReads.debug),
     ]
   }
 
@@ -63,9 +79,11 @@ package enum JSONCommands {
       spec("JSON.NUMINCRBY", 4, .write, "Adds to the numbers at a path.", number, NumberWrites.add),
       spec("JSON.NUMMULTBY", 4, .write, "Multiplies the numbers at a path.", number, NumberWrites.multiply),
       spec("JSON.NUMPOWBY", 4, .write, "Raises the numbers at a path to a power.", number, NumberWrites.raise),
-      spec("JSON.TOGGLE", 3, .write, "Inverts the booleans at a path.", since: "2.0.0", [.key, path], ValueWrites.toggle),
       spec(
-        "JSON.STRAPPEND", -3, grows, "Appends a JSON string to the strings at a path.", cost: bySize, [.key, optionalPath, value],
+        "JSON.TOGGLE", 3, .write, "Inverts the booleans at a path.", since: "2.0.0", [.key, path], ValueWrites.toggle),
+      spec(
+        "JSON.STRAPPEND", -3, grows, "Appends a JSON string to the strings at a path.", cost: bySize,
+        [.key, optionalPath, value],
         ValueWrites.appendString),
       spec(
         "JSON.STRLEN", -2, .readonly, "Returns the lengths in bytes of the strings at a path.", [.key, optionalPath],
@@ -82,30 +100,39 @@ package enum JSONCommands {
       "path", .block([path, CommandArgument("index", .integer, optional: true)]), optional: true)
     return [
       spec(
-        "JSON.ARRAPPEND", -4, grows, "Appends JSON values to the arrays at a path.", cost: bySize, [.key, path, values], ValueWrites.append),
+        "JSON.ARRAPPEND", -4, grows, "Appends JSON values to the arrays at a path.", cost: bySize,
+        [.key, path, values], ValueWrites.append),
       spec(
         "JSON.ARRINSERT", -5, grows, "Inserts JSON values into the arrays at a path.", cost: bySize,
         [.key, path, CommandArgument("index", .integer), values], ValueWrites.insert),
       spec(
-        "JSON.ARRPOP", -2, .write, "Removes and returns an element of the arrays at a path.", cost: bySize, [.key, place], ValueWrites.pop),
+        "JSON.ARRPOP", -2, .write, "Removes and returns an element of the arrays at a path.", cost: bySize,
+        [.key, place], ValueWrites.pop),
       spec(
         "JSON.ARRTRIM", 5, .write, "Keeps only a range of the arrays at a path.", cost: "O(N) in the removed elements",
         [.key, path, start, CommandArgument("stop", .integer)], ValueWrites.trim),
       spec(
-        "JSON.ARRINDEX", -4, .readonly, "Finds a JSON value in the arrays at a path.", cost: "O(N) in the searched elements",
+        "JSON.ARRINDEX", -4, .readonly, "Finds a JSON value in the arrays at a path.",
+        cost: "O(N) in the searched elements",
         [.key, path, value, range], ValueReads.index),
-      spec("JSON.ARRLEN", -2, .readonly, "Returns the lengths of the arrays at a path.", [.key, optionalPath], ValueReads.arrayLength),
       spec(
-        "JSON.OBJKEYS", -2, .readonly, "Returns the names in the objects at a path.", cost: "O(N) in the names", [.key, optionalPath],
+        "JSON.ARRLEN", -2, .readonly, "Returns the lengths of the arrays at a path.", [.key, optionalPath],
+        ValueReads.arrayLength),
+      spec(
+        "JSON.OBJKEYS", -2, .readonly, "Returns the names in the objects at a path.", cost: "O(N) in the names",
+        [.key, optionalPath],
         ValueReads.names),
-      spec("JSON.OBJLEN", -2, .readonly, "Counts the members of the objects at a path.", [.key, optionalPath], ValueReads.objectLength),
+      spec(
+        "JSON.OBJLEN", -2, .readonly, "Counts the members of the objects at a path.", [.key, optionalPath],
+        ValueReads.objectLength),
     ]
   }
 
   @inline(never)
   private static func spec(
     _ name: StaticString, _ arity: Int, _ flags: CommandFlags, _ summary: StaticString,
-    cost: StaticString = "O(log N) for each match, with N siblings", since: StaticString = "1.0.0", keys: KeySpec? = nil,
+    cost: StaticString = "O(log N) for each match, with N siblings", since: StaticString = "1.0.0",
+    keys: KeySpec? = nil,
     _ arguments: [CommandArgument], _ handler: @escaping CommandSpec.Handler
   ) -> CommandSpec {
     let hasOnePath: Bool = keys == nil
@@ -114,7 +141,8 @@ package enum JSONCommands {
     }
     return CommandSpec(
       name, arity: arity, flags: flags,
-      keys: [keys ?? .one(flags.contains(.write) ? [.readWrite, .access, .update] : [.readOnly, .access])], categories: .json,
+      keys: [keys ?? .one(flags.contains(.write) ? [.readWrite, .access, .update] : [.readOnly, .access])],
+      categories: .json,
       group: .module(module), since: since, summary: summary, complexity: cost, arguments: arguments,
       handler: flags.contains(.write) ? write : handler)
   }

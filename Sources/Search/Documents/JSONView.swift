@@ -13,7 +13,9 @@ package struct JSONView {
   init(_ start: Bytes, to end: Bytes) { self.init(start, end - start) }
 
   /// nil for a key of another type.
-  package static func document(_ entry: Entry) -> JSONView? { entry.value(of: JSONDocument.self).map(JSONDocument.view) }
+  package static func document(_ entry: Entry) -> JSONView? {
+    entry.value(of: JSONDocument.self).map(JSONDocument.view)
+  }
 
   /// Parses any text; nil if it is not JSON. The view is valid while `body` runs.
   package static func with<R>(text: UnsafeRawBufferPointer, _ body: (JSONView) -> R) -> R? {
@@ -26,7 +28,8 @@ package struct JSONView {
   var bytes: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: start, count: count) }
 
   var large: LargeValue? {
-    start.pointee == LargeValue.mark ? LargeValue(block: UnsafeRawPointer(start + 1).loadUnaligned(as: ValueBlock.self)) : nil
+    start.pointee == LargeValue.mark
+      ? LargeValue(block: UnsafeRawPointer(start + 1).loadUnaligned(as: ValueBlock.self)) : nil
   }
 
   func hasSameText(_ other: JSONView) -> Bool { count == other.count && tern_memcmp(start, other.start, count) == 0 }
@@ -111,14 +114,18 @@ package struct JSONView {
         guard a.childCount == b.childCount else { return false }
         var (mine, theirs): (Children, Children) = (Children(a), Children(b))
         while let child: JSONView = mine.next(), let next: JSONView = theirs.next() {
-          guard let partner: JSONView = a.kind == .array || mine.name.hasSameText(theirs.name) ? next : b.member(mine.name)?.value
+          guard
+            let partner: JSONView = a.kind == .array || mine.name.hasSameText(theirs.name)
+              ? next : b.member(mine.name)?.value
           else { return false }
           if !child.hasSameText(partner) { pending.append((child, partner)) }
         }
       } else if !isStrict, let x: JSONNumber = a.exactNumber, let y: JSONNumber = b.exactNumber {
         if x.isLess(than: y) || y.isLess(than: x) { return false }
       } else if !a.hasSameText(b) {
-        guard a.large != nil || b.large != nil, a.textByteCount == b.textByteCount, a.text == b.text else { return false }
+        guard a.large != nil || b.large != nil, a.textByteCount == b.textByteCount, a.text == b.text else {
+          return false
+        }
       }
       pair = pending.popLast()
     }
@@ -153,7 +160,8 @@ package struct JSONView {
     withUnsafeTemporaryAllocation(byteCount: 24, alignment: 1) { digits in
       guard let base: UnsafeMutableRawPointer = digits.baseAddress else { return }
       reply.raw("$")
-      reply.raw(UnsafeRawBufferPointer(start: base, count: Decimal.write(Int64(textByteCount + (isInArray ? 2 : 0)), to: base)))
+      reply.raw(
+        UnsafeRawBufferPointer(start: base, count: Decimal.write(Int64(textByteCount + (isInArray ? 2 : 0)), to: base)))
     }
     reply.raw(isInArray ? "\r\n[" as StaticString : "\r\n")
     if large == nil {

@@ -34,7 +34,9 @@ package struct ArgumentReader {
 
   package mutating func bytes(for option: StaticString) throws(CommandError) -> [UInt8] { Array(try view(for: option)) }
 
-  package mutating func integer(for option: StaticString, in range: ClosedRange<Int> = 0...Int.max) throws(CommandError) -> Int {
+  package mutating func integer(for option: StaticString, in range: ClosedRange<Int> = 0...Int.max) throws(CommandError)
+    -> Int
+  {
     guard let value: Int64 = Decimal.parse(try view(for: option)) else { throw Self.bad(option, Self.wrongType) }
     guard range.contains(Int(value)) else { throw Self.bad(option, "Value is outside acceptable bounds") }
     return Int(value)

@@ -14,7 +14,9 @@ package final class WorkLimit {
   package init(isOver: @escaping (_ nanosecondsAhead: Int) -> Bool = { _ in false }) { self.isOver = isOver }
 
   /// Call this before the work, with a rough estimate: for each batch of a loop, or for each element if it is costly.
-  package func spend(nanoseconds: Int) throws(CommandError) { if !allows(nanoseconds: nanoseconds) { throw Self.exceeded } }
+  package func spend(nanoseconds: Int) throws(CommandError) {
+    if !allows(nanoseconds: nanoseconds) { throw Self.exceeded }
+  }
 
   package func allows(nanoseconds: Int) -> Bool {
     unchecked &+= nanoseconds

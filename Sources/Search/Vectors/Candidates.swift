@@ -99,7 +99,8 @@ struct NearestDocuments: ~Copyable {
   mutating func drain() -> [Candidate] { heap.drain() + ties }
 }
 
-/// A set of nodes or slots. It is a bitmap if that is small, and otherwise a hash table, so its cost does not grow with the index.
+/// A set of nodes or slots. It is a bitmap if that is small, and otherwise a hash table, so its cost does not grow with
+/// the index.
 struct NumberSet: ~Copyable {
   /// The bits; or the numbers plus 1, by linear probing.
   private var words: UnsafeMutablePointer<UInt32>
@@ -123,7 +124,9 @@ struct NumberSet: ~Copyable {
     count = 0
   }
 
-  func contains(_ number: UInt32) -> Bool { isBitmap ? words[Int(number &>> 5)] &>> number & 1 == 1 : place(number).pointee != 0 }
+  func contains(_ number: UInt32) -> Bool {
+    isBitmap ? words[Int(number &>> 5)] &>> number & 1 == 1 : place(number).pointee != 0
+  }
 
   /// Returns whether the number is new.
   @inline(__always)
@@ -135,7 +138,8 @@ struct NumberSet: ~Copyable {
   }
 
   private func place(_ number: UInt32) -> UnsafeMutablePointer<UInt32> {
-    var i: Int = Int(truncatingIfNeeded: (UInt64(number) &* 0x9E37_79B9_7F4A_7C15) &>> UInt64(capacity.leadingZeroBitCount &+ 1))
+    var i: Int = Int(
+      truncatingIfNeeded: (UInt64(number) &* 0x9E37_79B9_7F4A_7C15) &>> UInt64(capacity.leadingZeroBitCount &+ 1))
     while words[i] != 0, words[i] != number &+ 1 { i = (i &+ 1) & (capacity &- 1) }
     return words + i
   }

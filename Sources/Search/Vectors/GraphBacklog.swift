@@ -1,8 +1,8 @@
 internal import TernEngine
 internal import TernIndex
 
-/// The changes that a graph has yet to make. Linking or unlinking a node takes a hundred times as long as storing it, so a write only notes
-/// it here. All zero bytes are an empty backlog.
+/// The changes that a graph has yet to make. Linking or unlinking a node takes a hundred times as long as storing it,
+/// so a write only notes it here. All zero bytes are an empty backlog.
 struct GraphBacklog: BitwiseCopyable {
   struct Stack: BitwiseCopyable {
     fileprivate(set) var nodes: PagedArray<UInt32> = PagedArray()

@@ -1,7 +1,8 @@
 internal import CTernVectors
 internal import TernEngine
 
-/// Inserts or removes one node of a `LayeredGraph`. The work depends on the graph's parameters, and only by the searches on its size.
+/// Inserts or removes one node of a `LayeredGraph`. The work depends on the graph's parameters, and only by the
+/// searches on its size.
 struct GraphEditor {
   private(set) var graph: LayeredGraph
   private let vectors: RowArray
@@ -19,8 +20,8 @@ struct GraphEditor {
     self.heap = heap
   }
 
-  /// Links a node whose vector is stored. If it finds a node with an equal vector, it returns that one and changes nothing: many equal
-  /// nodes would fill each other's lists, and the beam of every search that comes near.
+  /// Links a node whose vector is stored. If it finds a node with an equal vector, it returns that one and changes
+  /// nothing: many equal nodes would fill each other's lists, and the beam of every search that comes near.
   mutating func insert(_ node: UInt32) -> UInt32? {
     let vector: UnsafeRawPointer = UnsafeRawPointer(vectors[node])
     let levelCount: Int = LayeredGraph.levelCount(bornAt: graph.clock + 1, degree: degree)
@@ -72,7 +73,8 @@ struct GraphEditor {
       for other in walk.search(level, from: start, width: repairWidth, graph, vectors) where other.id != node {
         if !targets.contains(other.id) { near.append(other.id) }
       }
-      // With the inner product, the nodes that take this one's place in results may have had no links from it or from anywhere.
+      // With the inner product, the nodes that take this one's place in results may have had no links from it or from
+      // anywhere.
       let successors: Int = kernel.metric == VectorLayout.Metric.innerProduct.rawValue ? degree : 0
       bypass(node, level, targets: Array(near.prefix(targets.count + successors)), near: near)
       join(previous, next, level)
@@ -80,7 +82,8 @@ struct GraphEditor {
     graph.free(node, heap)
   }
 
-  /// Replaces the paths through `node`: each node that led to it gets a link to one of its targets, and each target a link from nearby.
+  /// Replaces the paths through `node`: each node that led to it gets a link to one of its targets, and each target a
+  /// link from nearby.
   private mutating func bypass(_ node: UInt32, _ level: Int, targets: [UInt32], near: [UInt32]) {
     // Keeps the work from growing with the cube of a large M.
     let choicesMax: Int = 64
@@ -95,14 +98,18 @@ struct GraphEditor {
     var reached: [UInt32] = []
     for source in sources {
       let links: [UInt32] = graph.links(source, level, degree: degree)
-      let choices: [Candidate] = sorted(targets.prefix(choicesMax).filter { $0 != source && !links.contains($0) }, around: source)
-      guard let best: Candidate = choices.prefix(8).first(where: { !isCovered($0, by: links) }) ?? choices.first else { continue }
+      let choices: [Candidate] = sorted(
+        targets.prefix(choicesMax).filter { $0 != source && !links.contains($0) }, around: source)
+      guard let best: Candidate = choices.prefix(8).first(where: { !isCovered($0, by: links) }) ?? choices.first else {
+        continue
+      }
       link(source, to: best.id, level)
       reached.append(best.id)
     }
     for target in targets where !reached.contains(target) {
       let choices: [Candidate] = sorted(
-        near.prefix(min(2 * degree, choicesMax)).filter { $0 != target && !hasLink($0, to: target, level) }, around: target)
+        near.prefix(min(2 * degree, choicesMax)).filter { $0 != target && !hasLink($0, to: target, level) },
+        around: target)
       if let best: Candidate = choices.first { link(best.id, to: target, level) }
     }
   }
@@ -112,7 +119,9 @@ struct GraphEditor {
     return list.links.contains(target) && graph.isValid(target, in: list)
   }
 
-  private mutating func editableList(_ node: UInt32, _ level: Int) -> LinkList { graph.editableList(node, level, degree: degree, heap) }
+  private mutating func editableList(_ node: UInt32, _ level: Int) -> LinkList {
+    graph.editableList(node, level, degree: degree, heap)
+  }
 
   /// Makes two nodes neighbors in the ring.
   private mutating func join(_ first: UInt32, _ second: UInt32, _ level: Int) {
@@ -128,11 +137,14 @@ struct GraphEditor {
     fill(list, from: sorted(Array(list.links) + [target], around: node), limit: capacity)
   }
 
-  /// The paper's algorithm 4: nearest first, but only candidates that no chosen link leads towards, so that links go in all directions.
+  /// The paper's algorithm 4: nearest first, but only candidates that no chosen link leads towards, so that links go in
+  /// all directions.
   private func fill(_ list: LinkList, from candidates: [Candidate], limit: Int) {
     var chosen: [UInt32] = []
     chosen.reserveCapacity(limit)
-    for candidate in candidates where chosen.count < limit && !isCovered(candidate, by: chosen) { chosen.append(candidate.id) }
+    for candidate in candidates where chosen.count < limit && !isCovered(candidate, by: chosen) {
+      chosen.append(candidate.id)
+    }
     list.count = 0
     for link in chosen { list.append(link) }
   }

@@ -1,6 +1,7 @@
 internal import CTernVectors
 
-/// The state of the beam searches of one query or write. It belongs to the call, so any number of threads can search a snapshot.
+/// The state of the beam searches of one query or write. It belongs to the call, so any number of threads can search a
+/// snapshot.
 struct GraphWalk: ~Copyable {
   let kernel: DistanceKernel
   let degree: Int
@@ -47,11 +48,13 @@ struct GraphWalk: ~Copyable {
     return nearest
   }
 
-  /// The `width` nearest nodes that it finds on a level, nearest first. There are fewer only if it has seen all nodes, or was stopped.
+  /// The `width` nearest nodes that it finds on a level, nearest first. There are fewer only if it has seen all nodes,
+  /// or was stopped.
   ///
   /// - Parameters:
   ///   - reach: nodes up to this distance are explored even if they are not among the nearest
-  ///   - admits: whether a node may be in the result; it is explored in any case. Called once for each node that is near enough
+  ///   - admits: whether a node may be in the result; it is explored in any case. Called once for each node that is
+  ///     near enough
   ///   - proceed: gets the number of vectors that each step has compared, and can stop the search
   @inline(never)
   mutating func search(
@@ -86,7 +89,8 @@ struct GraphWalk: ~Copyable {
   }
 
   /// Fills `nodes` and `addresses`, and returns their number.
-  private mutating func gather(_ list: LinkList, _ graph: borrowing LayeredGraph, _ vectors: borrowing RowArray) -> Int {
+  private mutating func gather(_ list: LinkList, _ graph: borrowing LayeredGraph, _ vectors: borrowing RowArray) -> Int
+  {
     var count: Int = 0
     // Without branches, since none of them could be predicted.
     for link in list.links {

@@ -1,7 +1,8 @@
 internal import CTernVectors
 internal import TernIndex
 
-/// One search of a `VectorIndex`: the two ways to carry it out, and their costs in nanoseconds. Both return documents, nearest first.
+/// One search of a `VectorIndex`: the two ways to carry it out, and their costs in nanoseconds. Both return documents,
+/// nearest first.
 struct IndexSearch {
   /// Counts the estimated time, and asks before each batch whether to go on.
   private struct Meter {
@@ -55,7 +56,9 @@ struct IndexSearch {
   }
 
   var walkCost: Int {
-    guard let graph: VectorLayout.Graph = layout.graph, !request.isExhaustive, index.graph.levelCount > 0 else { return .max }
+    guard let graph: VectorLayout.Graph = layout.graph, !request.isExhaustive, index.graph.levelCount > 0 else {
+      return .max
+    }
     let unlinked: Int = Int(index.backlog.insertions.count) * walkedVectorCost
     let cost: Int = GraphWalk.comparisons(width: width, degree: graph.degree) * walkedVectorCost
     guard let among: [UInt32] = request.among else { return cost + unlinked }
@@ -64,7 +67,8 @@ struct IndexSearch {
     return Int(min(Double(cost) * dilution, 1e18)) + among.count * Self.slotCost + unlinked
   }
 
-  /// A range search has no count that would widen a narrow beam, and finds nothing if the beam ends outside of the radius.
+  /// A range search has no count that would widen a narrow beam, and finds nothing if the beam ends outside of the
+  /// radius.
   private var width: Int {
     min(max(request.candidates ?? layout.graph?.searchCandidates ?? 0, radius == nil ? wanted : 32, 1), index.nodeLimit)
   }
@@ -72,13 +76,15 @@ struct IndexSearch {
   // MARK: scanning
 
   /// Compares the vectors of all documents that match. Nil if it was stopped.
-  mutating func scan(_ proceed: (Int) -> Bool) -> [Candidate]? { scansNodes ? scanNodes(proceed) : scanDocuments(proceed) }
+  mutating func scan(_ proceed: (Int) -> Bool) -> [Candidate]? {
+    scansNodes ? scanNodes(proceed) : scanDocuments(proceed)
+  }
 
   /// Whether every node counts, and no document has two.
   private var scansNodes: Bool { request.among == nil && index.vectorCount == index.count }
 
-  /// In the order of memory, which is twice as fast as any other. The four quarters of a batch are read side by side, which keeps more
-  /// loads in flight.
+  /// In the order of memory, which is twice as fast as any other. The four quarters of a batch are read side by side,
+  /// which keeps more loads in flight.
   private mutating func scanNodes(_ proceed: (Int) -> Bool) -> [Candidate]? {
     let batch: Int = layout.dimension <= 2048 ? 256 : 64
     var addresses: [UnsafeRawPointer?] = Array(repeating: nil, count: batch)
@@ -94,7 +100,9 @@ struct IndexSearch {
       for turn in 0..<batch {
         let i: Int = turn % 4 * (batch / 4) + turn / 4
         guard page[i] != 0 else { continue }
-        (addresses[count], firstEntries[count]) = (UnsafeRawPointer(vectors[UInt32(truncatingIfNeeded: first &+ i)]), page[i])
+        (addresses[count], firstEntries[count]) = (
+          UnsafeRawPointer(vectors[UInt32(truncatingIfNeeded: first &+ i)]), page[i]
+        )
         count += 1
       }
       guard meter.spend(batch * Self.slotCost + count * scannedVectorCost, proceed) else { return nil }
@@ -127,7 +135,9 @@ struct IndexSearch {
       var (count, cost): (Int, Int) = (0, 0)
       while count < batch, cost < Meter.batch {
         if let entry: VectorIndex.Entry = index.entry(number) {
-          (addresses[count], slots[count], number) = (UnsafeRawPointer(index.vectors[entry.node]), entry.slot, entry.sibling)
+          (addresses[count], slots[count], number) = (
+            UnsafeRawPointer(index.vectors[entry.node]), entry.slot, entry.sibling
+          )
           count += 1
         } else {
           guard position < end else { break }
@@ -154,7 +164,8 @@ struct IndexSearch {
 
   // MARK: walking
 
-  /// Searches the graph, and the nodes that are not in it yet. Nil if it is empty, was stopped, or has exceeded the budget.
+  /// Searches the graph, and the nodes that are not in it yet. Nil if it is empty, was stopped, or has exceeded the
+  /// budget.
   mutating func walk(budget: Int, _ proceed: (Int) -> Bool) -> [Candidate]? {
     guard let degree: Int = layout.graph?.degree, index.graph.levelCount > 0 else { return nil }
     var filter: NumberSet = NumberSet(limit: index.slotLimit, expectedCount: request.among?.count ?? 0)
@@ -162,12 +173,14 @@ struct IndexSearch {
     let bytes: [UInt8] = request.vector.bytes
     return bytes.withUnsafeBytes { query in
       guard let query: UnsafeRawPointer = query.baseAddress else { return nil }
-      var walk: GraphWalk = GraphWalk(to: query, layout.kernel, degree: degree, nodeLimit: index.nodeLimit, width: width)
+      var walk: GraphWalk = GraphWalk(
+        to: query, layout.kernel, degree: degree, nodeLimit: index.nodeLimit, width: width)
       let start: Candidate = walk.descend(to: 0, index.graph, index.vectors)
       var width: Int = width
       while true {
         let nodes: [Candidate] = nodes(&walk, from: start, width: width, filter, budget: budget, proceed)
-        guard !meter.isStopped, meter.spent <= budget, let found: [Candidate] = documents(of: nodes, filter, proceed) else { return nil }
+        guard !meter.isStopped, meter.spent <= budget, let found: [Candidate] = documents(of: nodes, filter, proceed)
+        else { return nil }
         if radius != nil || found.count >= wanted || nodes.count < width { return found }
         // Documents have several of the nodes.
         width *= max(2, wanted / max(found.count, 1))
@@ -178,9 +191,12 @@ struct IndexSearch {
 
   /// The nodes within the radius, or the nearest that match the filter; nearest first.
   private mutating func nodes(
-    _ walk: inout GraphWalk, from start: Candidate, width: Int, _ filter: borrowing NumberSet, budget: Int, _ proceed: (Int) -> Bool
+    _ walk: inout GraphWalk, from start: Candidate, width: Int, _ filter: borrowing NumberSet, budget: Int,
+    _ proceed: (Int) -> Bool
   ) -> [Candidate] {
-    let (index, radius, isFiltered, cost): (VectorIndex, Double?, Bool, Int) = (index, radius, request.among != nil, walkedVectorCost)
+    let (index, radius, isFiltered, cost): (VectorIndex, Double?, Bool, Int) = (
+      index, radius, request.among != nil, walkedVectorCost
+    )
     var within: CandidateHeap = CandidateHeap()
     var meter: Meter = meter
     let reach: Double = radius.map { max($0, $0 + abs($0) * (request.epsilon ?? 0.01)) } ?? -.infinity
@@ -197,7 +213,9 @@ struct IndexSearch {
       }
       return false
     }
-    var nearest: [Candidate] = walk.search(0, from: start, width: width, reach: reach, index.graph, index.vectors, admits: admits) {
+    var nearest: [Candidate] = walk.search(
+      0, from: start, width: width, reach: reach, index.graph, index.vectors, admits: admits
+    ) {
       meter.spend(($0 &+ 1) &* cost &+ exchange(&filterCost, with: 0), proceed) && meter.spent <= budget
     }
     let unlinked: GraphBacklog.Stack = index.backlog.insertions
@@ -206,7 +224,8 @@ struct IndexSearch {
       for node in nearest { beam.push(node, limit: width) }
       for place in 0..<unlinked.count where meter.spend(cost, proceed) {
         let id: UInt32 = unlinked.nodes[place]
-        let node: Candidate = Candidate(distance: layout.kernel.distance(request.vector.bytes, index.vectors[id]), id: id)
+        let node: Candidate = Candidate(
+          distance: layout.kernel.distance(request.vector.bytes, index.vectors[id]), id: id)
         if admits(node) { beam.push(node, limit: width) }
       }
       nearest = beam.drain()
@@ -215,7 +234,9 @@ struct IndexSearch {
     return radius == nil ? nearest : within.drain()
   }
 
-  private mutating func documents(of nodes: [Candidate], _ filter: borrowing NumberSet, _ proceed: (Int) -> Bool) -> [Candidate]? {
+  private mutating func documents(of nodes: [Candidate], _ filter: borrowing NumberSet, _ proceed: (Int) -> Bool)
+    -> [Candidate]?
+  {
     var nearest: NearestDocuments = NearestDocuments(limit: wanted, includesTies: request.includesTies)
     var seen: NumberSet = NumberSet(limit: index.slotLimit, expectedCount: min(nodes.count, wanted))
     let hasSiblings: Bool = index.vectorCount > index.count
@@ -225,7 +246,9 @@ struct IndexSearch {
       while let entry: VectorIndex.Entry = index.entry(number) {
         number = entry.next
         guard meter.spend(Self.resultCost / 4, proceed) else { return nil }
-        guard request.among == nil || filter.contains(entry.slot), !hasSiblings || seen.insert(entry.slot) else { continue }
+        guard request.among == nil || filter.contains(entry.slot), !hasSiblings || seen.insert(entry.slot) else {
+          continue
+        }
         // The walk may have missed a nearer vector of the document.
         let least: Double? = hasSiblings ? index.distance(from: request.vector, to: entry.slot, layout) : nil
         if hasSiblings { meter.spent += index.vectorCount / index.count * walkedVectorCost }

@@ -1,15 +1,18 @@
 internal import TernEngine
 internal import TernIndex
 
-/// The links of an HNSW index (Malkov and Yashunin, 2018). Every node is on level 0, and about one in M of a level's nodes is also on the
-/// next. A search descends from the top level, and on each follows links towards what it seeks. Two additions make removal possible:
+/// The links of an HNSW index (Malkov and Yashunin, 2018). Every node is on level 0, and about one in M of a level's
+/// nodes is also on the next. A search descends from the top level, and on each follows links towards what it seeks.
+/// Two additions make removal possible:
 ///
-/// **Stale links.** Links are directed, and any number of them can lead to one node, so a removal cannot visit them all. It repairs those
-/// that a search around the node finds (as Xu et al., 2025, do for DiskANN). The others are recognized by time: a list notes when its
-/// links were last known to be valid, and a link is stale if its target is gone or was born later. So a node can be reused at once.
+/// **Stale links.** Links are directed, and any number of them can lead to one node, so a removal cannot visit them
+/// all. It repairs those that a search around the node finds (as Xu et al., 2025, do for DiskANN). The others are
+/// recognized by time: a list notes when its links were last known to be valid, and a link is stale if its target is
+/// gone or was born later. So a node can be reused at once.
 ///
-/// **Rings.** Pruning and removal can take the last link to a node. So the nodes of each level also form a ring, which searches follow like
-/// a link, and which a node enters after its nearest neighbor. Thus every node is reachable from every other.
+/// **Rings.** Pruning and removal can take the last link to a node. So the nodes of each level also form a ring, which
+/// searches follow like a link, and which a node enters after its nearest neighbor. Thus every node is reachable from
+/// every other.
 struct LayeredGraph: BitwiseCopyable {
   /// The `LinkList`s of level 0.
   var lists: RowArray = RowArray()
@@ -43,7 +46,9 @@ struct LayeredGraph: BitwiseCopyable {
 
   /// Whether a link of `list` still leads to the node that it was made for.
   @inline(__always)
-  func isValid(_ link: UInt32, in list: LinkList) -> Bool { list.validAt >= lastRemoval || birth(link) &- 1 < list.validAt }
+  func isValid(_ link: UInt32, in list: LinkList) -> Bool {
+    list.validAt >= lastRemoval || birth(link) &- 1 < list.validAt
+  }
 
   /// The node is on that level.
   func list(_ node: UInt32, _ level: Int, degree: Int) -> LinkList {
@@ -79,7 +84,8 @@ struct LayeredGraph: BitwiseCopyable {
     clock += 1
     births.editable(Int(node), heap).pointee = clock
     let bytes: Int = LinkList.byteCount(capacity: 2 * degree)
-    lists.add(node, bytes: bytes, blockBytesMax: 2048, heap).initializeMemory(as: UInt8.self, repeating: 0, count: bytes)
+    lists.add(node, bytes: bytes, blockBytesMax: 2048, heap).initializeMemory(
+      as: UInt8.self, repeating: 0, count: bytes)
     let upperCount: Int = Self.levelCount(bornAt: clock, degree: degree) - 1
     guard upperCount > 0 else { return }
     let block: ValueBlock = heap.allocate(upperCount * LinkList.byteCount(capacity: degree))

@@ -1,10 +1,11 @@
 internal import TernEngine
 internal import TernIndex
 
-/// Rows of one size on the engine's heap, several in a block. All zero bytes are an empty array, and a copy is a snapshot.
+/// Rows of one size on the engine's heap, several in a block. All zero bytes are an empty array, and a copy is a
+/// snapshot.
 ///
-/// With a block for each row, the vectors would alternate with the documents that they come from, and a scan would not read consecutive
-/// memory.
+/// With a block for each row, the vectors would alternate with the documents that they come from, and a scan would not
+/// read consecutive memory.
 ///
 /// ```
 /// block:  header | rows in use (Int) | padding to a cache line | row | row | …
@@ -19,8 +20,12 @@ struct RowArray: BitwiseCopyable {
   private var blockBytes: Int { 8 + 56 + rowBytes << shift }
   var byteCount: Int { blocks.byteCount + blockCount * (ValueHeap.headerBytes + blockBytes) }
 
-  private static func rows(_ block: ValueBlock) -> UnsafeMutableRawPointer { block + (16 &+ (-16 &- Int(bitPattern: block)) & 63) }
-  private static func used(_ block: ValueBlock) -> UnsafeMutablePointer<Int> { (block + 8).assumingMemoryBound(to: Int.self) }
+  private static func rows(_ block: ValueBlock) -> UnsafeMutableRawPointer {
+    block + (16 &+ (-16 &- Int(bitPattern: block)) & 63)
+  }
+  private static func used(_ block: ValueBlock) -> UnsafeMutablePointer<Int> {
+    (block + 8).assumingMemoryBound(to: Int.self)
+  }
   private func offset(_ row: UInt32) -> Int { (Int(row) & (1 &<< shift &- 1)) &* rowBytes }
 
   /// A row that is in use.
@@ -30,7 +35,9 @@ struct RowArray: BitwiseCopyable {
   }
 
   /// A row that is in use, for changing it during this command.
-  mutating func editable(_ row: UInt32, _ heap: ValueHeap) -> UnsafeMutableRawPointer { Self.rows(editableBlock(row, heap)) + offset(row) }
+  mutating func editable(_ row: UInt32, _ heap: ValueHeap) -> UnsafeMutableRawPointer {
+    Self.rows(editableBlock(row, heap)) + offset(row)
+  }
 
   /// Begins to use a row, which has any content. The sizes are the same in every call.
   ///

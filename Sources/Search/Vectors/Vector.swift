@@ -38,7 +38,8 @@ extension VectorLayout {
     return Vector(bytes: bytes)
   }
 
-  /// Narrow types would lose too much by rounding, so the kernel divides by their lengths. Their squares must fit into a float.
+  /// Narrow types would lose too much by rounding, so the kernel divides by their lengths. Their squares must fit into
+  /// a float.
   private func normalize(_ numbers: inout [Double]) {
     guard element.byteCount >= 4 || element == .bfloat16 else { return }
     var largest: Double = 0
@@ -83,7 +84,8 @@ extension VectorLayout.Element {
       switch self {
       case .float64: bytes.storeBytes(of: number, toByteOffset: i &* 8, as: Double.self)
       case .float32: bytes.storeBytes(of: Float(number), toByteOffset: i &* 4, as: Float.self)
-      case .bfloat16: bytes.storeBytes(of: UInt16(Float(number).bitPattern >> 16), toByteOffset: i &* 2, as: UInt16.self)
+      case .bfloat16:
+        bytes.storeBytes(of: UInt16(Float(number).bitPattern >> 16), toByteOffset: i &* 2, as: UInt16.self)
       case .float16:
         // Swift has no Float16 on Intel Macs. The factor changes the bias of the exponent from 127 to 15.
         let bits: UInt32 = Float(number * 0x1p-112).bitPattern

@@ -1,11 +1,11 @@
 package import TernEngine
 internal import TernIndex
 
-/// The vectors of one field, on the engine's heap. All zero bytes are an empty index, and a copy is a snapshot that any thread can search.
-/// Every call gets the same layout.
+/// The vectors of one field, on the engine's heap. All zero bytes are an empty index, and a copy is a snapshot that any
+/// thread can search. Every call gets the same layout.
 ///
-/// A *node* is a stored vector. An *entry* says that a document has it. In a graph, documents with equal vectors share a node.
-/// The graph follows the writes in steps (`advanceGraph`), and searches are right at any time.
+/// A *node* is a stored vector. An *entry* says that a document has it. In a graph, documents with equal vectors share
+/// a node. The graph follows the writes in steps (`advanceGraph`), and searches are right at any time.
 ///
 /// ```
 /// slot ──▶ entry ──sibling──▶ entry            the vectors of a document
@@ -49,7 +49,9 @@ package struct VectorIndex: BitwiseCopyable {
 
   /// The size of its blocks.
   package var byteCount: Int {
-    let chains: Int = firstEntryOfSlot.byteCount + firstEntryOfNode.byteCount + entryNumbers.chain.byteCount + nodeNumbers.chain.byteCount
+    let chains: Int =
+      firstEntryOfSlot.byteCount + firstEntryOfNode.byteCount + entryNumbers.chain.byteCount
+      + nodeNumbers.chain.byteCount
     return chains + entries.byteCount + vectors.byteCount + graph.byteCount + backlog.byteCount
   }
 
@@ -58,7 +60,8 @@ package struct VectorIndex: BitwiseCopyable {
   /// Replaces the vectors of a document. Those that it already has cost only a comparison.
   package mutating func set(_ new: [Vector], of slot: UInt32, _ layout: VectorLayout, _ heap: ValueHeap) {
     var wanted: [Vector] = []
-    for vector in new.sorted(by: { $0.compare($1.bytes) < 0 }) where vector != wanted.last && vector.bytes.count == layout.paddedBytes {
+    for vector in new.sorted(by: { $0.compare($1.bytes) < 0 })
+    where vector != wanted.last && vector.bytes.count == layout.paddedBytes {
       wanted.append(vector)
     }
     // The document's entries are in the same order, so one pass finds those that stay.
@@ -67,7 +70,11 @@ package struct VectorIndex: BitwiseCopyable {
     count += (wanted.isEmpty ? 0 : 1) - (number == 0 ? 0 : 1)
     while let old: Entry = entry(number) {
       while i < wanted.count, wanted[i].compare(vectors[old.node]) < 0 { i += 1 }
-      if i < wanted.count, wanted[i].compare(vectors[old.node]) == 0 { kept[i] = number } else { remove(old, number, layout, heap) }
+      if i < wanted.count, wanted[i].compare(vectors[old.node]) == 0 {
+        kept[i] = number
+      } else {
+        remove(old, number, layout, heap)
+      }
       number = old.sibling
     }
     for i in wanted.indices.reversed() {
@@ -116,7 +123,8 @@ package struct VectorIndex: BitwiseCopyable {
       let isGone: Bool
       switch part {
       case 0..<4:
-        let array: PagedArray<UInt32> = [firstEntryOfSlot, firstEntryOfNode, entryNumbers.chain, nodeNumbers.chain][part]
+        let array: PagedArray<UInt32> = [firstEntryOfSlot, firstEntryOfNode, entryNumbers.chain, nodeNumbers.chain][
+          part]
         isGone = array.discard(from: &done, steps: &steps, heap)
       case 4: isGone = entries.discard(from: &done, steps: &steps, heap)
       case 5: isGone = vectors.discard(from: &done, steps: &steps, heap)

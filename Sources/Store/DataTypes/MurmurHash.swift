@@ -1,5 +1,5 @@
-/// MurmurHash64A (Austin Appleby, public domain), reading little endian as Redis does on every machine. HyperLogLogs and Bloom filters
-/// depend on its exact results.
+/// MurmurHash64A (Austin Appleby, public domain), reading little endian as Redis does on every machine. HyperLogLogs
+/// and Bloom filters depend on its exact results.
 enum MurmurHash {
   static let multiplier: UInt64 = 0xc6a4_a793_5bd1_e995
 
@@ -16,7 +16,9 @@ enum MurmurHash {
       }
       if i < bytes.count {
         var rest: UInt64 = 0
-        for j in (i..<bytes.count).reversed() { rest = rest &<< 8 | UInt64(base.load(fromByteOffset: j, as: UInt8.self)) }
+        for j in (i..<bytes.count).reversed() {
+          rest = rest &<< 8 | UInt64(base.load(fromByteOffset: j, as: UInt8.self))
+        }
         hash = (hash ^ rest) &* multiplier
       }
     }

@@ -87,7 +87,9 @@ extension Engine {
   /// Removes expired keys until the monotonic time `end`: see `ActiveExpiry.cycle`.
   @discardableResult
   package func expireCycle(segments: Int, until end: Int64 = .max) -> Int {
-    guard expiresKeys, settings.activeExpireEnabled, !holdsStill, !pause.isOn(.turn), !gates.contains(.loading) else { return 0 }
+    guard expiresKeys, settings.activeExpireEnabled, !holdsStill, !pause.isOn(.turn), !gates.contains(.loading) else {
+      return 0
+    }
     return expiry.cycle(segments: segments) { end != .max && monotonicNanoseconds() >= end }
   }
 
@@ -95,13 +97,18 @@ extension Engine {
   package func expireLocalKeys(limit: Int) {
     guard expiry.localCount > 0, gates.isDisjoint(with: [.paused, .loading]) else { return }
     // A primary removes all expired keys itself.
-    if expiresKeys { expiry.forgetLocalKeys() } else if settings.activeExpireEnabled { expiry.expireLocalKeys(limit: limit) }
+    if expiresKeys {
+      expiry.forgetLocalKeys()
+    } else if settings.activeExpireEnabled {
+      expiry.expireLocalKeys(limit: limit)
+    }
   }
 
   /// The counts of the databases that have keys.
   package var keyCounts: [KeyCounts] {
     tables.indices.filter { tables[$0].count > 0 }.map {
-      KeyCounts(database: $0, keys: tables[$0].count, expiring: tables[$0].expiryCount, timedHashes: tables[$0].timedHashCount)
+      KeyCounts(
+        database: $0, keys: tables[$0].count, expiring: tables[$0].expiryCount, timedHashes: tables[$0].timedHashCount)
     }
   }
 

@@ -3,7 +3,8 @@ extension Engine {
   /// Returns whether the command took the fast path. In this case the caller measures its time.
   @inline(__always)
   func dispatch(
-    _ session: Session, _ record: UnsafeMutablePointer<CommandRecord>?, _ arguments: UnsafePointer<ArgumentView>, _ count: Int,
+    _ session: Session, _ record: UnsafeMutablePointer<CommandRecord>?, _ arguments: UnsafePointer<ArgumentView>,
+    _ count: Int,
     _ hash: UInt64
   ) -> Bool {
     if let record, gates.isEmpty, record.pointee.flags.contains(.direct),
@@ -11,7 +12,8 @@ extension Engine {
       session.gates.isEmpty || mayTakeShortWay(session, record, arguments, count)
     {
       let call = Call(
-        engine: self, session: session, command: record, arguments: arguments, count: count, firstHash: hash, reply: session.reply)
+        engine: self, session: session, command: record, arguments: arguments, count: count, firstHash: hash,
+        reply: session.reply)
       session.lastCommand = record
       session.hot.pointee.commandFlags |= record.pointee.flags.rawValue
       record.pointee.calls &+= 1
@@ -26,7 +28,8 @@ extension Engine {
 
   @inline(never)
   private func dispatchThroughGates(
-    _ session: Session, _ found: UnsafeMutablePointer<CommandRecord>?, _ arguments: UnsafePointer<ArgumentView>, _ count: Int,
+    _ session: Session, _ found: UnsafeMutablePointer<CommandRecord>?, _ arguments: UnsafePointer<ArgumentView>,
+    _ count: Int,
     _ hash: UInt64
   ) {
     if let found, found.pointee.flags.contains(.runsScript), gates.isEmpty, count >= 0 &- found.pointee.arity,
@@ -34,14 +37,18 @@ extension Engine {
     {
       return performScript(
         session,
-        Call(engine: self, session: session, command: found, arguments: arguments, count: count, firstHash: hash, reply: session.reply))
+        Call(
+          engine: self, session: session, command: found, arguments: arguments, count: count, firstHash: hash,
+          reply: session.reply))
     }
     if session.gates.contains(.deferring) { return routing.setAside(session, found, arguments, count) }
     if session.gates.contains(.surplus), SurplusSession.refuses(session, found, arguments, count) { return }
     let wasSkipped = session.gates.contains(.replySkipped)
     defer { endCommandOfSkippedReply(session, wasSkipped: wasSkipped) }
     var found = found
-    if table.hasRenamed, !session.gates.isDisjoint(with: [.primaryLink, .loader]) { found = table.find(declared: arguments[0].buffer) }
+    if table.hasRenamed, !session.gates.isDisjoint(with: [.primaryLink, .loader]) {
+      found = table.find(declared: arguments[0].buffer)
+    }
     var record = found
     var error: CommandError?
     if let parent = found, parent.pointee.hasSubcommands, count > 1 {
@@ -59,7 +66,8 @@ extension Engine {
       return reject(session, nil, error ?? unknownCommand(arguments, count))
     }
     let call = Call(
-      engine: self, session: session, command: record, arguments: arguments, count: count, firstHash: hash, reply: session.reply)
+      engine: self, session: session, command: record, arguments: arguments, count: count, firstHash: hash,
+      reply: session.reply)
     let arity = record.pointee.arity
     guard arity > 0 ? count == arity : count >= 0 - arity else {
       return reject(session, record, .wrongArity(record.pointee.fullName))
@@ -92,7 +100,8 @@ extension Engine {
   }
 
   private func refuseReplica(
-    _ session: Session, _ record: UnsafeMutablePointer<CommandRecord>?, _ arguments: UnsafePointer<ArgumentView>, _ count: Int
+    _ session: Session, _ record: UnsafeMutablePointer<CommandRecord>?, _ arguments: UnsafePointer<ArgumentView>,
+    _ count: Int
   ) {
     var error: CommandError?
     if let record {
@@ -117,12 +126,15 @@ extension Engine {
     hot.pointee.sparesExpired = !session.gates.isDisjoint(with: [.primaryLink, .loader])
     let isSpecial = !session.gates.isDisjoint(with: .special)
     if isSpecial { tracking.beginSpecial(call) }
-    let isObservedReplay: Bool = hot.pointee.isObservedByClients && session.gates.contains(.primaryLink) && effects.marksEvents
+    let isObservedReplay: Bool =
+      hot.pointee.isObservedByClients && session.gates.contains(.primaryLink) && effects.marksEvents
     if isObservedReplay { effects.replay(EventMark.find(for: call)) }
     let started = monotonicNanoseconds()
     round.startedAt = started
     do throws(CommandError) {
-      if session.missingDatabase != nil, flags.contains(.write), !Self.concernsAllDatabases(record) { throw .databaseOutOfRange }
+      if session.missingDatabase != nil, flags.contains(.write), !Self.concernsAllDatabases(record) {
+        throw .databaseOutOfRange
+      }
       try record.pointee.handler(call)
     } catch {
       fail(call, error)
@@ -135,8 +147,11 @@ extension Engine {
     if gates.contains(.localWrites), flags.contains(.write) { expiry.noteLocalWrite(call) }
     var elapsed = monotonicNanoseconds() &- started
     if isSpecial { tracking.endSpecial(call, isInTransaction: isInTransaction) }
-    // Comes after the command, so that a client that monitors itself gets the reply first, and does not see its own MONITOR.
-    if gates.contains(.monitors), flags.isDisjoint(with: [.skipMonitor, .admin]), !session.gates.contains(.loader) { call.feedMonitors() }
+    // Comes after the command, so that a client that monitors itself gets the reply first, and does not see its own
+    // MONITOR.
+    if gates.contains(.monitors), flags.isDisjoint(with: [.skipMonitor, .admin]), !session.gates.contains(.loader) {
+      call.feedMonitors()
+    }
     if isOutermost { session.endAnswer() }
     if session.reply.errorCount > errorsBefore, session.gates.contains(.primaryLink) { noteStreamError(call) }
     if isInTransaction {
@@ -149,13 +164,17 @@ extension Engine {
       elapsed &+= round.owedNanoseconds
       round.owedNanoseconds = 0
     }
-    if session.gates.contains(.blocked) { keepUnfinished(call, elapsed) } else { account(for: call, nanoseconds: elapsed) }
+    if session.gates.contains(.blocked) {
+      keepUnfinished(call, elapsed)
+    } else {
+      account(for: call, nanoseconds: elapsed)
+    }
     // Comes after the statistics, as clients that this command unblocks finish after it.
     if !isInTransaction { endUnit() }
   }
 
-  /// Runs a script if all gates are open. Most scripts are hardly slower than reading the clock. So only one in eight is measured, and
-  /// represents the next ones. Slow scripts measure themselves.
+  /// Runs a script if all gates are open. Most scripts are hardly slower than reading the clock. So only one in eight
+  /// is measured, and represents the next ones. Slow scripts measure themselves.
   private func performScript(_ session: Session, _ call: Call) {
     let record = call.command
     session.lastCommand = record
@@ -173,7 +192,11 @@ extension Engine {
       record.pointee.sampledNanoseconds = elapsed
       round.timedNanoseconds &+= elapsed
       letTimePass(elapsed)
-      if session.gates.contains(.blocked) { keepUnfinished(call, elapsed) } else { account(for: call, nanoseconds: elapsed) }
+      if session.gates.contains(.blocked) {
+        keepUnfinished(call, elapsed)
+      } else {
+        account(for: call, nanoseconds: elapsed)
+      }
     } else {
       noteBrief(record)
       round.timedNanoseconds &+= record.pointee.sampledNanoseconds
@@ -188,8 +211,8 @@ extension Engine {
     record.pointee.noteTime(record.pointee.sampledNanoseconds, inHistogram: hot.pointee.tracksLatency)
   }
 
-  /// Runs a short command of a script if all gates are open. Reading the clock twice would take as long as the command. So only one in
-  /// eight is measured, and represents the next ones.
+  /// Runs a short command of a script if all gates are open. Reading the clock twice would take as long as the command.
+  /// So only one in eight is measured, and represents the next ones.
   @inline(__always)
   func performBriefly(_ call: Call) {
     let record = call.command
@@ -201,16 +224,16 @@ extension Engine {
     round.scriptedNanoseconds &+= record.pointee.sampledNanoseconds
   }
 
-  /// The clock is read once for a command or an EXEC. Clients that it unblocks are served later, so they must not get values that have
-  /// expired meanwhile.
+  /// The clock is read once for a command or an EXEC. Clients that it unblocks are served later, so they must not get
+  /// values that have expired meanwhile.
   private func letTimePass(_ elapsed: Int64) {
     let passed = elapsed &+ round.stoodStillNanoseconds
     round.stoodStillNanoseconds = 0
     if passed >= 1_000_000 { hot.pointee.now &+= passed / 1_000_000 }
   }
 
-  /// The host will be unresponsive for this time after it has released the lock (DEBUG SLEEP). The time counts as part of the present
-  /// command.
+  /// The host will be unresponsive for this time after it has released the lock (DEBUG SLEEP). The time counts as part
+  /// of the present command.
   package func standStill(nanoseconds: Int64) {
     round.owedNanoseconds &+= nanoseconds
     round.stoodStillNanoseconds &+= nanoseconds
@@ -251,11 +274,12 @@ extension Engine {
   }
 
   private func isHTTP(_ word: ArgumentView) -> Bool {
-    (4...5).contains(word.count) && ["POST", "HOST:"].contains(String(decoding: word.buffer, as: UTF8.self).uppercased())
+    (4...5).contains(word.count)
+      && ["POST", "HOST:"].contains(String(decoding: word.buffer, as: UTF8.self).uppercased())
   }
 
-  /// Handles the first word of a POST, or the Host header. A web page can make a browser send such a request to a server in the visitor's
-  /// network, with commands in its body. The connection is closed before they are parsed.
+  /// Handles the first word of a POST, or the Host header. A web page can make a browser send such a request to a
+  /// server in the visitor's network, with commands in its body. The connection is closed before they are parsed.
   private func rejectHTTP(_ session: Session) {
     delegate?.report(.httpRequest(session))
     kill(session)

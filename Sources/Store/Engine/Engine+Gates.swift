@@ -1,10 +1,12 @@
 /// Decides whether a command, or an operation of the embedding program, may run in the present state of the node.
 extension Engine {
-  /// Gates are updated with each tick. Before a command is refused, they are updated again, as the missing replica or disk may have
-  /// returned.
+  /// Gates are updated with each tick. Before a command is refused, they are updated again, as the missing replica or
+  /// disk may have returned.
   func currentRefusal(_ refusal: () -> CommandError?) -> CommandError? {
     let first = refusal()
-    guard first != nil, !gates.isEmpty, !gates.contains(.busy), !settings.isCronPaused, let delegate else { return first }
+    guard first != nil, !gates.isEmpty, !gates.contains(.busy), !settings.isCronPaused, let delegate else {
+      return first
+    }
     let before = gates
     delegate.updateGates()
     return gates == before ? first : refusal()
@@ -15,7 +17,9 @@ extension Engine {
     let session = call.session
     let (flags, commonFlags) = flags(of: call)
     if session.gates.contains(.primaryLink) || session.gates.contains(.loader) { return nil }
-    if session.gates.contains(.unauthenticated), !flags.contains(.noAuth) { return CommandError("NOAUTH Authentication required.") }
+    if session.gates.contains(.unauthenticated), !flags.contains(.noAuth) {
+      return CommandError("NOAUTH Authentication required.")
+    }
     let isDenied = session.gates.contains(.inMulti) && flags.contains(.noMulti)
     if isDenied { return CommandError("ERR Command not allowed inside a transaction") }
     if let refusal = accessRefusal(call) ?? UserRouting(engine: self).refusal(call) { return refusal }
@@ -23,15 +27,20 @@ extension Engine {
     if belongsToPrimary(call, flags), let primary = settings.primary { return CommandError("REDIRECT \(primary)") }
     if gates.contains(.moved), let error = movedError(call, flags) { return error }
     let writes = flags.contains(.write)
-    if isOutOfMemory(), flags.contains(.denyOOM) && call.command.pointee.custom == nil || growsLongQueue(call) { return .outOfMemory }
-    if gates.contains(.diskError), !gates.contains(.readOnlyReplica), writes || call.command.pointee.fullName == "ping" {
+    if isOutOfMemory(), flags.contains(.denyOOM) && call.command.pointee.custom == nil || growsLongQueue(call) {
+      return .outOfMemory
+    }
+    if gates.contains(.diskError), !gates.contains(.readOnlyReplica), writes || call.command.pointee.fullName == "ping"
+    {
       return CommandError(diskErrorText)
     }
     if gates.contains(.tooFewReplicas), !gates.contains(.readOnlyReplica), writes {
       return CommandError("NOREPLICAS Not enough good replicas to write.")
     }
     let isBarred: Bool = gates.contains(.notLeader) && deferring.writes && routing.isBarred(call)
-    if gates.contains(.notLeader), deferring.writes, !isBarred, writes || session.gates.contains(.undeferred) && routing.needsLeader(call) {
+    if gates.contains(.notLeader), deferring.writes, !isBarred,
+      writes || session.gates.contains(.undeferred) && routing.needsLeader(call)
+    {
       return CommandError(settings.notLeaderText)
     }
     if gates.contains(.readOnlyReplica), writes, !isBarred {
@@ -45,32 +54,42 @@ extension Engine {
     }
     if session.gates.contains(.subscribed), !PubSub.allowedWhileSubscribed.contains(call.command.pointee.fullName) {
       return CommandError(
-        "ERR Can't execute '\(call.command.pointee.fullName)': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
+        """
+        ERR Can't execute '\(call.command.pointee.fullName)': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT \
+        / RESET are allowed in this context
+        """
       )
     }
     if gates.contains(.stale), !commonFlags.contains(.stale) {
       return .primaryIsDown
     }
     if !isBarred, let refusal: CommandError = dataRefusal(flags, session) { return refusal }
-    if gates.contains(.emptyStart), call.command.pointee.fullName == "ping", !settings.emptyStartPings.include(session) {
+    if gates.contains(.emptyStart), call.command.pointee.fullName == "ping", !settings.emptyStartPings.include(session)
+    {
       return CommandError(settings.emptyStartText)
     }
-    if gates.contains(.passedOver), call.command.pointee.fullName == "ping", session.name.starts(with: Array("sentinel-".utf8)) {
+    if gates.contains(.passedOver), call.command.pointee.fullName == "ping",
+      session.name.starts(with: Array("sentinel-".utf8))
+    {
       return CommandError(settings.emptyStartText)
     }
     let isLoading = gates.contains(.loading) && !commonFlags.contains(.loading)
     if isLoading || gates.contains(.asyncLoading) && flags.contains(.noAsyncLoading) {
       return CommandError("LOADING Redis is loading the dataset in memory")
     }
-    if gates.contains(.busy), !flags.contains(.allowBusy) || flags.contains(.systemCommand) { return scripting.busyError }
-    if !session.gates.isDisjoint(with: [.replica, .monitor]), !flags.isDisjoint(with: [.write, .readonly, .mayReplicate]) {
+    if gates.contains(.busy), !flags.contains(.allowBusy) || flags.contains(.systemCommand) {
+      return scripting.busyError
+    }
+    if !session.gates.isDisjoint(with: [.replica, .monitor]),
+      !flags.isDisjoint(with: [.write, .readonly, .mayReplicate])
+    {
       return CommandError("ERR Replica can't interact with the keyspace")
     }
     return nil
   }
 
-  /// Whether to redirect this command to the primary. During a handover neither node is the primary, so commands wait. Otherwise clients
-  /// would be sent back and forth.
+  /// Whether to redirect this command to the primary. During a handover neither node is the primary, so commands wait.
+  /// Otherwise clients would be sent back and forth.
   ///
   /// - Parameter flags: those of the command, or of all commands of an EXEC
   func belongsToPrimary(_ call: Call, _ flags: CommandFlags) -> Bool {
@@ -80,7 +99,8 @@ extension Engine {
     return flags.contains(.write) || !referral.readsHere && flags.contains(.readonly)
   }
 
-  /// The error for a command that touches data while this node cannot vouch for them. It applies to the commands of scripts, too.
+  /// The error for a command that touches data while this node cannot vouch for them. It applies to the commands of
+  /// scripts, too.
   @inline(__always)
   func dataRefusal(_ flags: CommandFlags, _ session: Session) -> CommandError? {
     guard !gates.isDisjoint(with: [.notLeader, .emptyStart]), !flags.isDisjoint(with: .touchesData) else { return nil }
@@ -112,7 +132,8 @@ extension Engine {
     if gates.contains(.diskError) { return CommandError(diskErrorText) }
     if gates.contains(.tooFewReplicas) { return CommandError("NOREPLICAS Not enough good replicas to write.") }
     if gates.contains(.noLease), !awaitsQuorum {
-      return CommandError("NOQUORUM no quorum has confirmed lately that this node leads: a failover would take the write back")
+      return CommandError(
+        "NOQUORUM no quorum has confirmed lately that this node leads: a failover would take the write back")
     }
     // For a slow replica or disk, the program waits for a moment (`NodeHost.waitForLag`), but gets no error.
     if gates.contains(.paused), !pause.isForLag {
@@ -121,11 +142,11 @@ extension Engine {
     return nil
   }
 
-  /// Begins an operation of the embedding program on database 0, in a single call between modules. Returns nil if a gate is closed.
-  /// `hostRefusal` then returns the reason, or opens the gate.
+  /// Begins an operation of the embedding program on database 0, in a single call between modules. Returns nil if a
+  /// gate is closed. `hostRefusal` then returns the reason, or opens the gate.
   ///
-  /// - Parameter clock: called if the operation depends on the time, or if any key expires. Reading the clock takes as long as reading a
-  ///   small value, so other accesses use the time of the last tick
+  /// - Parameter clock: called if the operation depends on the time, or if any key expires. Reading the clock takes as
+  ///   long as reading a small value, so other accesses use the time of the last tick
   package func beginHostOperation(writes: Bool, isTimed: Bool, clock: () -> Int64) -> Database? {
     let database = database(0)
     hot.pointee.programCalls &+= 1
@@ -140,7 +161,8 @@ extension Engine {
 
   /// Whether the finished operation needs no further work: it had no effects, and nothing observes it.
   package var isHostOperationOver: Bool {
-    !effects.isPending && !hot.pointee.hasReadyKeys && !hot.pointee.hasRecordedChanges && !gates.contains(.paused) && !hasOutboxes
+    !effects.isPending && !hot.pointee.hasReadyKeys && !hot.pointee.hasRecordedChanges && !gates.contains(.paused)
+      && !hasOutboxes
   }
 
   /// The error for writes while `gates` contains `diskError`.
@@ -155,7 +177,9 @@ extension Call {
     guard session.gates.isDisjoint(with: [.primaryLink, .loader]) else { return }
     if let refusal: CommandError = engine.dataRefusal(.showsData, session) { throw refusal }
     if let relocation: Relocation = engine.relocation { throw relocation.error(slot: 0) }
-    if session.gates.contains(.confirmed), !engine.isExecutingTransaction { session.deferral?.note(.reads, from: reply.count) }
+    if session.gates.contains(.confirmed), !engine.isExecutingTransaction {
+      session.deferral?.note(.reads, from: reply.count)
+    }
     session.hot.pointee.commandFlags |= CommandFlags.showsData.rawValue
   }
 }

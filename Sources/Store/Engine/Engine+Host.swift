@@ -2,8 +2,10 @@
 extension Engine {
   /// Commands that the embedding program cannot use. They change the state of a connection, or keep a client waiting.
   package static let notForHosts: Set<String> = [
-    "asking", "auth", "client", "command", "discard", "echo", "exec", "hello", "monitor", "migrate", "multi", "ping", "psubscribe",
-    "psync", "punsubscribe", "quit", "readonly", "readwrite", "replconf", "reset", "restore-asking", "select", "ssubscribe", "subscribe",
+    "asking", "auth", "client", "command", "discard", "echo", "exec", "hello", "monitor", "migrate", "multi", "ping",
+    "psubscribe",
+    "psync", "punsubscribe", "quit", "readonly", "readwrite", "replconf", "reset", "restore-asking", "select",
+    "ssubscribe", "subscribe",
     "sunsubscribe", "sync", "unsubscribe", "unwatch", "wait", "waitaof", "watch",
   ]
 
@@ -14,9 +16,11 @@ extension Engine {
     try table.hostCommand(arguments)
   }
 
-  /// Runs a command within a host transaction, and passes its RESP3 reply to `body`. A write counts as a change before it runs.
+  /// Runs a command within a host transaction, and passes its RESP3 reply to `body`. A write counts as a change before
+  /// it runs.
   package func runForHost<R>(
-    _ arguments: UnsafeBufferPointer<ArgumentView>, database: Int, mayWrite: Bool, _ body: (UnsafeRawBufferPointer) throws -> R
+    _ arguments: UnsafeBufferPointer<ArgumentView>, database: Int, mayWrite: Bool,
+    _ body: (UnsafeRawBufferPointer) throws -> R
   ) throws -> R {
     let record = try hostCommand(arguments)
     guard let first = arguments.baseAddress else { throw CommandError.syntax }
@@ -35,7 +39,9 @@ extension Engine {
     session.reply.removeAll()
     let hash = arguments.count > 1 ? self.hash(arguments[1].bytes, arguments[1].count) : 0
     perform(
-      Call(engine: self, session: session, command: record, arguments: first, count: arguments.count, firstHash: hash, reply: session.reply)
+      Call(
+        engine: self, session: session, command: record, arguments: first, count: arguments.count, firstHash: hash,
+        reply: session.reply)
     )
     return try body(session.reply.bytes)
   }
@@ -52,7 +58,8 @@ extension Engine {
 }
 
 extension CommandTable {
-  /// The record of a command that the embedding program may run. Throws if the call is invalid. Depends only on constant data.
+  /// The record of a command that the embedding program may run. Throws if the call is invalid. Depends only on
+  /// constant data.
   package func hostCommand(
     _ arguments: UnsafeBufferPointer<ArgumentView>
   ) throws(CommandError) -> UnsafeMutablePointer<CommandRecord> {
@@ -71,7 +78,9 @@ extension CommandTable {
       throw .wrongArity(record.pointee.fullName)
     }
     let flags = record.pointee.flags
-    if Engine.notForHosts.contains(found.pointee.fullName) || !flags.isDisjoint(with: [.admin, .protected, .onlySentinel]) {
+    if Engine.notForHosts.contains(found.pointee.fullName)
+      || !flags.isDisjoint(with: [.admin, .protected, .onlySentinel])
+    {
       throw CommandError("ERR '\(record.pointee.fullName)' is not for the program that hosts the node")
     }
     return record

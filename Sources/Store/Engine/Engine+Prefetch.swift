@@ -9,7 +9,8 @@ extension Round {
   }
 }
 
-/// Prefetches memory for the commands of a round before the first one runs. Each step covers all commands, so that their waits overlap.
+/// Prefetches memory for the commands of a round before the first one runs. Each step covers all commands, so that
+/// their waits overlap.
 extension Engine {
   /// Prefetches the keys' buckets, then their entries. The directories were prefetched during parsing.
   @inline(__always)
@@ -20,7 +21,8 @@ extension Engine {
     while i < count {
       let command = commands + i
       if command.pointee.count > 1 {
-        command.pointee.bucket = tables[command.pointee.input.pointee.session.databaseIndex].prefetchBucket(command.pointee.hash)
+        command.pointee.bucket = tables[command.pointee.input.pointee.session.databaseIndex].prefetchBucket(
+          command.pointee.hash)
         if let record = command.pointee.record, record.pointee.memberArgument > 0 { looksInside = true }
       }
       i &+= 1
@@ -44,12 +46,14 @@ extension Engine {
     while i < count {
       let command = round.commands + i
       i &+= 1
-      guard let member = command.pointee.record?.pointee.memberArgument, member > 0, let bucket = command.pointee.bucket else { continue }
+      guard let member = command.pointee.record?.pointee.memberArgument, member > 0, let bucket = command.pointee.bucket
+      else { continue }
       let arguments = round.arguments + command.pointee.first
       if member == CommandSpec.firstKeyOfScript {
         guard member < command.pointee.count else { continue }
         let table = tables[command.pointee.input.pointee.session.databaseIndex]
-        members[memberCount] = Round.Member(table: table, hash: table.hash(arguments[member].bytes, arguments[member].count))
+        members[memberCount] = Round.Member(
+          table: table, hash: table.hash(arguments[member].bytes, arguments[member].count))
         memberCount &+= 1
         continue
       }
@@ -64,7 +68,8 @@ extension Engine {
       }
       if member > 1, member < command.pointee.count, let entry = last.entry, entry.holdsFieldTable {
         let name = arguments[member]
-        members[memberCount] = Round.Member(table: FieldTable(entry.valueBlock).table, hash: hash(name.bytes, name.count))
+        members[memberCount] = Round.Member(
+          table: FieldTable(entry.valueBlock).table, hash: hash(name.bytes, name.count))
         memberCount &+= 1
       }
     }
@@ -90,8 +95,8 @@ extension CommandSpec {
   /// EVALSHA and FCALL name a script and count the keys before the first one.
   static let firstKeyOfScript = 3
 
-  /// The argument with the first member that the command looks up in a collection; 1 (the key) if there is none, and 0 for commands on
-  /// other values. For a few commands this is wrong, which only wastes a prefetch.
+  /// The argument with the first member that the command looks up in a collection; 1 (the key) if there is none, and 0
+  /// for commands on other values. For a few commands this is wrong, which only wastes a prefetch.
   var memberArgument: Int {
     if flags.contains(.runsScript) { return Self.firstKeyOfScript }
     let namesMember = abs(arity) > 2 && flags.contains(.fast)

@@ -14,7 +14,8 @@ final class Round {
     /// The key's bucket, until a command changes the table; nil without a key, or in an empty table.
     var bucket: Block?
 
-    /// After a command that did not take the fast path: the size of the session's replies. It takes the place of the hash.
+    /// After a command that did not take the fast path: the size of the session's replies. It takes the place of the
+    /// hash.
     var replyEnd: Int? {
       get { Int(exactly: hash) }
       set { hash = newValue.map { UInt64(truncatingIfNeeded: $0) } ?? .max }
@@ -55,11 +56,15 @@ private struct RepeatedName {
 
   /// The command with this name, which is the first of the arguments.
   @inline(__always)
-  mutating func record(_ name: ArgumentView, of arguments: Int, in table: CommandTable) -> UnsafeMutablePointer<CommandRecord>? {
+  mutating func record(_ name: ArgumentView, of arguments: Int, in table: CommandTable) -> UnsafeMutablePointer<
+    CommandRecord
+  >? {
     // Another argument follows the name, so at least eight bytes can be read.
     guard arguments > 1, UInt(bitPattern: name.count &- 1) < 8 else { return Self.find(name, in: table) }
     let word = load8(name.bytes, 0) &<< UInt64(truncatingIfNeeded: 64 &- name.count &* 8)
-    if word != self.word || name.count != count { (self.word, count, record) = (word, name.count, Self.find(name, in: table)) }
+    if word != self.word || name.count != count {
+      (self.word, count, record) = (word, name.count, Self.find(name, in: table))
+    }
     return record
   }
 
@@ -72,9 +77,10 @@ private struct RepeatedName {
 extension Engine {
   package typealias Input = SessionInput
 
-  /// Executes the complete requests in `input`, and writes the replies to the session's buffer. Returns the number of consumed bytes. Pass
-  /// the rest again with more input, once there are `session.neededBytes`. Afterwards the driver checks `session.gates` for `blocked` (stop
-  /// until the session is among `resumed`) and `closing` (send the output, then close).
+  /// Executes the complete requests in `input`, and writes the replies to the session's buffer. Returns the number of
+  /// consumed bytes. Pass the rest again with more input, once there are `session.neededBytes`. Afterwards the driver
+  /// checks `session.gates` for `blocked` (stop until the session is among `resumed`) and `closing` (send the output,
+  /// then close).
   package func execute(_ session: Session, _ input: UnsafeRawBufferPointer, now: Int64, isTimed: Bool = false) -> Int {
     var one = Input(session, input.baseAddress ?? emptyBytes, input.count, isTimed: isTimed)
     return withUnsafeMutablePointer(to: &one) {
@@ -85,9 +91,10 @@ extension Engine {
 
   /// Executes the input of several sessions in order.
   ///
-  /// Commands run in rounds of up to 64. All of them are parsed and hashed, and the directories of their keys are prefetched. Then each
-  /// bucket and each entry is prefetched, and finally the commands run. If the data exceed the cache, this hides most of the memory
-  /// latency. A round continues with the next session's input, so it is as long without pipelining.
+  /// Commands run in rounds of up to 64. All of them are parsed and hashed, and the directories of their keys are
+  /// prefetched. Then each bucket and each entry is prefetched, and finally the commands run. If the data exceed the
+  /// cache, this hides most of the memory latency. A round continues with the next session's input, so it is as long
+  /// without pipelining.
   package func execute(_ inputs: UnsafeMutableBufferPointer<Input>, now: Int64) {
     setTime(now)
     guard let first = inputs.baseAddress else { return }
@@ -104,7 +111,8 @@ extension Engine {
     while next < inputs.count {
       let input = first + next
       let session = input.pointee.session
-      guard input.pointee.consumed < input.pointee.count, !input.pointee.isFull, session.gates.isDisjoint(with: [.blocked, .closing])
+      guard input.pointee.consumed < input.pointee.count, !input.pointee.isFull,
+        session.gates.isDisjoint(with: [.blocked, .closing])
       else {
         next += 1
         continue
@@ -142,7 +150,9 @@ extension Engine {
     let at = input.pointee.consumed
     guard at < input.pointee.count, session.gates.isDisjoint(with: [.blocked, .closing]) else { return false }
     let rest = UnsafeRawBufferPointer(start: input.pointee.bytes + at, count: input.pointee.count - at)
-    if session.gates.contains(.deferring), !Routing.beginsWithWholeRequest(rest, limits: requestLimits(session)) { return false }
+    if session.gates.contains(.deferring), !Routing.beginsWithWholeRequest(rest, limits: requestLimits(session)) {
+      return false
+    }
     round.timedNanoseconds = 0
     if session.skipsInput { input.pointee.hasSkippedBytes = true }
     let consumed = executeIrregular(session, rest)
@@ -155,8 +165,8 @@ extension Engine {
     return consumed > 0
   }
 
-  /// Executes a round of requests, from the input at `start` on. Returns the input at which it ended, and whether that input continues with
-  /// a request that is incomplete, malformed or too long for a round.
+  /// Executes a round of requests, from the input at `start` on. Returns the input at which it ended, and whether that
+  /// input continues with a request that is incomplete, malformed or too long for a round.
   @inline(never)
   private func executeRound(_ inputs: UnsafeMutablePointer<Input>, _ start: Int, _ end: Int) -> (Int, Bool) {
     let arguments = round.arguments
@@ -177,11 +187,13 @@ extension Engine {
       let firstCommand = commandCount
       var position = input.pointee.consumed
       while position < count {
-        guard commandCount < Round.commandsMax, base.load(fromByteOffset: position, as: UInt8.self) == UInt8(ascii: "*") else {
+        guard commandCount < Round.commandsMax, base.load(fromByteOffset: position, as: UInt8.self) == UInt8(ascii: "*")
+        else {
           break fill
         }
         let parsed = RequestParser.parse(
-          base, position, count, into: arguments + argumentCount, capacity: Round.argumentsMax &- argumentCount, limits: limits)
+          base, position, count, into: arguments + argumentCount, capacity: Round.argumentsMax &- argumentCount,
+          limits: limits)
         guard parsed.next > 0 else {
           // The round has no space left for the arguments, so they belong to the next one.
           isIrregular = !(parsed.next == RequestParser.noRoom && commandCount > 0)
@@ -190,7 +202,11 @@ extension Engine {
         position = parsed.next
         if parsed.count == 0 {
           // An empty request. Its bytes count for the command before it.
-          if commandCount > firstCommand { commands[commandCount &- 1].end = position } else { input.pointee.consumed = position }
+          if commandCount > firstCommand {
+            commands[commandCount &- 1].end = position
+          } else {
+            input.pointee.consumed = position
+          }
           continue
         }
         var hash: UInt64 = 0
@@ -223,14 +239,19 @@ extension Engine {
       repeat {
         let command = commands + i
         i &+= 1
-        // The session was blocked or closed, so its further requests are not executed. A request that was answered during a script is
-        // complete.
-        if input.pointee.isFull || !session.gates.isDisjoint(with: [.blocked, .closing]) || command.pointee.end <= input.pointee.consumed {
+        // The session was blocked or closed, so its further requests are not executed. A request that was answered
+        // during a script is complete.
+        if input.pointee.isFull || !session.gates.isDisjoint(with: [.blocked, .closing])
+          || command.pointee.end <= input.pointee.consumed
+        {
           command.pointee.record = nil
           command.pointee.replyEnd = nil
           continue
         }
-        if dispatch(session, command.pointee.record, arguments + command.pointee.first, command.pointee.count, command.pointee.hash) {
+        if dispatch(
+          session, command.pointee.record, arguments + command.pointee.first, command.pointee.count,
+          command.pointee.hash)
+        {
           direct &+= 1
         } else {
           command.pointee.record = nil
@@ -239,9 +260,13 @@ extension Engine {
         }
         input.pointee.consumed = command.pointee.end
         if session.reply.count > input.pointee.replyCountMax { input.pointee.isFull = true }
-        if session.gates.contains(.primaryLink), !session.gates.contains(.inMulti) { session.committedBytes = command.pointee.end }
+        if session.gates.contains(.primaryLink), !session.gates.contains(.inMulti) {
+          session.committedBytes = command.pointee.end
+        }
       } while i < commandCount && commands[i].input == input
-      if max(input.pointee.consumed &- consumedBefore, session.reply.count &- repliedBefore) >= hot.pointee.largeBytesMin {
+      if max(input.pointee.consumed &- consumedBefore, session.reply.count &- repliedBefore)
+        >= hot.pointee.largeBytesMin
+      {
         noteLarge(first..<i, of: session, repliesFrom: repliedBefore)
       }
     }
@@ -252,8 +277,8 @@ extension Engine {
     return (index, isIrregular)
   }
 
-  /// Fast commands are not measured individually, since reading the clock twice takes as long as one of them. The time of the round,
-  /// without individually measured commands, is divided among them.
+  /// Fast commands are not measured individually, since reading the clock twice takes as long as one of them. The time
+  /// of the round, without individually measured commands, is divided among them.
   @inline(__always)
   private func noteRound(_ count: Int, nanosecondsEach share: Int64) {
     var i = 0
@@ -275,7 +300,8 @@ extension Engine {
 
   // MARK: commands outside a round
 
-  /// Handles inline commands, requests with many arguments, incomplete and malformed ones. Returns the number of consumed bytes, or 0.
+  /// Handles inline commands, requests with many arguments, incomplete and malformed ones. Returns the number of
+  /// consumed bytes, or 0.
   func executeIrregular(_ session: Session, _ input: UnsafeRawBufferPointer) -> Int {
     guard let base = input.baseAddress else { return 0 }
     if session.partial == nil, base.load(as: UInt8.self) != UInt8(ascii: "*") { return executeInline(session, input) }
@@ -285,8 +311,11 @@ extension Engine {
     let limits = requestLimits(session)
     // Another member has applied its own limit.
     let room: WriteLimit =
-      session.origin == nil && session.gates.isDisjoint(with: [.primaryLink, .loader]) ? memory.writeLimit : WriteLimit()
-    switch partial.resume(input, limits: limits, bulkBytesMax: max(hot.pointee.bulkBytesMax, limits.bulkBytes), room: room) {
+      session.origin == nil && session.gates.isDisjoint(with: [.primaryLink, .loader])
+      ? memory.writeLimit : WriteLimit()
+    switch partial.resume(
+      input, limits: limits, bulkBytesMax: max(hot.pointee.bulkBytesMax, limits.bulkBytes), room: room)
+    {
     case .skipped(let consumed, let error):
       session.neededBytes = 0
       if let error {

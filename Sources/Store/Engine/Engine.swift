@@ -1,7 +1,7 @@
 /// The keyspace and its commands, without I/O: takes the bytes of requests, and returns the bytes of replies.
 ///
-/// Not thread-safe: all calls are made under the node's lock. Each call gets the time as `now`. The only clock is `monotonicNanoseconds`,
-/// which is an input, too.
+/// Not thread-safe: all calls are made under the node's lock. Each call gets the time as `now`. The only clock is
+/// `monotonicNanoseconds`, which is an input, too.
 package final class Engine {
   struct Hot {
     unowned(unsafe) let engine: Engine
@@ -10,7 +10,8 @@ package final class Engine {
     var now: Int64 = 0
     /// See `Databases.now`.
     var leaderClockOffset: Int64 = 0
-    /// The value that an access writes to the entry: the LRU clock, or the LFU field of the entry that was looked up last.
+    /// The value that an access writes to the entry: the LRU clock, or the LFU field of the entry that was looked up
+    /// last.
     var accessClock: UInt32 = 0
     var accessMode = AccessMode.clock
     /// The number of changes since the last save.
@@ -84,26 +85,32 @@ package final class Engine {
     package static let outOfMemory = Self(rawValue: 1 << 7)
     /// Every command is measured individually (SLOWLOG with a threshold below a millisecond).
     package static let timed = Self(rawValue: 1 << 8)
-    /// With `tern-durability quorum`, only the leader may serve reads, except for connections that accept Redis's guarantees.
+    /// With `tern-durability quorum`, only the leader may serve reads, except for connections that accept Redis's
+    /// guarantees.
     package static let notLeader = Self(rawValue: 1 << 9)
     /// A primary that has started empty while a replica has data. Even PING is refused, so that sentinels fail over.
     package static let emptyStart = Self(rawValue: 1 << 10)
-    /// A primary that has lost its data, but serves its clients. Sentinels must consider it down, and promote its replica.
+    /// A primary that has lost its data, but serves its clients. Sentinels must consider it down, and promote its
+    /// replica.
     package static let passedOver = Self(rawValue: 1 << 12)
-    /// A replica loads newer data of the same history (`repl-diskless-load swapdb`). Commands that would interfere are refused.
+    /// A replica loads newer data of the same history (`repl-diskless-load swapdb`). Commands that would interfere are
+    /// refused.
     package static let asyncLoading = Self(rawValue: 1 << 13)
     /// A script has been running for long, and a request of another client is being answered.
     package static let busy = Self(rawValue: 1 << 14)
     /// A replica that accepts writes from clients. It removes keys that they have let expire.
     package static let localWrites = Self(rawValue: 1 << 11)
-    /// The leader of a quorum without a recent confirmation, so another node may lead. Replies to clients wait for the quorum anyway.
+    /// The leader of a quorum without a recent confirmation, so another node may lead. Replies to clients wait for the
+    /// quorum anyway.
     package static let noLease = Self(rawValue: 1 << 15)
     /// The data are on other servers now (`Relocation`).
     package static let moved = Self(rawValue: 1 << 16)
 
     /// The gates that refuse reads and writes of the embedding program (`Engine.hostRefusal`).
     static let hostReads: Self = [.loading, .stale, .emptyStart, .moved]
-    static let hostWrites: Self = [hostReads, .readOnlyReplica, .outOfMemory, .diskError, .tooFewReplicas, .paused, .noLease]
+    static let hostWrites: Self = [
+      hostReads, .readOnlyReplica, .outOfMemory, .diskError, .tooFewReplicas, .paused, .noLease,
+    ]
   }
 
   /// Only `relocate` changes it.
@@ -159,7 +166,8 @@ package final class Engine {
   }
 
   package convenience init(
-    databases: Int = 16, commands: [CommandSpec], renames: [(from: [UInt8], to: [UInt8])] = [], random: some RandomNumberGenerator,
+    databases: Int = 16, commands: [CommandSpec], renames: [(from: [UInt8], to: [UInt8])] = [],
+    random: some RandomNumberGenerator,
     now: Int64, monotonicNanoseconds: @escaping @Sendable () -> Int64
   ) {
     var random = random
@@ -270,7 +278,8 @@ package final class Engine {
   package func setTime(_ now: Int64) {
     hot.pointee.now = now
     hot.pointee.accessClock =
-      hot.pointee.accessMode == .clock ? UInt32(truncatingIfNeeded: now / 1000) & 0x00ff_ffff : AccessFrequency.new(at: now)
+      hot.pointee.accessMode == .clock
+      ? UInt32(truncatingIfNeeded: now / 1000) & 0x00ff_ffff : AccessFrequency.new(at: now)
     noteMemory()
   }
 
@@ -287,8 +296,9 @@ package final class Engine {
     }
   }
 
-  /// Limits the growth of a session's replies in one turn. Its further requests wait for the next turn (`Input.isFull`), so that short
-  /// requests for long values do not fill the memory. For drivers that send between turns.
+  /// Limits the growth of a session's replies in one turn. Its further requests wait for the next turn
+  /// (`Input.isFull`), so that short requests for long values do not fill the memory. For drivers that send between
+  /// turns.
   package func setTurnReplyBytesMax(_ bytes: Int) { hot.pointee.turnReplyBytesMax = bytes }
 
   package var limits: EncodingLimits { @inline(__always) get { hot.pointee.limits } }

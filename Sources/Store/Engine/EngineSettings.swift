@@ -24,8 +24,8 @@ package struct EngineSettings: Sendable {
   package var leaderAbsence: String?
   package var notifications: KeyspaceNotifications?
   package var memory = MemorySettings()
-  /// lazyfree-lazy-user-flush, -user-del and -expire. Large values are always freed in steps. These settings only change the counters of
-  /// INFO, and log expired keys as UNLINK.
+  /// lazyfree-lazy-user-flush, -user-del and -expire. Large values are always freed in steps. These settings only
+  /// change the counters of INFO, and log expired keys as UNLINK.
   package var flushesLazily = false
   package var deletesLazily = false
   package var expiresLazily = false
@@ -40,8 +40,8 @@ package struct EngineSettings: Sendable {
   package var role = "master"
   /// enable-debug-command.
   package var debugCommand = ProtectedAction.no
-  /// The implementation of DEBUG SLEEP. It either returns after the given time, or blocks the session for that time (`Engine.block`), or
-  /// makes the server unresponsive after the command (`Engine.standStill`).
+  /// The implementation of DEBUG SLEEP. It either returns after the given time, or blocks the session for that time
+  /// (`Engine.block`), or makes the server unresponsive after the command (`Engine.standStill`).
   package var debugSleep: (@Sendable (Engine, Session, _ microseconds: Int64) -> Void)?
   /// DEBUG SLEEP does the last of these, so it also works within MULTI, where no session can wait.
   package var sleepStandsStill = false

@@ -1,6 +1,7 @@
 internal import CTern
 
-/// A Lua 5.1 interpreter as Redis's scripts see it. This comment is its whole interface; everything else in the module is internal.
+/// A Lua 5.1 interpreter as Redis's scripts see it. This comment is its whole interface; everything else in the module
+/// is internal.
 ///
 /// ```swift
 /// // 1. Setup: libraries of the host's, once.
@@ -27,27 +28,31 @@ internal import CTern
 /// lua.finishRun()                                           // every value of the run is gone
 /// ```
 ///
-/// **Values** are plain 8-byte words (`LuaValue`). Those that name objects are valid until `finishRun`; a `LuaReference` keeps one for
-/// longer (`keep`, `release`). Garbage is only collected while Lua code runs. So a host function may hold values and bytes in Swift variables
-/// as long as it does not call back into Lua; what it needs after such a call has to be in its arguments, a kept reference or a reachable table.
+/// **Values** are plain 8-byte words (`LuaValue`). Those that name objects are valid until `finishRun`; a
+/// `LuaReference` keeps one for longer (`keep`, `release`). Garbage is only collected while Lua code runs. So a host
+/// function may hold values and bytes in Swift variables as long as it does not call back into Lua; what it needs after
+/// such a call has to be in its arguments, a kept reference or a reachable table.
 ///
-/// **Errors.** `LuaError.raised` is Lua's own kind, which pcall catches: `fail` (a text with a position), `raise` (any value), `badArgument`.
-/// `.stopped` and `.outOfMemory` end the script whatever it does.
+/// **Errors.** `LuaError.raised` is Lua's own kind, which pcall catches: `fail` (a text with a position), `raise` (any
+/// value), `badArgument`. `.stopped` and `.outOfMemory` end the script whatever it does.
 ///
-/// **Limits** are in `LuaSettings`. `stepsLeft` may be set before each run. `stopFlag` ends a script from any thread; `onPause` is called
-/// every 65 536 steps, for time limits. If it answers `.suspend`, `run` throws `.suspended` as soon as the script is not within a comparison of
-/// table.sort, a function for gsub or a metamethod. Nothing is lost then: `resume` goes on with the same run, whenever the host likes. Until then,
-/// only `finishRun` may be called, which gives it up.
+/// **Limits** are in `LuaSettings`. `stepsLeft` may be set before each run. `stopFlag` ends a script from any thread;
+/// `onPause` is called every 65 536 steps, for time limits. If it answers `.suspend`, `run` throws `.suspended` as soon
+/// as the script is not within a comparison of table.sort, a function for gsub or a metamethod. Nothing is lost then:
+/// `resume` goes on with the same run, whenever the host likes. Until then, only `finishRun` may be called, which gives
+/// it up.
 ///
-/// One thread at a time may use it. It holds no Swift object that a script could reach, so nothing here is reference counted.
+/// One thread at a time may use it. It holds no Swift object that a script could reach, so nothing here is reference
+/// counted.
 ///
 /// ```
 /// text ─ Lexer ─ Compiler ─ CompiledFunction ─ Verifier ─ Loader ─▸ prototypes in the heap ─ Run ─▸ values in registers
 /// ```
 ///
-/// Implementation notes: the state is one flat struct, so that the run loop finds each field at a fixed offset, without reference counts or
-/// exclusivity checks. Methods are `mutating` even if they change nothing: Swift 6.3 copies the whole struct to the stack for a call of any other
-/// method that is not inlined. Code that only reads the heap belongs to `Cage`, which is one word.
+/// Implementation notes: the state is one flat struct, so that the run loop finds each field at a fixed offset, without
+/// reference counts or exclusivity checks. Methods are `mutating` even if they change nothing: Swift 6.3 copies the
+/// whole struct to the stack for a call of any other method that is not inlined. Code that only reads the heap belongs
+/// to `Cage`, which is one word.
 package struct LuaInterpreter: ~Copyable {
   let cage: Cage
   let cageSize: Int
@@ -75,7 +80,8 @@ package struct LuaInterpreter: ~Copyable {
   /// An object below the watermark names one above: the run's memory cannot be dropped whole.
   var hasEscaped = false
   var committed: UInt32 = 0
-  /// How many bytes may still be taken before garbage is worth collecting. Counted when a stretch is taken, not for each object.
+  /// How many bytes may still be taken before garbage is worth collecting. Counted when a stretch is taken, not for
+  /// each object.
   var allowance = 0
   /// Free stretches, each with the place of the next one in its second word.
   var holes = Holes()
@@ -126,7 +132,8 @@ package struct LuaInterpreter: ~Copyable {
 
   /// The coroutine that runs; 0 for the main program.
   var coroutine: UInt32 = 0
-  /// The slot of the native function that an instruction has called directly. Only such a call can transfer (Transfers.swift).
+  /// The slot of the native function that an instruction has called directly. Only such a call can transfer
+  /// (Transfers.swift).
   var directSlot: Registers
   var transfer = Transfer()
   /// Calls any other function: see `passOn`.
@@ -176,11 +183,12 @@ package struct LuaInterpreter: ~Copyable {
 
   static let framesStart: UInt32 = 64 << 10
   private static let registersStart = framesStart + UInt32((registersMax + 256) * 2 * MemoryLayout<Frame>.stride)
-  private static let heapStart = (registersStart + UInt32((registersMax + 512) * MemoryLayout<Value>.stride) + 0xFFFF) & ~0xFFFF
+  private static let heapStart =
+    (registersStart + UInt32((registersMax + 512) * MemoryLayout<Value>.stride) + 0xFFFF) & ~0xFFFF
   private static let committedAtFirst = heapStart + (1 << 20)
 
-  /// Throws if the process may not reserve at least 32 MB of address space. (Not an initializer: Swift 6.3 has none that can fail halfway for a
-  /// type that cannot be copied.)
+  /// Throws if the process may not reserve at least 32 MB of address space. (Not an initializer: Swift 6.3 has none
+  /// that can fail halfway for a type that cannot be copied.)
   package static func make(_ settings: LuaSettings = LuaSettings()) throws(LuaSetupError) -> LuaInterpreter {
     guard let (cage, size) = Cage.reserve(sizeMax: settings.addressSpace) else {
       throw LuaSetupError("cannot reserve address space for scripts (32 MB at least)")

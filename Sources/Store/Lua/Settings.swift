@@ -4,7 +4,8 @@ internal import Synchronization
 package struct LuaSettings: Sendable {
   /// Bytes that scripts and their data may hold, garbage included.
   package var memoryLimit = 256 << 20
-  /// How much address space to reserve. Less than all that 32 bits can name is for tests, which cannot take it from the process.
+  /// How much address space to reserve. Less than all that 32 bits can name is for tests, which cannot take it from the
+  /// process.
   package var addressSpace = 1 << 32
   /// Runs that make less than this many bytes never meet the garbage collector.
   package var collectionThreshold = 4 << 20
@@ -58,7 +59,8 @@ package final class LuaStopFlag: Sendable {
   package func clear() { requested.store(false, ordering: .relaxed) }
 }
 
-/// The generator of math.random: the 48-bit linear congruential one of POSIX (drand48), which Redis uses on all platforms.
+/// The generator of math.random: the 48-bit linear congruential one of POSIX (drand48), which Redis uses on all
+/// platforms.
 struct Random48 {
   /// As POSIX has it without a seed.
   private var state: UInt64 = 0x1234_ABCD_330E

@@ -6,27 +6,34 @@ enum CommandLogCommands {
   private static let type: CommandArgument = CommandArgument(
     "type",
     .oneOf([
-      CommandArgument("slow", .pureToken, token: "SLOW"), CommandArgument("large-request", .pureToken, token: "LARGE-REQUEST"),
+      CommandArgument("slow", .pureToken, token: "SLOW"),
+      CommandArgument("large-request", .pureToken, token: "LARGE-REQUEST"),
       CommandArgument("large-reply", .pureToken, token: "LARGE-REPLY"),
     ]))
 
   static let all: [CommandSpec] = [
     CommandSpec(
-      "COMMANDLOG", arity: -2, flags: [], group: .server, since: "8.1.0", summary: "Holds the commands about slow and large commands.",
+      "COMMANDLOG", arity: -2, flags: [], group: .server, since: "8.1.0",
+      summary: "Holds the commands about slow and large commands.",
       complexity: "Depends on subcommand.",
       subcommands: [
         CommandSpec(
-          "GET", arity: 4, flags: flags, group: .server, since: "8.1.0", summary: "Lists the entries of a log, the latest first.",
+          "GET", arity: 4, flags: flags, group: .server, since: "8.1.0",
+          summary: "Lists the entries of a log, the latest first.",
           complexity: "O(N) in the entries returned", tips: ["request_policy:all_nodes", "nondeterministic_output"],
           arguments: [CommandArgument("count", .integer), type], handler: get),
         CommandSpec(
-          "HELP", arity: 2, flags: [.loading, .stale], group: .server, since: "8.1.0", summary: "Lists the subcommands.",
+          "HELP", arity: 2, flags: [.loading, .stale], group: .server, since: "8.1.0",
+          summary: "Lists the subcommands.",
           complexity: "O(1)", handler: help),
         CommandSpec(
-          "LEN", arity: 3, flags: flags, group: .server, since: "8.1.0", summary: "Counts the entries of a log.", complexity: "O(1)",
-          tips: ["request_policy:all_nodes", "response_policy:agg_sum", "nondeterministic_output"], arguments: [type], handler: length),
+          "LEN", arity: 3, flags: flags, group: .server, since: "8.1.0", summary: "Counts the entries of a log.",
+          complexity: "O(1)",
+          tips: ["request_policy:all_nodes", "response_policy:agg_sum", "nondeterministic_output"], arguments: [type],
+          handler: length),
         CommandSpec(
-          "RESET", arity: 3, flags: flags, group: .server, since: "8.1.0", summary: "Empties a log.", complexity: "O(N) in the entries",
+          "RESET", arity: 3, flags: flags, group: .server, since: "8.1.0", summary: "Empties a log.",
+          complexity: "O(N) in the entries",
           tips: ["request_policy:all_nodes", "response_policy:all_succeeded"], arguments: [type], handler: reset),
       ])
   ]

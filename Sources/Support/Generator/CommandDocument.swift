@@ -1,24 +1,27 @@
 import TernEngine
 
-/// The list of commands in the documentation: every command of Redis 7.2, supported or not, and newer ones that are supported.
-/// `CommandDocumentTests` checks that the command table has all commands of a real server.
+/// The list of commands in the documentation: every command of Redis 7.2, supported or not, and newer ones that are
+/// supported. `CommandDocumentTests` checks that the command table has all commands of a real server.
 enum CommandDocument {
   static let heading: String = "## Commands\n"
 
   /// Why a command is not supported, by its name or its container's.
   static let reasons: [String: String] = [
-    "module|load": noModules, "module|loadex": noModules, "module|unload": noModules, "cluster": noSlots, "asking": noSlots,
+    "module|load": noModules, "module|loadex": noModules, "module|unload": noModules, "cluster": noSlots,
+    "asking": noSlots,
     "restore-asking": noSlots,
   ]
   private static let noModules: String = "Tern cannot load Redis's binary modules"
   private static let noSlots = "Tern is not a Redis Cluster"
 
   private static let groups: [(group: String, title: String)] = [
-    ("generic", "Keys"), ("string", "Strings"), ("bitmap", "Bitmaps"), ("list", "Lists"), ("hash", "Hashes"), ("set", "Sets"),
+    ("generic", "Keys"), ("string", "Strings"), ("bitmap", "Bitmaps"), ("list", "Lists"), ("hash", "Hashes"),
+    ("set", "Sets"),
     ("sorted-set", "Sorted sets"), ("geo", "Geo"), ("stream", "Streams"), ("hyperloglog", "HyperLogLog"),
     ("bf", "Bloom filters, as in Redis 8"), ("ReJSON", "JSON, as in Redis 8"), ("search", "Search, as in Redis 8"),
     ("pubsub", "Pub/sub"),
-    ("transactions", "Transactions"), ("scripting", "Scripts and functions"), ("connection", "Connections"), ("server", "Server"),
+    ("transactions", "Transactions"), ("scripting", "Scripts and functions"), ("connection", "Connections"),
+    ("server", "Server"),
     ("cluster", "Reads on a replica after `CLIENT CAPA redirect`, as in Valkey 8"),
   ]
 
@@ -45,18 +48,23 @@ enum CommandDocument {
   private static let rows: [Row] = (Inputs.commands + Inputs.json + Inputs.search).flatMap { spec in
     let name: String = spec.name.lowercased
     return ([(name, spec)] + spec.subcommands.map { ("\(name)|\($0.name.lowercased)", $0) }).map {
-      Row(name: $0, group: spec.group.moduleName ?? spec.group.name, since: "\($1.since)", reason: reasons[$0] ?? reasons[name])
+      Row(
+        name: $0, group: spec.group.moduleName ?? spec.group.name, since: "\($1.since)",
+        reason: reasons[$0] ?? reasons[name])
     }
   }
 
   static var problems: [String] {
-    Set(rows.map(\.group)).subtracting(groups.map(\.group)).sorted().map { "CommandDocument has no title for the group \($0)" }
+    Set(rows.map(\.group)).subtracting(groups.map(\.group)).sorted().map {
+      "CommandDocument has no title for the group \($0)"
+    }
   }
 
   static var text: String {
     var out = """
       \(heading)
-      Tern supports these commands of Redis 7.2, and newer ones that are marked with their origin. `COMMAND DOCS` describes
+      Tern supports these commands of Redis 7.2, and newer ones that are marked with their origin. `COMMAND DOCS` \
+      describes
       arguments and cost.
 
       | for | commands |
@@ -72,7 +80,9 @@ enum CommandDocument {
     let missing = rows.filter { $0.reason != nil }.sorted { $0.name < $1.name }
     for reason in Set(missing.compactMap(\.reason)).sorted() {
       // A container stands for its subcommands.
-      let names = missing.filter { row in row.reason == reason && !missing.contains { row.name.hasPrefix($0.name + "|") } }
+      let names = missing.filter { row in
+        row.reason == reason && !missing.contains { row.name.hasPrefix($0.name + "|") }
+      }
       out += "| \(names.map(\.title).joined(separator: ", ")) | \(reason) |\n"
     }
     return out

@@ -21,7 +21,8 @@ enum DirectiveDocument {
 
       ## Overview
 
-      Write a directive as a line of redis.conf, as an argument such as `--tern-size 5`, or in ``Node/Configuration/text``. Those
+      Write a directive as a line of redis.conf, as an argument such as `--tern-size 5`, or in \
+      ``Node/Configuration/text``. Those
       marked † need a restart; `CONFIG SET` changes the others. Each name links to the page on its subject.
 
       `swift run tern-generate` writes this page.
@@ -34,7 +35,9 @@ enum DirectiveDocument {
 
   private static func defaultText(_ directive: Directive) -> String {
     let value: String = String(decoding: directive.defaultValue, as: UTF8.self)
-    guard let number = Int64(value), number > 0, number.isMultiple(of: 1 << 20) else { return value.isEmpty ? "none" : "`\(value)`" }
+    guard let number = Int64(value), number > 0, number.isMultiple(of: 1 << 20) else {
+      return value.isEmpty ? "none" : "`\(value)`"
+    }
     return number.isMultiple(of: 1 << 30) ? "`\(number >> 30)gb`" : "`\(number >> 20)mb`"
   }
 
@@ -51,7 +54,9 @@ enum DirectiveDocument {
     "tern-backup-keep": ("History to keep, in seconds or like `7d`; 0: no limit", "Backups"),
     "tern-backup-replaces": ("The timeline that this node may supersede", "Backups"),
     "tern-backup-size": ("Bytes beyond which the oldest history is removed; 0: no limit", "Backups"),
-    "tern-backup-verify-interval": ("Seconds between verifications of the backup; 0: only after each snapshot", "Backups"),
+    "tern-backup-verify-interval": (
+      "Seconds between verifications of the backup; 0: only after each snapshot", "Backups"
+    ),
     "tern-check-interval": ("Maximum seconds between checks of the data; 0: never", "Persistence"),
     "tern-check-rate": ("Bytes that a check reads per second; 0: no limit", "Persistence"),
     "tern-cluster": ("The cluster's name; with it, each member runs a sentinel", "Clusters"),
@@ -81,7 +86,9 @@ enum DirectiveDocument {
     "tern-restore-to": ("The time to restore, instead of the latest", "Backups"),
     "tern-safe-start": ("Keeps a primary that restarts empty from emptying its replicas", "Replication"),
     "tern-script-memory-limit": ("Bytes for all scripts and their values", "Scripts"),
-    "tern-script-time-limit": ("Milliseconds until a script is stopped and undone; 0: no limit, or 10 s in a cluster", "Scripts"),
+    "tern-script-time-limit": (
+      "Milliseconds until a script is stopped and undone; 0: no limit, or 10 s in a cluster", "Scripts"
+    ),
     "tern-script-undo-on-error": ("Undoes the writes of every script that fails", "Scripts"),
     "tern-sentinel-down-after": ("Milliseconds of silence until a node counts as down", "ClusterModes"),
     "tern-sentinel-failover-timeout": ("Milliseconds that the steps of a sentinel's failover may take", "ClusterModes"),

@@ -1,4 +1,5 @@
-/// The Swift source of the overloads that note the caller's file and line. Sources/Tern/Commands/Located.swift explains them.
+/// The Swift source of the overloads that note the caller's file and line. Sources/Tern/Commands/Located.swift explains
+/// them.
 struct LocatedCommandSource {
   struct Signature {
     let name: String
@@ -64,16 +65,24 @@ struct LocatedCommandSource {
   }
 
   mutating func addWaiting(_ signature: Signature, request: String, conversion: String) {
-    waiting.append(signature.method("async throws", "try await executeWaiting(\(request).at(fileID, line))\(conversion)"))
+    waiting.append(
+      signature.method("async throws", "try await executeWaiting(\(request).at(fileID, line))\(conversion)"))
   }
 
   static func files(_ sources: [LocatedCommandSource]) -> [(name: String, text: String)] {
-    func file(_ name: String, _ parts: [(owner: String, methods: (LocatedCommandSource) -> [String])]) -> (name: String, text: String) {
-      ("Located+\(name).swift", TypedCommandSource.file("", parts.map { ($0.owner, sources.flatMap($0.methods), "\n") }))
+    func file(_ name: String, _ parts: [(owner: String, methods: (LocatedCommandSource) -> [String])]) -> (
+      name: String, text: String
+    ) {
+      (
+        "Located+\(name).swift",
+        TypedCommandSource.file("", parts.map { ($0.owner, sources.flatMap($0.methods), "\n") })
+      )
     }
     return [
       file("Reads", [("KeyspaceCommand", \.readingValues)]), file("Writes", [("KeyspaceCommand", \.writingValues)]),
-      file("Keyspace", [(TypedCommandSource.readers, \.reading), (TypedCommandSource.writers, \.writing), ("Node", \.waiting)]),
+      file(
+        "Keyspace",
+        [(TypedCommandSource.readers, \.reading), (TypedCommandSource.writers, \.writing), ("Node", \.waiting)]),
       file("Leader", [("Leader", { $0.leading + $0.waiting })]), file("Node", [("Node", \.nodeWrites)]),
     ]
   }

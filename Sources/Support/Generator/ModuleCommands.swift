@@ -1,6 +1,7 @@
 import TernEngine
 
-/// The typed commands of the products TernJSON and TernSearch, with the names of valkey-swift's modules ValkeyJSON and ValkeySearch.
+/// The typed commands of the products TernJSON and TernSearch, with the names of valkey-swift's modules ValkeyJSON and
+/// ValkeySearch.
 enum ModuleCommands {
   private typealias Command = (fullName: String, spec: CommandSpec)
 
@@ -11,7 +12,8 @@ enum ModuleCommands {
   /// By the command and the argument's name in the table.
   static let labels: [String: String] = [
     "JSON.SET value": "json", "JSON.MSET value": "json", "JSON.MERGE value": "json", "JSON.ARRAPPEND value": "json",
-    "JSON.ARRINSERT value": "json", "JSON.ARRINDEX value": "jsonScalar", "JSON.ARRINDEX stop": "end", "JSON.ARRTRIM stop": "end",
+    "JSON.ARRINSERT value": "json", "JSON.ARRINDEX value": "jsonScalar", "JSON.ARRINDEX stop": "end",
+    "JSON.ARRTRIM stop": "end",
     "JSON.STRAPPEND value": "jsonString", "FT.DROPINDEX index": "indexName", "FT.INFO index": "indexName",
   ]
 
@@ -50,7 +52,9 @@ enum ModuleCommands {
   /// For an optional argument that is always sent, so that the one after it cannot take its place.
   static func defaultValue(of argument: CommandArgument, _ namespace: String) -> String? {
     // The result of OBJKEYS depends on its path, which therefore must be `Sendable`.
-    guard namespace.hasPrefix("JSON."), namespace != "JSON.OBJKEYS", argument.isOptional, !argument.isMultiple else { return nil }
+    guard namespace.hasPrefix("JSON."), namespace != "JSON.OBJKEYS", argument.isOptional, !argument.isMultiple else {
+      return nil
+    }
     return ["path": "\".\"", "start": "0"]["\(argument.name)"]
   }
 }

@@ -1,6 +1,7 @@
 import TernEngine
 
-/// The parameters of typed commands, the expressions that encode them, and the enums and structures that some of them need.
+/// The parameters of typed commands, the expressions that encode them, and the enums and structures that some of them
+/// need.
 struct TypedCommandOptions {
   struct Parameter {
     /// Without backticks.
@@ -45,13 +46,17 @@ struct TypedCommandOptions {
   // MARK: parameters
 
   /// - Returns: the parameters, and the calls that add them to a `KeyspaceRequest`.
-  mutating func lower(_ arguments: [CommandArgument], isMethod: Bool = true) -> (parameters: [Parameter], encoding: String) {
+  mutating func lower(_ arguments: [CommandArgument], isMethod: Bool = true) -> (
+    parameters: [Parameter], encoding: String
+  ) {
     var parameters: [Parameter] = []
     var encoding = ""
     var used: [String: Int] = [:]
     for (i, var argument) in arguments.enumerated() {
       let word = argument.token.flatMap { "\($0)".isEmpty ? nil : "\"\($0)\"" }
-      if ["numkeys", "numfields", "numids"].contains("\(argument.name)"), i + 1 < arguments.count, arguments[i + 1].isMultiple {
+      if ["numkeys", "numfields", "numids"].contains("\(argument.name)"), i + 1 < arguments.count,
+        arguments[i + 1].isMultiple
+      {
         let counted = Self.escaped(TypedCommandWriter.label(arguments[i + 1], namespace))
         encoding += ".value(\(counted).count\(word.map { ", after: \($0)" } ?? ""))"
         continue
@@ -83,7 +88,8 @@ struct TypedCommandOptions {
       return Parameter(name: name, type: full, defaultValue: argument.isMultiple ? " = []" : " = nil", stored: full)
     }
     func full(_ one: String) -> String { argument.isMultiple ? "[\(one)]" : one }
-    return Parameter(name: name, type: full(type ?? "some KeyspaceBytes"), stored: full(concrete), isConverted: type == nil)
+    return Parameter(
+      name: name, type: full(type ?? "some KeyspaceBytes"), stored: full(concrete), isConverted: type == nil)
   }
 
   /// Nil: any bytes.
@@ -108,9 +114,11 @@ struct TypedCommandOptions {
     case .pureToken: return word.map { ".word(\($0), if: \(name))" } ?? ""
     case .integer where name == "cursor": return ".cursor(cursor)"
     case .unixTime: return ".time(\(name)\(after), inMilliseconds: \("\(argument.name)".contains("milliseconds")))"
-    case _ where argument.isMultiple && argument.isTokenRepeated: return ".parts(\(name)\(word.map { ", eachAfter: \($0)" } ?? ""))"
+    case _ where argument.isMultiple && argument.isTokenRepeated:
+      return ".parts(\(name)\(word.map { ", eachAfter: \($0)" } ?? ""))"
     case _ where argument.isMultiple && argument.isOptional: return ".parts(\(name)\(after))"
-    case .oneOf, .block: return argument.isMultiple ? "\(word.map { ".word(\($0))" } ?? "").parts(\(name))" : ".part(\(name)\(after))"
+    case .oneOf, .block:
+      return argument.isMultiple ? "\(word.map { ".word(\($0))" } ?? "").parts(\(name))" : ".part(\(name)\(after))"
     default:
       if argument.isMultiple { return "\(word.map { ".word(\($0))" } ?? "").values(\(name))" }
       return argument.isOptional ? ".part(\(name)\(after))" : ".value(\(name)\(after))"
@@ -141,7 +149,8 @@ struct TypedCommandOptions {
     if options.allSatisfy(\.isWord) {
       let cases = options.map { option in
         let word = option.token.map { "\($0)" } ?? ""
-        return "    /// `\(word)`\n    case \(Self.escaped(TypedCommandWriter.label(option, namespace))) = \"\(word)\"\n"
+        return
+          "    /// `\(word)`\n    case \(Self.escaped(TypedCommandWriter.label(option, namespace))) = \"\(word)\"\n"
       }
       return head + "String, KeyspaceRequestWord, Hashable, Sendable {\n\(cases.joined())  }"
     }
@@ -190,7 +199,8 @@ struct TypedCommandOptions {
       lines.append("      self.\(value) = \(field.isConverted ? bytes : value)")
     }
     lines.append("    }")
-    lines.append("    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request\(encoding) }")
+    lines.append(
+      "    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request\(encoding) }")
     lines.append("  }")
     return lines.joined(separator: "\n")
   }
@@ -198,7 +208,9 @@ struct TypedCommandOptions {
   /// A type's name as it is written beside the type.
   private func local(_ type: String) -> String { type.replacing(prefix, with: "") }
 
-  private static let keywords: Set<String> = ["operator", "where", "in", "default", "is", "as", "init", "self", "func", "repeat"]
+  private static let keywords: Set<String> = [
+    "operator", "where", "in", "default", "is", "as", "init", "self", "func", "repeat",
+  ]
   static func escaped(_ name: String) -> String { keywords.contains(name) ? "`\(name)`" : name }
 }
 

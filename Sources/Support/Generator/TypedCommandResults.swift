@@ -1,5 +1,5 @@
-/// The results of the typed commands, by their full names. A conversion may name parameters of the command, where the shape of the reply depends
-/// on them.
+/// The results of the typed commands, by their full names. A conversion may name parameters of the command, where the
+/// shape of the reply depends on them.
 struct TypedCommandResult: Equatable {
   /// Nil: nothing.
   var type: String?
@@ -16,7 +16,8 @@ struct TypedCommandResult: Equatable {
     (
       nil, "",
       """
-      flushall flushdb hmset ltrim mset pfmerge psetex rename restore setex swapdb xsetid xgroup|setid lset xgroup|create function|delete
+      flushall flushdb hmset ltrim mset pfmerge psetex rename restore setex swapdb xsetid xgroup|setid lset \
+      xgroup|create function|delete
       function|flush function|restore script|flush xcfgset bf.reserve bf.loadchunk json.merge json.mset ft.aliasadd
       ft.aliasdel ft.aliasupdate ft.cursor|del ft.dropindex
       """
@@ -25,21 +26,30 @@ struct TypedCommandResult: Equatable {
     (
       "Int", ".asInteger()",
       """
-      append bitcount bitop bitpos copy dbsize decr decrby del exists expire expireat expiretime geoadd geosearchstore getbit hdel hexists
-      hincrby hlen hset hsetnx hstrlen incr incrby linsert llen lpush lpushx lrem move msetnx persist pexpire pexpireat pexpiretime pfadd
-      pfcount pttl publish renamenx rpush rpushx sadd scard sdiffstore setbit setnx setrange sinterstore sintercard sismember smove
-      spublish srem strlen sunionstore touch ttl unlink xack xdel xlen xtrim zcard zcount zdiffstore zintercard zinterstore
-      zlexcount zrangestore zrem zremrangebylex zremrangebyrank zremrangebyscore zunionstore hsetex pubsub|numpat xgroup|createconsumer
+      append bitcount bitop bitpos copy dbsize decr decrby del exists expire expireat expiretime geoadd \
+      geosearchstore getbit hdel hexists
+      hincrby hlen hset hsetnx hstrlen incr incrby linsert llen lpush lpushx lrem move msetnx persist pexpire \
+      pexpireat pexpiretime pfadd
+      pfcount pttl publish renamenx rpush rpushx sadd scard sdiffstore setbit setnx setrange sinterstore sintercard \
+      sismember smove
+      spublish srem strlen sunionstore touch ttl unlink xack xdel xlen xtrim zcard zcount zdiffstore zintercard \
+      zinterstore
+      zlexcount zrangestore zrem zremrangebylex zremrangebyrank zremrangebyscore zunionstore hsetex pubsub|numpat \
+      xgroup|createconsumer
       xgroup|delconsumer xgroup|destroy delifeq delex msetex xnack bf.card json.clear json.del json.forget
       """
     ),
     ("Int?", ".asOptionalInteger()", "memory|usage object|refcount object|idletime object|freq"),
     (
-      "Bytes", ".asBytes()", "getrange substr type incrbyfloat hincrbyfloat info lolwut function|dump function|load script|load script|show"
+      "Bytes", ".asBytes()",
+      "getrange substr type incrbyfloat hincrbyfloat info lolwut function|dump function|load script|load script|show"
     ),
     (
       "Bytes?", ".asOptionalBytes()",
-      "get getdel getex getset digest hget lindex lmove rpoplpush randomkey dump object|encoding xadd set brpoplpush blmove"
+      """
+      get getdel getex getset digest hget lindex lmove rpoplpush randomkey dump object|encoding xadd set \
+      brpoplpush blmove
+      """
     ),
     ("Double", ".asDouble()", "zincrby"),
     ("Double?", ".asOptionalDouble()", "zscore geodist"),
@@ -49,13 +59,19 @@ struct TypedCommandResult: Equatable {
     ("[Double?]", ".asOptionalDoubleArray()", "zmscore"),
     (
       "[Bytes]", ".asBytesArray()",
-      "hkeys hvals keys lrange sdiff sinter smembers sunion zrangebylex zrevrangebylex pubsub|channels pubsub|shardchannels bf.debug"
+      """
+      hkeys hvals keys lrange sdiff sinter smembers sunion zrangebylex zrevrangebylex pubsub|channels \
+      pubsub|shardchannels bf.debug
+      """
     ),
     ("[Bytes]", ".asElements()", "lpop rpop spop srandmember"),
     ("[Bytes?]", ".asOptionalBytesArray()", "mget hmget geohash hgetdel hgetex sort_ro"),
     (
       "[Int]", ".asIntegerArray()",
-      "smismember hexpire hpexpire hexpireat hpexpireat hpersist httl hpttl hexpiretime hpexpiretime bitfield_ro xdelex xackdel script|exists"
+      """
+      smismember hexpire hpexpire hexpireat hpexpireat hpersist httl hpttl hexpiretime hpexpiretime bitfield_ro \
+      xdelex xackdel script|exists
+      """
     ),
     ("[Int]", ".asIntegers()", "lpos"),
     ("[Int?]", ".asOptionalIntegerArray()", "bitfield"),
@@ -113,7 +129,8 @@ struct TypedCommandResult: Equatable {
       "geosearch georadius_ro georadiusbymember_ro"
     ),
     (
-      "FoundOrStored<GeoMatch>", ".asStoredGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord)",
+      "FoundOrStored<GeoMatch>",
+      ".asStoredGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord)",
       "georadius georadiusbymember"
     ),
 

@@ -1,7 +1,7 @@
 import TernEngine
 
-/// The Swift source of one group of typed commands. Each command is encoded once, as a `KeyspaceCommand`. The methods of a keyspace, a node
-/// and the leader run that value.
+/// The Swift source of one group of typed commands. Each command is encoded once, as a `KeyspaceCommand`. The methods
+/// of a keyspace, a node and the leader run that value.
 struct TypedCommandSource {
   /// All methods with their labels, `zcount(_:min:max:)`.
   private(set) var signatures: [String] = []
@@ -17,7 +17,8 @@ struct TypedCommandSource {
   private var leading: [String] = []
   private var waitingAnywhere: [String] = []
 
-  /// The source is that of another product than Tern. It has no overloads with the caller's place, and cannot link to Tern's documentation.
+  /// The source is that of another product than Tern. It has no overloads with the caller's place, and cannot link to
+  /// Tern's documentation.
   private let isOutside: Bool
 
   init(_ commands: [(fullName: String, spec: CommandSpec)], isOutside: Bool = false) {
@@ -69,7 +70,8 @@ struct TypedCommandSource {
     let returned = result.type.map { " -> \($0)" } ?? ""
     let name = ".init(\"\(parts[0])\")" + parts.dropFirst().map { ".word(\"\($0)\")" }.joined()
     let isAlwaysWaiting = TypedCommandWriter.waiting.contains(fullName)
-    // These have an overload that notes the caller's place. A command with one key can only meet another slot in a transaction.
+    // These have an overload that notes the caller's place. A command with one key can only meet another slot in a
+    // transaction.
     let locatesValue: Bool = spec.usesKeys && !isOutside
     let locatesMethods: Bool = spec.mayUseSeveralKeys && !isOutside
     let marks: String = (locatesMethods ? "@_disfavoredOverload " : "") + discardable
@@ -96,10 +98,11 @@ struct TypedCommandSource {
       values.append(
         Self.indented([
           "/// \(spec.summary) \(command).",
-          "\(locatesValue ? "@_disfavoredOverload " : "")public static func \(function)(\(list)) -> Self where Value == \(result.type ?? "Void") "
-            + "{ Self(\(name)\(encoding)) { \(conversion) } }",
+          "\(locatesValue ? "@_disfavoredOverload " : "")public static func \(function)(\(list)) -> Self where Value "
+            + "== \(result.type ?? "Void") { Self(\(name)\(encoding)) { \(conversion) } }",
         ]))
-      let signature = LocatedCommandSource.Signature(name: function, parameters: parameters, result: result.type, isWrite: isWrite)
+      let signature = LocatedCommandSource.Signature(
+        name: function, parameters: parameters, result: result.type, isWrite: isWrite)
       if locatesValue { located.addValue(signature) }
       if locatesMethods { located.addMethods(signature) }
       if locatesValue, !locatesMethods, isWrite { located.addNodeWrite(signature) }
@@ -123,7 +126,8 @@ struct TypedCommandSource {
           "\(marks)public func \(function)(\(list)) async throws\(returned) "
             + "{ try await executeWaiting(\(name)\(encoding))\(result.conversion) }",
         ]))
-      let signature = LocatedCommandSource.Signature(name: function, parameters: parameters, result: result.type, isWrite: isWrite)
+      let signature = LocatedCommandSource.Signature(
+        name: function, parameters: parameters, result: result.type, isWrite: isWrite)
       if locatesMethods { located.addWaiting(signature, request: name + encoding, conversion: result.conversion) }
       let summary: String = "\(spec.summary) `\(parts.joined(separator: " "))`; see <doc:Messages#Wait-for-elements>."
       keyspace.addWaiting(signature, summary: summary, request: name + encoding, conversion: result.conversion)
@@ -137,9 +141,17 @@ struct TypedCommandSource {
   private static func documentation(_ spec: CommandSpec, _ fullName: String, waits: Bool) -> [String] {
     var lines = ["/// \(spec.summary)", "///"]
     let origin = fullName == "delifeq" ? "Valkey" : spec.group.moduleName.map { "Redis's module \($0)" } ?? "Redis"
-    lines.append("/// `\(fullName.uppercased().replacing("|", with: " "))`, since \(origin) \(spec.since). Complexity: \(spec.complexity).")
-    if let deprecated = spec.deprecated { lines.append("/// Deprecated since \(deprecated.since): \(deprecated.replacedBy).") }
-    var own = errors[fullName] ?? (isOfType(spec) ? "``TernError/Code/wrongType`` if a key holds another kind of value" : "")
+    lines.append(
+      """
+      /// `\(fullName.uppercased().replacing("|", with: " "))`, since \(origin) \(spec.since). Complexity: \
+      \(spec.complexity).
+      """
+    )
+    if let deprecated = spec.deprecated {
+      lines.append("/// Deprecated since \(deprecated.since): \(deprecated.replacedBy).")
+    }
+    var own =
+      errors[fullName] ?? (isOfType(spec) ? "``TernError/Code/wrongType`` if a key holds another kind of value" : "")
     if waits { own += (own.isEmpty ? "" : "; ") + "`CancellationError`" }
     lines.append("/// - Throws: \(own.isEmpty ? "``TernError``" : own); see <doc:TypedCommands#Errors>.")
     return lines
@@ -161,7 +173,9 @@ struct TypedCommandSource {
       // Has its own error for another type.
       "lcs": "",
     ]
-    for name in ["incr", "incrby", "decr", "decrby"] { errors[name] = "``TernError/Code/wrongType``, ``TernError/Code/notAnInteger``" }
+    for name in ["incr", "incrby", "decr", "decrby"] {
+      errors[name] = "``TernError/Code/wrongType``, ``TernError/Code/notAnInteger``"
+    }
     return errors
   }()
 }

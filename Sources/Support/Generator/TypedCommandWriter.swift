@@ -1,24 +1,34 @@
 import TernEngine
 
-/// Chooses and names the commands in Sources/Tern/Commands/Typed. The names and labels are those of valkey-swift, so that code can move between
-/// a client and an embedded node. `TypedCommandSource` writes the files.
+/// Chooses and names the commands in Sources/Tern/Commands/Typed. The names and labels are those of valkey-swift, so
+/// that code can move between a client and an embedded node. `TypedCommandSource` writes the files.
 enum TypedCommandWriter {
-  /// Commands that always wait are `async` methods of `Node`. Those that may wait are also methods of every keyspace, without the option to.
-  static let waiting: Set<String> = ["blpop", "brpop", "blmove", "blmpop", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop"]
+  /// Commands that always wait are `async` methods of `Node`. Those that may wait are also methods of every keyspace,
+  /// without the option to.
+  static let waiting: Set<String> = [
+    "blpop", "brpop", "blmove", "blmpop", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop",
+  ]
   static let optionallyWaiting: Set<String> = ["xread", "xreadgroup"]
-  /// Each subject has a file. A command belongs to the first subject of its group that has no words, or has one that is part of the command's
-  /// name. The commands of other groups are about connections and Redis Cluster, or have hand-written methods.
+  /// Each subject has a file. A command belongs to the first subject of its group that has no words, or has one that is
+  /// part of the command's name. The commands of other groups are about connections and Redis Cluster, or have
+  /// hand-written methods.
   static let subjects: [(file: String, group: CommandGroup, words: [String])] = [
     ("KeyExpiry", .generic, ["expire", "persist", "ttl"]), ("Keys", .generic, []), ("StringSetters", .string, ["set"]),
-    ("Strings", .string, []), ("Bitmaps", .bitmap, []), ("Lists", .list, []), ("HashExpiry", .hash, ["expire", "persist", "ttl"]),
+    ("Strings", .string, []), ("Bitmaps", .bitmap, []), ("Lists", .list, []),
+    ("HashExpiry", .hash, ["expire", "persist", "ttl"]),
     ("Hashes", .hash, []), ("Sets", .set, []), ("SortedSetRanges", .sortedSet, ["range"]),
-    ("SortedSetAlgebra", .sortedSet, ["diff", "inter", "union"]), ("SortedSets", .sortedSet, []), ("GeoRadius", .geo, ["radius"]),
-    ("Geo", .geo, []), ("StreamGroups", .stream, ["ack", "claim", "consumer", "group", "pending"]), ("Streams", .stream, []),
-    ("HyperLogLogs", .hyperLogLog, []), ("BloomFilters", .module(Module("bf", version: 20_802)), []), ("PubSub", .pubsub, []),
+    ("SortedSetAlgebra", .sortedSet, ["diff", "inter", "union"]), ("SortedSets", .sortedSet, []),
+    ("GeoRadius", .geo, ["radius"]),
+    ("Geo", .geo, []), ("StreamGroups", .stream, ["ack", "claim", "consumer", "group", "pending"]),
+    ("Streams", .stream, []),
+    ("HyperLogLogs", .hyperLogLog, []), ("BloomFilters", .module(Module("bf", version: 20_802)), []),
+    ("PubSub", .pubsub, []),
     ("Scripts", .scripting, []), ("Server", .server, []),
   ]
   /// Commands of the server group that are about data. The others configure a server.
-  static let ofServer: Set<String> = ["dbsize", "flushall", "flushdb", "swapdb", "time", "memory|usage", "lolwut", "info"]
+  static let ofServer: Set<String> = [
+    "dbsize", "flushall", "flushdb", "swapdb", "time", "memory|usage", "lolwut", "info",
+  ]
 
   /// Commands of the scripting group about the running script. Within a process, calls wait until it has ended.
   static let aboutRunningScripts: Set<String> = ["function|kill", "function|stats", "script|debug", "script|kill"]
@@ -26,7 +36,9 @@ enum TypedCommandWriter {
   static func isExposed(_ spec: CommandSpec, fullName: String) -> Bool {
     let top = fullName.split(separator: "|").first.map(String.init) ?? fullName
     guard subjects.contains(where: { $0.group == spec.group }), !Engine.notForHosts.contains(top) else { return false }
-    if !spec.flags.isDisjoint(with: [.admin, .protected, .systemCommand]) || !spec.subcommands.isEmpty || fullName.hasSuffix("|help") {
+    if !spec.flags.isDisjoint(with: [.admin, .protected, .systemCommand]) || !spec.subcommands.isEmpty
+      || fullName.hasSuffix("|help")
+    {
       return false
     }
     return (spec.group != .server || ofServer.contains(fullName)) && !aboutRunningScripts.contains(fullName)
@@ -38,7 +50,9 @@ enum TypedCommandWriter {
     for parent in Inputs.commands {
       let name = parent.name.lowercased
       for (fullName, spec) in [(name, parent)] + parent.subcommands.map({ (name + "|" + $0.name.lowercased, $0) }) {
-        let subject = subjects.first { $0.group == parent.group && ($0.words.isEmpty || $0.words.contains { fullName.contains($0) }) }
+        let subject = subjects.first {
+          $0.group == parent.group && ($0.words.isEmpty || $0.words.contains { fullName.contains($0) })
+        }
         guard let subject, isExposed(spec, fullName: fullName) else { continue }
         found[subject.file, default: []].append((fullName, spec))
       }
@@ -47,7 +61,9 @@ enum TypedCommandWriter {
   }
 
   static var files: [(name: String, text: String)] {
-    let sources: [(file: String, source: TypedCommandSource)] = commands.map { ($0.file, TypedCommandSource($0.commands)) }
+    let sources: [(file: String, source: TypedCommandSource)] = commands.map {
+      ($0.file, TypedCommandSource($0.commands))
+    }
     return sources.map { ("Typed+\($0.file).swift", $0.source.text) }
       + sources.map { ("TernKeyspace+\($0.file).swift", $0.source.keyspace.text) }
       + LocatedCommandSource.files(sources.map(\.source.located))
@@ -70,7 +86,9 @@ enum TypedCommandWriter {
     }
     let (ours, theirs): (Set<String>, [String]) = (Set(signatures), TypedCommandSignatures.all)
     // valkey-swift has these in other modules.
-    let ofModules: [String] = TypedCommandSource(commands.flatMap(\.commands).filter { $0.spec.group.moduleName != nil }).signatures
+    let ofModules: [String] = TypedCommandSource(
+      commands.flatMap(\.commands).filter { $0.spec.group.moduleName != nil }
+    ).signatures
     let exposed: Set<String> = Set((commands.flatMap(\.commands) + ModuleCommands.commands).map(\.fullName))
     let unexplained: [String] = (Inputs.commands + Inputs.json + Inputs.search).map(\.name.lowercased).filter { name in
       !exposed.contains { $0 == name || $0.hasPrefix(name + "|") } && !ModuleCommands.handWritten.contains(name)
@@ -86,10 +104,11 @@ enum TypedCommandWriter {
 
   // MARK: arguments
 
-  /// Options that came after their method, where another case of a public enum or another label would break programs, and those that
-  /// only select a part of the result.
+  /// Options that came after their method, where another case of a public enum or another label would break programs,
+  /// and those that only select a part of the result.
   private static let untyped: Set<String> = [
-    "bitop diff", "bitop diff1", "bitop andor", "bitop one", "zunion count", "zunionstore count", "zinter count", "zinterstore count",
+    "bitop diff", "bitop diff1", "bitop andor", "bitop one", "zunion count", "zunionstore count", "zinter count",
+    "zinterstore count",
     "geosearch polygon", "geosearchstore polygon", "hsetex key-condition", "xadd idmp", "bf.info single_value",
   ]
 
@@ -102,7 +121,9 @@ enum TypedCommandWriter {
     if let own: [CommandArgument] = ModuleCommands.shaped(arguments, fullName) { return own }
     var shaped: [CommandArgument] = []
     for var argument in arguments where !isUntyped(argument, fullName) {
-      if case .oneOf(let options) = argument.type { argument.type = .oneOf(options.filter { !isUntyped($0, fullName) }) }
+      if case .oneOf(let options) = argument.type {
+        argument.type = .oneOf(options.filter { !isUntyped($0, fullName) })
+      }
       // Without arguments there is nothing to query.
       if ["geohash", "geopos", "pfmerge"].contains(fullName) { argument.isOptional = false }
       if case .block(let parts) = argument.type {
@@ -148,11 +169,14 @@ enum TypedCommandWriter {
   static func capitalized(_ word: String) -> String { word.prefix(1).uppercased() + word.dropFirst() }
 
   private static func knownLabel(_ argument: CommandArgument, _ namespace: String) -> String? {
-    if let token = argument.token, let known = TypedCommandSignatures.labels["\(argument.name) \(token)"] { return known }
+    if let token = argument.token, let known = TypedCommandSignatures.labels["\(argument.name) \(token)"] {
+      return known
+    }
     if let known = TypedCommandSignatures.labels["\(namespace) \(argument.name)"] { return known }
     if let known = ModuleCommands.labels["\(namespace) \(argument.name)"] { return known }
     switch argument.type {
-    case .oneOf, .block: return TypedCommandSignatures.labels["\(argument.name)()"] ?? TypedCommandSignatures.labels["\(argument.name)"]
+    case .oneOf, .block:
+      return TypedCommandSignatures.labels["\(argument.name)()"] ?? TypedCommandSignatures.labels["\(argument.name)"]
     default: return TypedCommandSignatures.labels["\(argument.name)"]
     }
   }

@@ -9,8 +9,8 @@ package enum ChildProcess {
   /// - Parameters:
   ///   - arguments: the program's name first
   ///   - variables: its environment, as `NAME=VALUE`; nil for that of this process
-  ///   - input: for the standard input; nil for /dev/null. With it, this blocks until the child has read enough, and the process ignores
-  ///     SIGPIPE from then on.
+  ///   - input: for the standard input; nil for /dev/null. With it, this blocks until the child has read enough, and
+  ///     the process ignores SIGPIPE from then on.
   ///   - outputs: the files for the standard output and the standard error
   package static func spawn(
     _ path: String, arguments: [String], variables: [String]? = nil, input: [UInt8]? = nil,
@@ -36,7 +36,9 @@ package enum ChildProcess {
   }
 
   /// Runs a program instead of this one. `input` must fit into a pipe.
-  package static func replaceThisProcess(by path: String, arguments: [String], input: [UInt8]?) throws(SystemError) -> Never {
+  package static func replaceThisProcess(by path: String, arguments: [String], input: [UInt8]?) throws(SystemError)
+    -> Never
+  {
     var ends: [Int32] = [-1, -1]
     if let input {
       // Nobody reads yet, so the writing end must not block.
@@ -46,7 +48,9 @@ package enum ChildProcess {
     throw SystemError(-tern_execute(path, joined(arguments), Int32(arguments.count), ends[0]))
   }
 
-  private static func joined(_ arguments: [String]) -> [CChar] { arguments.flatMap { $0.utf8CString.prefix { $0 != 0 } + [0] } }
+  private static func joined(_ arguments: [String]) -> [CChar] {
+    arguments.flatMap { $0.utf8CString.prefix { $0 != 0 } + [0] }
+  }
 
   /// The status of a child, as waitpid(2) reports it; nil while the child runs. Its id may be reused afterwards.
   ///
@@ -55,7 +59,8 @@ package enum ChildProcess {
     do { return try knownStatus(of: process, blocks: blocks) } catch { return 0 }
   }
 
-  /// Like `status`, but throws if other code of this process has taken the status, or has told the system to discard it.
+  /// Like `status`, but throws if other code of this process has taken the status, or has told the system to discard
+  /// it.
   package static func knownStatus(of process: Int32, blocks: Bool = false) throws(SystemError) -> Int32? {
     let status: Int32 = tern_child_status(process, blocks)
     guard status != -Errno.again else { return nil }
@@ -69,8 +74,9 @@ package enum ChildProcess {
   /// Like `kill`, for a child with a session of its own. Also ends the processes that the child has started.
   package static func killGroup(of process: Int32) { tern_kill(-process) }
 
-  /// Reaps ended processes that this one has inherited. The system gives every process whose parent has ended to process 1, which in a
-  /// container is the server. Children that `spawn` has started keep their status until `status` reads it.
+  /// Reaps ended processes that this one has inherited. The system gives every process whose parent has ended to
+  /// process 1, which in a container is the server. Children that `spawn` has started keep their status until `status`
+  /// reads it.
   ///
   /// - Returns: whether such a child has ended. It hides those that ended later, so call this again soon.
   static func reapOrphans() -> Bool {

@@ -1,5 +1,6 @@
-/// The memory that the kernel allows this process's control group: that of a container (`docker run --memory`) or of a systemd unit
-/// (`MemoryMax=`). The kernel kills a process that needs more. Above `memory.high` it nearly stops the process, so that is a limit, too.
+/// The memory that the kernel allows this process's control group: that of a container (`docker run --memory`) or of a
+/// systemd unit (`MemoryMax=`). The kernel kills a process that needs more. Above `memory.high` it nearly stops the
+/// process, so that is a limit, too.
 package struct ControlGroupMemory: Hashable, Sendable {
   /// In bytes.
   package var limit: Int
@@ -35,7 +36,8 @@ package struct ControlGroupMemory: Hashable, Sendable {
       anonymous: ["anon", "shmem"])
     /// Version 1.
     static let separate = Names(
-      limits: ["/memory.limit_in_bytes"], used: "/memory.usage_in_bytes", cached: ["total_inactive_file", "total_active_file"],
+      limits: ["/memory.limit_in_bytes"], used: "/memory.usage_in_bytes",
+      cached: ["total_inactive_file", "total_active_file"],
       anonymous: ["total_rss", "total_shmem"])
   }
 
@@ -44,12 +46,15 @@ package struct ControlGroupMemory: Hashable, Sendable {
     for line in groups.split(separator: "\n") {
       let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
       guard fields.count == 3 else { continue }
-      if fields[1].split(separator: ",", omittingEmptySubsequences: false).contains(Substring(controller)) { return fields[2] }
+      if fields[1].split(separator: ",", omittingEmptySubsequences: false).contains(Substring(controller)) {
+        return fields[2]
+      }
     }
     return ""
   }
 
-  /// The limits of all parent groups apply as well. In a container the path may be the host's. Then the mount is the container's own group.
+  /// The limits of all parent groups apply as well. In a container the path may be the host's. Then the mount is the
+  /// container's own group.
   private static func tightest(_ mount: String, _ path: Substring, _ names: Names) -> ControlGroupMemory? {
     var found: ControlGroupMemory?
     var path = path
@@ -69,11 +74,13 @@ package struct ControlGroupMemory: Hashable, Sendable {
     let statistics: String = SystemFile.beginning(of: directory + "/memory.stat") ?? ""
     func field(_ name: String) -> Int? { KernelFiles.field(name + " ", ofText: statistics) }
     func sum(_ fields: [String]) -> Int { fields.compactMap(field).reduce(0, &+) }
-    // Version 1 also names the limit of parents that a container cannot see. Its "no limit" is more than the memory of any machine.
+    // Version 1 also names the limit of parents that a container cannot see. Its "no limit" is more than the memory of
+    // any machine.
     let limit: Int = min(own, field("hierarchical_memory_limit") ?? .max)
     guard limit < 1 << 60, let used: Int = KernelFiles.number(in: directory + names.used) else { return nil }
     // The kernel frees cached files before it kills a process, also those in use.
-    return ControlGroupMemory(limit: limit, left: max(0, limit - max(0, used - sum(names.cached))), anonymous: sum(names.anonymous))
+    return ControlGroupMemory(
+      limit: limit, left: max(0, limit - max(0, used - sum(names.cached))), anonymous: sum(names.anonymous))
   }
 
   /// Advice for an administrator, as a line for the log; nil if all is well.
@@ -85,6 +92,9 @@ package struct ControlGroupMemory: Hashable, Sendable {
     guard limit < systemBytes, maxmemory == 0 || maxmemory > limit else { return nil }
     let problem = maxmemory == 0 ? "maxmemory is not set" : "maxmemory is \(maxmemory >> 20)mb"
     return "WARNING \(problem), but this container or service may use \(limit >> 20)mb of memory. "
-      + "The kernel ends a server that needs more. Set 'maxmemory \((limit >> 20) * 3 / 4)mb', for example, and a maxmemory-policy."
+      + """
+      The kernel ends a server that needs more. Set 'maxmemory \((limit >> 20) * 3 / 4)mb', for example, and a \
+      maxmemory-policy.
+      """
   }
 }

@@ -5,7 +5,8 @@ package enum CurrentProcess {
   package static var id: Int32 { tern_process_id() }
   package static var user: UInt32 { tern_user_id() }
 
-  /// The program's name first. Unlike `CommandLine`, this also works after a preloaded library has changed the environment.
+  /// The program's name first. Unlike `CommandLine`, this also works after a preloaded library has changed the
+  /// environment.
   package static var arguments: [String] {
     guard let words: [String] = try? texts(tern_arguments), !words.isEmpty else { return CommandLine.arguments }
     return words
@@ -37,7 +38,8 @@ package enum CurrentProcess {
     return (usage.user_seconds, usage.system_seconds, Int(usage.peak_bytes), Int(usage.resident_bytes))
   }
 
-  /// The resident pages of mapped files, less those that may be locked. Nil if unknown; on macOS, `usage` does not include them.
+  /// The resident pages of mapped files, less those that may be locked. Nil if unknown; on macOS, `usage` does not
+  /// include them.
   ///
   /// - Parameter root: tests pass a directory with files of their own
   package static func droppableBytes(root: String = "") -> Int? {
@@ -70,8 +72,8 @@ package enum Machine {
   package static let physicalBytes: Int = Int(tern_physical_bytes())
   package static var onlineProcessors: Int { Int(tern_processor_count()) }
 
-  /// The memory that is left for this process, and the total: those of the system or of the container, whichever is less. Nil if they are
-  /// unknown.
+  /// The memory that is left for this process, and the total: those of the system or of the container, whichever is
+  /// less. Nil if they are unknown.
   package static func memoryLeft() -> (bytes: Int, total: Int)? {
     let available: Int? = KernelFiles.field("MemAvailable:", in: "/proc/meminfo").map { $0 * 1024 }
     guard let group: ControlGroupMemory = .current() else { return available.map { ($0, physicalBytes) } }
@@ -82,13 +84,16 @@ package enum Machine {
 /// The C library's allocator. Unlike Swift's, it reports a lack of memory.
 package enum Allocator {
   /// nil if there is no memory; `block` stays valid then.
-  package static func resize(_ block: UnsafeMutableRawPointer?, to bytes: Int) -> UnsafeMutableRawPointer? { tern_reallocate(block, bytes) }
+  package static func resize(_ block: UnsafeMutableRawPointer?, to bytes: Int) -> UnsafeMutableRawPointer? {
+    tern_reallocate(block, bytes)
+  }
   package static func free(_ block: UnsafeMutableRawPointer?) { tern_free(block) }
 
-  /// A setting for the whole process. Long replies need large buffers for a moment, and if their memory goes back to the system at once, each
-  /// reply pays for new pages: that doubles the time of a GET of 64 KB.
+  /// A setting for the whole process. Long replies need large buffers for a moment, and if their memory goes back to
+  /// the system at once, each reply pays for new pages: that doubles the time of a GET of 64 KB.
   package static func keepFreedBuffers() { tern_keep_freed_buffers() }
 
-  /// Returns free memory to the system, and keeps less of it from now on. This affects the whole process, and takes milliseconds.
+  /// Returns free memory to the system, and keeps less of it from now on. This affects the whole process, and takes
+  /// milliseconds.
   package static func returnFreedBuffers() { tern_return_freed_buffers() }
 }

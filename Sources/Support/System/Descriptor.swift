@@ -18,7 +18,9 @@ package enum Descriptor {
     try checked(tern_read(descriptor, buffer.baseAddress, buffer.count))
   }
 
-  package static func read(_ descriptor: Int32, into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(SystemError) -> Int {
+  package static func read(_ descriptor: Int32, into buffer: UnsafeMutableRawBufferPointer, at offset: Int)
+    throws(SystemError) -> Int
+  {
     try checked(tern_read_at(descriptor, buffer.baseAddress, buffer.count, Int64(offset)))
   }
 
@@ -30,7 +32,9 @@ package enum Descriptor {
   }
 
   /// Returns the number of bytes that were written.
-  package static func write(_ descriptor: Int32, _ bytes: UnsafeRawBufferPointer, at offset: Int? = nil) throws(SystemError) -> Int {
+  package static func write(_ descriptor: Int32, _ bytes: UnsafeRawBufferPointer, at offset: Int? = nil)
+    throws(SystemError) -> Int
+  {
     let count: Int = try checked(
       offset.map { tern_write_at(descriptor, bytes.baseAddress, bytes.count, Int64($0)) }
         ?? tern_write(descriptor, bytes.baseAddress, bytes.count))
@@ -91,7 +95,9 @@ package struct WakePipe: Sendable {
   }
 
   package func drain() {
-    withUnsafeTemporaryAllocation(byteCount: 64, alignment: 1) { while tern_read(reader, $0.baseAddress, $0.count) == $0.count {} }
+    withUnsafeTemporaryAllocation(byteCount: 64, alignment: 1) {
+      while tern_read(reader, $0.baseAddress, $0.count) == $0.count {}
+    }
   }
 
   /// Waits so long, below a second, unless the pipe is woken. Returns at once on systems that cannot wait so briefly.

@@ -2,7 +2,8 @@ public import CTernSystem
 
 /// A mutex.
 ///
-/// It is Tern's own because SwiftNIO, which has the same one, would otherwise be compiled by every program that embeds Tern.
+/// It is Tern's own because SwiftNIO, which has the same one, would otherwise be compiled by every program that embeds
+/// Tern.
 @usableFromInline
 package struct HostLock: ~Copyable, @unchecked Sendable {
   @usableFromInline let mutex: UnsafeMutableRawPointer = .allocate(byteCount: TERN_LOCK_BYTES, alignment: 16)

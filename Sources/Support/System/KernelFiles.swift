@@ -3,10 +3,14 @@ enum KernelFiles {
   /// Whether the kernel filters this process's system calls, and may kill it for one.
   static let filtersSystemCalls: Bool = field("Seccomp:", in: "/proc/self/status").map { $0 != 0 } ?? false
 
-  static func number(in path: String) -> Int? { SystemFile.beginning(of: path).flatMap { Int($0.prefix(while: \.isNumber)) } }
+  static func number(in path: String) -> Int? {
+    SystemFile.beginning(of: path).flatMap { Int($0.prefix(while: \.isNumber)) }
+  }
 
   /// The number after `name` at the beginning of a line.
-  static func field(_ name: String, in path: String) -> Int? { SystemFile.beginning(of: path).flatMap { field(name, ofText: $0) } }
+  static func field(_ name: String, in path: String) -> Int? {
+    SystemFile.beginning(of: path).flatMap { field(name, ofText: $0) }
+  }
 
   /// Compares bytes instead of characters, since it runs at each tick.
   static func field(_ name: String, ofText text: String) -> Int? {

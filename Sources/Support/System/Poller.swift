@@ -15,12 +15,14 @@ package struct ReadyDescriptor: Sendable {
   package let readiness: Readiness
 }
 
-/// Waits for descriptors. After an error or the end of a connection, a descriptor counts as ready for everything that it is watched for.
+/// Waits for descriptors. After an error or the end of a connection, a descriptor counts as ready for everything that
+/// it is watched for.
 package protocol Poller: AnyObject {
   /// Changes the events to watch for. An empty set stops watching. Returns 0 or the system's error.
   func watch(_ descriptor: Int32, for readiness: Readiness, insteadOf former: Readiness) -> Int32
 
-  /// Waits until some descriptors are ready, or until the time has passed (-1: no limit). Returns the number of events in `ready`.
+  /// Waits until some descriptors are ready, or until the time has passed (-1: no limit). Returns the number of events
+  /// in `ready`.
   func wait(milliseconds: Int32, _ ready: UnsafeMutableBufferPointer<ReadyDescriptor>) -> Int
 }
 
@@ -63,7 +65,8 @@ package final class PollPoller: Poller {
   package init() {}
 
   package func watch(_ descriptor: Int32, for readiness: Readiness, insteadOf former: Readiness) -> Int32 {
-    let entry: tern_watch = tern_watch(descriptor: descriptor, wanted: Int16(truncatingIfNeeded: readiness.rawValue), found: 0)
+    let entry: tern_watch = tern_watch(
+      descriptor: descriptor, wanted: Int16(truncatingIfNeeded: readiness.rawValue), found: 0)
     switch (places[descriptor], readiness.isEmpty) {
     case (nil, true): break
     case (nil, false):

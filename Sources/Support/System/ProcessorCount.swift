@@ -13,13 +13,14 @@ package enum ProcessorCount {
     return line?.dropFirst("Cpus_allowed:".count).reduce(0) { $0 + ($1.hexDigitValue?.nonzeroBitCount ?? 0) }
   }
 
-  /// A container may use so many microseconds in each period (`docker run --cpus`). Without a limit, the first is `max` in version 2 of
-  /// control groups, and -1 in version 1.
+  /// A container may use so many microseconds in each period (`docker run --cpus`). Without a limit, the first is `max`
+  /// in version 2 of control groups, and -1 in version 1.
   private static func quota(_ root: String) -> Int? {
     let mount: String = root + "/sys/fs/cgroup/"
     let text: String =
       SystemFile.beginning(of: mount + "cpu.max")
-      ?? ["cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us"].compactMap { SystemFile.beginning(of: mount + $0) }.joined(separator: " ")
+      ?? ["cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us"].compactMap { SystemFile.beginning(of: mount + $0) }.joined(
+        separator: " ")
     let numbers: [Int] = text.split(whereSeparator: \.isWhitespace).compactMap { Int($0) }
     guard numbers.count == 2, numbers[0] > 0, numbers[1] > 0 else { return nil }
     return numbers[0] / numbers[1]

@@ -2,7 +2,8 @@ internal import CTernSystem
 
 /// The functions of the running program.
 package enum ProgramCode {
-  /// The demangled symbol at an address; nil if the program has none there, or several. It reads the whole symbol table.
+  /// The demangled symbol at an address; nil if the program has none there, or several. It reads the whole symbol
+  /// table.
   ///
   /// - Parameter isFunction: whether the address is that of code, which may forward to a function with a symbol
   package static func symbol(at address: UInt, isFunction: Bool) -> String? {

@@ -49,7 +49,9 @@ package enum Sockets {
 
   /// Returns the number of bytes, or a negative error number.
   @inlinable @inline(__always)
-  package static func send(_ descriptor: Int32, _ bytes: UnsafeRawPointer?, _ count: Int) -> Int { tern_send(descriptor, bytes, count) }
+  package static func send(_ descriptor: Int32, _ bytes: UnsafeRawPointer?, _ count: Int) -> Int {
+    tern_send(descriptor, bytes, count)
+  }
 
   /// Returns the number of bytes, 0 at the end of the connection, or a negative error number.
   @inlinable @inline(__always)
@@ -68,8 +70,11 @@ package enum Sockets {
   /// The other side reads what was sent, and then finds the end of the connection.
   package static func endSending(_ descriptor: Int32) { tern_end_sending(descriptor) }
 
-  /// To a unix socket for datagrams. A path that begins with `@` is abstract. Blocks while the receiver's queue is full.
-  package static func sendDatagram(_ text: String, to path: String) throws(SystemError) { try checked(tern_send_datagram(path, text)) }
+  /// To a unix socket for datagrams. A path that begins with `@` is abstract. Blocks while the receiver's queue is
+  /// full.
+  package static func sendDatagram(_ text: String, to path: String) throws(SystemError) {
+    try checked(tern_send_datagram(path, text))
+  }
 
   // MARK: options, which a kind of socket may lack
 
@@ -78,6 +83,9 @@ package enum Sockets {
   /// Uses the system's intervals.
   package static func setKeepalive(_ descriptor: Int32) { tern_set_keepalive(descriptor, -1) }
 
-  /// As in Redis: a probe after this many seconds of silence, then three more at intervals of a third of that. 0 disables probes.
-  package static func setKeepalive(_ descriptor: Int32, seconds: Int) { tern_set_keepalive(descriptor, Int32(clamping: max(0, seconds))) }
+  /// As in Redis: a probe after this many seconds of silence, then three more at intervals of a third of that. 0
+  /// disables probes.
+  package static func setKeepalive(_ descriptor: Int32, seconds: Int) {
+    tern_set_keepalive(descriptor, Int32(clamping: max(0, seconds)))
+  }
 }

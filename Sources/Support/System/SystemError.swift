@@ -54,7 +54,9 @@ package enum Errno {
   package static var wrongSocketType: Int32 { TERN_EPROTOTYPE }
 
   /// Whether a file may not be written.
-  package static func forbidsWriting(_ code: Int32) -> Bool { code == TERN_EACCES || code == TERN_EPERM || code == TERN_EROFS }
+  package static func forbidsWriting(_ code: Int32) -> Bool {
+    code == TERN_EACCES || code == TERN_EPERM || code == TERN_EROFS
+  }
 
   /// Whether this machine lacks an address, or its family.
   package static func isAddressMissing(_ code: Int32) -> Bool { tern_is_address_missing(code) }

@@ -55,7 +55,8 @@ package enum SystemFile {
   }
 
   /// Returns a descriptor, which other programs do not inherit.
-  package static func open(_ path: String, _ opening: Opening, permissions: UInt32 = 0o644) throws(SystemError) -> Int32 {
+  package static func open(_ path: String, _ opening: Opening, permissions: UInt32 = 0o644) throws(SystemError) -> Int32
+  {
     try checked(tern_open(path, Int32(opening.number), permissions))
   }
 
@@ -80,12 +81,18 @@ package enum SystemFile {
   package static func paths(matching pattern: String) -> [String] { (try? texts { tern_glob(pattern, $0, $1) }) ?? [] }
 
   /// Absolute, and without links.
-  package static func realPath(_ path: String) throws(SystemError) -> String { try texts { tern_real_path(path, $0, $1) }.joined() }
+  package static func realPath(_ path: String) throws(SystemError) -> String {
+    try texts { tern_real_path(path, $0, $1) }.joined()
+  }
 
   package static func createDirectory(_ path: String) throws(SystemError) { try checked(tern_make_directory(path)) }
   package static func syncDirectory(_ path: String) throws(SystemError) { try checked(tern_sync_directory(path)) }
-  package static func rename(_ path: String, to target: String) throws(SystemError) { try checked(tern_rename(path, target)) }
-  package static func link(_ path: String, to target: String) throws(SystemError) { try checked(tern_hard_link(path, target)) }
+  package static func rename(_ path: String, to target: String) throws(SystemError) {
+    try checked(tern_rename(path, target))
+  }
+  package static func link(_ path: String, to target: String) throws(SystemError) {
+    try checked(tern_hard_link(path, target))
+  }
 
   /// A file, or an empty directory.
   package static func remove(_ path: String) throws(SystemError) { try checked(tern_remove(path)) }
@@ -104,7 +111,9 @@ package enum SystemFile {
 
   /// `name` may be a number.
   package static func setGroup(of path: String, to name: String) throws(SystemError) {
-    guard let id: UInt32 = UInt32(name) ?? UInt32(exactly: tern_group_id(name)) else { throw SystemError("there is no group '\(name)'") }
+    guard let id: UInt32 = UInt32(name) ?? UInt32(exactly: tern_group_id(name)) else {
+      throw SystemError("there is no group '\(name)'")
+    }
     try checked(tern_set_group(path, id))
   }
 

@@ -5,8 +5,8 @@ package enum TerminationSignal {
 
   /// Whether a Dispatch source for the signal leaves the program's handling of it unchanged.
   ///
-  /// On Darwin, a source only observes. On Linux, the first one installs a handler and opens a signalfd, which later ones share. So both
-  /// must exist already.
+  /// On Darwin, a source only observes. On Linux, the first one installs a handler and opens a signalfd, which later
+  /// ones share. So both must exist already.
   package static var isObservable: Bool { Machine.operatingSystem.hasPrefix("Darwin") || hasDispatchSource() }
 
   /// - Parameter process: tests pass a directory with files of their own

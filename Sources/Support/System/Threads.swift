@@ -26,7 +26,8 @@ package enum HostThread {
   package static func sharpenTimers() { tern_sharpen_timers() }
 }
 
-/// A separate thread for file calls, which may block for any time. Neither an event loop nor a shared pool should wait for them.
+/// A separate thread for file calls, which may block for any time. Neither an event loop nor a shared pool should wait
+/// for them.
 package final class BackgroundThread: Sendable {
   private final class Body {
     let run: @Sendable () -> Void
@@ -59,7 +60,8 @@ package final class BackgroundThread: Sendable {
   /// Waits for the end of the thread. Call this once.
   package func join() { tern_thread_join(thread) }
 
-  /// Runs `body` on a detached thread, which frees its stack when it ends. Returns false if the system has no more threads.
+  /// Runs `body` on a detached thread, which frees its stack when it ends. Returns false if the system has no more
+  /// threads.
   @discardableResult
   package static func run(yields: Bool = false, _ body: @escaping @Sendable () -> Void) -> Bool {
     guard let started: BackgroundThread = BackgroundThread(yields: yields, body) else { return false }

@@ -1,6 +1,6 @@
 extension [UInt8] {
-  /// For a buffer that counts its used bytes itself, since `append` takes several times as long as copying a short string. Only the first
-  /// `used` bytes have defined values afterwards.
+  /// For a buffer that counts its used bytes itself, since `append` takes several times as long as copying a short
+  /// string. Only the first `used` bytes have defined values afterwards.
   @inline(never)
   package mutating func grow(keeping used: Int, roomFor bytes: Int) {
     let size: Int = Swift.max(used + bytes, 2 * count, 480)

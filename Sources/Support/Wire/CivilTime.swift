@@ -16,8 +16,8 @@ package struct CivilTime: Hashable, Sendable {
 
   /// - Parameter days: since 1970
   package init(days: Int64, millisecondOfDay: Int64 = 0) {
-    // Years begin in March, so that a leap day is the last day of its year. An era has 400 years (146,097 days), after which the calendar
-    // repeats.
+    // Years begin in March, so that a leap day is the last day of its year. An era has 400 years (146,097 days), after
+    // which the calendar repeats.
     let (era, dayOfEra) = Self.floorDivide(days + 719_468, 146_097)
     let yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
     let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)

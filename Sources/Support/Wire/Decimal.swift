@@ -1,7 +1,8 @@
 /// Decimal integers as Redis reads and writes them.
 @usableFromInline
 package enum Decimal {
-  /// All of the bytes as a canonical Int64: no sign but `-`, no leading zero, no space (Redis's string2ll). Nil otherwise.
+  /// All of the bytes as a canonical Int64: no sign but `-`, no leading zero, no space (Redis's string2ll). Nil
+  /// otherwise.
   @inlinable @inline(__always)
   package static func parse(_ bytes: UnsafeRawPointer, _ count: Int) -> Int64? {
     guard count > 0, count <= 20 else { return nil }
@@ -31,7 +32,9 @@ package enum Decimal {
   }
 
   @inlinable
-  package static func parse(_ bytes: UnsafeRawBufferPointer) -> Int64? { bytes.baseAddress.flatMap { parse($0, bytes.count) } }
+  package static func parse(_ bytes: UnsafeRawBufferPointer) -> Int64? {
+    bytes.baseAddress.flatMap { parse($0, bytes.count) }
+  }
 
   @inlinable
   package static func parse(_ bytes: some Collection<UInt8>) -> Int64? {

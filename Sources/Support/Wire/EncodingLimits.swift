@@ -1,4 +1,5 @@
-/// Up to where a collection counts as small, and is reported under the name of its flat form: Redis's settings and defaults.
+/// Up to where a collection counts as small, and is reported under the name of its flat form: Redis's settings and
+/// defaults.
 package struct EncodingLimits: Sendable, Hashable {
   /// hash-max-listpack-entries, hash-max-listpack-value (bytes).
   package var hashEntries = 512

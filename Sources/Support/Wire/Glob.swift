@@ -13,7 +13,9 @@ package enum Glob {
   }
 
   /// At worst linear in the text's length × the number of stars, since only the last `*` can be tried again.
-  package static func matches(_ pattern: UnsafeRawBufferPointer, _ text: UnsafeRawBufferPointer, ignoringCase: Bool) -> Bool {
+  package static func matches(_ pattern: UnsafeRawBufferPointer, _ text: UnsafeRawBufferPointer, ignoringCase: Bool)
+    -> Bool
+  {
     // As in Redis, where even `*` does not match an empty text.
     if text.isEmpty { return pattern.isEmpty }
     var p = 0

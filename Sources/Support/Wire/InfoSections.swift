@@ -2,11 +2,13 @@
 package struct InfoSections: Equatable, Sendable {
   /// The sections of `INFO` without arguments, in order.
   package static let standard: [String] = [
-    "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "modules", "errorstats", "cluster", "keyspace",
+    "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "modules", "errorstats", "cluster",
+    "keyspace",
   ]
   /// The sections of `all` and `everything`.
   package static let order: [String] = [
-    "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "modules", "commandstats", "errorstats", "latencystats",
+    "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "modules", "commandstats",
+    "errorstats", "latencystats",
     "cluster", "keyspace", "tern",
   ]
 

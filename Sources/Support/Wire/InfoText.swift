@@ -20,7 +20,8 @@ package struct InfoText: Sendable {
         sections.append(Section(name: String(decoding: line.dropFirst(2), as: UTF8.self).lowercased()))
       } else if let colon = line.firstIndex(of: UInt8(ascii: ":")) {
         let field = Field(
-          name: String(decoding: line[..<colon], as: UTF8.self), value: String(decoding: line[(colon + 1)...], as: UTF8.self))
+          name: String(decoding: line[..<colon], as: UTF8.self),
+          value: String(decoding: line[(colon + 1)...], as: UTF8.self))
         if sections.isEmpty { sections.append(Section(name: "")) }
         sections[sections.count - 1].fields.append(field)
         values[field.name] = field.value

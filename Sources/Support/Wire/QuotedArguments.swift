@@ -1,5 +1,6 @@
-/// The line syntax that inline commands and configuration files share: arguments apart by white space, `"…"` with escapes
-/// (`\n \r \t \b \a \xHH`, any other `\c` is `c`), `'…'` with `\'` only. A closing quote must be followed by white space or the end.
+/// The line syntax that inline commands and configuration files share: arguments apart by white space, `"…"` with
+/// escapes (`\n \r \t \b \a \xHH`, any other `\c` is `c`), `'…'` with `\'` only. A closing quote must be followed by
+/// white space or the end.
 package enum QuotedArguments {
   /// Returns nil if quotes are unbalanced, or a closing quote is directly followed by another character.
   package static func split(_ line: some Collection<UInt8>) -> [[UInt8]]? {
@@ -18,7 +19,8 @@ package enum QuotedArguments {
         }
         let byte = line[i]
         if quote == UInt8(ascii: "\"") {
-          if byte == UInt8(ascii: "\\"), i + 3 < line.count, line[i + 1] == UInt8(ascii: "x"), let high = hexDigit(line[i + 2]),
+          if byte == UInt8(ascii: "\\"), i + 3 < line.count, line[i + 1] == UInt8(ascii: "x"),
+            let high = hexDigit(line[i + 2]),
             let low = hexDigit(line[i + 3])
           {
             argument.append(high << 4 | low)
@@ -56,7 +58,8 @@ package enum QuotedArguments {
     }
   }
 
-  /// `bytes` in double quotes with escapes, such that `split` gives them back; the form that Redis prints in MONITOR and writes to files.
+  /// `bytes` in double quotes with escapes, such that `split` gives them back; the form that Redis prints in MONITOR
+  /// and writes to files.
   package static func quote(_ bytes: some Sequence<UInt8>) -> String {
     var text = "\""
     for byte in bytes {

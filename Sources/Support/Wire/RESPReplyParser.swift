@@ -1,8 +1,8 @@
 /// An incremental parser of replies and pushes (RESP2 and RESP3), for links to peers, clients and tests.
 ///
-/// Feed bytes with `append`, then take values with `next()` until it answers nil (more bytes are needed) or throws (the peer does not
-/// speak RESP; the link must be closed). However small the pieces are in which a large reply comes, nothing of it is parsed twice. Nothing
-/// that a peer sends traps; nesting and sizes are bounded.
+/// Feed bytes with `append`, then take values with `next()` until it answers nil (more bytes are needed) or throws (the
+/// peer does not speak RESP; the link must be closed). However small the pieces are in which a large reply comes,
+/// nothing of it is parsed twice. Nothing that a peer sends traps; nesting and sizes are bounded.
 package struct RESPReplyParser: Sendable {
   package struct Limits: Sendable {
     package var bulkBytesMax = 512 << 20
@@ -11,8 +11,8 @@ package struct RESPReplyParser: Sendable {
     package var depthMax = 32
     package init() {}
 
-    /// For data of this process, or of a node that is trusted with its data: a keyspace contains larger values, and the reply to an
-    /// executed command must not be lost.
+    /// For data of this process, or of a node that is trusted with its data: a keyspace contains larger values, and the
+    /// reply to an executed command must not be lost.
     package static let trusted: Limits = {
       var limits = Limits()
       // Sums with it do not overflow.
@@ -97,7 +97,8 @@ package struct RESPReplyParser: Sendable {
     return value
   }
 
-  /// Reads the next value; returns nil if it is incomplete. The part that was read stays in `unfinished`, where the next call continues.
+  /// Reads the next value; returns nil if it is incomplete. The part that was read stays in `unfinished`, where the
+  /// next call continues.
   private mutating func value(depth: Int) throws(Malformed) -> RESPValue? {
     if var begun = unfinished.popLast() { return try finish(&begun, depth: depth) }
     guard depth <= limits.depthMax else { throw Malformed("values nested deeper than \(limits.depthMax)") }
@@ -170,7 +171,9 @@ package struct RESPReplyParser: Sendable {
     start = end + 2
     if type == UInt8(ascii: "!") { return .error(bytes) }
     if type == UInt8(ascii: "$") { return .bulkString(bytes) }
-    guard bytes.count >= 4, bytes[3] == UInt8(ascii: ":") else { throw Malformed("a verbatim string without its format") }
+    guard bytes.count >= 4, bytes[3] == UInt8(ascii: ":") else {
+      throw Malformed("a verbatim string without its format")
+    }
     return .verbatim(format: Array(bytes[..<3]), text: Array(bytes[4...]))
   }
 
@@ -180,13 +183,17 @@ package struct RESPReplyParser: Sendable {
     case UInt8(ascii: "+"): return .simpleString(Array(line))
     case UInt8(ascii: "-"): return .error(Array(line))
     case UInt8(ascii: ":"):
-      guard let value = Int64(String(decoding: line, as: UTF8.self)) else { throw Malformed("invalid integer '\(printable(line))'") }
+      guard let value = Int64(String(decoding: line, as: UTF8.self)) else {
+        throw Malformed("invalid integer '\(printable(line))'")
+      }
       return .integer(value)
     case UInt8(ascii: "_"): return .null
     case UInt8(ascii: "#"): return .boolean(line.first == UInt8(ascii: "t"))
     case UInt8(ascii: "("): return .bigNumber(Array(line))
     case UInt8(ascii: ","):
-      guard let value = Double(String(decoding: line, as: UTF8.self)) else { throw Malformed("invalid double '\(printable(line))'") }
+      guard let value = Double(String(decoding: line, as: UTF8.self)) else {
+        throw Malformed("invalid double '\(printable(line))'")
+      }
       return .double(value)
     default:
       throw Malformed("unknown reply type '\(printable([type]))'")

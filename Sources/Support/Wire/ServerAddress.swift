@@ -8,7 +8,8 @@ package struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
     self.port = port
   }
 
-  /// Nil if the text is not such an address. Without brackets the last colon counts, as in `::1:6379`, which is how Redis writes addresses.
+  /// Nil if the text is not such an address. Without brackets the last colon counts, as in `::1:6379`, which is how
+  /// Redis writes addresses.
   package init?(_ text: some StringProtocol) {
     self.init(splitting: text)
     guard host.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else { return nil }
@@ -16,7 +17,9 @@ package struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
 
   /// The same, with any characters in the host.
   package init?(splitting text: some StringProtocol) {
-    guard let colon = text.lastIndex(of: ":"), let port = Int(text[text.index(after: colon)...]), (1...65_535).contains(port) else {
+    guard let colon = text.lastIndex(of: ":"), let port = Int(text[text.index(after: colon)...]),
+      (1...65_535).contains(port)
+    else {
       return nil
     }
     var host = text[..<colon]

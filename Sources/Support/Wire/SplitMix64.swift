@@ -1,5 +1,5 @@
-/// SplitMix64 (Steele, Lea and Flood, 2014): small, fast, and identical on every platform. Each machine has its own generator and seed, so
-/// that its draws do not affect others.
+/// SplitMix64 (Steele, Lea and Flood, 2014): small, fast, and identical on every platform. Each machine has its own
+/// generator and seed, so that its draws do not affect others.
 package struct SplitMix64: RandomNumberGenerator, Sendable {
   private var state: UInt64
 

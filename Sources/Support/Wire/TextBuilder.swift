@@ -10,7 +10,9 @@ package struct TextBuilder {
 
   package var isEmpty: Bool { count == 0 }
   /// Invalid UTF-8 is replaced.
-  package var text: String { storage.withUnsafeBytes { String(decoding: UnsafeRawBufferPointer(rebasing: $0[..<count]), as: UTF8.self) } }
+  package var text: String {
+    storage.withUnsafeBytes { String(decoding: UnsafeRawBufferPointer(rebasing: $0[..<count]), as: UTF8.self) }
+  }
 
   /// - Parameter write: gets room for `bytesMax` bytes, and returns how many it has written
   @inline(__always)
@@ -58,7 +60,9 @@ package struct TextBuilder {
   }
 
   @inline(never)
-  package mutating func appendField(_ name: String, _ value: Int64) { appendField(name, atMost: 20) { Decimal.write(value, to: $0) } }
+  package mutating func appendField(_ name: String, _ value: Int64) {
+    appendField(name, atMost: 20) { Decimal.write(value, to: $0) }
+  }
 
   package mutating func append(_ number: Int64) { append(atMost: 20) { Decimal.write(number, to: $0) } }
 

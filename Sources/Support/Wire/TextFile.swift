@@ -1,10 +1,10 @@
-/// Text that people edit: configurations, users, manifests. Editors and shells save it in several ways, but its parsers expect UTF-8 with a
-/// line feed after each line.
+/// Text that people edit: configurations, users, manifests. Editors and shells save it in several ways, but its parsers
+/// expect UTF-8 with a line feed after each line.
 package enum TextFile {
   /// The text as UTF-8 without a byte-order mark, each line ended by a line feed.
   ///
-  /// A carriage return also ends a line, with or without a line feed after it. Otherwise a file from an old Mac would be a single line, and
-  /// if that began with a comment, a server would start without its password.
+  /// A carriage return also ends a line, with or without a line feed after it. Otherwise a file from an old Mac would
+  /// be a single line, and if that began with a comment, a server would start without its password.
   package static func normalized(_ bytes: [UInt8]) throws(TextFileError) -> [UInt8] {
     let text: [UInt8]
     switch bytes.prefix(4) {
@@ -13,8 +13,10 @@ package enum TextFile {
     case let start where start.starts(with: [0xFF, 0xFE]): text = try utf16(bytes.dropFirst(2), isBigEndian: false)
     case let start where start.starts(with: [0xFE, 0xFF]): text = try utf16(bytes.dropFirst(2), isBigEndian: true)
     // Without a mark: text begins with ASCII, of which the other byte is zero.
-    case let start where start.count >= 2 && start[0] != 0 && start[1] == 0: text = try utf16(bytes[...], isBigEndian: false)
-    case let start where start.count >= 2 && start[0] == 0 && start[1] != 0: text = try utf16(bytes[...], isBigEndian: true)
+    case let start where start.count >= 2 && start[0] != 0 && start[1] == 0:
+      text = try utf16(bytes[...], isBigEndian: false)
+    case let start where start.count >= 2 && start[0] == 0 && start[1] != 0:
+      text = try utf16(bytes[...], isBigEndian: true)
     default: text = bytes
     }
     // A shell may append UTF-16 to another kind of file. After a comment it would go unnoticed.

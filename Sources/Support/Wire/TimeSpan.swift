@@ -14,7 +14,9 @@ package enum TimeSpan {
       let digits: ArraySlice<UInt8> = rest.prefix { (48...57).contains($0) }
       let letters: ArraySlice<UInt8> = rest.dropFirst(digits.count).prefix { !(48...57).contains($0) }
       let name: String = String(decoding: letters, as: UTF8.self).lowercased()
-      guard let count = Int32(String(decoding: digits, as: UTF8.self)), let unit = units.first(where: { $0.names.contains(name) }) else {
+      guard let count = Int32(String(decoding: digits, as: UTF8.self)),
+        let unit = units.first(where: { $0.names.contains(name) })
+      else {
         return nil
       }
       sum += Int64(count) * unit.seconds

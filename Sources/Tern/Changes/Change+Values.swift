@@ -8,16 +8,18 @@ struct ChangeCoder: Hashable, Sendable {
 }
 
 extension Change {
-  /// The value before the change, decoded by the node's ``ValueCoder``; nil if there was none, or if the change has no ``key``.
+  /// The value before the change, decoded by the node's ``ValueCoder``; nil if there was none, or if the change has no
+  /// ``key``.
   ///
   /// - Throws: as ``newValue(as:)``.
   public func oldValue<Value: Decodable>(as type: Value.Type) throws(TernError) -> Value? { try decoded(oldValue) }
 
-  /// The value after the change, decoded by the node's ``ValueCoder``; nil if the key is gone, or if the change has no ``key``.
+  /// The value after the change, decoded by the node's ``ValueCoder``; nil if the key is gone, or if the change has no
+  /// ``key``.
   ///
-  /// - Throws: ``TernError/Code/notConvertible`` if the coder cannot read the value, ``TernError/Code/wrongType`` if the key does not
-  ///   hold a string, ``TernError/Code/configuration`` if the feed was opened without `values: true`. The error names the key, and the
-  ///   feed goes on.
+  /// - Throws: ``TernError/Code/notConvertible`` if the coder cannot read the value, ``TernError/Code/wrongType`` if
+  ///   the key does not hold a string, ``TernError/Code/configuration`` if the feed was opened without `values: true`.
+  ///   The error names the key, and the feed goes on.
   public func newValue<Value: Decodable>(as type: Value.Type) throws(TernError) -> Value? { try decoded(newValue) }
 
   private func decoded<Value: Decodable>(_ content: KeyspaceContent?) throws(TernError) -> Value? {
@@ -27,7 +29,8 @@ extension Change {
     }
     guard let content else { return nil }
     guard case .string(let bytes) = content else {
-      throw TernError(.wrongType, "the value at '\(key)' cannot be read as \(Value.self): the key does not hold a string")
+      throw TernError(
+        .wrongType, "the value at '\(key)' cannot be read as \(Value.self): the key does not hold a string")
     }
     return try coder.value(Value.self, in: bytes, at: key)
   }

@@ -16,11 +16,11 @@ public struct Change: Sendable, Hashable {
   public let position: ChangePosition
   /// The database that the key lies in, or that the command was sent to.
   public let database: Int
-  /// Nil if the command changed a whole database (`FLUSHDB`), two (`SWAPDB`), or all (`FLUSHALL`). `RENAME`, and `MOVE` to another
-  /// database, are two changes: one removes the old key, and one adds the new.
+  /// Nil if the command changed a whole database (`FLUSHDB`), two (`SWAPDB`), or all (`FLUSHALL`). `RENAME`, and `MOVE`
+  /// to another database, are two changes: one removes the old key, and one adds the new.
   public let key: Bytes?
-  /// The command as it stands in the log, with an effect that does not depend on when or where it runs: `SPOP` appears as `SREM`, `EXPIRE`
-  /// as `PEXPIREAT`, and an expired key as `DEL`.
+  /// The command as it stands in the log, with an effect that does not depend on when or where it runs: `SPOP` appears
+  /// as `SREM`, `EXPIRE` as `PEXPIREAT`, and an expired key as `DEL`.
   public let command: String
   /// All arguments, including the key.
   public let arguments: [Bytes]
@@ -34,8 +34,8 @@ public struct Change: Sendable, Hashable {
   var source: ChangeCoder = ChangeCoder()
 }
 
-/// A position in the log, between two changes. It is valid on every node of a cluster that shares the history. To store it, keep its
-/// ``description``.
+/// A position in the log, between two changes. It is valid on every node of a cluster that shares the history. To store
+/// it, keep its ``description``.
 public struct ChangePosition: Hashable, Sendable, Codable, LosslessStringConvertible {
   let log: LogPosition
   /// How many changes of the transaction after `log` have been seen.
@@ -49,7 +49,8 @@ public struct ChangePosition: Hashable, Sendable, Codable, LosslessStringConvert
   /// Parses a ``description``; nil if the text is not valid.
   public init?(_ description: String) {
     let parts = description.split(separator: ":", omittingEmptySubsequences: false)
-    guard parts.count == 4, let offset = Int64(parts[1]), let database = Int(parts[2]), let skipped = Int(parts[3]), offset >= 0,
+    guard parts.count == 4, let offset = Int64(parts[1]), let database = Int(parts[2]), let skipped = Int(parts[3]),
+      offset >= 0,
       database >= 0, skipped >= 0
     else { return nil }
     log = LogPosition(replid: String(parts[0]), offset: offset, database: database)

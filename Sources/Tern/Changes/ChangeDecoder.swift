@@ -2,8 +2,8 @@ internal import TernEngine
 internal import TernFormats
 internal import TernNode
 
-/// Splits the log into changes. A unit of the log (a transaction, or a single command) is decoded as a whole, so that every position lies
-/// between two changes.
+/// Splits the log into changes. A unit of the log (a transaction, or a single command) is decoded as a whole, so that
+/// every position lies between two changes.
 struct ChangeDecoder {
   private let table: CommandTable
   private let pattern: [UInt8]?
@@ -47,7 +47,8 @@ struct ChangeDecoder {
   }
 
   private mutating func note(
-    _ name: String, _ words: [Bytes], at end: LogPosition, _ replid: String, _ shadow: ShadowKeyspace?, _ body: (Change) -> Void
+    _ name: String, _ words: [Bytes], at end: LogPosition, _ replid: String, _ shadow: ShadowKeyspace?,
+    _ body: (Change) -> Void
   ) {
     switch name {
     case "MULTI": isInTransaction = true
@@ -100,10 +101,12 @@ struct ChangeDecoder {
         body(change)
         continue
       }
-      let position = ChangePosition(log: LogPosition(replid: replid, offset: end.offset, database: database), skipped: 0)
+      let position = ChangePosition(
+        log: LogPosition(replid: replid, offset: end.offset, database: database), skipped: 0)
       body(
         Change(
-          position: position, database: change.database, key: change.key, command: change.command, arguments: change.arguments,
+          position: position, database: change.database, key: change.key, command: change.command,
+          arguments: change.arguments,
           cause: change.cause, oldValue: change.oldValue, newValue: change.newValue))
     }
     skip = 0

@@ -64,10 +64,16 @@ final class ChangeReader: Sendable {
     return feed
   }
 
-  private static let inUse = TernError(.inUse, "another task is already waiting for the next change: each task needs its own feed")
+  private static let inUse = TernError(
+    .inUse, "another task is already waiting for the next change: each task needs its own feed")
 
   private static let tooSlow = TernError(
-    .tooOld, "the log no longer contains this consumer's position, as it was too slow or the data were replaced: start from a snapshot")
+    .tooOld,
+    """
+    the log no longer contains this consumer's position, as it was too slow or the data were replaced: start from \
+    a snapshot
+    """
+  )
 
   /// The log in memory no longer reaches back to this position.
   private func readFile(_ feed: Int, from offset: Int64, limit: Int) async throws {

@@ -4,7 +4,8 @@ internal import TernNode
 
 /// Reports changes of some keys in a node's own data, committed or not, until it is released.
 ///
-/// It waits as a blocking command does, but is never served. Its session is not one of the clients, so a change of role does not end it.
+/// It waits as a blocking command does, but is never served. Its session is not one of the clients, so a change of role
+/// does not end it.
 package final class KeyChanges: Sendable {
   /// Only used under the node's lock.
   private struct Waiter: @unchecked Sendable { let state: BlockedState? }
@@ -23,7 +24,8 @@ package final class KeyChanges: Sendable {
       session.onWake = {}
       KeyspaceRequest(words: keys).withViews { words in
         core.engine.block(
-          session, on: words.map { keyspace.key($0.buffer) }, in: 0, for: .sortedSet, wakesOnRemoval: true, deadline: nil,
+          session, on: words.map { keyspace.key($0.buffer) }, in: 0, for: .sortedSet, wakesOnRemoval: true,
+          deadline: nil,
           attempt: { key in
             // The wait owns its session, so the engine frees both if the node stops first.
             withExtendedLifetime(session) {}

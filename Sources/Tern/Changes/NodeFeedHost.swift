@@ -97,19 +97,22 @@ extension Node {
   /// The time in which sentinels inform a node of a failover.
   private static let unheardFailoverMax = Duration.seconds(2)
 
-  /// The leader's name for the history of that position: only the leader knows how much it shares with a former one. Nil if it does not
-  /// know the name.
+  /// The leader's name for the history of that position: only the leader knows how much it shares with a former one.
+  /// Nil if it does not know the name.
   private func presentName(of place: LogPosition, until end: ContinuousClock.Instant) async throws -> String? {
     let sight: LeaderSight
     do {
       sight = try await LeaderSight(askingFrom: self, within: end - clock.now)
     } catch let error as TernError
-      where error.code == .unavailable || error.code == .notRunning || error.code == .loading || NotLeading.isSaid(by: error.message)
+      where error.code == .unavailable || error.code == .notRunning || error.code == .loading
+      || NotLeading.isSaid(by: error.message)
     {
       // The caller checks the time that is left, and whether the node still runs.
       return place.replid
     }
-    if let former = sight.former, former.replid == place.replid, place.offset <= former.offset { return sight.position.replid }
+    if let former = sight.former, former.replid == place.replid, place.offset <= former.offset {
+      return sight.position.replid
+    }
     return place.replid == sight.position.replid ? place.replid : nil
   }
 }

@@ -10,8 +10,8 @@ protocol PooledCoder: AnyObject {
 
 /// Lends coders to threads, without a lock. It lives as long as the process.
 ///
-/// A thread's identity selects a slot, so threads rarely touch the same memory. If the slot is taken, by another thread or by an outer call
-/// on this one, the next few are tried. Nothing waits: the last resort is a new coder.
+/// A thread's identity selects a slot, so threads rarely touch the same memory. If the slot is taken, by another thread
+/// or by an outer call on this one, the next few are tried. Nothing waits: the last resort is a new coder.
 struct CoderPool<Coder: PooledCoder>: @unchecked Sendable {
   struct Loan {
     /// Unmanaged, so that any further reference to it is one that the program has kept.
@@ -22,9 +22,12 @@ struct CoderPool<Coder: PooledCoder>: @unchecked Sendable {
     fileprivate let slot: Slot?
 
     @inline(__always)
-    func withCoder<Value>(_ body: (Coder) throws -> Value) rethrows -> Value { try coder._withUnsafeGuaranteedRef(body) }
+    func withCoder<Value>(_ body: (Coder) throws -> Value) rethrows -> Value {
+      try coder._withUnsafeGuaranteedRef(body)
+    }
 
-    /// A type may keep its `Decoder`, `Encoder` or container after the call. The coder then leaves the pool and stays as it is.
+    /// A type may keep its `Decoder`, `Encoder` or container after the call. The coder then leaves the pool and stays
+    /// as it is.
     @inline(__always)
     func end() {
       guard let slot else { return coder.release() }
@@ -66,7 +69,9 @@ struct CoderPool<Coder: PooledCoder>: @unchecked Sendable {
   func lend() -> Loan {
     let thread: UInt = HostThread.current
     let home: Int = Int(truncatingIfNeeded: (UInt64(thread) &* 0x9E37_79B9_7F4A_7C15) >> (64 - Self.slotBits))
-    guard let taken = takeSlot(from: home) else { return Loan(coder: .passRetained(Coder()), mayBeNested: true, thread: thread, slot: nil) }
+    guard let taken = takeSlot(from: home) else {
+      return Loan(coder: .passRetained(Coder()), mayBeNested: true, thread: thread, slot: nil)
+    }
     let coder: Unmanaged<Coder> = taken.coder.pointee.map { .passUnretained($0) } ?? fill(taken)
     return Loan(coder: coder, mayBeNested: taken != slot(home), thread: thread, slot: taken)
   }
@@ -83,7 +88,8 @@ struct CoderPool<Coder: PooledCoder>: @unchecked Sendable {
 
   @inline(__always)
   private func takeSlot(from home: Int) -> Slot? {
-    for index in home..<home &+ Self.attemptsMax where !slot(index).isTaken.pointee.exchange(true, ordering: .acquiring) {
+    for index in home..<home &+ Self.attemptsMax where !slot(index).isTaken.pointee.exchange(true, ordering: .acquiring)
+    {
       return slot(index)
     }
     return nil

@@ -18,7 +18,8 @@ enum CodingKind: UInt8 {
   /// For files in which `Decimal` also names a type of the engine.
   static var decimalType: any Codable.Type { Decimal.self }
 
-  /// Each entry is a type's address and its kind in one word, so readers need no lock. An entry may be replaced at any time.
+  /// Each entry is a type's address and its kind in one word, so readers need no lock. An entry may be replaced at any
+  /// time.
   nonisolated(unsafe) private static let cache: UnsafeMutablePointer<Atomic<UInt64>> = {
     let cache: UnsafeMutablePointer<Atomic<UInt64>> = .allocate(capacity: 1024)
     for index in 0..<1024 { (cache + index).initialize(to: Atomic(0)) }
@@ -42,7 +43,8 @@ enum CodingKind: UInt8 {
 
   private static func examine(_ type: Any.Type) -> CodingKind {
     let rare: [Any.Type] = [
-      Float.self, Int8.self, Int16.self, Int32.self, Int64.self, Int128.self, UInt.self, UInt8.self, UInt16.self, UInt32.self, UInt64.self,
+      Float.self, Int8.self, Int16.self, Int32.self, Int64.self, Int128.self, UInt.self, UInt8.self, UInt16.self,
+      UInt32.self, UInt64.self,
       UInt128.self, Data.self, URL.self, Decimal.self,
     ]
     if rare.contains(where: { $0 == type }) { return .rareScalar }

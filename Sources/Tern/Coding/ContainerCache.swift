@@ -18,10 +18,12 @@ final class ObjectPlace {
   var reader: JSONReader { JSONReader(document: document.takeUnretainedValue(), index: index, owner: owner) }
 }
 
-/// The keyed containers of a pooled document, one for each type of keys. Creating and freeing one would take a fifth of a decode.
+/// The keyed containers of a pooled document, one for each type of keys. Creating and freeing one would take a fifth of
+/// a decode.
 ///
-/// A container is pointed at another object only while the cache has its only copy. One that the program keeps after the call leaves the
-/// cache, and takes the document with it. Only the thread that has borrowed the document uses the cache.
+/// A container is pointed at another object only while the cache has its only copy. One that the program keeps after
+/// the call leaves the cache, and takes the document with it. Only the thread that has borrowed the document uses the
+/// cache.
 struct ContainerCache: ~Copyable {
   /// The cache's copy of a container. A closure returns it without looking up its run-time type.
   private final class Holder<Key: CodingKey> {
@@ -73,7 +75,8 @@ struct ContainerCache: ~Copyable {
     place.keptDocument = nil
     entries.reserve(count + 1, keeping: count)
     entries.start[count] = Entry(
-      keyType: ObjectIdentifier(type), holder: Unmanaged.passRetained(Holder(container)).toOpaque(), place: .passUnretained(place),
+      keyType: ObjectIdentifier(type), holder: Unmanaged.passRetained(Holder(container)).toOpaque(),
+      place: .passUnretained(place),
       storage: storage)
     used |= 1 << count
     count += 1
@@ -108,11 +111,15 @@ private func constant<Value>(_ value: Value) -> () -> Value { { value } }
 
 /// The object that all copies of a keyed container share.
 ///
-/// The standard library does not promise that there is one. So that is checked once by reflection, and nothing is cached without it.
+/// The standard library does not promise that there is one. So that is checked once by reflection, and nothing is
+/// cached without it.
 private struct ContainerStorage {
   private static let isAvailable: Bool = {
-    let container: KeyedDecodingContainer<JSONKey> = JSONReader(document: JSONDocument(), index: 0, owner: Void.self).newContainer()
-    guard let field: Any = Mirror(reflecting: container).children.first?.value, type(of: field) is AnyClass else { return false }
+    let container: KeyedDecodingContainer<JSONKey> = JSONReader(document: JSONDocument(), index: 0, owner: Void.self)
+      .newContainer()
+    guard let field: Any = Mirror(reflecting: container).children.first?.value, type(of: field) is AnyClass else {
+      return false
+    }
     return address(in: container) == Unmanaged.passUnretained(field as AnyObject).toOpaque()
   }()
 
@@ -124,7 +131,9 @@ private struct ContainerStorage {
   }
 
   private static func address<Key>(in container: KeyedDecodingContainer<Key>) -> UnsafeMutableRawPointer? {
-    withUnsafeBytes(of: container) { $0.count == MemoryLayout<AnyObject>.size ? $0.load(as: UnsafeMutableRawPointer?.self) : nil }
+    withUnsafeBytes(of: container) {
+      $0.count == MemoryLayout<AnyObject>.size ? $0.load(as: UnsafeMutableRawPointer?.self) : nil
+    }
   }
 
   @inline(never)

@@ -7,8 +7,9 @@
 /// }
 /// ```
 ///
-/// The field is stored like any other. The initial value must be a constant: for `Date()` or `UUID()`, reading older data throws. Defaults
-/// apply in records, in ``JSONValueCoder`` and in the arguments of a ``CustomCommand``. Other decoders require the field. See <doc:Evolving>.
+/// The field is stored like any other. The initial value must be a constant: for `Date()` or `UUID()`, reading older
+/// data throws. Defaults apply in records, in ``JSONValueCoder`` and in the arguments of a ``CustomCommand``. Other
+/// decoders require the field. See <doc:Evolving>.
 ///
 /// If you change the initial value later, data that were never written with the field change too.
 @propertyWrapper

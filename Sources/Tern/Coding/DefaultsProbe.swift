@@ -1,6 +1,7 @@
 internal import Synchronization
 
-/// The initial values of ``Default`` fields. They are learned when a field is first missing, and kept for the life of the process.
+/// The initial values of ``Default`` fields. They are learned when a field is first missing, and kept for the life of
+/// the process.
 enum Defaults {
   private struct Field: Hashable {
     let owner: ObjectIdentifier
@@ -11,13 +12,16 @@ enum Defaults {
 
   /// Whether the type is a ``Default`` of an optional.
   static func wrapsOptional(_ type: Any.Type) -> Bool {
-    CodingKind(of: type) == .defaulted && (type as? any DefaultedField.Type)?.valueType is any ExpressibleByNilLiteral.Type
+    CodingKind(of: type) == .defaulted
+      && (type as? any DefaultedField.Type)?.valueType is any ExpressibleByNilLiteral.Type
   }
 
   /// The value for a missing field. Nil if it is not a ``Default``.
   ///
   /// - Parameter decoder: that from which `owner` is being decoded. It must allow decoding the same value again.
-  static func value<Value>(_ type: Value.Type, forKey key: some CodingKey, of owner: Any.Type, in decoder: any Decoder) throws -> Value? {
+  static func value<Value>(_ type: Value.Type, forKey key: some CodingKey, of owner: Any.Type, in decoder: any Decoder)
+    throws -> Value?
+  {
     guard CodingKind(of: type) == .defaulted else { return nil }
     let field: Field = Field(owner: ObjectIdentifier(owner), key: key.stringValue)
     if let value = known.withLock({ $0[field] }) as? Value { return value }
@@ -31,7 +35,11 @@ enum Defaults {
     _ = try learn()
     guard let first = try learn(), let second = try learn() else {
       throw failure(
-        "its default is unknown. Give each @Default an initial value, and decode its type by `container.decode`, not by `init(from:)`")
+        """
+        its default is unknown. Give each @Default an initial value, and decode its type by `container.decode`, \
+        not by `init(from:)`
+        """
+      )
     }
     // Otherwise all old values would share one UUID, and instances would disagree about it.
     guard (try? RecordJSON.encode(first)) == (try? RecordJSON.encode(second)) else {
@@ -46,9 +54,10 @@ enum Defaults {
 
 /// Finds the initial values of a type's ``Default`` fields, by decoding it.
 ///
-/// Every initializer, also a synthesized `init(from:)`, begins by evaluating the initial values in the order of declaration, and each
-/// ``Default`` reports its value here. `CodingKeys` may rename, reorder and omit fields. So each field is then decoded with a mark for its key,
-/// and reflection lists the marks of the result in the order of declaration. If the two lists differ in length or types, the probe fails.
+/// Every initializer, also a synthesized `init(from:)`, begins by evaluating the initial values in the order of
+/// declaration, and each ``Default`` reports its value here. `CodingKeys` may rename, reorder and omit fields. So each
+/// field is then decoded with a mark for its key, and reflection lists the marks of the result in the order of
+/// declaration. If the two lists differ in length or types, the probe fails.
 ///
 /// Only the thread that runs the probe uses it.
 final class DefaultsProbe: Decoder, @unchecked Sendable {
@@ -65,12 +74,15 @@ final class DefaultsProbe: Decoder, @unchecked Sendable {
 
   private init(base: any Decoder) { self.base = base }
 
-  static func initialValues(of type: any Decodable.Type, in decoder: any Decoder) throws -> [String: any DefaultedField] {
+  static func initialValues(of type: any Decodable.Type, in decoder: any Decoder) throws -> [String: any DefaultedField]
+  {
     let probe: DefaultsProbe = DefaultsProbe(base: decoder)
     running.add(1, ordering: .relaxed)
     defer { running.subtract(1, ordering: .relaxed) }
     let instance: any Decodable
-    do { instance = try $current.withValue(probe) { try type.init(from: probe) } } catch is NoInitialValue { return [:] }
+    do { instance = try $current.withValue(probe) { try type.init(from: probe) } } catch is NoInitialValue {
+      return [:]
+    }
     var values: [String: any DefaultedField] = [:]
     for mirror in sequence(first: Swift.Mirror(reflecting: instance), next: \.superclassMirror) {
       let name: Substring = "\(mirror.subjectType)".prefix { $0 != "<" }
@@ -88,7 +100,9 @@ final class DefaultsProbe: Decoder, @unchecked Sendable {
 
   func note(_ field: any DefaultedField, owner: StaticString) { initial.append(("\(owner)", field)) }
 
-  fileprivate func decode<Value: Decodable, Key>(_ type: Value.Type, forKey key: Key, in fields: KeyedDecodingContainer<Key>) throws
+  fileprivate func decode<Value: Decodable, Key>(
+    _ type: Value.Type, forKey key: Key, in fields: KeyedDecodingContainer<Key>
+  ) throws
     -> Value
   {
     guard CodingKind(of: type) == .defaulted else { return try Self.paused { try fields.decode(type, forKey: key) } }
@@ -105,7 +119,9 @@ final class DefaultsProbe: Decoder, @unchecked Sendable {
   }
 
   /// Nested values report nothing: they may be of the same type.
-  fileprivate static func paused<Value>(_ body: () throws -> Value) rethrows -> Value { try $current.withValue(nil, operation: body) }
+  fileprivate static func paused<Value>(_ body: () throws -> Value) rethrows -> Value {
+    try $current.withValue(nil, operation: body)
+  }
 
   private struct NoInitialValue: Error {}
 
@@ -126,16 +142,22 @@ private struct MarkedFields<Key: CodingKey>: OptionalDecoding {
   var allKeys: [Key] { base.allKeys }
   func contains(_ key: Key) -> Bool { base.contains(key) }
   func decodeNil(forKey key: Key) throws -> Bool { try base.decodeNil(forKey: key) }
-  func decode<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value { try probe.decode(type, forKey: key, in: base) }
+  func decode<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value {
+    try probe.decode(type, forKey: key, in: base)
+  }
   func decode(_ type: Int128.Type, forKey key: Key) throws -> Int128 { try base.decode(type, forKey: key) }
   func decode(_ type: UInt128.Type, forKey key: Key) throws -> UInt128 { try base.decode(type, forKey: key) }
   func decodeOptional<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value? {
     try DefaultsProbe.paused { try base.decodeIfPresent(type, forKey: key) }
   }
-  func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<Other> {
+  func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<
+    Other
+  > {
     try base.nestedContainer(keyedBy: type, forKey: key)
   }
-  func nestedUnkeyedContainer(forKey key: Key) throws -> any UnkeyedDecodingContainer { try base.nestedUnkeyedContainer(forKey: key) }
+  func nestedUnkeyedContainer(forKey key: Key) throws -> any UnkeyedDecodingContainer {
+    try base.nestedUnkeyedContainer(forKey: key)
+  }
   func superDecoder() throws -> any Decoder { try base.superDecoder() }
   func superDecoder(forKey key: Key) throws -> any Decoder { try base.superDecoder(forKey: key) }
 }

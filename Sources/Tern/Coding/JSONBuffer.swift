@@ -27,7 +27,8 @@ struct JSONBuffer: ~Copyable {
 
   mutating func append(verbatim text: String) {
     reserve(text.utf8.count)
-    count &+= UnsafeMutableBufferPointer(start: start + count, count: text.utf8.count).initialize(fromContentsOf: text.utf8)
+    count &+= UnsafeMutableBufferPointer(start: start + count, count: text.utf8.count).initialize(
+      fromContentsOf: text.utf8)
   }
 
   /// With leading zeros up to `width`.
@@ -90,7 +91,9 @@ struct JSONBuffer: ~Copyable {
     return true
   }
 
-  private static func isPlain(_ byte: UInt8) -> Bool { byte >= 0x20 && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\") }
+  private static func isPlain(_ byte: UInt8) -> Bool {
+    byte >= 0x20 && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
+  }
 
   @inline(never)
   private mutating func appendEscaping(_ text: UnsafeBufferPointer<UInt8>) {

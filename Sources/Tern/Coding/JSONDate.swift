@@ -2,7 +2,8 @@ internal import TernEngine
 
 /// Dates as ISO 8601 in UTC, such as `2025-03-01T12:00:00.250Z`. Times are seconds since 2001, as in `Date`.
 ///
-/// Foundation's parser takes at most nine digits of a fraction. They represent every `Date` exactly, except within 97 days of the start of
+/// Foundation's parser takes at most nine digits of a fraction. They represent every `Date` exactly, except within 97
+/// days of the start of
 /// 2001. Like Foundation, this uses the Julian calendar before 15 October 1582, which `Date.distantPast` depends on.
 enum JSONDate {
   enum Format {
@@ -74,13 +75,17 @@ enum JSONDate {
     @inline(__always)
     func number(digitsMax: Int = 2, from least: Int = 0, to most: Int) -> Int? {
       var (value, count): (Int, Int) = (0, 0)
-      while count < digitsMax, next[count] &- 0x30 < 10 { (value, count) = (value &* 10 &+ Int(next[count] &- 0x30), count &+ 1) }
+      while count < digitsMax, next[count] &- 0x30 < 10 {
+        (value, count) = (value &* 10 &+ Int(next[count] &- 0x30), count &+ 1)
+      }
       next += count
       return count > 0 && value >= least && value <= most ? value : nil
     }
     let era: Int = skip("-") ? -1 : 1
-    guard let year = number(digitsMax: 6, to: era < 0 ? 4713 : 999_999), skip("-"), let month = number(from: 1, to: 12), skip("-"),
-      let day = number(from: 1, to: 31), skip("T"), let hour = number(to: 24), skip(":"), let minute = number(to: 59), skip(":"),
+    guard let year = number(digitsMax: 6, to: era < 0 ? 4713 : 999_999), skip("-"), let month = number(from: 1, to: 12),
+      skip("-"),
+      let day = number(from: 1, to: 31), skip("T"), let hour = number(to: 24), skip(":"), let minute = number(to: 59),
+      skip(":"),
       let second = number(to: 60)
     else { return nil }
     var nanoseconds: Int = 0
@@ -105,7 +110,8 @@ enum JSONDate {
 
   private static func time(_ seconds: Int, nanoseconds: Int) -> Double { Double(seconds) + Double(nanoseconds) / 1e9 }
 
-  // In the Julian calendar, years count from March of 4801 BC, so that the leap day is the last of its year and no quotient is negative.
+  // In the Julian calendar, years count from March of 4801 BC, so that the leap day is the last of its year and no
+  // quotient is negative.
 
   private static func dayNumber(_ year: Int, _ month: Int, _ day: Int) -> Int {
     let gregorian: Int = Int(CivilTime.days(year: Int64(year), month: Int64(month), day: Int64(day))) + firstDayOf1970

@@ -4,7 +4,8 @@
   internal import Foundation
 #endif
 
-/// Converts tokens to values. Each `unsafeBitCast` follows a check that both types are the same; `as!` would cost a dynamic cast.
+/// Converts tokens to values. Each `unsafeBitCast` follows a check that both types are the same; `as!` would cost a
+/// dynamic cast.
 extension JSONDocument {
   /// Inlined, so that the comparisons disappear where the type is known.
   @inline(__always)
@@ -19,7 +20,8 @@ extension JSONDocument {
   @inline(never)
   private func other<Value: Decodable>(_ type: Value.Type, at index: Int) throws -> Value {
     switch CodingKind(of: type) {
-    case .custom, .defaulted, .set, .dictionary: return try Value(from: JSONReader(document: self, index: index, owner: type))
+    case .custom, .defaulted, .set, .dictionary:
+      return try Value(from: JSONReader(document: self, index: index, owner: type))
     case .versioned: return try versioned(type, at: index)
     case .date: return try date(at: index, as: type)
     case .strings: return unsafeBitCast(try array(at: index) { try string(at: $0) }, to: type)
@@ -83,12 +85,14 @@ extension JSONDocument {
     // Other programs write whole numbers as `3.0` or `3e2`.
     let fraction: Substring = text.drop { $0 != "." }
     if fraction.dropFirst().allSatisfy({ $0 == "0" }), let value = Value(text.dropLast(fraction.count)) { return value }
-    guard let real = Double(text), real.magnitude < 0x1p53, let value = Value(exactly: real) else { throw unfit(type, at: index) }
+    guard let real = Double(text), real.magnitude < 0x1p53, let value = Value(exactly: real) else {
+      throw unfit(type, at: index)
+    }
     return value
   }
 
-  /// Nil unless the token has a fraction, at most 15 digits and no exponent. Then the digits and the power of ten are both exact as a
-  /// `Double`, so their quotient is rounded correctly.
+  /// Nil unless the token has a fraction, at most 15 digits and no exponent. Then the digits and the power of ten are
+  /// both exact as a `Double`, so their quotient is rounded correctly.
   @inline(__always)
   private func shortReal(at index: Int) -> Double? {
     let text: UnsafeBufferPointer<UInt8> = text(at: index)
@@ -113,7 +117,9 @@ extension JSONDocument {
     // Zero may have a sign.
     if let short = shortInteger(at: index), short != 0 { return Double(short) }
     if let short = shortReal(at: index) { return short }
-    guard let value = Double(try number(Double.self, at: index)), value.isFinite else { throw unfit(Double.self, at: index) }
+    guard let value = Double(try number(Double.self, at: index)), value.isFinite else {
+      throw unfit(Double.self, at: index)
+    }
     return value
   }
 

@@ -2,8 +2,8 @@ internal import TernEngine
 
 /// A JSON text with its tokens. Values are addressed by the index of their token; the root is 0.
 ///
-/// It owns a copy of the text, since a type may keep its `Decoder` after `init(from:)` has returned. The copy also has the padding that
-/// spares the scanner its bounds checks.
+/// It owns a copy of the text, since a type may keep its `Decoder` after `init(from:)` has returned. The copy also has
+/// the padding that spares the scanner its bounds checks.
 final class JSONDocument: PooledCoder {
   static let pool: CoderPool<JSONDocument> = CoderPool()
   /// These bound the memory of an idle document.
@@ -18,7 +18,8 @@ final class JSONDocument: PooledCoder {
   @exclusivity(unchecked) private var textMemory: ScratchMemory<UInt8> = ScratchMemory(capacity: 512)
   @exclusivity(unchecked) private var tokenMemory: ScratchMemory<JSONToken> = ScratchMemory(capacity: 32)
   @exclusivity(unchecked) private var summary: JSONScanner.Summary = JSONScanner.Summary()
-  /// Kept here, since a type may catch the error, and would then be written back without the part that it could not read.
+  /// Kept here, since a type may catch the error, and would then be written back without the part that it could not
+  /// read.
   @exclusivity(unchecked) var newerVersion: TernError?
   @exclusivity(unchecked) var containers: ContainerCache = ContainerCache()
   /// The thread that has it from the pool, and may use `containers`; 0 for none.
@@ -45,8 +46,9 @@ final class JSONDocument: PooledCoder {
 
   /// Calls `body` with a document from the pool.
   @inline(__always)
-  static func withPooled<Value>(_ text: UnsafeRawBufferPointer, _ body: (JSONDocument, _ mayBeNested: Bool) throws -> Value) throws -> Value
-  {
+  static func withPooled<Value>(
+    _ text: UnsafeRawBufferPointer, _ body: (JSONDocument, _ mayBeNested: Bool) throws -> Value
+  ) throws -> Value {
     let loan: CoderPool<JSONDocument>.Loan = pool.lend()
     defer { loan.end() }
     return try loan.withCoder { document in
@@ -63,9 +65,13 @@ final class JSONDocument: PooledCoder {
   /// Replaces the text. The document has no valid tokens until this succeeds.
   @inline(__always)
   func load(_ text: UnsafeRawBufferPointer) throws {
-    guard text.count < Int32.max - 2 else { throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "it exceeds 2 GB")) }
+    guard text.count < Int32.max - 2 else {
+      throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "it exceeds 2 GB"))
+    }
     textMemory.reserve(text.count + JSONScanner.padding, keeping: 0)
-    if let source = text.baseAddress { UnsafeMutableRawPointer(textMemory.start).copyMemory(from: source, byteCount: text.count) }
+    if let source = text.baseAddress {
+      UnsafeMutableRawPointer(textMemory.start).copyMemory(from: source, byteCount: text.count)
+    }
     (textMemory.start + text.count).initialize(repeating: 0, count: JSONScanner.padding)
     summary = try JSONScanner.scan(bytes, length: text.count, into: &tokenMemory)
   }
@@ -137,7 +143,8 @@ final class JSONDocument: PooledCoder {
 
   @inline(never)
   private func member(long name: KeyNames.Name, of object: Int) -> Int? {
-    member(of: object) { [tokens, bytes] in name.begins(like: tokens[$0]) && JSONText.isEqual(bytes + Int(tokens[$0].start) + 1, name.bytes)
+    member(of: object) { [tokens, bytes] in
+      name.begins(like: tokens[$0]) && JSONText.isEqual(bytes + Int(tokens[$0].start) + 1, name.bytes)
     }
   }
 
@@ -155,7 +162,9 @@ final class JSONDocument: PooledCoder {
       return nil
     }
     let cursor: Int = Int(tokens[object].cursor)
-    guard let key = search(from: cursor, to: Int(tokens[object].next)) ?? search(from: object &+ 1, to: cursor) else { return nil }
+    guard let key = search(from: cursor, to: Int(tokens[object].next)) ?? search(from: object &+ 1, to: cursor) else {
+      return nil
+    }
     tokens[object].cursor = tokens[key &+ 1].next
     tokens[key].isKnown = true
     return key &+ 1
@@ -172,7 +181,9 @@ final class JSONDocument: PooledCoder {
     var child: Int = index
     while tokens[child].parent >= 0 {
       let parent: Int = Int(tokens[child].parent)
-      path.append(tokens[parent].kind == .object ? JSONKey(stringValue: name(of: child)) : JSONKey(intValue: Int(tokens[child].position)))
+      path.append(
+        tokens[parent].kind == .object
+          ? JSONKey(stringValue: name(of: child)) : JSONKey(intValue: Int(tokens[child].position)))
       child = parent
     }
     return path.reversed()
@@ -194,7 +205,8 @@ final class JSONDocument: PooledCoder {
       case .array: "an array"
       case .object: "an object"
       }
-    let context = DecodingError.Context(codingPath: path(to: index), debugDescription: "expected \(expected ?? "\(type)"), found \(found)")
+    let context = DecodingError.Context(
+      codingPath: path(to: index), debugDescription: "expected \(expected ?? "\(type)"), found \(found)")
     return tokens[index].kind == .null ? .valueNotFound(type, context) : .typeMismatch(type, context)
   }
 }

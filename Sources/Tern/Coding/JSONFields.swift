@@ -2,7 +2,9 @@
 enum JSONFields {
   /// The text of each field with its key. Empty unless the JSON is an object.
   private static func fields(of json: [UInt8]) -> [String: [UInt8]] {
-    guard let document = json.withUnsafeBytes({ try? JSONDocument($0) }), document.tokens[0].kind == .object else { return [:] }
+    guard let document = json.withUnsafeBytes({ try? JSONDocument($0) }), document.tokens[0].kind == .object else {
+      return [:]
+    }
     defer { withExtendedLifetime(document) {} }
     var fields: [String: [UInt8]] = [:]
     for member in document.children(of: 0) {

@@ -1,6 +1,7 @@
 internal import TernDrivers
 
-/// The `Decoder` of one value. It has three words, as has the container of an array, so that existentials hold them without an allocation.
+/// The `Decoder` of one value. It has three words, as has the container of an array, so that existentials hold them
+/// without an allocation.
 struct JSONReader: Decoder, SingleValueDecodingContainer {
   let document: JSONDocument
   let index: Int
@@ -11,7 +12,9 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
   var userInfo: [CodingUserInfoKey: Any] { [:] }
 
   func container<Key: CodingKey>(keyedBy type: Key.Type) throws -> KeyedDecodingContainer<Key> {
-    guard document.tokens[index].kind == .object else { throw document.mismatch([String: Any].self, at: index, expected: "an object") }
+    guard document.tokens[index].kind == .object else {
+      throw document.mismatch([String: Any].self, at: index, expected: "an object")
+    }
     if document.mayHaveVersions { try document.checkVersion(at: index, for: owner) }
     if document.notesKnownFields { document.noteFields(of: index, knownTo: type) }
     guard document.borrower == HostThread.current else { return newContainer() }
@@ -24,7 +27,9 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
   func newContainer<Key>() -> KeyedDecodingContainer<Key> { place(keyedBy: Key.self).newContainer() }
 
   func unkeyedContainer() throws -> any UnkeyedDecodingContainer {
-    guard document.tokens[index].kind == .array else { throw document.mismatch([Any].self, at: index, expected: "an array") }
+    guard document.tokens[index].kind == .array else {
+      throw document.mismatch([Any].self, at: index, expected: "an array")
+    }
     return ArrayReader(document: document, array: Int32(index), next: Int32(index + 1))
   }
 
@@ -36,7 +41,9 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
   func decode(_ type: UInt128.Type) throws -> UInt128 { try document.value(type, at: index) }
 
   /// For a part of a type that is written by hand, or a case of an `enum`.
-  fileprivate init(_ document: JSONDocument, part index: Int) { self.init(document: document, index: index, owner: Void.self) }
+  fileprivate init(_ document: JSONDocument, part index: Int) {
+    self.init(document: document, index: index, owner: Void.self)
+  }
 
   init(document: JSONDocument, index: Int, owner: Any.Type) {
     self.document = document
@@ -107,8 +114,12 @@ private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
       return try document.value(type, at: member)
     }
   }
-  func decode(_ type: Int128.Type, forKey key: Key) throws -> Int128 { try reader.document.value(type, at: reader.required(key)) }
-  func decode(_ type: UInt128.Type, forKey key: Key) throws -> UInt128 { try reader.document.value(type, at: reader.required(key)) }
+  func decode(_ type: Int128.Type, forKey key: Key) throws -> Int128 {
+    try reader.document.value(type, at: reader.required(key))
+  }
+  func decode(_ type: UInt128.Type, forKey key: Key) throws -> UInt128 {
+    try reader.document.value(type, at: reader.required(key))
+  }
 
   // The default implementations search for the key three times.
   func decodeIfPresent<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value? {
@@ -119,14 +130,20 @@ private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
   func decodeIfPresent(_ type: Double.Type, forKey key: Key) throws -> Double? { try optional(type, key) }
   func decodeIfPresent(_ type: Bool.Type, forKey key: Key) throws -> Bool? { try optional(type, key) }
 
-  func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<Other> {
+  func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<
+    Other
+  > {
     try JSONReader(reader.document, part: reader.required(key)).container(keyedBy: type)
   }
   func nestedUnkeyedContainer(forKey key: Key) throws -> any UnkeyedDecodingContainer {
     try JSONReader(reader.document, part: reader.required(key)).unkeyedContainer()
   }
-  func superDecoder() -> any Decoder { JSONReader(reader.document, part: reader.member(JSONKey.superclass) ?? reader.document.absent) }
-  func superDecoder(forKey key: Key) -> any Decoder { JSONReader(reader.document, part: reader.member(key) ?? reader.document.absent) }
+  func superDecoder() -> any Decoder {
+    JSONReader(reader.document, part: reader.member(JSONKey.superclass) ?? reader.document.absent)
+  }
+  func superDecoder(forKey key: Key) -> any Decoder {
+    JSONReader(reader.document, part: reader.member(key) ?? reader.document.absent)
+  }
 }
 
 private struct ArrayReader: UnkeyedDecodingContainer {
@@ -143,14 +160,17 @@ private struct ArrayReader: UnkeyedDecodingContainer {
   @inline(__always)
   private mutating func take<Value>(_ read: (JSONDocument, Int) throws -> Value) throws -> Value {
     guard !isAtEnd else {
-      throw DecodingError.valueNotFound(Value.self, .init(codingPath: codingPath, debugDescription: "the array has too few elements"))
+      throw DecodingError.valueNotFound(
+        Value.self, .init(codingPath: codingPath, debugDescription: "the array has too few elements"))
     }
     let value: Value = try read(document, Int(next))
     (next, currentIndex) = (document.tokens[Int(next)].next, currentIndex + 1)
     return value
   }
 
-  mutating func decodeNil() throws -> Bool { isAtEnd || document.tokens[Int(next)].kind == .null ? try take { _, _ in true } : false }
+  mutating func decodeNil() throws -> Bool {
+    isAtEnd || document.tokens[Int(next)].kind == .null ? try take { _, _ in true } : false
+  }
   mutating func decode<Value: Decodable>(_ type: Value.Type) throws -> Value { try take { try $0.value(type, at: $1) } }
   mutating func decode(_ type: Int128.Type) throws -> Int128 { try take { try $0.value(type, at: $1) } }
   mutating func decode(_ type: UInt128.Type) throws -> UInt128 { try take { try $0.value(type, at: $1) } }

@@ -20,7 +20,8 @@ struct JSONToken {
   var position: Int32
   /// For a container: its number of values. For a string: its length, or -1 if it is complex.
   var count: Int32 = 0
-  /// For an object: the key at which the next search begins. Dictionaries ask for their keys in order, and so take linear time.
+  /// For an object: the key at which the next search begins. Dictionaries ask for their keys in order, and so take
+  /// linear time.
   var cursor: Int32 = 0
   /// For an integer: the lowest 64 bits of its value. For a key: the eight bytes after its opening quote.
   var word: UInt64 = 0
@@ -60,7 +61,9 @@ struct JSONScanner {
 
   /// The last token is an additional null, which stands for missing values.
   @inline(never)
-  static func scan(_ bytes: UnsafePointer<UInt8>, length: Int, into memory: inout ScratchMemory<JSONToken>) throws -> Summary {
+  static func scan(_ bytes: UnsafePointer<UInt8>, length: Int, into memory: inout ScratchMemory<JSONToken>) throws
+    -> Summary
+  {
     var scanner = JSONScanner(bytes, tokens: memory.start)
     if bytes[0] == 0xEF, bytes[1] == 0xBB, bytes[2] == 0xBF { scanner.offset = 3 }
     try scanner.root(into: &memory)
@@ -137,7 +140,9 @@ struct JSONScanner {
   @inline(__always)
   private mutating func skipSpace() -> UInt8 {
     if _slowPath(bytes[offset] <= 0x20) {
-      while bytes[offset] == 0x20 || bytes[offset] == 0x0A || bytes[offset] == 0x0D || bytes[offset] == 0x09 { offset &+= 1 }
+      while bytes[offset] == 0x20 || bytes[offset] == 0x0A || bytes[offset] == 0x0D || bytes[offset] == 0x09 {
+        offset &+= 1
+      }
     }
     return bytes[offset]
   }
@@ -151,9 +156,13 @@ struct JSONScanner {
     offset = start &+ length &+ 2
     let head = UInt64(littleEndian: UnsafeRawPointer(bytes + start + 1).loadUnaligned(as: UInt64.self))
     add(.string, from: start, length: length, word: head)
-    if _slowPath(length == VersionField.name.utf8CodeUnitCount), bytes[start &+ 5] == UInt8(ascii: ":") { summary.mayHaveVersions = true }
+    if _slowPath(length == VersionField.name.utf8CodeUnitCount), bytes[start &+ 5] == UInt8(ascii: ":") {
+      summary.mayHaveVersions = true
+    }
     let quoteAndColon: UInt16 = 0x3A22
-    if _slowPath(UInt16(littleEndian: UnsafeRawPointer(bytes + offset - 1).loadUnaligned(as: UInt16.self)) != quoteAndColon) {
+    if _slowPath(
+      UInt16(littleEndian: UnsafeRawPointer(bytes + offset - 1).loadUnaligned(as: UInt16.self)) != quoteAndColon)
+    {
       if bytes[offset &- 1] != UInt8(ascii: "\"") {
         summary.hasComplexKeys = true
         offset = try Self.finishComplex(&tokens[count &- 1], in: bytes, isKey: true)
@@ -177,7 +186,9 @@ struct JSONScanner {
 
   @inline(__always)
   private mutating func literal(_ text: StaticString, _ kind: JSONToken.Kind) throws -> JSONToken.Kind {
-    for index in 0..<text.utf8CodeUnitCount where bytes[offset &+ index] != text.utf8Start[index] { throw failure("a value") }
+    for index in 0..<text.utf8CodeUnitCount where bytes[offset &+ index] != text.utf8Start[index] {
+      throw failure("a value")
+    }
     offset &+= text.utf8CodeUnitCount
     return kind
   }
@@ -232,20 +243,23 @@ struct JSONScanner {
     tokens[count] = JSONToken(
       kind: kind, start: Int32(truncatingIfNeeded: start), end: Int32(truncatingIfNeeded: offset),
       next: Int32(truncatingIfNeeded: count &+ 1),
-      parent: Int32(truncatingIfNeeded: parent), position: position, count: Int32(truncatingIfNeeded: length), word: word)
+      parent: Int32(truncatingIfNeeded: parent), position: position, count: Int32(truncatingIfNeeded: length),
+      word: word)
     count &+= 1
   }
 
   // These two are static, so that the scanner's properties can stay in registers.
 
-  /// Scans the rest of a string after its plain beginning, and returns its end. The escapes and the UTF-8 of a value are checked when it
-  /// is read.
+  /// Scans the rest of a string after its plain beginning, and returns its end. The escapes and the UTF-8 of a value
+  /// are checked when it is read.
   @inline(never)
-  private static func finishComplex(_ token: inout JSONToken, in bytes: UnsafePointer<UInt8>, isKey: Bool) throws -> Int {
+  private static func finishComplex(_ token: inout JSONToken, in bytes: UnsafePointer<UInt8>, isKey: Bool) throws -> Int
+  {
     let start: Int = Int(token.start)
     var end: Int = Int(token.end) &- 1
     while true {
-      let special: UInt64 = JSONText.specialBytes(in: UInt64(littleEndian: UnsafeRawPointer(bytes + end).loadUnaligned(as: UInt64.self)))
+      let special: UInt64 = JSONText.specialBytes(
+        in: UInt64(littleEndian: UnsafeRawPointer(bytes + end).loadUnaligned(as: UInt64.self)))
       end &+= special.trailingZeroBitCount >> 3
       if special == 0 { continue }
       if bytes[end] == UInt8(ascii: "\"") { break }
@@ -263,7 +277,8 @@ struct JSONScanner {
 
   @inline(never)
   private static func failure(_ expected: String, at offset: Int) -> any Error {
-    DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "it is not JSON: expected \(expected) at byte \(offset)"))
+    DecodingError.dataCorrupted(
+      .init(codingPath: [], debugDescription: "it is not JSON: expected \(expected) at byte \(offset)"))
   }
 
   @inline(__always)

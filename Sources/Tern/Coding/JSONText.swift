@@ -2,7 +2,8 @@
 enum JSONText {
   static var highBits: UInt64 { 0x8080_8080_8080_8080 }
 
-  /// Zero if none of the eight bytes is a quote, a backslash or a control character. Otherwise the lowest set bit is in the first such byte.
+  /// Zero if none of the eight bytes is a quote, a backslash or a control character. Otherwise the lowest set bit is in
+  /// the first such byte.
   @inline(__always)
   static func specialBytes(in word: UInt64) -> UInt64 {
     let ones: UInt64 = 0x0101_0101_0101_0101
@@ -12,7 +13,8 @@ enum JSONText {
     return (controlOrQuote | backslash) & ~word & highBits
   }
 
-  /// The text before the first quote, backslash, control character or byte that is not ASCII. Reads up to 15 bytes beyond that byte.
+  /// The text before the first quote, backslash, control character or byte that is not ASCII. Reads up to 15 bytes
+  /// beyond that byte.
   ///
   /// - Returns: its length.
   @inline(__always)
@@ -31,7 +33,8 @@ enum JSONText {
   @inline(__always)
   private static func stopBytes(at text: UnsafeRawPointer) -> SIMD2<UInt64> {
     let block: SIMD16<Int8> = text.loadUnaligned(as: SIMD16<Int8>.self)
-    let isControlOrQuote: SIMDMask<SIMD16<Int8>> = block ^ SIMD16<Int8>(repeating: 0x02) .< SIMD16<Int8>(repeating: 0x21)
+    let isControlOrQuote: SIMDMask<SIMD16<Int8>> =
+      block ^ SIMD16<Int8>(repeating: 0x02) .< SIMD16<Int8>(repeating: 0x21)
     let isBackslash: SIMDMask<SIMD16<Int8>> = block .== SIMD16<Int8>(repeating: 0x5C)
     return unsafeBitCast(isControlOrQuote .| isBackslash, to: SIMD2<UInt64>.self)
   }
@@ -41,10 +44,13 @@ enum JSONText {
   static func isEqual(_ first: UnsafePointer<UInt8>, _ second: UnsafeBufferPointer<UInt8>) -> Bool {
     guard let start = second.baseAddress, !second.isEmpty else { return true }
     let count: Int = second.count
-    if count < 4 { return first[0] == start[0] && first[count >> 1] == start[count >> 1] && first[count &- 1] == start[count &- 1] }
+    if count < 4 {
+      return first[0] == start[0] && first[count >> 1] == start[count >> 1] && first[count &- 1] == start[count &- 1]
+    }
     @inline(__always)
     func matches(at offset: Int) -> Bool {
-      UnsafeRawPointer(first + offset).loadUnaligned(as: UInt32.self) == UnsafeRawPointer(start + offset).loadUnaligned(as: UInt32.self)
+      UnsafeRawPointer(first + offset).loadUnaligned(as: UInt32.self)
+        == UnsafeRawPointer(start + offset).loadUnaligned(as: UInt32.self)
     }
     var offset: Int = count &- 4
     while offset > 0 {
@@ -95,7 +101,9 @@ enum JSONText {
     func unit() -> UInt32? {
       var value: UInt32 = 0
       for _ in 0..<4 {
-        guard let byte = rest.popFirst(), byte < 0x80, let digit = Character(Unicode.Scalar(byte)).hexDigitValue else { return nil }
+        guard let byte = rest.popFirst(), byte < 0x80, let digit = Character(Unicode.Scalar(byte)).hexDigitValue else {
+          return nil
+        }
         value = value << 4 | UInt32(digit)
       }
       return value

@@ -9,8 +9,12 @@ extension JSONTree {
   /// Inlined, so that the comparisons disappear where the type is known.
   @inline(__always)
   func set<Value: Encodable>(_ index: Int, to value: Value) throws {
-    if Value.self == String.self { return setScalar(index) { $0.append(quoted: unsafeBitCast(value, to: String.self)) } }
-    if Value.self == Int.self { return setScalar(index) { $0.append(integer: Int64(unsafeBitCast(value, to: Int.self))) } }
+    if Value.self == String.self {
+      return setScalar(index) { $0.append(quoted: unsafeBitCast(value, to: String.self)) }
+    }
+    if Value.self == Int.self {
+      return setScalar(index) { $0.append(integer: Int64(unsafeBitCast(value, to: Int.self))) }
+    }
     if Value.self == Double.self { return try setReal(index, to: unsafeBitCast(value, to: Double.self)) }
     if Value.self == Bool.self { return set(index, verbatim: unsafeBitCast(value, to: Bool.self) ? "true" : "false") }
     try setOther(index, to: value)
@@ -52,7 +56,9 @@ extension JSONTree {
   private func setDate(_ index: Int, to value: some Any) throws {
     let date: Date = unsafeBitCast(value, to: Date.self)
     guard dates != .secondsSince1970 else {
-      guard let text: String = UnixTime.exactText(of: date) else { return try setReal(index, to: date.timeIntervalSince1970) }
+      guard let text: String = UnixTime.exactText(of: date) else {
+        return try setReal(index, to: date.timeIntervalSince1970)
+      }
       return set(index, verbatim: text)
     }
     let time: Double = date.timeIntervalSinceReferenceDate
@@ -62,8 +68,12 @@ extension JSONTree {
 
   @inline(never)
   private func setRareScalar<Value>(_ index: Int, to value: Value) throws {
-    func signed(_ type: (some SignedInteger).Type) { setScalar(index) { $0.append(integer: Int64(unsafeBitCast(value, to: type))) } }
-    func unsigned(_ type: (some UnsignedInteger).Type) { setScalar(index) { $0.append(digits: UInt64(unsafeBitCast(value, to: type))) } }
+    func signed(_ type: (some SignedInteger).Type) {
+      setScalar(index) { $0.append(integer: Int64(unsafeBitCast(value, to: type))) }
+    }
+    func unsigned(_ type: (some UnsignedInteger).Type) {
+      setScalar(index) { $0.append(digits: UInt64(unsafeBitCast(value, to: type))) }
+    }
     if Value.self == Int64.self { return signed(Int64.self) }
     if Value.self == Int32.self { return signed(Int32.self) }
     if Value.self == Int16.self { return signed(Int16.self) }

@@ -1,12 +1,14 @@
-/// The values that a type has encoded. They cannot go straight to the output: keys are sorted, and `Codable` allows writing to several
-/// containers in turns. Keys and scalars are JSON text already, so rendering only copies. Nodes are addressed by index; the root is 0.
+/// The values that a type has encoded. They cannot go straight to the output: keys are sorted, and `Codable` allows
+/// writing to several containers in turns. Keys and scalars are JSON text already, so rendering only copies. Nodes are
+/// addressed by index; the root is 0.
 final class JSONTree: PooledCoder {
   struct Node {
     /// A value that encodes nothing is an empty object, as in Foundation.
     enum Kind: UInt8 { case unset, scalar, array, object }
 
     var kind: Kind = .unset
-    /// For an array: the number of elements that form one entry of a set or a dictionary, which are sorted. Otherwise 0.
+    /// For an array: the number of elements that form one entry of a set or a dictionary, which are sorted.
+    /// Otherwise 0.
     var entryLength: UInt8 = 0
     var depth: Int32 = 0
     var parent: Int32 = -1
@@ -100,7 +102,9 @@ final class JSONTree: PooledCoder {
     var member: Int = Int(nodes[parent].first)
     var found: Int?
     while member != 0 {
-      if nodes[member].key.count == wanted.count, bytes(nodes[member].key).elementsEqual(bytes(wanted)) { found = member }
+      if nodes[member].key.count == wanted.count, bytes(nodes[member].key).elementsEqual(bytes(wanted)) {
+        found = member
+      }
       member = Int(nodes[member].next)
     }
     if let found, nodes[found].kind != .scalar { return found }
@@ -111,7 +115,9 @@ final class JSONTree: PooledCoder {
   @inline(__always)
   func begin(_ kind: Node.Kind, at index: Int) {
     guard nodes[index].kind != kind else { return }
-    if nodes[index].kind != .unset { failure = invalid(kind, at: index, "the value is encoded into containers of different kinds") }
+    if nodes[index].kind != .unset {
+      failure = invalid(kind, at: index, "the value is encoded into containers of different kinds")
+    }
     if nodes[index].depth >= RecordJSON.depthMax { failure = tooDeep }
     nodes[index].kind = kind
   }
@@ -136,7 +142,8 @@ final class JSONTree: PooledCoder {
       let (key, parent): (Range<Int>, Int) = (nodes[child].key, Int(nodes[child].parent))
       if key.isEmpty {
         var position: Int = Int(nodes[parent].count) - 1
-        for _ in sequence(first: child, next: { self.nodes[$0].next == 0 ? nil : Int(self.nodes[$0].next) }).dropFirst() { position -= 1 }
+        for _ in sequence(first: child, next: { self.nodes[$0].next == 0 ? nil : Int(self.nodes[$0].next) }).dropFirst()
+        { position -= 1 }
         path.append(JSONKey(intValue: position))
       } else {
         path.append(JSONKey(stringValue: JSONText.unescaped(bytes(key.dropFirst().dropLast())) ?? ""))

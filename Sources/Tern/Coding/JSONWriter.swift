@@ -63,7 +63,9 @@ private struct ArrayWriter: UnkeyedEncodingContainer {
   func encode(_ value: Int128) throws { try tree.set(tree.add(to: index), to: value) }
   func encode(_ value: UInt128) throws { try tree.set(tree.add(to: index), to: value) }
 
-  func nestedContainer<Key: CodingKey>(keyedBy type: Key.Type) -> KeyedEncodingContainer<Key> { superEncoder().container(keyedBy: type) }
+  func nestedContainer<Key: CodingKey>(keyedBy type: Key.Type) -> KeyedEncodingContainer<Key> {
+    superEncoder().container(keyedBy: type)
+  }
   func nestedUnkeyedContainer() -> any UnkeyedEncodingContainer { superEncoder().unkeyedContainer() }
   func superEncoder() -> any Encoder { JSONWriter(tree: tree, index: tree.add(to: index)) }
 }

@@ -6,9 +6,9 @@
 /// }
 /// ```
 ///
-/// A record of this type is stored in the old form until you call ``RecordCollection/finalizeVersion(_:force:)``. Meanwhile, writing a
-/// record that the old form cannot hold throws ``TernError/Code/notFinal``. Other values, such as jobs and the fields of records, use the
-/// old form until you remove the conformance. See <doc:Evolving>.
+/// A record of this type is stored in the old form until you call ``RecordCollection/finalizeVersion(_:force:)``.
+/// Meanwhile, writing a record that the old form cannot hold throws ``TernError/Code/notFinal``. Other values, such as
+/// jobs and the fields of records, use the old form until you remove the conformance. See <doc:Evolving>.
 public protocol Reversible: Versioned where Previous: Encodable {
   /// Converts to the version before. It must depend on nothing else.
   ///
@@ -20,7 +20,8 @@ public protocol Reversible: Versioned where Previous: Encodable {
 enum Reversal {
   /// A value that would lose something gets a newer form, so only the readers of that value fail.
   case ifLossless
-  /// Such a value throws ``TernError/Code/notFinal``. This is for records, since one unreadable record stops all queries.
+  /// Such a value throws ``TernError/Code/notFinal``. This is for records, since one unreadable record stops all
+  /// queries.
   case always
   case never
 }
@@ -38,7 +39,8 @@ extension Reversible {
   func form(for reversal: Reversal) throws -> VersionedForm {
     for version in reversal == .never ? [] : Self.olderVersions.reversed() {
       do {
-        return try form(ofVersion: version, remedy: "Remove Reversible from \(Self.self) once all instances read its version")
+        return try form(
+          ofVersion: version, remedy: "Remove Reversible from \(Self.self) once all instances read its version")
       } catch let error as TernError where error.code == .notFinal && reversal == .ifLossless {}
     }
     return VersionedForm(value: self, version: Self.version)
@@ -55,7 +57,9 @@ extension Reversible {
     let problem: String
     do {
       for older in Self.olderVersions where older >= version {
-        if let value = form.value as? any Reversible { form = VersionedForm(value: try value.erasedPrevious(), version: older) }
+        if let value = form.value as? any Reversible {
+          form = VersionedForm(value: try value.erasedPrevious(), version: older)
+        }
       }
       let restored: [UInt8] = try Self.newestJSON(of: try RecordJSON.encode(form, reversal: .never))
       if restored == original { return form }
@@ -74,7 +78,8 @@ extension Reversible {
   }
 }
 
-/// A value with the version under which it is stored. The oldest type of a chain is not ``Versioned``, so it does not know its version.
+/// A value with the version under which it is stored. The oldest type of a chain is not ``Versioned``, so it does not
+/// know its version.
 struct VersionedForm: Encodable {
   let value: any Encodable
   let version: Int

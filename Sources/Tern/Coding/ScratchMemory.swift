@@ -1,4 +1,5 @@
-/// Uninitialized memory that a coder uses for one call after another. Elements are never destroyed, so they must be trivial.
+/// Uninitialized memory that a coder uses for one call after another. Elements are never destroyed, so they must be
+/// trivial.
 struct ScratchMemory<Element>: ~Copyable {
   private(set) var start: UnsafeMutablePointer<Element>
   private(set) var capacity: Int

@@ -4,7 +4,8 @@
   internal import Foundation
 #endif
 
-/// Dates as seconds since 1970 with nine decimals. A `Date` counts from 2001, so it has finer steps than a `Double` that counts from 1970.
+/// Dates as seconds since 1970 with nine decimals. A `Date` counts from 2001, so it has finer steps than a `Double`
+/// that counts from 1970.
 enum UnixTime {
   private static var referenceSeconds: Int { 978_307_200 }
   private static var decimals: Int { 9 }
@@ -12,7 +13,8 @@ enum UnixTime {
   /// nil if a `Double` is exact enough.
   static func exactText(of date: Date) -> String? {
     let time: Double = date.timeIntervalSinceReferenceDate
-    guard date.timeIntervalSince1970 > 0, time < 1e15, Date(timeIntervalSince1970: date.timeIntervalSince1970) != date else { return nil }
+    guard date.timeIntervalSince1970 > 0, time < 1e15, Date(timeIntervalSince1970: date.timeIntervalSince1970) != date
+    else { return nil }
     let whole: Double = time.rounded(.down)
     let nanoseconds: Int = min(Int((time - whole) * 1e9 + 0.5), 999_999_999)
     return "\(Int(whole) + referenceSeconds)." + String(1_000_000_000 + nanoseconds).dropFirst()

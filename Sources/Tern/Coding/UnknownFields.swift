@@ -2,8 +2,8 @@ internal import TernEngine
 
 /// Copies the fields that a type does not know from the old JSON of a value into the new one.
 ///
-/// The old JSON is decoded once more, which marks the keys that the type knows. Then both texts are walked side by side. Objects correspond
-/// by their path. Elements of arrays may have moved; see `partners`.
+/// The old JSON is decoded once more, which marks the keys that the type knows. Then both texts are walked side by
+/// side. Objects correspond by their path. Elements of arrays may have moved; see `partners`.
 struct UnknownFields {
   private let old: JSONDocument
   private let new: JSONDocument
@@ -12,7 +12,9 @@ struct UnknownFields {
   private var revertsUnknownFields: Bool = false
 
   /// - Throws: ``TernError/Code/newerVersion``.
-  static func copy(from old: UnsafeRawBufferPointer, into bytes: [UInt8], of type: (some Decodable).Type) throws -> [UInt8] {
+  static func copy(from old: UnsafeRawBufferPointer, into bytes: [UInt8], of type: (some Decodable).Type) throws
+    -> [UInt8]
+  {
     func examined(notesKnownFields: Bool) throws -> JSONDocument? {
       guard let document = try? JSONDocument(old, notesKnownFields: notesKnownFields) else { return nil }
       guard (try? document.root(type)) != nil else { return try document.newerVersion.map { throw $0 } }
@@ -35,7 +37,8 @@ struct UnknownFields {
       return output += new.text(at: value)
     }
     // Fields have other meanings after a migration.
-    if old.tokens[partner].isVersionChecked, let before = try? old.version(at: partner), let after = try? new.version(at: value),
+    if old.tokens[partner].isVersionChecked, let before = try? old.version(at: partner),
+      let after = try? new.version(at: value),
       before != after
     {
       if after < before { revertsUnknownFields = true }
@@ -73,8 +76,8 @@ struct UnknownFields {
     }
   }
 
-  /// The old element for each new one: that with the same known fields, or else with the same `id`. A changed element without an `id` is
-  /// recognized by its position, if the array has kept its length.
+  /// The old element for each new one: that with the same known fields, or else with the same `id`. A changed element
+  /// without an `id` is recognized by its position, if the array has kept its length.
   private func partners(of array: Int, in oldArray: Int) -> [Int?] {
     let (elements, oldElements): ([Int], [Int]) = (Array(new.children(of: array)), Array(old.children(of: oldArray)))
     var partners: [Int?] = Array(repeating: nil, count: elements.count)
@@ -92,17 +95,22 @@ struct UnknownFields {
     }
     match { $0.knownText(at: $1) }
     match { $0.id(at: $1) }
-    if elements.count == oldElements.count { match { $0.id(at: $1) == nil ? Array("\($0.tokens[$1].position)".utf8) : nil } }
+    if elements.count == oldElements.count {
+      match { $0.id(at: $1) == nil ? Array("\($0.tokens[$1].position)".utf8) : nil }
+    }
     return partners
   }
 }
 
 extension JSONDocument {
-  /// Marks the members that `Key` names. Decoding marks only those that it asks for, which leaves out fields that are only encoded.
+  /// Marks the members that `Key` names. Decoding marks only those that it asks for, which leaves out fields that are
+  /// only encoded.
   func noteFields<Key: CodingKey>(of object: Int, knownTo type: Key.Type) {
     // Some types of keys accept any name.
     guard Key(stringValue: "\0") == nil else { return }
-    for member in children(of: object) where Key(stringValue: name(of: member)) != nil { tokens[member - 1].isKnown = true }
+    for member in children(of: object) where Key(stringValue: name(of: member)) != nil {
+      tokens[member - 1].isKnown = true
+    }
   }
 
   func hasUnknownFields(in value: Int) -> Bool {
@@ -130,7 +138,10 @@ extension JSONDocument {
     let parts: [[UInt8]]
     switch tokens[value].kind {
     case .array: parts = children(of: value).map(knownText)
-    case .object: parts = knownMembers(of: value).map { text(at: $0 - 1) + knownText(at: $0) }.sorted { $0.lexicographicallyPrecedes($1) }
+    case .object:
+      parts = knownMembers(of: value).map { text(at: $0 - 1) + knownText(at: $0) }.sorted {
+        $0.lexicographicallyPrecedes($1)
+      }
     default: return Array(text(at: value))
     }
     return [UInt8(ascii: "[")] + parts.joined(separator: [UInt8(ascii: ",")]) + [UInt8(ascii: "]")]

@@ -16,19 +16,23 @@
 /// }
 /// ```
 ///
-/// Older data are migrated whenever they are read, and stored in the new form by their next write. Reading or updating data of a newer
-/// version throws ``TernError/Code/newerVersion``. A type without this protocol has version 1. To keep old instances working, and to
-/// allow a rollback, also conform to ``Reversible``. See <doc:Evolving>.
+/// Older data are migrated whenever they are read, and stored in the new form by their next write. Reading or updating
+/// data of a newer version throws ``TernError/Code/newerVersion``. A type without this protocol has version 1. To keep
+/// old instances working, and to allow a rollback, also conform to ``Reversible``. See <doc:Evolving>.
 ///
-/// The version is stored in the value: `{"id":7,"names":["Ada"],"tern:version":2}`. Older code can still replace it with `upsert` or `set`.
+/// The version is stored in the value: `{"id":7,"names":["Ada"],"tern:version":2}`. Older code can still replace it
+/// with `upsert` or `set`.
 public protocol Versioned: Codable {
-  /// The type of the version before. If it is `Versioned` too, migrations run one after the other. Otherwise it reads only `version - 1`.
+  /// The type of the version before. If it is `Versioned` too, migrations run one after the other. Otherwise it reads
+  /// only `version - 1`.
   associatedtype Previous: Decodable
 
-  /// 2 for the first change, and one more for each further change. It is stored in the JSON object, as `"tern:version"`.
+  /// 2 for the first change, and one more for each further change. It is stored in the JSON object, as
+  /// `"tern:version"`.
   static var version: Int { get }
 
-  /// Converts a value of the version before. It must depend on nothing else, since it runs at every read, on every instance.
+  /// Converts a value of the version before. It must depend on nothing else, since it runs at every read, on every
+  /// instance.
   init(migrating old: Previous) throws
 }
 
@@ -42,7 +46,9 @@ extension JSONTree {
   @inline(never)
   func setVersioned<Value: Encodable>(_ index: Int, to value: Value) throws {
     let writer = JSONWriter(tree: self, index: index)
-    if Value.self is any Reversible.Type, let value = value as? any Reversible { return try value.form(for: reversal).encode(to: writer) }
+    if Value.self is any Reversible.Type, let value = value as? any Reversible {
+      return try value.form(for: reversal).encode(to: writer)
+    }
     try value.encode(to: writer)
     try addVersion((Value.self as? any Versioned.Type)?.version ?? 1, of: Value.self, to: index)
   }
@@ -60,7 +66,9 @@ extension JSONTree {
 
 extension JSONDocument {
   func version(at index: Int) throws -> Int {
-    guard mayHaveVersions, tokens[index].kind == .object, let member = member(VersionField.key, of: index) else { return 1 }
+    guard mayHaveVersions, tokens[index].kind == .object, let member = member(VersionField.key, of: index) else {
+      return 1
+    }
     return try value(Int.self, at: member)
   }
 
@@ -75,7 +83,8 @@ extension JSONDocument {
   @inline(never)
   func versioned<Value: Decodable>(_ type: Value.Type, at index: Int) throws -> Value {
     let stored: Int = try version(at: index)
-    guard let type = type as? any Versioned.Type, let value = try migrated(type, from: stored, at: index) as? Value else {
+    guard let type = type as? any Versioned.Type, let value = try migrated(type, from: stored, at: index) as? Value
+    else {
       throw mismatch(type, at: index)
     }
     return value
@@ -86,16 +95,20 @@ extension JSONDocument {
     tokens[index].isVersionChecked = true
     if stored == Value.version { return try Value(from: JSONReader(document: self, index: index, owner: type)) }
     if let previous = Value.Previous.self as? any Versioned.Type {
-      guard previous.version < Value.version else { throw corrupted(at: index, "\(type) must have a higher version than \(previous)") }
+      guard previous.version < Value.version else {
+        throw corrupted(at: index, "\(type) must have a higher version than \(previous)")
+      }
     } else if stored != Value.version - 1 {
-      throw corrupted(at: index, "it has version \(stored), and the migrations of \(type) begin at version \(Value.version - 1)")
+      throw corrupted(
+        at: index, "it has version \(stored), and the migrations of \(type) begin at version \(Value.version - 1)")
     }
     return try Value(migrating: value(Value.Previous.self, at: index))
   }
 
   private func refuse(_ stored: Int, at index: Int, known: Int) -> TernError {
     let subject: String = index == 0 ? "it" : JSONKey.text(of: path(to: index))
-    let error = TernError(.newerVersion, "\(subject) has version \(stored), and this program knows only version \(known) and older")
+    let error = TernError(
+      .newerVersion, "\(subject) has version \(stored), and this program knows only version \(known) and older")
     newerVersion = error
     return error
   }

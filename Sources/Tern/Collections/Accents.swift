@@ -2,8 +2,12 @@
 package enum Accents {
   /// The plain letter for each composed one.
   private static let plain: [Unicode.Scalar: Unicode.Scalar] = {
-    let marks: [Unicode.Scalar] = [0x300...0x314, 0x31B...0x31B, 0x323...0x331].joined().compactMap { Unicode.Scalar(UInt32($0)) }
-    let letters: [Unicode.Scalar] = [0x41...0x5A, 0x61...0x7A, 0x391...0x3C9].joined().compactMap { Unicode.Scalar(UInt32($0)) }
+    let marks: [Unicode.Scalar] = [0x300...0x314, 0x31B...0x31B, 0x323...0x331].joined().compactMap {
+      Unicode.Scalar(UInt32($0))
+    }
+    let letters: [Unicode.Scalar] = [0x41...0x5A, 0x61...0x7A, 0x391...0x3C9].joined().compactMap {
+      Unicode.Scalar(UInt32($0))
+    }
     var table: [Unicode.Scalar: Unicode.Scalar] = [:]
     var open: [Unicode.Scalar] = letters
     while let base: Unicode.Scalar = open.popLast() {

@@ -7,13 +7,15 @@ extension IndexView {
   /// Throws while the indexes are being built.
   func complete() throws(TernError) -> IndexView {
     guard let progress else { return self }
-    throw TernError(line: "\(NotLeading.indexing) the indexes of '\(set.layout.name)' are being built: \(progress) % are done")
+    throw TernError(
+      line: "\(NotLeading.indexing) the indexes of '\(set.layout.name)' are being built: \(progress) % are done")
   }
 
   /// Throws if a record is in no index.
   func checkReadable() throws(TernError) {
     guard let missed: Missed = missed(), !TransactionPlants.has(.skipsUnreadable) else { return }
-    throw TernError(missed.error.code, "a query of '\(set.layout.name)' may lack '\(missed.key)', which \(missed.error.reason)")
+    throw TernError(
+      missed.error.code, "a query of '\(set.layout.name)' may lack '\(missed.key)', which \(missed.error.reason)")
   }
 
   /// Throws if a unique index has the values for another record, or may have.
@@ -30,7 +32,9 @@ extension IndexView {
     case .holds: return
     case .clash(let text): throw TernError(line: "DUPLICATE " + text)
     case .unknown(let missed):
-      throw TernError(missed.error.code, "the unique indexes of '\(set.layout.name)' lack '\(missed.key)', which \(missed.error.reason)")
+      throw TernError(
+        missed.error.code,
+        "the unique indexes of '\(set.layout.name)' lack '\(missed.key)', which \(missed.error.reason)")
     }
   }
 }
@@ -52,5 +56,6 @@ extension Reader {
 }
 
 extension TernError {
-  fileprivate static let awaitsFirstSync: TernError = TernError(line: "LOADING this instance has not received its cluster's records yet")
+  fileprivate static let awaitsFirstSync: TernError = TernError(
+    line: "LOADING this instance has not received its cluster's records yet")
 }

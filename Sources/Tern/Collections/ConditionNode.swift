@@ -1,6 +1,7 @@
 internal import TernIndex
 
-/// The tree of a ``RecordCondition``. It has no type parameter, since each query would look up the metadata of its arrays many times.
+/// The tree of a ``RecordCondition``. It has no type parameter, since each query would look up the metadata of its
+/// arrays many times.
 enum ConditionNode: Sendable {
   /// One of the field's values is in the ranges.
   case field(RecordField, ValueRanges)

@@ -5,15 +5,16 @@
 /// seal     FF │ meaning (4) │ origin (4) │ length of the id │ mark (3)
 /// ```
 ///
-/// Cursors of earlier releases have no seal. Those releases take it for a part of the sort key, which does not move the position: no sort
-/// key is a prefix of another, and FF sorts after the rest of an index entry.
+/// Cursors of earlier releases have no seal. Those releases take it for a part of the sort key, which does not move the
+/// position: no sort key is a prefix of another, and FF sorts after the rest of an index entry.
 struct CursorSeal {
   static let byteCount: Int = 13
   private static let mark: [UInt8] = [0xC5, 0xEA, 0x1D]
 
   /// A hash of each field's `FieldIdentity.order`.
   let meaning: UInt32
-  /// A hash of the type's version and of each field's `FieldIdentity.code`. If only this differs, the values may still mean the same.
+  /// A hash of the type's version and of each field's `FieldIdentity.code`. If only this differs, the values may still
+  /// mean the same.
   let origin: UInt32
   /// The sort key ends with the id.
   let idLength: UInt8

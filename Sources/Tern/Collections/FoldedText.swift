@@ -7,9 +7,9 @@
 /// }
 /// ```
 ///
-/// "Émile", "emile" and "EMILE" are equal, as are "Straße" and "STRASSE", and "Łódź" and "lodz". Only Latin and Greek letters lose their
-/// accents. The order is that of the remaining Unicode scalars, not that of a language. Do not fold email addresses or host names:
-/// müller.de and muller.de are different domains.
+/// "Émile", "emile" and "EMILE" are equal, as are "Straße" and "STRASSE", and "Łódź" and "lodz". Only Latin and Greek
+/// letters lose their accents. The order is that of the remaining Unicode scalars, not that of a language. Do not fold
+/// email addresses or host names: müller.de and muller.de are different domains.
 public struct FoldedText: Indexable, Hashable, Comparable, ExpressibleByStringLiteral, CustomStringConvertible {
   /// Unicode does not compose these of a letter and a mark.
   private static let unstroked: [Unicode.Scalar: Unicode.Scalar] = ["ø": "o", "ł": "l", "đ": "d", "ħ": "h"]
@@ -20,8 +20,10 @@ public struct FoldedText: Indexable, Hashable, Comparable, ExpressibleByStringLi
   /// Folds the text.
   public init(_ text: String) {
     // By way of upper case, "ß" becomes "ss".
-    let plain: String = String(decoding: Accents.removed(from: text.lowercased().uppercased().lowercased()), as: UTF8.self)
-    description = String(String.UnicodeScalarView(plain.unicodeScalars.map { $0.isASCII ? $0 : Self.unstroked[$0] ?? $0 }))
+    let plain: String = String(
+      decoding: Accents.removed(from: text.lowercased().uppercased().lowercased()), as: UTF8.self)
+    description = String(
+      String.UnicodeScalarView(plain.unicodeScalars.map { $0.isASCII ? $0 : Self.unstroked[$0] ?? $0 }))
   }
 
   /// Folds the text.

@@ -5,9 +5,10 @@ internal import TernSharding
 
 /// The keys at which the record with a text id may be.
 ///
-/// Swift takes "é" as one scalar and as two for the same string. A new record gets the composed spelling (Unicode's form C), so that equal
-/// ids meet at one key. Redis clients and older releases store any spelling, and those records stay where they are. The spellings of a text
-/// are too many to try, so the process remembers the uncomposed ones that it has indexed.
+/// Swift takes "é" as one scalar and as two for the same string. A new record gets the composed spelling (Unicode's
+/// form C), so that equal ids meet at one key. Redis clients and older releases store any spelling, and those records
+/// stay where they are. The spellings of a text are too many to try, so the process remembers the uncomposed ones that
+/// it has indexed.
 struct IDSpellings: Hashable, Sendable {
   /// The caller's spelling comes first, so that two stored records with equal ids both stay reachable.
   let keys: [Bytes]
@@ -76,7 +77,8 @@ struct IDSpellings: Hashable, Sendable {
     return fallback
   }
 
-  /// The record's key on a Redis Cluster. Swift adds no record with another spelling, so this need not be atomic with a write.
+  /// The record's key on a Redis Cluster. Swift adds no record with another spelling, so this need not be atomic with a
+  /// write.
   func find(in records: ClusterRecords, until end: Duration) async throws -> Bytes {
     for key in keys.dropLast(keys.last == fallback ? 1 : 0) {
       do {
@@ -88,7 +90,8 @@ struct IDSpellings: Hashable, Sendable {
     return fallback
   }
 
-  /// The record's key in any closure. The other keys are in other slots, so `ClusterTransaction` looks for them after the run.
+  /// The record's key in any closure. The other keys are in other slots, so `ClusterTransaction` looks for them after
+  /// the run.
   func find(in db: borrowing Reader, _ schema: any PlacedSchema) throws(TernError) -> Bytes {
     guard let watch: KeyWatch = db.slotWatch else { return find(in: db) }
     guard let coverage: CopyCoverage = watch.coverage else {

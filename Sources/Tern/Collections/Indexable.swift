@@ -17,14 +17,16 @@ public protocol IndexField: Sendable {
   func encodeIndexElements(to encoder: inout IndexEncoder)
 }
 
-/// A type that queries can compare and sort: integers, floating-point numbers, `Decimal`, `Bool`, `String`, `Date`, `UUID`, `URL`,
-/// ``Bytes``, and optionals of these. Values compare as in Swift, and nil sorts first.
+/// A type that queries can compare and sort: integers, floating-point numbers, `Decimal`, `Bool`, `String`, `Date`,
+/// `UUID`, `URL`, ``Bytes``, and optionals of these. Values compare as in Swift, and nil sorts first.
 ///
-/// An enum with a raw value only names the protocol, `enum State: String, Codable, Indexable`, and sorts by that value. If it is
-/// `Comparable` and `CaseIterable`, it sorts by its `<`. Without `CaseIterable`, a query that depends on its order throws
-/// ``TernError/Code/invalidQuery`` once two values have shown that `<` differs from the order of the raw values.
+/// An enum with a raw value only names the protocol, `enum State: String, Codable, Indexable`, and sorts by that value.
+/// If it is `Comparable` and `CaseIterable`, it sorts by its `<`. Without `CaseIterable`, a query that depends on its
+/// order throws ``TernError/Code/invalidQuery`` once two values have shown that `<` differs from the order of the raw
+/// values.
 public protocol Indexable: IndexField {
-  /// Appends the parts that values are compared by, the most significant first. All values of a type must append the same types.
+  /// Appends the parts that values are compared by, the most significant first. All values of a type must append the
+  /// same types.
   func encode(forIndex encoder: inout IndexEncoder)
 }
 
@@ -58,7 +60,9 @@ extension Indexable {
 }
 
 extension IndexField where Self: Sequence, Element: Indexable {
-  fileprivate func encodeEach(to encoder: inout IndexEncoder) { for element in self { element.encodeIndexElements(to: &encoder) } }
+  fileprivate func encodeEach(to encoder: inout IndexEncoder) {
+    for element in self { element.encodeIndexElements(to: &encoder) }
+  }
 }
 
 extension Array: IndexField where Element: Indexable {
@@ -144,7 +148,8 @@ extension Float: Indexable {
 }
 
 extension Decimal: Indexable {
-  /// The number: its sign, the place of its first digit, and its digits. A record with NaN in an indexed field is refused.
+  /// The number: its sign, the place of its first digit, and its digits. A record with NaN in an indexed field is
+  /// refused.
   public func encode(forIndex encoder: inout IndexEncoder) {
     guard !isNaN else { return encoder.append(Double.nan) }
     let (zero, sign): (UInt8, Int) = (UInt8(ascii: "0"), isZero ? 0 : self < 0 ? -1 : 1)
@@ -193,7 +198,9 @@ extension Bytes: Indexable {
 
 extension UUID: Indexable {
   /// Its 16 bytes.
-  public func encode(forIndex encoder: inout IndexEncoder) { withUnsafeBytes(of: uuid) { encoder.values.append(fixed: $0) } }
+  public func encode(forIndex encoder: inout IndexEncoder) {
+    withUnsafeBytes(of: uuid) { encoder.values.append(fixed: $0) }
+  }
 }
 
 extension URL: Indexable {
@@ -201,10 +208,11 @@ extension URL: Indexable {
   public func encode(forIndex encoder: inout IndexEncoder) { encoder.append(absoluteString) }
 }
 
-/// The type of a record's id: `Int`, `Int64`, `UUID`, `String` with at most 250 bytes, or a ``PairID``. A wrapper of one only names the
-/// protocol: `struct TicketID: RawRepresentable, Codable, RecordID { var rawValue: Int }`.
+/// The type of a record's id: `Int`, `Int64`, `UUID`, `String` with at most 250 bytes, or a ``PairID``. A wrapper of
+/// one only names the protocol: `struct TicketID: RawRepresentable, Codable, RecordID { var rawValue: Int }`.
 ///
-/// Strings that are equal in Swift are the same id. A new record's id is stored with composed characters (Unicode's normalization form C).
+/// Strings that are equal in Swift are the same id. A new record's id is stored with composed characters (Unicode's
+/// normalization form C).
 public protocol RecordID: Indexable, Hashable {
   /// How the id is written in a key.
   @_documentation(visibility: internal)

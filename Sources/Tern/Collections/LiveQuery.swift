@@ -4,9 +4,9 @@
 /// for try await open in tickets.where(\.state == .open).observe() { render(open.records) }
 /// ```
 ///
-/// It reads this instance's data, and delivers only states that no failover can undo, where writes wait for a quorum. It goes on through
-/// failovers and full syncs, and waits while there is no leader. The sequence ends when the node stops, and throws `CancellationError` when
-/// its task is cancelled. Each iterator begins with a whole result.
+/// It reads this instance's data, and delivers only states that no failover can undo, where writes wait for a quorum.
+/// It goes on through failovers and full syncs, and waits while there is no leader. The sequence ends when the node
+/// stops, and throws `CancellationError` when its task is cancelled. Each iterator begins with a whole result.
 ///
 /// Nothing is buffered: a consumer that is slow gets the latest result, and the changes since the one that it saw last.
 public struct LiveQuery<Value: Record>: AsyncSequence, Sendable {

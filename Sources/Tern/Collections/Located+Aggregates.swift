@@ -2,7 +2,9 @@
 
 extension RecordSelecting {
   @_documentation(visibility: internal)
-  public func sum<Field: Summable>(_ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line) throws -> Field.Sum {
+  public func sum<Field: Summable>(_ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line)
+    throws -> Field.Sum
+  {
     try aggregate(fileID, line) { try $0.sum(field) }
   }
 
@@ -14,40 +16,50 @@ extension RecordSelecting {
   }
 
   @_documentation(visibility: internal)
-  public func average<Field: Summable>(_ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line) throws -> Field
+  public func average<Field: Summable>(
+    _ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws -> Field
     .Average?
   {
     try aggregate(fileID, line) { try $0.average(field) }
   }
 
   @_documentation(visibility: internal)
-  public func count<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line) throws
+  public func count<Field: Indexable & Hashable>(
+    by field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws
     -> [Field: Int]
   {
     try aggregate(fileID, line) { try $0.counts(by: Column(field)) }
   }
 
   @_documentation(visibility: internal)
-  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line) throws -> Field?
-  {
+  public func minimum<Field: Indexable>(
+    _ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws -> Field? {
     try aggregate(fileID, line) { try $0.extreme(field, .ascending) }
   }
 
   @_documentation(visibility: internal)
-  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>, fileID: StaticString = #fileID, line: UInt = #line) throws
+  public func minimum<Field: Indexable>(
+    _ field: KeyPath<Value, Field?>, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws
     -> Field?
   {
     try aggregate(fileID, line) { try $0.extreme(field, .ascending) } ?? nil
   }
 
   @_documentation(visibility: internal)
-  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line) throws -> Field?
-  {
+  public func maximum<Field: Indexable>(
+    _ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws -> Field? {
     try aggregate(fileID, line) { try $0.extreme(field, .descending) }
   }
 
   @_documentation(visibility: internal)
-  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>, fileID: StaticString = #fileID, line: UInt = #line) throws
+  public func maximum<Field: Indexable>(
+    _ field: KeyPath<Value, Field?>, fileID: StaticString = #fileID, line: UInt = #line
+  ) throws
     -> Field?
   {
     try aggregate(fileID, line) { try $0.extreme(field, .descending) } ?? nil

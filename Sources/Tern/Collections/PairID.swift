@@ -6,8 +6,8 @@ internal import TernIndex
 /// var id: PairID<Int, Int> { PairID(member, project) }
 /// ```
 ///
-/// The key has both parts with a comma between them: `star:7,12`. Together they may have 250 bytes. Pairs sort as this text, so to find or
-/// sort records by one part, index its field. A part can itself be a pair.
+/// The key has both parts with a comma between them: `star:7,12`. Together they may have 250 bytes. Pairs sort as this
+/// text, so to find or sort records by one part, index its field. A part can itself be a pair.
 public struct PairID<First: RecordID, Second: RecordID>: RecordID, CustomStringConvertible {
   /// The part before the comma.
   public let first: First
@@ -54,7 +54,8 @@ extension PairID: WrittenPair {
   }
 }
 
-/// Keys are stored, so this must not change. An escape ends with a digit, because a letter, as in `%2C`, would compose with an accent after it.
+/// Keys are stored, so this must not change. An escape ends with a digit, because a letter, as in `%2C`, would compose
+/// with an accent after it.
 private enum PairSpelling {
   private static let separator = UInt8(ascii: ",")
   private static let escape = UInt8(ascii: "~")
@@ -73,7 +74,11 @@ private enum PairSpelling {
 
   private static func append(_ part: [UInt8], to text: inout [UInt8]) {
     for byte in part {
-      if let number: Int = reserved.firstIndex(of: byte) { text += [escape, zero + UInt8(number)] } else { text.append(byte) }
+      if let number: Int = reserved.firstIndex(of: byte) {
+        text += [escape, zero + UInt8(number)]
+      } else {
+        text.append(byte)
+      }
     }
   }
 

@@ -2,8 +2,8 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
-/// The records, keys, jobs and locks of one tenant, owner or item. They share a slot of a Redis Cluster, so one transaction can change them
-/// together there, too. See <doc:Growing>.
+/// The records, keys, jobs and locks of one tenant, owner or item. They share a slot of a Redis Cluster, so one
+/// transaction can change them together there, too. See <doc:Growing>.
 ///
 /// ```swift
 /// struct Order: Record {
@@ -57,9 +57,10 @@ extension RecordSchema {
 }
 
 extension Writer {
-  /// A new record of a type with a partition key. Each bucket has a counter, and only gives the ids whose home it is. So an insert on a
-  /// Redis Cluster needs no other slot, and nor does a read by id.
-  borrowing func newRecord<Value>(inPartitionOf schema: RecordSchema<Value>, _ make: (Value.ID) throws -> Value) throws -> Value
+  /// A new record of a type with a partition key. Each bucket has a counter, and only gives the ids whose home it is.
+  /// So an insert on a Redis Cluster needs no other slot, and nor does a read by id.
+  borrowing func newRecord<Value>(inPartitionOf schema: RecordSchema<Value>, _ make: (Value.ID) throws -> Value) throws
+    -> Value
   where Value.ID: FixedWidthInteger {
     let bucket: Int = Bucket.of(schema.partition(of: try RecordCollection<Value>.made(by: make, id: 1)) ?? [])
     let counter: Bytes = schema.counterKey(of: bucket)
@@ -72,7 +73,8 @@ extension Writer {
       }
       let key: Bytes = try schema.key(Value.ID(clamping: id)).name
       let isTaken: Bool =
-        try reader.direct.watch?.probing(key) { exists(try reader.key(Value.ID(clamping: id), schema).name) } ?? exists(key)
+        try reader.direct.watch?.probing(key) { exists(try reader.key(Value.ID(clamping: id), schema).name) }
+        ?? exists(key)
       if !isTaken { return try RecordCollection<Value>.made(by: make, id: id) }
       skip = KeyWrite.step(after: max(skip, Bucket.count / 4))
     }

@@ -1,7 +1,8 @@
 internal import TernEngine
 internal import TernIndex
 
-/// The state of one consumer of a ``LiveQuery``: an `Observer` whose closure decodes only the records that have changed.
+/// The state of one consumer of a ``LiveQuery``: an `Observer` whose closure decodes only the records that have
+/// changed.
 ///
 /// Consumers of equal queries take their results from a `SharedQuery`, which has one more of these to evaluate it.
 ///
@@ -43,7 +44,8 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
     self.limit = limit
     search = try RecordSearch(selection.query, collection.schema)
     guard limit > 0 else {
-      throw TernError(.invalidQuery, "a live query of '\(collection.schema.layout.name)' cannot have a limit of \(limit)")
+      throw TernError(
+        .invalidQuery, "a live query of '\(collection.schema.layout.name)' cannot have a limit of \(limit)")
     }
   }
 
@@ -60,7 +62,9 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
     while true {
       do {
         return try await collection.withStore { try await $0.nextUpdate(of: self) }
-      } catch let error as TernError where error.code == .unavailable || error.code == .loading || error.code == .notRunning {
+      } catch let error as TernError
+        where error.code == .unavailable || error.code == .loading || error.code == .notRunning
+      {
         // These errors come after the time limit, or from a node that has stopped.
         guard try await host?.wait(for: nil, round: .max - 1) ?? true else { return nil }
       }
@@ -69,7 +73,8 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
 
   nonisolated(nonsending) func next(in records: ClusterRecords) async throws -> LiveQuery<Value>.Update? {
     var observer: ClusterObserver<Value> =
-      try remote.take().flatMap { $0.cluster === records.cluster ? $0 : nil } ?? ClusterObserver(search, limit: limit, records)
+      try remote.take().flatMap { $0.cluster === records.cluster ? $0 : nil }
+      ?? ClusterObserver(search, limit: limit, records)
     defer { remote = observer }
     self.observer = Observer()
     shared = nil
@@ -165,7 +170,8 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
   private func deliver(_ rows: [Row], changed: Set<[UInt8]>?) throws -> Update? {
     if shownByID.isEmpty { for row in shown ?? [] { shownByID[row.id] = row } }
     var left: [[UInt8]: Row] =
-      changed.map { ids in Dictionary(uniqueKeysWithValues: ids.compactMap { shownByID[$0] }.map { ($0.id, $0) }) } ?? shownByID
+      changed.map { ids in Dictionary(uniqueKeysWithValues: ids.compactMap { shownByID[$0] }.map { ($0.id, $0) }) }
+      ?? shownByID
     var (inserted, updated): ([Value], [Value]) = ([], [])
     for row in rows where changed?.contains(row.id) ?? true {
       let old: Row? = left.removeValue(forKey: row.id)

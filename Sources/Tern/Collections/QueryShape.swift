@@ -22,7 +22,9 @@ final class QueryShape: Sendable {
     } else {
       let beforeID: ArraySlice<Step> = steps.prefix { schema.position(of: $0.field) != SortField.id }
       let varying: [Step] = beforeID.filter { step in
-        !filters.contains { if case .field(schema.position(of: step.field), let ranges) = $0 { ranges.isSingleValue } else { false } }
+        !filters.contains {
+          if case .field(schema.position(of: step.field), let ranges) = $0 { ranges.isSingleValue } else { false }
+        }
       }
       let id = SortField(SortField.id, isDescending: steps[min(beforeID.count, steps.count - 1)].isDescending)
       sortFields = varying.map { SortField(schema.position(of: $0.field), isDescending: $0.isDescending) } + [id]
@@ -64,8 +66,11 @@ final class QueryShapes: Sendable {
     }
   }
 
-  /// A byte for each use of an indexed field. nil for more than eight uses, a list of values, or an order without an index.
-  private static func key<Value>(_ filters: [Filter], _ steps: [QueryShape.Step], _ schema: RecordSchema<Value>) -> UInt64? {
+  /// A byte for each use of an indexed field. nil for more than eight uses, a list of values, or an order without an
+  /// index.
+  private static func key<Value>(_ filters: [Filter], _ steps: [QueryShape.Step], _ schema: RecordSchema<Value>)
+    -> UInt64?
+  {
     var key: UInt64 = 0
     func add(_ position: Int, _ use: Use) -> Bool {
       guard key >> 56 == 0, position != SortField.unindexed, position < 62 else { return false }
@@ -75,7 +80,9 @@ final class QueryShapes: Sendable {
     for case .field(let position, let values) in filters {
       guard values.isSingleRange, add(position, values.isSingleValue ? .value : .range) else { return nil }
     }
-    for step in steps where !add(schema.position(of: step.field), step.isDescending ? .descending : .ascending) { return nil }
+    for step in steps where !add(schema.position(of: step.field), step.isDescending ? .descending : .ascending) {
+      return nil
+    }
     return key
   }
 }

@@ -1,8 +1,8 @@
 internal import Synchronization
 internal import TernIndex
 
-/// Notices types that are indexed by their raw values, although their `<` has another order. Their cases cannot be listed, so it compares
-/// the first values that pass through indexes and queries.
+/// Notices types that are indexed by their raw values, although their `<` has another order. Their cases cannot be
+/// listed, so it compares the first values that pass through indexes and queries.
 enum RawOrder {
   private struct Sample {
     var values: [(raw: [UInt8], value: any Sendable)] = []
@@ -34,7 +34,9 @@ enum RawOrder {
       let (first, second): (Value, Value) = raw.precedes(otherRaw) ? (value, other) : (other, value)
       guard second < first else { continue }
       let proof: String = "\(Value.self) has \(second) < \(first), but is indexed by its raw values"
-      samples.withLock { for key in [type, ObjectIdentifier(Value?.self)] { $0[key, default: Sample()].proof = proof } }
+      samples.withLock {
+        for key in [type, ObjectIdentifier(Value?.self)] { $0[key, default: Sample()].proof = proof }
+      }
       hasProof.store(true, ordering: .releasing)
     }
   }
@@ -43,7 +45,9 @@ enum RawOrder {
   static func check(_ fields: @autoclosure () -> [AnyKeyPath]) throws(TernError) {
     guard hasProof.load(ordering: .acquiring) else { return }
     for field in fields() {
-      guard let proof: String = samples.withLock({ $0[ObjectIdentifier(type(of: field).valueType)]?.proof }) else { continue }
+      guard let proof: String = samples.withLock({ $0[ObjectIdentifier(type(of: field).valueType)]?.proof }) else {
+        continue
+      }
       throw TernError(.invalidQuery, proof + ": make it CaseIterable, or write its encode(forIndex:)")
     }
   }

@@ -4,10 +4,12 @@ internal import TernIndex
 
 /// The records of one type that were checked last, with what their decoding has shown.
 ///
-/// A write decodes its JSON before it sends it, to be sure that it can be read. Moments later, the unique checks and the index need the
-/// fields of the same bytes. They find them here, so the record is decoded only once, and usually outside of the node's lock.
+/// A write decodes its JSON before it sends it, to be sure that it can be read. Moments later, the unique checks and
+/// the index need the fields of the same bytes. They find them here, so the record is decoded only once, and usually
+/// outside of the node's lock.
 ///
-/// A slot has one buffer, which it reuses. Following several references would take as long as decoding, since the memory is seldom cached.
+/// A slot has one buffer, which it reuses. Following several references would take as long as decoding, since the
+/// memory is seldom cached.
 final class RecentRecords: @unchecked Sendable {
   private struct Slot {
     var hash: Int = 0
@@ -21,7 +23,8 @@ final class RecentRecords: @unchecked Sendable {
     func holds(_ json: RawBytes, id: RawBytes, hash: Int) -> Bool {
       guard self.hash == hash, idCount == id.count, jsonCount == json.count else { return false }
       return bytes.withUnsafeBytes { bytes in
-        id.compare(RawBytes(rebasing: bytes[..<idCount])) == 0 && json.compare(RawBytes(rebasing: bytes[idCount..<fieldsStart])) == 0
+        id.compare(RawBytes(rebasing: bytes[..<idCount])) == 0
+          && json.compare(RawBytes(rebasing: bytes[idCount..<fieldsStart])) == 0
       }
     }
 

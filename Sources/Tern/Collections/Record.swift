@@ -1,4 +1,5 @@
-/// A type of the program whose values are kept in a ``RecordCollection``, and found by their fields. See <doc:Collections>.
+/// A type of the program whose values are kept in a ``RecordCollection``, and found by their fields. See
+/// <doc:Collections>.
 ///
 /// ```swift
 /// struct Ticket: Record {
@@ -8,8 +9,9 @@
 /// }
 /// ```
 ///
-/// Each record is one key with JSON: `ticket:7`. The node decodes it under its lock to index it, so the type's `init(from:)` and its indexed
-/// properties must be quick, and must not call the node. Their values must depend on nothing but the stored record, so not on the clock.
+/// Each record is one key with JSON: `ticket:7`. The node decodes it under its lock to index it, so the type's
+/// `init(from:)` and its indexed properties must be quick, and must not call the node. Their values must depend on
+/// nothing but the stored record, so not on the clock.
 public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
   /// `Int`, `Int64`, `String`, `UUID`, ``PairID``, or a wrapper of one: see ``RecordID``.
   associatedtype ID: RecordID
@@ -17,11 +19,12 @@ public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
   /// Names the record's key. It cannot change.
   var id: ID { get }
 
-  /// The indexes, made with ``index(_:)``, ``unique(_:)``, ``partition(_:_:)`` and `reference(_:to:onDelete:)`; at most 64. None by default.
+  /// The indexes, made with ``index(_:)``, ``unique(_:)``, ``partition(_:_:)`` and `reference(_:to:onDelete:)`; at
+  /// most 64. None by default.
   static var indexes: [RecordIndex<Self>] { get }
 
-  /// The keys begin with this name and a colon. By default it is the type's name in lower case, so set it before you rename the type. A
-  /// node refuses a second type with the same default name.
+  /// The keys begin with this name and a colon. By default it is the type's name in lower case, so set it before you
+  /// rename the type. A node refuses a second type with the same default name.
   static var collectionName: String { get }
 
   /// Whether `maxmemory-policy` may remove records, as from a cache. False by default.
@@ -38,16 +41,16 @@ extension Record {
   /// False.
   public static var isEvictable: Bool { false }
 
-  /// An index on one or several fields. It serves conditions on its first fields, and an order by the remaining ones. An array has an entry
-  /// for each element.
+  /// An index on one or several fields. It serves conditions on its first fields, and an order by the remaining ones.
+  /// An array has an entry for each element.
   public static func index<each Field: IndexField>(_ fields: repeat KeyPath<Self, each Field>) -> RecordIndex<Self> {
     var all: [RecordField] = []
     for field in repeat each fields { all.append(RecordField(field)) }
     return RecordIndex(fields: all, isUnique: false)
   }
 
-  /// As ``index(_:)``, and a write from Swift fails with ``TernError/Code/duplicate`` if another record has the same values. Records with nil
-  /// in one of the fields never conflict.
+  /// As ``index(_:)``, and a write from Swift fails with ``TernError/Code/duplicate`` if another record has the same
+  /// values. Records with nil in one of the fields never conflict.
   public static func unique<each Field: IndexField>(_ fields: repeat KeyPath<Self, each Field>) -> RecordIndex<Self> {
     RecordIndex(fields: index(repeat each fields).fields, isUnique: true)
   }
@@ -84,7 +87,9 @@ struct RecordField: @unchecked Sendable {
   }
 
   /// Appends its values, and does not end the field. `Value` must be the root of the path.
-  func encode<Value>(_ record: Value, _ encoder: inout IndexEncoder) { withUnsafePointer(to: record) { reader.encode($0, &encoder) } }
+  func encode<Value>(_ record: Value, _ encoder: inout IndexEncoder) {
+    withUnsafePointer(to: record) { reader.encode($0, &encoder) }
+  }
 
   /// `owner`, `address.city`
   var name: String { FieldIdentity.of(self).name }
@@ -107,15 +112,18 @@ enum FieldReader: @unchecked Sendable {
     switch MemoryLayout<Value>.offset(of: path) {
     case let offset? where Field.self == Int.self: self = .integer(offset: offset)
     case let offset? where Field.self == String.self: self = .text(offset: offset)
-    case let offset?: self = .other { ($0 + offset).assumingMemoryBound(to: Field.self).pointee.encodeIndexElements(to: &$1) }
-    case nil: self = .other { $0.assumingMemoryBound(to: Value.self).pointee[keyPath: path].encodeIndexElements(to: &$1) }
+    case let offset?:
+      self = .other { ($0 + offset).assumingMemoryBound(to: Field.self).pointee.encodeIndexElements(to: &$1) }
+    case nil:
+      self = .other { $0.assumingMemoryBound(to: Value.self).pointee[keyPath: path].encodeIndexElements(to: &$1) }
     }
   }
 
   func encode(_ record: UnsafeRawPointer, _ encoder: inout IndexEncoder) {
     switch self {
     case .integer(let offset): record.load(fromByteOffset: offset, as: Int.self).encodeIndexElements(to: &encoder)
-    case .text(let offset): (record + offset).assumingMemoryBound(to: String.self).pointee.encodeIndexElements(to: &encoder)
+    case .text(let offset):
+      (record + offset).assumingMemoryBound(to: String.self).pointee.encodeIndexElements(to: &encoder)
     case .other(let encode): encode(record, &encoder)
     }
   }

@@ -1,7 +1,8 @@
 package import TernEngine
 package import TernIndex
 
-/// A record type with text or vector fields: a `SearchableRecord` of the product TernSearch, which this module does not know.
+/// A record type with text or vector fields: a `SearchableRecord` of the product TernSearch, which this module does not
+/// know.
 public protocol _SearchedRecord {
   /// A new `RecordSearchFields`.
   static var _searchFields: any Sendable { get }
@@ -48,8 +49,8 @@ package struct RecordAccess<Value: Record>: Sendable {
     return view
   }
 
-  /// The keys that the ordered indexes have for a condition, and whether all of them meet it. nil if no index serves the condition, or if
-  /// that takes more than `entriesMax` entries.
+  /// The keys that the ordered indexes have for a condition, and whether all of them meet it. nil if no index serves
+  /// the condition, or if that takes more than `entriesMax` entries.
   ///
   /// - Parameter proceed: is asked for each key, and may end the walk
   package func candidates(
@@ -81,5 +82,7 @@ package struct RecordAccess<Value: Record>: Sendable {
     RecordCondition(node: try condition.node.resolved(in: db), problem: condition.problem, compared: condition.compared)
   }
 
-  package func holds(_ condition: RecordCondition<Value>, for record: Value) -> Bool { condition.node.holds(for: record) }
+  package func holds(_ condition: RecordCondition<Value>, for record: Value) -> Bool {
+    condition.node.holds(for: record)
+  }
 }

@@ -42,7 +42,9 @@ extension RecordQuery {
     try total(field) { sum, _ in sum }
   }
 
-  func average<Field: Summable>(_ field: KeyPath<Value, Field>) throws(TernError) -> RecordAggregate<Value, Field.Average?> {
+  func average<Field: Summable>(_ field: KeyPath<Value, Field>) throws(TernError) -> RecordAggregate<
+    Value, Field.Average?
+  > {
     try total(field) { sum, count in count == 0 ? nil : Field.average(of: sum, count: count) }
   }
 
@@ -75,7 +77,9 @@ extension RecordQuery {
 
   // MARK: groups
 
-  func counts<Element: Hashable>(by column: Column<Value, Element>) throws(TernError) -> RecordAggregate<Value, [Element: Int]> {
+  func counts<Element: Hashable>(by column: Column<Value, Element>) throws(TernError) -> RecordAggregate<
+    Value, [Element: Int]
+  > {
     try folded(into: [Element: Int]()) { counts, run in
       try run.forEachGroup(of: column) { counts[$0, default: 0] += $1 }
     } fromRecord: { counts, record in
@@ -85,7 +89,9 @@ extension RecordQuery {
     }
   }
 
-  func distinct<Element: Hashable>(_ column: Column<Value, Element>) throws(TernError) -> RecordAggregate<Value, [Element]> {
+  func distinct<Element: Hashable>(_ column: Column<Value, Element>) throws(TernError) -> RecordAggregate<
+    Value, [Element]
+  > {
     try folded(into: (sorted: [Element](), unsorted: Set<Element>())) { found, run in
       try run.forEachGroup(of: column) { element, _ in found.sorted.append(element) }
     } fromRecord: { found, record in
@@ -102,7 +108,8 @@ extension RecordQuery {
   func extreme<Field: Indexable>(
     _ field: KeyPath<Value, Field>, _ direction: RecordOrder
   ) throws(TernError) -> RecordAggregate<Value, Field?> {
-    let search: RecordSearch<Value> = try RecordSearch(withoutNil(in: field).unordered.order(by: field, direction), .shared)
+    let search: RecordSearch<Value> = try RecordSearch(
+      withoutNil(in: field).unordered.order(by: field, direction), .shared)
     let column = Column(field)
     return RecordAggregate(query: search, rows: .page(size: 1, after: nil)) {
       try $0.page(1, after: nil, in: $1).flatMap(column.elements).first

@@ -7,7 +7,9 @@ extension RecordCollection {
   typealias Run<Result> = @Sendable (RecordSearch<Value>, IndexView) throws -> Result
 
   /// Runs a query on this instance's data.
-  func run<Result>(_ search: RecordSearch<Value>, as kind: CallKind, _ fileID: StaticString, _ line: UInt, _ body: Run<Result>) throws
+  func run<Result>(
+    _ search: RecordSearch<Value>, as kind: CallKind, _ fileID: StaticString, _ line: UInt, _ body: Run<Result>
+  ) throws
     -> Result
   {
     try query(kind, fileID, line) { db in

@@ -7,10 +7,11 @@ extension RecordCollection {
   /// Adds a record. New ids will be higher than an integer id that you have chosen.
   ///
   /// - Parameter lifetime: after which the record is removed; nil: never.
-  /// - Throws: ``TernError/Code/duplicate`` if its id is taken, or its values in a unique index are. ``TernError/Code/notEncodable`` if it
-  ///   exceeds a limit (<doc:Limits>), or has NaN. ``TernError/Code/reference`` if it refers to a record that does not exist.
-  ///   ``TernError/Code/newerVersion`` or ``TernError/Code/notConvertible`` if the type has a
-  ///   unique index, and the leader cannot read all records. Nothing was applied in these cases. Also the errors of `transaction`.
+  /// - Throws: ``TernError/Code/duplicate`` if its id is taken, or its values in a unique index are.
+  ///   ``TernError/Code/notEncodable`` if it exceeds a limit (<doc:Limits>), or has NaN. ``TernError/Code/reference``
+  ///   if it refers to a record that does not exist. ``TernError/Code/newerVersion`` or
+  ///   ``TernError/Code/notConvertible`` if the type has a unique index, and the leader cannot read all records.
+  ///   Nothing was applied in these cases. Also the errors of `transaction`.
   @_disfavoredOverload
   public func insert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
     try await insert(record, expiresIn: lifetime, fileID: #fileID)
@@ -21,12 +22,14 @@ extension RecordCollection {
     _ record: Value, expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID, line: UInt = #line,
     called: Called.Type = Void.self
   ) async throws {
-    guard try await withStore(meter: meter(.insert, fileID, line), { try await $0.put(record, isNew: true, lifetime) }) else {
+    guard try await withStore(meter: meter(.insert, fileID, line), { try await $0.put(record, isNew: true, lifetime) })
+    else {
       throw TernError.exists(try key(of: record.id))
     }
   }
 
-  /// Adds a record unless its id is taken, and returns whether it was added. An existing record keeps its fields and its lifetime.
+  /// Adds a record unless its id is taken, and returns whether it was added. An existing record keeps its fields and
+  /// its lifetime.
   ///
   /// - Throws: as ``insert(_:expiresIn:)``, but not for the id.
   @discardableResult @_disfavoredOverload
@@ -42,20 +45,23 @@ extension RecordCollection {
     try await withStore(meter: meter(.insert, fileID, line)) { try await $0.put(record, isNew: true, lifetime) }
   }
 
-  /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps. An insert that begins after another has
-  /// returned gets a higher id. With a partition key, that holds within each partition.
+  /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps. An insert that begins after
+  /// another has returned gets a higher id. With a partition key, that holds within each partition.
   ///
-  /// - Parameter make: gets the id. It is called again if that id turns out to be taken, so use only the id of the returned record
-  ///   elsewhere. With a partition key it is always called several times, within a transaction.
+  /// - Parameter make: gets the id. It is called again if that id turns out to be taken, so use only the id of the
+  ///   returned record elsewhere. With a partition key it is always called several times, within a transaction.
   /// - Throws: errors of `make`, and as ``insert(_:expiresIn:)``.
   @discardableResult @_disfavoredOverload
   public nonisolated(nonsending) func insert(
     expiresIn lifetime: Duration? = nil, _ make: (Value.ID) throws -> Value
-  ) async throws -> Value where Value.ID: FixedWidthInteger { try await insert(expiresIn: lifetime, fileID: #fileID, make) }
+  ) async throws -> Value where Value.ID: FixedWidthInteger {
+    try await insert(expiresIn: lifetime, fileID: #fileID, make)
+  }
 
   @discardableResult @_documentation(visibility: internal)
   public nonisolated(nonsending) func insert<Called>(
-    expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID, line: UInt = #line, called: Called.Type = Void.self,
+    expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID, line: UInt = #line,
+    called: Called.Type = Void.self,
     _ make: (Value.ID) throws -> Value
   ) async throws -> Value where Value.ID: FixedWidthInteger {
     guard schema.clusterLayout.partitionField == nil else {
@@ -68,12 +74,14 @@ extension RecordCollection {
 
   static func made(by make: (Value.ID) throws -> Value, id: Int) throws -> Value where Value.ID: FixedWidthInteger {
     let record: Value = try make(Value.ID(clamping: id))
-    guard record.id == id else { throw TernError(.notEncodable, "a new \(Value.self) was given the id \(id), but has \(record.id)") }
+    guard record.id == id else {
+      throw TernError(.notEncodable, "a new \(Value.self) was given the id \(id), but has \(record.id)")
+    }
     return record
   }
 
-  /// Adds a record, or replaces whatever its key holds, with its lifetime and any fields that this type does not know. To keep these, use
-  /// ``update(_:_:)``.
+  /// Adds a record, or replaces whatever its key holds, with its lifetime and any fields that this type does not know.
+  /// To keep these, use ``update(_:_:)``.
   ///
   /// - Throws: as ``insert(_:expiresIn:)``, but not for the id.
   @_disfavoredOverload
@@ -89,14 +97,18 @@ extension RecordCollection {
     _ = try await withStore(meter: meter(.upsert, fileID, line)) { try await $0.put(record, isNew: false, lifetime) }
   }
 
-  /// Changes a record, and returns it; nil if there is none. It keeps its lifetime, and the fields that this type does not know.
+  /// Changes a record, and returns it; nil if there is none. It keeps its lifetime, and the fields that this type does
+  /// not know.
   ///
   /// No concurrent write is lost: if the record has changed since it was read, `change` runs again.
   ///
   /// - Parameter change: may be called several times, so it must have no side effects.
-  /// - Throws: errors of `change`; ``TernError/Code/notConvertible`` if the key holds something else; as ``upsert(_:expiresIn:)``.
+  /// - Throws: errors of `change`; ``TernError/Code/notConvertible`` if the key holds something else; as
+  ///   ``upsert(_:expiresIn:)``.
   @discardableResult @_disfavoredOverload
-  public nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws -> Value? {
+  public nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws
+    -> Value?
+  {
     try await update(id, fileID: #fileID, change)
   }
 
@@ -110,10 +122,13 @@ extension RecordCollection {
 
   /// Removes a record, or whatever else its key holds. Returns whether there was something.
   ///
-  /// - Throws: ``TernError/Code/reference`` if another record refers to it, and forbids that; the errors of `Leader.run`.
+  /// - Throws: ``TernError/Code/reference`` if another record refers to it, and forbids that; the errors of
+  ///   `Leader.run`.
   @discardableResult
   public func delete(_ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bool {
-    guard !schema.isReferredTo else { return try await transaction(at: CallSite(fileID, line)) { try $0.delete(Value.self, id: id) } }
+    guard !schema.isReferredTo else {
+      return try await transaction(at: CallSite(fileID, line)) { try $0.delete(Value.self, id: id) }
+    }
     return try await withStore(meter: meter(.delete, fileID, line)) { try await $0.delete(id) }
   }
 
@@ -125,16 +140,21 @@ extension RecordCollection {
   ///
   /// - Throws: the errors of `Leader.run`.
   @discardableResult @_disfavoredOverload
-  public func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool { try await expire(id, in: lifetime, fileID: #fileID) }
+  public func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
+    try await expire(id, in: lifetime, fileID: #fileID)
+  }
 
   @discardableResult @_documentation(visibility: internal)
   public func expire<Called>(
-    _ id: Value.ID, in lifetime: Duration?, fileID: StaticString = #fileID, line: UInt = #line, called: Called.Type = Void.self
+    _ id: Value.ID, in lifetime: Duration?, fileID: StaticString = #fileID, line: UInt = #line,
+    called: Called.Type = Void.self
   ) async throws -> Bool {
     try await withStore(meter: meter(.expire, fileID, line)) { try await $0.expire(id, in: lifetime) }
   }
 
-  private nonisolated(nonsending) func transaction<Result>(at site: CallSite, _ body: (borrowing Writer) throws -> Result) async throws
+  private nonisolated(nonsending) func transaction<Result>(
+    at site: CallSite, _ body: (borrowing Writer) throws -> Result
+  ) async throws
     -> Result
   {
     _ = try hostIfAny
@@ -142,6 +162,8 @@ extension RecordCollection {
   }
 
   static func check(_ lifetime: Duration?) throws(TernError) {
-    if let lifetime, lifetime.wholeMilliseconds <= 0 { throw TernError(.other, "a lifetime of \(lifetime) is out of range") }
+    if let lifetime, lifetime.wholeMilliseconds <= 0 {
+      throw TernError(.other, "a lifetime of \(lifetime) is out of range")
+    }
   }
 }

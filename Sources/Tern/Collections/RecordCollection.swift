@@ -6,14 +6,15 @@ internal import TernQuorum
 internal import TernSharding
 
 extension KeyspaceTransacting {
-  /// The records of a type. This declares its indexes on this node, so call it on every instance, before the node starts or later, and keep
-  /// the result. The node builds the indexes in short steps.
+  /// The records of a type. This declares its indexes on this node, so call it on every instance, before the node
+  /// starts or later, and keep the result. The node builds the indexes in short steps.
   public func collection<Value: Record>(_ type: Value.Type) -> RecordCollection<Value> { leader().collection(type) }
 }
 
 extension KeyspaceLeading {
-  /// The records of a type, with this leader's durability and time limit: see ``KeyspaceTransacting/collection(_:)``. On a
-  /// ``RedisClusterKeyspace`` the records are spread over all shards, and reads need a ``ReadConsistency``: see <doc:Growing>.
+  /// The records of a type, with this leader's durability and time limit: see ``KeyspaceTransacting/collection(_:)``.
+  /// On a ``RedisClusterKeyspace`` the records are spread over all shards, and reads need a ``ReadConsistency``: see
+  /// <doc:Growing>.
   public func collection<Value: Record>(_ type: Value.Type) -> RecordCollection<Value> {
     RecordCollection(Backend(self))
   }
@@ -23,8 +24,8 @@ extension KeyspaceLeading {
 ///
 /// New code uses ``TernRecords`` instead, whose reads are right in a cluster.
 ///
-/// Writes go to the leader, and return when they are durable and this instance shows them. Reads without a ``ReadConsistency`` are
-/// ``ReadConsistency/local``: they run on the caller's thread, and use no network.
+/// Writes go to the leader, and return when they are durable and this instance shows them. Reads without a
+/// ``ReadConsistency`` are ``ReadConsistency/local``: they run on the caller's thread, and use no network.
 public struct RecordCollection<Value: Record>: Sendable {
   let schema: RecordSchema<Value> = .shared
   private let state: CollectionState
@@ -54,7 +55,8 @@ public struct RecordCollection<Value: Record>: Sendable {
       engine.derived.checks.adopt(DeclaredRules(), in: engine)
       if let core = engine.delegate as? NodeCore, core.program.auditor == nil { core.program.auditor = RecordAudit() }
       if schema.version > 1 {
-        (engine.delegate as? NodeCore)?.program.versions.merge([schema.layout.name: schema.version], uniquingKeysWith: max)
+        (engine.delegate as? NodeCore)?.program.versions.merge(
+          [schema.layout.name: schema.version], uniquingKeysWith: max)
       }
     }
   }
@@ -65,7 +67,9 @@ public struct RecordCollection<Value: Record>: Sendable {
 
   /// Calls have hidden overloads that know their place, as in Located.swift.
   @inline(__always)
-  func noteLocalRead(_ fileID: StaticString, _ line: UInt) { obstacles?.noteLocalRead(of: schema.layout.name, at: CallSite(fileID, line)) }
+  func noteLocalRead(_ fileID: StaticString, _ line: UInt) {
+    obstacles?.noteLocalRead(of: schema.layout.name, at: CallSite(fileID, line))
+  }
 
   /// nil on a Redis Cluster.
   var hostIfAny: (any RecordHost)? {
@@ -90,8 +94,8 @@ public struct RecordCollection<Value: Record>: Sendable {
     }
   }
 
-  /// The key of a record: `ticket:7`. On a ``RedisClusterKeyspace`` a hash tag comes before it, unless the type has a partition key, whose
-  /// value decides about the tag.
+  /// The key of a record: `ticket:7`. On a ``RedisClusterKeyspace`` a hash tag comes before it, unless the type has a
+  /// partition key, whose value decides about the tag.
   ///
   /// - Throws: ``TernError/Code/notEncodable`` if the id is too long.
   public func key(of id: Value.ID) throws(TernError) -> Bytes {
@@ -108,8 +112,8 @@ public struct RecordCollection<Value: Record>: Sendable {
 
   /// The record in this instance's data; nil if there is none. O(1).
   ///
-  /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/newerVersion``; the errors of `Node.read`. On a Redis Cluster, which has no
-  ///   local data, ``TernError/Code/refused``.
+  /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/newerVersion``; the
+  ///   errors of `Node.read`. On a Redis Cluster, which has no local data, ``TernError/Code/refused``.
   @_disfavoredOverload
   public func get(_ id: Value.ID) throws -> Value? { try get(id, fileID: #fileID) }
 
@@ -117,7 +121,9 @@ public struct RecordCollection<Value: Record>: Sendable {
   public func get(_ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line) throws -> Value? {
     noteLocalRead(fileID, line)
     let host: any RecordHost = try localData
-    if let stored: RecordSnapshot.Stored = try host.localSnapshot?.find(id, schema) { return try record(id, in: stored, fileID, line) }
+    if let stored: RecordSnapshot.Stored = try host.localSnapshot?.find(id, schema) {
+      return try record(id, in: stored, fileID, line)
+    }
     let key: RecordSchema<Value>.Key = try schema.key(id)
     guard state.hasData.load(ordering: .acquiring) else {
       // Only this way of reading tells a missing record from missing data.
@@ -134,7 +140,9 @@ public struct RecordCollection<Value: Record>: Sendable {
   }
 
   @inline(__always)
-  private func record(_ id: Value.ID, in stored: RecordSnapshot.Stored, _ fileID: StaticString, _ line: UInt) throws -> Value? {
+  private func record(_ id: Value.ID, in stored: RecordSnapshot.Stored, _ fileID: StaticString, _ line: UInt) throws
+    -> Value?
+  {
     let (place, began): (CallPlace?, Int) = beginGet(isFound: stored.exists, fileID, line)
     defer { if began != 0 { withExtendedLifetime(state) { place?.endBrief(since: began) } } }
     return try stored.record(id, schema)
@@ -168,18 +176,25 @@ public struct RecordCollection<Value: Record>: Sendable {
   ///
   /// - Throws: as above; ``TernError/Code/stale``.
   @_disfavoredOverload
-  public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? { try await get(id, consistency, fileID: #fileID) }
+  public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
+    try await get(id, consistency, fileID: #fileID)
+  }
 
   @_documentation(visibility: internal)
-  public func get(_ id: Value.ID, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Value?
+  public func get(_ id: Value.ID, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Value?
   {
-    if let stored: RecordSnapshot.Stored = try settled(consistency)?.find(id, schema) { return try record(id, in: stored, fileID, line) }
+    if let stored: RecordSnapshot.Stored = try settled(consistency)?.find(id, schema) {
+      return try record(id, in: stored, fileID, line)
+    }
     return try await read(id, consistency, fileID, line)
   }
 
   /// Apart, since the sizes of its values would be looked up for each call of `get`.
   @inline(never)
-  private nonisolated(nonsending) func read(_ id: Value.ID, _ consistency: ReadConsistency, _ fileID: StaticString, _ line: UInt)
+  private nonisolated(nonsending) func read(
+    _ id: Value.ID, _ consistency: ReadConsistency, _ fileID: StaticString, _ line: UInt
+  )
     async throws -> Value?
   {
     // A follower's usual way. The store would add five asynchronous calls.
@@ -205,7 +220,8 @@ public struct RecordCollection<Value: Record>: Sendable {
   }
 
   @_documentation(visibility: internal)
-  public func get(_ ids: [Value.ID], _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func get(_ ids: [Value.ID], _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws
     -> [Value?]
   {
     try await withStore(meter: meter(.get, fileID, line)) { try await $0.records(ids, consistency) }
@@ -214,7 +230,9 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// See `ReadHost.settled`. The asynchronous calls of a whole read would be a third of a `get`.
   @inline(__always)
   func settled(_ consistency: ReadConsistency) -> RecordSnapshot? {
-    guard state.database == 0, state.refusal == nil, schema.isUsable, state.successor?.cluster == nil else { return nil }
+    guard state.database == 0, state.refusal == nil, schema.isUsable, state.successor?.cluster == nil else {
+      return nil
+    }
     guard let reads: NodeReads = state.reads else { return state.settledOnInstance(consistency) }
     return reads.settled(consistency)
   }
@@ -223,7 +241,8 @@ public struct RecordCollection<Value: Record>: Sendable {
     get throws(TernError) {
       guard let host: any RecordHost = try hostIfAny else {
         throw TernError(
-          .refused, "the records of '\(schema.layout.name)' are on a Redis Cluster, not in this process: use keyspace.records")
+          .refused,
+          "the records of '\(schema.layout.name)' are on a Redis Cluster, not in this process: use keyspace.records")
       }
       return host
     }
@@ -242,7 +261,9 @@ public struct RecordCollection<Value: Record>: Sendable {
   }
 
   /// All records, sorted by a field: see ``RecordQuery/order(by:_:)``.
-  public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordSelection<Value> {
+  public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordSelection<
+    Value
+  > {
     self.where(.all).order(by: field, direction)
   }
 
@@ -262,10 +283,14 @@ public struct RecordCollection<Value: Record>: Sendable {
 
   /// The number of records, as fresh as asked for: see ``RecordSelection/count(_:)``.
   @_disfavoredOverload
-  public func count(_ consistency: ReadConsistency) async throws -> Int { try await count(consistency, fileID: #fileID) }
+  public func count(_ consistency: ReadConsistency) async throws -> Int {
+    try await count(consistency, fileID: #fileID)
+  }
 
   @_documentation(visibility: internal)
-  public func count(_ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+  public func count(_ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> Int
+  {
     try await self.where(.all).count(consistency, fileID: fileID, line: line)
   }
 
@@ -280,10 +305,14 @@ public struct RecordCollection<Value: Record>: Sendable {
 
   /// All records by their ids, as fresh as asked for: see ``RecordSelection/all(_:)``.
   @_disfavoredOverload
-  public func all(_ consistency: ReadConsistency) async throws -> [Value] { try await all(consistency, fileID: #fileID) }
+  public func all(_ consistency: ReadConsistency) async throws -> [Value] {
+    try await all(consistency, fileID: #fileID)
+  }
 
   @_documentation(visibility: internal)
-  public func all(_ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Value] {
+  public func all(_ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Value]
+  {
     try await self.where(.all).all(consistency, fileID: fileID, line: line)
   }
 
@@ -294,21 +323,26 @@ public struct RecordCollection<Value: Record>: Sendable {
   }
 
   @_documentation(visibility: internal)
-  public func page(_ size: Int, after cursor: RecordCursor? = nil, fileID: StaticString = #fileID, line: UInt = #line) throws -> RecordPage<
-    Value
-  > {
+  public func page(_ size: Int, after cursor: RecordCursor? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+    throws -> RecordPage<
+      Value
+    >
+  {
     try self.where(.all).page(size, after: cursor, fileID: fileID, line: line)
   }
 
   /// Up to `size` records by their ids, as fresh as asked for: see ``RecordSelection/page(_:after:_:)``.
   @_disfavoredOverload
-  public func page(_ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency) async throws -> RecordPage<Value> {
+  public func page(_ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency) async throws
+    -> RecordPage<Value>
+  {
     try await page(size, after: cursor, consistency, fileID: #fileID)
   }
 
   @_documentation(visibility: internal)
   public func page(
-    _ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+    _ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> RecordPage<Value> {
     try await self.where(.all).page(size, after: cursor, consistency, fileID: fileID, line: line)
   }
@@ -318,17 +352,21 @@ public struct RecordCollection<Value: Record>: Sendable {
   public func observe(limit: Int? = nil) -> LiveQuery<Value> { observe(limit: limit, fileID: #fileID) }
 
   @_documentation(visibility: internal)
-  public func observe<Called>(limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line, called: Called.Type = Void.self)
+  public func observe<Called>(
+    limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line, called: Called.Type = Void.self
+  )
     -> LiveQuery<Value>
   {
     self.where(.all).observe(limit: limit, fileID: fileID, line: line)
   }
 
-  /// One error for each key of the collection that is not a readable record (``TernError/Code/notConvertible``, ``TernError/Code/newerVersion``), and for each record that
-  /// violates a unique index (``TernError/Code/duplicate``) or refers to a missing one (``TernError/Code/reference``); a thousand at most. Each names the key. Such data come from Redis clients, from
-  /// a newer version of the program, or from before an index was added.
+  /// One error for each key of the collection that is not a readable record (``TernError/Code/notConvertible``,
+  /// ``TernError/Code/newerVersion``), and for each record that violates a unique index (``TernError/Code/duplicate``)
+  /// or refers to a missing one (``TernError/Code/reference``); a thousand at most. Each names the key. Such data come
+  /// from Redis clients, from a newer version of the program, or from before an index was added.
   ///
-  /// It also lists records whose indexed properties no longer give the values in the index (``TernError/Code/staleIndex``).
+  /// It also lists records whose indexed properties no longer give the values in the index
+  /// (``TernError/Code/staleIndex``).
   ///
   /// It reads a snapshot. If the type has indexes or text ids, that takes time in proportion to the records.
   ///
@@ -340,12 +378,18 @@ public struct RecordCollection<Value: Record>: Sendable {
 }
 
 extension Reader {
-  /// For `slotCheck`: the closure is a part of a collection's call, which a Redis Cluster serves in another way, if it can wait for that.
+  /// For `slotCheck`: the closure is a part of a collection's call, which a Redis Cluster serves in another way, if it
+  /// can wait for that.
   borrowing func exemptCall<Value>(of schema: RecordSchema<Value>, isSynchronous: Bool = false) {
     direct.watch?.isExempt = true
     guard isSynchronous else { return }
     direct.watch?.note(
-      obstacle: "a read of '\(schema.layout.name)' without a ReadConsistency cannot wait for a Redis Cluster: use keyspace.records")
+      obstacle:
+        """
+        a read of '\(schema.layout.name)' without a ReadConsistency cannot wait for a Redis Cluster: use \
+        keyspace.records
+        """
+    )
   }
 }
 

@@ -1,9 +1,10 @@
 internal import TernIndex
 
-/// What the records of a query have in common: `\.owner == "ada" && \.opened > yesterday || .contains(\.tags, "urgent")`.
+/// What the records of a query have in common: `\.owner == "ada" && \.opened > yesterday || .contains(\.tags,
+/// "urgent")`.
 ///
-/// The result is the same with and without an index. See ``Indexable`` for how values compare. `<`, `<=`, `>` and `>=` never hold for a field
-/// that is nil.
+/// The result is the same with and without an index. See ``Indexable`` for how values compare. `<`, `<=`, `>` and `>=`
+/// never hold for a field that is nil.
 public struct RecordCondition<Value: Record>: @unchecked Sendable {
   let node: ConditionNode
   /// Why it cannot be used. It continues "a query".
@@ -20,17 +21,22 @@ public struct RecordCondition<Value: Record>: @unchecked Sendable {
   }
 
   /// The field equals one of the values.
-  public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field>, _ values: some Sequence<Field>) -> RecordCondition {
+  public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field>, _ values: some Sequence<Field>)
+    -> RecordCondition
+  {
     RecordCondition(field, anyOf: values)
   }
 
   /// The field is in the range.
-  public static func within<Field: Indexable>(_ field: KeyPath<Value, Field>, _ range: Range<Field>) -> RecordCondition {
+  public static func within<Field: Indexable>(_ field: KeyPath<Value, Field>, _ range: Range<Field>) -> RecordCondition
+  {
     field >= range.lowerBound && field < range.upperBound
   }
 
   /// The field is in the range, which includes its upper bound.
-  public static func within<Field: Indexable>(_ field: KeyPath<Value, Field>, _ range: ClosedRange<Field>) -> RecordCondition {
+  public static func within<Field: Indexable>(_ field: KeyPath<Value, Field>, _ range: ClosedRange<Field>)
+    -> RecordCondition
+  {
     field >= range.lowerBound && field <= range.upperBound
   }
 
@@ -85,14 +91,19 @@ public struct RecordCondition<Value: Record>: @unchecked Sendable {
 extension RecordCondition {
   /// - Parameter range: gets the range of one value, and the lower bound of values that are not nil
   fileprivate init(
-    _ path: KeyPath<Value, some IndexField>, _ value: some Indexable, needsOrder: Bool = false, _ range: (ByteRange, [UInt8]) -> ByteRange
+    _ path: KeyPath<Value, some IndexField>, _ value: some Indexable, needsOrder: Bool = false,
+    _ range: (ByteRange, [UInt8]) -> ByteRange
   ) {
     let field = RecordField(path)
     var encoder = IndexEncoder()
     value.encode(forIndex: &encoder)
     let ranges = ValueRanges([range(ByteRange(value: encoder.values.bytes), encoder.beginsWithOptional ? [1] : [])])
-    self.init(node: .field(field, ranges), problem: encoder.values.fieldWithNaN == nil ? nil : "compares '\(field.name)' with NaN")
-    if needsOrder, encoder.hasPair { problem = "cannot compare the PairID in '\(field.name)' by order: compare its fields instead" }
+    self.init(
+      node: .field(field, ranges),
+      problem: encoder.values.fieldWithNaN == nil ? nil : "compares '\(field.name)' with NaN")
+    if needsOrder, encoder.hasPair {
+      problem = "cannot compare the PairID in '\(field.name)' by order: compare its fields instead"
+    }
   }
 
   private init(_ path: KeyPath<Value, some IndexField>, anyOf values: some Sequence<some Indexable>) {
@@ -104,7 +115,9 @@ extension RecordCondition {
       problem: encoder.values.fieldWithNaN == nil ? nil : "compares '\(field.name)' with NaN")
   }
 
-  fileprivate init(comparing path: KeyPath<Value, some IndexField>, _ value: some Indexable, _ range: (ByteRange, [UInt8]) -> ByteRange) {
+  fileprivate init(
+    comparing path: KeyPath<Value, some IndexField>, _ value: some Indexable, _ range: (ByteRange, [UInt8]) -> ByteRange
+  ) {
     self.init(path, value, needsOrder: true, range)
     compared = [path]
   }
@@ -123,7 +136,9 @@ public func == <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, v
 }
 
 /// The field has another value, which may be nil.
-public func != <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> { !(field == value) }
+public func != <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
+  !(field == value)
+}
 
 /// The field is less than the value.
 public func < <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
@@ -142,5 +157,7 @@ public func > <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, va
 
 /// The field is not less than the value.
 public func >= <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
-  RecordCondition(comparing: field, value) { ByteRange(lower: $0.lower.precedes($1) ? $1 : $0.lower, upper: ByteRange.all.upper) }
+  RecordCondition(comparing: field, value) {
+    ByteRange(lower: $0.lower.precedes($1) ? $1 : $0.lower, upper: ByteRange.all.upper)
+  }
 }

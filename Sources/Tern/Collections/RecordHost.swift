@@ -7,11 +7,14 @@ internal import TernNode
 /// The instance that has a collection's indexes: a ``Node``, or a node of a simulated cluster.
 package protocol RecordHost: Sendable {
   /// Runs `declare` for the engine, and for every later one, and registers `commands`.
-  func declare(_ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void)
+  func declare(
+    _ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void)
 
   /// The instance's own data.
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value
-  nonisolated(nonsending) func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value)
+  nonisolated(nonsending) func read<Value: Sendable>(
+    _ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value
+  )
     async throws -> Value
   func string(at key: Bytes) throws -> Bytes?
   /// The instance's present data, if they are published.
@@ -60,19 +63,25 @@ extension RecordHost {
   /// A local read that needs indexes. If they are nearly complete, this thread builds the rest.
   package func query<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value {
     do { return try read(body) } catch let error as TernError where error.serverCode == NotLeading.indexing {}
-    for _ in 0..<Self.buildStepsMax { guard try reads.withNode({ core, _ in core.engine.derived.build(steps: 1) }) else { break } }
+    for _ in 0..<Self.buildStepsMax {
+      guard try reads.withNode({ core, _ in core.engine.derived.build(steps: 1) }) else { break }
+    }
     do { return try read(body) } catch let error as TernError where error.serverCode == NotLeading.indexing {
       throw TernError(line: "\(error.message); a query with a ReadConsistency waits for them")
     }
   }
 
   /// A read that waits for its indexes, however long their build takes.
-  package nonisolated(nonsending) func query<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value)
+  package nonisolated(nonsending) func query<Value: Sendable>(
+    _ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value
+  )
     async throws -> Value
   {
     while true {
       let found: Value? = try await read(consistency) { db in
-        do { return .some(try body(db)) } catch let error as TernError where error.serverCode == NotLeading.indexing { return nil }
+        do { return .some(try body(db)) } catch let error as TernError where error.serverCode == NotLeading.indexing {
+          return nil
+        }
       }
       if let found { return found }
       // Without asking the leader for each step.
@@ -95,10 +104,14 @@ struct NodeRecordHost: RecordHost {
     limitMilliseconds = limit?.wholeMilliseconds
   }
 
-  func declare(_ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void) {
+  func declare(
+    _ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void
+  ) {
     // A handler may ask for the records on each request, and must not wait for the node's lock then.
     guard !node.commands.declaredRecords.withLock({ $0.contains(ObjectIdentifier(type)) }) else { return }
-    guard !node.host.isInUse(by: HostThread.current) else { return node.host.elsewhere { self.declare(type, commands: commands, declare) } }
+    guard !node.host.isInUse(by: HostThread.current) else {
+      return node.host.elsewhere { self.declare(type, commands: commands, declare) }
+    }
     for command in commands { node.register(command) }
     node.host.withCore { declare($0.engine) }
     node.commands.declaredRecords.withLock { _ = $0.insert(ObjectIdentifier(type)) }
@@ -106,7 +119,9 @@ struct NodeRecordHost: RecordHost {
 
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value { try node.read(line: 0, body) }
 
-  nonisolated(nonsending) func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value)
+  nonisolated(nonsending) func read<Value: Sendable>(
+    _ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value
+  )
     async throws -> Value
   {
     try await node.read(consistency, within: limitMilliseconds.map { .milliseconds($0) }, line: 0, body)
@@ -114,7 +129,9 @@ struct NodeRecordHost: RecordHost {
 
   var reads: any ReadHost { node.reads }
 
-  nonisolated(nonsending) func whenUnlocked<Value>(_ body: () throws -> Value) async throws -> Value { try await node.whenUnlocked(body) }
+  nonisolated(nonsending) func whenUnlocked<Value>(_ body: () throws -> Value) async throws -> Value {
+    try await node.whenUnlocked(body)
+  }
 
   func string(at key: Bytes) throws -> Bytes? {
     // A mirror's notes would show `get` as a call of the program.

@@ -18,12 +18,14 @@ public struct RecordQuery<Value: Record>: Sendable {
     RecordQuery(condition: condition && other, order: order, skipsUnreadable: skipsUnreadable)
   }
 
-  /// Leaves out the records that this instance cannot read, such as those of a newer version, instead of throwing an error.
-  /// ``RecordPage/unreadableCount`` counts them.
-  public func skippingUnreadable() -> RecordQuery { RecordQuery(condition: condition, order: order, skipsUnreadable: true) }
+  /// Leaves out the records that this instance cannot read, such as those of a newer version, instead of throwing an
+  /// error. ``RecordPage/unreadableCount`` counts them.
+  public func skippingUnreadable() -> RecordQuery {
+    RecordQuery(condition: condition, order: order, skipsUnreadable: true)
+  }
 
-  /// Sorts by a field, after the fields of earlier calls. Records with equal values are sorted by their ids, in the last direction. Without
-  /// an order, records come as the index for the condition has them.
+  /// Sorts by a field, after the fields of earlier calls. Records with equal values are sorted by their ids, in the
+  /// last direction. Without an order, records come as the index for the condition has them.
   public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordQuery {
     var sorted: RecordQuery = self
     sorted.addOrder(by: field, direction)
@@ -38,7 +40,9 @@ public struct RecordQuery<Value: Record>: Sendable {
 
 extension Record {
   /// The records that meet a condition; all of them for ``RecordCondition/all``.
-  public static func `where`(_ condition: RecordCondition<Self>) -> RecordQuery<Self> { RecordQuery(condition: condition) }
+  public static func `where`(_ condition: RecordCondition<Self>) -> RecordQuery<Self> {
+    RecordQuery(condition: condition)
+  }
 }
 
 /// A part of a query's result.
@@ -47,8 +51,8 @@ public struct RecordPage<Value: Record>: RandomAccessCollection, Sendable {
   public let records: [Value]
   /// Continues after the last record; nil if there are no more.
   public let next: RecordCursor?
-  /// The number of the collection's keys that are in no result: those that hold no record, and those that the query was told to skip. See
-  /// ``RecordCollection/problems()``.
+  /// The number of the collection's keys that are in no result: those that hold no record, and those that the query was
+  /// told to skip. See ``RecordCollection/problems()``.
   public let unreadableCount: Int
 
   /// 0.
@@ -59,9 +63,10 @@ public struct RecordPage<Value: Record>: RandomAccessCollection, Sendable {
   public subscript(position: Int) -> Value { records[position] }
 }
 
-/// The end of a page, as the values of its last record. So the next page neither repeats nor skips a record whose sorted fields stay the
-/// same, whatever else changes. It is valid on every instance, and does not expire. Its ``description`` can be part of a URL; it is not
-/// encrypted. After a deploy has changed the sorted fields, a query with it throws ``TernError/Code/invalidQuery``.
+/// The end of a page, as the values of its last record. So the next page neither repeats nor skips a record whose
+/// sorted fields stay the same, whatever else changes. It is valid on every instance, and does not expire. Its
+/// ``description`` can be part of a URL; it is not encrypted. After a deploy has changed the sorted fields, a query
+/// with it throws ``TernError/Code/invalidQuery``.
 public struct RecordCursor: Hashable, Sendable, Codable, LosslessStringConvertible {
   /// Two bytes that identify the order, the sort key, and a `CursorSeal`.
   let bytes: [UInt8]
@@ -81,7 +86,8 @@ public struct RecordCursor: Hashable, Sendable, Codable, LosslessStringConvertib
   /// Decodes the ``description``. Throws `DecodingError` if it is not valid.
   public init(from decoder: any Decoder) throws {
     guard let cursor: RecordCursor = RecordCursor(try decoder.singleValueContainer().decode(String.self)) else {
-      throw DecodingError.dataCorrupted(.init(codingPath: decoder.codingPath, debugDescription: "the text is not the cursor of a page"))
+      throw DecodingError.dataCorrupted(
+        .init(codingPath: decoder.codingPath, debugDescription: "the text is not the cursor of a page"))
     }
     self = cursor
   }

@@ -19,15 +19,18 @@ public struct RecordRemovalRule: Hashable, Sendable {
   public static let restrict: RecordRemovalRule = RecordRemovalRule(action: .restrict)
   /// They are removed with it.
   public static let cascade: RecordRemovalRule = RecordRemovalRule(action: .cascade)
-  /// They stay, and their field becomes nil. It must be an optional `var`, or the collection's calls throw ``TernError/Code/configuration``.
+  /// They stay, and their field becomes nil. It must be an optional `var`, or the collection's calls throw
+  /// ``TernError/Code/configuration``.
   public static let setNull: RecordRemovalRule = RecordRemovalRule(action: .setNull)
 }
 
 extension Record {
-  /// An index on a field that holds the id of another record, which must exist: `reference(\.project, to: Project.self)`.
+  /// An index on a field that holds the id of another record, which must exist:
+  /// `reference(\.project, to: Project.self)`.
   ///
-  /// The rule holds for writes from Swift, if the writing instance or the leader has declared this type's collection. It does not apply to
-  /// a record that expires. A Redis client's `SET` and `DEL` obey it only with `tern-record-rules yes`.
+  /// The rule holds for writes from Swift, if the writing instance or the leader has declared this type's collection.
+  /// It does not apply to a record that expires. A Redis client's `SET` and `DEL` obey it only with
+  /// `tern-record-rules yes`.
   public static func reference<Target: Record>(
     _ field: KeyPath<Self, Target.ID>, to target: Target.Type, onDelete rule: RecordRemovalRule = .restrict
   ) -> RecordIndex<Self> {
@@ -117,7 +120,9 @@ struct Referrer {
 extension RecordSchema {
   var isReferredTo: Bool { referredNames.withLock { $0.contains(layout.name) } }
 
-  func address(_ id: Value.ID) throws(TernError) -> RecordAddress { RecordAddress(schema: self, id: id, key: try key(id).name) }
+  func address(_ id: Value.ID) throws(TernError) -> RecordAddress {
+    RecordAddress(schema: self, id: id, key: try key(id).name)
+  }
 
   func target(at key: RawBytes) -> RecordAddress? {
     for reference in references where key.starts(with: reference.target.utf8) {
@@ -146,15 +151,21 @@ extension RecordSchema {
       try db.cover(search, referringTo: target)
       let rows: FoundRows = try db.search(self) { try search.find(.max, after: nil, in: $0) }
       for record in try search.page(.max, of: rows).records {
-        guard let key: Bytes = try reference.key(record), try reference.leads(from: key, to: target, in: db) else { continue }
+        guard let key: Bytes = try reference.key(record), try reference.leads(from: key, to: target, in: db) else {
+          continue
+        }
         let id: Value.ID = record.id
-        found.append(Referrer(record: try address(id), rule: reference.rule) { try self.clearReferences(of: id, to: $0, or: key, in: $1) })
+        found.append(
+          Referrer(record: try address(id), rule: reference.rule) {
+            try self.clearReferences(of: id, to: $0, or: key, in: $1)
+          })
       }
     }
     return found
   }
 
-  private func clearReferences(of id: Value.ID, to keys: Set<Bytes>, or spelling: Bytes, in db: borrowing Writer) throws {
+  private func clearReferences(of id: Value.ID, to keys: Set<Bytes>, or spelling: Bytes, in db: borrowing Writer) throws
+  {
     try db.update(Value.self, id: id) { record in
       for reference in references where try reference.key(record).map({ $0 == spelling || keys.contains($0) }) == true {
         reference.clear?(&record)
@@ -166,7 +177,8 @@ extension RecordSchema {
     guard let id: [UInt8] = layout.id(of: key) else { return }
     func exists(_ target: Bytes) -> Bool { database.peek(target) != nil }
     // Only the sender can check a record that this version cannot read.
-    guard targets(in: json, id: id).contains(where: { $0.map(exists) == false }), let record: Value = try? decode(inPlace: json, id: id)
+    guard targets(in: json, id: id).contains(where: { $0.map(exists) == false }),
+      let record: Value = try? decode(inPlace: json, id: id)
     else { return }
     var old: Value?
     if let entry: Entry = database.peek(database.key(key)), entry.type == .string {
@@ -186,17 +198,20 @@ extension RecordSchema {
   ) throws -> [TernError] {
     let own: Bytes = try key(record.id).name
     return try references.compactMap { reference in
-      guard let key: Bytes = try reference.key(record), !reference.isSame(key, own), !reference.isSame(key, try old.flatMap(reference.key))
+      guard let key: Bytes = try reference.key(record), !reference.isSame(key, own),
+        !reference.isSame(key, try old.flatMap(reference.key))
       else { return nil }
       let keys: [Bytes]? = try reference.spellings(of: key).map { try candidates($0, reference.targetSchema()) }
       guard !(keys?.contains(where: exists) ?? exists(key)) else { return nil }
-      return TernError(line: "REFERENCE '\(own)' refers to '\(key)' by its \(reference.name), but there is no such record")
+      return TernError(
+        line: "REFERENCE '\(own)' refers to '\(key)' by its \(reference.name), but there is no such record")
     }
   }
 }
 
 extension Writer {
-  /// Removes records and applies the rules of all that refer to them, or does nothing. Returns the number of removed records.
+  /// Removes records and applies the rules of all that refer to them, or does nothing. Returns the number of removed
+  /// records.
   ///
   /// - Parameter checked: see `RecordRemoval`
   @discardableResult

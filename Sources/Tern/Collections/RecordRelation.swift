@@ -33,17 +33,21 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
   /// The first results of a query for each record: `.many { Issue.where(\.project == $0.id) }`.
   ///
   /// - Parameter limit: for each record; nil: all.
-  public static func many<Target: Record>(limit: Int? = nil, _ query: @escaping @Sendable (Value) -> RecordQuery<Target>) -> RecordRelation
+  public static func many<Target: Record>(
+    limit: Int? = nil, _ query: @escaping @Sendable (Value) -> RecordQuery<Target>
+  ) -> RecordRelation
   where Related == [Target] {
     RecordRelation {
       try $1.page(query($0), size: limit ?? .max).records
     } fetch: {
-      try await RecordSelection(collection: $1.collection(Target.self), query: query($0)).page(limit ?? .max, .leader).records
+      try await RecordSelection(collection: $1.collection(Target.self), query: query($0)).page(limit ?? .max, .leader)
+        .records
     }
   }
 
   /// The number of a query's results for each record: `.count { Comment.where(\.article == $0.id) }`.
-  public static func count<Target: Record>(_ query: @escaping @Sendable (Value) -> RecordQuery<Target>) -> RecordRelation
+  public static func count<Target: Record>(_ query: @escaping @Sendable (Value) -> RecordQuery<Target>)
+    -> RecordRelation
   where Related == Int {
     RecordRelation {
       try $1.count(of: query($0))
@@ -53,17 +57,20 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
   }
 
   /// Whether a query has a result, for each record: `.exists { Like.where(\.user == me && \.article == $0.id) }`.
-  public static func exists<Target: Record>(_ query: @escaping @Sendable (Value) -> RecordQuery<Target>) -> RecordRelation
+  public static func exists<Target: Record>(_ query: @escaping @Sendable (Value) -> RecordQuery<Target>)
+    -> RecordRelation
   where Related == Bool {
     RecordRelation {
       try $1.exists(query($0))
     } fetch: {
-      try await RecordSelection(collection: $1.collection(Target.self), query: query($0).unordered).first(.leader) != nil
+      try await RecordSelection(collection: $1.collection(Target.self), query: query($0).unordered).first(.leader)
+        != nil
     }
   }
 
   /// Two relations at once.
-  public static func both<First, Second>(_ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>) -> RecordRelation
+  public static func both<First, Second>(_ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>)
+    -> RecordRelation
   where Related == (First, Second) {
     RecordRelation {
       (try first.read($0, $1), try second.read($0, $1))
@@ -74,7 +81,8 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
 
   /// Three relations at once.
   public static func all<First, Second, Third>(
-    _ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>, _ third: RecordRelation<Value, Third>
+    _ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>,
+    _ third: RecordRelation<Value, Third>
   ) -> RecordRelation where Related == (First, Second, Third) {
     RecordRelation {
       try (first.read($0, $1), second.read($0, $1), third.read($0, $1))
@@ -85,7 +93,8 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
 
   /// Four relations at once.
   public static func all<First, Second, Third, Fourth>(
-    _ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>, _ third: RecordRelation<Value, Third>,
+    _ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>,
+    _ third: RecordRelation<Value, Third>,
     _ fourth: RecordRelation<Value, Fourth>
   ) -> RecordRelation where Related == (First, Second, Third, Fourth) {
     RecordRelation {
@@ -116,13 +125,16 @@ extension RecordSelecting {
   ///
   /// - Throws: as ``RecordSelection/page(_:after:)``, for both collections.
   @_disfavoredOverload
-  public func page<Related>(_ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>) throws
+  public func page<Related>(
+    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>
+  ) throws
     -> RelatedPage<Value, Related>
   { try page(size, after: cursor, including: relation, fileID: #fileID) }
 
   @_documentation(visibility: internal)
   public func page<Related>(
-    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>, fileID: StaticString = #fileID,
+    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) throws -> RelatedPage<Value, Related> {
     let selection: RecordSelection<Value> = self.where(.all)
@@ -133,16 +145,20 @@ extension RecordSelecting {
     }
   }
 
-  /// The same, as fresh as asked for. It waits for indexes that are being built. On a Redis Cluster, the related records are read after
-  /// the page.
+  /// The same, as fresh as asked for. It waits for indexes that are being built. On a Redis Cluster, the related
+  /// records are read after the page.
   @_disfavoredOverload
   public func page<Related>(
-    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
-  ) async throws -> RelatedPage<Value, Related> { try await page(size, after: cursor, including: relation, consistency, fileID: #fileID) }
+    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>,
+    _ consistency: ReadConsistency
+  ) async throws -> RelatedPage<Value, Related> {
+    try await page(size, after: cursor, including: relation, consistency, fileID: #fileID)
+  }
 
   @_documentation(visibility: internal)
   public func page<Related>(
-    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency,
+    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>,
+    _ consistency: ReadConsistency,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> RelatedPage<Value, Related> {
     let selection: RecordSelection<Value> = self.where(.all)

@@ -9,7 +9,8 @@ struct RecordRow: Sendable {
     init(_ record: Value) { self.record = record }
   }
 
-  /// The values of the order's fields and the id, each inverted if it is descending. Rows sort by these bytes, whichever plan found them.
+  /// The values of the order's fields and the id, each inverted if it is descending. Rows sort by these bytes,
+  /// whichever plan found them.
   let sortKey: [UInt8]
   let id: [UInt8]
   let json: [UInt8]
@@ -27,7 +28,8 @@ extension [RecordRow] {
   /// Also removes duplicates.
   mutating func sort(keeping limit: Int) {
     var kept: [RecordRow] = []
-    for row in sorted(by: { $0.sortKey.precedes($1.sortKey) }) where kept.count < limit && kept.last?.sortKey != row.sortKey {
+    for row in sorted(by: { $0.sortKey.precedes($1.sortKey) })
+    where kept.count < limit && kept.last?.sortKey != row.sortKey {
       kept.append(row)
     }
     self = kept

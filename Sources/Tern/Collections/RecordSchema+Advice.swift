@@ -1,9 +1,12 @@
 internal import TernIndex
 
 extension RecordSchema {
-  /// Ends the warning about a slow query. Its index may exist, under a key path that cannot be matched with the query's.
+  /// Ends the warning about a slow query. Its index may exist, under a key path that cannot be matched with the
+  /// query's.
   func advice(for condition: ConditionNode, order: [RecordField]) -> String {
-    let unindexed: [RecordField] = (Self.fields(in: condition) + order).filter { position(of: $0) == SortField.unindexed }
+    let unindexed: [RecordField] = (Self.fields(in: condition) + order).filter {
+      position(of: $0) == SortField.unindexed
+    }
     return unindexed.lazy.compactMap(doubt).first ?? "add an index to \(Value.self).indexes."
   }
 

@@ -45,13 +45,16 @@ final class RecordSchema<Value: Record>: NamedSchema {
   /// Why the type cannot be used.
   private let problem: TernError?
   /// The text and vector fields, if the type has any.
-  let search: (any RecordSearchFields)? = (Value.self as? any _SearchedRecord.Type)?._searchFields as? any RecordSearchFields
+  let search: (any RecordSearchFields)? =
+    (Value.self as? any _SearchedRecord.Type)?._searchFields as? any RecordSearchFields
   let shapes: QueryShapes = QueryShapes()
   private let recent: RecentRecords = RecentRecords()
 
   /// The one for this type.
   static var shared: RecordSchema {
-    if let known: AnyObject = schemas.withLock({ $0[ObjectIdentifier(Value.self)] }) { return unsafeDowncast(known, to: RecordSchema.self) }
+    if let known: AnyObject = schemas.withLock({ $0[ObjectIdentifier(Value.self)] }) {
+      return unsafeDowncast(known, to: RecordSchema.self)
+    }
     // Outside of the lock, as it runs the program's code.
     let new: RecordSchema = RecordSchema()
     let first: AnyObject = schemas.withLock { schemas in
@@ -101,16 +104,20 @@ final class RecordSchema<Value: Record>: NamedSchema {
       isEvictable: Value.isEvictable)
     labels = Self.labels(of: fields)
     warnings = DeclaredNames<Value>.warnings(about: fields, labels: labels)
-    computedTrees = indexes.indices.filter { indexes[$0].fields.contains { identities[$0].isDerived } }.map(DocumentLayout.tree)
+    computedTrees = indexes.indices.filter { indexes[$0].fields.contains { identities[$0].isDerived } }.map(
+      DocumentLayout.tree)
     fingerprints = IndexFingerprints(of: "\(name) \(Value.ID.self) \(version)", identities, indexes)
-    clusterLayout = ClusterLayout(layout, fields, spellings: spellings, partitionKey: partitionKeys.first, version: version)
+    clusterLayout = ClusterLayout(
+      layout, fields, spellings: spellings, partitionKey: partitionKeys.first, version: version)
     uniqueIndexes = layout.uniqueIndexNames.joined(separator: "; ")
     counterKey = layout.counterKey
     var reason: String? = Value.ignoredIndexes ?? declaredNames.problem
     if name.isEmpty { reason = "an empty collectionName" }
     if declared.count > DocumentLayout.indexesMax { reason = "more than \(DocumentLayout.indexesMax) indexes" }
     if partitionKeys.contains(where: { !$0.mayBeSame(as: partitionKeys[0]) }) { reason = "more than one partition key" }
-    if !partitionKeys.isEmpty, Bytes(name).hashTag != nil { reason = "both a partition key and a hash tag in its collectionName" }
+    if !partitionKeys.isEmpty, Bytes(name).hashTag != nil {
+      reason = "both a partition key and a hash tag in its collectionName"
+    }
     if let reference: Reference<Value> = references.first(where: { $0.rule == .setNull && $0.clear == nil }) {
       reason = "`onDelete: .setNull` for its \(reference.name), which is not an optional `var`"
     }
@@ -194,9 +201,11 @@ final class RecordSchema<Value: Record>: NamedSchema {
 
   /// The counter that could give this record's id again; nil if there is none.
   func idUse(of key: Key) -> IDUse? {
-    guard raisingIDMax > 0, let id: Int64 = Decimal.parse(Array(key.name.array.dropFirst(layout.prefix.count))), id > 0, id <= raisingIDMax
+    guard raisingIDMax > 0, let id: Int64 = Decimal.parse(Array(key.name.array.dropFirst(layout.prefix.count))), id > 0,
+      id <= raisingIDMax
     else { return nil }
-    return IDUse(counter: clusterLayout.partitionField == nil ? counterKey : counterKey(of: Bucket.of(number: id)), last: Int(id))
+    return IDUse(
+      counter: clusterLayout.partitionField == nil ? counterKey : counterKey(of: Bucket.of(number: id)), last: Int(id))
   }
 
   func counterKey(of bucket: Int) -> Bytes { Bytes(Bucket.tag(bucket) + counterKey.array) }
@@ -221,7 +230,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
   /// - Parameters:
   ///   - final: the collection's final version: see `RecordVersions`
   ///   - old: the stored value, whose unknown fields are kept
-  func encode(_ record: Value, at key: Key, final: Int, replacing old: Bytes? = nil, hasUnknownFields: Bool = true) throws(TernError)
+  func encode(_ record: Value, at key: Key, final: Int, replacing old: Bytes? = nil, hasUnknownFields: Bool = true)
+    throws(TernError)
     -> Bytes
   {
     do throws(DocumentError) {
@@ -243,7 +253,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
       return Bytes(json)
     } catch {
       throw TernError(
-        (error.cause as? TernError)?.code == .notFinal ? .notFinal : .notEncodable, "the record for '\(key.name)' \(error.reason)")
+        (error.cause as? TernError)?.code == .notFinal ? .notFinal : .notEncodable,
+        "the record for '\(key.name)' \(error.reason)")
     }
   }
 
@@ -252,14 +263,16 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 
   /// Decodes a record that is about to be stored, and keeps the result for the index.
-  private func readBack(_ json: [UInt8], id: [UInt8]) throws(DocumentError) -> (fields: FieldValues, targets: [Bytes?]) {
+  private func readBack(_ json: [UInt8], id: [UInt8]) throws(DocumentError) -> (fields: FieldValues, targets: [Bytes?])
+  {
     try json.withKeyspaceBytes { (json) throws(DocumentError) in try Self.checkSize(json) }
     let record: Value
     do { record = try json.withUnsafeBytes { try RecordJSON.decode(Value.self, from: $0) } } catch {
       throw DocumentError("cannot be read back as \(Value.self): \(RecordJSON.explain(error))")
     }
     guard id.withUnsafeBytes({ Self.isEncoding($0, of: record.id) }) else {
-      throw DocumentError("is read back with another id: \(Value.self) must decode its id, which a `let` with an initial value prevents")
+      throw DocumentError(
+        "is read back with another id: \(Value.self) must decode its id, which a `let` with an initial value prevents")
     }
     let targets: [Bytes?] = hasReferences ? references.map { try? $0.key(record) } : []
     let fields: FieldValues = values(of: record)
@@ -273,12 +286,18 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 
   /// Decodes, changes and encodes a record.
-  func update(_ old: Bytes, at key: Key, final: Int, _ change: (inout Value) throws -> Void) throws -> (record: Value, json: Bytes) {
+  func update(_ old: Bytes, at key: Key, final: Int, _ change: (inout Value) throws -> Void) throws -> (
+    record: Value, json: Bytes
+  ) {
     var hasUnknownFields: Bool = true
-    let stored: Value? = old.array.withUnsafeBytes { try? RecordJSON.decode(Value.self, from: $0, hasUnknownFields: &hasUnknownFields) }
+    let stored: Value? = old.array.withUnsafeBytes {
+      try? RecordJSON.decode(Value.self, from: $0, hasUnknownFields: &hasUnknownFields)
+    }
     // `decode` explains the problem.
     var record: Value =
-      if let stored, key.id.withUnsafeBytes({ Self.isEncoding($0, of: stored.id) }) { stored } else { try decode(old.array, id: key.id) }
+      if let stored, key.id.withUnsafeBytes({ Self.isEncoding($0, of: stored.id) }) { stored } else {
+        try decode(old.array, id: key.id)
+      }
     let (id, partition): (Value.ID, [UInt8]?) = (record.id, partition(of: record))
     try change(&record)
     guard self.partition(of: record) == partition else { throw TernError.partitionChanges(key.name) }
@@ -288,7 +307,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
 
   private static func checkSize(_ value: RawBytes) throws(DocumentError) {
     guard value.count > DocumentLayout.documentBytesMax else { return }
-    throw DocumentError("is longer than \(DocumentLayout.documentBytesMax) bytes", isForeign: DocumentLayout.isForeign(value))
+    throw DocumentError(
+      "is longer than \(DocumentLayout.documentBytesMax) bytes", isForeign: DocumentLayout.isForeign(value))
   }
 
   /// Also checks that the record is at its own key.
@@ -296,7 +316,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
     let record: Value
     do { record = try RecordJSON.decode(Value.self, from: value) } catch {
       throw DocumentError(
-        "cannot be read as \(Value.self): \(RecordJSON.explain(error))", cause: error, isForeign: DocumentLayout.isForeign(value))
+        "cannot be read as \(Value.self): \(RecordJSON.explain(error))", cause: error,
+        isForeign: DocumentLayout.isForeign(value))
     }
     guard Self.isEncoding(id, of: record.id) else {
       throw DocumentError("holds the record with the id \(printable("\(record.id)".utf8))")
@@ -356,16 +377,19 @@ final class RecordSchema<Value: Record>: NamedSchema {
 
   var noIndexes: TernError {
     TernError(
-      line: "NOINDEX the indexes of '\(layout.name)' are not here: declare them with collection(\(Value.self).self) on every instance. "
-        + "On a Redis Cluster, queries need a ReadConsistency, and searches by words or vectors do not work")
+      line:
+        "NOINDEX the indexes of '\(layout.name)' are not here: declare them with collection(\(Value.self).self) on "
+        + "every instance. On a Redis Cluster, queries need a ReadConsistency, and searches by words or vectors do "
+        + "not work")
   }
 }
 
 extension ClusterLayout {
-  /// - Parameter spellings: the key paths that each index was declared with. The stored names come from these, since they must not depend on
-  ///   whether the program's symbols show two paths to be one field.
+  /// - Parameter spellings: the key paths that each index was declared with. The stored names come from these, since
+  ///   they must not depend on whether the program's symbols show two paths to be one field.
   fileprivate init(
-    _ layout: DocumentLayout, _ fields: [RecordField], spellings: [ArraySlice<RecordField>], partitionKey: RecordField?, version: Int
+    _ layout: DocumentLayout, _ fields: [RecordField], spellings: [ArraySlice<RecordField>], partitionKey: RecordField?,
+    version: Int
   ) {
     var fields: [RecordField] = fields
     let partitionField: Int? = partitionKey.flatMap { fields.firstIndex(where: $0.isSame) }
@@ -374,8 +398,10 @@ extension ClusterLayout {
       fields += own
       return DocumentLayout.Index(Array(fields.indices.suffix(own.count)), isUnique: index.isUnique)
     }
-    let spelled = DocumentLayout(layout.name, prefix: layout.prefix, ids: layout.ids, fields: [], indexes: indexes, isEvictable: false)
-    self.init(spelled, fields: fields.map { FieldIdentity.of($0).stored }, version: version, partitionField: partitionField)
+    let spelled = DocumentLayout(
+      layout.name, prefix: layout.prefix, ids: layout.ids, fields: [], indexes: indexes, isEvictable: false)
+    self.init(
+      spelled, fields: fields.map { FieldIdentity.of($0).stored }, version: version, partitionField: partitionField)
   }
 }
 

@@ -5,8 +5,8 @@ internal import TernSharding
 
 /// A query as the planner needs it, with its cursors. A `SearchRun` answers it on the indexes of one moment.
 ///
-/// A budget is the number of records that a method may read under the lock. It returns nil if that is not enough, and RECORDS then repeats
-/// the search on a snapshot.
+/// A budget is the number of records that a method may read under the lock. It returns nil if that is not enough, and
+/// RECORDS then repeats the search on a snapshot.
 final class RecordSearch<Value: Record>: Sendable {
   /// About a millisecond of decoding.
   static var lockedBudget: Int { 500 }
@@ -46,24 +46,29 @@ final class RecordSearch<Value: Record>: Sendable {
     compared = search.compared
     steps = search.steps
     skipsUnreadable = search.skipsUnreadable
-    let hasComposedIDs: Bool = db.direct.watch?.purpose != .copies && IDSpellings.areAllComposed(in: search.schema.layout)
+    let hasComposedIDs: Bool =
+      db.direct.watch?.purpose != .copies && IDSpellings.areAllComposed(in: search.schema.layout)
     filters = Self.filters(condition, schema, hasComposedIDs: hasComposedIDs)
     shape = search.shape
     hasSubqueries = false
   }
 
-  /// The same search with what only the data can tell: the values of its subqueries, and whether the ids can be compared as bytes.
+  /// The same search with what only the data can tell: the values of its subqueries, and whether the ids can be
+  /// compared as bytes.
   func resolved(in db: borrowing Reader) throws -> RecordSearch {
     guard hasSubqueries || schema.layout.ids == .text && filters.contains(where: \.hasOpaquePart) else { return self }
     // In a closure of the program, each query is checked by itself.
     if hasSubqueries, let watch: KeyWatch = db.direct.watch, watch.isExempt {
       watch.note(obstacle: TernError.noSubqueries(of: schema.layout.name).message)
-      watch.trace?.host?.obstacles?.note("a subquery in a query", of: schema.layout.name, advice: "read its values first, with distinct")
+      watch.trace?.host?.obstacles?.note(
+        "a subquery in a query", of: schema.layout.name, advice: "read its values first, with distinct")
     }
     return try RecordSearch(resolving: self, in: db)
   }
 
-  private static func filters(_ condition: ConditionNode, _ schema: RecordSchema<Value>, hasComposedIDs: Bool) -> [Filter] {
+  private static func filters(_ condition: ConditionNode, _ schema: RecordSchema<Value>, hasComposedIDs: Bool)
+    -> [Filter]
+  {
     guard case .all(let parts) = condition else { return [filter(condition, schema, hasComposedIDs: hasComposedIDs)] }
     return parts.map { filter($0, schema, hasComposedIDs: hasComposedIDs) }
   }
@@ -73,17 +78,21 @@ final class RecordSearch<Value: Record>: Sendable {
     case .field(let field, let ranges):
       let position: Int = schema.position(of: field)
       // Ids are indexed as they are in their keys, and conditions have composed characters.
-      let mayMissID: Bool = position == SortField.id && schema.layout.ids == .text && !hasComposedIDs && ranges.mayHaveUnicode
+      let mayMissID: Bool =
+        position == SortField.id && schema.layout.ids == .text && !hasComposedIDs && ranges.mayHaveUnicode
       return position == SortField.unindexed || mayMissID ? .opaque : .field(position, ranges)
     case .any(let branches): return .either(branches.map { filters($0, schema, hasComposedIDs: hasComposedIDs) })
     case .not(let node):
-      guard case .field(let position, let ranges) = filter(node, schema, hasComposedIDs: hasComposedIDs) else { return .opaque }
+      guard case .field(let position, let ranges) = filter(node, schema, hasComposedIDs: hasComposedIDs) else {
+        return .opaque
+      }
       return .lacks(position, ranges)
     case .all, .subquery, .test: return .opaque
     }
   }
 
-  /// Throws if a result may be incomplete, or in another order than Swift's. It follows the search, which may reveal the latter.
+  /// Throws if a result may be incomplete, or in another order than Swift's. It follows the search, which may reveal
+  /// the latter.
   func checkResult(in view: IndexView, isOrdered: Bool = true) throws(TernError) {
     if !skipsUnreadable { try view.checkReadable() }
     try checkEntries(isOrdered: isOrdered)
@@ -161,7 +170,8 @@ final class RecordSearch<Value: Record>: Sendable {
   /// The row of an indexed record; nil if it does not meet the condition.
   func row(id: RawBytes, json: RawBytes) -> RecordRow? {
     guard let record: Value = match(json) else { return nil }
-    return RecordRow(sortKey: sortKey(of: record, id: id), id: Array(id), json: Array(json), decoded: RecordRow.Decoded(record))
+    return RecordRow(
+      sortKey: sortKey(of: record, id: id), id: Array(id), json: Array(json), decoded: RecordRow.Decoded(record))
   }
 
   /// Reads the JSON of the matches, and checks the result.
@@ -207,11 +217,16 @@ final class RecordSearch<Value: Record>: Sendable {
 
   /// How many rows a page needs, and the sort key that they follow.
   func start(_ size: Int, after cursor: RecordCursor?) throws(TernError) -> (limit: Int, after: [UInt8]?) {
-    guard size > 0 else { throw TernError(.invalidQuery, "a page of '\(schema.layout.name)' cannot have \(size) records") }
+    guard size > 0 else {
+      throw TernError(.invalidQuery, "a page of '\(schema.layout.name)' cannot have \(size) records")
+    }
     if let cursor, !withUnsafeBytes(of: shape.signature, { cursor.bytes.starts(with: $0) }) {
       throw TernError(
         .invalidQuery,
-        "the cursor belongs to another order than this query of '\(schema.layout.name)'. If instances declare different indexes, name an order"
+        """
+        the cursor belongs to another order than this query of '\(schema.layout.name)'. If instances declare \
+        different indexes, name an order
+        """
       )
     }
     if let seal: CursorSeal = cursor.flatMap(seal(of:)), seal.meaning != shape.meaning { throw outdatedCursor }
@@ -227,11 +242,15 @@ final class RecordSearch<Value: Record>: Sendable {
   private var outdatedCursor: TernError {
     TernError(
       .invalidQuery,
-      "the cursor belongs to another order of '\(schema.layout.name)', or a deploy has changed the sorted fields: begin at the first page")
+      """
+      the cursor belongs to another order of '\(schema.layout.name)', or a deploy has changed the sorted fields: \
+      begin at the first page
+      """
+    )
   }
 
-  /// The id of the cursor's record, if other code has made the cursor. That record shows whether a migration or a getter has changed the
-  /// sorted values, as from euros to cents.
+  /// The id of the cursor's record, if other code has made the cursor. That record shows whether a migration or a
+  /// getter has changed the sorted values, as from euros to cents.
   func witness(of cursor: RecordCursor?) -> [UInt8]? {
     guard let cursor, let seal: CursorSeal = seal(of: cursor), seal.origin != shape.origin else { return nil }
     let end: ArraySlice<UInt8> = sortKey(in: cursor).suffix(Int(seal.idLength))
@@ -240,14 +259,17 @@ final class RecordSearch<Value: Record>: Sendable {
     return id.withUnsafeBytes(schema.layout.key).withUnsafeBytes(schema.layout.id)
   }
 
-  /// Throws if the cursor's record has other values than the cursor, or is gone and so cannot show that it has the same.
+  /// Throws if the cursor's record has other values than the cursor, or is gone and so cannot show that it has the
+  /// same.
   func check(_ cursor: RecordCursor?, witness id: [UInt8], json: [UInt8]?) throws(TernError) {
     guard let cursor, let json, let record: Value = try? schema.decode(json, id: id) else { throw outdatedCursor }
     if id.withUnsafeBytes({ sortKey(of: record, id: $0) }) != sortKey(in: cursor) { throw outdatedCursor }
   }
 
   /// - Parameter size: `.max` for all records
-  func find(_ size: Int, after cursor: RecordCursor?, budget: inout Int, in view: IndexView) throws(TernError) -> FoundRows? {
+  func find(_ size: Int, after cursor: RecordCursor?, budget: inout Int, in view: IndexView) throws(TernError)
+    -> FoundRows?
+  {
     let (limit, after): (Int, [UInt8]?) = try start(size, after: cursor)
     if let id: [UInt8] = witness(of: cursor) { try check(cursor, witness: id, json: id.withUnsafeBytes(view.value)) }
     let run = SearchRun(self, after: after, budget: budget, in: view)
@@ -262,13 +284,18 @@ final class RecordSearch<Value: Record>: Sendable {
   }
 
   func page(_ size: Int, after cursor: RecordCursor?, in view: IndexView) throws -> RecordPage<Value> {
-    try pageInPlace(size, after: cursor, in: view) ?? page(size, of: try find(size, after: cursor, in: view), notes: view.notes)
+    try pageInPlace(size, after: cursor, in: view)
+      ?? page(size, of: try find(size, after: cursor, in: view), notes: view.notes)
   }
 
-  /// Decodes the records where they are stored, without rows. nil unless one range of an index has exactly the result, in its order.
-  func pageInPlace(_ size: Int, after cursor: RecordCursor?, in view: IndexView) throws(TernError) -> RecordPage<Value>? {
+  /// Decodes the records where they are stored, without rows. nil unless one range of an index has exactly the result,
+  /// in its order.
+  func pageInPlace(_ size: Int, after cursor: RecordCursor?, in view: IndexView) throws(TernError) -> RecordPage<Value>?
+  {
     let start: (limit: Int, after: [UInt8]?) = try start(size, after: cursor)
-    guard witness(of: cursor) == nil, var source: Plan.Source = Planner(schema.layout).onlySource(filters, order: shape.sortFields) else {
+    guard witness(of: cursor) == nil,
+      var source: Plan.Source = Planner(schema.layout).onlySource(filters, order: shape.sortFields)
+    else {
       return nil
     }
     if let after: [UInt8] = start.after { source = source.part(.after, after) }
@@ -317,7 +344,9 @@ final class RecordSearch<Value: Record>: Sendable {
   }
 
   func record(in row: RecordRow) throws(TernError) -> Value {
-    if let decoded: any AnyObject & Sendable = row.decoded { return unsafeDowncast(decoded, to: RecordRow.Decoded<Value>.self).record }
+    if let decoded: any AnyObject & Sendable = row.decoded {
+      return unsafeDowncast(decoded, to: RecordRow.Decoded<Value>.self).record
+    }
     tally.add(decoded: 1)
     // The index has checked its id. The second attempt only words the error.
     do { return try row.json.withUnsafeBytes { try RecordJSON.decode(Value.self, from: $0) } } catch {

@@ -11,16 +11,20 @@ extension RecordCollection: RecordSelecting {}
 extension RecordSelection: RecordSelecting {}
 
 extension RecordSelecting {
-  /// The sum of a field in this instance's data; 0 without records. It decodes no record if this field and those of the condition are
-  /// indexed.
+  /// The sum of a field in this instance's data; 0 without records. It decodes no record if this field and those of the
+  /// condition are indexed.
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if it is out of range; as ``RecordSelection/page(_:after:)``.
   @_disfavoredOverload
-  public func sum<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Sum { try sum(field, fileID: #fileID) }
+  public func sum<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Sum {
+    try sum(field, fileID: #fileID)
+  }
 
   /// The same, as fresh as asked for.
   @_disfavoredOverload
-  public func sum<Field: Summable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field.Sum {
+  public func sum<Field: Summable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws
+    -> Field.Sum
+  {
     try await sum(field, consistency, fileID: #fileID)
   }
 
@@ -31,10 +35,12 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line) { try $0.sum(field) }
   }
 
-  /// The sum of a field for each value of another. A group whose values are all nil has the sum 0. Costs and errors are those of
-  /// ``sum(_:)``.
+  /// The sum of a field for each value of another. A group whose values are all nil has the sum 0. Costs and errors are
+  /// those of ``sum(_:)``.
   @_disfavoredOverload
-  public func sum<Field: Summable, Group: Indexable & Hashable>(_ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>) throws
+  public func sum<Field: Summable, Group: Indexable & Hashable>(
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>
+  ) throws
     -> [Group: Field.Sum]
   { try sum(field, by: group, fileID: #fileID) }
 
@@ -46,19 +52,25 @@ extension RecordSelecting {
 
   @_documentation(visibility: internal)
   public func sum<Field: Summable, Group: Indexable & Hashable>(
-    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>, _ consistency: ReadConsistency, fileID: StaticString = #fileID,
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>, _ consistency: ReadConsistency,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) async throws -> [Group: Field.Sum] {
     try await aggregate(consistency, fileID, line) { try $0.sums(field, by: Column(group)) }
   }
 
-  /// The average of a field's values that are not nil; nil if there are none. Costs and errors are those of ``sum(_:)``.
+  /// The average of a field's values that are not nil; nil if there are none. Costs and errors are those of
+  /// ``sum(_:)``.
   @_disfavoredOverload
-  public func average<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Average? { try average(field, fileID: #fileID) }
+  public func average<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Average? {
+    try average(field, fileID: #fileID)
+  }
 
   /// The same, as fresh as asked for.
   @_disfavoredOverload
-  public func average<Field: Summable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field.Average? {
+  public func average<Field: Summable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws
+    -> Field.Average?
+  {
     try await average(field, consistency, fileID: #fileID)
   }
 
@@ -69,7 +81,8 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line) { try $0.average(field) }
   }
 
-  /// The number of records for each value of a field. O(log n) for each value if an index has the condition's fields, followed by this one.
+  /// The number of records for each value of a field. O(log n) for each value if an index has the condition's fields,
+  /// followed by this one.
   ///
   /// - Throws: as ``RecordSelection/page(_:after:)``.
   @_disfavoredOverload
@@ -79,7 +92,8 @@ extension RecordSelecting {
 
   /// The same, as fresh as asked for.
   @_disfavoredOverload
-  public func count<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> [Field:
+  public func count<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>, _ consistency: ReadConsistency)
+    async throws -> [Field:
     Int]
   { try await count(by: field, consistency, fileID: #fileID) }
 
@@ -94,11 +108,15 @@ extension RecordSelecting {
   ///
   /// - Throws: as ``RecordSelection/page(_:after:)``.
   @_disfavoredOverload
-  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? { try minimum(field, fileID: #fileID) }
+  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? {
+    try minimum(field, fileID: #fileID)
+  }
 
   /// The same, as fresh as asked for.
   @_disfavoredOverload
-  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field? {
+  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws
+    -> Field?
+  {
     try await minimum(field, consistency, fileID: #fileID)
   }
 
@@ -111,11 +129,15 @@ extension RecordSelecting {
 
   /// The least value of an optional field that is not nil; nil if there is none.
   @_disfavoredOverload
-  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? { try minimum(field, fileID: #fileID) }
+  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? {
+    try minimum(field, fileID: #fileID)
+  }
 
   /// The same, as fresh as asked for.
   @_disfavoredOverload
-  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency) async throws -> Field? {
+  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency) async throws
+    -> Field?
+  {
     try await minimum(field, consistency, fileID: #fileID)
   }
 
@@ -130,11 +152,15 @@ extension RecordSelecting {
   ///
   /// - Throws: as ``RecordSelection/page(_:after:)``.
   @_disfavoredOverload
-  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? { try maximum(field, fileID: #fileID) }
+  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? {
+    try maximum(field, fileID: #fileID)
+  }
 
   /// The same, as fresh as asked for.
   @_disfavoredOverload
-  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field? {
+  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws
+    -> Field?
+  {
     try await maximum(field, consistency, fileID: #fileID)
   }
 
@@ -147,11 +173,15 @@ extension RecordSelecting {
 
   /// The greatest value of an optional field that is not nil; nil if there is none.
   @_disfavoredOverload
-  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? { try maximum(field, fileID: #fileID) }
+  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? {
+    try maximum(field, fileID: #fileID)
+  }
 
   /// The same, as fresh as asked for.
   @_disfavoredOverload
-  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency) async throws -> Field? {
+  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency) async throws
+    -> Field?
+  {
     try await maximum(field, consistency, fileID: #fileID)
   }
 
@@ -200,7 +230,9 @@ extension Writer: RecordAggregating {
 
 extension RecordAggregating where Self: ~Copyable {
   /// See ``RecordSelecting/sum(_:)``.
-  public borrowing func sum<Value, Field: Summable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws -> Field.Sum {
+  public borrowing func sum<Value, Field: Summable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws
+    -> Field.Sum
+  {
     try aggregate(try query.sum(field))
   }
 
@@ -212,36 +244,47 @@ extension RecordAggregating where Self: ~Copyable {
   }
 
   /// See ``RecordSelecting/average(_:)``.
-  public borrowing func average<Value, Field: Summable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws -> Field
+  public borrowing func average<Value, Field: Summable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>)
+    throws -> Field
     .Average?
   {
     try aggregate(try query.average(field))
   }
 
   /// See ``RecordSelecting/count(by:)``.
-  public borrowing func count<Value, Field: Indexable & Hashable>(by field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws
+  public borrowing func count<Value, Field: Indexable & Hashable>(
+    by field: KeyPath<Value, Field>, of query: RecordQuery<Value>
+  ) throws
     -> [Field: Int]
   {
     try aggregate(try query.counts(by: Column(field)))
   }
 
   /// The least value of a field; nil without records.
-  public borrowing func minimum<Value, Field: Indexable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws -> Field? {
+  public borrowing func minimum<Value, Field: Indexable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>)
+    throws -> Field?
+  {
     try aggregate(try query.extreme(field, .ascending))
   }
 
   /// The least value of an optional field that is not nil; nil if there is none.
-  public borrowing func minimum<Value, Field: Indexable>(_ field: KeyPath<Value, Field?>, of query: RecordQuery<Value>) throws -> Field? {
+  public borrowing func minimum<Value, Field: Indexable>(_ field: KeyPath<Value, Field?>, of query: RecordQuery<Value>)
+    throws -> Field?
+  {
     try aggregate(try query.extreme(field, .ascending)) ?? nil
   }
 
   /// The greatest value of a field; nil without records.
-  public borrowing func maximum<Value, Field: Indexable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws -> Field? {
+  public borrowing func maximum<Value, Field: Indexable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>)
+    throws -> Field?
+  {
     try aggregate(try query.extreme(field, .descending))
   }
 
   /// The greatest value of an optional field that is not nil; nil if there is none.
-  public borrowing func maximum<Value, Field: Indexable>(_ field: KeyPath<Value, Field?>, of query: RecordQuery<Value>) throws -> Field? {
+  public borrowing func maximum<Value, Field: Indexable>(_ field: KeyPath<Value, Field?>, of query: RecordQuery<Value>)
+    throws -> Field?
+  {
     try aggregate(try query.extreme(field, .descending)) ?? nil
   }
 }

@@ -3,13 +3,16 @@ internal import TernIndex
 internal import TernNode
 internal import TernSharding
 
-/// Records within a closure or a snapshot. Queries need a collection that this node has declared (``KeyspaceTransacting/collection(_:)``),
-/// and throw ``TernError/Code/loading`` while its indexes are being built.
+/// Records within a closure or a snapshot. Queries need a collection that this node has declared
+/// (``KeyspaceTransacting/collection(_:)``), and throw ``TernError/Code/loading`` while its indexes are being built.
 extension Reader {
   /// The record with this id; nil if there is none. O(1).
   ///
-  /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/noSuchDatabase`` outside of database 0.
-  public borrowing func get<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Value? { try record(id, try schema()) }
+  /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/noSuchDatabase``
+  ///   outside of database 0.
+  public borrowing func get<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Value? {
+    try record(id, try schema())
+  }
 
   borrowing func records<Value>(_ ids: [Value.ID], _ schema: RecordSchema<Value>) throws -> [Value?] {
     var records: [Value?] = []
@@ -33,16 +36,22 @@ extension Reader {
 
   /// See ``RecordSelection/page(_:after:)``.
   ///
-  /// - Throws: ``TernError/Code/invalidQuery``, ``TernError/Code/noIndex``, ``TernError/Code/loading``; as there for a record that
-  ///   cannot be read.
-  public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
-    try run(try RecordSearch(query, try schema()), needing: .page(size: size, after: cursor)) { try $0.page(size, after: cursor, in: $1) }
+  /// - Throws: ``TernError/Code/invalidQuery``, ``TernError/Code/noIndex``, ``TernError/Code/loading``; as there for a
+  ///   record that cannot be read.
+  public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil) throws
+    -> RecordPage<Value>
+  {
+    try run(try RecordSearch(query, try schema()), needing: .page(size: size, after: cursor)) {
+      try $0.page(size, after: cursor, in: $1)
+    }
   }
 
   /// All matching records.
   ///
   /// - Throws: as ``page(_:size:after:)``.
-  public borrowing func all<Value>(_ query: RecordQuery<Value>) throws -> [Value] { try page(query, size: .max).records }
+  public borrowing func all<Value>(_ query: RecordQuery<Value>) throws -> [Value] {
+    try page(query, size: .max).records
+  }
 
   /// The first matching record; nil if there is none.
   ///
@@ -66,7 +75,9 @@ extension Reader {
   ///
   /// - Throws: as ``page(_:size:after:)``.
   public borrowing func exists<Value>(_ query: RecordQuery<Value>) throws -> Bool {
-    try run(try RecordSearch(query.unordered, try schema()), needing: .page(size: 1, after: nil)) { try SearchRun($0, in: $1).exists() }
+    try run(try RecordSearch(query.unordered, try schema()), needing: .page(size: 1, after: nil)) {
+      try SearchRun($0, in: $1).exists()
+    }
   }
 
   borrowing func schema<Value>() throws(TernError) -> RecordSchema<Value> {
@@ -81,7 +92,8 @@ extension Reader {
   }
 
   /// Also tells the watch that the key is that of a record.
-  borrowing func key<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws(TernError) -> RecordSchema<Value>.Key {
+  borrowing func key<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws(TernError) -> RecordSchema<Value>.Key
+  {
     let key: RecordSchema<Value>.Key = try schema.locate(schema.key(id), in: self)
     note(record: key.name, schema)
     return key
@@ -115,20 +127,27 @@ extension Reader {
   }
 
   /// Throws if the read was interrupted, which leaves the result incomplete.
-  borrowing func search<Value, Result>(_ schema: RecordSchema<Value>, _ search: (IndexView) throws -> Result) throws -> Result {
+  borrowing func search<Value, Result>(_ schema: RecordSchema<Value>, _ search: (IndexView) throws -> Result) throws
+    -> Result
+  {
     let result: Result = try search(try schema.indexes(in: self).complete())
     try trace?.proceed(after: 8)
     return result
   }
 }
 
-/// Records within a transaction, beside those of other collections, jobs and plain keys. Queries see what it has written so far.
+/// Records within a transaction, beside those of other collections, jobs and plain keys. Queries see what it has
+/// written so far.
 extension Writer {
   /// See ``Reader/get(_:id:)``.
-  public borrowing func get<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Value? { try reader.get(type, id: id) }
+  public borrowing func get<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Value? {
+    try reader.get(type, id: id)
+  }
 
   /// See ``Reader/page(_:size:after:)``.
-  public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
+  public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil) throws
+    -> RecordPage<Value>
+  {
     try reader.page(query, size: size, after: cursor)
   }
 
@@ -151,7 +170,9 @@ extension Writer {
 
   /// See ``RecordCollection/insertIfAbsent(_:expiresIn:)``.
   @discardableResult
-  public borrowing func insertIfAbsent<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws -> Bool {
+  public borrowing func insertIfAbsent<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws
+    -> Bool
+  {
     try put(new: record, lifetime) == nil
   }
 
@@ -193,14 +214,17 @@ extension Writer {
     try put(withOwnID: record, lifetime, try reader.schema())
   }
 
-  private borrowing func put<Value>(withOwnID record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>) throws {
+  private borrowing func put<Value>(withOwnID record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>)
+    throws
+  {
     try reader.checkIDOnCopies(of: record, schema)
     let key: RecordSchema<Value>.Key = try put(record, lifetime, schema)
     if let use: IDUse = schema.idUse(of: key) { markUsed(use) }
   }
 
   @discardableResult
-  private borrowing func put<Value>(_ record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>) throws -> RecordSchema<Value>.Key
+  private borrowing func put<Value>(_ record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>) throws
+    -> RecordSchema<Value>.Key
   {
     let key: RecordSchema<Value>.Key = try reader.key(record.id, schema)
     let json: Bytes = try schema.encode(record, at: key, final: schema.versions.final(for: self))
@@ -212,7 +236,9 @@ extension Writer {
   /// Throws unless the record's references, partition and unique indexes allow it to be written.
   ///
   /// - Parameter old: see `RecordSchema.brokenReferences`
-  borrowing func check<Value>(_ record: Value, _ json: Bytes, at key: RecordSchema<Value>.Key, old: Value?, _ schema: RecordSchema<Value>)
+  borrowing func check<Value>(
+    _ record: Value, _ json: Bytes, at key: RecordSchema<Value>.Key, old: Value?, _ schema: RecordSchema<Value>
+  )
     throws
   {
     try checkReferences(of: record, old: old, schema)
@@ -227,13 +253,16 @@ extension Writer {
 
   /// See ``RecordCollection/update(_:_:)``. Here `change` runs once.
   @discardableResult
-  public borrowing func update<Value: Record>(_ type: Value.Type, id: Value.ID, _ change: (inout Value) throws -> Void) throws -> Value? {
+  public borrowing func update<Value: Record>(_ type: Value.Type, id: Value.ID, _ change: (inout Value) throws -> Void)
+    throws -> Value?
+  {
     let schema: RecordSchema<Value> = try reader.schema()
     let key: RecordSchema<Value>.Key = try reader.key(id, schema)
     guard let old: Bytes = try reader.strings([key], schema)[0] else { return nil }
     reader.place?.add(1, to: .found)
     var before: Value?
-    let (record, json): (Value, Bytes) = try schema.update(old, at: key, final: schema.versions.final(for: self)) { record in
+    let (record, json): (Value, Bytes) = try schema.update(old, at: key, final: schema.versions.final(for: self)) {
+      record in
       if schema.hasReferences { before = record }
       try change(&record)
     }
@@ -242,12 +271,14 @@ extension Writer {
     return record
   }
 
-  /// Stores a changed record. Unlike `upsert`, it keeps the lifetime and the fields that this type does not know, and never adds a record.
+  /// Stores a changed record. Unlike `upsert`, it keeps the lifetime and the fields that this type does not know, and
+  /// never adds a record.
   ///
   /// - Throws: ``TernError/Code/notFound`` if no record has its id; as ``RecordCollection/update(_:_:)``.
   public borrowing func update<Value: Record>(_ record: Value) throws {
     guard try update(Value.self, id: record.id, { $0 = record }) == nil else { return }
-    throw TernError(.notFound, "'\(try RecordSchema<Value>.shared.key(record.id).name)' cannot be updated, because it does not exist")
+    throw TernError(
+      .notFound, "'\(try RecordSchema<Value>.shared.key(record.id).name)' cannot be updated, because it does not exist")
   }
 
   /// Removes the record with this one's id, and returns whether there was one. See ``RecordCollection/delete(_:)``.
@@ -276,9 +307,11 @@ extension Writer {
     return records.count
   }
 
-  /// See ``RecordSelection/update(fileID:line:_:)``. If it throws and the closure goes on, the earlier records stay changed.
+  /// See ``RecordSelection/update(fileID:line:_:)``. If it throws and the closure goes on, the earlier records stay
+  /// changed.
   @discardableResult
-  public borrowing func update<Value>(_ query: RecordQuery<Value>, _ change: (inout Value) throws -> Void) throws -> Int {
+  public borrowing func update<Value>(_ query: RecordQuery<Value>, _ change: (inout Value) throws -> Void) throws -> Int
+  {
     let records: [Value] = try all(query)
     for record in records { try update(Value.self, id: record.id, change) }
     return records.count
@@ -310,12 +343,16 @@ extension Writer {
 
   /// As `exists`, but a follower's transaction does not depend on the key's value.
   private borrowing func isPresent(_ key: Bytes) -> Bool {
-    guard let watch: KeyWatch = reader.direct.watch, watch.ids != nil, database.peek(key) != nil else { return exists(key) }
+    guard let watch: KeyWatch = reader.direct.watch, watch.ids != nil, database.peek(key) != nil else {
+      return exists(key)
+    }
     watch.references.append(key)
     return true
   }
 
-  private borrowing func checked<Value>(_ json: Bytes, at key: RecordSchema<Value>.Key, _ schema: RecordSchema<Value>) throws -> Bytes {
+  private borrowing func checked<Value>(_ json: Bytes, at key: RecordSchema<Value>.Key, _ schema: RecordSchema<Value>)
+    throws -> Bytes
+  {
     guard !schema.uniqueIndexes.isEmpty else { return json }
     if runsOnCopies {
       try reader.checkUniqueOnCopies(json, at: key.name, schema)

@@ -6,19 +6,24 @@ extension Reader {
   /// The records with these ids in their order, and nil for each that does not exist.
   ///
   /// - Throws: as ``get(_:id:)``.
-  public borrowing func get<Value: Record>(_ type: Value.Type, ids: [Value.ID]) throws -> [Value?] { try records(ids, try schema()) }
+  public borrowing func get<Value: Record>(_ type: Value.Type, ids: [Value.ID]) throws -> [Value?] {
+    try records(ids, try schema())
+  }
 
   /// Up to `size` records, each with those that belong to it.
   ///
   /// - Throws: as ``page(_:size:after:)``, for both collections.
   public borrowing func page<Value, Related>(
-    _ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>
+    _ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil,
+    including relation: RecordRelation<Value, Related>
   ) throws -> RelatedPage<Value, Related> {
     let page: RecordPage<Value> = try page(query, size: size, after: cursor)
     return RelatedPage(page: page, related: try related(to: page, by: relation))
   }
 
-  borrowing func related<Value, Related>(to page: some Collection<Value>, by relation: RecordRelation<Value, Related>) throws -> [Related] {
+  borrowing func related<Value, Related>(to page: some Collection<Value>, by relation: RecordRelation<Value, Related>)
+    throws -> [Related]
+  {
     var related: [Related] = []
     for record in page { related.append(try relation.read(record, self)) }
     return related
@@ -37,11 +42,14 @@ extension Reader {
 
 extension Writer {
   /// See ``Reader/get(_:ids:)``.
-  public borrowing func get<Value: Record>(_ type: Value.Type, ids: [Value.ID]) throws -> [Value?] { try reader.get(type, ids: ids) }
+  public borrowing func get<Value: Record>(_ type: Value.Type, ids: [Value.ID]) throws -> [Value?] {
+    try reader.get(type, ids: ids)
+  }
 
   /// See ``Reader/page(_:size:after:including:)``.
   public borrowing func page<Value, Related>(
-    _ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>
+    _ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil,
+    including relation: RecordRelation<Value, Related>
   ) throws -> RelatedPage<Value, Related> {
     try reader.page(query, size: size, after: cursor, including: relation)
   }

@@ -2,26 +2,30 @@ internal import Synchronization
 internal import TernEngine
 internal import TernIndex
 
-// An index has the values that a record's properties gave when it was indexed. A getter that reads the clock or other state gives others
-// later, and the index then finds the wrong records.
+// An index has the values that a record's properties gave when it was indexed. A getter that reads the clock or other
+// state gives others later, and the index then finds the wrong records.
 
 extension RecordSchema {
   /// Compares a record's stored entries in some trees with the entries that it would get now.
   func staleEntry(of record: Value, id: RawBytes, inTrees trees: [Int], of view: IndexView) -> TernError? {
     let stored: Postings = view.postings(of: id)
     let current: Postings? = currentPostings(of: record, id: id)
-    return trees.first { stored.values(inTree: $0) != current?.values(inTree: $0) }.map { staleIndex(inTree: $0, key: layout.key(of: id)) }
+    return trees.first { stored.values(inTree: $0) != current?.values(inTree: $0) }.map {
+      staleIndex(inTree: $0, key: layout.key(of: id))
+    }
   }
 
   /// Calls the getters, whereas `readFields` may answer from `RecentRecords`.
-  func currentPostings(of record: Value, id: RawBytes) -> Postings? { try? Postings(values(of: record), id: id, expiry: nil, layout) }
+  func currentPostings(of record: Value, id: RawBytes) -> Postings? {
+    try? Postings(values(of: record), id: id, expiry: nil, layout)
+  }
 
   func staleIndex(inTree tree: Int, key: [UInt8]) -> TernError {
     let index: String = layout.name(of: layout.indexes[tree - DocumentLayout.tree(ofIndex: 0)])
     return TernError(
       .staleIndex,
-      "'\(printable(key))' no longer has the values of its entry in the index \(index). An indexed property of \(Value.self) must depend only "
-        + "on the stored record, and not on the clock or other state")
+      "'\(printable(key))' no longer has the values of its entry in the index \(index). An indexed property of "
+        + "\(Value.self) must depend only on the stored record, and not on the clock or other state")
   }
 }
 
@@ -89,7 +93,8 @@ extension RecordSearch {
   /// The record lacks a value that an index has for one of its fields.
   func noteStale(_ id: RawBytes, field: Int) {
     guard let index: Int = schema.layout.indexes.firstIndex(where: { $0.fields.contains(field) }) else { return }
-    let error: TernError = schema.staleIndex(inTree: DocumentLayout.tree(ofIndex: index), key: schema.layout.key(of: id))
+    let error: TernError = schema.staleIndex(
+      inTree: DocumentLayout.tree(ofIndex: index), key: schema.layout.key(of: id))
     staleEntry.withLock { $0 = error }
   }
 }

@@ -76,5 +76,7 @@ extension Optional: Summable where Wrapped: Summable {
 
   /// The sum divided by a positive count.
   @_documentation(visibility: internal)
-  public static func average(of sum: Wrapped.Sum, count: Int) -> Wrapped.Average { Wrapped.average(of: sum, count: count) }
+  public static func average(of sum: Wrapped.Sum, count: Int) -> Wrapped.Average {
+    Wrapped.average(of: sum, count: count)
+  }
 }

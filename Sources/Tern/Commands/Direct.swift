@@ -37,7 +37,9 @@ enum StoredValue {
   }
 
   @usableFromInline
-  static func withDecimal(_ integer: Int64, _ body: (UnsafeRawBufferPointer) -> Void) { ListpackElement.integer(integer).withBytes(body) }
+  static func withDecimal(_ integer: Int64, _ body: (UnsafeRawBufferPointer) -> Void) {
+    ListpackElement.integer(integer).withBytes(body)
+  }
 }
 
 /// The outcome of looking up a value.
@@ -60,11 +62,14 @@ enum Search {
   }
 
   @inline(__always)
-  init(_ element: ListpackElement?, _ take: (StoredValue) -> Bool) { self = element.map { Search(take(StoredValue($0))) } ?? .nothing }
+  init(_ element: ListpackElement?, _ take: (StoredValue) -> Bool) {
+    self = element.map { Search(take(StoredValue($0))) } ?? .nothing
+  }
 
   /// The value that `search` finds at `key`; nil if there is none.
   ///
-  /// - Parameter search: gets the key and a function that takes the value. The function returns whether it could convert the value.
+  /// - Parameter search: gets the key and a function that takes the value. The function returns whether it could
+  ///   convert the value.
   /// - Throws: ``TernError/Code/notConvertible``, and errors of `search`.
   @inlinable @inline(__always)
   static func value<Value: KeyspaceValue>(
@@ -109,7 +114,8 @@ struct PackedElements {
     guard !ends.isEmpty else { throw .wrongArity(name) }
     let result = bytes.withUnsafeBytes { all -> Result<R, CommandError> in
       do throws(CommandError) {
-        return .success(try body(ends.count) { i in UnsafeRawBufferPointer(rebasing: all[(i == 0 ? 0 : ends[i - 1])..<ends[i]]) })
+        return .success(
+          try body(ends.count) { i in UnsafeRawBufferPointer(rebasing: all[(i == 0 ? 0 : ends[i - 1])..<ends[i]]) })
       } catch {
         return .failure(error)
       }
@@ -118,12 +124,13 @@ struct PackedElements {
   }
 }
 
-/// The most used operations, on plain bytes and without encoding a command. ``Reader``, ``Writer`` and ``Node`` share them. None is
-/// generic: their generic callers are compiled in the user's program (`@inlinable`), and call these.
+/// The most used operations, on plain bytes and without encoding a command. ``Reader``, ``Writer`` and ``Node`` share
+/// them. None is generic: their generic callers are compiled in the user's program (`@inlinable`), and call these.
 @usableFromInline
 struct DirectAccess {
   let database: TernEngine.Database
-  /// Notes all keys; nil if the program does not check their slots. Counting references would cost more than a small value.
+  /// Notes all keys; nil if the program does not check their slots. Counting references would cost more than a small
+  /// value.
   private let watching: Unmanaged<KeyWatch>?
   var watch: KeyWatch? { watching?.takeUnretainedValue() }
 
@@ -170,7 +177,9 @@ struct DirectAccess {
   }
 
   @usableFromInline
-  func hget(_ key: UnsafeRawBufferPointer, _ field: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search {
+  func hget(_ key: UnsafeRawBufferPointer, _ field: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool)
+    throws(TernError) -> Search
+  {
     try require(key)
     return try run { () throws(CommandError) in Search(try database.hashField(key, field), take) }
   }
@@ -248,7 +257,8 @@ struct DirectAccess {
   }
 
   @usableFromInline
-  func zadd(_ key: UnsafeRawBufferPointer, _ score: Double, _ member: UnsafeRawBufferPointer) throws(TernError) -> Bool {
+  func zadd(_ key: UnsafeRawBufferPointer, _ score: Double, _ member: UnsafeRawBufferPointer) throws(TernError) -> Bool
+  {
     try require(key)
     return try run { () throws(CommandError) in try database.setScore(key, member, score).added > 0 }
   }
@@ -287,17 +297,25 @@ struct DirectAccess {
   }
 
   @usableFromInline
-  func popFirst(_ key: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search { try pop(key, .left, take) }
+  func popFirst(_ key: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search {
+    try pop(key, .left, take)
+  }
 
   @usableFromInline
-  func popLast(_ key: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search { try pop(key, .right, take) }
+  func popLast(_ key: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search {
+    try pop(key, .right, take)
+  }
 
-  private func pop(_ key: UnsafeRawBufferPointer, _ end: ListEnd, _ take: (StoredValue) -> Bool) throws(TernError) -> Search {
+  private func pop(_ key: UnsafeRawBufferPointer, _ end: ListEnd, _ take: (StoredValue) -> Bool) throws(TernError)
+    -> Search
+  {
     try require(key)
     return try run { () throws(CommandError) in
       // An element that cannot be converted must stay in the list, so it is checked before it is removed.
       let view = database.key(key)
-      guard let list = try database.list(view), let element = list.element(at: end == .left ? 0 : list.count - 1) else { return .nothing }
+      guard let list = try database.list(view), let element = list.element(at: end == .left ? 0 : list.count - 1) else {
+        return .nothing
+      }
       guard take(StoredValue(element)) else { return .notConvertible }
       _ = try database.pop(view, from: end, count: 1, isPlain: true, { _ in }, { _ in })
       return .found

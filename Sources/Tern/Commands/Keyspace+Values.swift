@@ -1,16 +1,21 @@
-/// The operations that programs use most, by the names that ``Reader``, ``Writer`` and ``Node`` have for them, for code that is written for
-/// a protocol. Each is one command here; those three have ways of their own, which encode nothing and mean the same.
+/// The operations that programs use most, by the names that ``Reader``, ``Writer`` and ``Node`` have for them, for code
+/// that is written for a protocol. Each is one command here; those three have ways of their own, which encode nothing
+/// and mean the same.
 extension KeyspaceReading where Self: ~Copyable {
   /// The string at `key`, or nil if there is none.
   ///
-  /// - Throws: ``TernError/Code/notConvertible`` if its bytes cannot be read as `Value`; see also <doc:TypedCommands#Errors>.
-  public func get<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) throws(TernError) -> Value? {
+  /// - Throws: ``TernError/Code/notConvertible`` if its bytes cannot be read as `Value`; see also
+  ///   <doc:TypedCommands#Errors>.
+  public func get<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) throws(TernError)
+    -> Value?
+  {
     try command("GET", key).converted(to: type, at: key)
   }
 
   /// The decoded value at `key`; nil if there is none.
   ///
-  /// - Throws: ``TernError/Code/notConvertible`` if the keyspace's coder cannot read it; see also <doc:TypedCommands#Errors>.
+  /// - Throws: ``TernError/Code/notConvertible`` if the keyspace's coder cannot read it; see also
+  ///   <doc:TypedCommands#Errors>.
   public func get<Value: Decodable>(_ key: Key<Value>) throws(TernError) -> Value? {
     guard let bytes = try command("GET", key).asOptionalBytes() else { return nil }
     return try coder.value(Value.self, in: bytes, at: key.name)
@@ -46,10 +51,13 @@ extension KeyspaceReading where Self: ~Copyable {
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
-  /// Sets `key` to `value`, whatever it held, also of another kind. Without `expiresIn` it does not expire. Times are in whole milliseconds.
+  /// Sets `key` to `value`, whatever it held, also of another kind. Without `expiresIn` it does not expire. Times are
+  /// in whole milliseconds.
   ///
   /// - Throws: ``TernError/Code/other`` if `expiresIn` is not positive; see also <doc:TypedCommands#Errors>.
-  public func set(_ key: some KeyspaceBytes, _ value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil) throws(TernError) {
+  public func set(_ key: some KeyspaceBytes, _ value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil)
+    throws(TernError)
+  {
     guard let lifetime else {
       _ = try command("SET", key, value)
       return
@@ -60,7 +68,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// Sets `key` to an encoded value.
   ///
   /// - Throws: ``TernError/Code/notEncodable``; also as ``set(_:_:expiresIn:)``.
-  public func set<Value: Encodable>(_ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil) throws(TernError) {
+  public func set<Value: Encodable>(_ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil)
+    throws(TernError)
+  {
     try set(key.name, coder.bytes(of: value), expiresIn: lifetime)
   }
 
@@ -75,7 +85,8 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// The decoded value at `key`, whose lifetime becomes `lifetime`; nil if there is none.
   ///
-  /// - Throws: ``TernError/Code/notConvertible`` if the keyspace's coder cannot read it; see also <doc:TypedCommands#Errors>.
+  /// - Throws: ``TernError/Code/notConvertible`` if the keyspace's coder cannot read it; see also
+  ///   <doc:TypedCommands#Errors>.
   public func get<Value: Decodable>(_ key: Key<Value>, expiresIn lifetime: Duration) throws(TernError) -> Value? {
     let reply = try command("GETEX", key, "PX", Int(clamping: lifetime.wholeMilliseconds))
     guard let bytes = try reply.asOptionalBytes() else { return nil }
@@ -84,7 +95,8 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Adds `amount` to the integer at `key` (0 if there is none), and returns the sum.
   ///
-  /// - Throws: ``TernError/Code/notAnInteger`` if the value is not an integer or the sum is out of range; see also <doc:TypedCommands#Errors>.
+  /// - Throws: ``TernError/Code/notAnInteger`` if the value is not an integer or the sum is out of range; see also
+  ///   <doc:TypedCommands#Errors>.
   @discardableResult
   public func increment(_ key: some KeyspaceBytes, by amount: Int = 1) throws(TernError) -> Int {
     try command("INCRBY", key, amount).asInteger()
@@ -102,7 +114,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// - Throws: see <doc:TypedCommands#Errors>.
   @discardableResult
-  public func hset(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError) -> Bool {
+  public func hset(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError)
+    -> Bool
+  {
     try command("HSET", key, field, value).asInteger() > 0
   }
 
@@ -120,8 +134,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   @discardableResult
   public func delete(_ key: some KeyspaceBytes) throws(TernError) -> Bool { try command("DEL", key).asInteger() > 0 }
 
-  /// Lets `key` expire after `lifetime`, in whole milliseconds; one that is not positive takes it out at once. Returns whether the key was
-  /// there.
+  /// Lets `key` expire after `lifetime`, in whole milliseconds; one that is not positive takes it out at once. Returns
+  /// whether the key was there.
   ///
   /// - Throws: see <doc:TypedCommands#Errors>.
   @discardableResult
@@ -132,7 +146,9 @@ extension KeyspaceWriting where Self: ~Copyable {
 
 extension Reply {
   /// A string as a `Value`; nil if there is none.
-  fileprivate func converted<Value: KeyspaceValue>(to type: Value.Type, at key: some KeyspaceBytes) throws(TernError) -> Value? {
+  fileprivate func converted<Value: KeyspaceValue>(to type: Value.Type, at key: some KeyspaceBytes) throws(TernError)
+    -> Value?
+  {
     guard let bytes = try asOptionalBytes() else { return nil }
     guard let value = bytes.as(type) else { throw Search.notConvertible(Bytes(key), "\(type)") }
     return value

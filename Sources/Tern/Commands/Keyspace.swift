@@ -1,7 +1,8 @@
 internal import TernEngine
 
-/// The commands that read. A ``Reader`` and a ``Writer`` inside a closure have them, as do a ``Node`` (each command by itself), a
-/// ``Snapshot``, and the `SimulatedCluster` of the product `TernTesting`. Only this package adds conformances.
+/// The commands that read. A ``Reader`` and a ``Writer`` inside a closure have them, as do a ``Node`` (each command by
+/// itself), a ``Snapshot``, and the `SimulatedCluster` of the product `TernTesting`. Only this package adds
+/// conformances.
 public protocol KeyspaceReading: ~Copyable {
   /// Converts values of the program's own types to bytes and back (``Key``).
   var coder: any ValueCoder { get }
@@ -11,15 +12,15 @@ public protocol KeyspaceReading: ~Copyable {
   func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply
 }
 
-/// The commands that read and write. A ``Writer`` inside a closure has them, as do a ``Node`` (each command by itself), and the
-/// `SimulatedCluster` of the product `TernTesting`.
+/// The commands that read and write. A ``Writer`` inside a closure has them, as do a ``Node`` (each command by itself),
+/// and the `SimulatedCluster` of the product `TernTesting`.
 public protocol KeyspaceWriting: KeyspaceReading, ~Copyable {}
 
 extension KeyspaceReading where Self: ~Copyable {
   /// Runs any command by its words, for instance one that has no method yet: `db.command("OBJECT", "FREQ", key)`.
   ///
-  /// - Throws: the command's error reply. Commands about connections (`AUTH`, `SELECT`, `MULTI`, `SUBSCRIBE` …) fail with
-  ///   ``TernError/Code/other``, as do commands that write where only reading is possible.
+  /// - Throws: the command's error reply. Commands about connections (`AUTH`, `SELECT`, `MULTI`, `SUBSCRIBE` …) fail
+  ///   with ``TernError/Code/other``, as do commands that write where only reading is possible.
   @_disfavoredOverload
   public func command(_ name: String, _ arguments: any KeyspaceBytes...) throws(TernError) -> Reply {
     try execute(KeyspaceRequest(name: name, arguments: arguments))
@@ -68,7 +69,8 @@ public struct KeyspaceRequest: Sendable {
     }
   }
 
-  private nonisolated(unsafe) static let nothing = UnsafeRawPointer(UnsafeMutableRawPointer.allocate(byteCount: 16, alignment: 16))
+  private nonisolated(unsafe) static let nothing = UnsafeRawPointer(
+    UnsafeMutableRawPointer.allocate(byteCount: 16, alignment: 16))
 }
 
 extension KeyspaceRequest {
@@ -77,7 +79,9 @@ extension KeyspaceRequest {
     var parser = RESPReplyParser(limits: .trusted)
     let changes = engine.dirty
     // For an unusable reply: the command has already run.
-    func unread(_ reason: String) -> TernError { TernError(.other, reason).after(write: (try? writes(in: engine.table)) ?? true) }
+    func unread(_ reason: String) -> TernError {
+      TernError(.other, reason).after(write: (try? writes(in: engine.table)) ?? true)
+    }
     do {
       let value = try withViews { views in
         try engine.runForHost(views, database: database, mayWrite: mayWrite) { bytes in

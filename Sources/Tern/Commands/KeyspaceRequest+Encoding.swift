@@ -24,8 +24,8 @@ extension KeyspaceRequestPart where Self: KeyspaceBytes {
   package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(self) }
 }
 
-/// The typed commands are encoded with these, in one expression each. Every kind of argument has a name of its own, as the compiler takes long
-/// to choose between overloads.
+/// The typed commands are encoded with these, in one expression each. Every kind of argument has a name of its own, as
+/// the compiler takes long to choose between overloads.
 extension KeyspaceRequest {
   /// A word of the command's syntax.
   package consuming func word(_ word: StaticString, if isPresent: Bool = true) -> KeyspaceRequest {
@@ -52,7 +52,8 @@ extension KeyspaceRequest {
   }
 
   /// Adds nothing, not even the word, if there are no values.
-  package consuming func parts(_ parts: [some KeyspaceRequestPart], after word: StaticString? = nil) -> KeyspaceRequest {
+  package consuming func parts(_ parts: [some KeyspaceRequestPart], after word: StaticString? = nil) -> KeyspaceRequest
+  {
     if let word, !parts.isEmpty { token(word) }
     var request = self
     for part in parts { request = part.added(to: request) }

@@ -1,12 +1,13 @@
-// Overloads that note the caller's file and line, so that `SlotCheck` can name them. The generated ones are in Typed/Located+….swift.
+// Overloads that note the caller's file and line, so that `SlotCheck` can name them. The generated ones are in
+// Typed/Located+….swift.
 //
-// Each has a documented counterpart without these two parameters, which is marked `@_disfavoredOverload`. So calls come here, while a
-// program that refers to a method without calling it (`keys.map(KeyspaceCommand.incr)`) still finds the type that it expects. If the method has
-// no other overload, a program may also write `let save = tickets.upsert`. The type parameter `Called` is only inferred in a call, so such
-// a reference finds the counterpart.
+// Each has a documented counterpart without these two parameters, which is marked `@_disfavoredOverload`. So calls come
+// here, while a program that refers to a method without calling it (`keys.map(KeyspaceCommand.incr)`) still finds the
+// type that it expects. If the method has no other overload, a program may also write `let save = tickets.upsert`. The
+// type parameter `Called` is only inferred in a call, so such a reference finds the counterpart.
 //
-// A transaction has the place of its first command. It cannot take its own through `KeyspaceLeading`: requirements have no default
-// arguments, and an `async` extension with them would hide the synchronous methods of a simulated leader.
+// A transaction has the place of its first command. It cannot take its own through `KeyspaceLeading`: requirements have
+// no default arguments, and an `async` extension with them would hide the synchronous methods of a simulated leader.
 
 extension KeyspaceReading where Self: ~Copyable {
   @_documentation(visibility: internal)
@@ -18,7 +19,8 @@ extension KeyspaceReading where Self: ~Copyable {
 
   @_documentation(visibility: internal)
   public func eval<Value: ReplyConvertible>(
-    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self,
+    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Reply.self,
     fileID: StaticString = #fileID, line: UInt = #line
   ) throws(TernError) -> Value {
     try run(KeyspaceCommand(script: "EVAL_RO", script, keys, args, "eval").at(fileID, line))
@@ -26,7 +28,8 @@ extension KeyspaceReading where Self: ~Copyable {
 
   @_documentation(visibility: internal)
   public func call<Value: ReplyConvertible>(
-    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self,
+    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Reply.self,
     fileID: StaticString = #fileID, line: UInt = #line
   ) throws(TernError) -> Value {
     try run(KeyspaceCommand(script: "FCALL_RO", function, keys, args, "call").at(fileID, line))
@@ -36,7 +39,8 @@ extension KeyspaceReading where Self: ~Copyable {
 extension KeyspaceWriting where Self: ~Copyable {
   @_documentation(visibility: internal) @discardableResult
   public func eval<Value: ReplyConvertible>(
-    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self,
+    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Reply.self,
     fileID: StaticString = #fileID, line: UInt = #line
   ) throws(TernError) -> Value {
     try run(.eval(script, keys: keys, args: args, fileID: fileID, line: line))
@@ -44,7 +48,8 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   @_documentation(visibility: internal) @discardableResult
   public func call<Value: ReplyConvertible>(
-    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self,
+    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Reply.self,
     fileID: StaticString = #fileID, line: UInt = #line
   ) throws(TernError) -> Value {
     try run(.call(function: function, keys: keys, args: args, fileID: fileID, line: line))
@@ -54,7 +59,8 @@ extension KeyspaceWriting where Self: ~Copyable {
 extension KeyspaceLeading {
   @_documentation(visibility: internal) @discardableResult
   public nonisolated(nonsending) func eval<Value: ReplyConvertible>(
-    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self,
+    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Reply.self,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Value {
     try await run(.eval(script, keys: keys, args: args, fileID: fileID, line: line))
@@ -62,7 +68,8 @@ extension KeyspaceLeading {
 
   @_documentation(visibility: internal) @discardableResult
   public nonisolated(nonsending) func call<Value: ReplyConvertible>(
-    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self,
+    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Reply.self,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Value {
     try await run(.call(function: function, keys: keys, args: args, fileID: fileID, line: line))
@@ -72,7 +79,8 @@ extension KeyspaceLeading {
 extension KeyspaceCommand where Value: ReplyConvertible {
   @_documentation(visibility: internal)
   public static func eval(
-    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Value.self,
+    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Value.self,
     fileID: StaticString = #fileID, line: UInt = #line
   ) -> KeyspaceCommand<Value> {
     KeyspaceCommand(script: "EVAL", script, keys, args, "eval").at(fileID, line)
@@ -80,7 +88,8 @@ extension KeyspaceCommand where Value: ReplyConvertible {
 
   @_documentation(visibility: internal)
   public static func call(
-    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Value.self,
+    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Value.self,
     fileID: StaticString = #fileID, line: UInt = #line
   ) -> KeyspaceCommand<Value> {
     KeyspaceCommand(script: "FCALL", function, keys, args, "call").at(fileID, line)
@@ -104,7 +113,8 @@ extension KeyspaceCommand {
 
   @_documentation(visibility: internal)
   public static func set(
-    _ key: some KeyspaceBytes, to value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID,
+    _ key: some KeyspaceBytes, to value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) -> Self where Value == Void {
     Self.set(_:to:expiresIn:)(key, value, lifetime).at(fileID, line)
@@ -112,7 +122,8 @@ extension KeyspaceCommand {
 
   @_documentation(visibility: internal)
   public static func set<Content: Encodable>(
-    _ key: Key<Content>, to value: Content, expiresIn lifetime: Duration? = nil, coder: any ValueCoder, fileID: StaticString = #fileID,
+    _ key: Key<Content>, to value: Content, expiresIn lifetime: Duration? = nil, coder: any ValueCoder,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) throws(TernError) -> Self where Value == Void {
     try Self.set(_:to:expiresIn:coder:)(key, value, lifetime, coder).at(fileID, line)

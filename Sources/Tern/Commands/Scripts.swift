@@ -11,7 +11,8 @@ extension KeyspaceReading where Self: ~Copyable {
   /// - Throws: what the script raises; ``TernError/Code/notConvertible`` if the answer means no `Value`.
   @_disfavoredOverload
   public func eval<Value: ReplyConvertible>(
-    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
+    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Reply.self
   ) throws(TernError) -> Value {
     try run(KeyspaceCommand(script: "EVAL_RO", script, keys, args, "eval"))
   }
@@ -21,7 +22,8 @@ extension KeyspaceReading where Self: ~Copyable {
   /// - Throws: as `eval`.
   @_disfavoredOverload
   public func call<Value: ReplyConvertible>(
-    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
+    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Reply.self
   ) throws(TernError) -> Value {
     try run(KeyspaceCommand(script: "FCALL_RO", function, keys, args, "call"))
   }
@@ -31,7 +33,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// Runs a Lua script: one transaction, or a part of the closure's.
   ///
   /// ```swift
-  /// let stock = try node.eval("return redis.call('DECRBY', KEYS[1], ARGV[1])", keys: ["stock:7"], args: [2], as: Int.self)
+  /// let stock = try node.eval(
+  ///   "return redis.call('DECRBY', KEYS[1], ARGV[1])", keys: ["stock:7"], args: [2], as: Int.self)
   /// ```
   ///
   /// - Throws: what the script raises: what it wrote before stays, unless the closure that it is a part of throws.
@@ -39,18 +42,21 @@ extension KeyspaceWriting where Self: ~Copyable {
   @discardableResult
   @_disfavoredOverload
   public func eval<Value: ReplyConvertible>(
-    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
+    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Reply.self
   ) throws(TernError) -> Value {
     try run(.eval(script, keys: keys, args: args))
   }
 
-  /// Calls a function of a library: of ``Node/Configuration/functionLibraries``, or one that was loaded with `functionLoad`.
+  /// Calls a function of a library: of ``Node/Configuration/functionLibraries``, or one that was loaded with
+  /// `functionLoad`.
   ///
   /// - Throws: as `eval`.
   @discardableResult
   @_disfavoredOverload
   public func call<Value: ReplyConvertible>(
-    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
+    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Reply.self
   ) throws(TernError) -> Value {
     try run(.call(function: function, keys: keys, args: args))
   }
@@ -63,7 +69,8 @@ extension KeyspaceLeading {
   @discardableResult
   @_disfavoredOverload
   public nonisolated(nonsending) func eval<Value: ReplyConvertible>(
-    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
+    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Reply.self
   ) async throws -> Value {
     try await run(.eval(script, keys: keys, args: args))
   }
@@ -74,7 +81,8 @@ extension KeyspaceLeading {
   @discardableResult
   @_disfavoredOverload
   public nonisolated(nonsending) func call<Value: ReplyConvertible>(
-    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
+    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Reply.self
   ) async throws -> Value {
     try await run(.call(function: function, keys: keys, args: args))
   }
@@ -84,7 +92,8 @@ extension KeyspaceCommand where Value: ReplyConvertible {
   /// Runs a Lua script.
   @_disfavoredOverload
   public static func eval(
-    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Value.self
+    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Value.self
   ) -> KeyspaceCommand<Value> {
     KeyspaceCommand(script: "EVAL", script, keys, args, "eval")
   }
@@ -92,13 +101,15 @@ extension KeyspaceCommand where Value: ReplyConvertible {
   /// Calls a function of a library.
   @_disfavoredOverload
   public static func call(
-    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Value.self
+    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
+    as type: Value.Type = Value.self
   ) -> KeyspaceCommand<Value> {
     KeyspaceCommand(script: "FCALL", function, keys, args, "call")
   }
 
   init(
-    script command: StaticString, _ script: some KeyspaceBytes, _ keys: [any KeyspaceBytes], _ args: [any KeyspaceBytes],
+    script command: StaticString, _ script: some KeyspaceBytes, _ keys: [any KeyspaceBytes],
+    _ args: [any KeyspaceBytes],
     _ method: StaticString
   ) {
     var request = KeyspaceRequest(command).value(script).value(keys.count)

@@ -1,8 +1,9 @@
-// Swift ignores a property whose type differs from the requirement's, and silently uses the default instead. So a protocol with defaults
-// inherits a hidden one, which has the same properties with associated types, and so sees whatever a type declares. The defaults convert the
-// types that make sense, and a constraint rejects the others.
+// Swift ignores a property whose type differs from the requirement's, and silently uses the default instead. So a
+// protocol with defaults inherits a hidden one, which has the same properties with associated types, and so sees
+// whatever a type declares. The defaults convert the types that make sense, and a constraint rejects the others.
 //
-// The constraint is in a second protocol: on the associated type itself, it would make the compiler ignore the property again.
+// The constraint is in a second protocol: on the associated type itself, it would make the compiler ignore the property
+// again.
 
 /// The properties of a ``CustomCommand``, with the types that the program gave them.
 public protocol _CommandDeclarations: _MustBeString {
@@ -29,7 +30,8 @@ public protocol _CommandDeclarations: _MustBeString {
 public protocol _CheckedCommandDeclarations: _CommandDeclarations, _CommandNearMisses, _CommandFunctions
 where _Name: _MustBeString, _Summary: _MustBeString {}
 
-/// Named for the compiler's error message. Commands and jobs conform too, as an enum's `case name` counts as a static property of its type.
+/// Named for the compiler's error message. Commands and jobs conform too, as an enum's `case name` counts as a static
+/// property of its type.
 public protocol _MustBeString {}
 extension String: _MustBeString {}
 
@@ -90,7 +92,8 @@ extension _CommandNearMisses {
   public var _instanceSummary: _InstanceSummary { get throws { throw NearMiss() } }
 }
 
-/// The results of functions that look like settings of a ``CustomCommand``. One protocol cannot have a function and a property of one name.
+/// The results of functions that look like settings of a ``CustomCommand``. One protocol cannot have a function and a
+/// property of one name.
 public protocol _CommandFunctions {
   /// The type of `name()`.
   associatedtype _NameResult: _MustBeString = Never
@@ -123,7 +126,8 @@ extension CustomCommand {
       NearMiss.warning(forFunction: "keys", _KeysResult.Element.self, of: self),
     ]
     if _InstanceKeys.self != _Keys.self, !NearMiss.isField("keys", of: self) {
-      warnings.append(NearMiss.warning(forTypeOf: "keys", _InstanceKeys.self, of: self, expected: list, accepted: _Keys.self))
+      warnings.append(
+        NearMiss.warning(forTypeOf: "keys", _InstanceKeys.self, of: self, expected: list, accepted: _Keys.self))
     }
     return warnings.compactMap { $0 }
   }

@@ -1,15 +1,18 @@
-// A property that almost matches a requirement is silently replaced by the default. CommandDeclarations.swift makes some such forms work.
-// The others are only reported, by the hidden protocols `_…NearMisses`.
+// A property that almost matches a requirement is silently replaced by the default. CommandDeclarations.swift makes
+// some such forms work. The others are only reported, by the hidden protocols `_…NearMisses`.
 //
-// The compiler infers their associated types from the program's properties. But `@_implements` makes a placeholder the witness, so an
-// unrelated property of the same name still compiles, even if it is private or isolated to an actor. Only its type is known, not its value.
+// The compiler infers their associated types from the program's properties. But `@_implements` makes a placeholder the
+// witness, so an unrelated property of the same name still compiles, even if it is private or isolated to an actor.
+// Only its type is known, not its value.
 
 /// Warnings about properties that look like settings. The placeholders throw it, but are never called.
 package struct NearMiss: Error {
   package init() {}
 
   /// - Parameter found: the type of the property, or `Never`
-  static func warning(forTypeOf name: String, _ found: Any.Type, of owner: Any.Type, expected: String, accepted: Any.Type) -> String? {
+  static func warning(
+    forTypeOf name: String, _ found: Any.Type, of owner: Any.Type, expected: String, accepted: Any.Type
+  ) -> String? {
     // An enum's case counts as a static property of the enum's type.
     guard found != accepted, found != Never.self, found != owner else { return nil }
     return "\(owner).\(name) cannot be used, because its type is \(found): declare it as \(expected)"
@@ -42,7 +45,9 @@ struct KeyProbe: Decoder {
   var codingPath: [any CodingKey] { [] }
   var userInfo: [CodingUserInfoKey: Any] { [:] }
 
-  func container<Name: CodingKey>(keyedBy type: Name.Type) throws -> KeyedDecodingContainer<Name> { throw Answer(keys: type) }
+  func container<Name: CodingKey>(keyedBy type: Name.Type) throws -> KeyedDecodingContainer<Name> {
+    throw Answer(keys: type)
+  }
   func unkeyedContainer() throws -> any UnkeyedDecodingContainer { throw NearMiss() }
   func singleValueContainer() throws -> any SingleValueDecodingContainer { throw NearMiss() }
 }

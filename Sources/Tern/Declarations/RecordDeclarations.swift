@@ -12,7 +12,8 @@ public protocol _RecordDeclarations {
 }
 
 /// Rejects declarations of a record that have an unusable type.
-public protocol _CheckedRecordDeclarations: _RecordDeclarations, _RecordNearMisses, _RecordFunctions where _CollectionName: _MustBeString {}
+public protocol _CheckedRecordDeclarations: _RecordDeclarations, _RecordNearMisses, _RecordFunctions
+where _CollectionName: _MustBeString {}
 
 /// A value that may hold indexes.
 public protocol _IndexList {}
@@ -29,7 +30,9 @@ extension _RecordDeclarations {
 
   private static func flattened(_ value: Any) -> [RecordIndex<Self>]? {
     if let index = value as? RecordIndex<Self>? { return index.map { [$0] } ?? [] }
-    guard let parts: [[RecordIndex<Self>]?] = (value as? [Any])?.map(flattened), parts.allSatisfy({ $0 != nil }) else { return nil }
+    guard let parts: [[RecordIndex<Self>]?] = (value as? [Any])?.map(flattened), parts.allSatisfy({ $0 != nil }) else {
+      return nil
+    }
     return parts.flatMap { $0 ?? [] }
   }
 }
@@ -84,7 +87,8 @@ extension _RecordNearMisses {
   public var _instanceIsEvictable: _InstanceIsEvictable { get throws { throw NearMiss() } }
 }
 
-/// The results of functions that look like settings of a ``Record``. One protocol cannot have a function and a property of one name.
+/// The results of functions that look like settings of a ``Record``. One protocol cannot have a function and a property
+/// of one name.
 public protocol _RecordFunctions {
   /// The type of `indexes()`.
   associatedtype _IndexesResult: _IndexList = Never
@@ -122,7 +126,8 @@ extension Record {
   /// Also finds a single index that hides the list of a protocol's extension.
   static var declaredIndexes: [RecordIndex<Self>] { otherwiseDeclaredIndexes ?? indexes }
 
-  /// Names indexes that cannot take effect. One of them may be unique, so the type is refused. It continues "Ticket has".
+  /// Names indexes that cannot take effect. One of them may be unique, so the type is refused. It continues "Ticket
+  /// has".
   static var ignoredIndexes: String? {
     guard declaredIndexes.isEmpty else { return nil }
     var forms: [(text: String, type: Any.Type)] = [
@@ -132,13 +137,17 @@ extension Record {
     if _AnyIndexes.self != [RecordIndex<Self>].self, otherwiseDeclaredIndexes == nil {
       forms.append(("`indexes` of the type \(_AnyIndexes.self)", _AnyIndexes.self))
     }
-    return forms.first { "\($0.type)".contains("RecordIndex<") }.map { "\($0.text): write `static let indexes = [index(…), …]`" }
+    return forms.first { "\($0.type)".contains("RecordIndex<") }.map {
+      "\($0.text): write `static let indexes = [index(…), …]`"
+    }
   }
 
   static var nearMisses: [String] {
     [
-      NearMiss.warning(forTypeOf: "indexes", _AnyIndexes.self, of: self, expected: "`[index(…), …]`", accepted: _Indexes.self),
-      NearMiss.warning(forTypeOf: "isEvictable", _AnyIsEvictable.self, of: self, expected: "a Bool", accepted: Bool.self),
+      NearMiss.warning(
+        forTypeOf: "indexes", _AnyIndexes.self, of: self, expected: "`[index(…), …]`", accepted: _Indexes.self),
+      NearMiss.warning(
+        forTypeOf: "isEvictable", _AnyIsEvictable.self, of: self, expected: "a Bool", accepted: Bool.self),
       NearMiss.warning(forInstance: "collectionName", _InstanceCollectionName.self, of: self),
       NearMiss.warning(forInstance: "isEvictable", _InstanceIsEvictable.self, of: self),
       NearMiss.warning(forFunction: "collectionName", _CollectionNameResult.self, of: self),

@@ -4,8 +4,9 @@ internal import TernNode
 
 /// The record and job types that have used one node or Redis Cluster.
 ///
-/// A default name lacks the module and the enclosing types, so `Accounts.Remove` and `Drafts.Remove` get the same one. The first type keeps
-/// it, and the second is refused. Types that declare their name may share it, and so may the versions of a `Versioned` type.
+/// A default name lacks the module and the enclosing types, so `Accounts.Remove` and `Drafts.Remove` get the same one.
+/// The first type keeps it, and the second is refused. Types that declare their name may share it, and so may the
+/// versions of a `Versioned` type.
 package final class TypeRegistry: Sendable {
   /// Each kind has names of its own.
   package enum Kind: Sendable { case collection, queue }
@@ -29,7 +30,9 @@ package final class TypeRegistry: Sendable {
     let isAccepted: Bool = entries.withLock { entries in
       entries.indices.contains { entries[$0].type == type && entries[$0].kind == kind && entries[$0].refusal == nil }
     }
-    guard !isAccepted, let refusal: TernError = add(type, kind, defaultName: DefaultNameProbe.result(of: name, for: type)) else { return }
+    guard !isAccepted,
+      let refusal: TernError = add(type, kind, defaultName: DefaultNameProbe.result(of: name, for: type))
+    else { return }
     throw refusal
   }
 
@@ -42,7 +45,8 @@ package final class TypeRegistry: Sendable {
     entries.withLock { entries in
       if let known: Entry = entries.first(where: { $0.type == type && $0.kind == kind }) { return known.refusal }
       var refusal: TernError?
-      if let defaultName, let owner: Any.Type = entries.first(where: { $0.kind == kind && $0.defaultName == defaultName })?.type,
+      if let defaultName,
+        let owner: Any.Type = entries.first(where: { $0.kind == kind && $0.defaultName == defaultName })?.type,
         !Self.migrates(owner, to: type), !Self.migrates(type, to: owner)
       {
         let clash: String =
@@ -50,7 +54,8 @@ package final class TypeRegistry: Sendable {
           case .collection: "the keys '\(defaultName):…': give one of them a collectionName"
           case .queue: "the queue '\(defaultName)': give one of them a `static let queue`"
           }
-        refusal = TernError(.configuration, "\(String(reflecting: type)) and \(String(reflecting: owner)) would share \(clash)")
+        refusal = TernError(
+          .configuration, "\(String(reflecting: type)) and \(String(reflecting: owner)) would share \(clash)")
       }
       entries.append(Entry(type: type, kind: kind, defaultName: defaultName, refusal: refusal))
       return refusal

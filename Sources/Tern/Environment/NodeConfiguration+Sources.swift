@@ -17,9 +17,9 @@ extension Node.Configuration {
   }
 
   #if Configuration
-    /// Reads the settings from swift-configuration, with the providers of the program's reader. The keys are listed in <doc:Operating>;
-    /// with `reader.scoped(to: "tern")` they are below `tern`. Missing settings keep their defaults. Needs the package trait
-    /// `Configuration`.
+    /// Reads the settings from swift-configuration, with the providers of the program's reader. The keys are listed in
+    /// <doc:Operating>; with `reader.scoped(to: "tern")` they are below `tern`. Missing settings keep their defaults.
+    /// Needs the package trait `Configuration`.
     ///
     /// - Throws: ``TernError/Code/configuration`` for a value that means nothing.
     public init(reader: ConfigReader) throws(TernError) {
@@ -46,14 +46,18 @@ extension Node.Configuration {
     metricsLabel = values.text(.metricsLabel)
     text = values.text(.text) ?? text
     cluster = try Cluster(&values)
-    if cluster != nil, replicaOf != nil { throw values.error(.replicaOf, "cannot be set in a cluster, which elects its leader") }
+    if cluster != nil, replicaOf != nil {
+      throw values.error(.replicaOf, "cannot be set in a cluster, which elects its leader")
+    }
     slips = values.slips
   }
 
   private mutating func takeStorage(_ values: inout SettingValues) throws(TernError) {
     directory = try values.place(.directory)
     if let directory { directorySource = (name: values.source.name(of: .directory), path: directory) }
-    if directory == "" { throw values.error(.directory, "is empty. Name a folder, or remove it to keep the data in memory only") }
+    if directory == "" {
+      throw values.error(.directory, "is empty. Name a folder, or remove it to keep the data in memory only")
+    }
     let choices: KeyValuePairs<String, Persistence> = [
       "none": .none, "snapshots": .snapshots, "always": .appendOnly(.always), "everysec": .appendOnly(.everySecond),
       "no": .appendOnly(.never),
@@ -62,7 +66,10 @@ extension Node.Configuration {
     if let chosen: Persistence = try values.choice(.persistence, choices) {
       persistence = chosen
       let finding: String =
-        "\(values.source.name(of: .persistence)) contradicts \(fileName), which decides: set 'appendonly', 'appendfsync' and 'save' there"
+        """
+        \(values.source.name(of: .persistence)) contradicts \(fileName), which decides: set 'appendonly', \
+        'appendfsync' and 'save' there
+        """
       values.slips.append(SettingSlip(.refuse, finding, unless: .fileAgrees(chosen)))
     } else if directory != nil {
       let finding: String = "The node only writes snapshots, because \(fileName) does not say 'appendonly yes'"
@@ -80,7 +87,9 @@ extension Node.Configuration.TLS {
       values.noteDependents(of: .certificate)
       return nil
     }
-    guard let key: String = values.text(.key) else { throw values.error(.key, "is missing: the file of the certificate's key") }
+    guard let key: String = values.text(.key) else {
+      throw values.error(.key, "is missing: the file of the certificate's key")
+    }
     if certificate.isEmpty, !key.isEmpty { throw values.error(.certificate, "is empty, although there is a key") }
     if certificate.isEmpty { values.warn(.certificate, "is empty, so the node's port is not encrypted") }
     let clients: ClientCertificates? = try values.choice(
@@ -97,12 +106,15 @@ extension Node.Configuration.Cluster {
       values.noteDependents(of: .join)
       return nil
     }
-    if names.isEmpty { throw values.error(join == nil ? .members : .join, "is empty. Name the instances, or remove it to run alone") }
+    if names.isEmpty {
+      throw values.error(join == nil ? .members : .join, "is empty. Name the instances, or remove it to run alone")
+    }
     for key in [SettingKey.size, .replaceAfter] where join == nil && values.text(key) != nil {
       values.warn(key, "has no effect on a fixed list of members")
     }
     self.init(
-      name: values.text(.name) ?? "mymaster", members: members ?? [], quorum: try values.number(.quorum), own: values.text(.own),
+      name: values.text(.name) ?? "mymaster", members: members ?? [], quorum: try values.number(.quorum),
+      own: values.text(.own),
       sentinelPort: try values.port(.sentinelPort))
     discovery = join.map { .names($0) }
     zone = values.text(.zone)

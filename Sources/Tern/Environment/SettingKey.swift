@@ -1,6 +1,7 @@
 /// A setting that the environment or swift-configuration can give.
 package enum SettingKey: String, CaseIterable {
-  case port, addresses, unixSocket, directory, persistence, backup, restore, replicaOf, password, secondPassword, file, text, metricsLabel
+  case port, addresses, unixSocket, directory, persistence, backup, restore, replicaOf, password, secondPassword, file,
+    text, metricsLabel
   case leaderTimeout = "leaderTimeoutMilliseconds"
   case certificate = "tls.certificate"
   case key = "tls.key"
@@ -26,13 +27,16 @@ package enum SettingKey: String, CaseIterable {
   var path: [String] { rawValue.split(separator: ".").map(String.init) }
 
   /// `cluster.sentinelPort` is `TERN_CLUSTER_SENTINEL_PORT`.
-  var variable: String { "TERN_" + rawValue.map { $0 == "." ? "_" : ($0.isUppercase ? "_" : "") + $0.uppercased() }.joined() }
+  var variable: String {
+    "TERN_" + rawValue.map { $0 == "." ? "_" : ($0.isUppercase ? "_" : "") + $0.uppercased() }.joined()
+  }
 
   var isSecret: Bool { [.password, .secondPassword, .keyPassword].contains(self) }
 
   /// Without it, a node looks healthy while its data is at risk.
   var isEssential: Bool {
-    [.directory, .persistence, .backup, .restore, .replicaOf, .password, .certificate, .authority, .join, .members].contains(self)
+    [.directory, .persistence, .backup, .restore, .replicaOf, .password, .certificate, .authority, .join, .members]
+      .contains(self)
   }
 
   /// Names that people use by mistake, without `TERN_`. Most are directives, or variables of other servers.
@@ -51,7 +55,11 @@ package enum SettingKey: String, CaseIterable {
     case .keyPassword: ["TLS_KEY_FILE_PASS"]
     case .authority: ["TLS_CA", "TLS_CA_FILE", "TLS_CA_CERT", "TLS_CA_CERT_FILE"]
     case .clientCertificates: ["TLS_AUTH_CLIENTS"]
-    case .join: ["JOIN", "PEERS", "SEEDS", "CLUSTER_PEERS", "CLUSTER_SEEDS", "CLUSTER_NODES", "CLUSTER_HOSTS", "CLUSTER_DISCOVERY"]
+    case .join:
+      [
+        "JOIN", "PEERS", "SEEDS", "CLUSTER_PEERS", "CLUSTER_SEEDS", "CLUSTER_NODES", "CLUSTER_HOSTS",
+        "CLUSTER_DISCOVERY",
+      ]
     case .members: ["MEMBERS"]
     case .votes: ["VOTES", "CLUSTER_VOTER", "CLUSTER_VOTING"]
     case .zone: ["AVAILABILITY_ZONE"]

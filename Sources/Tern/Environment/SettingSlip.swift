@@ -3,7 +3,8 @@ internal import TernNode
 
 /// A likely mistake in the environment.
 ///
-/// It is judged when the node is created, by the complete configuration: a program may read `TERN_DIR` itself, and set the directory.
+/// It is judged when the node is created, by the complete configuration: a program may read `TERN_DIR` itself, and set
+/// the directory.
 struct SettingSlip: Sendable {
   enum Reaction { case refuse, warn, mention, ignore }
 
@@ -30,7 +31,8 @@ struct SettingSlip: Sendable {
 
 extension Node.Configuration {
   /// Validates the configuration, and returns the slips that do not prevent a start.
-  func reviewed(with modules: NodeModules) throws(TernError) -> (settings: TernNode.Configuration, slips: [SettingSlip]) {
+  func reviewed(with modules: NodeModules) throws(TernError) -> (settings: TernNode.Configuration, slips: [SettingSlip])
+  {
     let settings: TernNode.Configuration
     do throws(TernError) {
       settings = try validated(with: modules)
@@ -65,7 +67,9 @@ extension Node.Configuration {
     case .fileAgrees(let wanted):
       guard file != nil else { return true }
       guard let wanted else { return given.contains("appendonly") || given.contains("save") }
-      guard case .appendOnly(let sync) = wanted else { return !settings.appendonly && settings.keepsData == (wanted == .snapshots) }
+      guard case .appendOnly(let sync) = wanted else {
+        return !settings.appendonly && settings.keepsData == (wanted == .snapshots)
+      }
       return settings.appendonly && settings.appendfsync.rawValue == sync.rawValue
     }
   }

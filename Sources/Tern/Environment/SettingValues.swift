@@ -15,7 +15,9 @@ struct SettingValues {
 
   func text(_ key: SettingKey) -> String? { source.value(of: key).map(Self.cleaned) }
 
-  func list(_ key: SettingKey) -> [String]? { text(key)?.split { $0 == "," || $0.isWhitespace }.map { Self.cleaned(String($0)) } }
+  func list(_ key: SettingKey) -> [String]? {
+    text(key)?.split { $0 == "," || $0.isWhitespace }.map { Self.cleaned(String($0)) }
+  }
 
   func parsed<Value>(_ key: SettingKey, as wanted: String, _ parse: (String) -> Value?) throws(TernError) -> Value? {
     guard let text: String = text(key) else { return nil }
@@ -35,7 +37,8 @@ struct SettingValues {
 
   mutating func port(_ key: SettingKey) throws(TernError) -> Int? {
     guard let text: String = text(key), ServiceLink.isAddress(text) else { return try number(key) }
-    let finding: String = "\(source.name(of: key)) is ignored: \(text) is the address of a Kubernetes service. Set it to a port number"
+    let finding: String =
+      "\(source.name(of: key)) is ignored: \(text) is the address of a Kubernetes service. Set it to a port number"
     slips.append(SettingSlip(.warn, finding, unless: .isSet(key)))
     return nil
   }
@@ -43,7 +46,9 @@ struct SettingValues {
   /// A password is never changed, since other members and clients may have the same bytes.
   mutating func secret(_ key: SettingKey) -> String? {
     guard let typed: String = source.value(of: key) else { return nil }
-    if typed != Self.cleaned(typed) { warn(key, "has quotes, a space or a line end around it, and they are part of the password") }
+    if typed != Self.cleaned(typed) {
+      warn(key, "has quotes, a space or a line end around it, and they are part of the password")
+    }
     return typed
   }
 
@@ -59,7 +64,10 @@ struct SettingValues {
       return typed
     }
     if needsShell {
-      throw error(key, "must be a plain path without variables, '~' or a comment, not \(Credentials.hidden(in: path).debugDescription)")
+      throw error(
+        key,
+        "must be a plain path without variables, '~' or a comment, not \(Credentials.hidden(in: path).debugDescription)"
+      )
     }
     return path
   }
@@ -75,16 +83,21 @@ struct SettingValues {
     slips.append(SettingSlip(.refuse, finding, unless: .isSet(key), then: .warn))
   }
 
-  mutating func warn(_ key: SettingKey, _ predicate: String) { slips.append(SettingSlip(.warn, "\(source.name(of: key)) \(predicate)")) }
+  mutating func warn(_ key: SettingKey, _ predicate: String) {
+    slips.append(SettingSlip(.warn, "\(source.name(of: key)) \(predicate)"))
+  }
 
-  func error(_ key: SettingKey, _ predicate: String) -> TernError { TernError(.configuration, "\(source.name(of: key)) \(predicate)") }
+  func error(_ key: SettingKey, _ predicate: String) -> TernError {
+    TernError(.configuration, "\(source.name(of: key)) \(predicate)")
+  }
 
   /// Removes the white space and a pair of quotes around a value.
   private static func cleaned(_ typed: String) -> String {
     var text: Substring = typed.drop(while: \.isWhitespace)
     while text.last?.isWhitespace == true { text.removeLast() }
     let inner: Substring = text.dropFirst().dropLast()
-    guard text.count > 1, let quote = text.first, "\"'".contains(quote), text.last == quote, !inner.contains(quote) else {
+    guard text.count > 1, let quote = text.first, "\"'".contains(quote), text.last == quote, !inner.contains(quote)
+    else {
       return String(text)
     }
     return String(inner)

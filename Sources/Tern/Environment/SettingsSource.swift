@@ -30,11 +30,14 @@ struct EnvironmentSettings: SettingsSource {
     let known: Set<String> = Set(SettingKey.allCases.map(\.variable) + Self.others)
     var slips: [SettingSlip] = []
     var unrelated: [String] = []
-    for (name, value) in variables.sorted(by: { $0.key < $1.key }) where !known.contains(name) && !ServiceLink.includes(name, value) {
+    for (name, value) in variables.sorted(by: { $0.key < $1.key })
+    where !known.contains(name) && !ServiceLink.includes(name, value) {
       if let slip = slip(name, value) { slips.append(slip) } else if name.hasPrefix("TERN_") { unrelated.append(name) }
     }
     guard !unrelated.isEmpty else { return slips }
-    return slips + [SettingSlip(.mention, "These variables are not settings of the node: \(unrelated.joined(separator: ", "))")]
+    return slips + [
+      SettingSlip(.mention, "These variables are not settings of the node: \(unrelated.joined(separator: ", "))")
+    ]
   }
 
   private func slip(_ name: String, _ value: String) -> SettingSlip? {
@@ -43,7 +46,9 @@ struct EnvironmentSettings: SettingsSource {
     let misspelled: SettingKey? = parsed.misspelledKey
     if let key = misspelled ?? parsed.similarKey, variables[key.variable] == nil {
       let text: String = "\(finding): use \(key.variable)" + (key.isSecret ? ", with the password itself" : "")
-      guard misspelled != nil else { return SettingSlip(.warn, "\(finding), but \(key.variable) is", unless: .isSet(key)) }
+      guard misspelled != nil else {
+        return SettingSlip(.warn, "\(finding), but \(key.variable) is", unless: .isSet(key))
+      }
       let isOff: Bool = ["", "no", "false", "0"].contains(value.lowercased())
       return SettingSlip(key.isEssential && !isOff ? .refuse : .warn, text, unless: .isSet(key), then: .warn)
     }
@@ -51,11 +56,13 @@ struct EnvironmentSettings: SettingsSource {
     let words: [Substring] = name.lowercased().split(separator: "_")
     let spellings: [String] = [words.joined(separator: "-"), words.dropFirst().joined(separator: "-")]
     guard let directive: String = spellings.compactMap({ Directive.named($0.utf8)?.name }).first else { return nil }
-    return SettingSlip(.warn, "\(finding): put the directive '\(directive)' into TERN_TEXT", unless: .hasDirective(directive))
+    return SettingSlip(
+      .warn, "\(finding): put the directive '\(directive)' into TERN_TEXT", unless: .hasDirective(directive))
   }
 }
 
-/// The variables that Kubernetes adds for each service, such as `TERN_PORT=tcp://10.0.0.1:6379` for one that is called `tern`.
+/// The variables that Kubernetes adds for each service, such as `TERN_PORT=tcp://10.0.0.1:6379` for one that is called
+/// `tern`.
 enum ServiceLink {
   private static let protocols: [String] = ["tcp", "udp", "sctp"]
 
@@ -74,12 +81,14 @@ enum ServiceLink {
     func value(of key: SettingKey) -> String? { value(at: key.path, isSecret: key.isSecret) }
     func name(of key: SettingKey) -> String { key.rawValue }
 
-    /// A reader cannot list its keys, and its scope may include those of the program. So only common mistakes are found, and none is fatal.
+    /// A reader cannot list its keys, and its scope may include those of the program. So only common mistakes are
+    /// found, and none is fatal.
     var strays: [SettingSlip] {
       SettingKey.allCases.filter { $0.isEssential && value(of: $0) == nil }.compactMap { key in
         let paths: [[String]] = key.mistakenNames.map { $0.lowercased().split(separator: "_").map(String.init) }
         guard let path: [String] = paths.first(where: { value(at: $0, isSecret: true) != nil }) else { return nil }
-        return SettingSlip(.warn, "\(path.joined(separator: ".")) is not a setting of Tern, but \(key.rawValue) is", unless: .isSet(key))
+        return SettingSlip(
+          .warn, "\(path.joined(separator: ".")) is not a setting of Tern, but \(key.rawValue) is", unless: .isSet(key))
       }
     }
 
@@ -89,7 +98,8 @@ enum ServiceLink {
       if let text = reader.string(forKey: key, isSecret: isSecret) { return text }
       if let number = reader.int(forKey: key, isSecret: isSecret) { return "\(number)" }
       if let flag = reader.bool(forKey: key, isSecret: isSecret) { return flag ? "yes" : "no" }
-      return reader.stringArray(forKey: key, isSecret: isSecret)?.joined(separator: path == SettingKey.text.path ? "\n" : ",")
+      return reader.stringArray(forKey: key, isSecret: isSecret)?.joined(
+        separator: path == SettingKey.text.path ? "\n" : ",")
     }
   }
 #endif

@@ -8,7 +8,8 @@ struct VariableName {
   let words: [String]
 
   private static let synonyms: [Substring: String] = [
-    "DIR": "DIRECTORY", "FOLDER": "DIRECTORY", "CERT": "CERTIFICATE", "CRT": "CERTIFICATE", "CA": "AUTHORITY", "SSL": "TLS",
+    "DIR": "DIRECTORY", "FOLDER": "DIRECTORY", "CERT": "CERTIFICATE", "CRT": "CERTIFICATE", "CA": "AUTHORITY",
+    "SSL": "TLS",
     "PASS": "PASSWORD", "PASSWD": "PASSWORD", "MS": "MILLISECONDS", "SECONDS": "MILLISECONDS",
   ]
 
@@ -22,7 +23,9 @@ struct VariableName {
   var misspelledKey: SettingKey? {
     guard prefix == "TERN" else { return nil }
     return SettingKey.allCases.first { key in
-      ([key.variable] + key.mistakenNames.map { "TERN_" + $0 }).contains { VariableName($0).words.joined() == words.joined() }
+      ([key.variable] + key.mistakenNames.map { "TERN_" + $0 }).contains {
+        VariableName($0).words.joined() == words.joined()
+      }
     }
       ?? firstKey { other in
         // One letter makes another word of a short one: TEST is not TEXT.

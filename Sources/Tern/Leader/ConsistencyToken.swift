@@ -1,8 +1,8 @@
 package import TernNode
 
 /// A position in the history of a cluster's data, for instance after one of your writes. A node that is read with
-/// ``ReadConsistency/after(_:)`` answers when it has reached that position. To pass a token to another process (in a cookie or a header),
-/// use its ``description``; it is also Codable.
+/// ``ReadConsistency/after(_:)`` answers when it has reached that position. To pass a token to another process (in a
+/// cookie or a header), use its ``description``; it is also Codable.
 public struct ConsistencyToken: Hashable, Sendable, Codable, LosslessStringConvertible {
   package let position: HistoryPosition
 
@@ -15,7 +15,9 @@ public struct ConsistencyToken: Hashable, Sendable, Codable, LosslessStringConve
     // By bytes, as a walk over characters takes longer than the write.
     for line in Array(text.utf8).split(whereSeparator: { $0 == 10 || $0 == 13 }) {
       if line.starts(with: "master_replid:".utf8) { id = String(decoding: line.dropFirst(14), as: UTF8.self) }
-      if line.starts(with: "master_repl_offset:".utf8) { offset = Int64(String(decoding: line.dropFirst(19), as: UTF8.self)) }
+      if line.starts(with: "master_repl_offset:".utf8) {
+        offset = Int64(String(decoding: line.dropFirst(19), as: UTF8.self))
+      }
     }
     guard let id, id.utf8.count == 40, let offset, offset >= 0 else { return nil }
     position = HistoryPosition(replid: id, offset: offset)
@@ -35,7 +37,8 @@ public struct ConsistencyToken: Hashable, Sendable, Codable, LosslessStringConve
   public init(from decoder: any Decoder) throws {
     let text = try decoder.singleValueContainer().decode(String.self)
     guard let token = ConsistencyToken(text) else {
-      throw DecodingError.dataCorrupted(.init(codingPath: decoder.codingPath, debugDescription: "'\(text)' is not a consistency token"))
+      throw DecodingError.dataCorrupted(
+        .init(codingPath: decoder.codingPath, debugDescription: "'\(text)' is not a consistency token"))
     }
     self = token
   }
@@ -48,7 +51,8 @@ public struct ConsistencyToken: Hashable, Sendable, Codable, LosslessStringConve
 }
 
 extension Node {
-  /// The position of this node's data: everything that it has applied, acknowledged or not. After a local write, the token covers it.
+  /// The position of this node's data: everything that it has applied, acknowledged or not. After a local write, the
+  /// token covers it.
   ///
   /// - Throws: ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
   public var token: ConsistencyToken {

@@ -72,7 +72,8 @@ package struct ForwardedBatch: Sendable {
     if let invalid { throw invalid }
   }
 
-  /// Whether a second run could have another result because of the first. That includes a cursor of a search, which would skip rows.
+  /// Whether a second run could have another result because of the first. That includes a cursor of a search, which
+  /// would skip rows.
   var hasEffects: Bool { writes || commands.contains { $0.name == "FT.CURSOR" } }
 
   // MARK: over a connection
@@ -122,7 +123,8 @@ package struct ForwardedBatch: Sendable {
         let first = values.lazy.compactMap(\.errorLine).first ?? line
         let hasRun: Bool = values.contains { $0.errorLine == nil } || runsScripts && !NotLeading.isSaid(by: first)
         if hasEffects, values.first?.errorLine != nil, hasRun {
-          throw TernError(.outcomeUnknown, "the leader refused MULTI, and may have run the commands one by one: \(first)")
+          throw TernError(
+            .outcomeUnknown, "the leader refused MULTI, and may have run the commands one by one: \(first)")
         }
         if NotLeading.isSaid(by: first) || NotLeading.isSaid(by: line) { return .again(first) }
         throw TernError(CommandError(first))
@@ -139,7 +141,11 @@ package struct ForwardedBatch: Sendable {
     if writes, let disk, disk.elements?.first?.integerValue ?? 0 < 1 {
       throw TernError(
         .outcomeUnknown,
-        "UNCERTAIN the leader's disk did not take the write in time (\(disk.errorLine ?? "no answer")); it may or may not survive")
+        """
+        UNCERTAIN the leader's disk did not take the write in time (\(disk.errorLine ?? "no answer")); it may or \
+        may not survive
+        """
+      )
     }
     if wantsToken, token == nil {
       if !isTransaction, let line: String = replies.first?.errorLine, let command: KeyspaceRequest = commands.first {
@@ -153,7 +159,8 @@ package struct ForwardedBatch: Sendable {
     return .done(Outcome(replies: zip(commands, replies).map { Self.result($1, of: $0, tellsWrites) }, token: token))
   }
 
-  /// A script can write, and then answer with the same code. Where the leader does not tell, only Redis's own words are believed.
+  /// A script can write, and then answer with the same code. Where the leader does not tell, only Redis's own words are
+  /// believed.
   private func saysNotLeading(_ line: String, _ tellsWrites: Bool) -> Bool {
     guard NotLeading.isSaid(by: line), !line.hasSuffix(CommandError.writtenMark) else { return false }
     return !runsScripts || tellsWrites || NotLeading.redisLines.contains(where: line.hasPrefix)
@@ -166,7 +173,9 @@ package struct ForwardedBatch: Sendable {
 
   /// From the relay's answer, or the text of `INFO replication`.
   static func token(_ value: RESPValue) -> ConsistencyToken? {
-    if case .array(let parts) = value, let replid: String = parts.first?.text, let offset: Int64 = parts.last?.integerValue {
+    if case .array(let parts) = value, let replid: String = parts.first?.text,
+      let offset: Int64 = parts.last?.integerValue
+    {
       return ConsistencyToken(HistoryPosition(replid: replid, offset: offset))
     }
     guard let text = value.text, value.errorLine == nil else { return nil }
@@ -187,13 +196,16 @@ package enum NotLeading {
 
   package static func isSaid(by line: String) -> Bool {
     words.contains {
-      line.hasPrefix($0) && (line.utf8.count == $0.utf8.count || line.utf8.dropFirst($0.utf8.count).first == UInt8(ascii: " "))
+      line.hasPrefix($0)
+        && (line.utf8.count == $0.utf8.count || line.utf8.dropFirst($0.utf8.count).first == UInt8(ascii: " "))
     }
   }
 }
 
 extension RESPValue {
-  fileprivate var errorLine: String? { if case .error(let line) = self { String(decoding: line, as: UTF8.self) } else { nil } }
+  fileprivate var errorLine: String? {
+    if case .error(let line) = self { String(decoding: line, as: UTF8.self) } else { nil }
+  }
 }
 
 extension KeyspaceRequest {
@@ -207,12 +219,14 @@ extension KeyspaceRequest {
 
   /// An error reply of another process.
   ///
-  /// - Parameter tellsWrites: The process marks errors of scripts that wrote before they failed. Otherwise each of them may have written.
+  /// - Parameter tellsWrites: The process marks errors of scripts that wrote before they failed. Otherwise each of them
+  ///   may have written.
   package func error(line: String, tellsWrites: Bool = false) -> TernError {
     guard runsWritingScript else { return TernError(line: line) }
     let hasWritten = line.hasSuffix(CommandError.writtenMark)
     let error = TernError(line: hasWritten ? String(line.dropLast(CommandError.writtenMark.count)) : line)
-    let hasNotBegun: Bool = error.serverCode == "NOSCRIPT" || error.serverCode == "NOPERM" && line.contains("no permissions to run")
+    let hasNotBegun: Bool =
+      error.serverCode == "NOSCRIPT" || error.serverCode == "NOPERM" && line.contains("no permissions to run")
     return error.after(write: hasWritten || !tellsWrites && !hasNotBegun)
   }
 
@@ -233,7 +247,9 @@ extension KeyspaceRequest {
   /// - Throws: an error if the command is malformed. Sends nothing.
   package func writes(in table: CommandTable) throws(TernError) -> Bool {
     let found = withViews { views -> Result<Bool, CommandError> in
-      do throws(CommandError) { return .success(try table.hostCommand(views).pointee.flags.isHostWrite) } catch { return .failure(error) }
+      do throws(CommandError) { return .success(try table.hostCommand(views).pointee.flags.isHostWrite) } catch {
+        return .failure(error)
+      }
     }
     do throws(CommandError) { return try found.get() } catch { throw TernError(error) }
   }

@@ -5,7 +5,10 @@ package struct Forwarding: Sendable {
   package let commands: ForwardedCommands
   private let batch: ForwardedBatch
 
-  package init(_ batch: ForwardedBatch, isRelayed: Bool, database: Int, durability: Node.Durability?, withinMilliseconds limit: Int64) {
+  package init(
+    _ batch: ForwardedBatch, isRelayed: Bool, database: Int, durability: Node.Durability?,
+    withinMilliseconds limit: Int64
+  ) {
     var batch: ForwardedBatch = batch
     batch.isRelayed = isRelayed
     batch.isDisk = durability == .disk && batch.writes
@@ -25,7 +28,9 @@ package struct Forwarding: Sendable {
   }
 
   /// - Throws: errors that another attempt would not change.
-  package func verdict(on outcome: Result<[RESPValue], LeaderLinkFailure>) throws(TernError) -> LeaderAttempt<ForwardedBatch.Outcome> {
+  package func verdict(on outcome: Result<[RESPValue], LeaderLinkFailure>) throws(TernError) -> LeaderAttempt<
+    ForwardedBatch.Outcome
+  > {
     switch outcome {
     case .success(let replies): return try batch.verdict(on: replies)
     case .failure(.notSent(let reason)): return .again(reason)
@@ -33,9 +38,11 @@ package struct Forwarding: Sendable {
       if NotLeading.isSaid(by: line) { return .again(line) }
       let said: TernError = TernError(line: line)
       if commands.database != 0, line.hasPrefix("ERR DB index is out of range") {
-        throw TernError(.noSuchDatabase, "there is no database \(commands.database) on the leader", serverCode: said.serverCode)
+        throw TernError(
+          .noSuchDatabase, "there is no database \(commands.database) on the leader", serverCode: said.serverCode)
       }
-      throw [.plain, .asynchronous].contains(commands.durability) ? said : TernError(.refused, line, serverCode: said.serverCode)
+      throw [.plain, .asynchronous].contains(commands.durability)
+        ? said : TernError(.refused, line, serverCode: said.serverCode)
     case .failure(.lost(let reason)):
       guard batch.hasEffects else { return .again(reason) }
       if batch.isRepeatable { return .unclear(reason) }

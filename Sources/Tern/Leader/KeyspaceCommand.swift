@@ -16,10 +16,13 @@ public struct KeyspaceCommand<Value>: Sendable {
   func at(_ fileID: StaticString, _ line: UInt) -> KeyspaceCommand { KeyspaceCommand(request.at(fileID, line), decode) }
 
   func result(of reply: Reply) throws(TernError) -> Value {
-    do { return try decode(reply) } catch let error as TernError { throw error } catch { throw TernError(.other, "\(error)") }
+    do { return try decode(reply) } catch let error as TernError { throw error } catch {
+      throw TernError(.other, "\(error)")
+    }
   }
 
-  /// Converts the reply. As the command has run by now, an error of a command that writes says that the outcome is unknown.
+  /// Converts the reply. As the command has run by now, an error of a command that writes says that the outcome is
+  /// unknown.
   package func decoded(_ reply: Result<Reply, TernError>?, writes: () -> Bool) -> Result<Value, TernError> {
     let problem: TernError
     switch reply {
@@ -41,9 +44,10 @@ extension KeyspaceCommand where Value == Reply {
 }
 
 extension KeyspaceCommand {
-  /// The same command with a converted result. `transform` runs once, after the command: an error that it throws undoes nothing, and has
-  /// ``TernError/isOutcomeUnknown`` set if the command writes.
-  public func map<Other>(_ transform: @escaping @Sendable (Value) throws(TernError) -> Other) -> KeyspaceCommand<Other> {
+  /// The same command with a converted result. `transform` runs once, after the command: an error that it throws undoes
+  /// nothing, and has ``TernError/isOutcomeUnknown`` set if the command writes.
+  public func map<Other>(_ transform: @escaping @Sendable (Value) throws(TernError) -> Other) -> KeyspaceCommand<Other>
+  {
     let decode = self.decode
     return KeyspaceCommand<Other>(request) { try transform(try decode($0)) }
   }

@@ -1,8 +1,9 @@
 internal import TernDrivers
 package import TernEngine
 
-/// Runs commands on the leader of a cluster: a ``Leader``, or its counterpart in the `SimulatedCluster` of the product `TernTesting`. It
-/// has methods for the most used operations. Any other command is `leader.run(.sadd(…))`. Only this package adds conformances.
+/// Runs commands on the leader of a cluster: a ``Leader``, or its counterpart in the `SimulatedCluster` of the product
+/// `TernTesting`. It has methods for the most used operations. Any other command is `leader.run(.sadd(…))`. Only this
+/// package adds conformances.
 public protocol KeyspaceLeading: Sendable {
   /// Converts values of the program's own types to bytes and back (``Key``).
   var coder: any ValueCoder { get }
@@ -27,7 +28,9 @@ public protocol KeyspaceLeading: Sendable {
 
   /// Runs commands as one transaction. See ``Leader``.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
-  func transaction<each Value>(_ commands: repeat KeyspaceCommand<each Value>) async throws -> (repeat Result<each Value, TernError>)
+  func transaction<each Value>(_ commands: repeat KeyspaceCommand<each Value>) async throws -> (
+    repeat Result<each Value, TernError>
+  )
 
   /// The same, for any number of commands with one type of result.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
@@ -55,7 +58,8 @@ package protocol NodeLeading: KeyspaceLeading, CommitHost {
   /// A handle of the same instance, with the database, time limit and durability of `options`.
   func handle(with options: CommitOptions) -> Self
 
-  /// Also asks for the leader's position. So it returns only when this instance shows the write, even if the leader keeps no receipts.
+  /// Also asks for the leader's position. So it returns only when this instance shows the write, even if the leader
+  /// keeps no receipts.
   func runWithPosition<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken)
 
   /// Makes the procedure a command of this instance. Returns why that is not possible.

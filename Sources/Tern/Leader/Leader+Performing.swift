@@ -21,7 +21,8 @@ extension Leader {
     try node.checkSlots(batch.commands)
     // Only the leader can also check the keys that a script does not name.
     var replies: [Result<Reply, TernError>] = []
-    var outcome: ForwardedBatch.Outcome = try await commit(CommandWrite(batch, commitOptions) { replies = try run(batch, in: $0) })
+    var outcome: ForwardedBatch.Outcome = try await commit(
+      CommandWrite(batch, commitOptions) { replies = try run(batch, in: $0) })
     if outcome.replies.isEmpty { outcome.replies = replies }
     return outcome
   }
@@ -45,9 +46,11 @@ extension Leader {
     return outcome
   }
 
-  /// A linearizable read of this instance's data. Returns nil if the caller should ask the leader, since this instance is not up to date, or
-  /// the leader must see each command.
-  package nonisolated(nonsending) func readHere<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value? {
+  /// A linearizable read of this instance's data. Returns nil if the caller should ask the leader, since this instance
+  /// is not up to date, or the leader must see each command.
+  package nonisolated(nonsending) func readHere<Value>(_ body: (borrowing Reader) throws -> Value) async throws
+    -> Value?
+  {
     let board: SnapshotBoard = node.reads.context.board
     guard !node.isStarting, CommandRead.mayUse(board, durability: durability, checksSlots: checksSlots) else {
       return nil
@@ -93,20 +96,29 @@ extension Leader {
     try node.enterCoreTyped(refuses: false) { core in
       let place = core.leaderPlace
       // The position of its log is not final until the first follower connects.
-      if wantsToken, case .at = place, !core.leaderLogs { return (.unknown("this node is not connected to its leader"), false) }
+      if wantsToken, case .at = place, !core.leaderLogs {
+        return (.unknown("this node is not connected to its leader"), false)
+      }
       return (place, core.relay?.carriesProgram == true)
     }
   }
 
   // MARK: this node leads
 
-  private func here(_ batch: ForwardedBatch, until end: ContinuousClock.Instant) async throws -> LeaderAttempt<ForwardedBatch.Outcome> {
+  private func here(_ batch: ForwardedBatch, until end: ContinuousClock.Instant) async throws -> LeaderAttempt<
+    ForwardedBatch.Outcome
+  > {
     do {
       let outcome: ForwardedBatch.Outcome = try await node.readDurably(durability, until: end) { core, now in
-        let replies: [Result<Reply, TernError>] = try core.transact(writes: false, isUndoable: false, now: now) { try run(batch, in: $0) }
-        return ForwardedBatch.Outcome(replies: replies, token: batch.wantsToken ? ConsistencyToken(core.notePosition()) : nil)
+        let replies: [Result<Reply, TernError>] = try core.transact(writes: false, isUndoable: false, now: now) {
+          try run(batch, in: $0)
+        }
+        return ForwardedBatch.Outcome(
+          replies: replies, token: batch.wantsToken ? ConsistencyToken(core.notePosition()) : nil)
       }
-      if !batch.isTransaction, case .failure(let error)? = outcome.replies.first, error.serverCode == NotLeading.indexing {
+      if !batch.isTransaction, case .failure(let error)? = outcome.replies.first,
+        error.serverCode == NotLeading.indexing
+      {
         return .again(error.message)
       }
       return .done(outcome)
@@ -142,7 +154,8 @@ extension Leader {
       let left: Int64 = max(1, (end - node.clock.now).wholeMilliseconds)
       let forwarding: Forwarding = Forwarding(
         batch, isRelayed: route.isRelayed, database: database, durability: durability, withinMilliseconds: left)
-      return try forwarding.verdict(on: await PendingCall.forward(forwarding.commands, route, from: node, withinMilliseconds: left))
+      return try forwarding.verdict(
+        on: await PendingCall.forward(forwarding.commands, route, from: node, withinMilliseconds: left))
     }
   }
 }

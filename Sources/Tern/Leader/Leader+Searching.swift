@@ -5,15 +5,16 @@ extension KeyspaceRequest {
   var isSearch: Bool { bytes.first == UInt8(ascii: "F") && ["FT.SEARCH", "FT.AGGREGATE", "FT.TAGVALS"].contains(name) }
 }
 
-/// A node moves a client's long query to a snapshot, and lets the client wait for an index. A call within the process cannot be suspended by
-/// the engine, so it does the same for itself.
+/// A node moves a client's long query to a snapshot, and lets the client wait for an index. A call within the process
+/// cannot be suspended by the engine, so it does the same for itself.
 extension Leader {
   func search(_ request: KeyspaceRequest) async throws -> Reply {
     let end: ContinuousClock.Instant = node.clock.after(limit)
     let host: NodeRecordHost = NodeRecordHost(node: node)
     // Only the node's own engine makes cursors expire, so it gets the first attempt.
     var usesSnapshot: Bool =
-      request.name != "FT.AGGREGATE" || !request.words.contains { String(decoding: $0, as: UTF8.self).uppercased() == "WITHCURSOR" }
+      request.name != "FT.AGGREGATE"
+      || !request.words.contains { String(decoding: $0, as: UTF8.self).uppercased() == "WITHCURSOR" }
     while true {
       let leads: Bool = try await node.whenUnlocked(until: end) { host.leads }
       do throws(any Error) {

@@ -1,8 +1,8 @@
 internal import TernEngine
 
 extension KeyspaceLeading {
-  /// Reads, changes and writes the value at `key` on the leader, from any node; `nil` removes it. The key keeps its lifetime. Returns the new
-  /// value. Stored fields that `Value` does not know survive (<doc:Evolving>).
+  /// Reads, changes and writes the value at `key` on the leader, from any node; `nil` removes it. The key keeps its
+  /// lifetime. Returns the new value. Stored fields that `Value` does not know survive (<doc:Evolving>).
   ///
   /// No concurrent write is lost: if the value has changed since it was read, `change` runs again on the new one.
   ///

@@ -1,11 +1,14 @@
 internal import TernEngine
 
-/// The most used commands, by the names that ``Node`` has for them. A ``Leader`` also has all others, by valkey-swift's names.
+/// The most used commands, by the names that ``Node`` has for them. A ``Leader`` also has all others, by valkey-swift's
+/// names.
 extension KeyspaceLeading {
   /// The string at `key`, or nil if there is none.
   ///
   /// - Throws: as ``run(_:)``; ``TernError/Code/notConvertible`` if its bytes cannot be read as `Value`.
-  public func get<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) async throws -> Value? {
+  public func get<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) async throws
+    -> Value?
+  {
     try await run(.get(key))?.converted(at: key)
   }
 
@@ -17,7 +20,9 @@ extension KeyspaceLeading {
   }
 
   /// Sets `key` to `value`, whatever it held. Without `expiresIn` it does not expire. Times are in whole milliseconds.
-  public func set(_ key: some KeyspaceBytes, _ value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil) async throws {
+  public func set(_ key: some KeyspaceBytes, _ value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil)
+    async throws
+  {
     try await run(.set(key, to: value, expiresIn: lifetime))
   }
 
@@ -29,7 +34,8 @@ extension KeyspaceLeading {
 
   /// Sets one field of the hash at `key`. Returns whether it is new.
   @discardableResult
-  public func hset(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes) async throws -> Bool {
+  public func hset(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes) async throws -> Bool
+  {
     try await run(.hset(key, data: [.init(field: field, value: value)])) > 0
   }
 
@@ -46,7 +52,8 @@ extension KeyspaceLeading {
   /// Whether `key` exists, with any kind of value.
   public func exists(_ key: some KeyspaceBytes) async throws -> Bool { try await run(.exists(keys: [key])) > 0 }
 
-  /// Lets `key` expire after `lifetime`, in whole milliseconds; one that is not positive removes it at once. Returns whether the key existed.
+  /// Lets `key` expire after `lifetime`, in whole milliseconds; one that is not positive removes it at once. Returns
+  /// whether the key existed.
   @discardableResult
   public func expire(_ key: some KeyspaceBytes, in lifetime: Duration) async throws -> Bool {
     try await run(.pexpire(key, milliseconds: Int(clamping: lifetime.wholeMilliseconds))) > 0
@@ -63,7 +70,9 @@ extension KeyspaceLeading {
   /// The decoded value at `key`, whose lifetime becomes `lifetime`; nil if there is none.
   ///
   /// - Throws: as `get`.
-  public nonisolated(nonsending) func get<Value: Decodable>(_ key: Key<Value>, expiresIn lifetime: Duration) async throws -> Value? {
+  public nonisolated(nonsending) func get<Value: Decodable>(_ key: Key<Value>, expiresIn lifetime: Duration)
+    async throws -> Value?
+  {
     let renewed = GETEX.Expiration.milliseconds(Int(clamping: lifetime.wholeMilliseconds))
     guard let bytes = try await run(.getex(key, expiration: renewed)) else { return nil }
     return try coder.value(Value.self, in: bytes, at: key.name)
@@ -72,7 +81,9 @@ extension KeyspaceLeading {
   /// Sets `key` to an encoded value.
   ///
   /// - Throws: as ``run(_:)``; ``TernError/Code/notEncodable``.
-  public nonisolated(nonsending) func set<Value: Encodable>(_ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil)
+  public nonisolated(nonsending) func set<Value: Encodable>(
+    _ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil
+  )
     async throws
   {
     try await set(key.name, coder.bytes(of: value), expiresIn: lifetime)
@@ -108,8 +119,8 @@ extension Leader {
   ///
   /// - Throws: as ``run(_:)``; ``TernError/Code/notConvertible`` if the ``coder`` cannot read it.
   public nonisolated(nonsending) func get<Value: Decodable>(_ key: Key<Value>) async throws -> Value? {
-    // This repeats the method of `KeyspaceLeading`, as the compiler would otherwise prefer the plain `GET`, which only a leader has as a
-    // method.
+    // This repeats the method of `KeyspaceLeading`, as the compiler would otherwise prefer the plain `GET`, which only
+    // a leader has as a method.
     guard let bytes = try await run(.get(key)) else { return nil }
     return try coder.value(Value.self, in: bytes, at: key.name)
   }

@@ -4,9 +4,10 @@ internal import TernNode
 
 /// Commands that wait, from any node.
 ///
-/// The task waits here, until this node's copy of the data has an element. It then sends the command in a transaction, where it does not
-/// block. If another consumer was faster, the wait goes on. So the leader never holds a waiting command: that would occupy a connection,
-/// and each failover or cancellation would leave it unknown whether an element was taken.
+/// The task waits here, until this node's copy of the data has an element. It then sends the command in a transaction,
+/// where it does not block. If another consumer was faster, the wait goes on. So the leader never holds a waiting
+/// command: that would occupy a connection, and each failover or cancellation would leave it unknown whether an element
+/// was taken.
 extension Leader {
   /// Finds what changes no key: pending entries of a stream that have become idle, and a group's new position.
   private static let recheckInterval: Duration = .seconds(1)
@@ -75,7 +76,8 @@ extension Leader {
     try node.check(HostThread.current)
   }
 
-  /// Sets the signal when a key of the command changes, or this node's role does. Returns the id of the session that waits.
+  /// Sets the signal when a key of the command changes, or this node's role does. Returns the id of the session that
+  /// waits.
   private func watch(_ command: WaitingCommand, _ signal: WakeSignal) throws(TernError) -> Int64 {
     try node.enterCoreTyped(refuses: false) { (core) throws(TernError) in
       let engine: Engine = core.engine
@@ -83,7 +85,8 @@ extension Leader {
       let session: Session = engine.openOwnSession(address: "in-process")
       command.request.withViews { words in
         engine.block(
-          session, on: words[command.keyRange].map { keyspace.key($0.buffer) }, in: database, for: command.type, wakesOnRemoval: true,
+          session, on: words[command.keyRange].map { keyspace.key($0.buffer) }, in: database, for: command.type,
+          wakesOnRemoval: true,
           deadline: nil, completion: { _ in signal.set() }, attempt: { _ in true })
       }
       return session.id

@@ -2,40 +2,44 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// Runs commands on the leader of a cluster. If this node leads, it runs them itself. Otherwise it sends them to the leader, over a
-/// connection that all callers share. ``Node/leader`` returns one, at no cost.
+/// Runs commands on the leader of a cluster. If this node leads, it runs them itself. Otherwise it sends them to the
+/// leader, over a connection that all callers share. ``Node/leader`` returns one, at no cost.
 ///
 /// New code uses ``TernKeyspace`` instead, which has the same guarantees.
 ///
-/// Results and errors are those of the leader. A call is tried until ``limit`` is over, so a failover is a pause and not an error. A write is
-/// applied once, also if its reply is lost, and returns when this instance shows it: see <doc:AnyNode>.
+/// Results and errors are those of the leader. A call is tried until ``limit`` is over, so a failover is a pause and
+/// not an error. A write is applied once, also if its reply is lost, and returns when this instance shows it: see
+/// <doc:AnyNode>.
 /// Reads are linearizable where writes wait for a
 /// quorum (`tern-durability quorum`). Otherwise they return the primary's latest data.
 ///
-/// Swift closures cannot be sent: ``Node/write(database:fileID:line:_:)-q74t`` on a node that does not lead throws ``TernError/Code/readOnly``,
-/// with a message that names the leader. For changes that must happen together or not at all, use `node.transaction`.
+/// Swift closures cannot be sent: ``Node/write(database:fileID:line:_:)-q74t`` on a node that does not lead throws
+/// ``TernError/Code/readOnly``, with a message that names the leader. For changes that must happen together or not at
+/// all, use `node.transaction`.
 ///
-/// After a mirror's switch, the calls on database 0 go to its target, as those of a ``RedisClusterKeyspace`` do: see <doc:Growing>.
+/// After a mirror's switch, the calls on database 0 go to its target, as those of a ``RedisClusterKeyspace`` do: see
+/// <doc:Growing>.
 public struct Leader: Sendable {
   let node: Node
   /// The number of the database.
   public let database: Int
   /// How long a call may take, including the wait for a leader and further attempts.
   public let limit: Duration
-  /// How durable a write must be before a call returns; nil: as the leader is configured (by a quorum in a cluster that has one, otherwise
-  /// only applied).
+  /// How durable a write must be before a call returns; nil: as the leader is configured (by a quorum in a cluster that
+  /// has one, otherwise only applied).
   public let durability: Node.Durability?
   /// After a mirror's switch, calls go to its target.
   var followsSwitch: Bool = true
 
   /// Runs one command on the leader, on ``database``.
   ///
-  /// - Throws: the command's error reply. ``TernError/Code/unavailable``: no leader accepted it in time, and nothing was applied.
-  ///   ``TernError/Code/outcomeUnknown``: it was sent, and the time was over or the task was cancelled before its outcome was
-  ///   known. ``TernError/Code/refused``: this leader cannot promise the durability. ``TernError/Code/noSuchDatabase``: the
-  ///   leader does not have this database, and nothing was applied. ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
-  ///   `CancellationError`: nothing was applied. A reply that cannot be converted to `Value` is an error too, with
-  ///   ``TernError/isOutcomeUnknown`` set if the command writes.
+  /// - Throws: the command's error reply. ``TernError/Code/unavailable``: no leader accepted it in time, and nothing
+  ///   was applied. ``TernError/Code/outcomeUnknown``: it was sent, and the time was over or the task was cancelled
+  ///   before its outcome was known. ``TernError/Code/refused``: this leader cannot promise the durability.
+  ///   ``TernError/Code/noSuchDatabase``: the leader does not have this database, and nothing was applied.
+  ///   ``TernError/Code/notRunning``, ``TernError/Code/reentrant``. `CancellationError`: nothing was applied. A reply
+  ///   that cannot be converted to `Value` is an error too, with ``TernError/isOutcomeUnknown`` set if the command
+  ///   writes.
   @discardableResult @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value {
     // The attributes keep each typed method from getting its own copy, which would add a sixth to this module's code.
@@ -52,15 +56,19 @@ public struct Leader: Sendable {
     }
   }
 
-  /// As ``run(_:)``, and also returns the position in the leader's log after the command. With ``ReadConsistency/after(_:)`` any node shows
-  /// what was written.
+  /// As ``run(_:)``, and also returns the position in the leader's log after the command. With
+  /// ``ReadConsistency/after(_:)`` any node shows what was written.
   @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
-  public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken) {
+  public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (
+    value: Value, token: ConsistencyToken
+  ) {
     obstacles?.noteMissing("tokens from runWithToken", advice: "use node.keyspace")
     return try await runWithPosition(command)
   }
 
-  package func runWithPosition<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken) {
+  package func runWithPosition<Value>(_ command: KeyspaceCommand<Value>) async throws -> (
+    value: Value, token: ConsistencyToken
+  ) {
     var batch = ForwardedBatch([command.request], node)
     batch.wantsToken = true
     let outcome = try await perform(batch)
@@ -71,9 +79,9 @@ public struct Leader: Sendable {
     return (value, token)
   }
 
-  /// Runs commands on the leader as one transaction (`MULTI`, `EXEC`), which others see as a whole. As in Redis, a command that fails does
-  /// not undo the others: each has its own result. If a command is malformed, none of them runs. For changes that must happen together or
-  /// not at all, such as a transfer of money, use `node.transaction`.
+  /// Runs commands on the leader as one transaction (`MULTI`, `EXEC`), which others see as a whole. As in Redis, a
+  /// command that fails does not undo the others: each has its own result. If a command is malformed, none of them
+  /// runs. For changes that must happen together or not at all, such as a transfer of money, use `node.transaction`.
   ///
   /// - Throws: as ``run(_:)``, except for errors of the commands themselves.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
@@ -107,7 +115,9 @@ public struct Leader: Sendable {
     }
   }
 
-  private func decoded<Value>(_ command: KeyspaceCommand<Value>, _ reply: Result<Reply, TernError>?) -> Result<Value, TernError> {
+  private func decoded<Value>(_ command: KeyspaceCommand<Value>, _ reply: Result<Reply, TernError>?) -> Result<
+    Value, TernError
+  > {
     command.decoded(reply) { command.request.withViews { node.host.writes($0) } }
   }
 }
@@ -119,7 +129,8 @@ extension Node {
   /// The leader, with another database, time limit or durability.
   ///
   /// - Parameters:
-  ///   - database: the number of the database. On a follower each database has a connection of its own, which all tasks share.
+  ///   - database: the number of the database. On a follower each database has a connection of its own, which all tasks
+  ///     share.
   ///   - limit: how long a call may take; nil: ``Configuration/leaderTimeout``.
   ///   - durability: how durable a write must be before a call returns; nil: as the leader is configured.
   public func leader(database: Int = 0, within limit: Duration? = nil, durability: Durability? = nil) -> Leader {

@@ -24,19 +24,23 @@ package struct LeaderAttempts {
 
   package init(within limit: Duration, database: Int) throws(TernError) {
     // SELECT refuses these with another error.
-    guard database >= 0, database <= Int(Int32.max) else { throw TernError(.noSuchDatabase, "there is no database \(database)") }
+    guard database >= 0, database <= Int(Int32.max) else {
+      throw TernError(.noSuchDatabase, "there is no database \(database)")
+    }
     self.limit = limit
   }
 
   /// - Throws: `unavailable` if the time is over.
-  package mutating func step<Value>(after attempt: LeaderAttempt<Value>, timeLeft: @autoclosure () -> Duration) throws(TernError)
+  package mutating func step<Value>(after attempt: LeaderAttempt<Value>, timeLeft: @autoclosure () -> Duration)
+    throws(TernError)
     -> Step<Value>
   {
     let reason: String
     switch attempt {
     case .done(let value): return .done(value)
     // The node words that error for writes.
-    case .again(let why), .unclear(let why): reason = why.contains("UNCERTAIN the write") ? "a quorum has not confirmed what it read" : why
+    case .again(let why), .unclear(let why):
+      reason = why.contains("UNCERTAIN the write") ? "a quorum has not confirmed what it read" : why
     }
     let pause: Duration = .milliseconds(Self.pauses[min(count, Self.pauses.count - 1)])
     count += 1

@@ -8,17 +8,23 @@ enum PendingCall {
   private typealias Completion<Value> = @Sendable (Result<Value, LeaderLinkFailure>) -> Void
   private typealias GiveUp = @Sendable (_ reason: String) -> Void
 
-  static func forward(_ commands: ForwardedCommands, _ route: Leader.Route, from node: Node, withinMilliseconds limit: Int64) async
+  static func forward(
+    _ commands: ForwardedCommands, _ route: Leader.Route, from node: Node, withinMilliseconds limit: Int64
+  ) async
     -> Result<[RESPValue], LeaderLinkFailure>
   {
-    if route.isRelayed { return ProgramCall.replies(in: await relay(.commands(commands), from: node, withinMilliseconds: limit)) }
+    if route.isRelayed {
+      return ProgramCall.replies(in: await relay(.commands(commands), from: node, withinMilliseconds: limit))
+    }
     return await wait(on: node) { [host = node.host] completion in
       let request: LinkRequest = host.forward(commands, to: route.address, withinMilliseconds: limit, completion)
       return { host.giveUp(request, $0) }
     }
   }
 
-  static func relay(_ request: ProgramCall.Request, from node: Node, withinMilliseconds limit: Int64) async -> ProgramCall.Outcome {
+  static func relay(_ request: ProgramCall.Request, from node: Node, withinMilliseconds limit: Int64) async
+    -> ProgramCall.Outcome
+  {
     await wait(on: node) { [host = node.host] completion in
       let call: ProgramCall = ProgramCall(request, withinMilliseconds: limit, completion)
       host.relay(call)

@@ -31,17 +31,22 @@ struct WaitingCommand {
       let options: ArraySlice<Bytes> = words.dropFirst(name == "XREAD" ? 1 : 4).prefix { $0 != "STREAMS" }
       timeoutIndex = (options.firstIndex(of: "BLOCK") ?? 0) + 1
       keys = (options.endIndex + 1, (options.endIndex + 1 + words.count) / 2)
-      guard (words.count - keys.start).isMultiple(of: 2) else { throw TernError(line: "ERR \(name) needs one id for each stream") }
+      guard (words.count - keys.start).isMultiple(of: 2) else {
+        throw TernError(line: "ERR \(name) needs one id for each stream")
+      }
       if name == "XREADGROUP" { group = words.dropFirst(2).first }
       minIdleTime = options.drop { $0 != "CLAIM" }.dropFirst().first
     default: break
     }
-    guard keys.start < keys.end, keys.end <= words.count else { throw TernError(line: "ERR \(name) needs at least one key") }
+    guard keys.start < keys.end, keys.end <= words.count else {
+      throw TernError(line: "ERR \(name) needs at least one key")
+    }
     guard let number: Double = words.dropFirst(timeoutIndex).first?.as(Double.self), number >= 0, number.isFinite else {
       throw TernError(line: "ERR the timeout of \(name) is negative or not a number")
     }
     keyRange = keys.start..<keys.end
-    timeout = number == 0 ? nil : .seconds(min(type == .stream ? number / 1000 : number, Duration.longest / .seconds(1)))
+    timeout =
+      number == 0 ? nil : .seconds(min(type == .stream ? number / 1000 : number, Duration.longest / .seconds(1)))
     line = name == "XREAD" ? nil : [Bytes(name), group ?? "", minIdleTime ?? ""] + words[keyRange]
   }
 
@@ -53,11 +58,13 @@ struct WaitingCommand {
     return request
   }
 
-  /// Replaces XREAD's `$` by the id of the stream's last entry. Otherwise it would stand for a later entry in each attempt.
+  /// Replaces XREAD's `$` by the id of the stream's last entry. Otherwise it would stand for a later entry in each
+  /// attempt.
   mutating func resolveIDs(on leader: some KeyspaceLeading) async throws {
     guard type == .stream, group == nil else { return }
     for index in keyRange where words[index + keyRange.count] == "$" {
-      words[index + keyRange.count] = try await leader.run(.xrevrange(words[index], end: "+", start: "-", count: 1)).first?.id ?? "0-0"
+      words[index + keyRange.count] =
+        try await leader.run(.xrevrange(words[index], end: "+", start: "-", count: 1)).first?.id ?? "0-0"
     }
   }
 
@@ -82,7 +89,9 @@ struct WaitingCommand {
       guard id == ">" else { return true }
       let state: Reply? = try db.command("XINFO", "GROUPS", key).elements?.first { $0["name"].bytes == group }
       guard let last: Bytes = state?["last-delivered-id"].bytes else { return true }
-      if let minIdleTime, try db.command("XPENDING", key, group, "IDLE", minIdleTime, "-", "+", 1)[0] != .null { return true }
+      if let minIdleTime, try db.command("XPENDING", key, group, "IDLE", minIdleTime, "-", "+", 1)[0] != .null {
+        return true
+      }
       id = last
     }
     let start: Bytes = id == "+" ? "-" : Bytes([UInt8(ascii: "(")] + id.array)

@@ -26,7 +26,9 @@ package struct ClusterNarrator: Sendable {
     mutating func lines(_ text: String, grace: Int64?, now: Int64) -> [Line] {
       guard now - since >= 2000 else { return [] }
       defer { isMentioned = true }
-      guard let grace, now >= warnedAt.map({ $0 + 60_000 }) ?? since + grace else { return isMentioned ? [] : [.info(text)] }
+      guard let grace, now >= warnedAt.map({ $0 + 60_000 }) ?? since + grace else {
+        return isMentioned ? [] : [.info(text)]
+      }
       warnedAt = now
       return [.warning("\(text) (for \((now - since) / 1000) seconds)")]
     }

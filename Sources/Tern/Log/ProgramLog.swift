@@ -65,7 +65,8 @@ final class ProgramLog: LogSink {
       return .waiting(reason: "this node is not connected to \(leader)" + (linkFailure.map { ". \($0)" } ?? ""))
     }
     guard core.membersElect, let report: ClusterReport = core.clusterReport else {
-      let missing: Int = core.isReplica ? 0 : core.configuration.ternMembers.names.count - 1 - core.replicaEndpoints.count
+      let missing: Int =
+        core.isReplica ? 0 : core.configuration.ternMembers.names.count - 1 - core.replicaEndpoints.count
       return .working(leader: leader, shortage: missing > 0 ? "Members that do not follow this node: \(missing)" : nil)
     }
     guard report.members.contains(where: { $0.role == .leader && $0.isUp }) else {
@@ -75,11 +76,14 @@ final class ProgramLog: LogSink {
       voter.address.map { "\($0)" } ?? voter.name
     }
     return .working(
-      leader: leader, shortage: absent.isEmpty ? nil : "Voters that are down or out of sync: \(absent.joined(separator: ", "))")
+      leader: leader,
+      shortage: absent.isEmpty ? nil : "Voters that are down or out of sync: \(absent.joined(separator: ", "))")
   }
 
   private func say(_ line: ClusterNarrator.Line, of host: NodeHost) {
-    let (threshold, role): (LogLevel, LogLine.Role) = host.withCore { ($0.configuration.loglevel, $0.isReplica ? .replica : .primary) }
+    let (threshold, role): (LogLevel, LogLine.Role) = host.withCore {
+      ($0.configuration.loglevel, $0.isReplica ? .replica : .primary)
+    }
     switch line {
     case .info(let text): if threshold <= .notice { write(.info, role, text) }
     case .warning(let text): if threshold <= .warning { write(.warning, role, text) }

@@ -2,8 +2,8 @@ internal import TernEngine
 
 /// A channel of publish and subscribe, with the type of its messages: `let orders: MessageChannel<Order> = "orders"`.
 ///
-/// A `String` travels as plain text and ``Bytes`` as they are, as redis-cli sends and shows them. The ``ValueCoder`` encodes all other
-/// types. See <doc:Messages>.
+/// A `String` travels as plain text and ``Bytes`` as they are, as redis-cli sends and shows them. The ``ValueCoder``
+/// encodes all other types. See <doc:Messages>.
 public struct MessageChannel<Value>: Hashable, Sendable, ExpressibleByStringInterpolation, CustomStringConvertible {
   /// The channel's bytes.
   public var name: Bytes
@@ -25,10 +25,13 @@ extension ValueCoder {
     }
   }
 
-  func message<Value: Decodable>(_ type: Value.Type, in payload: Bytes, from channel: Bytes) throws(TernError) -> Value {
+  func message<Value: Decodable>(_ type: Value.Type, in payload: Bytes, from channel: Bytes) throws(TernError) -> Value
+  {
     do throws(TernError) {
       guard type == String.self else { return try value(type, in: payload, at: channel) }
-      guard let text: Value = payload.as(String.self) as? Value else { throw TernError(.notConvertible, "it is not UTF-8") }
+      guard let text: Value = payload.as(String.self) as? Value else {
+        throw TernError(.notConvertible, "it is not UTF-8")
+      }
       return text
     } catch {
       throw TernError(.notConvertible, "a message on the channel '\(channel)' is unreadable: \(error)")
@@ -57,7 +60,8 @@ extension KeyspaceLeading {
 }
 
 extension KeyspaceTransacting {
-  /// Publishes a message to the subscribers on all nodes. Works on every node, and returns when the message is committed.
+  /// Publishes a message to the subscribers on all nodes. Works on every node, and returns when the message is
+  /// committed.
   ///
   /// - Throws: as ``Leader/run(_:)``; ``TernError/Code/notEncodable``.
   public func publish<Value: Encodable>(_ message: Value, to channel: MessageChannel<Value>) async throws {
@@ -69,7 +73,8 @@ extension Writer {
   /// Publishes a message when the transaction is committed. If the transaction is undone, nobody gets the message.
   ///
   /// - Throws: ``TernError/Code/notEncodable``.
-  public borrowing func publish<Value: Encodable>(_ message: Value, to channel: MessageChannel<Value>) throws(TernError) {
+  public borrowing func publish<Value: Encodable>(_ message: Value, to channel: MessageChannel<Value>) throws(TernError)
+  {
     _ = try run(.publish(message, to: channel, coder: coder))
   }
 

@@ -6,16 +6,16 @@ public enum MessageEvent<Value> {
   case message(Value, channel: Bytes)
   /// A message that is not a `Value`. The error has the code ``TernError/Code/notConvertible``, and names the channel.
   case unreadable(TernError)
-  /// Messages are missing at this place. `count` is their number if the buffer has overflowed. It is nil after a full sync, or a failover
-  /// without a quorum: any number may be missing then, also none.
+  /// Messages are missing at this place. `count` is their number if the buffer has overflowed. It is nil after a full
+  /// sync, or a failover without a quorum: any number may be missing then, also none.
   case missed(count: Int?)
 }
 
 extension MessageEvent: Sendable where Value: Sendable {}
 extension MessageEvent: Equatable where Value: Equatable {}
 
-/// How much a subscription holds for its consumer. Beyond either limit the oldest messages are dropped, and the consumer gets
-/// ``MessageEvent/missed(count:)`` in their place. The newest message is always kept.
+/// How much a subscription holds for its consumer. Beyond either limit the oldest messages are dropped, and the
+/// consumer gets ``MessageEvent/missed(count:)`` in their place. The newest message is always kept.
 public struct MessageBuffer: Hashable, Sendable {
   /// The number of messages; at least 1.
   public var messages: Int
@@ -28,9 +28,9 @@ public struct MessageBuffer: Hashable, Sendable {
 
 /// The messages of channels, in the order in which the leader has committed them. See <doc:Messages>.
 ///
-/// The sequence never throws. It ends when its task is cancelled, after ``cancel()``, and after the last committed message when the node
-/// stops. Releasing it unsubscribes, too; until then it keeps its node alive. If several tasks iterate over one subscription, each element
-/// goes to one of them.
+/// The sequence never throws. It ends when its task is cancelled, after ``cancel()``, and after the last committed
+/// message when the node stops. Releasing it unsubscribes, too; until then it keeps its node alive. If several tasks
+/// iterate over one subscription, each element goes to one of them.
 public struct MessageSubscription<Value: Decodable>: AsyncSequence, Sendable {
   /// Messages, and notices of those that cannot be delivered.
   public typealias Element = MessageEvent<Value>
@@ -68,7 +68,9 @@ public struct MessageSubscription<Value: Decodable>: AsyncSequence, Sendable {
       case .gap(let count): return .missed(count: count)
       case .message(let payload, let name):
         let channel: Bytes = Bytes(name)
-        do { return .message(try subscriber.coder.message(Value.self, in: Bytes(payload), from: channel), channel: channel) } catch {
+        do {
+          return .message(try subscriber.coder.message(Value.self, in: Bytes(payload), from: channel), channel: channel)
+        } catch {
           return .unreadable(error)
         }
       }

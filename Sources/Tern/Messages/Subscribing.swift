@@ -3,13 +3,14 @@ internal import TernEngine
 package import TernNode
 
 extension KeyspaceTransacting {
-  /// Subscribes to a channel, on any node. The subscription has every message that is published after this call has returned, or reports
-  /// that it has missed some. It lasts through failovers and full syncs. See <doc:Messages>.
+  /// Subscribes to a channel, on any node. The subscription has every message that is published after this call has
+  /// returned, or reports that it has missed some. It lasts through failovers and full syncs. See <doc:Messages>.
   ///
-  /// A node that is starting, or has no link to its leader, first waits for that, up to ``Node/Configuration/leaderTimeout``.
+  /// A node that is starting, or has no link to its leader, first waits for that, up to
+  /// ``Node/Configuration/leaderTimeout``.
   ///
-  /// - Throws: ``TernError/Code/notRunning``; ``TernError/Code/configuration`` for a limit below 1 or a channel that begins with
-  ///   `__tern:`; `CancellationError`.
+  /// - Throws: ``TernError/Code/notRunning``; ``TernError/Code/configuration`` for a limit below 1 or a channel that
+  ///   begins with `__tern:`; `CancellationError`.
   public func subscribe<Value: Decodable>(
     to channel: MessageChannel<Value>, buffer: MessageBuffer = MessageBuffer()
   ) async throws -> MessageSubscription<Value> {
@@ -23,7 +24,8 @@ extension KeyspaceTransacting {
     try await leader().subscribe(toAll: channels, buffer: buffer)
   }
 
-  /// As ``subscribe(to:buffer:)``, for all channels that match a glob, as in `PSUBSCRIBE`: `"orders:*"`, or a ``Namespace/pattern``.
+  /// As ``subscribe(to:buffer:)``, for all channels that match a glob, as in `PSUBSCRIBE`: `"orders:*"`, or a
+  /// ``Namespace/pattern``.
   public func subscribe<Value: Decodable>(
     matching pattern: some KeyspaceBytes, as type: Value.Type, buffer: MessageBuffer = MessageBuffer()
   ) async throws -> MessageSubscription<Value> {
@@ -32,7 +34,8 @@ extension KeyspaceTransacting {
 }
 
 extension KeyspaceLeading {
-  /// See ``KeyspaceTransacting/subscribe(to:buffer:)``. On a ``RedisClusterKeyspace``, a lost connection is reported as missed messages.
+  /// See ``KeyspaceTransacting/subscribe(to:buffer:)``. On a ``RedisClusterKeyspace``, a lost connection is reported as
+  /// missed messages.
   public func subscribe<Value: Decodable>(
     to channel: MessageChannel<Value>, buffer: MessageBuffer = MessageBuffer()
   ) async throws -> MessageSubscription<Value> {
@@ -46,7 +49,8 @@ extension KeyspaceLeading {
     try await subscription(to: MessageInbox(channels.map(\.name), isPattern: false, buffer))
   }
 
-  /// See ``KeyspaceTransacting/subscribe(matching:as:buffer:)``. On a Redis Cluster it does not get the channels of a ``Partition``.
+  /// See ``KeyspaceTransacting/subscribe(matching:as:buffer:)``. On a Redis Cluster it does not get the channels of a
+  /// ``Partition``.
   public func subscribe<Value: Decodable>(
     matching pattern: some KeyspaceBytes, as type: Value.Type, buffer: MessageBuffer = MessageBuffer()
   ) async throws -> MessageSubscription<Value> {
@@ -63,12 +67,16 @@ extension KeyspaceLeading {
 
 extension MessageInbox {
   package convenience init(_ names: [Bytes], isPattern: Bool, _ buffer: MessageBuffer) throws(TernError) {
-    guard let first: Bytes = names.first else { throw TernError(.configuration, "a subscription needs at least one channel") }
+    guard let first: Bytes = names.first else {
+      throw TernError(.configuration, "a subscription needs at least one channel")
+    }
     guard buffer.messages > 0, buffer.bytes > 0 else {
-      throw TernError(.configuration, "the buffer of the subscription to '\(first)' must hold at least one message and one byte")
+      throw TernError(
+        .configuration, "the buffer of the subscription to '\(first)' must hold at least one message and one byte")
     }
     if let reserved: Bytes = names.first(where: { $0.starts(with: Engine.reservedChannelPrefix) }) {
-      throw TernError(.configuration, "'\(reserved)' cannot be subscribed to: channels that begin with __tern: are reserved")
+      throw TernError(
+        .configuration, "'\(reserved)' cannot be subscribed to: channels that begin with __tern: are reserved")
     }
     self.init(names: names.map(\.array), isPattern: isPattern, messagesMax: buffer.messages, bytesMax: buffer.bytes)
   }
@@ -84,10 +92,16 @@ extension Leader: MessageSource {
     // The first sync of a follower would skip a message that the caller publishes next.
     let end: ContinuousClock.Instant = node.clock.after(limit)
     try await node.awaitStart(until: end)
-    while node.clock.now < end, try await !node.whenUnlocked(receivesMessages) { try await node.clock.sleep(for: .milliseconds(10)) }
+    while node.clock.now < end, try await !node.whenUnlocked(receivesMessages) {
+      try await node.clock.sleep(for: .milliseconds(10))
+    }
     try Task.checkCancellation()
-    if try await node.whenUnlocked({ node.host.withCore { $0.engine.relocation != nil } }) { try await node.successor.review(staying) }
-    try await node.whenUnlocked { try node.enterCoreTyped(refuses: false) { core in core.program.subscriptions.add(inbox) } }
+    if try await node.whenUnlocked({ node.host.withCore { $0.engine.relocation != nil } }) {
+      try await node.successor.review(staying)
+    }
+    try await node.whenUnlocked {
+      try node.enterCoreTyped(refuses: false) { core in core.program.subscriptions.add(inbox) }
+    }
     node.commands.commits.state.openOutcomes.add()
     let waiter: Int? = node.waiters.addBlocked { core in
       // The main loop may not have passed on the last messages yet.

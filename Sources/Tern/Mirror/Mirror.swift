@@ -6,8 +6,8 @@ internal import TernSharding
 internal import TernWire
 
 extension Node {
-  /// A copy of this node's data on a Valkey or Redis server or cluster, which follows every change: ``Node/mirror(to:user:password:)``. See
-  /// <doc:Growing>.
+  /// A copy of this node's data on a Valkey or Redis server or cluster, which follows every change:
+  /// ``Node/mirror(to:user:password:)``. See <doc:Growing>.
   public struct Mirror: Sendable {
     let node: Node
 
@@ -49,17 +49,18 @@ extension Node {
       public var keysRefused: Int
       /// The target, with its replicas, has everything that was written here until now.
       public var isInStep: Bool
-      /// After a switch: what clients have written to the target is here, but for the last moments, and there is no ``dataLoss``.
-      /// ``Mirror/returnHere(within:holding:acceptingLoss:)`` takes them back.
+      /// After a switch: what clients have written to the target is here, but for the last moments, and there is no
+      /// ``dataLoss``. ``Mirror/returnHere(within:holding:acceptingLoss:)`` takes them back.
       public var canReturn: Bool
-      /// What would go wrong after a switch, such as a call of your program on any instance, or a server of the target that evicts keys.
-      /// ``Mirror/switchOver(within:force:)`` refuses while there are any, unless it is forced. See <doc:Growing#Switch>.
+      /// What would go wrong after a switch, such as a call of your program on any instance, or a server of the target
+      /// that evicts keys. ``Mirror/switchOver(within:force:)`` refuses while there are any, unless it is forced. See
+      /// <doc:Growing#Switch>.
       public var obstacles: [String]
-      /// After a switch: why the target may have lost data, such as a restart of one of its servers. This node has lost the same data, as it
-      /// follows the target exactly.
+      /// After a switch: why the target may have lost data, such as a restart of one of its servers. This node has lost
+      /// the same data, as it follows the target exactly.
       public var dataLoss: String?
-      /// After a switch: the file with this node's data as of the switch, as `PATH on HOST`. It is nil until the file is complete, and for a
-      /// node without a directory. See <doc:Growing#Return>.
+      /// After a switch: the file with this node's data as of the switch, as `PATH on HOST`. It is nil until the file
+      /// is complete, and for a node without a directory. See <doc:Growing#Return>.
       public var switchSnapshot: String?
     }
 
@@ -78,23 +79,27 @@ extension Node {
     /// - Throws: ``TernError/Code/notRunning`` if the node has none.
     public var status: Status {
       get throws(TernError) {
-        guard let status = node.host.withCore({ $0.mirrorStatus }) else { throw TernError(.notRunning, "this node has no mirror") }
+        guard let status = node.host.withCore({ $0.mirrorStatus }) else {
+          throw TernError(.notRunning, "this node has no mirror")
+        }
         return Status(
-          state: State(rawValue: status.phase.rawValue) ?? .connecting, problem: status.problem, keysCopied: status.keysCopied,
-          keysTotal: status.keysTotal, timeLeft: status.secondsLeft.map { .seconds($0) }, lagBytes: Int(status.lagBytes),
+          state: State(rawValue: status.phase.rawValue) ?? .connecting, problem: status.problem,
+          keysCopied: status.keysCopied,
+          keysTotal: status.keysTotal, timeLeft: status.secondsLeft.map { .seconds($0) },
+          lagBytes: Int(status.lagBytes),
           keysWaiting: status.keysWaiting, keysRefused: status.keysRefused, isInStep: status.isInStep,
           canReturn: status.handover.canReturn, obstacles: status.obstacles, dataLoss: status.handover.dataLoss,
           switchSnapshot: status.handover.snapshot)
       }
     }
 
-    /// Sends all clients to the target: compares all keys, pauses writes, sends the rest, and from then on answers every command with
-    /// `MOVED`. That survives restarts. ``Node/leader``, collections and subscriptions follow; the node's own calls throw
-    /// ``TernError/Code/moved``.
+    /// Sends all clients to the target: compares all keys, pauses writes, sends the rest, and from then on answers
+    /// every command with `MOVED`. That survives restarts. ``Node/leader``, collections and subscriptions follow; the
+    /// node's own calls throw ``TernError/Code/moved``.
     ///
     /// - Parameters:
-    ///   - limit: for all of it. Writes are paused only for the last part. If it is too short for the comparison, another call within a
-    ///     minute continues that.
+    ///   - limit: for all of it. Writes are paused only for the last part. If it is too short for the comparison,
+    ///     another call within a minute continues that.
     ///   - force: switches despite ``Status/obstacles``. The keys are still compared.
     /// - Throws: ``TernError/Code/refused``, with the reason: then writes continue here.
     @discardableResult
@@ -112,13 +117,15 @@ extension Node {
       }
     }
 
-    /// Takes the clients back after ``switchOver(within:force:)``, with everything that was written to the target since. Then the mirror continues.
+    /// Takes the clients back after ``switchOver(within:force:)``, with everything that was written to the target
+    /// since. Then the mirror continues.
     ///
     /// - Parameters:
     ///   - limit: for all of it. Writes to the target are paused only for the last part.
-    ///   - hold: for this long afterwards, clients that still write to the target wait. Later writes there are not copied here.
-    ///   - acceptingLoss: returns despite a ``Status/dataLoss``, with the data that the target has now. It is also needed if the
-    ///     ``Status/switchSnapshot`` cannot be written.
+    ///   - hold: for this long afterwards, clients that still write to the target wait. Later writes there are not
+    ///     copied here.
+    ///   - acceptingLoss: returns despite a ``Status/dataLoss``, with the data that the target has now. It is also
+    ///     needed if the ``Status/switchSnapshot`` cannot be written.
     /// - Returns: how long writes were paused.
     /// - Throws: ``TernError/Code/refused``, with the reason: then clients stay there.
     @discardableResult
@@ -138,7 +145,8 @@ extension Node {
       }
     }
 
-    /// Takes the clients back without the target, because that is lost: with everything that had come from there. Ends the mirror.
+    /// Takes the clients back without the target, because that is lost: with everything that had come from there. Ends
+    /// the mirror.
     ///
     /// - Throws: ``TernError/Code/refused`` if clients are served here, or on a member that does not lead.
     public func returnWithoutTarget() async throws {
@@ -159,8 +167,9 @@ extension Node {
     }
   }
 
-  /// Copies all data of this node to a Valkey or Redis server or cluster, and then every change. Call it on all members of a cluster: the one
-  /// that leads does the work, and another continues after a failover. Returns at once; see ``Mirror/status``.
+  /// Copies all data of this node to a Valkey or Redis server or cluster, and then every change. Call it on all members
+  /// of a cluster: the one that leads does the work, and another continues after a failover. Returns at once; see
+  /// ``Mirror/status``.
   ///
   /// - Parameters:
   ///   - addresses: `host:port` of the server, or of some servers of the cluster.

@@ -7,13 +7,15 @@ internal import TernSharding
 
 /// The mirror's target as this instance's store, between a switch and the return.
 ///
-/// Only the leader's `MOVED` opens it. This instance's own data may be from before a return, and writes to the target would be lost then.
+/// Only the leader's `MOVED` opens it. This instance's own data may be from before a return, and writes to the target
+/// would be lost then.
 final class Successor: Sendable {
   private struct State {
     var cluster: RedisClusterKeyspace?
     /// The node's subscriptions, each with the end of its subscription there.
     var inboxes: [ObjectIdentifier: (inbox: MessageInbox, end: (@Sendable () -> Void)?)] = [:]
-    /// Set while there are subscriptions. A weak reference would make every retain of the node take the runtime's slow path.
+    /// Set while there are subscriptions. A weak reference would make every retain of the node take the runtime's slow
+    /// path.
     var node: Node?
     var isWatching: Bool = false
   }
@@ -28,7 +30,9 @@ final class Successor: Sendable {
   var cluster: RedisClusterKeyspace? { isOpen.load(ordering: .acquiring) ? state.withLock { $0.cluster } : nil }
 
   /// A call that begins after the return must not be sent to the paused target, where its outcome would be unknown.
-  func hasReturned(to node: Node) -> Bool { knowsSwitch.load(ordering: .relaxed) && node.host.withCore { $0.engine.relocation == nil } }
+  func hasReturned(to node: Node) -> Bool {
+    knowsSwitch.load(ordering: .relaxed) && node.host.withCore { $0.engine.relocation == nil }
+  }
 
   /// Subscriptions and live queries make no call that would fail, so they are told of a switch.
   func attach(to node: Node) {
@@ -52,7 +56,9 @@ final class Successor: Sendable {
   func review(_ leader: Leader, wasOpen: Bool = false) async throws {
     // Renewals of leases may wait for this turn.
     try await withTaskExecutorPreference(OwnThreads.shared) {
-      try await turns.exclusively(0, within: leader.limit, on: leader.node.clock) { try await reviewInTurn(leader, wasOpen: wasOpen) }
+      try await turns.exclusively(0, within: leader.limit, on: leader.node.clock) {
+        try await reviewInTurn(leader, wasOpen: wasOpen)
+      }
     }
   }
 
@@ -63,21 +69,26 @@ final class Successor: Sendable {
       return close()
     } catch let error as TernError where error.code == .moved {
       guard cluster == nil else { return }
-      guard let server: ServerAddress = error.message.split(separator: " ").last.flatMap({ ServerAddress($0) }) else { throw error }
+      guard let server: ServerAddress = error.message.split(separator: " ").last.flatMap({ ServerAddress($0) }) else {
+        throw error
+      }
       try await connect(to: server, for: leader.node)
     }
   }
 
   private func connect(to server: ServerAddress, for node: Node) async throws {
     let cluster: RedisClusterKeyspace = try await RedisClusterKeyspace(
-      MirrorDriver.client(of: node.host, knowing: server), modules: node.host.withCore { $0.modules }, limit: node.leaderTimeout,
+      MirrorDriver.client(of: node.host, knowing: server), modules: node.host.withCore { $0.modules },
+      limit: node.leaderTimeout,
       coder: node.coder, types: node.types)
     let inboxes: [MessageInbox] = state.withLock { state in
       state.cluster = cluster
       return state.inboxes.values.map(\.inbox)
     }
     node.host.withCore { core in
-      for case let set as IndexSet in core.engine.derived.followers { (set.schema as? any NamedSchema).map(cluster.declare) }
+      for case let set as IndexSet in core.engine.derived.followers {
+        (set.schema as? any NamedSchema).map(cluster.declare)
+      }
     }
     knowsSwitch.store(node.host.withCore { $0.engine.relocation != nil }, ordering: .relaxed)
     isOpen.store(true, ordering: .releasing)
@@ -171,10 +182,12 @@ extension Leader {
     return leader
   }
 
-  /// Runs `here`, or `there` while a mirror's target has the data. Either throws ``TernError/Code/moved`` if it is the wrong one.
+  /// Runs `here`, or `there` while a mirror's target has the data. Either throws ``TernError/Code/moved`` if it is the
+  /// wrong one.
   @inline(__always)
   package nonisolated(nonsending) func following<Value>(
-    _ here: nonisolated(nonsending) () async throws -> Value, there: nonisolated(nonsending) (RedisClusterKeyspace) async throws -> Value
+    _ here: nonisolated(nonsending) () async throws -> Value,
+    there: nonisolated(nonsending) (RedisClusterKeyspace) async throws -> Value
   ) async throws -> Value {
     guard followsSwitch, database == 0 else { return try await here() }
     var redirections: Int = 0
@@ -186,7 +199,8 @@ extension Leader {
         try cluster.checkOpen()
         return try await there(cluster)
       } catch let error as TernError where error.isRedirection {
-        // A live query may see a switch and, much later, the return. Many in a row mean that this instance has not heard of a return yet.
+        // A live query may see a switch and, much later, the return. Many in a row mean that this instance has not
+        // heard of a return yet.
         redirections = last.map { node.clock.now - $0 < .seconds(1) } == true ? redirections + 1 : 0
         guard Self.redirectionPause * redirections <= limit else { throw error }
         if redirections > 0 { try await node.clock.sleep(for: Self.redirectionPause) }

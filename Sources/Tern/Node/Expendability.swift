@@ -1,12 +1,14 @@
 package import TernNode
 
-/// Whether the cluster can lose an instance. Code that is suspected of crashing its process waits while the instance is `needed`.
+/// Whether the cluster can lose an instance. Code that is suspected of crashing its process waits while the instance is
+/// `needed`.
 package enum Expendability: Hashable, Sendable {
   /// The cluster would take writes without it, and keep all data.
   case expendable
   /// Not now: another voter is missing or is catching up, or this instance cannot tell.
   case needed
-  /// Waiting would not help: it is a single node, or the cluster is configured with too few voters to survive a failure.
+  /// Waiting would not help: it is a single node, or the cluster is configured with too few voters to survive a
+  /// failure.
   case indispensable
 
   package init(of core: NodeCore) {
@@ -21,5 +23,7 @@ package protocol ClusterInstance: Sendable {
 }
 
 extension Node: ClusterInstance {
-  package var expendability: Expendability { (try? enterCoreTyped(refuses: false) { Expendability(of: $0) }) ?? .needed }
+  package var expendability: Expendability {
+    (try? enterCoreTyped(refuses: false) { Expendability(of: $0) }) ?? .needed
+  }
 }

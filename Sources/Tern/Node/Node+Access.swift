@@ -13,13 +13,16 @@ extension Node {
   }
 
   static let reentrant = TernError(
-    .reentrant, "a closure of this node called the node again: use the closure's argument, or call it after the closure")
+    .reentrant, "a closure of this node called the node again: use the closure's argument, or call it after the closure"
+  )
   static let deadlock: TernError = TernError(.reentrant, NodeHost.deadlock.line)
-  @usableFromInline static let notRunning = TernError(.notRunning, "the node is not running: call start() or run() first, and stop() last")
+  @usableFromInline static let notRunning = TernError(
+    .notRunning, "the node is not running: call start() or run() first, and stop() last")
 
   /// Runs a transaction of several operations, or of one that may throw after it has changed something.
   ///
-  /// - Parameter site: the closure in the program whose time under the lock is measured. Waiting for the lock does not count.
+  /// - Parameter site: the closure in the program whose time under the lock is measured. Waiting for the lock does not
+  ///   count.
   func enter<Value, Failure: Error>(
     writes: Bool, isUndoable: Bool, at site: CallSite? = nil, _ body: (Engine) throws(Failure) -> Value
   ) throws -> Value {
@@ -86,9 +89,12 @@ extension Node {
 
   /// Throws the refusal, unless memory is full and the transaction needs no more.
   @inline(never)
-  private func enter<Value>(despite failure: CommandError, at site: CallSite?, _ body: (Engine) throws -> Value) throws -> Value {
+  private func enter<Value>(despite failure: CommandError, at site: CallSite?, _ body: (Engine) throws -> Value) throws
+    -> Value
+  {
     guard failure == .outOfMemory else { throw refusal(failure) }
-    return try enter(host.core, host.core.engine, writes: true, isUndoable: true, needsMemory: false, at: site) { engine in
+    return try enter(host.core, host.core.engine, writes: true, isUndoable: true, needsMemory: false, at: site) {
+      engine in
       let growth: GrowthGuard? = GrowthGuard(engine)
       let value: Value = try body(engine)
       try growth?.check()
@@ -105,7 +111,8 @@ extension Node {
     case .here: return TernError(error)
     case .at(let name, let port):
       return TernError(.readOnly, "READONLY This node follows the leader at \(name):\(port): use node.keyspace")
-    case .unknown(let reason): return TernError(.readOnly, "READONLY This node does not lead, and the leader is unknown: \(reason)")
+    case .unknown(let reason):
+      return TernError(.readOnly, "READONLY This node does not lead, and the leader is unknown: \(reason)")
     }
   }
 
@@ -187,7 +194,9 @@ extension Node {
 
   /// `read` without its type.
   @usableFromInline
-  func enterReading(_ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Reader) throws -> Void) throws {
+  func enterReading(_ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Reader) throws -> Void)
+    throws
+  {
     try check(HostThread.current)
     var target = ReadTarget(database: database, site: CallSite(fileID, line))
     target.isAwaited = false
@@ -274,7 +283,9 @@ extension Node {
   private func executeChecked(_ request: KeyspaceRequest, writes: Bool) throws(TernError) -> Reply {
     do {
       return try enter(writes: writes, isUndoable: closures.slotCheck == .refuse) { engine in
-        try closures.watching(.requests([request]), notes: false) { try request.run(engine, database: 0, mayWrite: true, watch: $0) }
+        try closures.watching(.requests([request]), notes: false) {
+          try request.run(engine, database: 0, mayWrite: true, watch: $0)
+        }
       }
     } catch {
       throw error as? TernError ?? TernError(.other, "\(error)")
@@ -295,13 +306,15 @@ extension Reader: KeyspaceReading {
   /// Runs a command of this database.
   public borrowing func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
     if let trace { return try trace.execute(request, database: database.index, direct.watch) }
-    return try request.run(database.engine, database: database.index, mayWrite: false, watch: direct.watch, inClosure: true)
+    return try request.run(
+      database.engine, database: database.index, mayWrite: false, watch: direct.watch, inClosure: true)
   }
 }
 
 extension Writer: KeyspaceWriting {
   /// Runs a command of this database.
   public borrowing func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    try request.run(database.engine, database: database.index, mayWrite: true, watch: reader.direct.watch, inClosure: true)
+    try request.run(
+      database.engine, database: database.index, mayWrite: true, watch: reader.direct.watch, inClosure: true)
   }
 }

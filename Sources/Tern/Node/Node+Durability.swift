@@ -10,23 +10,25 @@ extension Node {
     case async
     /// A quorum of the members holds it (`tern-durability quorum`): it survives any failover.
     case quorum
-    /// The write is on the disk, in the append only file of the node that applied it, and a quorum holds it where there is one. With
-    /// `appendfsync everysec` that takes up to two seconds. With `appendfsync no` the call is refused.
+    /// The write is on the disk, in the append only file of the node that applied it, and a quorum holds it where there
+    /// is one. With `appendfsync everysec` that takes up to two seconds. With `appendfsync no` the call is refused.
     case disk
-    /// The node's own setting: ``quorum`` with `tern-durability quorum`, otherwise ``async``. For code that runs on a single node as well
-    /// as in a cluster.
+    /// The node's own setting: ``quorum`` with `tern-durability quorum`, otherwise ``async``. For code that runs on a
+    /// single node as well as in a cluster.
     case configured
   }
 
   /// For calls that ask for a quorum on a node that has none.
-  package static let noQuorum = TernError(.refused, "this node is not in a quorum: use .async or .configured, or give it a cluster")
+  package static let noQuorum = TernError(
+    .refused, "this node is not in a quorum: use .async or .configured, or give it a cluster")
 
   /// Writes as `write` does, on the caller's thread, and returns when the write is as durable as asked for.
   ///
-  /// - Parameter durability: ``Durability/quorum`` needs a node that leads a quorum, ``Durability/disk`` one that appends to a file.
+  /// - Parameter durability: ``Durability/quorum`` needs a node that leads a quorum, ``Durability/disk`` one that
+  ///   appends to a file.
   /// - Throws: the errors of `write`. ``TernError/Code/refused``: this node cannot promise that, and nothing was
-  ///   applied. ``TernError/Code/outcomeUnknown``: the write was applied here but may not survive, as no quorum held it within
-  ///   `tern-quorum-timeout`, or the disk took longer than ten seconds.
+  ///   applied. ``TernError/Code/outcomeUnknown``: the write was applied here but may not survive, as no quorum held it
+  ///   within `tern-quorum-timeout`, or the disk took longer than ten seconds.
   @available(*, deprecated, message: "use transaction(durability:) { db in … }, which also works on a follower")
   @discardableResult
   public nonisolated(nonsending) func write<Value: Sendable>(
@@ -38,7 +40,9 @@ extension Node {
 
   /// As ``write(database:durability:fileID:line:_:)``, and also returns the log's position after the write. With
   /// ``ReadConsistency/after(_:)`` any node of the cluster shows what was written.
-  @available(*, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token")
+  @available(
+    *, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token"
+  )
   public nonisolated(nonsending) func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
@@ -49,7 +53,8 @@ extension Node {
   }
 
   private nonisolated(nonsending) func writeHere<Value>(
-    _ database: Int, _ durability: Durability, wantsToken: Bool, _ site: CallSite, _ body: (borrowing Writer) throws -> Value
+    _ database: Int, _ durability: Durability, wantsToken: Bool, _ site: CallSite,
+    _ body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, position: HistoryPosition?) {
     try await awaitStart()
     try check(HostThread.current)
@@ -61,35 +66,40 @@ extension Node {
     if durability == .disk { options.cancellation = .endsUnsentCall }
     // Programs clean up with this call after their task was cancelled.
     if Task.isCancelled { options.cancellation = .isIgnored }
-    do { return try await leader.commitClosure(options, at: site, body) } catch let error as TernError where error.serverCode == "READONLY"
+    do { return try await leader.commitClosure(options, at: site, body) } catch let error as TernError
+      where error.serverCode == "READONLY"
     {
       throw try await whenUnlocked { refusal(CommandError(error.message)) }
     }
   }
 
-  /// Reads as ``read(database:fileID:line:_:)`` does, and returns when no failover can undo what was read. Without `durability`, a read is
-  /// local: on a leader it may see writes that are not acknowledged yet, and on a follower it may be out of date.
-  /// ``read(_:within:database:fileID:line:_:)`` works on followers too.
+  /// Reads as ``read(database:fileID:line:_:)`` does, and returns when no failover can undo what was read. Without
+  /// `durability`, a read is local: on a leader it may see writes that are not acknowledged yet, and on a follower it
+  /// may be out of date. ``read(_:within:database:fileID:line:_:)`` works on followers too.
   ///
-  /// - Throws: the errors of ``read(database:fileID:line:_:)``; ``TernError/Code/refused`` if this node does not lead a quorum,
-  ///   ``TernError/Code/outcomeUnknown`` if no quorum has confirmed in time that it still does.
+  /// - Throws: the errors of ``read(database:fileID:line:_:)``; ``TernError/Code/refused`` if this node does not lead a
+  ///   quorum, ``TernError/Code/outcomeUnknown`` if no quorum has confirmed in time that it still does.
   @available(*, deprecated, message: "use keyspace.read { db in … }, with(consistency: .local) instead of .async")
   public nonisolated(nonsending) func read<Value: Sendable>(
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
-    let snapshot: PublishedSnapshot = try await readDurably(durability, until: nil) { core, _ in core.takePresent().snapshot
+    let snapshot: PublishedSnapshot = try await readDurably(durability, until: nil) { core, _ in
+      core.takePresent().snapshot
     }
     var value: Value?
     var target = ReadTarget(database: database, site: CallSite(fileID, line))
     target.isAwaited = false
-    if let error: any Error = reads.context.evaluate(snapshot, target, ReadNeeds(), on: reads, { value = try body($0) }).error {
+    if let error: any Error = reads.context.evaluate(snapshot, target, ReadNeeds(), on: reads, { value = try body($0) })
+      .error
+    {
       throw error
     }
     return try Node.result(value)
   }
 
-  /// Runs `body` under the lock, on the caller's thread. Returns when everything that it has read is as durable as required.
+  /// Runs `body` under the lock, on the caller's thread. Returns when everything that it has read is as durable as
+  /// required.
   ///
   /// - Parameters:
   ///   - durability: nil: as for a client that does not ask.
@@ -109,7 +119,11 @@ extension Node {
           if let refusal: CommandError = core.hostRefusal(writes: false, now: now) { throw refusal }
           let value: Value = try body(core, now)
           let limit: Int64 = end.map { core.steadyTime + max(0, ($0 - clock.now).wholeMilliseconds) } ?? .max
-          if waitsForQuorum { core.awaitDurability(until: limit) { outcome.finish($0) } } else { outcome.finish(.durable) }
+          if waitsForQuorum {
+            core.awaitDurability(until: limit) { outcome.finish($0) }
+          } else {
+            outcome.finish(.durable)
+          }
           return value
         } catch let error as CommandError {
           throw TernError(error)

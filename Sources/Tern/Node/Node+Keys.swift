@@ -1,9 +1,11 @@
-/// Single operations, each a transaction of its own, on database 0. All other commands are available too, by valkey-swift's names
-/// (``KeyspaceReading``, ``KeyspaceWriting``).
+/// Single operations, each a transaction of its own, on database 0. All other commands are available too, by
+/// valkey-swift's names (``KeyspaceReading``, ``KeyspaceWriting``).
 extension Node {
   /// See ``Reader/get(_:as:)``.
   @inlinable
-  public func get<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) throws(TernError) -> Value? {
+  public func get<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) throws(TernError)
+    -> Value?
+  {
     try Search.value(at: key) { (name, take) throws(TernError) in try readString(name, take) }
   }
 

@@ -24,10 +24,11 @@ extension Node {
   public struct Health: Hashable, Sendable {
     /// How many more voters may fail before writes stop; nil if they have stopped, or if this instance cannot know.
     public let tolerance: Int?
-    /// Whether this instance has caught up, for a readiness probe. It is also ready while it waits for the other instances to start,
-    /// unless it has started empty and knows of a cluster with data.
+    /// Whether this instance has caught up, for a readiness probe. It is also ready while it waits for the other
+    /// instances to start, unless it has started empty and knows of a cluster with data.
     public let isReady: Bool
-    /// Whether a deploy may now stop another instance and discard its directory. Unlike ``isReady``, it needs a working cluster.
+    /// Whether a deploy may now stop another instance and discard its directory. Unlike ``isReady``, it needs a working
+    /// cluster.
     public let isStrictlyReady: Bool
     /// The verdict, and then one line for each finding.
     public let lines: [String]
@@ -53,7 +54,8 @@ extension Node {
     }
   }
 
-  /// For a liveness probe: false if the node has been unresponsive for five seconds. It never waits, and does not depend on other instances.
+  /// For a liveness probe: false if the node has been unresponsive for five seconds. It never waits, and does not
+  /// depend on other instances.
   public var isAlive: Bool { host.effects.ticker.isAlive }
 }
 
@@ -61,7 +63,8 @@ extension Node.Member {
   fileprivate static func all(of core: NodeCore) -> [Node.Member] {
     (core.clusterReport?.members ?? []).map {
       Node.Member(
-        id: $0.name, endpoint: $0.address.map { .init(host: $0.host, port: $0.port) }, zone: $0.zone.isEmpty ? nil : $0.zone,
+        id: $0.name, endpoint: $0.address.map { .init(host: $0.host, port: $0.port) },
+        zone: $0.zone.isEmpty ? nil : $0.zone,
         isLeader: $0.role == .leader, isVoter: $0.role == .leader || $0.role == .voter, isUp: $0.isUp)
     }
   }
@@ -81,16 +84,22 @@ extension Node.Health {
 
 /// Changes of the cluster by hand. With discovery they are rarely needed, as the leader keeps the voters complete.
 extension Leader {
-  /// Makes an instance that follows the leader a voter. With discovery, another voter becomes a stand-by if there are too many then.
+  /// Makes an instance that follows the leader a voter. With discovery, another voter becomes a stand-by if there are
+  /// too many then.
   ///
   /// - Parameter member: its id, or its address as `host:port`.
   /// - Throws: ``TernError/Code/refused`` with the reason, and as ``run(_:)``.
-  public func addMember(_ member: String) async throws { try await order(.add(member.lowercased()), ["MEMBERS", "ADD", member]) }
+  public func addMember(_ member: String) async throws {
+    try await order(.add(member.lowercased()), ["MEMBERS", "ADD", member])
+  }
 
-  /// Takes a voter's seat away. A leader hands over first. If the instance still runs, it gets no seat again before it restarts.
+  /// Takes a voter's seat away. A leader hands over first. If the instance still runs, it gets no seat again before it
+  /// restarts.
   ///
   /// - Throws: as ``addMember(_:)``.
-  public func removeMember(_ member: String) async throws { try await order(.remove(member.lowercased()), ["MEMBERS", "REMOVE", member]) }
+  public func removeMember(_ member: String) async throws {
+    try await order(.remove(member.lowercased()), ["MEMBERS", "REMOVE", member])
+  }
 
   /// Makes another voter the leader, without losing a write.
   ///
@@ -110,7 +119,9 @@ extension Leader {
     try await attempt { end in
       let failure: FirstOutcome<String?> = FirstOutcome()
       try await node.whenUnlocked(until: end) {
-        try node.enterCoreTyped(refuses: false) { $0.perform(order, now: node.host.clock.wallMilliseconds()) { failure.finish($0) } }
+        try node.enterCoreTyped(refuses: false) {
+          $0.perform(order, now: node.host.clock.wallMilliseconds()) { failure.finish($0) }
+        }
       }
       return try await withTaskCancellationHandler {
         try outcome(await withCheckedContinuation { failure.resume($0) })
@@ -119,11 +130,14 @@ extension Leader {
       }
     } there: { route, end in
       let request: ForwardedCommands = ForwardedCommands(RESPCommand.encode(words: ["TERN"] + words), count: 1)
-      switch await PendingCall.forward(request, route, from: node, withinMilliseconds: max(1, (end - node.clock.now).wholeMilliseconds)) {
+      switch await PendingCall.forward(
+        request, route, from: node, withinMilliseconds: max(1, (end - node.clock.now).wholeMilliseconds))
+      {
       case .success(let replies): return try outcome(replies.first { $0.isError }?.text)
       case .failure(.notSent(let reason)): return .again(reason)
       case .failure(.refused(let line)): return try outcome(line)
-      case .failure(.lost(let reason)): return try outcome("UNCERTAIN \(reason); the change may or may not have been made")
+      case .failure(.lost(let reason)):
+        return try outcome("UNCERTAIN \(reason); the change may or may not have been made")
       }
     }
   }
@@ -132,8 +146,8 @@ extension Leader {
 extension Node {
   /// Says in a few sentences what ``recoverAlone()`` would keep, and what it may lose. Changes nothing.
   ///
-  /// - Throws: ``TernError/Code/refused`` if this node is not a member of a quorum, if it leads one or follows a leader, or if it is empty
-  ///   and reaches an instance that has data.
+  /// - Throws: ``TernError/Code/refused`` if this node is not a member of a quorum, if it leads one or follows a
+  ///   leader, or if it is empty and reaches an instance that has data.
   public func recoveryReport() throws(TernError) -> String {
     try enterCoreTyped(refuses: false) { core throws(TernError) in
       do throws(CommandError) { return try core.status.recoveryReport().joined(separator: "\n") } catch {
@@ -142,15 +156,16 @@ extension Node {
     }
   }
 
-  /// Makes this node the leader and the only member, after the majority of its cluster is lost for good. Acknowledged writes that only the
-  /// others had are lost. See <doc:Durability>.
+  /// Makes this node the leader and the only member, after the majority of its cluster is lost for good. Acknowledged
+  /// writes that only the others had are lost. See <doc:Durability>.
   ///
   /// - Throws: as ``recoveryReport()``.
   public func recoverAlone() async throws {
     try await awaitStart()
     let failure: String? = try await withCheckedThrowingContinuation { continuation in
       do throws(TernError) {
-        try enterCoreTyped(refuses: false) { core in core.recover(now: host.clock.wallMilliseconds()) { continuation.resume(returning: $0) }
+        try enterCoreTyped(refuses: false) { core in
+          core.recover(now: host.clock.wallMilliseconds()) { continuation.resume(returning: $0) }
         }
       } catch {
         continuation.resume(throwing: error)

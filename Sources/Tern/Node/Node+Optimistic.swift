@@ -3,8 +3,8 @@ internal import TernEngine
 internal import TernNode
 
 extension Node {
-  /// A transaction that needs time to decide, or that must not hold the node's lock meanwhile. It reads a snapshot, computes
-  /// asynchronously, and writes only if none of the watched keys has changed. Otherwise it starts again.
+  /// A transaction that needs time to decide, or that must not hold the node's lock meanwhile. It reads a snapshot,
+  /// computes asynchronously, and writes only if none of the watched keys has changed. Otherwise it starts again.
   ///
   /// ```swift
   /// let order = try await node.optimistic(watching: ["stock:\(item)"]) { snapshot in
@@ -17,15 +17,18 @@ extension Node {
   /// ```
   ///
   /// - Parameters:
-  ///   - keys: the keys that the decision depends on, in `database`. A key that was removed or has expired counts as changed.
+  ///   - keys: the keys that the decision depends on, in `database`. A key that was removed or has expired counts as
+  ///     changed.
   ///   - attempts: how often to try before giving up.
-  ///   - compute: may be called several times, so it must have no side effects. Its error ends the call only if the watched keys were
-  ///     up to date.
-  ///   - body: as in ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``. An error undoes the write and ends the call.
+  ///   - compute: may be called several times, so it must have no side effects. Its error ends the call only if the
+  ///     watched keys were up to date.
+  ///   - body: as in ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``. An error undoes
+  ///     the write and ends the call.
   /// - Throws: ``TernError/Code/conflict`` if all attempts failed, and nothing was written; as `transaction`.
   public nonisolated(nonsending) func optimistic<Key: KeyspaceBytes, Plan, Value>(
     watching keys: [Key], database: Int = 0, attempts: Int = 16, fileID: StaticString = #fileID, line: UInt = #line,
-    compute: nonisolated(nonsending) (Snapshot) async throws -> Plan, write body: (borrowing Writer, Plan) throws -> Value
+    compute: nonisolated(nonsending) (Snapshot) async throws -> Plan,
+    write body: (borrowing Writer, Plan) throws -> Value
   ) async throws -> Value {
     if closures.obstacles.isOn { closures.obstacles.noteOwnData("optimistic", at: CallSite(fileID, line)) }
     let names = keys.map { Bytes($0).array }
@@ -44,14 +47,17 @@ extension Node {
       let plan: Plan
       do { plan = try await compute(start.snapshot) } catch {
         guard !Task.isCancelled else { throw error }
-        // The error counts if the keys are still the same when this instance has caught up, and that state is committed.
+        // The error counts if the keys are still the same when this instance has caught up, and that state is
+        // committed.
         var call: ReadCall = reads.begin(.leader, within: nil, ReadTarget(database: database))
         call.requireWholeLog()
         try await reads.finish(&call, on: self) { db in
           db.direct.watch?.isExempt = true
           for name in names { _ = db.exists(Bytes(name)) }
         }
-        guard try await whenUnlocked({ try reads.withNode { core, _ in core.engine.watches.isBroken(watch) } }) else { throw error }
+        guard try await whenUnlocked({ try reads.withNode { core, _ in core.engine.watches.isBroken(watch) } }) else {
+          throw error
+        }
         continue
       }
       try Task.checkCancellation()

@@ -7,11 +7,13 @@ extension Node {
   @usableFromInline
   func readString(_ key: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search {
     try read(
-      "get", key, .string, shared: { Search($0?.string, take) }, locked: { (database) throws(TernError) in try database.get(key, take) })
+      "get", key, .string, shared: { Search($0?.string, take) },
+      locked: { (database) throws(TernError) in try database.get(key, take) })
   }
 
   @usableFromInline
-  func readField(_ key: UnsafeRawBufferPointer, _ field: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search
+  func readField(_ key: UnsafeRawBufferPointer, _ field: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool)
+    throws(TernError) -> Search
   {
     try read(
       "hget", key, .hash, shared: { Search($0?.value(ofField: field), take) },

@@ -27,7 +27,8 @@ extension Node {
     of call: CommitCall, _ request: CommitRequest, _ body: nonisolated(nonsending) () async -> Void
   ) async {
     #if Tracing
-      guard case .send(let entry) = request, !call.leader.isHere, Swift.type(of: InstrumentationSystem.instrument) != NoOpInstrument.self
+      guard case .send(let entry) = request, !call.leader.isHere,
+        Swift.type(of: InstrumentationSystem.instrument) != NoOpInstrument.self
       else {
         return await body()
       }
@@ -43,8 +44,8 @@ extension Node {
     #endif
   }
 
-  /// One span for each full sync that this node receives, with its start and end times. The state is checked ten times a second: if two
-  /// syncs begin between checks, only the second is recorded.
+  /// One span for each full sync that this node receives, with its start and end times. The state is checked ten times
+  /// a second: if two syncs begin between checks, only the second is recorded.
   func startSyncSpans() {
     #if Tracing
       let (stream, continuation) = AsyncStream<ReceivedSync>.makeStream()

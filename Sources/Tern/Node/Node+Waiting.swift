@@ -63,7 +63,8 @@ final class Waiters: Sendable {
   }
 }
 
-/// One command that waits. It ends once: with its reply, the node's end, or the task's cancellation, whichever comes first.
+/// One command that waits. It ends once: with its reply, the node's end, or the task's cancellation, whichever comes
+/// first.
 private final class WaitingCall: Sendable {
   private struct State {
     var continuation: CheckedContinuation<Reply, any Error>?
@@ -72,9 +73,11 @@ private final class WaitingCall: Sendable {
   private let state = Mutex(State())
   /// Under the node's lock.
   nonisolated(unsafe) var session: Session?
-  /// Under the node's lock: the wait was given up, perhaps before the command could begin. It must not pop anything any more.
+  /// Under the node's lock: the wait was given up, perhaps before the command could begin. It must not pop anything any
+  /// more.
   nonisolated(unsafe) var isGivenUp = false
-  /// Under the node's lock: the command ran, or its wait ended. What it popped belongs to the caller, who gets the result.
+  /// Under the node's lock: the command ran, or its wait ended. What it popped belongs to the caller, who gets the
+  /// result.
   nonisolated(unsafe) var hasRun = false
 
   func wait(_ continuation: CheckedContinuation<Reply, any Error>) {
@@ -97,8 +100,8 @@ private final class WaitingCall: Sendable {
 }
 
 extension Node {
-  /// Runs a command that may wait, on database 0. Where writes wait for a quorum, a quorum holds the removal of what the command popped
-  /// when this returns. After its task is cancelled or the node stops, the command pops nothing.
+  /// Runs a command that may wait, on database 0. Where writes wait for a quorum, a quorum holds the removal of what
+  /// the command popped when this returns. After its task is cancelled or the node stops, the command pops nothing.
   func executeWaiting(_ request: KeyspaceRequest) async throws -> Reply {
     try Task.checkCancellation()
     try await awaitStart()
@@ -107,7 +110,9 @@ extension Node {
     if closures.slotCheck != .off { try checkSlots([request]) }
     let writes = request.withViews { host.writes($0) }
     let call = WaitingCall()
-    guard let id = waiters.addBlocked({ core in self.giveUp(call, core, Self.notRunning) }) else { throw Self.notRunning }
+    guard let id = waiters.addBlocked({ core in self.giveUp(call, core, Self.notRunning) }) else {
+      throw Self.notRunning
+    }
     defer { waiters.remove(id) }
     do {
       return try await withTaskCancellationHandler {
@@ -120,7 +125,9 @@ extension Node {
     } catch let error as CommandError {
       throw try await whenUnlocked { () -> TernError in
         // This ends the waits on a node that ceases to lead. CLIENT UNBLOCK uses the same word.
-        guard writes, error.code == "UNBLOCKED", host.withCore({ $0.leaderPlace }) != .here else { return refusal(error) }
+        guard writes, error.code == "UNBLOCKED", host.withCore({ $0.leaderPlace }) != .here else {
+          return refusal(error)
+        }
         return refusal(CommandError("READONLY \(error.line)"))
       }
     }
@@ -155,7 +162,8 @@ extension Node {
     }
   }
 
-  /// The task was cancelled, or the node stops. The engine forgets the wait before the caller is notified. Under the lock.
+  /// The task was cancelled, or the node stops. The engine forgets the wait before the caller is notified. Under the
+  /// lock.
   private func giveUp(_ call: WaitingCall, _ core: NodeCore, _ error: any Error) {
     guard !call.hasRun else { return }
     call.isGivenUp = true
@@ -186,7 +194,8 @@ extension Node {
 }
 
 extension NodeCore {
-  /// Runs a command in a session of its own. Calls `started` first, and `finished` once, when the reply is in the session.
+  /// Runs a command in a session of its own. Calls `started` first, and `finished` once, when the reply is in the
+  /// session.
   fileprivate func performWaiting(
     _ request: KeyspaceRequest, now: Int64, started: (Session) -> Void, finished: @escaping (NodeCore, Session) -> Void
   ) {

@@ -6,8 +6,8 @@ internal import TernEngine
 internal import TernNode
 internal import TernTLS
 
-/// A node in this process: a Redis-compatible keyspace that Swift code reads and writes directly. redis-cli, Redis clients and Redis
-/// replicas reach it through its port.
+/// A node in this process: a Redis-compatible keyspace that Swift code reads and writes directly. redis-cli, Redis
+/// clients and Redis replicas reach it through its port.
 ///
 /// ```swift
 /// let node = try Node(configuration: .init(port: 6379))
@@ -20,13 +20,14 @@ internal import TernTLS
 /// node.stop()
 /// ```
 ///
-/// All methods may be called from any thread, and closures run on the caller's. ``write(database:fileID:line:_:)-q74t`` holds the node's lock,
-/// which connections need too: keep its closure short. Calling a method of the same node inside a closure throws
-/// ``TernError/Code/reentrant``. Calling another node works. If two threads nest two nodes in opposite orders at the
-/// same time, one of the calls throws that error instead of waiting forever.
+/// All methods may be called from any thread, and closures run on the caller's. ``write(database:fileID:line:_:)-q74t``
+/// holds the node's lock, which connections need too: keep its closure short. Calling a method of the same node inside
+/// a closure throws ``TernError/Code/reentrant``. Calling another node works. If two threads nest two nodes in opposite
+/// orders at the same time, one of the calls throws that error instead of waiting forever.
 ///
-/// The node's own `get`, `withBytes`, `exists`, `hget`, `zscore` and `contains` run in parallel, as long as writes and requests of clients
-/// are rare and the eviction policy is not LFU. Writes run one at a time, so more threads do not make them faster.
+/// The node's own `get`, `withBytes`, `exists`, `hget`, `zscore` and `contains` run in parallel, as long as writes and
+/// requests of clients are rare and the eviction policy is not LFU. Writes run one at a time, so more threads do not
+/// make them faster.
 public final class Node: Service, Sendable {
   private enum Phase { case idle, running, stopped }
 
@@ -59,7 +60,8 @@ public final class Node: Service, Sendable {
 
   /// Checks the configuration. Opens nothing yet.
   ///
-  /// - Throws: ``TernError/Code/configuration`` for a setting that is not valid, ``TernError/Code/storage`` if the directory cannot be made.
+  /// - Throws: ``TernError/Code/configuration`` for a setting that is not valid, ``TernError/Code/storage`` if the
+  ///   directory cannot be made.
   public convenience init(configuration: Configuration = Configuration(), logger: Logger? = nil) throws(TernError) {
     try self.init(configuration: configuration, logger: logger, clock: .system)
   }
@@ -119,12 +121,13 @@ public final class Node: Service, Sendable {
 
   // MARK: lifecycle
 
-  /// Opens the port, loads the data in the directory, and starts to follow the primary if there is one. Blocks until the data are loaded,
-  /// and the collections that were declared before are indexed.
+  /// Opens the port, loads the data in the directory, and starts to follow the primary if there is one. Blocks until
+  /// the data are loaded, and the collections that were declared before are indexed.
   ///
-  /// - Throws: ``TernError/Code/addressUnavailable``, ``TernError/Code/storage``, or ``TernError/Code/configuration`` if the certificates,
-  ///   the users or ``Configuration/functionLibraries`` cannot be used: the node is then stopped. ``TernError/Code/notStartable`` if it was
-  ///   started or stopped before, as a node starts only once. ``TernError/Code/notRunning`` if it was stopped while it was starting.
+  /// - Throws: ``TernError/Code/addressUnavailable``, ``TernError/Code/storage``, or ``TernError/Code/configuration``
+  ///   if the certificates, the users or ``Configuration/functionLibraries`` cannot be used: the node is then stopped.
+  ///   ``TernError/Code/notStartable`` if it was started or stopped before, as a node starts only once.
+  ///   ``TernError/Code/notRunning`` if it was stopped while it was starting.
   public func start() throws(TernError) {
     let isFirst = phase.withLock { phase in
       guard case .idle = phase else { return false }
@@ -178,7 +181,8 @@ public final class Node: Service, Sendable {
     return phase.withLock { $0 != .stopped }
   }
 
-  /// Returns when the node runs or never will. A `ServiceGroup` starts the node together with the services that call it.
+  /// Returns when the node runs or never will. A `ServiceGroup` starts the node together with the services that call
+  /// it.
   ///
   /// - Parameter deadline: by default after ``Configuration/leaderTimeout``
   /// - Throws: `CancellationError`; at the deadline `unavailable`, or `notRunning` if nobody has started the node.
@@ -197,7 +201,9 @@ public final class Node: Service, Sendable {
 
   /// Writes wait for the start in their queue, which would blame the leader if nobody has started the node.
   func explainTimeout(of call: CommitCall) {
-    guard case .failed(let error as TernError) = call.outcome, error.code == .unavailable, phase.withLock({ $0 == .idle }) else { return }
+    guard case .failed(let error as TernError) = call.outcome, error.code == .unavailable,
+      phase.withLock({ $0 == .idle })
+    else { return }
     commands.commits.state.locked { call.outcome = .failed(Self.notRunning) }
   }
 
@@ -219,23 +225,26 @@ public final class Node: Service, Sendable {
     commands.releaseProcedures()
   }
 
-  /// Announces that the program is about to stop, so that the cluster is safe even if the process is killed before ``stop()``.
+  /// Announces that the program is about to stop, so that the cluster is safe even if the process is killed before
+  /// ``stop()``.
   ///
-  /// The instance becomes unready, and hands over its leadership and its seat. Its job workers and leading tasks begin to end. Reads and
-  /// writes keep working until ``stop()``. The call returns at once, and cannot be undone.
+  /// The instance becomes unready, and hands over its leadership and its seat. Its job workers and leading tasks begin
+  /// to end. Reads and writes keep working until ``stop()``. The call returns at once, and cannot be undone.
   ///
-  /// ``run()`` calls this on SIGTERM. Call it yourself if something else ends the program, but not inside a C signal handler.
+  /// ``run()`` calls this on SIGTERM. Call it yourself if something else ends the program, but not inside a C signal
+  /// handler.
   public func prepareToStop() {
     host.soon { [clock = host.clock] in $0.beginLeaving(now: clock.wallMilliseconds()) }
     ending.notice.give(since: clock.uptime)
   }
 
-  /// Stops the node as SHUTDOWN does: gives replicas time to catch up (`shutdown-timeout`), saves according to the persistence settings,
-  /// and closes everything. Blocks until that is done. Inside a closure of the node it returns at once, and the node stops after the
-  /// closure. A second call waits as well. Without ``prepareToStop()``, the cluster expects this directory back, as with `tern-keep-seat yes`.
+  /// Stops the node as SHUTDOWN does: gives replicas time to catch up (`shutdown-timeout`), saves according to the
+  /// persistence settings, and closes everything. Blocks until that is done. Inside a closure of the node it returns at
+  /// once, and the node stops after the closure. A second call waits as well. Without ``prepareToStop()``, the cluster
+  /// expects this directory back, as with `tern-keep-seat yes`.
   ///
-  /// Writes that were already sent get their answer, or throw ``TernError/Code/outcomeUnknown`` if no leader gives it within four seconds.
-  /// All other calls throw ``TernError/Code/notRunning``.
+  /// Writes that were already sent get their answer, or throw ``TernError/Code/outcomeUnknown`` if no leader gives it
+  /// within four seconds. All other calls throw ``TernError/Code/notRunning``.
   public func stop() {
     guard !host.isInUse(by: HostThread.current) else {
       // Otherwise it would wait for itself.
@@ -246,7 +255,8 @@ public final class Node: Service, Sendable {
       host.gate.setServing(false)
       return phase
     }
-    // Do this first: clients are served while replicas catch up, and a waiter that has been cancelled must not take what they push.
+    // Do this first: clients are served while replicas catch up, and a waiter that has been cancelled must not take
+    // what they push.
     waiters.endAll(in: host)
     stopMetrics()
     closures.stopWatching()
@@ -266,11 +276,11 @@ public final class Node: Service, Sendable {
 
   private static let notStartable = TernError(.notStartable, "a node can be started only once; create a new one")
 
-  /// Runs the node as a service: starts it, unless it is running already, and stops it when graceful shutdown is triggered, the task is
-  /// cancelled, or a client sends SHUTDOWN.
+  /// Runs the node as a service: starts it, unless it is running already, and stops it when graceful shutdown is
+  /// triggered, the task is cancelled, or a client sends SHUTDOWN.
   ///
-  /// If the program catches SIGTERM with a `ServiceGroup` or a Dispatch source, that signal also calls ``prepareToStop()``. The node only
-  /// listens: the program's handling of the signal stays as it is.
+  /// If the program catches SIGTERM with a `ServiceGroup` or a Dispatch source, that signal also calls
+  /// ``prepareToStop()``. The node only listens: the program's handling of the signal stays as it is.
   ///
   /// - Throws: as ``start()``.
   public func run() async throws {
@@ -305,10 +315,11 @@ public final class Node: Service, Sendable {
 
   // MARK: data
 
-  /// Reads one consistent state, on this thread. O(1) plus the time of `body`. It uses a snapshot, and so delays no writer.
+  /// Reads one consistent state, on this thread. O(1) plus the time of `body`. It uses a snapshot, and so delays no
+  /// writer.
   ///
-  /// - Throws: errors of `body`; ``TernError/Code/loading``, ``TernError/Code/noSuchDatabase``, ``TernError/Code/notRunning``,
-  ///   ``TernError/Code/reentrant``.
+  /// - Throws: errors of `body`; ``TernError/Code/loading``, ``TernError/Code/noSuchDatabase``,
+  ///   ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
   @inlinable
   public func read<Value>(
     database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Reader) throws -> Value
@@ -318,10 +329,10 @@ public final class Node: Service, Sendable {
     return try Node.result(value)
   }
 
-  /// Writes, on this thread, as one transaction: clients, replicas and the log see all of it or nothing. If `body` throws, everything is
-  /// undone and the log does not grow. That costs a copy of the path to each key that `body` changes, and nothing if `body` cannot throw.
-  /// The call returns when the write is applied here. In a cluster, use `transaction` instead, which works on every instance
-  /// and waits for the quorum.
+  /// Writes, on this thread, as one transaction: clients, replicas and the log see all of it or nothing. If `body`
+  /// throws, everything is undone and the log does not grow. That costs a copy of the path to each key that `body`
+  /// changes, and nothing if `body` cannot throw. The call returns when the write is applied here. In a cluster, use
+  /// `transaction` instead, which works on every instance and waits for the quorum.
   ///
   /// - Throws: errors of `body`; ``TernError/Code/readOnly``, ``TernError/Code/refused``, ``TernError/Code/loading``,
   ///   ``TernError/Code/noSuchDatabase``, ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.

@@ -11,9 +11,9 @@ internal import TernFormats
 
 /// A place for backups that is neither a folder nor a remote of rclone. See <doc:Backups>.
 ///
-/// Objects have plain ASCII names without slashes, are a few megabytes large, and never change. Calls come from several tasks, and no client
-/// waits for them. After an error, or 30 seconds without an answer, the node raises an alarm and tries again. A call's task is cancelled
-/// after five minutes.
+/// Objects have plain ASCII names without slashes, are a few megabytes large, and never change. Calls come from several
+/// tasks, and no client waits for them. After an error, or 30 seconds without an answer, the node raises an alarm and
+/// tries again. A call's task is cancelled after five minutes.
 public protocol BackupStore: Sendable {
   /// The sizes of all objects in bytes, by name. It must include every object whose `write` has returned.
   func list() async throws -> [String: Int]
@@ -41,8 +41,8 @@ public struct BackupLocation: Sendable {
   /// A folder, best on another disk. For a restore it may also be an RDB file, or a copy of a node's directory.
   public static func folder(_ path: String) -> BackupLocation { BackupLocation(path: path, store: nil) }
 
-  /// A remote of rclone with a path, such as `s3:my-bucket/shop`. A `crypt` remote encrypts the backup. The node starts the program
-  /// `rclone`, which must be in the `PATH`. See <doc:Backups#Object-stores-and-encryption>.
+  /// A remote of rclone with a path, such as `s3:my-bucket/shop`. A `crypt` remote encrypts the backup. The node starts
+  /// the program `rclone`, which must be in the `PATH`. See <doc:Backups#Object-stores-and-encryption>.
   public static func rclone(_ remote: String) -> BackupLocation { BackupLocation(path: "rclone:" + remote, store: nil) }
 
   /// A store that the program implements.
@@ -52,7 +52,11 @@ public struct BackupLocation: Sendable {
 
   private var objectStore: any ObjectStore {
     if let store { return store }
-    if let remote = RcloneStore(path, PosixFileSystem(), temporaryDirectory: RcloneStore.sharedTemporaryDirectory ?? ".") { return remote }
+    if let remote = RcloneStore(
+      path, PosixFileSystem(), temporaryDirectory: RcloneStore.sharedTemporaryDirectory ?? ".")
+    {
+      return remote
+    }
     return FolderStore(PosixFileSystem(), path)
   }
 
@@ -78,7 +82,8 @@ public struct BackupLocation: Sendable {
 }
 
 extension Node.Configuration {
-  /// A continuous backup: snapshots and the log since then. Give all members of a cluster the same one. See <doc:Backups>.
+  /// A continuous backup: snapshots and the log since then. Give all members of a cluster the same one. See
+  /// <doc:Backups>.
   public struct Backup: Sendable {
     /// Where it is written.
     public var location: BackupLocation
@@ -86,12 +91,15 @@ extension Node.Configuration {
     public var keep: Duration
     /// Beyond this many bytes the oldest moments are given up; nil: no limit.
     public var byteLimit: Int?
-    /// Whether an empty node restores the latest state from here, unless its cluster is alive. ``Node/Configuration/restore`` overrides it.
+    /// Whether an empty node restores the latest state from here, unless its cluster is alive.
+    /// ``Node/Configuration/restore`` overrides it.
     public var restoresWhenEmpty: Bool
 
     /// A backup to `location`.
-    public init(to location: BackupLocation, keep: Duration = .seconds(7 * 86_400), byteLimit: Int? = nil, restoresWhenEmpty: Bool = false)
-    {
+    public init(
+      to location: BackupLocation, keep: Duration = .seconds(7 * 86_400), byteLimit: Int? = nil,
+      restoresWhenEmpty: Bool = false
+    ) {
       self.location = location
       self.keep = keep
       self.byteLimit = byteLimit
@@ -107,8 +115,8 @@ extension Node.Configuration {
     public var moment: Date?
     /// Needed only if several timelines contain the moment: ``BackupLocation/periods()``.
     public var timeline: String?
-    /// Whether the node only shows that state. It then refuses writes, and ignores its directory, its persistence and its backup, so it can
-    /// run beside the node that writes the backup. See <doc:Backups#Undo-a-mistake>.
+    /// Whether the node only shows that state. It then refuses writes, and ignores its directory, its persistence and
+    /// its backup, so it can run beside the node that writes the backup. See <doc:Backups#Undo-a-mistake>.
     public var isReadOnly: Bool = false
 
     /// The state of `location` at `moment`.
@@ -119,7 +127,9 @@ extension Node.Configuration {
     }
 
     /// The state of `location` at `moment`, with ``isReadOnly`` set.
-    public static func readOnly(from location: BackupLocation, at moment: Date? = nil, timeline: String? = nil) -> Restore {
+    public static func readOnly(from location: BackupLocation, at moment: Date? = nil, timeline: String? = nil)
+      -> Restore
+    {
       var restore: Restore = Restore(from: location, at: moment, timeline: timeline)
       restore.isReadOnly = true
       return restore
@@ -134,7 +144,10 @@ extension Node.Configuration {
     if let backup {
       directives += [
         ("tern-backup-dir", backup.location.path),
-        ("tern-backup-keep", "\(backup.keep > .zero ? max(1, backup.keep.components.seconds) : backup.keep.components.seconds)"),
+        (
+          "tern-backup-keep",
+          "\(backup.keep > .zero ? max(1, backup.keep.components.seconds) : backup.keep.components.seconds)"
+        ),
         ("tern-backup-size", "\(backup.byteLimit ?? 0)"),
       ]
       if backup.restoresWhenEmpty { directives.append(("tern-restore", backup.location.path)) }
@@ -143,7 +156,10 @@ extension Node.Configuration {
     directives.append(("tern-restore", restore.location.store == nil ? restore.location.path : Self.restoreStore))
     if let moment = restore.moment {
       directives.append(
-        ("tern-restore-to", Int64(exactly: (moment.timeIntervalSince1970 * 1000 + 0.001).rounded(.down)).map(Moment.text) ?? "not a date"))
+        (
+          "tern-restore-to",
+          Int64(exactly: (moment.timeIntervalSince1970 * 1000 + 0.001).rounded(.down)).map(Moment.text) ?? "not a date"
+        ))
     }
     if let timeline = restore.timeline { directives.append(("tern-restore-timeline", timeline)) }
     if restore.isReadOnly { directives.append(("tern-restore-read-only", "yes")) }
@@ -163,12 +179,16 @@ private struct BlockingStore: ObjectStore {
 
   func list() throws(BackupError) -> [String: Int] { try wait("list the backup") { try await store.list() } }
   func read(_ name: String) throws(BackupError) -> [UInt8] { try wait("read \(name)") { try await store.read(name) } }
-  func write(_ name: String, _ bytes: [UInt8]) throws(BackupError) { try wait("write \(name)") { try await store.write(name, bytes) } }
+  func write(_ name: String, _ bytes: [UInt8]) throws(BackupError) {
+    try wait("write \(name)") { try await store.write(name, bytes) }
+  }
   func remove(_ name: String) throws(BackupError) {
     try removeIfPresent(name) { () throws(BackupError) in try wait("remove \(name)") { try await store.remove(name) } }
   }
 
-  private func wait<Value: Sendable>(_ action: String, _ body: @escaping @Sendable () async throws -> Value) throws(BackupError) -> Value {
+  private func wait<Value: Sendable>(_ action: String, _ body: @escaping @Sendable () async throws -> Value)
+    throws(BackupError) -> Value
+  {
     let result: Result<Value, BackupError>? = WaitingExecutor.wait(milliseconds: 300_000) {
       do { return .success(try await body()) } catch { return .failure(BackupError("Can't \(action): \(error)")) }
     }

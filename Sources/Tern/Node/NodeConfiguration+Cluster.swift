@@ -10,14 +10,24 @@ extension Node.Configuration {
     let durability = cluster.durability ?? .configured
     guard durability != .disk else {
       throw TernError(
-        .configuration, "a cluster's durability is async, quorum or configured; for the disk, set the persistence or a call's durability")
+        .configuration,
+        """
+        a cluster's durability is async, quorum or configured; for the disk, set the persistence or a call's \
+        durability
+        """
+      )
     }
-    let isQuorum = durability == .quorum || durability == .configured && (members.count >= 3 || cluster.discovery != nil)
-    guard isQuorum || cluster.discovery == nil else { throw TernError(.configuration, "a cluster with discovery always has a quorum") }
+    let isQuorum =
+      durability == .quorum || durability == .configured && (members.count >= 3 || cluster.discovery != nil)
+    guard isQuorum || cluster.discovery == nil else {
+      throw TernError(.configuration, "a cluster with discovery always has a quorum")
+    }
     if isQuorum, directory == nil, file == nil {
       throw TernError(.configuration, "a cluster whose writes survive failovers needs a directory for its promises")
     }
-    func quoted(_ words: [String]) -> String { words.map { QuotedArguments.quote(Array($0.utf8)) }.joined(separator: " ") }
+    func quoted(_ words: [String]) -> String {
+      words.map { QuotedArguments.quote(Array($0.utf8)) }.joined(separator: " ")
+    }
     var lines = [
       "tern-durability \(isQuorum ? "quorum" : "async")", "tern-cluster " + quoted([cluster.name]),
       "tern-sentinel-down-after \(Self.milliseconds(cluster.downAfter))",
@@ -28,11 +38,14 @@ extension Node.Configuration {
       lines.append("tern-election-timeout \(Self.milliseconds(timeout))")
     }
     if !members.isEmpty { lines.append("tern-members " + quoted(members)) }
-    if cluster.discovery == nil || cluster.own != nil { lines.append("tern-member " + quoted([try ownMember(cluster, members, port)])) }
+    if cluster.discovery == nil || cluster.own != nil {
+      lines.append("tern-member " + quoted([try ownMember(cluster, members, port)]))
+    }
     if let entries = cluster.discovery?.entries {
       guard !entries.isEmpty else { throw TernError(.configuration, "discovery needs a name or an address") }
       lines += [
-        "tern-join " + quoted(entries), "tern-size \(cluster.size)", "tern-replace-after \(Self.milliseconds(cluster.replaceAfter))",
+        "tern-join " + quoted(entries), "tern-size \(cluster.size)",
+        "tern-replace-after \(Self.milliseconds(cluster.replaceAfter))",
       ]
     }
     if let zone = cluster.zone { lines.append("availability-zone " + quoted([zone])) }
@@ -56,7 +69,11 @@ extension Node.Configuration {
     guard named.count == 1 else {
       throw TernError(
         .configuration,
-        "which member of \(members.joined(separator: ", ")) is this node? Neither port \(port) nor host name '\(name)' identifies it")
+        """
+        which member of \(members.joined(separator: ", ")) is this node? Neither port \(port) nor host name \
+        '\(name)' identifies it
+        """
+      )
     }
     return named[0]
   }

@@ -17,13 +17,15 @@ extension Node.Configuration {
     let entries: [String]
     private var search: Search?
 
-    /// Names or addresses, as `host` or `host:port`. A name may resolve to many instances. The default port is this node's own.
+    /// Names or addresses, as `host` or `host:port`. A name may resolve to many instances. The default port is this
+    /// node's own.
     public static func names(_ names: [String]) -> Discovery { Discovery(entries: names) }
 
     /// Asks the program, for instance for the entries of a service registry.
     ///
-    /// - Parameter search: returns all instances, this one included, as in ``names(_:)``. It is called every few seconds, never twice at a
-    ///   time, and is cancelled after ten seconds. While it throws, no new cluster is founded; a running one is not affected.
+    /// - Parameter search: returns all instances, this one included, as in ``names(_:)``. It is called every few
+    ///   seconds, never twice at a time, and is cancelled after ten seconds. While it throws, no new cluster is
+    ///   founded; a running one is not affected.
     public static func custom(_ search: @escaping @Sendable () async throws -> [String]) -> Discovery {
       Discovery(entries: [JoinList.byProgram], search: Search(search))
     }
@@ -59,7 +61,9 @@ extension Node.Configuration.Cluster {
   }
 
   /// The same for several names, or for the program's own discovery.
-  public static func discovering(by discovery: Node.Configuration.Discovery, size: Int = 3, name: String = "mymaster") -> Self {
+  public static func discovering(by discovery: Node.Configuration.Discovery, size: Int = 3, name: String = "mymaster")
+    -> Self
+  {
     var cluster: Self = Self(name: name, members: [])
     (cluster.discovery, cluster.size) = (discovery, size)
     return cluster

@@ -3,9 +3,9 @@ internal import TernEngine
 extension Node.Configuration {
   /// Certificates for encrypted connections.
   ///
-  /// With them ``Node/Configuration/port`` accepts only TLS, and so does the port of the node's sentinel. With an ``authority``, the
-  /// connections to other nodes are encrypted as well. All files are in PEM format, and renewed ones are used without a restart. Needs
-  /// OpenSSL 3 at run time. See <doc:Access>.
+  /// With them ``Node/Configuration/port`` accepts only TLS, and so does the port of the node's sentinel. With an
+  /// ``authority``, the connections to other nodes are encrypted as well. All files are in PEM format, and renewed ones
+  /// are used without a restart. Needs OpenSSL 3 at run time. See <doc:Access>.
   public struct TLS: Hashable, Sendable, CustomStringConvertible {
     /// Whether clients must show a certificate that the ``TLS/authority`` has signed.
     public enum ClientCertificates: String, Hashable, Sendable {
@@ -28,7 +28,8 @@ extension Node.Configuration {
       case never = "no"
     }
 
-    /// A file with the node's certificate, followed by any intermediate certificates. Empty: see ``client(authority:)``.
+    /// A file with the node's certificate, followed by any intermediate certificates. Empty: see
+    /// ``client(authority:)``.
     public var certificate: String
     /// A file with the certificate's private key.
     public var key: String
@@ -40,22 +41,27 @@ extension Node.Configuration {
     public var clientCertificates: ClientCertificates
     /// Logs a client in without a password if the common name of its certificate is the name of a user.
     public var logsInByCertificate = false
-    /// Also accepts servers whose certificates the system's authorities have signed. Never applies to the certificates of clients.
+    /// Also accepts servers whose certificates the system's authorities have signed. Never applies to the certificates
+    /// of clients.
     public var trustsSystemAuthorities: Bool = false
     /// Which servers' certificates are checked for their host names.
     public var nameCheck: NameCheck = .automatic
 
     /// With an authority, clients must show a certificate unless `clientCertificates` says otherwise.
-    public init(certificate: String, key: String, authority: String? = nil, clientCertificates: ClientCertificates? = nil) {
+    public init(
+      certificate: String, key: String, authority: String? = nil, clientCertificates: ClientCertificates? = nil
+    ) {
       self.certificate = certificate
       self.key = key
       self.authority = authority
       self.clientCertificates = clientCertificates ?? (authority == nil ? .ignored : .required)
     }
 
-    /// Encrypts connections to servers that ask for no certificate, such as most managed services. A node's own port stays unencrypted.
+    /// Encrypts connections to servers that ask for no certificate, such as most managed services. A node's own port
+    /// stays unencrypted.
     ///
-    /// - Parameter authority: a file with the authorities that sign the servers' certificates; nil: the system's authorities.
+    /// - Parameter authority: a file with the authorities that sign the servers' certificates; nil: the system's
+    ///   authorities.
     public static func client(authority: String? = nil) -> TLS {
       var tls: TLS = TLS(certificate: "", key: "", authority: authority, clientCertificates: .ignored)
       tls.trustsSystemAuthorities = authority == nil
@@ -64,7 +70,10 @@ extension Node.Configuration {
 
     /// Without the password.
     public var description: String {
-      "certificate \(certificate), key \(key), authority \(authority ?? "none"), client certificates \(clientCertificates)"
+      """
+      certificate \(certificate), key \(key), authority \(authority ?? "none"), client certificates \
+      \(clientCertificates)
+      """
     }
   }
 
@@ -75,11 +84,15 @@ extension Node.Configuration {
   func tlsLines() throws(TernError) -> [String] {
     guard let tls else { return [] }
     let verifiesServers: Bool = tls.authority != nil || tls.trustsSystemAuthorities
-    guard verifiesServers || cluster == nil && replicaOf == nil, tls.authority != nil || tls.clientCertificates == .ignored else {
-      throw TernError(.configuration, "'tls.authority' is missing: without it the certificates of other nodes cannot be verified")
+    guard verifiesServers || cluster == nil && replicaOf == nil,
+      tls.authority != nil || tls.clientCertificates == .ignored
+    else {
+      throw TernError(
+        .configuration, "'tls.authority' is missing: without it the certificates of other nodes cannot be verified")
     }
     guard servesTLS || cluster == nil && verifiesServers else {
-      throw TernError(.configuration, "'tls.certificate' is missing: without it the node cannot accept encrypted connections")
+      throw TernError(
+        .configuration, "'tls.certificate' is missing: without it the node cannot accept encrypted connections")
     }
     var lines: [String] = []
     func add(_ name: String, _ value: String?) {

@@ -46,18 +46,20 @@ extension Node {
     public struct Cluster: Hashable, Sendable {
       /// The name by which clients ask sentinels for the primary.
       public var name: String
-      /// All nodes as `host` or `host:port`, in the same order everywhere. The default port is this node's own. The first node leads until
-      /// a failover.
+      /// All nodes as `host` or `host:port`, in the same order everywhere. The default port is this node's own. The
+      /// first node leads until a failover.
       public var members: [String]
       /// How many sentinels must consider the leader down before a failover; nil: more than half.
       public var quorum: Int?
-      /// This node's entry in `members`; nil: the one with its port, or with this host's name. With ``discovery``, the address at which
-      /// the others reach it; nil: the one that its connections come from.
+      /// This node's entry in `members`; nil: the one with its port, or with this host's name. With ``discovery``, the
+      /// address at which the others reach it; nil: the one that its connections come from.
       public var own: String?
-      /// nil: the node's port plus 20000. The ports of all members' sentinels have the same distance from their nodes' ports.
+      /// nil: the node's port plus 20000. The ports of all members' sentinels have the same distance from their nodes'
+      /// ports.
       public var sentinelPort: Int?
-      /// The failures that a write survives. With nil or `configured` it survives any failover if there are at least three members, which
-      /// requires a directory. `disk` is not allowed here, only in `persistence` and in single calls.
+      /// The failures that a write survives. With nil or `configured` it survives any failover if there are at least
+      /// three members, which requires a directory. `disk` is not allowed here, only in `persistence` and in single
+      /// calls.
       public var durability: Node.Durability?
       /// The sentinels consider a node down that is silent for this long. In whole milliseconds.
       public var downAfter: Duration = .seconds(5)
@@ -72,12 +74,13 @@ extension Node {
       var givenElectionTimeout: Duration?
       /// The time limit for the steps of a failover, in whole milliseconds.
       public var failoverTimeout: Duration = .seconds(60)
-      /// How the instances find each other; nil with a fixed list. With both, `members` is the list that the cluster had before.
+      /// How the instances find each other; nil with a fixed list. With both, `members` is the list that the cluster
+      /// had before.
       public var discovery: Discovery?
       /// With ``discovery``: the number of voters, which is odd. Further instances are stand-bys.
       public var size: Int = 3
-      /// Whether this instance may vote and lead. Turn it off for workers, one-off commands and canaries: they read and write like any
-      /// other instance, and may come and go at any time. That requires ``discovery``.
+      /// Whether this instance may vote and lead. Turn it off for workers, one-off commands and canaries: they read and
+      /// write like any other instance, and may come and go at any time. That requires ``discovery``.
       public var votes: Bool = true
       /// With ``discovery``: a voter that has been away for this long is replaced, if a stand-by is ready.
       public var replaceAfter: Duration = .seconds(10)
@@ -102,14 +105,16 @@ extension Node {
 
     /// The RESP port. 0: the system chooses one, and ``Node/port`` returns it. nil: the port in `file`, or none.
     public var port: Int?
-    /// The addresses to listen on. nil: those in `file`, or 127.0.0.1, or all addresses for a member of a cluster on several hosts.
+    /// The addresses to listen on. nil: those in `file`, or 127.0.0.1, or all addresses for a member of a cluster on
+    /// several hosts.
     public var addresses: [String]?
     /// An additional Unix socket.
     public var unixSocket: String?
     /// The folder for all files. Required for persistence, and created if missing. Two nodes must not share a folder.
     public var directory: String?
-    /// The data that survive a restart. Without a ``directory``, the default is `.none`. With one, it is `.appendOnly(.always)` in a cluster
-    /// with discovery, and otherwise `.appendOnly(.everySecond)`. With a ``file``, its directives decide instead.
+    /// The data that survive a restart. Without a ``directory``, the default is `.none`. With one, it is
+    /// `.appendOnly(.always)` in a cluster with discovery, and otherwise `.appendOnly(.everySecond)`. With a ``file``,
+    /// its directives decide instead.
     public var persistence: Persistence {
       get {
         let sync: Persistence.Sync = cluster?.discovery == nil ? .everySecond : .always
@@ -131,14 +136,15 @@ extension Node {
     public var cluster: Cluster?
     /// The password that clients must send, and that this node sends to its primary.
     public var password: String?
-    /// Another password that this node accepts while ``password`` is being changed. See <doc:Deploying#Change-the-password>.
+    /// Another password that this node accepts while ``password`` is being changed. See
+    /// <doc:Deploying#Change-the-password>.
     public var secondPassword: String?
     /// Users besides the default user, which has `password`.
     public var users: [Node.User] = []
     /// Certificates for encrypted connections; nil: those in `file`, or no encryption.
     public var tls: TLS?
-    /// The number of event loops that serve clients, from 1 to 128 (`io-threads`); nil: that in `file`, or one. Calls from Swift do not use
-    /// them.
+    /// The number of event loops that serve clients, from 1 to 128 (`io-threads`); nil: that in `file`, or one. Calls
+    /// from Swift do not use them.
     public var ioThreads: Int?
     /// A redis.conf to start from. Properties that are set here override it, except `persistence`.
     public var file: String?
@@ -146,11 +152,11 @@ extension Node {
     public var coder: any ValueCoder = .json
     /// The default time limit for calls of ``Node/leader``, including the wait for a failover.
     public var leaderTimeout: Duration = .seconds(15)
-    /// The amount of log that is kept in memory for ``Node/changes(matching:from:values:)``, after its first call. While less than a
-    /// quarter of the memory is free, the node keeps at most 1/32 of it.
+    /// The amount of log that is kept in memory for ``Node/changes(matching:from:values:)``, after its first call.
+    /// While less than a quarter of the memory is free, the node keeps at most 1/32 of it.
     public var changeLogBytes = 64 << 20
-    /// Sources of function libraries (`#!lua name=…`) that the program calls. The leader loads them into its data, so they reach the other
-    /// nodes and the disk. A different library with the same name is replaced. See <doc:Scripts>.
+    /// Sources of function libraries (`#!lua name=…`) that the program calls. The leader loads them into its data, so
+    /// they reach the other nodes and the disk. A different library with the same name is replaced. See <doc:Scripts>.
     public var functionLibraries: [String] = []
     /// Optional commands and types, such as JSON and search. All nodes of a cluster need the same ones.
     public var modules: [NodeModule] = []
@@ -158,10 +164,11 @@ extension Node {
     public var metricsInterval: Duration? = .seconds(10)
     /// The dimension `node` of the metrics. Required if a process has several nodes.
     public var metricsLabel: String?
-    /// Closures that block the node for longer than this are logged, and again if they get much worse; nil: never. See <doc:SlowCalls>.
+    /// Closures that block the node for longer than this are logged, and again if they get much worse; nil: never. See
+    /// <doc:SlowCalls>.
     public var longestClosure: Duration? = .milliseconds(50)
-    /// Whether a closure, command or transaction may use keys of several slots, which a Valkey or Redis Cluster does not allow: <doc:Growing>.
-    /// While a mirror runs, its status lists such calls with any setting.
+    /// Whether a closure, command or transaction may use keys of several slots, which a Valkey or Redis Cluster does
+    /// not allow: <doc:Growing>. While a mirror runs, its status lists such calls with any setting.
     public var slotCheck = SlotCheck.off
     /// Lines of a redis.conf that override everything else.
     public var text = ""
@@ -172,16 +179,19 @@ extension Node {
 
     /// Takes the settings that most programs need. The others are properties with defaults.
     public init(
-      port: Int? = nil, directory: String? = nil, persistence: Persistence, replicaOf: Endpoint? = nil, password: String? = nil,
+      port: Int? = nil, directory: String? = nil, persistence: Persistence, replicaOf: Endpoint? = nil,
+      password: String? = nil,
       cluster: Cluster? = nil, text: String = ""
     ) {
-      self.init(port: port, directory: directory, replicaOf: replicaOf, password: password, cluster: cluster, text: text)
+      self.init(
+        port: port, directory: directory, replicaOf: replicaOf, password: password, cluster: cluster, text: text)
       self.persistence = persistence
     }
 
     /// The same, with the default of ``persistence``.
     public init(
-      port: Int? = nil, directory: String? = nil, replicaOf: Endpoint? = nil, password: String? = nil, cluster: Cluster? = nil,
+      port: Int? = nil, directory: String? = nil, replicaOf: Endpoint? = nil, password: String? = nil,
+      cluster: Cluster? = nil,
       text: String = ""
     ) {
       self.port = port
@@ -199,7 +209,9 @@ extension Node.Configuration {
     if persistence != .none, directory == nil, file == nil {
       throw TernError(.configuration, "persistence needs a directory: set `directory`, or TERN_DIRECTORY")
     }
-    if secondPassword?.isEmpty == false, password == nil { throw TernError(.configuration, "secondPassword needs a password") }
+    if secondPassword?.isEmpty == false, password == nil {
+      throw TernError(.configuration, "secondPassword needs a password")
+    }
     if let directory { try DirectoryCreation.create(directory, advice: DirectoryAdvice(setting: directorySetting)) }
     var configuration: TernNode.Configuration
     let lines = self.lines + (try tlsLines() + clusterLines() + [text]).joined(separator: "\n") + "\n"
@@ -214,10 +226,15 @@ extension Node.Configuration {
     if spansHosts, configuration.protectedMode, configuration.requirepass == nil {
       throw TernError(
         .configuration,
-        "without a password, connections from other hosts are refused, including those of other members: set 'password', the same on all, or 'protected-mode no' in 'text'"
+        """
+        without a password, connections from other hosts are refused, including those of other members: set \
+        'password', the same on all, or 'protected-mode no' in 'text'
+        """
       )
     }
-    if let promise = configuration.unkeptPromise(with: modules) { throw TernError(.configuration, "\(promise.name): \(promise.reason)") }
+    if let promise = configuration.unkeptPromise(with: modules) {
+      throw TernError(.configuration, "\(promise.name): \(promise.reason)")
+    }
     return configuration
   }
 
@@ -257,7 +274,9 @@ extension Node.Configuration {
       }
     }
     if let port { add(servesTLS ? "tls-port" : "port", "\(port)") }
-    if let addresses { lines.append("bind " + addresses.map { QuotedArguments.quote(Array($0.utf8)) }.joined(separator: " ")) }
+    if let addresses {
+      lines.append("bind " + addresses.map { QuotedArguments.quote(Array($0.utf8)) }.joined(separator: " "))
+    }
     if let unixSocket { add("unixsocket", unixSocket) }
     if let ioThreads { add("io-threads", "\(ioThreads)") }
     if let directory { add("dir", directory) }

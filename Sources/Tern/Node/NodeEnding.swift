@@ -3,8 +3,8 @@ internal import TernDrivers
 
 /// Ends a node without a reference to it, as the process may end, or the program may have released the node.
 ///
-/// Nothing may refer to a `Node` weakly: its reference count would move out of line, and each operation of the program would take up to a third
-/// more instructions.
+/// Nothing may refer to a `Node` weakly: its reference count would move out of line, and each operation of the program
+/// would take up to a third more instructions.
 final class NodeEnding: Sendable {
   let ended: Ended
   let notice: StopNotice = StopNotice()

@@ -19,23 +19,30 @@ enum NodeMetrics {
     ("tern.capacity.load.percent", "capacity_load_percent"), ("tern.memory.charged.bytes", "tern_memory_charged_bytes"),
     ("tern.commands.processed", "total_commands_processed"), ("tern.commands.per_second", "instantaneous_ops_per_sec"),
     ("tern.commands.reads.per_second", "instantaneous_reads_per_sec"),
-    ("tern.commands.writes.per_second", "instantaneous_writes_per_sec"), ("tern.commands.errors", "total_error_replies"),
+    ("tern.commands.writes.per_second", "instantaneous_writes_per_sec"),
+    ("tern.commands.errors", "total_error_replies"),
     ("tern.program.calls", "program_calls"),
     ("tern.network.input.bytes", "total_net_input_bytes"), ("tern.network.output.bytes", "total_net_output_bytes"),
     ("tern.keys.hits", "keyspace_hits"), ("tern.keys.misses", "keyspace_misses"), ("tern.keys.expired", "expired_keys"),
     ("tern.keys.evicted", "evicted_keys"),
     ("tern.replication.offset", "master_repl_offset"), ("tern.replication.replicas", "connected_slaves"),
     ("tern.replication.full_syncs", "sync_full"), ("tern.replication.partial_syncs", "sync_partial_ok"),
-    ("tern.persistence.unsaved_changes", "rdb_changes_since_last_save"), ("tern.persistence.log.bytes", "aof_current_size"),
+    ("tern.persistence.unsaved_changes", "rdb_changes_since_last_save"),
+    ("tern.persistence.log.bytes", "aof_current_size"),
     ("tern.check.problems", "tern_check_problems"), ("tern.backup.lag.seconds", "tern_backup_lag_seconds"),
     ("tern.check.differing_members", "tern_check_differing_members"),
-    ("tern.backup.verified_age.seconds", "tern_backup_verified_age_seconds"), ("tern.backup.bytes", "tern_backup_bytes"),
+    ("tern.backup.verified_age.seconds", "tern_backup_verified_age_seconds"),
+    ("tern.backup.bytes", "tern_backup_bytes"),
     ("tern.cpu.user.seconds", "used_cpu_user"), ("tern.cpu.system.seconds", "used_cpu_sys"),
-    ("tern.cluster.has_leader", "tern_has_leader"), ("tern.cluster.is_leader", "tern_is_leader"), ("tern.cluster.voters", "tern_voters"),
-    ("tern.cluster.failure_tolerance", "tern_failure_tolerance"), ("tern.cluster.leader_changes", "tern_leader_changes"),
-    ("tern.commits.count", "tern_commit_count"), ("tern.commits.seconds", "tern_commit_seconds"), ("tern.commits.slow", "tern_commit_slow"),
+    ("tern.cluster.has_leader", "tern_has_leader"), ("tern.cluster.is_leader", "tern_is_leader"),
+    ("tern.cluster.voters", "tern_voters"),
+    ("tern.cluster.failure_tolerance", "tern_failure_tolerance"),
+    ("tern.cluster.leader_changes", "tern_leader_changes"),
+    ("tern.commits.count", "tern_commit_count"), ("tern.commits.seconds", "tern_commit_seconds"),
+    ("tern.commits.slow", "tern_commit_slow"),
     ("tern.commits.uncertain", "tern_unacknowledged_replies"), ("tern.commits.lease_stalls", "tern_read_lease_stalls"),
-    ("tern.syncs.count", "tern_sync_count"), ("tern.syncs.seconds", "tern_sync_seconds"), ("tern.syncs.slow", "tern_sync_slow"),
+    ("tern.syncs.count", "tern_sync_count"), ("tern.syncs.seconds", "tern_sync_seconds"),
+    ("tern.syncs.slow", "tern_sync_slow"),
     ("tern.transactions.conflicts", "tern_conflicts"), ("tern.records.unreadable", "tern_unreadable_records"),
   ]
 
@@ -50,7 +57,9 @@ enum NodeMetrics {
     }
     let info: InfoText = InfoText(core.info(InfoSections(sections)))
     for (name, field) in list { figures[name] = info.number(field) }
-    for reason in MemoryBudget.Reason.allCases { figures["tern.writers.waited.\(reason.rawValue).seconds"] = info.number(reason.infoField) }
+    for reason in MemoryBudget.Reason.allCases {
+      figures["tern.writers.waited.\(reason.rawValue).seconds"] = info.number(reason.infoField)
+    }
     for difference in core.quorum?.comparison.findings.unresolved?.differences ?? [] {
       figures["tern.check.differs.\(difference.member)"] = 1
     }
@@ -62,8 +71,8 @@ enum NodeMetrics {
 }
 
 extension Node {
-  /// The figures that are sent to swift-metrics, with their current values. Figures that do not apply to this node are missing, such as the
-  /// log's size without a log.
+  /// The figures that are sent to swift-metrics, with their current values. Figures that do not apply to this node are
+  /// missing, such as the log's size without a log.
   ///
   /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
   public var figures: [String: Double] {

@@ -3,10 +3,11 @@ internal import TernDrivers
 
 /// Runs the work that other instances depend on. The program may occupy every thread of Swift's pool for any time.
 ///
-/// Child tasks stay on these threads, while `Task { }` starts in the pool. `Task.sleep` and `Task.yield` pass through the pool: use
-/// `TaskClock.sleep` and `yield`.
+/// Child tasks stay on these threads, while `Task { }` starts in the pool. `Task.sleep` and `Task.yield` pass through
+/// the pool: use `TaskClock.sleep` and `yield`.
 ///
-/// While work is waiting, one more thread is always on its way to it. So work that blocks, as in the program's logger, delays no other.
+/// While work is waiting, one more thread is always on its way to it. So work that blocks, as in the program's logger,
+/// delays no other.
 package final class OwnThreads: TaskExecutor {
   package typealias Work = @Sendable () -> Void
 
@@ -22,7 +23,8 @@ package final class OwnThreads: TaskExecutor {
   }
 
   package static let shared: OwnThreads = OwnThreads()
-  /// For the further attempts of writes whose tasks are late. They run closures of the program, which must not use up `shared`.
+  /// For the further attempts of writes whose tasks are late. They run closures of the program, which must not use up
+  /// `shared`.
   static let lateCalls: OwnThreads = OwnThreads()
   /// For the closures of observers. In the pool, they would run before the task whose write has woken them.
   static let observers: OwnThreads = OwnThreads(threadsMax: max(2, ProcessorCount.current()))
@@ -33,7 +35,9 @@ package final class OwnThreads: TaskExecutor {
   init(threadsMax: Int = 16) { self.threadsMax = threadsMax }
 
   /// Whether the calling task runs on these threads.
-  package static var isCurrent: Bool { withUnsafeCurrentTask { $0?.unownedTaskExecutor == shared.asUnownedTaskExecutor() } }
+  package static var isCurrent: Bool {
+    withUnsafeCurrentTask { $0?.unownedTaskExecutor == shared.asUnownedTaskExecutor() }
+  }
 
   /// The task inherits the caller's priority and task-local values.
   @discardableResult
@@ -41,7 +45,8 @@ package final class OwnThreads: TaskExecutor {
     Task(executorPreference: shared) { await body() }
   }
 
-  /// Cancels a task of the program. Its cancellation handlers run on the thread that cancels and may block, so they get a new one.
+  /// Cancels a task of the program. Its cancellation handlers run on the thread that cancels and may block, so they get
+  /// a new one.
   package static func cancel<Value, Failure>(_ task: Task<Value, Failure>) {
     if !task.isCancelled { callProgram { task.cancel() } }
   }
@@ -54,7 +59,9 @@ package final class OwnThreads: TaskExecutor {
   /// Lets waiting work go first.
   package nonisolated(nonsending) static func yield() async {
     guard isCurrent else { return await Task.yield() }
-    await withUnsafeContinuation { (continuation: UnsafeContinuation<Void, Never>) in shared.run { continuation.resume() } }
+    await withUnsafeContinuation { (continuation: UnsafeContinuation<Void, Never>) in
+      shared.run { continuation.resume() }
+    }
   }
 
   package func enqueue(_ job: consuming ExecutorJob) {

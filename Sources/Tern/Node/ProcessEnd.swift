@@ -1,7 +1,8 @@
 internal import Synchronization
 internal import TernDrivers
 
-/// Stops nodes that are still running when the process ends by `exit` or by returning from `main`. Otherwise their last writes could be lost.
+/// Stops nodes that are still running when the process ends by `exit` or by returning from `main`. Otherwise their last
+/// writes could be lost.
 enum ProcessEnd {
   private struct State {
     var nodes: [ObjectIdentifier: NodeEnding] = [:]
@@ -10,7 +11,8 @@ enum ProcessEnd {
     var isWatching = false
   }
   private static let state = Mutex(State())
-  /// The process does not wait longer for a node that cannot stop, for example because a closure of the program never returns.
+  /// The process does not wait longer for a node that cannot stop, for example because a closure of the program never
+  /// returns.
   private static let secondsMax = 10
 
   static func add(_ node: NodeEnding) {

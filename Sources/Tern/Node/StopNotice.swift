@@ -41,7 +41,8 @@ package final class StopNotice: Sendable {
     return { _ = self.state.withLock { $0.observers.removeValue(forKey: id) } }
   }
 
-  /// A service is shut down without a notice. Returns when the first one was, so that their grace periods do not add up.
+  /// A service is shut down without a notice. Returns when the first one was, so that their grace periods do not add
+  /// up.
   package func noteServiceStop(runningSince start: Duration, now: Duration) -> Duration {
     state.withLock { state in
       if let first: Duration = state.firstServiceStop, first > start, now - first < Self.sequenceMax { return first }
@@ -50,7 +51,8 @@ package final class StopNotice: Sendable {
     }
   }
 
-  /// Calls `handler` on SIGTERM, unless that would change how the program handles the signal. The result ends the observation.
+  /// Calls `handler` on SIGTERM, unless that would change how the program handles the signal. The result ends the
+  /// observation.
   package static func observeTermination(_ handler: @escaping @Sendable () -> Void) -> () -> Void {
     guard TerminationSignal.isObservable else { return {} }
     // A serial queue gets a thread even while the pool is busy.

@@ -24,7 +24,9 @@ package struct TaskClock: Sendable {
   /// - Parameter body: runs on the thread of all timers, so it must not block, take a node's lock or call the program
   @discardableResult
   package func schedule(after duration: Duration, _ body: @escaping @Sendable () -> Void) -> Timer {
-    Timer(cancel: OwnTimer(on: HostClock(virtual), nanoseconds: max(.zero, min(duration, .longest)).wholeNanoseconds, body).cancel)
+    Timer(
+      cancel: OwnTimer(on: HostClock(virtual), nanoseconds: max(.zero, min(duration, .longest)).wholeNanoseconds, body)
+        .cancel)
   }
 
   /// A task on `OwnThreads` wakes up without the program's pool.

@@ -1,11 +1,11 @@
 internal import Synchronization
 internal import TernDrivers
 
-/// Resumes the program's tasks in groups, and passes their next requests to the main loop together. Reads and writes then share a wake-up
-/// and a packet.
+/// Resumes the program's tasks in groups, and passes their next requests to the main loop together. Reads and writes
+/// then share a wake-up and a packet.
 ///
-/// It works in a task of its own. That runs after the tasks that are ready, so a request waits for those, and never for a timer. If
-/// the pool keeps that task waiting, Tern's own threads do its work.
+/// It works in a task of its own. That runs after the tasks that are ready, so a request waits for those, and never for
+/// a timer. If the pool keeps that task waiting, Tern's own threads do its work.
 final class TaskGatherer: Sendable {
   typealias Work = @Sendable () -> Void
 
@@ -45,7 +45,9 @@ final class TaskGatherer: Sendable {
       if !state.isRunning { state.progress &+= 1 }
       return (exchange(&state.isRunning, with: true), exchange(&state.isWatched, with: true) ? nil : state.progress)
     }
-    if !wasRunning { Task.detached(priority: TaskPriority(rawValue: priority.load(ordering: .relaxed))) { await self.run() } }
+    if !wasRunning {
+      Task.detached(priority: TaskPriority(rawValue: priority.load(ordering: .relaxed))) { await self.run() }
+    }
     if let unwatched { watch(from: unwatched) }
   }
 

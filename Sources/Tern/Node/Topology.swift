@@ -30,8 +30,8 @@ extension Node {
     get throws(TernError) { try enterCoreTyped(refuses: false) { core in Topology(core) } }
   }
 
-  /// The current topology, and each new one within a tenth of a second. Ends when the node stops. A slow consumer gets only the latest
-  /// value. Empty if called inside a closure of the node.
+  /// The current topology, and each new one within a tenth of a second. Ends when the node stops. A slow consumer gets
+  /// only the latest value. Empty if called inside a closure of the node.
   public var topologies: AsyncStream<Topology> {
     AsyncStream(bufferingPolicy: .bufferingNewest(1)) { continuation in
       // A closure of this node already holds the lock.

@@ -3,7 +3,8 @@ internal import TernEngine
 internal import TernNode
 internal import TernQuorum
 
-/// RECORDS CALLS and RECORDS RESETCALLS. As with SLOWLOG, they are for administrators, and each member answers for itself.
+/// RECORDS CALLS and RECORDS RESETCALLS. As with SLOWLOG, they are for administrators, and each member answers for
+/// itself.
 enum CallCommands {
   private typealias Answers = [(member: String, reply: RESPValue?)]
 
@@ -15,10 +16,12 @@ enum CallCommands {
     return [
       CommandSpec(
         "CALLS", arity: -2, flags: flags, group: .generic, since: "7.0.0",
-        summary: "Lists the places in the program's code whose calls take the most time.", complexity: "O(N log N) for N places",
+        summary: "Lists the places in the program's code whose calls take the most time.",
+        complexity: "O(N log N) for N places",
         arguments: [cluster, .init("count", .integer, token: "LIMIT", optional: true)], handler: list),
       CommandSpec(
-        "RESETCALLS", arity: -2, flags: flags, group: .generic, since: "7.0.0", summary: "Clears the figures of RECORDS CALLS.",
+        "RESETCALLS", arity: -2, flags: flags, group: .generic, since: "7.0.0",
+        summary: "Clears the figures of RECORDS CALLS.",
         complexity: "O(N) for N places", arguments: [cluster], handler: reset),
     ]
   }
@@ -50,7 +53,9 @@ enum CallCommands {
   }
 
   private static func profile(_ call: Call) throws(CommandError) -> CallProfile {
-    guard let profile: CallProfile = .of(call.engine) else { throw CommandError("ERR only a running node counts calls") }
+    guard let profile: CallProfile = .of(call.engine) else {
+      throw CommandError("ERR only a running node counts calls")
+    }
     return profile
   }
 
@@ -65,7 +70,8 @@ enum CallCommands {
           throw CommandError("ERR LIMIT needs a positive number")
         }
         options.limit = count
-      default: throw CommandError("ERR syntax error: the options are CLUSTER\(hasLimit ? " and LIMIT <count>" : " or none")")
+      default:
+        throw CommandError("ERR syntax error: the options are CLUSTER\(hasLimit ? " and LIMIT <count>" : " or none")")
       }
     }
     return options
@@ -83,7 +89,8 @@ enum CallCommands {
   ///
   /// - Parameter reply: runs without the lock. It also gets a sentence for any instances that cannot be asked.
   private static func askOthers(
-    _ words: [String], for call: Call, _ profile: CallProfile, reply: @escaping @Sendable (Answers, _ gaps: [String]) -> RESPValue
+    _ words: [String], for call: Call, _ profile: CallProfile,
+    reply: @escaping @Sendable (Answers, _ gaps: [String]) -> RESPValue
   ) throws(CommandError) {
     guard call.mayReadOnSnapshot, let host: NodeHost = profile.host, let core = call.engine.delegate as? NodeCore else {
       throw CommandError("ERR CLUSTER waits for the other members: send it from a client, outside of MULTI")

@@ -88,7 +88,8 @@ extension PlaceTable {
 extension RecordCollection {
   @inline(__always)
   func place(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallPlace? {
-    places?.place(CallSite(fileID, line), kind, subjectID: UInt(bitPattern: ObjectIdentifier(schema)), subject: schema.layout.name)
+    places?.place(
+      CallSite(fileID, line), kind, subjectID: UInt(bitPattern: ObjectIdentifier(schema)), subject: schema.layout.name)
   }
 
   package func meter(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallMeter? {
@@ -97,7 +98,9 @@ extension RecordCollection {
   }
 
   /// A whole call that queries this instance's data.
-  package func query<Result>(_ kind: CallKind, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Reader) throws -> Result) throws
+  package func query<Result>(
+    _ kind: CallKind, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Reader) throws -> Result
+  ) throws
     -> Result
   {
     let meter: CallMeter? = meter(kind, fileID, line)

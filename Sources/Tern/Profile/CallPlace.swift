@@ -34,7 +34,9 @@ struct CallPlace: @unchecked Sendable {
 
   /// Returns the previous value.
   @inline(__always) @discardableResult
-  func add(_ amount: Int, to counter: Counter) -> Int { counters[counter.rawValue].wrappingAdd(amount, ordering: .relaxed).oldValue }
+  func add(_ amount: Int, to counter: Counter) -> Int {
+    counters[counter.rawValue].wrappingAdd(amount, ordering: .relaxed).oldValue
+  }
 
   /// Call this without the node's lock.
   @inline(never)
@@ -74,5 +76,7 @@ struct CallPlace: @unchecked Sendable {
   }
 
   @inline(__always)
-  private func isSampled(after calls: Int) -> Bool { calls >= Self.timedCallsMin && self[.time] < calls &* Self.briefNanosecondsMax }
+  private func isSampled(after calls: Int) -> Bool {
+    calls >= Self.timedCallsMin && self[.time] < calls &* Self.briefNanosecondsMax
+  }
 }

@@ -5,7 +5,8 @@ internal import TernNode
 
 /// What each place in the program's code has asked of one node. It has names from the source, and never keys or values.
 ///
-/// The time that a call runs is kept apart from the time that it waits. Otherwise the many victims of one slow closure would outrank it.
+/// The time that a call runs is kept apart from the time that it waits. Otherwise the many victims of one slow closure
+/// would outrank it.
 package final class CallProfile: Sendable {
   /// Shorter runs never reach the slow log, whose threshold can only be read under the node's lock.
   static var slowNanosecondsMin: Int { 1_000_000 }
@@ -27,7 +28,9 @@ package final class CallProfile: Sendable {
   deinit { table.deallocate() }
 
   /// nil in a simulation, and for the engine of a snapshot.
-  static func of(_ engine: Engine) -> CallProfile? { ((engine.delegate as? NodeCore)?.program.reads as? ReadContext)?.profile }
+  static func of(_ engine: Engine) -> CallProfile? {
+    ((engine.delegate as? NodeCore)?.program.reads as? ReadContext)?.profile
+  }
 
   var report: CallReport { CallReport(own: rows.withLock { $0 }.map(PlaceFigures.init)) }
 

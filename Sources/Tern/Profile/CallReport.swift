@@ -23,7 +23,8 @@ struct PlaceFigures: Sendable {
     finding = row.finding.withLock { $0 }
     let found: Int = row.total(.found)
     figures = [
-      .calls: row.total(.calls), .time: row.total(.time) / 1000, .waited: row.total(.waited) / 1000, .slowest: row.total(.slowest) / 1000,
+      .calls: row.total(.calls), .time: row.total(.time) / 1000, .waited: row.total(.waited) / 1000,
+      .slowest: row.total(.slowest) / 1000,
       .decoded: row.total(.decoded) &+ found, .returned: row.total(.returned) &+ found, .reruns: row.total(.reruns),
       .scans: row.total(.scans),
     ]
@@ -34,7 +35,9 @@ struct PlaceFigures: Sendable {
     self.place = place
     self.call = call
     for figure in Figure.allCases { figures[figure] = Int(clamping: reply[figure.rawValue]?.integerValue ?? 0) }
-    finding = reply["plan"]?.text.map { QueryFinding(plan: $0, index: reply["index"]?.text ?? "", type: reply["type"]?.text ?? "") }
+    finding = reply["plan"]?.text.map {
+      QueryFinding(plan: $0, index: reply["index"]?.text ?? "", type: reply["type"]?.text ?? "")
+    }
   }
 
   subscript(figure: Figure) -> Int { figures[figure] ?? 0 }
@@ -90,7 +93,8 @@ struct CallReport: Sendable {
   /// - Parameter reply: to RECORDS CALLS; nil if there was none
   mutating func add(_ reply: RESPValue?, of member: String) {
     if let failure: String = Self.failure(in: reply, of: member) { return missing.append(failure) }
-    guard let places: [RESPValue] = reply?["places"]?.elements, case let figures = places.compactMap(PlaceFigures.init(reply:)),
+    guard let places: [RESPValue] = reply?["places"]?.elements,
+      case let figures = places.compactMap(PlaceFigures.init(reply:)),
       figures.count == places.count
     else { return missing.append("\(member) has sent a reply that this release cannot read") }
     add(figures)
@@ -99,14 +103,17 @@ struct CallReport: Sendable {
   static func failure(in reply: RESPValue?, of member: String) -> String? {
     guard let reply else { return "\(member) does not answer" }
     guard reply.isError, let line: String = reply.text else { return nil }
-    if line.hasPrefix("ERR unknown") { return "\(member) counts no calls: it runs an older release of Tern, or tern-server" }
+    if line.hasPrefix("ERR unknown") {
+      return "\(member) counts no calls: it runs an older release of Tern, or tern-server"
+    }
     return "\(member) refuses: \(line.prefix(200))"
   }
 
   /// The places with the most time come first.
   func reply(limit: Int) -> RESPValue {
     let worst: [PlaceFigures] = rows.values.map { (time: $0[.time], waited: $0[.waited], row: $0) }
-      .sorted { ($1.time, $1.waited, $0.row.place, $0.row.call) < ($0.time, $0.waited, $1.row.place, $1.row.call) }.map(\.row)
+      .sorted { ($1.time, $1.waited, $0.row.place, $0.row.call) < ($0.time, $0.waited, $1.row.place, $1.row.call) }.map(
+        \.row)
     return map([
       ("places", .array(worst.prefix(limit).map(\.reply))), ("more", .integer(Int64(max(0, worst.count - limit)))),
       ("instances", .integer(Int64(instanceCount))), ("missing", .array(missing.map(text))),
@@ -116,4 +123,6 @@ struct CallReport: Sendable {
 
 private func text(_ text: String) -> RESPValue { .bulkString(Array(text.utf8)) }
 
-private func map(_ fields: [(String, RESPValue)]) -> RESPValue { .map(fields.map { RESPValue.KeyValue(key: text($0), value: $1) }) }
+private func map(_ fields: [(String, RESPValue)]) -> RESPValue {
+  .map(fields.map { RESPValue.KeyValue(key: text($0), value: $1) })
+}

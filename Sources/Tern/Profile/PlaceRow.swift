@@ -1,6 +1,7 @@
 internal import Synchronization
 
-/// The figures of one kind of call at one place. Threads count in different lanes, so that they rarely share a cache line.
+/// The figures of one kind of call at one place. Threads count in different lanes, so that they rarely share a cache
+/// line.
 final class PlaceRow: @unchecked Sendable {
   private static var laneBits: Int { 4 }
   private static var laneWords: Int { 16 }

@@ -3,8 +3,8 @@ internal import TernDrivers
 
 /// Finds the row of a place without a lock, an allocation or a reference count.
 ///
-/// It uses open addressing, and is at most a quarter full. Rows are never removed, since a program has a fixed number of places. A copy is
-/// valid as long as its `CallProfile`.
+/// It uses open addressing, and is at most a quarter full. Rows are never removed, since a program has a fixed number
+/// of places. A copy is valid as long as its `CallProfile`.
 struct PlaceTable: @unchecked Sendable {
   /// A file's name may have several addresses. `CallReport` joins their rows.
   struct Key: Equatable {
@@ -40,7 +40,8 @@ struct PlaceTable: @unchecked Sendable {
   /// - Parameter subjectID: differs for different subjects
   @inline(__always)
   func place(
-    _ site: CallSite, _ kind: CallKind, subjectID: UInt = 0, subject: @autoclosure () -> String = "", thread: UInt = HostThread.current
+    _ site: CallSite, _ kind: CallKind, subjectID: UInt = 0, subject: @autoclosure () -> String = "",
+    thread: UInt = HostThread.current
   ) -> CallPlace {
     let key = Key(
       file: site.file.hasPointerRepresentation ? UInt(bitPattern: site.file.utf8Start) : 0,

@@ -32,7 +32,8 @@ extension RecordSearch {
   /// A query that an index can repair is shown rather than a somewhat larger one that is fine.
   private static var wasteWeight: Int { 16 }
 
-  /// Moves the tally to a place. The query is explained if it is the first one there, or costs twice as much as the last one explained.
+  /// Moves the tally to a place. The query is explained if it is the first one there, or costs twice as much as the
+  /// last one explained.
   func charge(_ place: CallPlace?, in view: IndexView) {
     guard let place else { return }
     let decoded: Int = tally.decoded.exchange(0, ordering: .relaxed)
@@ -61,10 +62,13 @@ extension RecordSearch {
     view.reads = nil
     let run = SearchRun(self, in: view)
     let column: RecordField? = tally.unindexedColumn.withLock { $0 }
-    var plan: RecordQueryPlan = column.map(run.explain(selecting:)) ?? run.explain(limit: tally.limit.load(ordering: .relaxed))
+    var plan: RecordQueryPlan =
+      column.map(run.explain(selecting:)) ?? run.explain(limit: tally.limit.load(ordering: .relaxed))
     plan.alternatives = []
-    let indexes: [String] = suggestsIndex ? schema.missingIndexes(for: condition, order: steps.map(\.field), column: column) : []
+    let indexes: [String] =
+      suggestsIndex ? schema.missingIndexes(for: condition, order: steps.map(\.field), column: column) : []
     return QueryFinding(
-      plan: "\(schema.layout.name)\(outline.prefix(300)): \(plan)", index: indexes.joined(separator: ", "), type: "\(Value.self)")
+      plan: "\(schema.layout.name)\(outline.prefix(300)): \(plan)", index: indexes.joined(separator: ", "),
+      type: "\(Value.self)")
   }
 }

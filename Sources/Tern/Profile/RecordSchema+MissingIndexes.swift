@@ -32,7 +32,8 @@ extension RecordSchema {
       }
     }
     let ordersByRange: Bool = order.first.map { ranged.contains(where: $0.isSame) } ?? true
-    let lists: [[RecordField]] = ordersByRange || ranged.isEmpty ? [equal + order + ranged] : [equal + ranged, equal + order]
+    let lists: [[RecordField]] =
+      ordersByRange || ranged.isEmpty ? [equal + order + ranged] : [equal + ranged, equal + order]
     return lists.flatMap(Self.declarable) + others
   }
 

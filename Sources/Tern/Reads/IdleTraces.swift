@@ -1,6 +1,7 @@
 internal import Synchronization
 
-/// The traces that no read uses at the moment. A thread gets back the one that it used last, which is still in its processor's cache.
+/// The traces that no read uses at the moment. A thread gets back the one that it used last, which is still in its
+/// processor's cache.
 struct IdleTraces: ~Copyable, @unchecked Sendable {
   private typealias Slot = Atomic<Unmanaged<ReadTrace>?>
 
@@ -36,7 +37,9 @@ struct IdleTraces: ~Copyable, @unchecked Sendable {
   func add(_ trace: ReadTrace, for thread: UInt) {
     let kept: Unmanaged<ReadTrace> = .passRetained(trace)
     for attempt in 0..<Self.slotCount
-    where slot(of: thread, attempt).pointee.compareExchange(expected: nil, desired: kept, ordering: .releasing).exchanged { return }
+    where slot(of: thread, attempt).pointee.compareExchange(expected: nil, desired: kept, ordering: .releasing)
+      .exchanged
+    { return }
     kept.release()
   }
 }

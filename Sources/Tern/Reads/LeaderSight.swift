@@ -1,7 +1,8 @@
 internal import TernDrivers
 package import TernNode
 
-/// The position of a leader that has no relay, such as a Redis: at least everything that it had acknowledged when it was asked.
+/// The position of a leader that has no relay, such as a Redis: at least everything that it had acknowledged when it
+/// was asked.
 package struct LeaderSight: Hashable, Sendable {
   let position: HistoryPosition
   /// The history that the leader's continues, and up to where.
@@ -18,10 +19,14 @@ package struct LeaderSight: Hashable, Sendable {
   init(askingFrom node: Node, within limit: Duration) async throws {
     let askedAt: Int64 = node.reads.steadyTime
     guard limit > .zero else { throw TernError(.unavailable, "the time limit has passed") }
-    // The second command is a read of data. Its reply comes when the first reply's position is committed, from a leader that holds its
-    // lease.
-    let questions: [KeyspaceRequest] = [KeyspaceRequest("INFO").word("REPLICATION"), KeyspaceRequest("EXISTS").word("")]
-    let replies: [Reply] = try await node.leader(within: limit).perform(ForwardedBatch(questions, node)).replies.map { try $0.get() }
+    // The second command is a read of data. Its reply comes when the first reply's position is committed, from a leader
+    // that holds its lease.
+    let questions: [KeyspaceRequest] = [
+      KeyspaceRequest("INFO").word("REPLICATION"), KeyspaceRequest("EXISTS").word(""),
+    ]
+    let replies: [Reply] = try await node.leader(within: limit).perform(ForwardedBatch(questions, node)).replies.map {
+      try $0.get()
+    }
     guard let text: String = replies.first?.string, let token = ConsistencyToken(info: text) else {
       throw TernError(.unavailable, "the leader did not report its position")
     }

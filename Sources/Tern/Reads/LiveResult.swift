@@ -1,11 +1,12 @@
 /// The result of a read closure, and a new one whenever a committed change touches what it has read:
 /// ``TernKeyspace/observe(fileID:line:_:)``.
 ///
-/// It reads this instance's data, never shows a part of a transaction, and delivers only states that no failover can undo, where writes wait
-/// for a quorum. It goes on through failovers and full syncs. The sequence ends when the node stops, and throws `CancellationError` when its
-/// task is cancelled.
+/// It reads this instance's data, never shows a part of a transaction, and delivers only states that no failover can
+/// undo, where writes wait for a quorum. It goes on through failovers and full syncs. The sequence ends when the node
+/// stops, and throws `CancellationError` when its task is cancelled.
 ///
-/// Nothing is buffered: the closure runs when the consumer asks for the next result, so a slow consumer gets the latest one.
+/// Nothing is buffered: the closure runs when the consumer asks for the next result, so a slow consumer gets the latest
+/// one.
 public struct LiveResult<Value: Sendable>: AsyncSequence, Sendable {
   /// An error of the closure, or `CancellationError`; ``TernError/Code/moved`` after a mirror's switch;
   /// ``TernError/Code/stale`` if there is no leader for the first result.
@@ -73,12 +74,16 @@ public struct LiveResult<Value: Sendable>: AsyncSequence, Sendable {
 extension LiveResult.AsyncIterator: Sendable {}
 
 extension KeyspaceTransacting {
-  /// The result of a closure, and a new one whenever a committed change touches the keys or index ranges that it has read.
+  /// The result of a closure, and a new one whenever a committed change touches the keys or index ranges that it has
+  /// read.
   ///
   /// - Parameter body: runs on a snapshot, any number of times. The passing of time alone does not make it run.
   public func observe<Value: Sendable>(
-    database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: @escaping @Sendable (borrowing Reader) throws -> Value
+    database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line,
+    _ body: @escaping @Sendable (borrowing Reader) throws -> Value
   ) -> LiveResult<Value> {
-    LiveResult(host: Backend(leader()).host?.recordHost, target: ReadTarget(database: database, site: CallSite(fileID, line)), body: body)
+    LiveResult(
+      host: Backend(leader()).host?.recordHost, target: ReadTarget(database: database, site: CallSite(fileID, line)),
+      body: body)
   }
 }

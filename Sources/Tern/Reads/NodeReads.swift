@@ -12,7 +12,8 @@ final class NodeReads: ReadHost {
   private let commits: CommitState
   private let defaultLimit: ReadCall.Limit
 
-  init(_ host: NodeHost, _ commands: CommandRegistry, _ closures: ClosureWatch, _ profile: CallProfile, limit: Duration) {
+  init(_ host: NodeHost, _ commands: CommandRegistry, _ closures: ClosureWatch, _ profile: CallProfile, limit: Duration)
+  {
     self.host = host
     self.closures = closures
     commits = commands.commits.state
@@ -63,7 +64,8 @@ final class NodeReads: ReadHost {
 
   func begin(_ consistency: ReadConsistency, within limit: Duration?, _ target: ReadTarget) -> ReadCall {
     let usual: ReadCall.Limit? = if case .local = consistency { nil } else { defaultLimit }
-    return ReadCall(consistency, within: limit.map(ReadCall.Limit.init) ?? usual, target, context, commits, now: steadyTime)
+    return ReadCall(
+      consistency, within: limit.map(ReadCall.Limit.init) ?? usual, target, context, commits, now: steadyTime)
   }
 
   /// A local read, which blocks its thread if it needs the lock.
@@ -78,7 +80,9 @@ final class NodeReads: ReadHost {
     }
   }
 
-  nonisolated(nonsending) func finish(_ call: inout ReadCall, on node: Node, _ body: (borrowing Reader) throws -> Void) async throws {
+  nonisolated(nonsending) func finish(_ call: inout ReadCall, on node: Node, _ body: (borrowing Reader) throws -> Void)
+    async throws
+  {
     let place: CallPlace? = context.place(of: call.target, thread: thread)
     let began: Int = place == nil ? 0 : CallPlace.now &- call.nanoseconds
     defer {
@@ -99,11 +103,13 @@ final class NodeReads: ReadHost {
       case .done: return
       case .run: try call.run(on: self, body)
       case .askForSnapshot: call.take(await questions.ask(until: call.deadline))
-      case .relay(let request): call.take(await PendingCall.relay(request, from: node, withinMilliseconds: timeLeft(of: call)))
+      case .relay(let request):
+        call.take(await PendingCall.relay(request, from: node, withinMilliseconds: timeLeft(of: call)))
       case .wait(let signal): await node.movement(signal)
       case .pause: try await node.clock.sleep(for: .milliseconds(ReadCall.pauseMilliseconds))
       case .visit:
-        do { try await node.whenUnlocked(until: end(of: call)) { try withNode { try call.visit($0, now: $1) } } } catch {
+        do { try await node.whenUnlocked(until: end(of: call)) { try withNode { try call.visit($0, now: $1) } } } catch
+        {
           try call.failed(error)
         }
       case .askPrimary:

@@ -13,7 +13,8 @@ internal import TernNode
 ///
 /// One task uses it at a time, as its iterator cannot be shared.
 final class Observer: @unchecked Sendable {
-  /// - Parameter changed: the ids of the records that have changed since the last delivery; nil if anything else may have
+  /// - Parameter changed: the ids of the records that have changed since the last delivery; nil if anything else may
+  ///   have
   typealias Body = (borrowing Reader, _ changed: ByteStrings?) throws -> Void
 
   private struct Run {
@@ -77,7 +78,9 @@ final class Observer: @unchecked Sendable {
     while true {
       try Task.checkCancellation()
       let step: Step
-      do { step = try await host.whenUnlocked { try visit(try host.reads, &run) } } catch let error as TernError where Self.passes(error) {
+      do { step = try await host.whenUnlocked { try visit(try host.reads, &run) } } catch let error as TernError
+        where Self.passes(error)
+      {
         step = .wait(nil)
       }
       switch step {
@@ -94,7 +97,9 @@ final class Observer: @unchecked Sendable {
     }
   }
 
-  private func evaluate(_ basis: ReadBasis, at position: HistoryPosition, _ body: (borrowing Reader) throws -> Void) throws -> Run {
+  private func evaluate(_ basis: ReadBasis, at position: HistoryPosition, _ body: (borrowing Reader) throws -> Void)
+    throws -> Run
+  {
     let reads: any ReadHost = try Node.result(reads)
     let report: ReadReport = reads.context.evaluate(basis.snapshot, target, ReadNeeds(footprint: true), on: reads, body)
     var needsCommit: Bool = true
@@ -105,7 +110,9 @@ final class Observer: @unchecked Sendable {
   }
 
   /// The node starts, loads, or has lost its primary.
-  private static func passes(_ error: TernError) -> Bool { [.notRunning, .loading, .refused, .unavailable].contains(error.code) }
+  private static func passes(_ error: TernError) -> Bool {
+    [.notRunning, .loading, .refused, .unavailable].contains(error.code)
+  }
 
   private func visit(_ present: any ReadHost, _ run: inout Run?) throws -> Step {
     let isNew: Bool = present !== reads

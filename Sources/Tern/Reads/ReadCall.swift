@@ -4,8 +4,8 @@ internal import TernIndex
 package import TernNode
 internal import TernQuorum
 
-/// One read: a state machine without I/O that decides which snapshot it may use, and when its result counts (rule 15). Times are steady
-/// milliseconds.
+/// One read: a state machine without I/O that decides which snapshot it may use, and when its result counts (rule 15).
+/// Times are steady milliseconds.
 ///
 /// ```
 /// lookup ───────────────────────────────▶ running ───────────────▶ done
@@ -13,10 +13,12 @@ internal import TernQuorum
 ///                       ▲──── expired keys ───┘
 /// ```
 ///
-/// Most reads take the upper line. One that finds no published snapshot waits until its node is up to date, and takes one under the lock.
+/// Most reads take the upper line. One that finds no published snapshot waits until its node is up to date, and takes
+/// one under the lock.
 ///
-/// A snapshot may have uncommitted changes. If none of them touches the footprint, the result is also that of the committed data. Otherwise
-/// the read waits for their commit. So the closure runs once, unless a failover undoes what it has seen. Its error counts as a result.
+/// A snapshot may have uncommitted changes. If none of them touches the footprint, the result is also that of the
+/// committed data. Otherwise the read waits for their commit. So the closure runs once, unless a failover undoes what
+/// it has seen. Its error counts as a result.
 package struct ReadCall {
   /// The driver's next task.
   package enum Step {
@@ -102,7 +104,8 @@ package struct ReadCall {
 
   /// - Parameter limit: nil for none
   package init(
-    _ consistency: ReadConsistency, within limit: Limit?, _ target: ReadTarget, _ context: ReadContext, _ commits: CommitState?,
+    _ consistency: ReadConsistency, within limit: Limit?, _ target: ReadTarget, _ context: ReadContext,
+    _ commits: CommitState?,
     now: Int64
   ) {
     self.context = context
@@ -127,7 +130,9 @@ package struct ReadCall {
 
   /// - Throws: the closure's error, when it counts; `stale`
   package mutating func next(at now: Int64) throws -> Step {
-    if pending == nil, case .uncertain(let line)? = confirmation.take().map({ $0.outcome ?? .uncertain("no quorum has answered") }) {
+    if pending == nil,
+      case .uncertain(let line)? = confirmation.take().map({ $0.outcome ?? .uncertain("no quorum has answered") })
+    {
       // That error is worded for a write.
       restart(because: line.hasPrefix("UNCERTAIN") ? "no quorum has confirmed the data that were read" : line)
     }
@@ -226,22 +231,28 @@ package struct ReadCall {
     thrown = report.error
     if !isLocal, let error = thrown as? TernError, error.code == .loading {
       restart(because: error.message)
-    } else if case let isTouched = touches(uncommitted, in: basis.snapshot, report.footprint), isTouched || !report.expired.isEmpty {
+    } else if case let isTouched = touches(uncommitted, in: basis.snapshot, report.footprint),
+      isTouched || !report.expired.isEmpty
+    {
       let expired: [[UInt8]] = report.expired
       doubts = Doubts(
-        expired: expired, snapshot: expired.isEmpty ? nil : basis.snapshot, position: isTouched ? basis.snapshot.position : nil,
+        expired: expired, snapshot: expired.isEmpty ? nil : basis.snapshot,
+        position: isTouched ? basis.snapshot.position : nil,
         wasEarly: basis.clockMargin > 0)
       phase = expired.isEmpty ? .confirming : .catchingUp
     }
     return basis.snapshot.pause != nil
   }
 
-  private func touches(_ uncommitted: ReadBasis.Uncommitted, in snapshot: PublishedSnapshot, _ footprint: ReadFootprint?) -> Bool {
+  private func touches(
+    _ uncommitted: ReadBasis.Uncommitted, in snapshot: PublishedSnapshot, _ footprint: ReadFootprint?
+  ) -> Bool {
     switch uncommitted {
     case .nothing: false
     case .unknown: true
     case _ where thrown != nil && ReadPlants.has(.trustsErrors): false
-    case .since(let mark): unsettled != nil || footprint?.isTouched(by: context.changes.changes(from: mark, to: snapshot.mark)) != false
+    case .since(let mark):
+      unsettled != nil || footprint?.isTouched(by: context.changes.changes(from: mark, to: snapshot.mark)) != false
     }
   }
 
@@ -258,8 +269,12 @@ package struct ReadCall {
 
   package mutating func take(_ sight: LeaderSight) {
     context.leaderSight.withLock { known in if known?.askedAt ?? .min <= sight.askedAt { known = sight } }
-    guard case .confirming = phase, let position: HistoryPosition = doubts?.position else { return phase = .reaching(sight) }
-    guard sight.position.replid == position.replid, sight.position.offset >= position.offset else { return restart(because: Self.undone) }
+    guard case .confirming = phase, let position: HistoryPosition = doubts?.position else {
+      return phase = .reaching(sight)
+    }
+    guard sight.position.replid == position.replid, sight.position.offset >= position.offset else {
+      return restart(because: Self.undone)
+    }
     phase = .done
   }
 
@@ -300,9 +315,11 @@ package struct ReadCall {
       if core.includes(token.position) { return phase = .caughtUp }
       guard core.offersQuorum, leads || core.engine.log.endOffset >= token.position.offset else {
         guard leads else { return awaitMovement(of: core) }
-        throw TernError(.stale, "the token belongs to another history than this node's data: a failover may have lost its write")
+        throw TernError(
+          .stale, "the token belongs to another history than this node's data: a failover may have lost its write")
       }
-      // This node does not know the token's replication id. A linearizable read includes all acknowledged writes, so it also serves the token.
+      // This node does not know the token's replication id. A linearizable read includes all acknowledged writes, so it
+      // also serves the token.
       consistency = .leader
     case .atMost(let behind): age = behind.wholeNanoseconds / 1_000_000
     case .leader: break
@@ -345,13 +362,17 @@ package struct ReadCall {
 
   /// A leader also removes the expired keys here.
   private func hasRevivedKeys(_ doubts: Doubts, _ core: NodeCore, now: Int64) throws -> Bool {
-    guard doubts.expired.count < QueryNotes.expiredMax, let seen: KeyReader = doubts.snapshot?.data.reader(of: target.database) else {
+    guard doubts.expired.count < QueryNotes.expiredMax,
+      let seen: KeyReader = doubts.snapshot?.data.reader(of: target.database)
+    else {
       return true
     }
     return try core.transact(writes: false, isUndoable: false, awaitsQuorum: true, now: now) { engine in
       let database: TernEngine.Database = engine.database(target.database)
       return doubts.expired.contains { name in
-        name.withUnsafeBytes { key in database.peek(database.key(key)).map { doubts.wasEarly || $0 != seen.entry(key) } ?? false }
+        name.withUnsafeBytes { key in
+          database.peek(database.key(key)).map { doubts.wasEarly || $0 != seen.entry(key) } ?? false
+        }
       }
     }
   }

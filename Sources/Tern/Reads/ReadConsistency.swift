@@ -2,18 +2,18 @@ internal import TernNode
 
 /// How fresh a read must be; see ``Node/read(_:within:database:fileID:line:_:)``.
 public enum ReadConsistency: Hashable, Sendable {
-  /// The node's current data. On a follower they may be arbitrarily old. On a leader they may include writes that are not acknowledged yet.
-  /// Sends nothing, like ``Node/read(database:fileID:line:_:)``.
+  /// The node's current data. On a follower they may be arbitrarily old. On a leader they may include writes that are
+  /// not acknowledged yet. Sends nothing, like ``Node/read(database:fileID:line:_:)``.
   case local
-  /// At least everything that was acknowledged until that long ago, and perhaps writes that are not acknowledged yet. A follower asks the
-  /// leader once in that time, however many reads there are.
+  /// At least everything that was acknowledged until that long ago, and perhaps writes that are not acknowledged yet. A
+  /// follower asks the leader once in that time, however many reads there are.
   case atMost(behind: Duration)
-  /// Linearizable: includes everything that was acknowledged before the read began, and, with `tern-durability quorum`, nothing that a
-  /// failover can undo. A follower without a read lease asks the leader first. Without a quorum, a primary that was deposed
-  /// and does not know it yet can give a wrong answer.
+  /// Linearizable: includes everything that was acknowledged before the read began, and, with `tern-durability quorum`,
+  /// nothing that a failover can undo. A follower without a read lease asks the leader first. Without a quorum, a
+  /// primary that was deposed and does not know it yet can give a wrong answer.
   case leader
-  /// Everything up to a ``ConsistencyToken``, for instance your own writes, and perhaps writes that are not acknowledged yet. Sends
-  /// nothing.
+  /// Everything up to a ``ConsistencyToken``, for instance your own writes, and perhaps writes that are not
+  /// acknowledged yet. Sends nothing.
   case after(ConsistencyToken)
 }
 
@@ -58,22 +58,27 @@ struct ResultRoom<Value> {
 }
 
 extension Node {
-  /// Reads one consistent state of this node's data, as soon as they are fresh enough. It uses a snapshot, and so delays no writer.
+  /// Reads one consistent state of this node's data, as soon as they are fresh enough. It uses a snapshot, and so
+  /// delays no writer.
   ///
   /// An error of `body` is as fresh as its result would be. `body` runs again in rare cases, such as a failover.
   ///
   /// - Parameters:
-  ///   - limit: how long the read may take; nil: ``Configuration/leaderTimeout``, or any time for ``ReadConsistency/local``.
-  ///   - body: runs on the caller's thread. Long queries and loops of reads throw after a cancellation, or at the limit.
-  /// - Throws: the errors of ``read(database:fileID:line:_:)``; `CancellationError`; ``TernError/Code/stale`` at the limit (no leader, a
-  ///   broken link, a token for writes that a failover has lost, or a long scan).
+  ///   - limit: how long the read may take; nil: ``Configuration/leaderTimeout``, or any time for
+  ///     ``ReadConsistency/local``.
+  ///   - body: runs on the caller's thread. Long queries and loops of reads throw after a cancellation, or at the
+  ///     limit.
+  /// - Throws: the errors of ``read(database:fileID:line:_:)``; `CancellationError`; ``TernError/Code/stale`` at the
+  ///   limit (no leader, a broken link, a token for writes that a failover has lost, or a long scan).
   public nonisolated(nonsending) func read<Value: Sendable>(
-    _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line,
+    _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID,
+    line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
     var room = ResultRoom<Value>()
     defer { room.deallocate() }
-    var call: ReadCall = reads.begin(consistency, within: limit, ReadTarget(database: database, site: CallSite(fileID, line)))
+    var call: ReadCall = reads.begin(
+      consistency, within: limit, ReadTarget(database: database, site: CallSite(fileID, line)))
     if try !reads.finishAtOnce(&call, { try room.fill(from: $0, body) }) {
       try await reads.finish(&call, on: self) { try room.fill(from: $0, body) }
     }

@@ -48,7 +48,9 @@ package final class ReadContext: Sendable {
   private let idle: IdleTraces = IdleTraces()
 
   /// Call this under the node's lock.
-  package init(_ core: NodeCore, modules: NodeModules, coder: any ValueCoder, types: TypeRegistry?, profile: CallProfile? = nil) {
+  package init(
+    _ core: NodeCore, modules: NodeModules, coder: any ValueCoder, types: TypeRegistry?, profile: CallProfile? = nil
+  ) {
     self.profile = profile
     places = profile?.table
     board = core.program.snapshots.board
@@ -65,7 +67,9 @@ package final class ReadContext: Sendable {
   ) -> ReadReport {
     let thread: UInt = host.thread
     let trace: ReadTrace = idle.take(for: thread) ?? ReadTrace(like: snapshot.data, self)
-    trace.begin(RecordSnapshot(snapshot, on: board, now: host.wallTime &+ needs.clockMargin, isLocal: true), target, needs, on: host)
+    trace.begin(
+      RecordSnapshot(snapshot, on: board, now: host.wallTime &+ needs.clockMargin, isLocal: true), target, needs,
+      on: host)
     let place: CallPlace? = place(of: target, thread: thread)
     trace.place = place
     let began: Int = place == nil ? 0 : CallPlace.now

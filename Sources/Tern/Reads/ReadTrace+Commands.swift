@@ -12,7 +12,8 @@ extension ReadTrace {
   }
 
   private static let places: [String: Place] = [
-    "lcs": .configured, "touch": .node, "object|idletime": .node, "object|freq": .node, "ft.info": .node, "ft.cursor|read": .node,
+    "lcs": .configured, "touch": .node, "object|idletime": .node, "object|freq": .node, "ft.info": .node,
+    "ft.cursor|read": .node,
     "ft.cursor|del": .node,
   ]
 
@@ -21,7 +22,9 @@ extension ReadTrace {
     let watch: KeyWatch? = wantsKeys ? watch : nil
     do {
       let place: Place = place(of: request)
-      if place == .configured, let reply: Reply = try runOnNodeIfUnchanged(request, database: database, watch) { return reply }
+      if place == .configured, let reply: Reply = try runOnNodeIfUnchanged(request, database: database, watch) {
+        return reply
+      }
       return try countingAccesses(of: request) {
         try route(request, to: place) { try run(request, on: $0, database: database, watch: watch) }
       }
@@ -40,11 +43,15 @@ extension ReadTrace {
     switch place {
     case .viewer:
       // Only the node can complete a search index.
-      do { return try run(viewer.engine) } catch let error as TernError where error.serverCode == "TRYAGAIN" && request.isSearch {}
+      do { return try run(viewer.engine) } catch let error as TernError
+        where error.serverCode == "TRYAGAIN" && request.isSearch
+      {}
     case .configured: return try run(try configuredEngine())
     case .node: break
     }
-    return try Node.result(host).withNode { core, now in try core.transact(writes: false, isUndoable: false, now: now, run) }
+    return try Node.result(host).withNode { core, now in
+      try core.transact(writes: false, isUndoable: false, now: now, run)
+    }
   }
 
   /// Returns nil if the command has read a key that has changed since the snapshot. A change copies the entry.
@@ -56,9 +63,12 @@ extension ReadTrace {
         let outcome = Result<Reply, any Error> { try run(request, on: engine, database: database, watch: used) }
         // A script can select any database.
         func isUnchanged(_ key: Bytes) -> Bool {
-          data.databases.indices.allSatisfy { engine.database($0).peek(key) == key.array.withUnsafeBytes(data.reader(of: $0).entry) }
+          data.databases.indices.allSatisfy {
+            engine.database($0).peek(key) == key.array.withUnsafeBytes(data.reader(of: $0).entry)
+          }
         }
-        return SnapshotSource(engine).isCurrent(data) || !used.hasUnnamedKeys && used.keys.allSatisfy(isUnchanged) ? outcome : nil
+        return SnapshotSource(engine).isCurrent(data) || !used.hasUnnamedKeys && used.keys.allSatisfy(isUnchanged)
+          ? outcome : nil
       }
     }
     for key in used.keys { key.array.withUnsafeBytes { watch?.note($0) } }
@@ -67,7 +77,8 @@ extension ReadTrace {
   }
 
   private func place(of request: KeyspaceRequest) -> Place {
-    guard let record: UnsafeMutablePointer<CommandRecord> = request.withViews({ try? viewer.table.hostCommand($0) }) else { return .node }
+    guard let record: UnsafeMutablePointer<CommandRecord> = request.withViews({ try? viewer.table.hostCommand($0) })
+    else { return .node }
     return record.pointee.flags.contains(.runsScript) ? .configured : Self.places[record.pointee.fullName] ?? .viewer
   }
 
@@ -76,7 +87,8 @@ extension ReadTrace {
     let snapshot: RecordSnapshot = try Node.result(snapshot)
     let settings: SnapshotContext = try Node.result(host).withNode { core, _ in core.engine.snapshotContext }
     let engine = Engine(
-      viewing: snapshot.published.data, settings, table: context.views.take(context.modules), monotonicNanoseconds: context.clock)
+      viewing: snapshot.published.data, settings, table: context.views.take(context.modules),
+      monotonicNanoseconds: context.clock)
     engine.setTime(snapshot.now)
     engine.beginHostTransaction(isUndoable: false)
     configured = engine

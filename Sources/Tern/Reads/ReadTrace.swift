@@ -2,12 +2,15 @@ internal import TernEngine
 internal import TernIndex
 internal import TernNode
 
-/// Accompanies one run of a closure on a snapshot, and notes what it reads. It is used again for later runs, by one thread at a time.
+/// Accompanies one run of a closure on a snapshot, and notes what it reads. It is used again for later runs, by one
+/// thread at a time.
 final class ReadTrace: @unchecked Sendable {
   private static let namesMax: Int = 1024
   /// The closure may do slow work between its calls, so even the shortest call counts as several steps.
   private static let callStepsMin: Int = 8
-  private static let nonAccessing: Set<String> = ["EXISTS", "TYPE", "TTL", "PTTL", "EXPIRETIME", "PEXPIRETIME", "OBJECT"]
+  private static let nonAccessing: Set<String> = [
+    "EXISTS", "TYPE", "TTL", "PTTL", "EXPIRETIME", "PEXPIRETIME", "OBJECT",
+  ]
 
   let viewer: SnapshotViewer
   let notes: QueryNotes = QueryNotes()
@@ -38,8 +41,11 @@ final class ReadTrace: @unchecked Sendable {
     // The node's hash is random, and repeatable in a simulation.
     let seed: UInt64 = withUnsafeBytes(of: context.clock(), snapshot.reader(of: 0).hash.of)
     viewer = SnapshotViewer(
-      like: snapshot, table: context.views.take(context.modules), random: SplitMix64(seed: seed), monotonicNanoseconds: context.clock)
-    notes.shouldStop = { [unowned self] in target.isAwaited && (Task.isCancelled || host?.steadyTime ?? 0 > needs.deadline) }
+      like: snapshot, table: context.views.take(context.modules), random: SplitMix64(seed: seed),
+      monotonicNanoseconds: context.clock)
+    notes.shouldStop = { [unowned self] in
+      target.isAwaited && (Task.isCancelled || host?.steadyTime ?? 0 > needs.deadline)
+    }
   }
 
   /// Whether the keys of a command must be found.
@@ -72,10 +78,14 @@ final class ReadTrace: @unchecked Sendable {
   }
 
   func note(_ key: UnsafeRawBufferPointer) {
-    guard notesKeys, let published: PublishedSnapshot = snapshot?.published, let now: Int64 = snapshot?.now else { return }
+    guard notesKeys, let published: PublishedSnapshot = snapshot?.published, let now: Int64 = snapshot?.now else {
+      return
+    }
     footprint?.keys.insert(published.data.reader(of: 0).hash.of(key))
     if names?.count ?? .max < Self.namesMax { names?.append(Array(key)) }
-    if needs.expiredKeys, SnapshotViewer.hasExpired(key, in: published.data, database: target.database, at: now) { notes.noteExpired(key) }
+    if needs.expiredKeys, SnapshotViewer.hasExpired(key, in: published.data, database: target.database, at: now) {
+      notes.noteExpired(key)
+    }
   }
 
   /// Runs a command on this engine, and notes the expired keys that it meets without naming them, as SCAN does.
@@ -90,7 +100,8 @@ final class ReadTrace: @unchecked Sendable {
 
   /// Runs a command. Eviction does not hear of its keys if it only asks about them, as TTL does.
   func countingAccesses(of request: KeyspaceRequest, _ run: () throws -> Reply) rethrows -> Reply {
-    guard names != nil, snapshot?.published.pause?.announcesMisses != true, Self.nonAccessing.contains(request.name) else {
+    guard names != nil, snapshot?.published.pause?.announcesMisses != true, Self.nonAccessing.contains(request.name)
+    else {
       return try run()
     }
     let earlier: [[UInt8]]? = names.take()
@@ -107,7 +118,8 @@ final class ReadTrace: @unchecked Sendable {
 
   func end() -> ReadReport {
     var report = ReadReport(
-      footprint: footprint.take(), expired: needs.expiredKeys ? notes.expired : [], isInterrupted: !notes.proceeds(after: 0))
+      footprint: footprint.take(), expired: needs.expiredKeys ? notes.expired : [],
+      isInterrupted: !notes.proceeds(after: 0))
     report.isPremature = exchange(&isPremature, with: false)
     if needs.footprint, let watch {
       report.footprint?.ranges = watch.ranges.take()?.all ?? []

@@ -5,7 +5,8 @@ internal import TernSharding
 
 /// Knows which keys the servers may remove when their memory is full.
 ///
-/// It asks INFO, since managed services forbid CONFIG. The policy counts even without a `maxmemory`, which may be set at any time.
+/// It asks INFO, since managed services forbid CONFIG. The policy counts even without a `maxmemory`, which may be set
+/// at any time.
 final class EvictionWatch: Sendable {
   enum Policy: Comparable {
     case keepsKeys
@@ -55,7 +56,8 @@ final class EvictionWatch: Sendable {
   }
 
   private static func warning(about name: String) -> String {
-    let loss: String = policy(named: name) == .evictsAny ? "records, jobs and locks" : "locks, and records that have a lifetime"
+    let loss: String =
+      policy(named: name) == .evictsAny ? "records, jobs and locks" : "locks, and records that have a lifetime"
     return "The Redis Cluster has 'maxmemory-policy \(name)', so a full server removes \(loss). Set it to noeviction."
   }
 

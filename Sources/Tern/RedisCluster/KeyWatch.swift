@@ -20,11 +20,13 @@ package final class KeyWatch {
   }
 
   let purpose: Purpose
-  /// The keys that were used as records, unless the purpose is a footprint. A partitioned one has no bucket while it is absent.
+  /// The keys that were used as records, unless the purpose is a footprint. A partitioned one has no bucket while it is
+  /// absent.
   private(set) var records: [Bytes: (schema: any PlacedSchema, bucket: Int?)] = [:]
   /// Keys of which only these fields of a hash are copied. They are not read in any other way.
   var fields: [Bytes: [Bytes]] = [:]
-  /// What a Redis Cluster cannot do, whatever the slots are. A single server does not have an obstacle that is about slots.
+  /// What a Redis Cluster cannot do, whatever the slots are. A single server does not have an obstacle that is about
+  /// slots.
   private(set) var obstacle: (reason: String, isAboutSlots: Bool)?
   /// The reads of plain keys and absent records, each of which costs a Redis Cluster another run: see `ReadAhead`.
   var singleReadCount: Int = 0
@@ -62,7 +64,9 @@ package final class KeyWatch {
   }
 
   func note(obstacle: @autoclosure () -> String, isAboutSlots: Bool = false) {
-    guard purpose == .slotCheck, self.obstacle == nil || self.obstacle?.isAboutSlots == true && !isAboutSlots else { return }
+    guard purpose == .slotCheck, self.obstacle == nil || self.obstacle?.isAboutSlots == true && !isAboutSlots else {
+      return
+    }
     self.obstacle = (obstacle(), isAboutSlots)
   }
 
@@ -75,7 +79,9 @@ package final class KeyWatch {
       records[key]?.bucket = value.withKeyspaceBytes { placement.place(key.array, $0).bucket }
     }
     guard !placement.isIndexed(key.array), !schema.layout.indexes.isEmpty else { return }
-    note(obstacle: "the id in '\(key)' has a hash tag, so a Redis Cluster cannot index it: use a partition key instead", isAboutSlots: true)
+    note(
+      obstacle: "the id in '\(key)' has a hash tag, so a Redis Cluster cannot index it: use a partition key instead",
+      isAboutSlots: true)
   }
 
   /// Looks for the key of a new id. If it exists, the closure only skips it, and so does not need its slot.
@@ -116,7 +122,9 @@ package final class KeyWatch {
   func noteOverwritten(_ key: UnsafeRawBufferPointer) { coverage?.overwritten.insert(Bytes(Array(key))) }
 
   /// Whether a record in another bucket has this key, so that the closure cannot insert one.
-  func isTakenElsewhere(_ key: Bytes) -> Bool { coverage?.copies.takenElsewhere.contains(key.array) == true && !known.contains(key) }
+  func isTakenElsewhere(_ key: Bytes) -> Bool {
+    coverage?.copies.takenElsewhere.contains(key.array) == true && !known.contains(key)
+  }
 
   /// The closure uses keys that it does not name, which a Redis Cluster cannot copy.
   func noteAllKeys() {
@@ -132,7 +140,9 @@ package final class KeyWatch {
 
   /// SORT finds further keys by patterns.
   fileprivate func note(_ spec: CommandSpec, keyCount: Int, inClosure: Bool, hasPattern: () -> Bool) {
-    guard ranges != nil || inClosure && purpose != .footprint, !spec.flags.isDisjoint(with: [.readonly, .write]) else { return }
+    guard ranges != nil || inClosure && purpose != .footprint, !spec.flags.isDisjoint(with: [.readonly, .write]) else {
+      return
+    }
     let name: String = "\(spec.name)"
     guard keyCount == 0 || name.hasPrefix("SORT") else { return }
     if ranges != nil { hasUnnamedKeys = true }
@@ -153,10 +163,13 @@ package final class KeyWatch {
 }
 
 extension KeyspaceRequest {
-  /// Runs within a transaction of the embedding program, and notes the keys, also those that a script uses without naming them.
+  /// Runs within a transaction of the embedding program, and notes the keys, also those that a script uses without
+  /// naming them.
   ///
   /// - Parameter inClosure: otherwise a Redis Cluster would get the command itself, and could ask all its servers
-  func run(_ engine: Engine, database: Int, mayWrite: Bool, watch: KeyWatch?, inClosure: Bool = false) throws(TernError) -> Reply {
+  func run(_ engine: Engine, database: Int, mayWrite: Bool, watch: KeyWatch?, inClosure: Bool = false) throws(TernError)
+    -> Reply
+  {
     guard let watch else { return try run(engine, database: database, mayWrite: mayWrite) }
     let (names, spec): ([[UInt8]], CommandSpec?) = keys(in: engine.table)
     var used: [Bytes] = names.map { Bytes($0) }
@@ -164,7 +177,9 @@ extension KeyspaceRequest {
     for key in names { key.withUnsafeBytes { watch.note($0) } }
     if inClosure, watch.keys.count > knownCount { watch.singleReadCount += 1 }
     if let spec {
-      watch.note(spec, keyCount: names.count, inClosure: inClosure) { words.dropFirst(2).contains { $0.contains(UInt8(ascii: "*")) } }
+      watch.note(spec, keyCount: names.count, inClosure: inClosure) {
+        words.dropFirst(2).contains { $0.contains(UInt8(ascii: "*")) }
+      }
     }
     engine.scripting.onCommand = { call in
       let keys: [KeyReference] = KeyReference.find(call.command.pointee.spec, call.arguments, call.count)
@@ -188,7 +203,8 @@ extension Writer {
   /// Whether the closure runs on copies of a Redis Cluster's keys.
   package var runsOnCopies: Bool { reader.direct.watch?.purpose == .copies }
 
-  /// Runs Tern's own reads, whose results the closure does not see. On copies they need no round trip, since the commit checks them.
+  /// Runs Tern's own reads, whose results the closure does not see. On copies they need no round trip, since the commit
+  /// checks them.
   borrowing func assuming<Value>(_ body: () throws(TernError) -> Value) throws(TernError) -> Value {
     guard let watch: KeyWatch = reader.slotWatch else { return try body() }
     let singleReadCount: Int = watch.singleReadCount
@@ -199,8 +215,8 @@ extension Writer {
     return try body()
   }
 
-  /// Declares that the closure only reads these fields of a key, and otherwise only adds to it. This spares a Redis Cluster the copy of a
-  /// large key, and a follower the conflicts with other fields.
+  /// Declares that the closure only reads these fields of a key, and otherwise only adds to it. This spares a Redis
+  /// Cluster the copy of a large key, and a follower the conflicts with other fields.
   package borrowing func useOnly(_ fields: [Bytes], of key: Bytes) {
     guard let watch: KeyWatch = reader.direct.watch else { return }
     watch.note(fields, of: key)

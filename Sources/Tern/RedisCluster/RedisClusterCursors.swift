@@ -1,6 +1,7 @@
 internal import Synchronization
 
-/// The cursors of a SCAN over all servers of a cluster. The low bits are the number of the server, and the others its own cursor.
+/// The cursors of a SCAN over all servers of a cluster. The low bits are the number of the server, and the others its
+/// own cursor.
 ///
 /// Some services use all 64 bits themselves. Such a cursor is kept here, and the caller gets its number.
 final class RedisClusterCursors: Sendable {
@@ -14,7 +15,9 @@ final class RedisClusterCursors: Sendable {
   private let kept: Mutex<(places: [UInt64: Place], next: UInt64)> = Mutex(([:], 0))
 
   func cursor(for place: Place) -> UInt64 {
-    guard place.cursor.leadingZeroBitCount <= Self.shardBits else { return place.cursor << Self.shardBits | UInt64(place.shard) }
+    guard place.cursor.leadingZeroBitCount <= Self.shardBits else {
+      return place.cursor << Self.shardBits | UInt64(place.shard)
+    }
     return kept.withLock { kept in
       kept.next += 1
       kept.places[kept.next] = place
@@ -25,7 +28,9 @@ final class RedisClusterCursors: Sendable {
 
   /// nil for a kept cursor that is too old, or came from another client.
   func place(of cursor: UInt64) -> Place? {
-    guard cursor & Self.keptMark == Self.keptMark else { return (Int(cursor & Self.keptMark), cursor >> Self.shardBits) }
+    guard cursor & Self.keptMark == Self.keptMark else {
+      return (Int(cursor & Self.keptMark), cursor >> Self.shardBits)
+    }
     return kept.withLock { $0.places[cursor >> Self.shardBits] }
   }
 }

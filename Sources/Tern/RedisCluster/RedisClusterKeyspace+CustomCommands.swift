@@ -7,20 +7,24 @@ package protocol ScriptedCommand: CustomCommand {
   func output(of reply: Reply) -> Output
 }
 
-/// One of Tern's own commands that may take a key without a copy for absent. That saves round trips, and the commit checks it.
+/// One of Tern's own commands that may take a key without a copy for absent. That saves round trips, and the commit
+/// checks it.
 package protocol AssumingCommand: CustomCommand {}
 
 /// Commands of the program. The servers cannot run them, so this process does: see `ClusterTransaction`.
 extension RedisClusterKeyspace {
   /// Runs a command of the program. It need not be registered. All its keys must be in one slot.
   ///
-  /// The command runs in this process, perhaps several times, and also on outdated values: it must have no side effects. It costs a round
-  /// trip and a copy for each value that it reads, and a round trip for its writes. For large or busy values, use a script.
+  /// The command runs in this process, perhaps several times, and also on outdated values: it must have no side
+  /// effects. It costs a round trip and a copy for each value that it reads, and a round trip for its writes. For large
+  /// or busy values, use a script.
   ///
-  /// - Throws: errors of the command, and of ``run(_:)-(KeyspaceCommand<Value>)``. ``TernError/Code/conflict`` if its keys changed during each
-  ///   attempt within ``limit``.
+  /// - Throws: errors of the command, and of ``run(_:)-(KeyspaceCommand<Value>)``. ``TernError/Code/conflict`` if its
+  ///   keys changed during each attempt within ``limit``.
   @discardableResult
-  public func run<Command: CustomCommand>(_ command: Command) async throws -> Command.Output { try await run(command, within: nil) }
+  public func run<Command: CustomCommand>(_ command: Command) async throws -> Command.Output {
+    try await run(command, within: nil)
+  }
 
   /// - Parameter limit: by default ``limit``.
   package func run<Command: CustomCommand>(_ command: Command, within limit: Duration?) async throws -> Command.Output {
@@ -35,8 +39,8 @@ extension RedisClusterKeyspace {
     return try CommandValue.output(Command.Output.self, in: Reply(answer), of: Command.name)
   }
 
-  /// Runs a command of the program at most once for `id`, whose answer is stored with the command's effects. So `id` must be in the slot of
-  /// the command's keys: `{user:7}order:1`, or a key of their ``Partition``.
+  /// Runs a command of the program at most once for `id`, whose answer is stored with the command's effects. So `id`
+  /// must be in the slot of the command's keys: `{user:7}order:1`, or a key of their ``Partition``.
   ///
   /// - Throws: as ``run(_:)-(Command)``.
   @discardableResult

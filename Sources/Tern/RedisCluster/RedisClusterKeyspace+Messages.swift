@@ -5,9 +5,12 @@ internal import TernSharding
 
 /// Messages, and commands that wait.
 extension RedisClusterKeyspace: MessageSource {
-  /// A channel of a ``Partition`` stays in its shard. Other messages reach all servers, where patterns and any Redis client find them.
+  /// A channel of a ``Partition`` stays in its shard. Other messages reach all servers, where patterns and any Redis
+  /// client find them.
   func routing(_ words: [[UInt8]]) -> [[UInt8]] {
-    guard words.count == 3, Bucket.split(words[1]) != nil, String(decoding: words[0], as: UTF8.self).uppercased() == "PUBLISH" else {
+    guard words.count == 3, Bucket.split(words[1]) != nil,
+      String(decoding: words[0], as: UTF8.self).uppercased() == "PUBLISH"
+    else {
       return words
     }
     return [Array("SPUBLISH".utf8)] + words.dropFirst()
@@ -46,7 +49,9 @@ extension RedisClusterKeyspace: MessageSource {
       try await pause(for: limit, or: answered)
       let (count, refusal): (Int, String?) = state.withLock { ($0.begun.count, $0.refusal) }
       if let refusal { throw TernError(.refused, "the subscription is refused by \(refusal)") }
-      guard count == topics.count else { throw TernError(.unavailable, "no server has confirmed the subscription within \(limit)") }
+      guard count == topics.count else {
+        throw TernError(.unavailable, "no server has confirmed the subscription within \(limit)")
+      }
     } catch {
       unsubscribe()
       throw error
@@ -54,8 +59,8 @@ extension RedisClusterKeyspace: MessageSource {
     return unsubscribe
   }
 
-  /// As on a follower, the task waits in this process, and then sends the command in a transaction, where it does not block. The server
-  /// reports changes of the keys meanwhile. Returns null after the command's timeout.
+  /// As on a follower, the task waits in this process, and then sends the command in a transaction, where it does not
+  /// block. The server reports changes of the keys meanwhile. Returns null after the command's timeout.
   func executeWaiting(_ request: KeyspaceRequest) async throws -> Reply {
     var command: WaitingCommand = try WaitingCommand(request)
     let end: Duration = deadline(after: command.timeout ?? .longest)
@@ -64,7 +69,9 @@ extension RedisClusterKeyspace: MessageSource {
     while true {
       try Task.checkCancellation()
       // A cancelled task still waits for the reply, which may hold the only copy of an element.
-      let reply: Reply = try await Task { [request = command.request] in try await self.reply(to: request, until: deadline()) }.value
+      let reply: Reply = try await Task { [request = command.request] in
+        try await self.reply(to: request, until: deadline())
+      }.value
       guard reply.isNull, uptime < end else { return reply }
       changes = changes ?? TopicChanges(command.keys.map { .key($0.array) }, on: self)
       // Also finds what changes no key, and serves a user who may not track keys.
@@ -76,7 +83,9 @@ extension RedisClusterKeyspace: MessageSource {
 extension KeyspaceLeading {
   func executeWaiting(_ request: KeyspaceRequest) async throws -> Reply {
     if let leader: Leader = self as? Leader { return try await leader.executeWaiting(request) }
-    if let cluster: RedisClusterKeyspace = self as? RedisClusterKeyspace { return try await cluster.executeWaiting(request) }
+    if let cluster: RedisClusterKeyspace = self as? RedisClusterKeyspace {
+      return try await cluster.executeWaiting(request)
+    }
     if let simulated = self as? any NodeLeading { return try await simulated.waitInVirtualTime(request) }
     throw TernError(.refused, "\(Self.self) does not support commands that wait")
   }

@@ -22,7 +22,9 @@ extension RedisClusterKeyspace {
     case .everywhere(let summary):
       guard !batch.isTransaction, let command = batch.commands.first else {
         let site: String = KeyspaceRequest.site(of: batch.commands)
-        throw TernError(.severalSlots, "\(site): a command about all keys or servers cannot be part of a transaction in a Redis Cluster")
+        throw TernError(
+          .severalSlots,
+          "\(site): a command about all keys or servers cannot be part of a transaction in a Redis Cluster")
       }
       return [.success(try await performEverywhere(command, summary, until: end))]
     }
@@ -81,7 +83,8 @@ extension RedisClusterKeyspace {
       case .failure(.refused(let line)):
         let address = server ?? ServerAddress(host: "", port: 0)
         guard Redirection(error: line, from: address) != nil else {
-          throw TernError(.refused, "\(address) refuses the login: \(line)", serverCode: TernError(line: line).serverCode)
+          throw TernError(
+            .refused, "\(address) refuses the login: \(line)", serverCode: TernError(line: line).serverCode)
         }
         reason = line
       case .failure(.lost(let why)):
@@ -108,7 +111,9 @@ extension RedisClusterKeyspace {
   /// The redirection in these replies, if there is one.
   private static func redirection(in values: [RESPValue], from server: ServerAddress) -> Redirection? {
     for value in values {
-      guard case .error(let line) = value, let found = Redirection(error: String(decoding: line, as: UTF8.self), from: server) else {
+      guard case .error(let line) = value,
+        let found = Redirection(error: String(decoding: line, as: UTF8.self), from: server)
+      else {
         continue
       }
       return found
@@ -127,7 +132,8 @@ extension RedisClusterKeyspace {
     let outcome = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
         call.resume(continuation)
-        client.send(bytes, replies: count, to: target, withinMilliseconds: max(1, (end - uptime).wholeMilliseconds)) { outcome, address in
+        client.send(bytes, replies: count, to: target, withinMilliseconds: max(1, (end - uptime).wholeMilliseconds)) {
+          outcome, address in
           server.withLock { $0 = address }
           call.finish(outcome)
         }
@@ -140,9 +146,13 @@ extension RedisClusterKeyspace {
 
   // MARK: commands about all keys
 
-  private func performEverywhere(_ command: KeyspaceRequest, _ summary: SlotRoute.Summary, until end: Duration) async throws -> Reply {
+  private func performEverywhere(_ command: KeyspaceRequest, _ summary: SlotRoute.Summary, until end: Duration)
+    async throws -> Reply
+  {
     try checkOpen()
-    guard case .success(let map) = await refresh() else { throw TernError(.unavailable, "no server answers, and nothing was applied") }
+    guard case .success(let map) = await refresh() else {
+      throw TernError(.unavailable, "no server answers, and nothing was applied")
+    }
     if summary == .pages { return try await page(command, of: map.shards.count, until: end) }
     let batch = ForwardedBatch([command], table)
     var replies: [Reply] = []
@@ -162,7 +172,9 @@ extension RedisClusterKeyspace {
 
   private func page(_ command: KeyspaceRequest, of count: Int, until end: Duration) async throws -> Reply {
     let words = command.words
-    guard words.count > 1, let (shard, cursor) = UInt64(String(decoding: words[1], as: UTF8.self)).flatMap(cursors.place) else {
+    guard words.count > 1,
+      let (shard, cursor) = UInt64(String(decoding: words[1], as: UTF8.self)).flatMap(cursors.place)
+    else {
       throw TernError(line: "ERR invalid cursor")
     }
     // There are fewer servers than when the scan began.

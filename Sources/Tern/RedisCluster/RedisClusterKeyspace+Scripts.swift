@@ -31,7 +31,8 @@ extension RedisClusterKeyspace {
   func run(_ call: ServerScript.Call, isRepeatable: Bool = false, until end: Duration) async throws -> Reply {
     var withSource: Bool = false
     while true {
-      var batch: ForwardedBatch = ForwardedBatch([KeyspaceRequest(words: call.words(withSource: withSource).map(Bytes.init))], table)
+      var batch: ForwardedBatch = ForwardedBatch(
+        [KeyspaceRequest(words: call.words(withSource: withSource).map(Bytes.init))], table)
       batch.isRepeatable = isRepeatable
       batch.waitsForMove = call.waitsForMove
       let slot: Int? = isRedisCluster ? call.keys.first.map(HashSlot.of) : nil
@@ -46,10 +47,13 @@ extension RedisClusterKeyspace {
   }
 
   /// Runs `BucketScript`, and frees the claims that records have given up.
-  func runInBucket(_ call: ServerScript.Call, isRepeatable: Bool = true, until end: Duration) async throws -> BucketReply {
+  func runInBucket(_ call: ServerScript.Call, isRepeatable: Bool = true, until end: Duration) async throws
+    -> BucketReply
+  {
     let reply: BucketReply = try BucketReply(try await run(call, isRepeatable: isRepeatable, until: end))
     clockOffset.store(reply.time - uptime.wholeMilliseconds, ordering: .relaxed)
-    await release(reply.released.map { (Array($0.dropLast(ClaimToken.length)), ClaimToken($0.suffix(ClaimToken.length))) })
+    await release(
+      reply.released.map { (Array($0.dropLast(ClaimToken.length)), ClaimToken($0.suffix(ClaimToken.length))) })
     return reply
   }
 
@@ -57,7 +61,9 @@ extension RedisClusterKeyspace {
   func runUnlessMoving(_ call: ServerScript.Call) async throws -> BucketReply? {
     var call: ServerScript.Call = call
     call.waitsForMove = false
-    do { return try await runInBucket(call, until: deadline()) } catch let error as TernError where error.serverCode == "TRYAGAIN" {
+    do { return try await runInBucket(call, until: deadline()) } catch let error as TernError
+      where error.serverCode == "TRYAGAIN"
+    {
       return nil
     }
   }
@@ -65,7 +71,9 @@ extension RedisClusterKeyspace {
   /// A claim that stays only costs the next writer of its value a round trip.
   func release(_ claims: [(key: [UInt8], token: ClaimToken)]) async {
     let end: Duration = deadline(after: min(limit, .seconds(1)))
-    _ = try? await claims.concurrentMap { try await self.run(RecordPlacement.replace(claim: $0.key, $0.token, by: nil), until: end) }
+    _ = try? await claims.concurrentMap {
+      try await self.run(RecordPlacement.replace(claim: $0.key, $0.token, by: nil), until: end)
+    }
   }
 
   /// In milliseconds since 1970. Only the first call asks a server.
@@ -77,7 +85,9 @@ extension RedisClusterKeyspace {
 
 extension Collection where Element: Sendable {
   /// Transforms all elements at the same time, and keeps their order.
-  package func concurrentMap<Result: Sendable>(_ transform: @escaping @Sendable (Element) async throws -> Result) async throws -> [Result] {
+  package func concurrentMap<Result: Sendable>(_ transform: @escaping @Sendable (Element) async throws -> Result)
+    async throws -> [Result]
+  {
     guard count > 1 else { return if let first { [try await transform(first)] } else { [] } }
     return try await withThrowingTaskGroup(of: (Int, Result).self) { group in
       for (i, element) in enumerated() { group.addTask { (i, try await transform(element)) } }

@@ -12,13 +12,13 @@ internal import TernTLS
 /// let visits = try await store.increment("visits")
 /// ```
 ///
-/// Commands go to the server that has their keys, over one connection to each server, which all tasks share. The client follows slots that
-/// move and servers that fail over. A command that was certainly not applied is tried again until ``limit`` is over; a write that was sent and
-/// not answered throws ``TernError/Code/outcomeUnknown``.
+/// Commands go to the server that has their keys, over one connection to each server, which all tasks share. The client
+/// follows slots that move and servers that fail over. A command that was certainly not applied is tried again until
+/// ``limit`` is over; a write that was sent and not answered throws ``TernError/Code/outcomeUnknown``.
 ///
-/// The keys of one command or one transaction must be in one slot: give them the same hash tag (``Namespace/tagged(_:)``). Unlike a cluster of
-/// Tern with a quorum, a cluster of Redis can lose an acknowledged write in a failover. A transaction's closure runs in this process, on
-/// copies of its keys. See <doc:Growing>.
+/// The keys of one command or one transaction must be in one slot: give them the same hash tag
+/// (``Namespace/tagged(_:)``). Unlike a cluster of Tern with a quorum, a cluster of Redis can lose an acknowledged
+/// write in a failover. A transaction's closure runs in this process, on copies of its keys. See <doc:Growing>.
 public final class RedisClusterKeyspace: KeyspaceLeading {
   /// Where commands that only read are sent.
   public enum Reads: Hashable, Sendable {
@@ -57,22 +57,27 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   ///   - addresses: `host:port` of some of the servers. The others are found.
   ///   - user: the name to log in with; nil: the default user.
   ///   - password: the user's password.
-  ///   - tls: the certificates for encrypted connections; nil: they are not encrypted. See ``Node/Configuration/TLS/client(authority:)``.
+  ///   - tls: the certificates for encrypted connections; nil: they are not encrypted. See
+  ///     ``Node/Configuration/TLS/client(authority:)``.
   ///   - reads: where commands that only read are sent.
   ///   - limit: how long a call may take, including further attempts.
   ///   - coder: encodes and decodes the program's own types (``Key``).
-  /// - Throws: ``TernError/Code/configuration`` if an address or a certificate is not valid; ``TernError/Code/refused`` if the servers refuse the
-  ///   login; ``TernError/Code/unavailable`` if none answers within `limit`.
+  /// - Throws: ``TernError/Code/configuration`` if an address or a certificate is not valid; ``TernError/Code/refused``
+  ///   if the servers refuse the login; ``TernError/Code/unavailable`` if none answers within `limit`.
   public convenience init(
-    _ addresses: [String], user: String? = nil, password: String? = nil, tls: Node.Configuration.TLS? = nil, reads: Reads = .primary,
+    _ addresses: [String], user: String? = nil, password: String? = nil, tls: Node.Configuration.TLS? = nil,
+    reads: Reads = .primary,
     limit: Duration = .seconds(15), coder: any ValueCoder = .json
   ) async throws {
-    try await self.init(addresses, user: user, password: password, tls: tls, reads: reads, limit: limit, coder: coder, modules: [])
+    try await self.init(
+      addresses, user: user, password: password, tls: tls, reads: reads, limit: limit, coder: coder, modules: [])
   }
 
-  /// The same, for servers that have `modules`. The client has to know their commands, to find the keys among the arguments.
+  /// The same, for servers that have `modules`. The client has to know their commands, to find the keys among the
+  /// arguments.
   public convenience init(
-    _ addresses: [String], user: String? = nil, password: String? = nil, tls: Node.Configuration.TLS? = nil, reads: Reads = .primary,
+    _ addresses: [String], user: String? = nil, password: String? = nil, tls: Node.Configuration.TLS? = nil,
+    reads: Reads = .primary,
     limit: Duration = .seconds(15), coder: any ValueCoder = .json, modules: [NodeModule]
   ) async throws {
     let seeds: [ServerAddress]
@@ -82,8 +87,10 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     guard !seeds.isEmpty else { throw TernError(.configuration, "RedisClusterKeyspace: there is no address") }
     let identity = try tls.map { try ClientCertificates.identity($0) }
     let access = ServerAccess(
-      name: "tern-client", user: user.map { Array($0.utf8) }, password: password.map { Array($0.utf8) }, identity: identity)
-    try await self.init(ServerClient(seeds, access), modules: NodeModules(of: modules), reads: reads, limit: limit, coder: coder)
+      name: "tern-client", user: user.map { Array($0.utf8) }, password: password.map { Array($0.utf8) },
+      identity: identity)
+    try await self.init(
+      ServerClient(seeds, access), modules: NodeModules(of: modules), reads: reads, limit: limit, coder: coder)
   }
 
   /// - Parameters:
@@ -99,7 +106,8 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     self.limit = limit
     self.reads = reads
     table = CommandTable(modules.nodeCommands)
-    runner = ClosureRunner(coder: coder, modules: modules, types: types ?? TypeRegistry(log: warn ?? { ProgramLog.warn($0, to: nil) }))
+    runner = ClosureRunner(
+      coder: coder, modules: modules, types: types ?? TypeRegistry(log: warn ?? { ProgramLog.warn($0, to: nil) }))
     state = Mutex((SplitMix64(seed: seed), false))
     eviction = EvictionWatch(warn: warn)
     isRedisCluster = try await Self.firstMap(of: client, within: limit).isRedisCluster
@@ -134,7 +142,9 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   }
 
   func checkOpen() throws(TernError) {
-    if state.withLock({ $0.isClosed }) { throw TernError(.moved, "the data have returned from the Redis Cluster, and nothing was applied") }
+    if state.withLock({ $0.isClosed }) {
+      throw TernError(.moved, "the data have returned from the Redis Cluster, and nothing was applied")
+    }
   }
 
   // MARK: time, which is the network's, so that a simulation can supply it
@@ -147,7 +157,9 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   func random() -> UInt64 { state.withLock { $0.generator.next() } }
 
   /// Pauses for a random time, which grows with the number of conflicts.
-  func backOff(after conflicts: Int) async throws { try await pause(for: .milliseconds(random() % UInt64(min(conflicts, 25) + 1))) }
+  func backOff(after conflicts: Int) async throws {
+    try await pause(for: .milliseconds(random() % UInt64(min(conflicts, 25) + 1)))
+  }
 
   /// - Throws: `CancellationError`; as `checkOpen`
   func pause(for duration: Duration, or signal: FirstOutcome<Void> = FirstOutcome()) async throws {
@@ -155,7 +167,8 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     try checkOpen()
   }
 
-  private static func pause(for duration: Duration, or signal: FirstOutcome<Void>, _ client: ServerClient) async throws {
+  private static func pause(for duration: Duration, or signal: FirstOutcome<Void>, _ client: ServerClient) async throws
+  {
     if duration > .zero {
       TurnHolder.current?.stayActive(until: signal)
       client.schedule(inMilliseconds: (duration.wholeNanoseconds + 999_999) / 1_000_000) { signal.finish(()) }
@@ -182,11 +195,13 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
 
   /// Runs one command.
   ///
-  /// - Throws: the command's error reply. ``TernError/Code/unavailable``: no server accepted it in time, and nothing was applied.
-  ///   ``TernError/Code/outcomeUnknown``: it was sent, and may or may not have been applied. ``TernError/Code/severalSlots``: its keys are in
-  ///   different slots, and nothing was sent.
+  /// - Throws: the command's error reply. ``TernError/Code/unavailable``: no server accepted it in time, and nothing
+  ///   was applied. ``TernError/Code/outcomeUnknown``: it was sent, and may or may not have been applied.
+  ///   ``TernError/Code/severalSlots``: its keys are in different slots, and nothing was sent.
   @discardableResult
-  public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value { try await run(command, within: limit) }
+  public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value {
+    try await run(command, within: limit)
+  }
 
   package func run<Value>(_ command: KeyspaceCommand<Value>, within limit: Duration) async throws -> Value {
     let replies = try await perform(batch([command.request]), until: deadline(after: limit))
@@ -201,15 +216,19 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   }
 
   private func batch(_ requests: [KeyspaceRequest]) -> ForwardedBatch {
-    ForwardedBatch(requests.map { $0.name == "PUBLISH" ? KeyspaceRequest(words: routing($0.words).map(Bytes.init)) : $0 }, table)
+    ForwardedBatch(
+      requests.map { $0.name == "PUBLISH" ? KeyspaceRequest(words: routing($0.words).map(Bytes.init)) : $0 }, table)
   }
 
   /// Not available: a cluster has no common log in which a command could have a position.
   ///
   /// - Throws: ``TernError/Code/refused``. Nothing is sent.
   @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
-  public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken) {
-    throw TernError(.refused, "a Redis Cluster has no common log, so there are no tokens: read from the primary (reads: .primary)")
+  public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (
+    value: Value, token: ConsistencyToken
+  ) {
+    throw TernError(
+      .refused, "a Redis Cluster has no common log, so there are no tokens: read from the primary (reads: .primary)")
   }
 
   /// Runs commands as one transaction. All their keys must be in one slot.
@@ -239,7 +258,9 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     return try await perform(batch)
   }
 
-  private func decoded<Value>(_ command: KeyspaceCommand<Value>, _ reply: Result<Reply, TernError>?) -> Result<Value, TernError> {
+  private func decoded<Value>(_ command: KeyspaceCommand<Value>, _ reply: Result<Reply, TernError>?) -> Result<
+    Value, TernError
+  > {
     command.decoded(reply) { (try? command.request.writes(in: table)) ?? true }
   }
 }

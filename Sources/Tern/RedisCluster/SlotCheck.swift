@@ -1,7 +1,8 @@
 internal import TernDrivers
 package import TernEngine
 
-/// Whether a program keeps to what a Valkey or Redis Cluster can do: above all, keys that are used together must be in one slot. See <doc:Growing>.
+/// Whether a program keeps to what a Valkey or Redis Cluster can do: above all, keys that are used together must be in
+/// one slot. See <doc:Growing>.
 public enum SlotCheck: String, Hashable, Sendable {
   /// Any keys can be used together.
   case off
@@ -38,7 +39,9 @@ extension SlotCheck {
   /// Runs a closure or commands of the program, and then looks at their keys.
   ///
   /// - Parameter site: where they are in the program
-  package func run<Value>(at site: @autoclosure () -> String, warn: (SlotViolation) -> Void, _ body: (KeyWatch?) throws -> Value) throws
+  package func run<Value>(
+    at site: @autoclosure () -> String, warn: (SlotViolation) -> Void, _ body: (KeyWatch?) throws -> Value
+  ) throws
     -> Value
   {
     guard self != .off else { return try body(nil) }
@@ -55,7 +58,9 @@ extension SlotCheck {
   }
 
   /// Looks at the keys that commands name, before they are sent elsewhere.
-  package func check(_ commands: [KeyspaceRequest], in table: CommandTable, warn: (SlotViolation) -> Void) throws(TernError) {
+  package func check(_ commands: [KeyspaceRequest], in table: CommandTable, warn: (SlotViolation) -> Void)
+    throws(TernError)
+  {
     guard self != .off else { return }
     do throws(TernError) {
       _ = try SlotRoute(commands, in: table)
@@ -98,17 +103,21 @@ extension ClosureWatch {
   @inline(__always)
   var watchesKeys: Bool { slotCheck != .off || obstacles.isOn }
 
-  /// For a closure on this node's own data, which fails after a switch whatever its keys are. Most programs do not check, and should not
-  /// pay for it.
+  /// For a closure on this node's own data, which fails after a switch whatever its keys are. Most programs do not
+  /// check, and should not pay for it.
   @inline(__always)
-  func checkingOwnData<Value>(_ call: StaticString, _ site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+  func checkingOwnData<Value>(_ call: StaticString, _ site: CallSite, _ body: (KeyWatch?) throws -> Value) throws
+    -> Value
+  {
     if obstacles.isOn { obstacles.noteOwnData(call, at: site) }
     return slotCheck == .off ? try body(nil) : try watching(.closure(site), notes: false, body)
   }
 
   /// For work that goes to the target after a switch.
   @inline(__always)
-  func checkingSlots<Value>(of origin: @autoclosure () -> SlotCheck.Origin, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+  func checkingSlots<Value>(of origin: @autoclosure () -> SlotCheck.Origin, _ body: (KeyWatch?) throws -> Value) throws
+    -> Value
+  {
     watchesKeys ? try watching(origin(), notes: obstacles.isOn, body) : try body(nil)
   }
 

@@ -75,7 +75,9 @@ extension SlotRoute.Summary {
     case .least: .integer(replies.compactMap(\.integer).min() ?? 0)
     case .joined: .array(replies.flatMap { $0.elements ?? [] })
     case .all:
-      .array((replies.first?.elements ?? []).indices.map { i in .integer(replies.allSatisfy { $0[i].integer == 1 } ? 1 : 0) })
+      .array(
+        (replies.first?.elements ?? []).indices.map { i in .integer(replies.allSatisfy { $0[i].integer == 1 } ? 1 : 0) }
+      )
     case .found: replies.shuffled().first { !$0.isNull } ?? .null
     case .one, .last, .pages: replies.last ?? .null
     }
@@ -86,7 +88,9 @@ extension KeyspaceRequest {
   /// The keys among the arguments.
   func keys(in table: CommandTable) -> (keys: [[UInt8]], spec: CommandSpec?) {
     withViews { views in
-      guard let spec = (try? table.hostCommand(views))?.pointee.spec, let first = views.baseAddress else { return ([], nil) }
+      guard let spec = (try? table.hostCommand(views))?.pointee.spec, let first = views.baseAddress else {
+        return ([], nil)
+      }
       return (KeyReference.find(spec, first, views.count).map { Array(views[$0.index].buffer) }, spec)
     }
   }
@@ -94,11 +98,15 @@ extension KeyspaceRequest {
 
 extension TernError {
   static func severalSlots(_ first: [UInt8], _ second: [UInt8]) -> TernError {
-    let isAboutRecords: Bool = [first, second].contains { $0.starts(with: "{~".utf8) || $0.starts(with: "tern:ids:".utf8) }
+    let isAboutRecords: Bool = [first, second].contains {
+      $0.starts(with: "{~".utf8) || $0.starts(with: "tern:ids:".utf8)
+    }
     let advice: String =
       isAboutRecords
-      ? "put them into one Partition, and give their types a partition key" : "give them the same hash tag, as in '{tag}:name'"
+      ? "put them into one Partition, and give their types a partition key"
+      : "give them the same hash tag, as in '{tag}:name'"
     return TernError(
-      .severalSlots, "the keys '\(printable(first))' and '\(printable(second))' are in different slots of a Redis Cluster: \(advice)")
+      .severalSlots,
+      "the keys '\(printable(first))' and '\(printable(second))' are in different slots of a Redis Cluster: \(advice)")
   }
 }

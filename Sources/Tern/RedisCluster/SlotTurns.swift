@@ -1,11 +1,11 @@
 internal import Synchronization
 internal import TernSharding
 
-/// Lets the program's commands on one slot run one after the other in this process. Side by side, each would change the keys of the others,
-/// and all but one would have to begin again.
+/// Lets the program's commands on one slot run one after the other in this process. Side by side, each would change the
+/// keys of the others, and all but one would have to begin again.
 ///
-/// Tasks leave the program's pool before they wait here. A transaction is also correct without its turn, so it loses the turn if its task is
-/// late. All waiters are then woken, and line up again as they arrive.
+/// Tasks leave the program's pool before they wait here. A transaction is also correct without its turn, so it loses
+/// the turn if its task is late. All waiters are then woken, and line up again as they arrive.
 final class SlotTurns: Sendable {
   /// The outcome is false if it was withdrawn.
   private typealias Waiter = (holder: TurnHolder, wake: FirstOutcome<Bool>)
@@ -36,7 +36,8 @@ final class SlotTurns: Sendable {
   ///
   /// - Throws: also as `begin`
   func exclusively<Value: Sendable>(
-    _ slot: Int, within limit: Duration = .longest, on clock: TaskClock = .system, _ body: @Sendable () async throws -> Value
+    _ slot: Int, within limit: Duration = .longest, on clock: TaskClock = .system,
+    _ body: @Sendable () async throws -> Value
   ) async throws -> Value {
     try await withTaskExecutorPreference(Self.isTaskInPool ? OwnThreads.lateCalls : nil) {
       let holder = TurnHolder()
@@ -56,7 +57,8 @@ final class SlotTurns: Sendable {
   /// - Parameter client: its timers look for a late holder
   /// - Throws: `CancellationError`; `unavailable` after `limit`
   nonisolated(nonsending) func begin(
-    _ slot: Int, for holder: TurnHolder, within limit: Duration, on clock: TaskClock = .system, watchedBy client: ServerClient?
+    _ slot: Int, for holder: TurnHolder, within limit: Duration, on clock: TaskClock = .system,
+    watchedBy client: ServerClient?
   ) async throws {
     let deadline: ContinuousClock.Instant = clock.after(limit)
     repeat {
@@ -68,7 +70,9 @@ final class SlotTurns: Sendable {
       }
       guard !isFree else { return }
       if let client { watch(slot, client) }
-      let timer: TaskClock.Timer = clock.schedule(after: deadline - clock.now) { OwnThreads.shared.run { self.withdraw(wake, from: slot) } }
+      let timer: TaskClock.Timer = clock.schedule(after: deadline - clock.now) {
+        OwnThreads.shared.run { self.withdraw(wake, from: slot) }
+      }
       defer { timer.cancel() }
       let isWoken: Bool = await withTaskCancellationHandler {
         await withCheckedContinuation { wake.resume($0) }
@@ -88,7 +92,9 @@ final class SlotTurns: Sendable {
   }
 
   private func watch(_ slot: Int, _ client: ServerClient) {
-    guard state.withLock({ $0.lines[slot]?.waiting.isEmpty == false && $0.watched.insert(slot).inserted }) else { return }
+    guard state.withLock({ $0.lines[slot]?.waiting.isEmpty == false && $0.watched.insert(slot).inserted }) else {
+      return
+    }
     client.schedule(inMilliseconds: TurnHolder.checkMilliseconds) { [self, weak client] in
       let ended: Line? = state.withLock { state in
         state.watched.remove(slot)
@@ -102,7 +108,9 @@ final class SlotTurns: Sendable {
   /// Does nothing if the holder has lost the turn.
   func end(_ slot: Int, for holder: TurnHolder) {
     let next: Waiter? = state.withLock { state in
-      guard state.lines[slot]?.holder === holder, var line: Line = state.lines.removeValue(forKey: slot), !line.waiting.isEmpty else {
+      guard state.lines[slot]?.holder === holder, var line: Line = state.lines.removeValue(forKey: slot),
+        !line.waiting.isEmpty
+      else {
         return nil
       }
       let next: Waiter = line.waiting.removeFirst()

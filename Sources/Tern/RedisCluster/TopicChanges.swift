@@ -1,8 +1,8 @@
 internal import Synchronization
 package import TernSharding
 
-/// Tells one task which of some channels or keys of a Redis Cluster may have changed. Each counts as changed when the server begins to
-/// report it, so nothing is missed by reading it after that. It unsubscribes when it is released.
+/// Tells one task which of some channels or keys of a Redis Cluster may have changed. Each counts as changed when the
+/// server begins to report it, so nothing is missed by reading it after that. It unsubscribes when it is released.
 package final class TopicChanges: Sendable {
   private struct State {
     var changed: Set<Int> = []

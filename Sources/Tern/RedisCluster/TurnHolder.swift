@@ -2,7 +2,8 @@ internal import Synchronization
 
 /// A call that has or awaits one of the `SlotTurns`.
 ///
-/// It is *active* while its closure runs, or while it waits for a server or pauses. Otherwise its task is waiting for a thread or an actor.
+/// It is *active* while its closure runs, or while it waits for a server or pauses. Otherwise its task is waiting for a
+/// thread or an actor.
 final class TurnHolder: Sendable {
   private struct State {
     /// Each returns whether its activity is still under way.

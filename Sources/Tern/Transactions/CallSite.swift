@@ -16,7 +16,9 @@ package struct CallSite: Sendable, CustomStringConvertible {
   /// Methods of this package make calls, too. Their places would not help anyone.
   var isInProgram: Bool { file.withUTF8Buffer { name in !Self.modules.contains { name.starts(with: $0.utf8) } } }
 
-  private static let modules: [String] = ["Tern/", "TernServices/", "TernSearch/", "TernJSON/", "TernHummingbird/", "TernConsole/"]
+  private static let modules: [String] = [
+    "Tern/", "TernServices/", "TernSearch/", "TernJSON/", "TernHummingbird/", "TernConsole/",
+  ]
 }
 
 extension KeyspaceRequest {

@@ -3,8 +3,8 @@ internal import Synchronization
 internal import TernDrivers
 import TernEngine
 
-/// Logs closures that hold the node's lock for long and so block every connection, and other slow calls. A place is logged again when it has
-/// become much worse.
+/// Logs closures that hold the node's lock for long and so block every connection, and other slow calls. A place is
+/// logged again when it has become much worse.
 final class ClosureWatch: Sendable {
   let limitNanoseconds: Int64
   let logger: Logger?
@@ -48,7 +48,8 @@ final class ClosureWatch: Sendable {
   @inline(__always)
   var time: Int64 {
     if limitNanoseconds == .max { return 0 }
-    return limitNanoseconds >= Self.coarseLimit ? HostClock.coarseMonotonicNanoseconds() : HostClock.system.monotonicNanoseconds()
+    return limitNanoseconds >= Self.coarseLimit
+      ? HostClock.coarseMonotonicNanoseconds() : HostClock.system.monotonicNanoseconds()
   }
   /// Beyond this, a few milliseconds do not matter.
   private static let coarseLimit: Int64 = 40_000_000
@@ -62,7 +63,9 @@ final class ClosureWatch: Sendable {
   // MARK: commands of the program
 
   func began(_ command: String) {
-    if logger != nil, !hasWatcher.load(ordering: .relaxed), !hasWatcher.exchange(true, ordering: .relaxed) { watchRunning() }
+    if logger != nil, !hasWatcher.load(ordering: .relaxed), !hasWatcher.exchange(true, ordering: .relaxed) {
+      watchRunning()
+    }
     let command = RunningCommand(name: command, began: HostClock.coarseMonotonicNanoseconds())
     running.withLock { $0.append(command) }
   }
@@ -73,8 +76,8 @@ final class ClosureWatch: Sendable {
     return running.withLock { $0.popLast() }.map { now - $0.began } ?? 0
   }
 
-  /// Looks twice a second whether a command is stuck, from the first command on. This needs a thread of its own: all threads that run tasks may
-  /// be waiting for the node.
+  /// Looks twice a second whether a command is stuck, from the first command on. This needs a thread of its own: all
+  /// threads that run tasks may be waiting for the node.
   private func watchRunning() {
     BackgroundThread.run { [self] in
       repeat { HostThread.sleep(microseconds: 500_000) } while reportStuck()
@@ -91,13 +94,18 @@ final class ClosureWatch: Sendable {
     guard !isOver.load(ordering: .relaxed) else { return false }
     let now = HostClock.coarseMonotonicNanoseconds()
     let stuck = running.withLock { running -> RunningCommand? in
-      guard let i = running.firstIndex(where: { !$0.isReported && now - $0.began >= Self.stuckNanoseconds }) else { return nil }
+      guard let i = running.firstIndex(where: { !$0.isReported && now - $0.began >= Self.stuckNanoseconds }) else {
+        return nil
+      }
       running[i].isReported = true
       return running[i]
     }
     guard let stuck else { return true }
     logger?.error(
-      "\(stuck.name) has been running for \((now - stuck.began) / 1_000_000_000) s and has not returned: all clients are waiting for it.",
+      """
+      \(stuck.name) has been running for \((now - stuck.began) / 1_000_000_000) s and has not returned: all \
+      clients are waiting for it.
+      """,
       metadata: ["tern.closure.site": "\(stuck.name)"])
     return true
   }
@@ -110,8 +118,12 @@ final class ClosureWatch: Sendable {
       metadata: ["tern.closure.site": "\(site)", "tern.closure.milliseconds": "\(nanoseconds / 1_000_000)"])
   }
 
-  func noteUnlocked(_ nanoseconds: Int64, _ call: @autoclosure () -> String, at site: String, advice: @autoclosure () -> String?) {
-    guard nanoseconds >= max(limitNanoseconds, Self.unlockedNanosecondsMin), isWorthLogging(nanoseconds, at: "\(site) \(call())") else {
+  func noteUnlocked(
+    _ nanoseconds: Int64, _ call: @autoclosure () -> String, at site: String, advice: @autoclosure () -> String?
+  ) {
+    guard nanoseconds >= max(limitNanoseconds, Self.unlockedNanosecondsMin),
+      isWorthLogging(nanoseconds, at: "\(site) \(call())")
+    else {
       return
     }
     logger?.warning(
@@ -130,9 +142,12 @@ final class ClosureWatch: Sendable {
 
   func forgetSlowPlaces() { logged.withLock { $0 = [:] } }
 
-  /// Logs the first violation at each place. In another thread, since the logger is the program's and may call the node.
+  /// Logs the first violation at each place. In another thread, since the logger is the program's and may call the
+  /// node.
   func tell(_ violation: SlotViolation) {
-    guard let logger, known.withLock({ $0.count < ClosureWatch.placesMax && $0.insert("slots:" + violation.id).inserted }) else { return }
+    guard let logger,
+      known.withLock({ $0.count < ClosureWatch.placesMax && $0.insert("slots:" + violation.id).inserted })
+    else { return }
     BackgroundThread.run { logger.warning("\(violation.message)") }
   }
 

@@ -4,8 +4,9 @@ extension KeyspaceLeading {
   /// Runs a closure as one serializable transaction, with this leader's database, time limit and durability: see
   /// ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``.
   ///
-  /// On a ``RedisClusterKeyspace`` it runs like a command of the program: on copies of its keys, which must be in one slot. Its queries
-  /// must name one ``Partition``. After a lost reply it throws ``TernError/Code/outcomeUnknown`` there.
+  /// On a ``RedisClusterKeyspace`` it runs like a command of the program: on copies of its keys, which must be in one
+  /// slot. Its queries must name one ``Partition``. After a lost reply it throws ``TernError/Code/outcomeUnknown``
+  /// there.
   @discardableResult
   public nonisolated(nonsending) func transaction<Value>(
     fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
@@ -13,8 +14,8 @@ extension KeyspaceLeading {
     try await Backend(self).transaction(at: CallSite(fileID, line), body)
   }
 
-  /// Runs a closure as one transaction, at most once for `id`. Once it has committed, a call with the same id gets its result and changes
-  /// nothing, on any instance. A closure that has thrown runs again.
+  /// Runs a closure as one transaction, at most once for `id`. Once it has committed, a call with the same id gets its
+  /// result and changes nothing, on any instance. A closure that has thrown runs again.
   ///
   /// - Parameters:
   ///   - id: such as the idempotency key of a request. On a Redis Cluster it needs the hash tag of the closure's keys.
@@ -22,7 +23,8 @@ extension KeyspaceLeading {
   /// - Throws: as without an id. After ``TernError/Code/outcomeUnknown``, call again.
   @discardableResult
   public nonisolated(nonsending) func transaction<Value: Codable>(
-    once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID, line: UInt = #line,
+    once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID,
+    line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
     let once = try OnceRecord(id, lifetime: lifetime, words: ["TRANSACTION"])
@@ -41,7 +43,8 @@ extension KeyspaceLeading {
   /// The same for a closure without a result.
   @_disfavoredOverload
   public nonisolated(nonsending) func transaction(
-    once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID, line: UInt = #line,
+    once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID,
+    line: UInt = #line,
     _ body: (borrowing Writer) throws -> Void
   ) async throws {
     try await transaction(once: id, rememberedFor: lifetime, fileID: fileID, line: line) { db -> Bool in

@@ -6,10 +6,11 @@ package import TernEngine
   public import Foundation
 #endif
 
-/// One database of a node inside a ``Node/read(database:fileID:line:_:)``, or of a ``Snapshot``. Nothing changes while the closure runs. A
-/// reader cannot leave its closure.
+/// One database of a node inside a ``Node/read(database:fileID:line:_:)``, or of a ``Snapshot``. Nothing changes while
+/// the closure runs. A reader cannot leave its closure.
 ///
-/// Every command that reads is a method, by valkey-swift's names (``KeyspaceReading``). The methods below are the fastest.
+/// Every command that reads is a method, by valkey-swift's names (``KeyspaceReading``). The methods below are the
+/// fastest.
 public struct Reader: ~Copyable {
   @usableFromInline let direct: DirectAccess
   /// The node's: ``Node/Configuration/coder``.
@@ -28,8 +29,8 @@ public struct Reader: ~Copyable {
 
   /// The string at `key`, or nil if there is none. O(1).
   ///
-  /// - Throws: ``TernError/Code/wrongType`` if the key holds another kind of value, ``TernError/Code/notConvertible`` if its bytes mean no
-  ///   `Value`.
+  /// - Throws: ``TernError/Code/wrongType`` if the key holds another kind of value, ``TernError/Code/notConvertible``
+  ///   if its bytes mean no `Value`.
   @inlinable
   public borrowing func get<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, as type: Value.Type = Value.self
@@ -38,7 +39,8 @@ public struct Reader: ~Copyable {
     return try Search.value(at: key) { (name, take) throws(TernError) in try direct.get(name, take) }
   }
 
-  /// Calls `body` with the bytes of the string at `key`, in place; nil if there is none. Nothing is copied or allocated. O(1).
+  /// Calls `body` with the bytes of the string at `key`, in place; nil if there is none. Nothing is copied or
+  /// allocated. O(1).
   ///
   /// - Parameter body: gets bytes that are valid only during the call.
   /// - Throws: ``TernError/Code/wrongType`` if the key holds another kind of value.

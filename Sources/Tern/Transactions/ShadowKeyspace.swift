@@ -2,8 +2,8 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// A second keyspace in which a feed runs the log again, to know the values before and after each change. It holds only keys that have
-/// changed since the base snapshot: each is copied from there before its first change.
+/// A second keyspace in which a feed runs the log again, to know the values before and after each change. It holds only
+/// keys that have changed since the base snapshot: each is copied from there before its first change.
 final class ShadowKeyspace {
   private let base: Snapshot
   private let core: NodeCore
@@ -28,7 +28,8 @@ final class ShadowKeyspace {
   func prepare(_ name: String, _ keys: [(key: Bytes, database: Int)], _ database: Int) {
     // Redis logs this command unchanged, and the keys that it sorts by are not among its arguments.
     if name == "SORT" { bringAll(database) }
-    for (key, database) in keys where known.insert(Place(database: database, key: key)).inserted && !isDetached.contains(database) {
+    for (key, database) in keys
+    where known.insert(Place(database: database, key: key)).inserted && !isDetached.contains(database) {
       bring(key, database)
     }
   }
@@ -36,7 +37,8 @@ final class ShadowKeyspace {
   private func bring(_ key: Bytes, _ database: Int) {
     guard let payload: Bytes = try? base.read(database: database, { try $0.command("DUMP", key).bytes }) else { return }
     run(["RESTORE", key, "0", payload], database)
-    if let time = ((try? base.read(database: database) { try $0.command("PEXPIRETIME", key).integer }) ?? nil), time > 0 {
+    if let time = ((try? base.read(database: database) { try $0.command("PEXPIRETIME", key).integer }) ?? nil), time > 0
+    {
       run(["PEXPIREAT", key, Bytes(time)], database)
     }
   }

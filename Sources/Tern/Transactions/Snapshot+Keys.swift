@@ -2,8 +2,8 @@ internal import TernEngine
 
 /// The six classic kinds of values. It never gets another case.
 ///
-/// Values of other types, such as Bloom filters, appear as `string`, with the payload of `DUMP` as their content. ``KeyspaceType`` tells
-/// them apart.
+/// Values of other types, such as Bloom filters, appear as `string`, with the payload of `DUMP` as their content.
+/// ``KeyspaceType`` tells them apart.
 public enum ValueKind: String, Hashable, Sendable, CaseIterable {
   /// Bytes, or a number.
   case string
@@ -19,7 +19,8 @@ public enum ValueKind: String, Hashable, Sendable, CaseIterable {
   case stream
 }
 
-/// A whole value. For a type that is not a ``ValueKind``, it is `string` with the payload of `DUMP`, which `RESTORE` accepts.
+/// A whole value. For a type that is not a ``ValueKind``, it is `string` with the payload of `DUMP`, which `RESTORE`
+/// accepts.
 public enum KeyspaceContent: Hashable, Sendable {
   /// The bytes.
   case string(Bytes)
@@ -163,7 +164,8 @@ extension Snapshot {
           let type: KeyspaceType = KeyspaceType(rawValue: "\(entry.typeName)")
           found.append(
             Item(
-              key: Bytes(Array(entry.keyBytes)), type: type, kind: type.kind ?? .string, expiresAtUnixMilliseconds: entry.expiry,
+              key: Bytes(Array(entry.keyBytes)), type: type, kind: type.kind ?? .string,
+              expiresAtUnixMilliseconds: entry.expiry,
               database: items.database, snapshot: items.snapshot))
         }
         batch = found

@@ -3,14 +3,14 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// The whole keyspace as it was at one moment. It never changes, whatever is written later. ``Node/snapshot()`` creates one in O(1). It can
-/// be read from any thread, without the node's lock. Keys that expire later stay in it.
+/// The whole keyspace as it was at one moment. It never changes, whatever is written later. ``Node/snapshot()`` creates
+/// one in O(1). It can be read from any thread, without the node's lock. Keys that expire later stay in it.
 ///
-/// A snapshot keeps old versions of changed data, so its memory grows with the writes since. That memory is released in small steps after
-/// the last reference is gone.
+/// A snapshot keeps old versions of changed data, so its memory grows with the writes since. That memory is released in
+/// small steps after the last reference is gone.
 ///
-/// All commands that read are available on database 0, and in ``read(database:_:)`` on the others. Those of one snapshot run one at a time.
-/// `DUMP`, `MEMORY USAGE` and commands about the server are not available.
+/// All commands that read are available on database 0, and in ``read(database:_:)`` on the others. Those of one
+/// snapshot run one at a time. `DUMP`, `MEMORY USAGE` and commands about the server are not available.
 public final class Snapshot: Sendable {
   /// The length of the node's log at that moment, from which a change feed can continue.
   public var logOffset: Int64 { source.logOffset }
@@ -44,10 +44,11 @@ public final class Snapshot: Sendable {
   /// The number of the node's databases, including empty ones.
   public var databaseCount: Int { source.databases.count }
 
-  /// Reads with all commands of a ``Reader``. The closure holds the snapshot, not the node, so it may call the node. If a closure of the
-  /// node reads the same snapshot on another thread at the same time, the two may deadlock.
+  /// Reads with all commands of a ``Reader``. The closure holds the snapshot, not the node, so it may call the node. If
+  /// a closure of the node reads the same snapshot on another thread at the same time, the two may deadlock.
   ///
-  /// - Throws: errors of `body`; ``TernError/Code/noSuchDatabase``; ``TernError/Code/reentrant`` if called inside such a closure.
+  /// - Throws: errors of `body`; ``TernError/Code/noSuchDatabase``; ``TernError/Code/reentrant`` if called inside such
+  ///   a closure.
   public func read<Value>(database: Int = 0, _ body: (borrowing Reader) throws -> Value) throws -> Value {
     let thread = HostThread.current
     guard holder.load(ordering: .relaxed) != thread else { throw Node.reentrant }
@@ -100,13 +101,18 @@ extension Node {
   ///
   /// - Throws: ``TernError/Code/loading``, ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
   public func snapshot() throws(TernError) -> Snapshot {
-    if closures.obstacles.isOn { closures.obstacles.noteMissing("snapshots of the node", advice: "use node.keyspace.read") }
-    let (source, context) = try enterTyped(writes: false, isUndoable: false) { engine in (engine.takeSnapshot(), engine.snapshotContext) }
+    if closures.obstacles.isOn {
+      closures.obstacles.noteMissing("snapshots of the node", advice: "use node.keyspace.read")
+    }
+    let (source, context) = try enterTyped(writes: false, isUndoable: false) { engine in
+      (engine.takeSnapshot(), engine.snapshotContext)
+    }
     return Snapshot(NodeFeedHost(node: self), source, context)
   }
 }
 
-/// Command tables for the readers of snapshots. Making one takes a millisecond. Each has its own counters, so two readers cannot share one.
+/// Command tables for the readers of snapshots. Making one takes a millisecond. Each has its own counters, so two
+/// readers cannot share one.
 final class SnapshotViews: Sendable {
   private let idle = Mutex<[CommandTable]>([])
 

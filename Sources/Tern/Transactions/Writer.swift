@@ -6,13 +6,15 @@ package import TernEngine
   public import Foundation
 #endif
 
-/// One database of a node inside a ``Node/write(database:fileID:line:_:)-q74t``. Everything that the closure does is one transaction, for
-/// clients, the log and replicas; if the closure throws, it is undone. A writer cannot leave its closure.
+/// One database of a node inside a ``Node/write(database:fileID:line:_:)-q74t``. Everything that the closure does is
+/// one transaction, for clients, the log and replicas; if the closure throws, it is undone. A writer cannot leave its
+/// closure.
 ///
-/// Every command is a method, by valkey-swift's names (``KeyspaceReading``, ``KeyspaceWriting``). The methods below are the fastest.
+/// Every command is a method, by valkey-swift's names (``KeyspaceReading``, ``KeyspaceWriting``). The methods below are
+/// the fastest.
 public struct Writer: ~Copyable {
-  /// The same database for a function that also serves reads and observers: `try feed(of: user, in: db.reader)`. It sees what the closure has
-  /// written so far, and the transaction depends on what it reads.
+  /// The same database for a function that also serves reads and observers: `try feed(of: user, in: db.reader)`. It
+  /// sees what the closure has written so far, and the transaction depends on what it reads.
   public let reader: Reader
   /// The node's: ``Node/Configuration/coder``.
   public var coder: any ValueCoder { reader.coder }
@@ -110,14 +112,16 @@ public struct Writer: ~Copyable {
 
   /// Adds `amount` to the integer at `key` (0 if there is none), and returns the sum. The key's lifetime stays. O(1).
   ///
-  /// - Throws: ``TernError/Code/notAnInteger`` if the value is not an integer or the sum is out of range, ``TernError/Code/wrongType``.
+  /// - Throws: ``TernError/Code/notAnInteger`` if the value is not an integer or the sum is out of range,
+  ///   ``TernError/Code/wrongType``.
   @discardableResult
   @inlinable
   public borrowing func increment(_ key: some KeyspaceBytes, by amount: Int = 1) throws(TernError) -> Int {
     try key.withKeyspaceBytes { (key) throws(TernError) in try changing(key).increment(key, amount) }
   }
 
-  /// Appends bytes to the string at `key` (empty if there is none), and returns its new length in bytes. O(1) amortised.
+  /// Appends bytes to the string at `key` (empty if there is none), and returns its new length in bytes. O(1)
+  /// amortised.
   @discardableResult
   @inlinable
   public borrowing func append(_ key: some KeyspaceBytes, _ value: some KeyspaceBytes) throws(TernError) -> Int {
@@ -131,7 +135,9 @@ public struct Writer: ~Copyable {
   /// Sets one field of the hash at `key`. Returns whether it is new. O(1).
   @discardableResult
   @inlinable
-  public borrowing func hset(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError) -> Bool {
+  public borrowing func hset(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes)
+    throws(TernError) -> Bool
+  {
     try key.withKeyspaceBytes { (key) throws(TernError) in
       try field.withKeyspaceBytes { (field) throws(TernError) in
         try value.withKeyspaceBytes { (value) throws(TernError) in try changing(key).hset(key, field, value) }
@@ -142,13 +148,16 @@ public struct Writer: ~Copyable {
   /// Sets the score of one member of the sorted set at `key`. Returns whether the member is new. O(log n).
   @discardableResult
   @inlinable
-  public borrowing func zadd(_ key: some KeyspaceBytes, score: Double, member: some KeyspaceBytes) throws(TernError) -> Bool {
+  public borrowing func zadd(_ key: some KeyspaceBytes, score: Double, member: some KeyspaceBytes) throws(TernError)
+    -> Bool
+  {
     try key.withKeyspaceBytes { (key) throws(TernError) in
       try member.withKeyspaceBytes { (member) throws(TernError) in try changing(key).zadd(key, score, member) }
     }
   }
 
-  /// Inserts elements at the head of the list at `key`, one after the other. Returns the list's length. O(1) an element.
+  /// Inserts elements at the head of the list at `key`, one after the other. Returns the list's length. O(1) an
+  /// element.
   @discardableResult
   @inlinable
   public borrowing func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError) -> Int {
@@ -201,7 +210,8 @@ public struct Writer: ~Copyable {
     key.withKeyspaceBytes { (key) in changing(key).delete(key) }
   }
 
-  /// Lets `key` expire after `lifetime`; one that is not positive removes it at once. Returns whether the key existed. O(1).
+  /// Lets `key` expire after `lifetime`; one that is not positive removes it at once. Returns whether the key existed.
+  /// O(1).
   @discardableResult
   @inlinable
   public borrowing func expire(_ key: some KeyspaceBytes, in lifetime: Duration) -> Bool {

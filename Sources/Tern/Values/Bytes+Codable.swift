@@ -4,8 +4,8 @@
   internal import Foundation
 #endif
 
-/// In JSON and similar formats, UTF-8 is text, and other bytes are `base64:…`. The value of a ``Key``, and an argument or result of a
-/// ``CustomCommand``, are the bytes themselves.
+/// In JSON and similar formats, UTF-8 is text, and other bytes are `base64:…`. The value of a ``Key``, and an argument
+/// or result of a ``CustomCommand``, are the bytes themselves.
 extension Bytes: Codable {
   private static let mark = "base64:"
 

@@ -34,7 +34,9 @@ public struct Bytes: Hashable, Sendable, RandomAccessCollection, ExpressibleBySt
 
   /// The bytes read as a `Value`; nil if they cannot be.
   @inlinable
-  public func `as`<Value: KeyspaceValue>(_ type: Value.Type) -> Value? { array.withUnsafeBytes { Value(keyspaceBytes: $0) } }
+  public func `as`<Value: KeyspaceValue>(_ type: Value.Type) -> Value? {
+    array.withUnsafeBytes { Value(keyspaceBytes: $0) }
+  }
 }
 
 extension Bytes: KeyspaceValue {

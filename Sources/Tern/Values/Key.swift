@@ -1,4 +1,5 @@
-/// A key with the type of its value: `let key: Key<Session> = "session:\(id)"`. The node's ``ValueCoder`` encodes the values.
+/// A key with the type of its value: `let key: Key<Session> = "session:\(id)"`. The node's ``ValueCoder`` encodes the
+/// values.
 public struct Key<Value>: Hashable, Sendable, KeyspaceBytes, ExpressibleByStringInterpolation, CustomStringConvertible {
   /// The key's bytes.
   public var name: Bytes
@@ -19,19 +20,20 @@ public struct Key<Value>: Hashable, Sendable, KeyspaceBytes, ExpressibleByString
   }
 }
 
-/// The common prefix of keys in one part of a program: `let sessions = Namespace("shop", "session")`, then `sessions.key(id, holding:
-/// Session.self)`.
+/// The common prefix of keys in one part of a program: `let sessions = Namespace("shop", "session")`, then
+/// `sessions.key(id, holding: Session.self)`.
 public struct Namespace: Hashable, Sendable {
   /// With its colon: `shop:session:`.
   public let prefix: Bytes
   private let escapes: Bool
 
-  /// A namespace with these names, the outermost first. A colon in a name is one more separator: `Namespace("user", "1")["2"]` and
-  /// `Namespace("user")["1:2"]` are the same key. If names come from users, use ``init(escaping:)``.
+  /// A namespace with these names, the outermost first. A colon in a name is one more separator:
+  /// `Namespace("user", "1")["2"]` and `Namespace("user")["1:2"]` are the same key. If names come from users, use
+  /// ``init(escaping:)``.
   public init(_ names: String...) { self.init(names, escapes: false) }
 
-  /// A namespace whose keys never collide with those of another: a colon within a name is written as `%3A`, and a percent sign as `%25`.
-  /// Names without either give the same keys as ``init(_:)``, so stored data stays readable.
+  /// A namespace whose keys never collide with those of another: a colon within a name is written as `%3A`, and a
+  /// percent sign as `%25`. Names without either give the same keys as ``init(_:)``, so stored data stays readable.
   public init(escaping names: String...) { self.init(names, escapes: true) }
 
   private init(_ names: [String], escapes: Bool) {
@@ -56,19 +58,24 @@ public struct Namespace: Hashable, Sendable {
   }
 
   /// A namespace within this one.
-  public func namespace(_ name: String) -> Namespace { Namespace(prefix: self.name(name) + [UInt8(ascii: ":")], escapes: escapes) }
+  public func namespace(_ name: String) -> Namespace {
+    Namespace(prefix: self.name(name) + [UInt8(ascii: ":")], escapes: escapes)
+  }
 
-  /// A namespace within this one whose keys share a slot of a Valkey or Redis Cluster, and so can be used together there (<doc:Growing>):
-  /// `Namespace("cart").tagged("user:7")["items"]` is `cart:{user:7}:items`.
+  /// A namespace within this one whose keys share a slot of a Valkey or Redis Cluster, and so can be used together
+  /// there (<doc:Growing>): `Namespace("cart").tagged("user:7")["items"]` is `cart:{user:7}:items`.
   ///
-  /// - Parameter tag: stands for what belongs together, such as a user. It must not be empty. In a key with several tags, the first counts.
+  /// - Parameter tag: stands for what belongs together, such as a user. It must not be empty. In a key with several
+  ///   tags, the first counts.
   public func tagged(_ tag: some KeyspaceBytes) -> Namespace {
     let open = Namespace(prefix: prefix.array + [UInt8(ascii: "{")], escapes: escapes)
     return Namespace(prefix: open.name(tag) + Array("}:".utf8), escapes: escapes)
   }
 
   /// A key of this namespace, with the type of its value.
-  public func key<Value>(_ name: some KeyspaceBytes, holding type: Value.Type = Value.self) -> Key<Value> { Key(Bytes(self.name(name))) }
+  public func key<Value>(_ name: some KeyspaceBytes, holding type: Value.Type = Value.self) -> Key<Value> {
+    Key(Bytes(self.name(name)))
+  }
 
   /// A key of this namespace, for values that are not `Codable`.
   public subscript(name: some KeyspaceBytes) -> Bytes { Bytes(self.name(name)) }
@@ -111,8 +118,8 @@ extension Node {
     try set(key.name, coder.bytes(of: value), expiresIn: lifetime, fileID: fileID, line: line)
   }
 
-  /// Reads, changes and writes the value at `key` as one transaction; `nil` removes it. The key keeps its lifetime. Returns the new value.
-  /// Stored fields that `Value` does not know survive (<doc:Evolving>).
+  /// Reads, changes and writes the value at `key` as one transaction; `nil` removes it. The key keeps its lifetime.
+  /// Returns the new value. Stored fields that `Value` does not know survive (<doc:Evolving>).
   ///
   /// - Throws: errors of `change`, ``get(_:)`` and ``write(database:fileID:line:_:)-q74t``. Nothing was changed then.
   @discardableResult
@@ -143,7 +150,9 @@ extension Writer {
   /// Sets `key` to an encoded value.
   ///
   /// - Throws: ``TernError/Code/notEncodable``.
-  public borrowing func set<Value: Encodable>(_ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil) throws(TernError) {
+  public borrowing func set<Value: Encodable>(_ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil)
+    throws(TernError)
+  {
     try set(key, coder.bytes(of: value), expiresIn: lifetime)
   }
 
@@ -170,7 +179,9 @@ extension Writer {
   ///
   /// - Throws: errors of `change` and ``get(_:)``. The value is unchanged then.
   @discardableResult
-  public borrowing func update<Value: Codable>(_ key: Key<Value>, _ change: (inout Value?) throws -> Void) throws -> Value? {
+  public borrowing func update<Value: Codable>(_ key: Key<Value>, _ change: (inout Value?) throws -> Void) throws
+    -> Value?
+  {
     let old: Bytes? = try get(key, as: Bytes.self)
     var value: Value?
     if let old { value = try coder.value(Value.self, in: old, at: key.name) }

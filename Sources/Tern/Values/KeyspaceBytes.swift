@@ -80,7 +80,9 @@ extension KeyspaceValue where Self: LosslessStringConvertible {
 extension Int: KeyspaceValue {
   /// Decimal text.
   @inlinable
-  public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R { try withText(body) }
+  public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
+    try withText(body)
+  }
   /// Nil for text that is not such a number.
   @inlinable
   public init?(keyspaceBytes bytes: UnsafeRawBufferPointer) { self.init(text: bytes) }
@@ -89,7 +91,9 @@ extension Int: KeyspaceValue {
 extension Int64: KeyspaceValue {
   /// Decimal text.
   @inlinable
-  public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R { try withText(body) }
+  public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
+    try withText(body)
+  }
   /// Nil for text that is not such a number.
   @inlinable
   public init?(keyspaceBytes bytes: UnsafeRawBufferPointer) { self.init(text: bytes) }
@@ -98,7 +102,9 @@ extension Int64: KeyspaceValue {
 extension Double: KeyspaceValue {
   /// Decimal text.
   @inlinable
-  public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R { try withText(body) }
+  public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
+    try withText(body)
+  }
   /// Nil for text that is not such a number.
   @inlinable
   public init?(keyspaceBytes bytes: UnsafeRawBufferPointer) { self.init(text: bytes) }

@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Quotes the start of what a person has written, in any script. Unlike `printable`, it escapes only what a terminal would hide or obey.
+/// Quotes the start of what a person has written, in any script. Unlike `printable`, it escapes only what a terminal
+/// would hide or obey.
 func readable(_ bytes: some Collection<UInt8>) -> String {
   let scalarsMax: Int = 64
   let text = String(decoding: bytes.prefix(4 * scalarsMax), as: UTF8.self)

@@ -93,7 +93,8 @@ extension Reply {
     case .integer(let value): self = .integer(Int(value))
     case .double(let value): self = .double(value)
     case .boolean(let value): self = .boolean(value)
-    case .simpleString(let bytes), .bulkString(let bytes), .bigNumber(let bytes), .verbatim(_, let bytes), .error(let bytes):
+    case .simpleString(let bytes), .bulkString(let bytes), .bigNumber(let bytes), .verbatim(_, let bytes),
+      .error(let bytes):
       self = .bytes(Bytes(bytes))
     case .array(let elements), .push(let elements): self = .array(elements.map { Reply($0) })
     case .set(let elements): self = .set(elements.map { Reply($0) })

@@ -1,5 +1,5 @@
-/// A type that a script's result can be converted to: numbers, texts, ``Bytes``, optionals, arrays and dictionaries of these, and
-/// ``Reply``, which holds any result. To use your own ``KeyspaceValue``, declare that it conforms.
+/// A type that a script's result can be converted to: numbers, texts, ``Bytes``, optionals, arrays and dictionaries of
+/// these, and ``Reply``, which holds any result. To use your own ``KeyspaceValue``, declare that it conforms.
 public protocol ReplyConvertible: Sendable {
   /// Nil if the result is not a value of this type.
   init?(reply: Reply)

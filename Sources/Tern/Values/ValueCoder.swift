@@ -1,6 +1,8 @@
-/// Converts values of the program's own types to bytes and back. Each node has one (``Node/Configuration/coder``); the default is JSON.
+/// Converts values of the program's own types to bytes and back. Each node has one (``Node/Configuration/coder``); the
+/// default is JSON.
 ///
-/// A coder of your own does not keep unknown fields. It supports ``Default`` and ``Versioned`` only if it calls ``JSONValueCoder``.
+/// A coder of your own does not keep unknown fields. It supports ``Default`` and ``Versioned`` only if it calls
+/// ``JSONValueCoder``.
 public protocol ValueCoder: Sendable {
   /// Called before the node's lock is taken.
   func encode(_ value: some Encodable) throws -> [UInt8]
@@ -8,14 +10,15 @@ public protocol ValueCoder: Sendable {
   func decode<Value: Decodable>(_ type: Value.Type, from bytes: [UInt8]) throws -> Value
 }
 
-/// JSON. Keys and sets are sorted, so that equal values are equal bytes. Dates are ISO 8601 in UTC, with a fraction of a second if they have
-/// one. Types can change: see <doc:Evolving>.
+/// JSON. Keys and sets are sorted, so that equal values are equal bytes. Dates are ISO 8601 in UTC, with a fraction of
+/// a second if they have one. Types can change: see <doc:Evolving>.
 ///
-/// A `Date` reads back equal, except that those within 97 days of 1 January 2001 are rounded to nanoseconds. Values nest at most 512 levels
-/// deep.
+/// A `Date` reads back equal, except that those within 97 days of 1 January 2001 are rounded to nanoseconds. Values
+/// nest at most 512 levels deep.
 ///
-/// An update keeps the stored fields that its type does not know. In an array, they stay with the element that is unchanged, or else has
-/// the same `id`. A changed element without an `id` keeps them only if the array keeps its length and the element its position.
+/// An update keeps the stored fields that its type does not know. In an array, they stay with the element that is
+/// unchanged, or else has the same `id`. A changed element without an `id` keeps them only if the array keeps its
+/// length and the element its position.
 public struct JSONValueCoder: ValueCoder {
   /// Creates the coder. It has no settings.
   public init() {}
@@ -29,8 +32,9 @@ public struct JSONValueCoder: ValueCoder {
   }
 }
 
-/// As ``JSONValueCoder``, but texts have no quotes: a `Key<String>` holds the same bytes as `set("k", "Ada")` and as other Redis clients write.
-/// It also reads what the JSON coder has written, so a program can change from that to this one and keep its data.
+/// As ``JSONValueCoder``, but texts have no quotes: a `Key<String>` holds the same bytes as `set("k", "Ada")` and as
+/// other Redis clients write. It also reads what the JSON coder has written, so a program can change from that to this
+/// one and keep its data.
 public struct PlainValueCoder: ValueCoder {
   private let json = JSONValueCoder()
   private static let quote = UInt8(ascii: "\"")
@@ -48,7 +52,9 @@ public struct PlainValueCoder: ValueCoder {
 
   /// The decoded value.
   public func decode<Value: Decodable>(_ type: Value.Type, from bytes: [UInt8]) throws -> Value {
-    guard bytes.first != Self.quote, let text = Bytes(bytes).as(String.self) else { return try json.decode(type, from: bytes) }
+    guard bytes.first != Self.quote, let text = Bytes(bytes).as(String.self) else {
+      return try json.decode(type, from: bytes)
+    }
     // The type decides whether the bytes are text or JSON: `12` can be a string or a number.
     let quoted = try json.encode(text)
     if let value = try? json.decode(type, from: quoted) { return value }
@@ -76,8 +82,11 @@ extension ValueCoder {
   /// For an update. With Tern's coders, the fields of `old` that `Value` does not know survive.
   package func bytes<Value: Codable>(of value: Value, replacing old: Bytes?, at key: Bytes) throws(TernError) -> Bytes {
     let new: Bytes = try bytes(of: value)
-    guard let old, Value.self != Bytes.self, Self.self == JSONValueCoder.self || Self.self == PlainValueCoder.self else { return new }
-    do { return Bytes(try old.array.withUnsafeBytes { try UnknownFields.copy(from: $0, into: new.array, of: Value.self) }) } catch {
+    guard let old, Value.self != Bytes.self, Self.self == JSONValueCoder.self || Self.self == PlainValueCoder.self
+    else { return new }
+    do {
+      return Bytes(try old.array.withUnsafeBytes { try UnknownFields.copy(from: $0, into: new.array, of: Value.self) })
+    } catch {
       throw TernError(reading: Value.self, at: key, error)
     }
   }
@@ -95,5 +104,7 @@ extension TernError {
     self.init(code, "the value at '\(key)' cannot be read as \(type): \(RecordJSON.explain(error))")
   }
 
-  package init(encoding type: Any.Type, _ error: any Error) { self.init(.notEncodable, "\(type): \(RecordJSON.explain(error))") }
+  package init(encoding type: Any.Type, _ error: any Error) {
+    self.init(.notEncodable, "\(type): \(RecordJSON.explain(error))")
+  }
 }

@@ -29,7 +29,8 @@ public enum FTCREATE {
     )
       -> Field
     {
-      Field(identifier, alias, ["TEXT", "WEIGHT", "\(weight)"]).with("NOSTEM", if: nostem).with("INDEXEMPTY", if: indexempty)
+      Field(identifier, alias, ["TEXT", "WEIGHT", "\(weight)"]).with("NOSTEM", if: nostem).with(
+        "INDEXEMPTY", if: indexempty)
     }
 
     /// Values that match as a whole.
@@ -38,27 +39,34 @@ public enum FTCREATE {
     ///   - separator: splits a text into tags; by default a comma in hashes, and none in documents.
     ///   - indexempty: a query can find the empty tag.
     public static func tag(
-      _ identifier: String, as alias: String? = nil, separator: Character? = nil, casesensitive: Bool = false, indexempty: Bool = false
+      _ identifier: String, as alias: String? = nil, separator: Character? = nil, casesensitive: Bool = false,
+      indexempty: Bool = false
     ) -> Field {
       Field(identifier, alias, ["TAG"] + (separator.map { ["SEPARATOR", String($0)] } ?? []))
         .with("CASESENSITIVE", if: casesensitive).with("INDEXEMPTY", if: indexempty)
     }
 
     /// Numbers, for ranges.
-    public static func numeric(_ identifier: String, as alias: String? = nil) -> Field { Field(identifier, alias, ["NUMERIC"]) }
+    public static func numeric(_ identifier: String, as alias: String? = nil) -> Field {
+      Field(identifier, alias, ["NUMERIC"])
+    }
 
     /// Places, as `longitude,latitude`.
     public static func geo(_ identifier: String, as alias: String? = nil) -> Field { Field(identifier, alias, ["GEO"]) }
 
     /// Vectors of `Float`: an array of numbers in a document, and `Bytes(vector:)` in a hash.
     public static func vector(
-      _ identifier: String, as alias: String? = nil, dim: Int, distanceMetric: VectorMetric, algorithm: VectorAlgorithm = .flat
+      _ identifier: String, as alias: String? = nil, dim: Int, distanceMetric: VectorMetric,
+      algorithm: VectorAlgorithm = .flat
     ) -> Field {
       var options: [String] = ["TYPE", "FLOAT32", "DIM", "\(dim)", "DISTANCE_METRIC", distanceMetric.rawValue]
       if let graph: VectorAlgorithm.Graph = algorithm.graph {
-        options += ["M", "\(graph.m)", "EF_CONSTRUCTION", "\(graph.efConstruction)", "EF_RUNTIME", "\(graph.efRuntime)"]
+        options += [
+          "M", "\(graph.m)", "EF_CONSTRUCTION", "\(graph.efConstruction)", "EF_RUNTIME", "\(graph.efRuntime)",
+        ]
       }
-      return Field(identifier, alias, ["VECTOR", algorithm.graph == nil ? "FLAT" : "HNSW", "\(options.count)"] + options)
+      return Field(
+        identifier, alias, ["VECTOR", algorithm.graph == nil ? "FLAT" : "HNSW", "\(options.count)"] + options)
     }
 
     /// The same field with `SORTABLE`: aggregations have it without `load`, and its text sorts without regard to case.

@@ -5,14 +5,17 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// Except on a snapshot, it holds the node's lock while it runs. It throws `loading` while the index is being built.
   public func ftSearch(
-    index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false, limit: FTSEARCH.Limit? = nil,
+    index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
+    limit: FTSEARCH.Limit? = nil,
     nocontent: Bool = false, params: [String: any SearchParameter] = [:], return fields: [FTSEARCH.Field]? = nil,
-    scorer: FTSEARCH.Scorer? = nil, slop: Int? = nil, sortby: FTSEARCH.Sortby? = nil, timeout: Duration? = nil, verbatim: Bool = false,
+    scorer: FTSEARCH.Scorer? = nil, slop: Int? = nil, sortby: FTSEARCH.Sortby? = nil, timeout: Duration? = nil,
+    verbatim: Bool = false,
     withscores: Bool = false
   ) throws(TernError) -> SearchResults {
     try run(
       .ftSearch(
-        index: index, query: query, dialect: dialect, inorder: inorder, limit: limit, nocontent: nocontent, params: params, return: fields,
+        index: index, query: query, dialect: dialect, inorder: inorder, limit: limit, nocontent: nocontent,
+        params: params, return: fields,
         scorer: scorer, slop: slop, sortby: sortby, timeout: timeout, verbatim: verbatim, withscores: withscores))
   }
 
@@ -20,13 +23,15 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// Except on a snapshot, it holds the node's lock while it runs. It throws `loading` while the index is being built.
   public func ftAggregate(
-    index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false, load: [FTSEARCH.Field] = [],
+    index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
+    load: [FTSEARCH.Field] = [],
     params: [String: any SearchParameter] = [:], slop: Int? = nil, timeout: Duration? = nil, verbatim: Bool = false,
     addscores: Bool = false, steps: [FTAGGREGATE.Step] = [], withcursor: FTAGGREGATE.Cursor? = nil
   ) throws(TernError) -> AggregateRows {
     try run(
       .ftAggregate(
-        index: index, query: query, dialect: dialect, inorder: inorder, load: load, params: params, slop: slop, timeout: timeout,
+        index: index, query: query, dialect: dialect, inorder: inorder, load: load, params: params, slop: slop,
+        timeout: timeout,
         verbatim: verbatim, addscores: addscores, steps: steps, withcursor: withcursor))
   }
 }
@@ -36,12 +41,14 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// Existing keys are indexed in the background. Without `prefix`, it has all keys of the type.
   public func ftCreate(
-    indexName: some KeyspaceBytes, on: FTCREATE.On = .hash, prefix: [Bytes] = [], filter: String? = nil, score: Double? = nil,
+    indexName: some KeyspaceBytes, on: FTCREATE.On = .hash, prefix: [Bytes] = [], filter: String? = nil,
+    score: Double? = nil,
     language: String? = nil, skipinitialscan: Bool = false, stopwords: [String]? = nil, schema: [FTCREATE.Field]
   ) throws(TernError) {
     try run(
       .ftCreate(
-        indexName: indexName, on: on, prefix: prefix, filter: filter, score: score, language: language, skipinitialscan: skipinitialscan,
+        indexName: indexName, on: on, prefix: prefix, filter: filter, score: score, language: language,
+        skipinitialscan: skipinitialscan,
         stopwords: stopwords, schema: schema))
   }
 
@@ -56,12 +63,14 @@ extension KeyspaceLeading {
   ///
   /// Existing keys are indexed in the background. Without `prefix`, it has all keys of the type.
   public func ftCreate(
-    indexName: some KeyspaceBytes, on: FTCREATE.On = .hash, prefix: [Bytes] = [], filter: String? = nil, score: Double? = nil,
+    indexName: some KeyspaceBytes, on: FTCREATE.On = .hash, prefix: [Bytes] = [], filter: String? = nil,
+    score: Double? = nil,
     language: String? = nil, skipinitialscan: Bool = false, stopwords: [String]? = nil, schema: [FTCREATE.Field]
   ) async throws {
     try await run(
       .ftCreate(
-        indexName: indexName, on: on, prefix: prefix, filter: filter, score: score, language: language, skipinitialscan: skipinitialscan,
+        indexName: indexName, on: on, prefix: prefix, filter: filter, score: score, language: language,
+        skipinitialscan: skipinitialscan,
         stopwords: stopwords, schema: schema))
   }
 
@@ -74,14 +83,17 @@ extension KeyspaceLeading {
   ///
   /// A long query continues on a snapshot. It waits for an index that is being built, within the leader's time limit.
   public func ftSearch(
-    index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false, limit: FTSEARCH.Limit? = nil,
+    index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
+    limit: FTSEARCH.Limit? = nil,
     nocontent: Bool = false, params: [String: any SearchParameter] = [:], return fields: [FTSEARCH.Field]? = nil,
-    scorer: FTSEARCH.Scorer? = nil, slop: Int? = nil, sortby: FTSEARCH.Sortby? = nil, timeout: Duration? = nil, verbatim: Bool = false,
+    scorer: FTSEARCH.Scorer? = nil, slop: Int? = nil, sortby: FTSEARCH.Sortby? = nil, timeout: Duration? = nil,
+    verbatim: Bool = false,
     withscores: Bool = false
   ) async throws -> SearchResults {
     try await run(
       .ftSearch(
-        index: index, query: query, dialect: dialect, inorder: inorder, limit: limit, nocontent: nocontent, params: params, return: fields,
+        index: index, query: query, dialect: dialect, inorder: inorder, limit: limit, nocontent: nocontent,
+        params: params, return: fields,
         scorer: scorer, slop: slop, sortby: sortby, timeout: timeout, verbatim: verbatim, withscores: withscores))
   }
 
@@ -89,13 +101,15 @@ extension KeyspaceLeading {
   ///
   /// A long query continues on a snapshot. It waits for an index that is being built, within the leader's time limit.
   public func ftAggregate(
-    index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false, load: [FTSEARCH.Field] = [],
+    index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
+    load: [FTSEARCH.Field] = [],
     params: [String: any SearchParameter] = [:], slop: Int? = nil, timeout: Duration? = nil, verbatim: Bool = false,
     addscores: Bool = false, steps: [FTAGGREGATE.Step] = [], withcursor: FTAGGREGATE.Cursor? = nil
   ) async throws -> AggregateRows {
     try await run(
       .ftAggregate(
-        index: index, query: query, dialect: dialect, inorder: inorder, load: load, params: params, slop: slop, timeout: timeout,
+        index: index, query: query, dialect: dialect, inorder: inorder, load: load, params: params, slop: slop,
+        timeout: timeout,
         verbatim: verbatim, addscores: addscores, steps: steps, withcursor: withcursor))
   }
 }

@@ -1,7 +1,7 @@
 public import Tern
 
-/// The value of a `$name` in a query: a text, a number, `Bytes`, or a vector as `[Float]`. It is never read as syntax, so pass what users
-/// have typed this way.
+/// The value of a `$name` in a query: a text, a number, `Bytes`, or a vector as `[Float]`. It is never read as syntax,
+/// so pass what users have typed this way.
 public protocol SearchParameter: Sendable {
   /// As it is sent.
   var parameterBytes: Bytes { get }
@@ -34,7 +34,9 @@ public enum FTSEARCH {
     /// `LIMIT offset count`
     public init(offset: Int = 0, count: Int) { (self.offset, self.count) = (offset, count) }
 
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset, after: "LIMIT").value(count) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(offset, after: "LIMIT").value(count)
+    }
   }
 
   /// The direction of an order.
@@ -58,7 +60,8 @@ public enum FTSEARCH {
     public init(stringLiteral field: String) { self.init(field: field) }
   }
 
-  /// A value to return: a field of the schema or of the hash, or a path in the document. A string literal keeps its name.
+  /// A value to return: a field of the schema or of the hash, or a path in the document. A string literal keeps its
+  /// name.
   public struct Field: ExpressibleByStringLiteral, Hashable, Sendable {
     let words: [String]
 
@@ -89,7 +92,9 @@ public enum FTAGGREGATE {
     let words: [String]
 
     /// Computes a property: `.apply("@price * 1.2", as: "gross")`.
-    public static func apply(_ expression: String, as name: String) -> Step { Step(words: ["APPLY", expression, "AS", name]) }
+    public static func apply(_ expression: String, as name: String) -> Step {
+      Step(words: ["APPLY", expression, "AS", name])
+    }
 
     /// Keeps the rows for which an expression holds.
     public static func filter(_ expression: String) -> Step { Step(words: ["FILTER", expression]) }
@@ -125,15 +130,25 @@ public enum FTAGGREGATE {
       Reducer("COUNT_DISTINCT", [property.asProperty], as: name)
     }
     /// The sum.
-    public static func sum(_ property: String, as name: String) -> Reducer { Reducer("SUM", [property.asProperty], as: name) }
+    public static func sum(_ property: String, as name: String) -> Reducer {
+      Reducer("SUM", [property.asProperty], as: name)
+    }
     /// The least number.
-    public static func min(_ property: String, as name: String) -> Reducer { Reducer("MIN", [property.asProperty], as: name) }
+    public static func min(_ property: String, as name: String) -> Reducer {
+      Reducer("MIN", [property.asProperty], as: name)
+    }
     /// The greatest number.
-    public static func max(_ property: String, as name: String) -> Reducer { Reducer("MAX", [property.asProperty], as: name) }
+    public static func max(_ property: String, as name: String) -> Reducer {
+      Reducer("MAX", [property.asProperty], as: name)
+    }
     /// The mean.
-    public static func avg(_ property: String, as name: String) -> Reducer { Reducer("AVG", [property.asProperty], as: name) }
+    public static func avg(_ property: String, as name: String) -> Reducer {
+      Reducer("AVG", [property.asProperty], as: name)
+    }
     /// The different values, as an array.
-    public static func tolist(_ property: String, as name: String) -> Reducer { Reducer("TOLIST", [property.asProperty], as: name) }
+    public static func tolist(_ property: String, as name: String) -> Reducer {
+      Reducer("TOLIST", [property.asProperty], as: name)
+    }
   }
 
   /// Returns the rows in pages: see ``AggregateRows/cursor``.
@@ -168,10 +183,13 @@ extension KeyspaceRequest {
 
   /// The options that both kinds of query have.
   consuming func queryOptions(
-    _ dialect: Int, _ inorder: Bool, _ params: [String: any SearchParameter], _ slop: Int?, _ timeout: Duration?, _ verbatim: Bool
+    _ dialect: Int, _ inorder: Bool, _ params: [String: any SearchParameter], _ slop: Int?, _ timeout: Duration?,
+    _ verbatim: Bool
   ) -> KeyspaceRequest {
     let pairs: [Bytes] = params.sorted { $0.key < $1.key }.flatMap { [Bytes($0.key), $0.value.parameterBytes] }
-    return word("VERBATIM", if: verbatim).word("INORDER", if: inorder).part(slop, after: "SLOP").milliseconds(timeout, after: "TIMEOUT")
-      .counted(pairs.isEmpty ? nil : pairs, after: "PARAMS").value(dialect, after: "DIALECT")
+    return word("VERBATIM", if: verbatim).word("INORDER", if: inorder).part(slop, after: "SLOP").milliseconds(
+      timeout, after: "TIMEOUT"
+    )
+    .counted(pairs.isEmpty ? nil : pairs, after: "PARAMS").value(dialect, after: "DIALECT")
   }
 }

@@ -8,7 +8,8 @@ public struct SearchResults: Hashable, Sendable {
     public let key: Bytes
     /// With `withscores`. More is better.
     public let score: Double?
-    /// The fields of the hash, or the document as `$`, or those of `return`; also the distances: `hit.fields["distance"]?.double`.
+    /// The fields of the hash, or the document as `$`, or those of `return`; also the distances:
+    /// `hit.fields["distance"]?.double`.
     public let fields: [String: Reply]
 
     /// Decodes the JSON document with `JSONValueCoder`.
@@ -16,9 +17,13 @@ public struct SearchResults: Hashable, Sendable {
     /// - Throws: `notConvertible`, also if the query did not return the document; `newerVersion`.
     public func document<Value: Decodable>(as type: Value.Type = Value.self) throws(TernError) -> Value {
       guard let text: Bytes = fields["$"]?.bytes else {
-        throw TernError(.notConvertible, "the hit for '\(key)' has no JSON document: the index is of hashes, or the query leaves it out")
+        throw TernError(
+          .notConvertible,
+          "the hit for '\(key)' has no JSON document: the index is of hashes, or the query leaves it out")
       }
-      do { return try JSONValueCoder().decode(type, from: text.array) } catch { throw TernError(reading: type, at: key, error) }
+      do { return try JSONValueCoder().decode(type, from: text.array) } catch {
+        throw TernError(reading: type, at: key, error)
+      }
     }
   }
 
@@ -32,7 +37,8 @@ public struct SearchResults: Hashable, Sendable {
 public struct AggregateRows: Hashable, Sendable {
   /// The properties of each row, by their names: `row["count"]?.integer`.
   public let rows: [[String: Reply]]
-  /// The `cursorId` for `ftCursorRead`; nil after the last page. A cursor stays on the node that has opened it, and is lost in a failover.
+  /// The `cursorId` for `ftCursorRead`; nil after the last page. A cursor stays on the node that has opened it, and is
+  /// lost in a failover.
   public let cursor: Int?
 }
 
@@ -77,9 +83,12 @@ extension Reply {
     return properties
   }
 
-  func asSearchResults(hasScores: Bool, hasContent: Bool, _ call: StaticString = #function) throws(TernError) -> SearchResults {
+  func asSearchResults(hasScores: Bool, hasContent: Bool, _ call: StaticString = #function) throws(TernError)
+    -> SearchResults
+  {
     func hit(_ key: Reply, _ score: Reply, _ content: Reply) throws(TernError) -> SearchResults.Hit {
-      SearchResults.Hit(key: try key.asBytes(call), score: try score.asOptionalDouble(call), fields: try content.asProperties(call))
+      SearchResults.Hit(
+        key: try key.asBytes(call), score: try score.asOptionalDouble(call), fields: try content.asProperties(call))
     }
     guard case .array(let words) = self else {
       let hits: [SearchResults.Hit] = try self["results"].list(call) { (one) throws(TernError) in
@@ -90,7 +99,8 @@ extension Reply {
     let size: Int = 1 + (hasScores ? 1 : 0) + (hasContent ? 1 : 0)
     var hits: [SearchResults.Hit] = []
     for last in stride(from: size, to: words.count, by: size) {
-      hits.append(try hit(words[last - size + 1], hasScores ? words[last - size + 2] : .null, hasContent ? words[last] : .null))
+      hits.append(
+        try hit(words[last - size + 1], hasScores ? words[last - size + 2] : .null, hasContent ? words[last] : .null))
     }
     return SearchResults(total: try self[0].asInteger(call), hits: hits)
   }
@@ -102,17 +112,21 @@ extension Reply {
         try page.field("results", call).asArray(call).map { $0["extra_attributes"] }
       }
     return AggregateRows(
-      rows: try Reply.array(rows).list(call) { (row) throws(TernError) in try row.asProperties(call) }, cursor: cursor == 0 ? nil : cursor)
+      rows: try Reply.array(rows).list(call) { (row) throws(TernError) in try row.asProperties(call) },
+      cursor: cursor == 0 ? nil : cursor)
   }
 
   func asSearchIndexInfo(_ call: StaticString = #function) throws(TernError) -> SearchIndexInfo {
-    func text(_ reply: Reply, _ name: String) throws(TernError) -> String { String(try reply.field(name, call).asBytes(call)) }
+    func text(_ reply: Reply, _ name: String) throws(TernError) -> String {
+      String(try reply.field(name, call).asBytes(call))
+    }
     let (definition, failures): (Reply, Int) = (self["index_definition"], self["hash_indexing_failures"].integer ?? 0)
     return SearchIndexInfo(
       name: try text(self, "index_name"), on: try text(definition, "key_type") == "JSON" ? .json : .hash,
       prefixes: try definition["prefixes"].asBytesArray(call),
       attributes: try self["attributes"].list(call) { (one) throws(TernError) in
-        SearchIndexInfo.Attribute(identifier: try text(one, "identifier"), name: try text(one, "attribute"), type: try text(one, "type"))
+        SearchIndexInfo.Attribute(
+          identifier: try text(one, "identifier"), name: try text(one, "attribute"), type: try text(one, "type"))
       },
       documentCount: try field("num_docs", call).asInteger(call),
       progress: self["indexing"].double == 0 ? nil : self["percent_indexed"].double, failureCount: failures,

@@ -18,21 +18,27 @@ extension KeyspaceReading where Self: ~Copyable {
   /// Returns the next rows of a cursor.
   ///
   /// `FT.CURSOR READ`, since Redis's module search 1.0.0. Complexity: O(N) in the rows.
-  public func ftCursorRead(index: some KeyspaceBytes, cursorId: Int, count: Int? = nil) throws(TernError) -> AggregateRows {
+  public func ftCursorRead(index: some KeyspaceBytes, cursorId: Int, count: Int? = nil) throws(TernError)
+    -> AggregateRows
+  {
     try run(.ftCursorRead(index: index, cursorId: cursorId, count: count))
   }
 
   /// Shows how a query is understood.
   ///
   /// `FT.EXPLAIN`, since Redis's module search 1.0.0. Complexity: O(1).
-  public func ftExplain(index: some KeyspaceBytes, query: some KeyspaceBytes, options: [Bytes] = []) throws(TernError) -> Bytes {
+  public func ftExplain(index: some KeyspaceBytes, query: some KeyspaceBytes, options: [Bytes] = []) throws(TernError)
+    -> Bytes
+  {
     try run(.ftExplain(index: index, query: query, options: options))
   }
 
   /// Describes an index.
   ///
   /// `FT.INFO`, since Redis's module search 1.0.0. Complexity: O(1).
-  public func ftInfo(indexName: some KeyspaceBytes) throws(TernError) -> SearchIndexInfo { try run(.ftInfo(indexName: indexName)) }
+  public func ftInfo(indexName: some KeyspaceBytes) throws(TernError) -> SearchIndexInfo {
+    try run(.ftInfo(indexName: indexName))
+  }
 
   /// Lists the tags of a field.
   ///
@@ -96,11 +102,15 @@ extension KeyspaceLeading {
     try await run(.ftDropindex(indexName: indexName, dd: dd))
   }
   /// Shows how a query is understood. `FT.EXPLAIN`.
-  public func ftExplain(index: some KeyspaceBytes, query: some KeyspaceBytes, options: [Bytes] = []) async throws -> Bytes {
+  public func ftExplain(index: some KeyspaceBytes, query: some KeyspaceBytes, options: [Bytes] = []) async throws
+    -> Bytes
+  {
     try await run(.ftExplain(index: index, query: query, options: options))
   }
   /// Describes an index. `FT.INFO`.
-  public func ftInfo(indexName: some KeyspaceBytes) async throws -> SearchIndexInfo { try await run(.ftInfo(indexName: indexName)) }
+  public func ftInfo(indexName: some KeyspaceBytes) async throws -> SearchIndexInfo {
+    try await run(.ftInfo(indexName: indexName))
+  }
   /// Lists the tags of a field. `FT.TAGVALS`.
   public func ftTagvals(index: some KeyspaceBytes, fieldName: some KeyspaceBytes) async throws -> [Bytes] {
     try await run(.ftTagvals(index: index, fieldName: fieldName))
@@ -115,7 +125,9 @@ extension KeyspaceCommand {
     Self(.init("FT.ALIASADD").value(alias).value(index)) { _ in }
   }
   /// Removes an alias. `FT.ALIASDEL`.
-  public static func ftAliasdel(alias: some KeyspaceBytes) -> Self where Value == Void { Self(.init("FT.ALIASDEL").value(alias)) { _ in } }
+  public static func ftAliasdel(alias: some KeyspaceBytes) -> Self where Value == Void {
+    Self(.init("FT.ALIASDEL").value(alias)) { _ in }
+  }
   /// Makes an alias refer to an index. `FT.ALIASUPDATE`.
   public static func ftAliasupdate(alias: some KeyspaceBytes, index: some KeyspaceBytes) -> Self where Value == Void {
     Self(.init("FT.ALIASUPDATE").value(alias).value(index)) { _ in }
@@ -125,7 +137,8 @@ extension KeyspaceCommand {
     Self(.init("FT.CURSOR").word("DEL").value(index).value(cursorId)) { _ in }
   }
   /// Returns the next rows of a cursor. `FT.CURSOR READ`.
-  public static func ftCursorRead(index: some KeyspaceBytes, cursorId: Int, count: Int? = nil) -> Self where Value == AggregateRows {
+  public static func ftCursorRead(index: some KeyspaceBytes, cursorId: Int, count: Int? = nil) -> Self
+  where Value == AggregateRows {
     Self(.init("FT.CURSOR").word("READ").value(index).value(cursorId).part(count, after: "COUNT")) {
       try $0.asAggregateRows(hasCursor: true)
     }
@@ -135,7 +148,8 @@ extension KeyspaceCommand {
     Self(.init("FT.DROPINDEX").value(indexName).word("DD", if: dd)) { _ in }
   }
   /// Shows how a query is understood. `FT.EXPLAIN`.
-  public static func ftExplain(index: some KeyspaceBytes, query: some KeyspaceBytes, options: [Bytes] = []) -> Self where Value == Bytes {
+  public static func ftExplain(index: some KeyspaceBytes, query: some KeyspaceBytes, options: [Bytes] = []) -> Self
+  where Value == Bytes {
     Self(.init("FT.EXPLAIN").value(index).value(query).parts(options)) { try $0.asBytes() }
   }
   /// Describes an index. `FT.INFO`.
@@ -143,7 +157,8 @@ extension KeyspaceCommand {
     Self(.init("FT.INFO").value(indexName)) { try $0.asSearchIndexInfo() }
   }
   /// Lists the tags of a field. `FT.TAGVALS`.
-  public static func ftTagvals(index: some KeyspaceBytes, fieldName: some KeyspaceBytes) -> Self where Value == [Bytes] {
+  public static func ftTagvals(index: some KeyspaceBytes, fieldName: some KeyspaceBytes) -> Self
+  where Value == [Bytes] {
     Self(.init("FT.TAGVALS").value(index).value(fieldName)) { try $0.asBytesArray() }
   }
 }
@@ -155,7 +170,9 @@ extension TernKeyspace {
   }
 
   /// Gives an index another name. `FT.ALIASADD`.
-  public func ftAliasadd(alias: some KeyspaceBytes, index: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+  public func ftAliasadd(
+    alias: some KeyspaceBytes, index: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws
   { try await run(.ftAliasadd(alias: alias, index: index), fileID: fileID, line: line) }
 
@@ -165,36 +182,50 @@ extension TernKeyspace {
   }
 
   /// Makes an alias refer to an index. `FT.ALIASUPDATE`.
-  public func ftAliasupdate(alias: some KeyspaceBytes, index: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+  public func ftAliasupdate(
+    alias: some KeyspaceBytes, index: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws
   { try await run(.ftAliasupdate(alias: alias, index: index), fileID: fileID, line: line) }
 
   /// Removes a cursor. `FT.CURSOR DEL`.
-  public func ftCursorDel(index: some KeyspaceBytes, cursorId: Int, fileID: StaticString = #fileID, line: UInt = #line) async throws {
+  public func ftCursorDel(index: some KeyspaceBytes, cursorId: Int, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws
+  {
     try await run(.ftCursorDel(index: index, cursorId: cursorId), fileID: fileID, line: line)
   }
 
   /// Returns the next rows of a cursor. `FT.CURSOR READ`.
-  public func ftCursorRead(index: some KeyspaceBytes, cursorId: Int, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+  public func ftCursorRead(
+    index: some KeyspaceBytes, cursorId: Int, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> AggregateRows
   { try await run(.ftCursorRead(index: index, cursorId: cursorId, count: count), fileID: fileID, line: line) }
 
   /// Removes an index, and with DD its documents. `FT.DROPINDEX`.
-  public func ftDropindex(indexName: some KeyspaceBytes, dd: Bool = false, fileID: StaticString = #fileID, line: UInt = #line) async throws
-  { try await run(.ftDropindex(indexName: indexName, dd: dd), fileID: fileID, line: line) }
+  public func ftDropindex(
+    indexName: some KeyspaceBytes, dd: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws { try await run(.ftDropindex(indexName: indexName, dd: dd), fileID: fileID, line: line) }
 
   /// Shows how a query is understood. `FT.EXPLAIN`.
   public func ftExplain(
-    index: some KeyspaceBytes, query: some KeyspaceBytes, options: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Bytes { try await run(.ftExplain(index: index, query: query, options: options), fileID: fileID, line: line) }
+    index: some KeyspaceBytes, query: some KeyspaceBytes, options: [Bytes] = [], fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Bytes {
+    try await run(.ftExplain(index: index, query: query, options: options), fileID: fileID, line: line)
+  }
 
   /// Describes an index. `FT.INFO`.
-  public func ftInfo(indexName: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> SearchIndexInfo {
+  public func ftInfo(indexName: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> SearchIndexInfo
+  {
     try await run(.ftInfo(indexName: indexName), fileID: fileID, line: line)
   }
 
   /// Lists the tags of a field. `FT.TAGVALS`.
-  public func ftTagvals(index: some KeyspaceBytes, fieldName: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+  public func ftTagvals(
+    index: some KeyspaceBytes, fieldName: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Bytes]
   { try await run(.ftTagvals(index: index, fieldName: fieldName), fileID: fileID, line: line) }
 }

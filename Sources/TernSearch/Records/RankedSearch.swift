@@ -29,9 +29,13 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
 
   init(_ wanted: SearchQuery<Value>, count: Int, offset: Int, in db: borrowing Reader) throws {
     let schema: SearchSchema<Value> = records.searchFields as? SearchSchema<Value> ?? SearchSchema()
-    func invalid(_ reason: String) -> TernError { TernError(.invalidQuery, "a search of '\(Value.collectionName)' \(reason)") }
+    func invalid(_ reason: String) -> TernError {
+      TernError(.invalidQuery, "a search of '\(Value.collectionName)' \(reason)")
+    }
     if let problem: String = schema.problem { throw TernError(.configuration, "\(Value.self) has \(problem)") }
-    if let problem: String = schema.languageProblem { throw TernError(.configuration, "\(Value.self) cannot be searched: \(problem)") }
+    if let problem: String = schema.languageProblem {
+      throw TernError(.configuration, "\(Value.self) cannot be searched: \(problem)")
+    }
     guard count > 0, offset >= 0 else { throw invalid("cannot have \(count) records after \(offset)") }
     // No index has more records.
     let (first, length): (Int, Int) = (min(offset, 1 << 32), min(count, 1 << 32))
@@ -47,19 +51,26 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
       }
     }
     guard let (path, vector, candidates) = wanted.nearest else { return }
-    guard let number: Int = try schema.position(of: path, in: db), case .vector(let layout, _) = schema.fields[number].content else {
+    guard let number: Int = try schema.position(of: path, in: db),
+      case .vector(let layout, _) = schema.fields[number].content
+    else {
       throw invalid("names \(path), which is not a vector of its searchFields")
     }
     if let problem: String = layout.problem(of: vector) { throw invalid("has \(problem) for \(path)") }
-    query.nearest = VectorClause(field: [UInt8(number)], vector: Bytes(vector: vector).array, limit: .count(page.upperBound))
-    if layout.graph != nil { query.nearest?.candidates = candidates.map { min(max($0, 1), VectorLayout.candidatesMax) } }
+    query.nearest = VectorClause(
+      field: [UInt8(number)], vector: Bytes(vector: vector).array, limit: .count(page.upperBound))
+    if layout.graph != nil {
+      query.nearest?.candidates = candidates.map { min(max($0, 1), VectorLayout.candidatesMax) }
+    }
   }
 
   /// nil while they are being built.
   func indexes(in db: borrowing Reader) throws(TernError) -> (ordered: IndexView, reader: IndexReader)? {
     let ordered: IndexView = try records.indexes(in: db)
     guard let (index, place) = schema.index(in: db.database.engine) else { throw records.noIndexes }
-    guard ordered.progress == nil, let reader: IndexReader = IndexReader(index, root: place.root, keys: place.reader), reader.isBuilt else {
+    guard ordered.progress == nil, let reader: IndexReader = IndexReader(index, root: place.root, keys: place.reader),
+      reader.isBuilt
+    else {
       return nil
     }
     return (ordered, reader)
@@ -89,7 +100,9 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
   }
 
   /// The ordered indexes answer the condition, unless it is cheaper to decode the few records that have the words.
-  private func hits(meeting condition: RecordCondition<Value>?, _ ordered: IndexView, _ reader: IndexReader, _ limit: WorkLimit) throws
+  private func hits(
+    meeting condition: RecordCondition<Value>?, _ ordered: IndexView, _ reader: IndexReader, _ limit: WorkLimit
+  ) throws
     -> Hits
   {
     var (query, options): (Query, QueryOptions) = (query, QueryOptions())
@@ -105,13 +118,15 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
     if candidates?.isExact == true { return try Hits(query, in: reader, options, limit) }
     return try Hits(query, in: reader, options, limit) { [records] slot in
       // A record with a vector takes much longer than the matcher assumes.
-      limit.allows(nanoseconds: 20_000) && reader.entry(slot).flatMap(records.record).map { records.holds(condition, for: $0) } == true
+      limit.allows(nanoseconds: 20_000)
+        && reader.entry(slot).flatMap(records.record).map { records.holds(condition, for: $0) } == true
     }
   }
 
   func hits(_ found: Found) throws -> SearchHits<Value> {
     let hits: [SearchHits<Value>.Hit] = try found.rows.map {
-      SearchHits.Hit(record: try JSONValueCoder().decode(Value.self, from: $0.json), score: $0.score, distance: $0.distance)
+      SearchHits.Hit(
+        record: try JSONValueCoder().decode(Value.self, from: $0.json), score: $0.score, distance: $0.distance)
     }
     return SearchHits(hits: hits, total: found.total)
   }

@@ -1,6 +1,7 @@
 /// A language whose words a search finds in all of their forms. It is stored as its name.
 ///
-/// English and Chinese are built in. The others need Snowball's libstemmer. Japanese and Korean are found in any language.
+/// English and Chinese are built in. The others need Snowball's libstemmer. Japanese and Korean are found in any
+/// language.
 public struct SearchLanguage: RawRepresentable, Codable, Hashable, Sendable {
   /// The name, as for `LANGUAGE` of `FT.CREATE`.
   public let rawValue: String

@@ -26,15 +26,22 @@ struct SearchSchema<Value: SearchableRecord>: RecordSearchFields, @unchecked Sen
   }
 
   /// The collection works without its language's library, but its searches do not.
-  var languageProblem: String? { Language(language.rawValue.utf8)?.problem ?? (languageField == nil ? nil : Language.problemOfField) }
+  var languageProblem: String? {
+    Language(language.rawValue.utf8)?.problem ?? (languageField == nil ? nil : Language.problemOfField)
+  }
 
   var problem: String? {
-    guard Language(language.rawValue.utf8) != nil else { return "the unknown language '\(language.rawValue)' in its searchFields" }
-    guard (1...Self.fieldsMax).contains(fields.count) else { return "\(fields.count) searchFields, not 1 to \(Self.fieldsMax)" }
+    guard Language(language.rawValue.utf8) != nil else {
+      return "the unknown language '\(language.rawValue)' in its searchFields"
+    }
+    guard (1...Self.fieldsMax).contains(fields.count) else {
+      return "\(fields.count) searchFields, not 1 to \(Self.fieldsMax)"
+    }
     for (number, field) in fields.enumerated() {
       guard position(of: field.path) == number else { return "\(field.path) twice in its searchFields" }
       switch field.content {
-      case .text(let weight, _, _): if !(0...1e9).contains(weight) { return "the weight \(weight) for \(field.path), not 0 to 1e9" }
+      case .text(let weight, _, _):
+        if !(0...1e9).contains(weight) { return "the weight \(weight) for \(field.path), not 0 to 1e9" }
       case .vector(let layout, _):
         guard !(1...VectorLayout.dimensionMax).contains(layout.dimension) else { continue }
         return "the dimension \(layout.dimension) for \(field.path), not 1 to \(VectorLayout.dimensionMax)"
@@ -76,7 +83,9 @@ struct SearchSchema<Value: SearchableRecord>: RecordSearchFields, @unchecked Sen
   func problem(of record: Any) -> String? {
     guard let record: Value = record as? Value else { return nil }
     for field in fields {
-      guard case .vector(let layout, let read) = field.content, case let vector = read(record), !vector.isEmpty else { continue }
+      guard case .vector(let layout, let read) = field.content, case let vector = read(record), !vector.isEmpty else {
+        continue
+      }
       if let problem: String = layout.problem(of: vector) { return "has \(problem) in \(field.path)" }
     }
     return nil
@@ -94,7 +103,8 @@ struct SearchSchema<Value: SearchableRecord>: RecordSearchFields, @unchecked Sen
       }
     }
     let prefix: [UInt8] = reader.records.layout.prefix
-    var definition: IndexDefinition = IndexDefinition(name: prefix, source: .program(reader), prefixes: [prefix], fields: indexed)
+    var definition: IndexDefinition = IndexDefinition(
+      name: prefix, source: .program(reader), prefixes: [prefix], fields: indexed)
     definition.language = Language(language.rawValue.utf8) ?? .english
     if languageField != nil { definition.languageField = [] }
     engine.derived.add(SearchIndex(definition))
@@ -116,10 +126,14 @@ private struct RecordReader<Value: SearchableRecord>: DocumentReader {
   let records: RecordAccess<Value> = RecordAccess()
   let schema: SearchSchema<Value>
 
-  func read(_ entry: Entry, _ indexed: [TernQueryEngine.IndexField], into values: inout DocumentValues) throws(IndexingFailure) -> Bool {
+  func read(_ entry: Entry, _ indexed: [TernQueryEngine.IndexField], into values: inout DocumentValues)
+    throws(IndexingFailure) -> Bool
+  {
     // The collection's other indexes report such a key.
     guard let record: Value = records.record(in: entry) else { return false }
-    if let own: Language = schema.languageField.flatMap({ Language($0(record).rawValue.utf8) }) { values.language = own }
+    if let own: Language = schema.languageField.flatMap({ Language($0(record).rawValue.utf8) }) {
+      values.language = own
+    }
     for (number, field) in schema.fields.enumerated() {
       switch field.content {
       case .language, .languageField: break
@@ -130,7 +144,9 @@ private struct RecordReader<Value: SearchableRecord>: DocumentReader {
           }
         }
       case .vector(let layout, let read):
-        if let vector: Vector = try? layout.vector(numbers: read(record).map(Double.init)) { try values.add(vector: vector, to: number) }
+        if let vector: Vector = try? layout.vector(numbers: read(record).map(Double.init)) {
+          try values.add(vector: vector, to: number)
+        }
       }
     }
     return true

@@ -11,31 +11,36 @@ internal import TernVectors
 /// }
 /// ```
 ///
-/// `collection(_:)` declares the fields along with the other indexes. Each node builds its own index, which is neither saved nor visible to
-/// Redis clients.
+/// `collection(_:)` declares the fields along with the other indexes. Each node builds its own index, which is neither
+/// saved nor visible to Redis clients.
 public protocol SearchableRecord: Record, _SearchedRecord {
-  /// The fields, made with ``text(_:weight:stems:)`` and ``vector(_:dimension:metric:algorithm:)``; at most 64. `language` adds the language.
+  /// The fields, made with ``text(_:weight:stems:)`` and ``vector(_:dimension:metric:algorithm:)``; at most 64.
+  /// `language` adds the language.
   static var searchFields: [SearchField<Self>] { get }
 }
 
 extension SearchableRecord {
-  /// A property with words. Case and the accents of Latin and Greek letters do not matter, and the most common English words are left out.
+  /// A property with words. Case and the accents of Latin and Greek letters do not matter, and the most common English
+  /// words are left out.
   ///
   /// - Parameters:
   ///   - weight: multiplies the scores of its words.
   ///   - stems: a word also matches its other forms: `running` finds `runs`.
-  public static func text(_ field: KeyPath<Self, some SearchableText>, weight: Double = 1, stems: Bool = true) -> SearchField<Self> {
+  public static func text(_ field: KeyPath<Self, some SearchableText>, weight: Double = 1, stems: Bool = true)
+    -> SearchField<Self>
+  {
     SearchField(path: field, content: .text(weight: weight, stems: stems) { $0[keyPath: field].searchableTexts })
   }
 
   /// A property with a vector. A record in which it is nil or empty has none.
   ///
-  /// A write from Swift throws `notEncodable` if the vector has another length, or numbers that are not finite. If such a record is stored
-  /// already, as after a change of the dimension, it counts as having no vector.
+  /// A write from Swift throws `notEncodable` if the vector has another length, or numbers that are not finite. If such
+  /// a record is stored already, as after a change of the dimension, it counts as having no vector.
   ///
   /// - Parameter dimension: from 1 to 32768.
   public static func vector(
-    _ field: KeyPath<Self, some SearchableVector>, dimension: Int, metric: VectorMetric = .cosine, algorithm: VectorAlgorithm = .flat
+    _ field: KeyPath<Self, some SearchableVector>, dimension: Int, metric: VectorMetric = .cosine,
+    algorithm: VectorAlgorithm = .flat
   ) -> SearchField<Self> {
     let graph: VectorLayout.Graph? = algorithm.graph.map {
       VectorLayout.Graph(links: $0.m, constructionCandidates: $0.efConstruction, searchCandidates: $0.efRuntime)
@@ -45,7 +50,8 @@ extension SearchableRecord {
     return SearchField(path: field, content: .vector(layout) { $0[keyPath: field].searchableVector })
   }
 
-  /// The language of the texts, if it is not English. Without its library, the collection's searches throw `configuration`.
+  /// The language of the texts, if it is not English. Without its library, the collection's searches throw
+  /// `configuration`.
   ///
   /// Stems are taken without the accents, so a few forms are missed. The stop words stay English.
   public static func language(_ language: SearchLanguage) -> SearchField<Self> {

@@ -22,20 +22,28 @@ struct TextSearch: Sendable {
 
   func node() throws(TernError) -> QueryNode {
     guard (0...3).contains(typos) else { throw TernError(.invalidQuery, "a search allows 0 to 3 typos, not \(typos)") }
-    guard text.utf8.count <= Self.bytesMax else { throw TernError(.invalidQuery, "a search text has at most \(Self.bytesMax) bytes") }
+    guard text.utf8.count <= Self.bytesMax else {
+      throw TernError(.invalidQuery, "a search text has at most \(Self.bytesMax) bytes")
+    }
     var words: [[UInt8]] = []
     var tokenizer: Tokenizer = Tokenizer(splitsIdeographs: false)
     text.separatedWords.withUnsafeBytes { tokenizer.forEachWord(in: $0) { word, _ in words.append(Array(word)) } }
     let beginning: [UInt8]? = completesLastWord ? words.popLast() : nil
     var seen: Set<[UInt8]> = []
-    var nodes: [QueryNode] = words.filter { !Self.isStopWord($0) && seen.insert($0).inserted }.map { node(of: $0, isBeginning: false) }
+    var nodes: [QueryNode] = words.filter { !Self.isStopWord($0) && seen.insert($0).inserted }.map {
+      node(of: $0, isBeginning: false)
+    }
     if let beginning {
       let node: QueryNode = node(of: beginning, isBeginning: true)
       // "the" may be complete, and so in no index, or the beginning of "theory".
-      nodes.append(Self.isStopWord(beginning) && matching == .allWords && !nodes.isEmpty ? QueryNode(.optional(node)) : node)
+      nodes.append(
+        Self.isStopWord(beginning) && matching == .allWords && !nodes.isEmpty ? QueryNode(.optional(node)) : node)
     }
-    guard nodes.count <= Self.wordsMax else { throw TernError(.invalidQuery, "a search text has at most \(Self.wordsMax) words") }
-    return nodes.count == 1 ? nodes[0] : QueryNode(nodes.isEmpty ? .nothing : matching == .allWords ? .all(nodes) : .any(nodes))
+    guard nodes.count <= Self.wordsMax else {
+      throw TernError(.invalidQuery, "a search text has at most \(Self.wordsMax) words")
+    }
+    return nodes.count == 1
+      ? nodes[0] : QueryNode(nodes.isEmpty ? .nothing : matching == .allWords ? .all(nodes) : .any(nodes))
   }
 
   private static func isStopWord(_ word: [UInt8]) -> Bool { word.withUnsafeBytes(StopWords.standard.contains) }
@@ -43,7 +51,8 @@ struct TextSearch: Sendable {
   private func node(of word: [UInt8], isBeginning: Bool) -> QueryNode {
     // A short word is within one change of too many others.
     let distance: Int = min(typos, word.count { $0 & 0xC0 != 0x80 } / 4)
-    let guesses: [TermPattern] = (isBeginning ? [.prefix(word)] : []) + (distance > 0 ? [.fuzzy(word, distance: distance)] : [])
+    let guesses: [TermPattern] =
+      (isBeginning ? [.prefix(word)] : []) + (distance > 0 ? [.fuzzy(word, distance: distance)] : [])
     let exact: QueryNode = QueryNode(.word(.exact(word)))
     // The word itself also matches the guesses, and so scores more than its neighbors.
     return guesses.isEmpty ? exact : QueryNode(.any([exact] + guesses.map { QueryNode(.word($0)) }))
@@ -51,8 +60,8 @@ struct TextSearch: Sendable {
 }
 
 extension String {
-  /// UTF-8 with spaces for the separators that the tokenizer of Redis lacks: line breaks, the backslash, and the common spaces, dashes and
-  /// quotation marks outside of ASCII. Letters lose their accents.
+  /// UTF-8 with spaces for the separators that the tokenizer of Redis lacks: line breaks, the backslash, and the common
+  /// spaces, dashes and quotation marks outside of ASCII. Letters lose their accents.
   var separatedWords: [UInt8] {
     var bytes: [UInt8] = Accents.removed(from: self)
     for i in bytes.indices {

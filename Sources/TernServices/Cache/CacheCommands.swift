@@ -1,7 +1,7 @@
 package import Tern
 
-/// The keys of one cache: `{tern:cache}:value:CACHE:KEY`, a hash with `value`, `refresh` (a time) and `tags`; `{tern:cache}:tag:CACHE:TAG`,
-/// the number of its last invalidation; and `{tern:cache}:number`, which counts them.
+/// The keys of one cache: `{tern:cache}:value:CACHE:KEY`, a hash with `value`, `refresh` (a time) and `tags`;
+/// `{tern:cache}:tag:CACHE:TAG`, the number of its last invalidation; and `{tern:cache}:number`, which counts them.
 package struct CacheKeys: Sendable {
   private static let keys = ModuleKeys("cache")
   static let number = Bytes("{tern:cache}:number")
@@ -9,7 +9,8 @@ package struct CacheKeys: Sendable {
   package init(_ cache: Bytes) { inner = ModuleKeys.inner(cache) }
   package func value(_ key: Bytes) -> Bytes { Self.keys.key("value:" + inner, key) }
   func tag(_ name: some StringProtocol) -> Bytes { Self.keys.key("tag:" + inner, Bytes(String(name))) }
-  /// A time by which all values with tags will have expired. Instances may differ in their lifetimes, as during a deploy.
+  /// A time by which all values with tags will have expired. Instances may differ in their lifetimes, as during a
+  /// deploy.
   var horizon: Bytes { Self.keys.key("horizon", Bytes(inner)) }
   /// The lock under which a value is computed. It is in the slot of the value.
   package func lock(_ key: Bytes) -> Bytes { Bytes(Array("{tern:cache}:\(inner):".utf8) + key.array) }
@@ -55,7 +56,8 @@ package struct ReadCache: AssumingCommand {
 
   package struct Answer: Codable, Hashable, Sendable {
     package var entry: CacheEntry?
-    /// A tag without an invalidation has the negated time of this read, since one may come and expire before the value is stored.
+    /// A tag without an invalidation has the negated time of this read, since one may come and expire before the value
+    /// is stored.
     package var versions: [Int]
     package var now: Int
   }
@@ -65,11 +67,14 @@ package struct ReadCache: AssumingCommand {
   package func run(_ db: borrowing Writer) throws -> Answer {
     let keys = CacheKeys(cache)
     let now = Int(db.unixMilliseconds)
-    return Answer(entry: try db.cacheEntry(keys, key), versions: try tags.map { try db.get(keys.tag($0), as: Int.self) ?? -now }, now: now)
+    return Answer(
+      entry: try db.cacheEntry(keys, key), versions: try tags.map { try db.get(keys.tag($0), as: Int.self) ?? -now },
+      now: now)
   }
 }
 
-/// Stores a computed value, unless its tags were invalidated or its lock was lost meanwhile. Returns whether it was stored.
+/// Stores a computed value, unless its tags were invalidated or its lock was lost meanwhile. Returns whether it was
+/// stored.
 package struct FillCache: AssumingCommand {
   package static let name = "CACHE.FILL"
   package var cache: Bytes
@@ -85,7 +90,8 @@ package struct FillCache: AssumingCommand {
   package var fence: Fence
 
   package init(
-    cache: Bytes, key: Bytes, value: Bytes, lifetime: Int, early: Int, tags: [String] = [], versions: [Int] = [], fence: Fence
+    cache: Bytes, key: Bytes, value: Bytes, lifetime: Int, early: Int, tags: [String] = [], versions: [Int] = [],
+    fence: Fence
   ) {
     self.cache = cache
     self.key = key
@@ -97,21 +103,31 @@ package struct FillCache: AssumingCommand {
     self.fence = fence
   }
 
-  package var keys: [Bytes] { [CacheKeys(cache).value(key), LockKeys.held(fence.lock)] + tags.map { CacheKeys(cache).tag($0) } }
+  package var keys: [Bytes] {
+    [CacheKeys(cache).value(key), LockKeys.held(fence.lock)] + tags.map { CacheKeys(cache).tag($0) }
+  }
 
   package func run(_ db: borrowing Writer) throws -> Bool {
     let keys = CacheKeys(cache)
-    guard try db.lockRecord(LockKeys.held(fence.lock))?.token == fence.token, tags.count == versions.count else { return false }
+    guard try db.lockRecord(LockKeys.held(fence.lock))?.token == fence.token, tags.count == versions.count else {
+      return false
+    }
     let lifetime: Int = lifetime.clampedAsMilliseconds
     let now = Int(db.unixMilliseconds)
-    guard !versions.contains(where: { $0 < 0 && now + $0 >= 2 * lifetime + InvalidateTag.marginMilliseconds }) else { return false }
+    guard !versions.contains(where: { $0 < 0 && now + $0 >= 2 * lifetime + InvalidateTag.marginMilliseconds }) else {
+      return false
+    }
     let numbers: [Int] = versions.map { max(0, $0) }
-    for (tag, version) in zip(tags, numbers) where try db.get(keys.tag(tag), as: Int.self) ?? 0 != version { return false }
+    for (tag, version) in zip(tags, numbers) where try db.get(keys.tag(tag), as: Int.self) ?? 0 != version {
+      return false
+    }
     let name = keys.value(key)
     db.delete(name)
     try db.hset(name, field: "value", value: value)
     try db.hset(name, field: "refresh", value: now + lifetime - early.clampedAsMilliseconds)
-    if !tags.isEmpty { try db.hset(name, field: "tags", value: zip(tags, numbers).map { "\($1):\($0)" }.joined(separator: " ")) }
+    if !tags.isEmpty {
+      try db.hset(name, field: "tags", value: zip(tags, numbers).map { "\($1):\($0)" }.joined(separator: " "))
+    }
     db.expire(name, in: .milliseconds(lifetime))
     if !tags.isEmpty, try db.get(keys.horizon, as: Int.self) ?? 0 < now + lifetime {
       // Twice the lifetime, so that few fills have to write it.

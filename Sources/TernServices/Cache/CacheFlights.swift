@@ -3,8 +3,9 @@ internal import Tern
 
 /// The computations of this process, so that concurrent requests for a value share one.
 ///
-/// A request may have seen an invalidation that the running computation has not. So each request takes a ticket, and an outcome names the
-/// last ticket that was taken before it was known to be current. A later request joins the next computation, which covers its ticket.
+/// A request may have seen an invalidation that the running computation has not. So each request takes a ticket, and an
+/// outcome names the last ticket that was taken before it was known to be current. A later request joins the next
+/// computation, which covers its ticket.
 final class CacheFlights<Value: Sendable>: Sendable {
   struct Outcome: Sendable {
     let result: Result<Value, any Error>

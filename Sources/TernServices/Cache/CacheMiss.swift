@@ -1,7 +1,8 @@
 internal import Synchronization
 internal import Tern
 
-/// One attempt to fill a value of a cache, with two requests. The first takes the lock and reads; the second stores and frees the lock.
+/// One attempt to fill a value of a cache, with two requests. The first takes the lock and reads; the second stores and
+/// frees the lock.
 final class CacheMiss<Value: Codable & Sendable>: Sendable {
   typealias Outcome = CacheFlights<Value>.Outcome
   typealias Compute = @Sendable () async throws -> Value
@@ -30,21 +31,29 @@ final class CacheMiss<Value: Codable & Sendable>: Sendable {
   /// - Throws: `locked`, `lockLost`, and errors of the store. Those of `compute` are in the outcome.
   func fill(waits: Bool, _ compute: @escaping Compute) async throws -> Outcome {
     let lock: Bytes = CacheKeys(read.cache).lock(read.key)
-    let held: HeldLock = try await services.take(lock, Self.lease, waits ? nil : .zero) { try await self.lockAndRead($0) }
+    let held: HeldLock = try await services.take(lock, Self.lease, waits ? nil : .zero) {
+      try await self.lockAndRead($0)
+    }
     do {
       // The renewals end before the second request, since a later one would report the freed lock as lost.
-      let (outcome, command): (Outcome, FillCache?) = try await held.run({ try await self.produce(compute, $0) }, release: { true })
+      let (outcome, command): (Outcome, FillCache?) = try await held.run(
+        { try await self.produce(compute, $0) }, release: { true })
       guard let command else {
         await held.release()
         return outcome
       }
       let ticket: Int = lastTicket
-      let (isStored, isFreed): (Bool, Bool?) = try await services.run(command, then: FreeLock(lock: lock, owner: held.owner))
+      let (isStored, isFreed): (Bool, Bool?) = try await services.run(
+        command, then: FreeLock(lock: lock, owner: held.owner))
       if isFreed == nil { await held.release() }
       return isStored ? Outcome(result: outcome.result, lastTicket: ticket) : outcome
     } catch {
       // The release of a lost lock may wait long for a quorum.
-      if (error as? TernError)?.code == .lockLost { OwnThreads.start { await held.release() } } else { await held.release() }
+      if (error as? TernError)?.code == .lockLost {
+        OwnThreads.start { await held.release() }
+      } else {
+        await held.release()
+      }
       throw error
     }
   }
@@ -78,14 +87,16 @@ final class CacheMiss<Value: Codable & Sendable>: Sendable {
       return (Outcome(result: .failure(error), lastTicket: isCurrent ? beforeChecking : beforeComputing), nil)
     }
     let command = FillCache(
-      cache: read.cache, key: read.key, value: try services.coder.bytes(of: value), lifetime: Int(cache.lifetime.wholeMilliseconds),
+      cache: read.cache, key: read.key, value: try services.coder.bytes(of: value),
+      lifetime: Int(cache.lifetime.wholeMilliseconds),
       early: Int(cache.early.wholeMilliseconds), tags: read.tags, versions: found.state.versions, fence: fence)
     return (Outcome(result: .success(value), lastTicket: beforeComputing), command)
   }
 
   /// Returns false if the value was invalidated or removed meanwhile. An error is not stored, but can be outdated too.
   private func isUnchanged(_ versions: [Int], _ fence: Fence) async -> Bool {
-    guard (try? await services.run(read))?.versions.elementsEqual(versions, by: { max(0, $0) == max(0, $1) }) == true else { return false }
+    guard (try? await services.run(read))?.versions.elementsEqual(versions, by: { max(0, $0) == max(0, $1) }) == true
+    else { return false }
     let lock: Bytes? = try? await services.store.withCurrent { try await $0.string(at: LockKeys.held(fence.lock)) }
     return lock.flatMap { LockRecord($0) }?.token == fence.token
   }

@@ -1,4 +1,5 @@
-/// Decides when the tasks of a worker's jobs are cancelled, and when the worker stops waiting for them. It has no clock and no tasks.
+/// Decides when the tasks of a worker's jobs are cancelled, and when the worker stops waiting for them. It has no clock
+/// and no tasks.
 package struct AttemptWatch: Sendable {
   package enum Interruption: Sendable {
     case shutdown
@@ -46,7 +47,9 @@ package struct AttemptWatch: Sendable {
   package var isEmpty: Bool { attempts.isEmpty }
   var hasInterruptions: Bool { attempts.values.contains { $0.interruption != nil } }
   /// False until the tasks of all lost and returned jobs have ended.
-  package var takesJobs: Bool { !attempts.values.contains { $0.interruption == .leaseLost || $0.interruption == .noThread } }
+  package var takesJobs: Bool {
+    !attempts.values.contains { $0.interruption == .leaseLost || $0.interruption == .noThread }
+  }
 
   /// Returns the number of the job's task.
   package mutating func add(_ ticket: JobTicket, at now: Duration) -> Int {
@@ -66,12 +69,15 @@ package struct AttemptWatch: Sendable {
   func interruption(of task: Int) -> Interruption? { attempts[task]?.interruption }
 
   /// Returns whether the task's result is still wanted.
-  package mutating func end(_ task: Int) -> Bool { attempts.removeValue(forKey: task).map { $0.interruption != .noThread } ?? false }
+  package mutating func end(_ task: Int) -> Bool {
+    attempts.removeValue(forKey: task).map { $0.interruption != .noThread } ?? false
+  }
 
   /// - Parameter ids: nil for all jobs
   /// - Returns: the tasks to cancel
   mutating func interrupt(_ ids: [Int]? = nil, because reason: Interruption, at now: Duration) -> [Int] {
-    let tasks: [Int] = attempts.filter { $0.value.interruption == nil && ids?.contains($0.value.ticket.id) != false }.keys.sorted()
+    let tasks: [Int] = attempts.filter { $0.value.interruption == nil && ids?.contains($0.value.ticket.id) != false }
+      .keys.sorted()
     for task in tasks { mark(task, reason, at: now) }
     return tasks
   }

@@ -11,13 +11,14 @@ public import Tern
 ///
 /// ``Services/jobs(_:)`` returns its queue, and `db.enqueue(Mail(…))` adds a job as part of a transaction.
 public protocol Job: Codable, Sendable, _CheckedJobDeclarations {
-  /// The queue's name, by default the type's. The keyspace contains it, so keep it when you rename the type. A second type with
-  /// the same default name is refused: its calls and its worker throw `configuration`.
+  /// The queue's name, by default the type's. The keyspace contains it, so keep it when you rename the type. A second
+  /// type with the same default name is refused: its calls and its worker throw `configuration`.
   static var queue: String { get }
-  /// How often a job is tried, and when. ``JobRetries/init(attempts:first:longest:)`` has the defaults. An `Int` is the number of
-  /// attempts after the first: with `static let retries = 1`, a job is tried twice.
+  /// How often a job is tried, and when. ``JobRetries/init(attempts:first:longest:)`` has the defaults. An `Int` is the
+  /// number of attempts after the first: with `static let retries = 1`, a job is tried twice.
   static var retries: JobRetries { get }
-  /// How many run at once on all instances together; `nil`, the default, means no limit. It may be declared as an `Int`.
+  /// How many run at once on all instances together; `nil`, the default, means no limit. It may be declared as an
+  /// `Int`.
   static var limit: Int? { get }
 }
 
@@ -30,8 +31,8 @@ extension Job {
   public static var limit: Int? { limitDeclaredAsInt }
 }
 
-/// When a failed job is tried again: the pauses double, and vary by a quarter either way, so that jobs that failed together do not return
-/// together.
+/// When a failed job is tried again: the pauses double, and vary by a quarter either way, so that jobs that failed
+/// together do not return together.
 public struct JobRetries: Codable, Hashable, Sendable {
   /// The number of attempts before a job becomes a dead letter. An attempt also counts if its process dies. A job
   /// whose process keeps dying is given up earlier: at its second death, if that follows right after its start.
@@ -43,8 +44,9 @@ public struct JobRetries: Codable, Hashable, Sendable {
   /// Optional, so that the encoding of other rules stays as earlier releases know it.
   private var countsCancellation: Bool?
 
-  /// The work is never started a second time. If it throws, is cancelled by a shutdown, or loses its process or its lease, it becomes a dead
-  /// letter. That includes a process that dies just before the start, so the work may not start at all.
+  /// The work is never started a second time. If it throws, is cancelled by a shutdown, or loses its process or its
+  /// lease, it becomes a dead letter. That includes a process that dies just before the start, so the work may not
+  /// start at all.
   ///
   /// `JobRetries(attempts: 1)` differs in one case: there, work that a shutdown cancels returns to the queue.
   public static var atMostOnce: JobRetries {

@@ -220,11 +220,15 @@ package struct ListDeadJobs: CustomCommand {
   package func run(_ db: borrowing Writer) throws -> [Entry] {
     let keys = JobKeys(queue)
     guard count > 0 else { return [] }
-    let dead = try db.zrange(keys.dead, start: 0, stop: min(count, SyncJobs.batchMax) - 1, withscores: true).scored ?? []
+    let dead =
+      try db.zrange(keys.dead, start: 0, stop: min(count, SyncJobs.batchMax) - 1, withscores: true).scored ?? []
     return try dead.compactMap { member in
-      guard let id = member.member.as(Int.self), let job = try db.hget(keys.data, field: id, as: Bytes.self) else { return nil }
+      guard let id = member.member.as(Int.self), let job = try db.hget(keys.data, field: id, as: Bytes.self) else {
+        return nil
+      }
       return Entry(
-        id: id, job: job, attempts: try db.notes(of: id, keys).attempts, error: try db.hget(keys.errors, field: id, as: Bytes.self) ?? "",
+        id: id, job: job, attempts: try db.notes(of: id, keys).attempts,
+        error: try db.hget(keys.errors, field: id, as: Bytes.self) ?? "",
         time: Int(member.score))
     }
   }

@@ -1,6 +1,7 @@
 public import Tern
 
-// Makes `static let limit = 2` work, and a setting of an unusable type an error. CommandDeclarations.swift in the module Tern explains how.
+// Makes `static let limit = 2` work, and a setting of an unusable type an error. CommandDeclarations.swift in the
+// module Tern explains how.
 
 /// The settings of a ``Job``, with the types that the program gave them.
 public protocol _JobDeclarations: _MustBeString, _MustBeIntOrJobRetries, _MustBeIntOrOptionalInt {
@@ -70,7 +71,8 @@ extension _JobNearMisses {
   public var _instanceLimit: _InstanceLimit { get throws { throw NearMiss() } }
 }
 
-/// The results of functions that look like settings of a ``Job``. One protocol cannot have a function and a property of one name.
+/// The results of functions that look like settings of a ``Job``. One protocol cannot have a function and a property of
+/// one name.
 public protocol _JobFunctions {
   /// The type of `queue()`.
   associatedtype _QueueResult: _MustBeString = Never

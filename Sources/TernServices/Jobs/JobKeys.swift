@@ -1,6 +1,7 @@
 package import Tern
 
-/// The keys of one queue. They are never searched: a step of a job costs about the same with ten jobs and with ten million.
+/// The keys of one queue. They are never searched: a step of a job costs about the same with ten jobs and with ten
+/// million.
 ///
 /// | `{tern:jobs}:…:QUEUE`, or `tern:jobs:…:QUEUE` if the queue's name has a hash tag | |
 /// |---|---|
@@ -34,7 +35,9 @@ package struct JobKeys: Sendable {
   var priorities: Bytes { Self.keys.key("priorities", inSlotOf: queue) }
   package var delayed: Bytes { Self.keys.key("delayed", inSlotOf: queue) }
   var workers: Bytes { Self.keys.key("workers", inSlotOf: queue) }
-  package func running(_ worker: Bytes) -> Bytes { Self.keys.key("running:" + ModuleKeys.inner(worker), inSlotOf: queue) }
+  package func running(_ worker: Bytes) -> Bytes {
+    Self.keys.key("running:" + ModuleKeys.inner(worker), inSlotOf: queue)
+  }
   var notes: Bytes { Self.keys.key("notes", inSlotOf: queue) }
   var unique: Bytes { Self.keys.key("unique", inSlotOf: queue) }
   var progress: Bytes { Self.keys.key("progress", inSlotOf: queue) }

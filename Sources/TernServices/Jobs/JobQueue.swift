@@ -8,8 +8,8 @@ internal import Tern
 
 /// The queue of one type of jobs: ``Services/jobs(_:)`` returns it.
 ///
-/// Every job that was enqueued is run at least once, and by one worker at a time. What a job writes with `db.complete` is written
-/// exactly once. ``JobRetries/atMostOnce`` is for jobs that must not be repeated.
+/// Every job that was enqueued is run at least once, and by one worker at a time. What a job writes with `db.complete`
+/// is written exactly once. ``JobRetries/atMostOnce`` is for jobs that must not be repeated.
 public struct JobQueue<Work: Job>: Sendable {
   let services: Services
   let figures: JobFigures
@@ -17,8 +17,10 @@ public struct JobQueue<Work: Job>: Sendable {
   let retries: JobRetries
   let limit: Int?
 
-  init(_ services: Services, name: Bytes = Bytes(Work.queue), retries: JobRetries = Work.declaredRetries, limit: Int? = Work.declaredLimit)
-  {
+  init(
+    _ services: Services, name: Bytes = Bytes(Work.queue), retries: JobRetries = Work.declaredRetries,
+    limit: Int? = Work.declaredLimit
+  ) {
     self.services = services
     self.name = name
     self.retries = retries
@@ -31,13 +33,16 @@ public struct JobQueue<Work: Job>: Sendable {
   private var lanes: [Bytes] { isPartitioned ? Lanes.all(of: name) : [name] }
   private func lane(of id: Int) -> Bytes { isPartitioned ? Lanes.name(holding: id, of: name) : name }
 
-  /// Adds a job to the queue. To add it together with other writes, call `db.enqueue(…)` in a transaction. Its documentation also explains
-  /// the parameters.
+  /// Adds a job to the queue. To add it together with other writes, call `db.enqueue(…)` in a transaction. Its
+  /// documentation also explains the parameters.
   ///
   /// - Returns: the job's number.
-  /// - Throws: errors of a command. After `outcomeUnknown`, the job may have been added; with `unique`, it is safe to repeat the call.
+  /// - Throws: errors of a command. After `outcomeUnknown`, the job may have been added; with `unique`, it is safe to
+  ///   repeat the call.
   @discardableResult
-  public func enqueue(_ job: Work, delay: Duration = .zero, priority: Int = 0, unique: String? = nil) async throws -> Int {
+  public func enqueue(_ job: Work, delay: Duration = .zero, priority: Int = 0, unique: String? = nil) async throws
+    -> Int
+  {
     let command = AddJob(
       queue: try Lanes.name(for: job, in: name), job: try services.coder.bytes(of: job),
       delay: delay > .zero ? Int(delay.wholeMilliseconds) : nil,
@@ -54,13 +59,15 @@ public struct JobQueue<Work: Job>: Sendable {
   /// let group = ServiceGroup(services: [node, mail], logger: logger)
   /// ```
   ///
-  /// If `handler` throws, the job is tried again according to ``Job/retries``; after a ``PermanentFailure`` it is not. A job that this
-  /// instance cannot decode waits for one that can, without using an attempt, and becomes a dead letter after 24 hours. It is offered again
-  /// after a quarter of the time that it has waited so far, between 250 ms and a minute. The worker logs the reason once a minute.
+  /// If `handler` throws, the job is tried again according to ``Job/retries``; after a ``PermanentFailure`` it is not.
+  /// A job that this instance cannot decode waits for one that can, without using an attempt, and becomes a dead letter
+  /// after 24 hours. It is offered again after a quarter of the time that it has waited so far, between 250 ms and a
+  /// minute. The worker logs the reason once a minute.
   ///
   /// - Parameters:
   ///   - concurrency: how many jobs run at once on this instance.
-  ///   - lease: how long other instances wait before they run the jobs of one that died. It should be longer than a failover.
+  ///   - lease: how long other instances wait before they run the jobs of one that died. It should be longer than a
+  ///     failover.
   ///   - grace: how long running jobs may continue after a graceful shutdown has begun.
   public func worker(
     concurrency: Int = 4, lease: Duration = .seconds(15), grace: Duration = .seconds(15),
@@ -76,8 +83,8 @@ public struct JobQueue<Work: Job>: Sendable {
 
   /// Like ``worker(concurrency:lease:grace:_:)``, with a limit on the time of each attempt.
   ///
-  /// After `timeLimit`, the task of `handler` is cancelled and the attempt fails. If `handler` has not ended one `lease` later, the job becomes
-  /// a dead letter, and the worker stops waiting for it.
+  /// After `timeLimit`, the task of `handler` is cancelled and the attempt fails. If `handler` has not ended one
+  /// `lease` later, the job becomes a dead letter, and the worker stops waiting for it.
   public func worker(
     concurrency: Int = 4, lease: Duration = .seconds(15), grace: Duration = .seconds(15), timeLimit: Duration,
     _ handler: @escaping @Sendable (Work, JobContext) async throws -> Void
@@ -87,7 +94,8 @@ public struct JobQueue<Work: Job>: Sendable {
     return limited
   }
 
-  /// Keeps the workers of all instances from starting jobs until ``resume()``. Running jobs continue, and jobs can still be added.
+  /// Keeps the workers of all instances from starting jobs until ``resume()``. Running jobs continue, and jobs can
+  /// still be added.
   ///
   /// - Throws: errors of a command; `unknownCommand` while an earlier release of Tern leads.
   public func pause() async throws { _ = try await services.run(PauseJobs(queue: name)) }
@@ -100,7 +108,8 @@ public struct JobQueue<Work: Job>: Sendable {
 
   /// How many jobs there are. O(workers).
   public func counts() async throws -> JobCounts {
-    try await lanes.concurrentMap { try await services.run(CountJobs(queue: $0)) }.reduce(into: JobCounts()) { sum, counts in
+    try await lanes.concurrentMap { try await services.run(CountJobs(queue: $0)) }.reduce(into: JobCounts()) {
+      sum, counts in
       sum.waiting += counts.waiting
       sum.delayed += counts.delayed
       sum.running += counts.running
@@ -109,7 +118,9 @@ public struct JobQueue<Work: Job>: Sendable {
   }
 
   /// The state of a job; `nil` if it is finished, was cancelled, or never existed.
-  public func state(of id: Int) async throws -> JobState? { try await services.run(FindJob(queue: lane(of: id), id: id)) }
+  public func state(of id: Int) async throws -> JobState? {
+    try await services.run(FindJob(queue: lane(of: id), id: id))
+  }
 
   /// Removes a job that is not running, including a dead letter. Returns false if it is running, or does not exist.
   @discardableResult
@@ -117,8 +128,8 @@ public struct JobQueue<Work: Job>: Sendable {
 
   /// Removes a job even if it is running, so a part of its work may be done. Returns false if it does not exist.
   ///
-  /// The task of a running job is cancelled within three seconds, and its `db.complete` throws from now on. It counts for ``Job/limit`` until
-  /// it ends, for one lease at most.
+  /// The task of a running job is cancelled within three seconds, and its `db.complete` throws from now on. It counts
+  /// for ``Job/limit`` until it ends, for one lease at most.
   ///
   /// - Throws: as ``pause()``.
   @discardableResult
@@ -140,7 +151,9 @@ public struct JobQueue<Work: Job>: Sendable {
 
   /// The oldest dead letters. They stay until they are revived or cancelled.
   public func deadLetters(limit: Int = 100) async throws -> [DeadLetter] {
-    let found: [[ListDeadJobs.Entry]] = try await lanes.concurrentMap { try await services.run(ListDeadJobs(queue: $0, count: limit)) }
+    let found: [[ListDeadJobs.Entry]] = try await lanes.concurrentMap {
+      try await services.run(ListDeadJobs(queue: $0, count: limit))
+    }
     return found.joined().sorted { $0.time < $1.time }.prefix(max(0, limit)).map { entry in
       DeadLetter(
         id: entry.id, job: try? services.coder.decode(Work.self, from: entry.job.array), attempts: entry.attempts,

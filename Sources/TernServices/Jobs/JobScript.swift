@@ -1,22 +1,27 @@
 package import Tern
 package import TernSharding
 
-/// The commands of jobs, for a Redis Cluster. They follow those in Swift step by step, and `ServiceScriptTests` compares both.
+/// The commands of jobs, for a Redis Cluster. They follow those in Swift step by step, and `ServiceScriptTests`
+/// compares both.
 private let script: ServerScript = ServerScript(ScriptWords.prelude + helpers + syncing + operations)
 /// For the requests that control or empty the queue of a full server.
-private let workerScript: ServerScript = ServerScript(ScriptWords.allowsFullMemory + ScriptWords.prelude + helpers + syncing + operations)
+private let workerScript: ServerScript = ServerScript(
+  ScriptWords.allowsFullMemory + ScriptWords.prelude + helpers + syncing + operations)
 
 private let helpers: String = """
   local operation, prefix, queue = word(), word(), word()
   local function key(kind) return prefix .. kind .. ':' .. queue end
   local function running(worker)
-    return key('running:' .. string.gsub(worker, '[^!-$&-9;-~]', function(c) return string.format('%%%02X', string.byte(c)) end))
+    return key('running:' .. string.gsub(worker, '[^!-$&-9;-~]', function(c) return string.format('%%%02X', \
+  string.byte(c)) end))
   end
-  local data, priorities, delayed, workers, dead = key('data'), key('priorities'), key('delayed'), key('workers'), key('dead')
+  local data, priorities, delayed, workers, dead = key('data'), key('priorities'), key('delayed'), key('workers'), \
+  key('dead')
   local noted, unique, errors = key('notes'), key('unique'), key('errors')
   local suspects, cancelled, paused = key('suspects'), key('cancelled'), key('paused')
 
-  -- Redis never undoes a script, so a missing right must show before the first write. Each command has the number of its arguments.
+  -- Redis never undoes a script, so a missing right must show before the first write. Each command has the number of \
+  its arguments.
   local function refusalOf(commands)
     for name, count in string.gmatch(commands, '(%u+)(%d)') do
       if not redis.acl_check_cmd(name, unpack({data, '0', '0'}, 1, tonumber(count))) then
@@ -26,13 +31,16 @@ private let helpers: String = """
   end
   local function notesOf(id)
     local attempts, priority, space, name = string.match(call('HGET', noted, id) or '', '^([^ ]*) ([^ ]*)( ?)(.*)$')
-    return {attempts = tonumber(attempts or '') or 0, priority = tonumber(priority or '') and priority or '0', unique = space == ' ' and name}
+    return {attempts = tonumber(attempts or '') or 0, priority = tonumber(priority or '') and priority or '0', unique \
+  = space == ' ' and name}
   end
   local function setNotes(id, notes)
-    call('HSET', noted, id, text(notes.attempts) .. ' ' .. notes.priority .. (notes.unique and ' ' .. notes.unique or ''))
+    call('HSET', noted, id, text(notes.attempts) .. ' ' .. notes.priority .. (notes.unique and ' ' .. notes.unique or \
+  ''))
   end
   local function lineUp(id, priority, command)
-    if call(command or 'RPUSH', key('waiting:' .. priority), id) == 1 then call('ZADD', priorities, text(0 - priority), priority) end
+    if call(command or 'RPUSH', key('waiting:' .. priority), id) == 1 then call('ZADD', priorities, text(0 - \
+  priority), priority) end
   end
   local function freeName(id, notes)
     if notes.unique and call('HGET', unique, notes.unique) == id then call('HDEL', unique, notes.unique) end
@@ -49,7 +57,8 @@ private let helpers: String = """
     call('ZADD', dead, text(now), id)
   end
   local function workerOf(id)
-    for _, worker in ipairs(call('HKEYS', workers)) do if call('HEXISTS', running(worker), id) == 1 then return worker end end
+    for _, worker in ipairs(call('HKEYS', workers)) do if call('HEXISTS', running(worker), id) == 1 then return \
+  worker end end
   end
   local function countRunning()
     local count = 0
@@ -71,8 +80,10 @@ private let syncing: String = """
   end
 
   local function postpone(id, notes, problem, waitMax)
-    local since = math.min(now, tonumber(string.match(call('HGET', errors, id) or '', '^unreadable since (%d+):') or '') or now)
-    if now - since >= waitMax then return markFailed(id, notes, 'no instance could read it for 24 hours: ' .. problem) end
+    local since = math.min(now, tonumber(string.match(call('HGET', errors, id) or '', '^unreadable since (%d+):') or \
+  '') or now)
+    if now - since >= waitMax then return markFailed(id, notes, 'no instance could read it for 24 hours: ' .. \
+  problem) end
     call('HSET', errors, id, 'unreadable since ' .. text(since) .. ': ' .. problem)
     call('ZADD', delayed, text(now + math.min(math.max(250, math.floor((now - since) / 4)), 60000)), id)
   end
@@ -112,7 +123,8 @@ private let syncing: String = """
   local function suspectAllSlots(deathsMax)
     local deaths = math.min(tonumber(call('HGET', suspects, 'all') or '') or 0, deathsMax - 1) + 1
     call('HSET', suspects, 'all', text(deaths))
-    if deaths == deathsMax and call('EXISTS', paused) == 0 then hasPaused = call('HSET', paused, 'deaths', text(deaths)) end
+    if deaths == deathsMax and call('EXISTS', paused) == 0 then hasPaused = call('HSET', paused, 'deaths', \
+  text(deaths)) end
   end
 
   local function takeAway(attempts, first, longest, isRecurring)
@@ -139,7 +151,8 @@ private let syncing: String = """
         call('HSET', suspects, id, '')
         setNotes(id, notes)
         local share = (id % 1009 * 619 + attempt * 257) % 1009 / 1009
-        local pause = attempt == 1 and 0 or math.min(longest, first * 2 ^ math.min(attempt - 2, 60)) * (0.75 + share / 2)
+        local pause = attempt == 1 and 0 or math.min(longest, first * 2 ^ math.min(attempt - 2, 60)) * (0.75 + share \
+  / 2)
         call('ZADD', delayed, text(now + math.floor(pause)), id)
       end
     end
@@ -230,7 +243,8 @@ private let syncing: String = """
       while at < #ARGV do known[word()] = true end
       for _, id in ipairs(assigned(worker)) do
         local payload = not known[id] and call('HGET', data, id)
-        if payload then jobs[#jobs + 1] = {id, call('HGET', running(worker), id), payload, call('HGET', suspects, id) == worker} end
+        if payload then jobs[#jobs + 1] = {id, call('HGET', running(worker), id), payload, call('HGET', suspects, id) \
+  == worker} end
       end
     end
     local hasSuspect, ended = false, {}
@@ -257,7 +271,8 @@ private let syncing: String = """
 
 private let operations: String = """
   local needs = {
-    add = 'HSET3 RPUSH2 ZADD3', revive = 'HGET2 HSET3 RPUSH2 ZADD3', cancel = 'HGET2 HDEL2', abort = 'HGET2 HDEL2 HSET3 ZREM2',
+    add = 'HSET3 RPUSH2 ZADD3', revive = 'HGET2 HSET3 RPUSH2 ZADD3', cancel = 'HGET2 HDEL2', abort = 'HGET2 HDEL2 \
+  HSET3 ZREM2',
     sync = 'HGET2 HSET3 HDEL2 HKEYS1 HLEN1 LPUSH2 RPUSH2 LPOP1 ZADD3 ZREM2 ZRANGE3 ZRANGEBYSCORE3 EXISTS1 DEL1'}
   local refusal = refusalOf(needs[operation] or '')
   if refusal then return refusal end
@@ -278,7 +293,8 @@ private let operations: String = """
   end
   if operation == 'count' then
     local waiting = 0
-    for _, priority in ipairs(call('ZRANGE', priorities, 0, -1)) do waiting = waiting + call('LLEN', key('waiting:' .. priority)) end
+    for _, priority in ipairs(call('ZRANGE', priorities, 0, -1)) do waiting = waiting + call('LLEN', key('waiting:' \
+  .. priority)) end
     return {waiting, call('ZCARD', delayed), countRunning(), call('ZCARD', dead)}
   end
   if operation == 'dead' then
@@ -286,7 +302,8 @@ private let operations: String = """
     for _, id in ipairs(count > 0 and call('ZRANGE', dead, 0, count - 1) or {}) do
       local payload = call('HGET', data, id)
       if payload then
-        letters[#letters + 1] = {id, payload, notesOf(id).attempts, call('HGET', errors, id) or '', tonumber(call('ZSCORE', dead, id))}
+        letters[#letters + 1] = {id, payload, notesOf(id).attempts, call('HGET', errors, id) or '', \
+  tonumber(call('ZSCORE', dead, id))}
       end
     end
     return letters
@@ -349,7 +366,8 @@ extension SyncJobs: ScriptedCommand {
     words.add(wanted, limit.map { "\($0)" } ?? "", Self.batchMax, UnreadableJobs.waitMax)
     words.add(retries.attempts, retries.first, retries.longest, results.count)
     for result in results {
-      let ending: String = result.ending == .failed && result.isUnreadable == true ? "unreadable" : result.ending.rawValue
+      let ending: String =
+        result.ending == .failed && result.isUnreadable == true ? "unreadable" : result.ending.rawValue
       words.add(result.id, result.attempt, ending, result.pause, result.error == nil ? 0 : 1, result.error ?? "")
     }
     words.add(abandoned.count)
@@ -364,23 +382,28 @@ extension SyncJobs: ScriptedCommand {
     guard !answer.isForgotten else { return answer }
     func ids(_ place: Int) -> [Int] { reply[place].elements?.compactMap(\.integer) ?? [] }
     answer.news = News(
-      isListed: reply[3].integer == 1, hasSuspect: reply[4].integer == 1, cancelled: ids(5).sorted(), suspected: ids(6), givenUp: ids(7))
+      isListed: reply[3].integer == 1, hasSuspect: reply[4].integer == 1, cancelled: ids(5).sorted(), suspected: ids(6),
+      givenUp: ids(7))
     if reply[8].integer == 1 { answer.news?.hasPaused = true }
     for job in reply[1].elements ?? [] {
       let isSuspect: Bool? = job[3].integer == 1 ? true : nil
       answer.jobs.append(
-        JobDelivery(id: job[0].integer ?? 0, attempt: job[1].integer ?? 1, payload: job[2].bytes ?? "", isSuspect: isSuspect))
+        JobDelivery(
+          id: job[0].integer ?? 0, attempt: job[1].integer ?? 1, payload: job[2].bytes ?? "", isSuspect: isSuspect))
     }
     for other in reply[2].elements ?? [] {
       answer.workers.append(
-        OtherWorker(name: other[0].bytes ?? "", mark: LeaseMark(token: other[2].integer ?? 0, beat: other[1].integer ?? 0)))
+        OtherWorker(
+          name: other[0].bytes ?? "", mark: LeaseMark(token: other[2].integer ?? 0, beat: other[1].integer ?? 0)))
     }
     return answer
   }
 }
 
 extension ReportJob: ScriptedCommand {
-  package var scriptCall: ServerScript.Call { call("report", job.queue, ScriptWords(job.id, job.worker, job.attempt, progress)) }
+  package var scriptCall: ServerScript.Call {
+    call("report", job.queue, ScriptWords(job.id, job.worker, job.attempt, progress))
+  }
   package func output(of reply: Reply) -> Bool { reply.integer == 1 }
 }
 
@@ -388,7 +411,9 @@ extension CountJobs: ScriptedCommand {
   package var scriptCall: ServerScript.Call { call("count", queue) }
 
   package func output(of reply: Reply) -> JobCounts {
-    JobCounts(waiting: reply[0].integer ?? 0, delayed: reply[1].integer ?? 0, running: reply[2].integer ?? 0, dead: reply[3].integer ?? 0)
+    JobCounts(
+      waiting: reply[0].integer ?? 0, delayed: reply[1].integer ?? 0, running: reply[2].integer ?? 0,
+      dead: reply[3].integer ?? 0)
   }
 }
 
@@ -442,7 +467,8 @@ extension ListDeadJobs: ScriptedCommand {
   package func output(of reply: Reply) -> [Entry] {
     (reply.elements ?? []).map {
       Entry(
-        id: $0[0].integer ?? 0, job: $0[1].bytes ?? "", attempts: $0[2].integer ?? 0, error: $0[3].bytes ?? "", time: $0[4].integer ?? 0)
+        id: $0[0].integer ?? 0, job: $0[1].bytes ?? "", attempts: $0[2].integer ?? 0, error: $0[3].bytes ?? "",
+        time: $0[4].integer ?? 0)
     }
   }
 }

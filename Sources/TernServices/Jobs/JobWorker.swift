@@ -9,8 +9,8 @@ public struct JobWorker<Work: Job>: Service {
   let handler: @Sendable (Work, JobContext) async throws -> Void
   var timeLimit: Duration?
 
-  /// Runs jobs until the service shuts down. Running jobs then have a grace period, after which they are cancelled and returned to the
-  /// queue. If the task is cancelled, this happens at once.
+  /// Runs jobs until the service shuts down. Running jobs then have a grace period, after which they are cancelled and
+  /// returned to the queue. If the task is cancelled, this happens at once.
   ///
   /// - Throws: `configuration` if the job's type cannot be used.
   public func run() async throws {
@@ -64,7 +64,9 @@ public struct JobWorker<Work: Job>: Service {
   /// Calls the handler.
   ///
   /// - Parameter interruption: why the task was cancelled
-  func attempt(_ payload: Bytes, _ ticket: JobTicket, _ log: WorkerLog, interruption: () -> AttemptWatch.Interruption?) async -> JobResult {
+  func attempt(_ payload: Bytes, _ ticket: JobTicket, _ log: WorkerLog, interruption: () -> AttemptWatch.Interruption?)
+    async -> JobResult
+  {
     let services: Services = queue.services
     let work: Work
     do { work = try services.coder.decode(Work.self, from: payload.array) } catch {
@@ -90,7 +92,9 @@ public struct JobWorker<Work: Job>: Service {
       queue.figures.time.note(services.clock.uptime - began)
       return JobResult(ticket, .done)
     }
-    if reason == .shutdown || Task.isCancelled, queue.retries.returnsCancelledAttempts { return JobResult(ticket, .returned) }
+    if reason == .shutdown || Task.isCancelled, queue.retries.returnsCancelledAttempts {
+      return JobResult(ticket, .returned)
+    }
     // The job is already complete, or belongs to another worker.
     if (failure as? TernError)?.serverCode == "JOBLOST" { return JobResult(ticket, .done) }
     return failed(ticket, "\(failure)", isPermanent: failure is PermanentFailure)
@@ -100,7 +104,8 @@ public struct JobWorker<Work: Job>: Service {
     let isLast: Bool = isPermanent || job.attempt >= queue.retries.attempts
     (isLast ? queue.figures.dead : queue.figures.failed).add()
     queue.services.warn(
-      "job \(job.id) failed in attempt \(job.attempt)\(isLast ? ", and is given up" : ""): \(problem)", "queue", job.queue)
+      "job \(job.id) failed in attempt \(job.attempt)\(isLast ? ", and is given up" : ""): \(problem)", "queue",
+      job.queue)
     return JobResult(job, isLast ? .dead : .failed, problem, pause: queue.retries.pause(after: job.attempt, of: job.id))
   }
 }
@@ -121,7 +126,8 @@ public struct JobContext: Sendable {
   /// - Throws: `jobLost`; errors of a command.
   public func report(_ progress: String) async throws {
     guard try await services.run(ReportJob(job: ticket, progress: Bytes(progress))) else {
-      throw TernError(.jobLost, "job \(id) of '\(ticket.queue)' belongs to another worker by now", serverCode: "JOBLOST")
+      throw TernError(
+        .jobLost, "job \(id) of '\(ticket.queue)' belongs to another worker by now", serverCode: "JOBLOST")
     }
   }
 }

@@ -1,6 +1,7 @@
 internal import Synchronization
 
-/// What the runs of one worker in the lanes of a partitioned queue share: which lanes have jobs, and the room for running them.
+/// What the runs of one worker in the lanes of a partitioned queue share: which lanes have jobs, and the room for
+/// running them.
 ///
 /// Lanes with jobs get the room in the order in which they have asked, so a busy partition cannot starve the others.
 final class LaneBoard: Sendable {
@@ -35,7 +36,9 @@ final class LaneBoard: Sendable {
 
   /// Wakes the lane that is next in line afterwards.
   private func change<Value: Sendable>(_ body: (inout State) -> Value) -> Value {
-    let (value, bell): (Value, Bell?) = state.withLock { state in (body(&state), state.next.flatMap { state.lanes[$0].bell }) }
+    let (value, bell): (Value, Bell?) = state.withLock { state in
+      (body(&state), state.next.flatMap { state.lanes[$0].bell })
+    }
     bell?.ring()
     return value
   }

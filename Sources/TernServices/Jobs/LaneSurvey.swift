@@ -1,7 +1,7 @@
 internal import Tern
 
-/// Looks for work in the lanes of a partitioned queue, and starts a run of the worker in each that has some. A run ends when its lane has
-/// been empty for a second.
+/// Looks for work in the lanes of a partitioned queue, and starts a run of the worker in each that has some. A run ends
+/// when its lane has been empty for a second.
 struct LaneSurvey<Work: Job> {
   private let worker: JobWorker<Work>
   private let lanes: [JobKeys]
@@ -36,7 +36,8 @@ struct LaneSurvey<Work: Job> {
         }
         for sight in sights {
           let abandoned: [OtherWorker] = isRound ? abandoned(in: sight) : []
-          guard let bell: Bell = board.note(hasJobs: sight.hasJobs && !isHeld, abandoned: abandoned, in: sight.lane) else { continue }
+          guard let bell: Bell = board.note(hasJobs: sight.hasJobs && !isHeld, abandoned: abandoned, in: sight.lane)
+          else { continue }
           group.addTask { [worker = worker.inLane(lanes[sight.lane].queue), board] in
             await worker.run(LanePlace(board: board, lane: sight.lane), bell, order)
             board.ended(sight.lane)
@@ -49,7 +50,9 @@ struct LaneSurvey<Work: Job> {
   private mutating func abandoned(in sight: LaneSight) -> [OtherWorker] {
     let now: Duration = services.clock.uptime
     leases[sight.lane].forget(allBut: Set(sight.workers.map(\.name)))
-    return sight.workers.filter { leases[sight.lane].isAbandoned($0.name, $0.mark, lease: .milliseconds($0.mark.token), at: now) }
+    return sight.workers.filter {
+      leases[sight.lane].isAbandoned($0.name, $0.mark, lease: .milliseconds($0.mark.token), at: now)
+    }
   }
 
   private mutating func look(_ isRound: Bool) async throws -> [LaneSight] {
@@ -61,8 +64,8 @@ struct LaneSurvey<Work: Job> {
     return sights
   }
 
-  /// The lanes are in other slots than the queue's pause, so the leader cannot check it. It is read after them: a job that was added during
-  /// a pause must not start.
+  /// The lanes are in other slots than the queue's pause, so the leader cannot check it. It is read after them: a job
+  /// that was added during a pause must not start.
   private mutating func reviewHold() async {
     caution.observe(await services.expendability(), busy: workers)
     let key: Bytes = JobKeys(worker.queue.name).paused

@@ -1,8 +1,8 @@
 public import Tern
 internal import TernSharding
 
-/// A job whose queue is spread over the shards of a Redis Cluster. It is stored with its partition, so `db.enqueue` and `db.complete` can be
-/// in one transaction with that partition's records and keys.
+/// A job whose queue is spread over the shards of a Redis Cluster. It is stored with its partition, so `db.enqueue` and
+/// `db.complete` can be in one transaction with that partition's records and keys.
 ///
 /// ```swift
 /// struct Delivery: PartitionedJob {
@@ -11,8 +11,8 @@ internal import TernSharding
 /// }
 /// ```
 ///
-/// The queue has 120 parts, which workers serve in turn. Order, priorities and unique names hold within a part, and so within a partition.
-/// It cannot have a ``Job/limit``.
+/// The queue has 120 parts, which workers serve in turn. Order, priorities and unique names hold within a part, and so
+/// within a partition. It cannot have a ``Job/limit``.
 public protocol PartitionedJob: Job {
   /// Where the job is stored.
   var partition: Partition { get }
@@ -28,7 +28,9 @@ enum Lanes {
   /// The queue itself comes last: it may still have jobs.
   static func all(of queue: Bytes) -> [Bytes] { (0..<Bucket.count).map { name($0, of: queue) } + [queue] }
 
-  static func name(holding id: Int, of queue: Bytes) -> Bytes { id < firstID ? queue : name(id % Bucket.count, of: queue) }
+  static func name(holding id: Int, of queue: Bytes) -> Bytes {
+    id < firstID ? queue : name(id % Bucket.count, of: queue)
+  }
 
   /// The queue or the lane for a new job.
   static func name<Work: Job>(for job: Work, in queue: Bytes) throws(TernError) -> Bytes {
@@ -37,10 +39,14 @@ enum Lanes {
     return name(job.partition.bucket, of: queue)
   }
 
-  static func noLimit(_ type: any Job.Type) -> TernError { TernError(.configuration, "\(type) is partitioned, and so cannot have a limit") }
+  static func noLimit(_ type: any Job.Type) -> TernError {
+    TernError(.configuration, "\(type) is partitioned, and so cannot have a limit")
+  }
 }
 
 extension JobKeys {
   /// A job's id is `first` plus `step` times the counter. So the id of a job in a lane tells the lane.
-  var numbering: (first: Int, step: Int) { Bucket.split(queue.array).map { (Lanes.firstID + $0.bucket, Bucket.count) } ?? (0, 1) }
+  var numbering: (first: Int, step: Int) {
+    Bucket.split(queue.array).map { (Lanes.firstID + $0.bucket, Bucket.count) } ?? (0, 1)
+  }
 }

@@ -8,7 +8,9 @@ package final class QueueNames: Sendable {
   init() {}
 
   /// - Parameter schedule: of a recurring task
-  func add(_ queue: Bytes, _ schedule: Schedule? = nil) { schedules.withLock { _ = $0.updateValue(schedule, forKey: queue) } }
+  func add(_ queue: Bytes, _ schedule: Schedule? = nil) {
+    schedules.withLock { _ = $0.updateValue(schedule, forKey: queue) }
+  }
 
   /// In their order.
   package var all: [(name: Bytes, schedule: Schedule?)] {

@@ -4,8 +4,8 @@ package import Tern
 ///
 ///     idle → seeking → granted → running → over → idle
 ///
-/// From `granted` to `over`, the worker holds a lock that all queues share. The lock of a dead process outlasts the detection of that
-/// failure, so its next holder knows whether the cluster can lose another instance.
+/// From `granted` to `over`, the worker holds a lock that all queues share. The lock of a dead process outlasts the
+/// detection of that failure, so its next holder knows whether the cluster can lose another instance.
 package struct SuspectTurn: Sendable {
   package static let lock: Bytes = "tern:suspect"
   /// For leading tasks, while a long job holds the first.

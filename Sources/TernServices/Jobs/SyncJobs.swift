@@ -17,7 +17,8 @@ package struct JobResult: Codable, Hashable, Sendable {
   /// In milliseconds.
   package var pause = 0
   package var error: Bytes?
-  /// With `failed`: the worker could not decode the job. It is not an ending of its own, which the leader of an older release would refuse.
+  /// With `failed`: the worker could not decode the job. It is not an ending of its own, which the leader of an older
+  /// release would refuse.
   package var isUnreadable: Bool?
 
   package init(id: Int, attempt: Int, ending: Ending, pause: Int = 0, error: Bytes? = nil) {
@@ -29,7 +30,9 @@ package struct JobResult: Codable, Hashable, Sendable {
   }
 
   init(_ job: JobTicket, _ ending: Ending, _ error: String? = nil, pause: Int = 0) {
-    self.init(id: job.id, attempt: job.attempt, ending: ending, pause: pause, error: error.map { Bytes(String($0.prefix(1000))) })
+    self.init(
+      id: job.id, attempt: job.attempt, ending: ending, pause: pause,
+      error: error.map { Bytes(String($0.prefix(1000))) })
   }
 }
 
@@ -47,8 +50,9 @@ package struct JobDelivery: Codable, Hashable, Sendable {
   package var isSuspect: Bool?
 }
 
-/// The only command that a worker sends to its queue: it reports results, renews the lease, and fetches jobs. A worker sends one at a time,
-/// and may repeat it. A lost answer loses no job, as the next request lists the jobs that the worker knows.
+/// The only command that a worker sends to its queue: it reports results, renews the lease, and fetches jobs. A worker
+/// sends one at a time, and may repeat it. A lost answer loses no job, as the next request lists the jobs that the
+/// worker knows.
 ///
 /// Suspects wait among the delayed jobs, where the leaders and workers of an older release take them for ordinary ones.
 package struct SyncJobs: RunsWhenMemoryIsFull {
@@ -75,7 +79,8 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
   package var retries = JobRetries()
   /// Whether the worker is stopping.
   package var leaves = false
-  /// Whether the worker has the `SuspectTurn`. nil from the worker of an older release, and for its leader, which refuses the argument.
+  /// Whether the worker has the `SuspectTurn`. nil from the worker of an older release, and for its leader, which
+  /// refuses the argument.
   package var takesSuspect: Bool?
 
   /// Larger batches would block the node for too long.
@@ -131,14 +136,18 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     if asksForWorkers { try reviewMarks(db, keys) }
     if !leaves {
       if let known { answer.jobs = try undelivered(db, keys, running, known: Set(known)) }
-      if wanted > answer.jobs.count, !db.exists(keys.paused) { news.hasSuspect = try deliver(db, keys, running, &answer.jobs) }
+      if wanted > answer.jobs.count, !db.exists(keys.paused) {
+        news.hasSuspect = try deliver(db, keys, running, &answer.jobs)
+      }
       if db.exists(keys.cancelled) {
-        news.cancelled = try db.hgetall(keys.cancelled).compactMap { $0.value == worker ? $0.key.as(Int.self) : nil }.sorted()
+        news.cancelled = try db.hgetall(keys.cancelled).compactMap { $0.value == worker ? $0.key.as(Int.self) : nil }
+          .sorted()
       }
       news.isListed = takesSuspect == nil || !news.cancelled.isEmpty || db.exists(running)
     }
     if news.isListed {
-      // A worker may join again after others took it for dead. With a mark that they have seen before, it would still look dead to them.
+      // A worker may join again after others took it for dead. With a mark that they have seen before, it would still
+      // look dead to them.
       try db.hset(keys.workers, field: worker, value: Bytes("\((beat ?? Int(db.unixMilliseconds)) &+ 1) \(lease)"))
     } else if beat != nil {
       try db.hdel(keys.workers, fields: [worker])
@@ -152,7 +161,9 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     return answer
   }
 
-  private func undelivered(_ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, known: Set<Int>) throws -> [JobDelivery] {
+  private func undelivered(_ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, known: Set<Int>) throws
+    -> [JobDelivery]
+  {
     var jobs: [JobDelivery] = []
     for (id, attempt) in try db.assigned(running) where !known.contains(id) {
       guard let payload = try db.hget(keys.data, field: id, as: Bytes.self) else { continue }
@@ -176,7 +187,8 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
       }
     }
     for id in try db.hkeys(keys.cancelled) {
-      guard let owner = try db.hget(keys.cancelled, field: id, as: Bytes.self), try db.workerMark(keys, owner) == nil else { continue }
+      guard let owner = try db.hget(keys.cancelled, field: id, as: Bytes.self), try db.workerMark(keys, owner) == nil
+      else { continue }
       try db.hdel(keys.cancelled, fields: [id])
     }
   }
@@ -198,7 +210,9 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
         try db.hdel(keys.suspects, fields: [JobKeys.everyJob] + ownFields)
       }
       // Otherwise the job completed in its own transaction, or this report is a repetition.
-      guard try db.hget(running, field: result.id, as: Int.self) == result.attempt, !ended.contains(result.id) else { continue }
+      guard try db.hget(running, field: result.id, as: Int.self) == result.attempt, !ended.contains(result.id) else {
+        continue
+      }
       ended.append(result.id)
       if result.ending == .done {
         done.append(result.id)
@@ -225,7 +239,9 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
   }
 
   /// Makes suspects of the jobs of a dead worker. A job that keeps dying becomes a dead letter.
-  private func takeAway(_ db: borrowing Writer, _ keys: JobKeys, from other: Bytes, _ mark: LeaseMark, _ news: inout News) throws {
+  private func takeAway(
+    _ db: borrowing Writer, _ keys: JobKeys, from other: Bytes, _ mark: LeaseMark, _ news: inout News
+  ) throws {
     guard try db.workerMark(keys, other) == mark else { return }
     let running = keys.running(other)
     for (id, attempt) in try db.assigned(running) {
@@ -265,7 +281,9 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
   }
 
   /// Adds either ordinary jobs or one suspect. Returns whether a suspect is left.
-  private func deliver(_ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, _ jobs: inout [JobDelivery]) throws -> Bool {
+  private func deliver(_ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, _ jobs: inout [JobDelivery]) throws
+    -> Bool
+  {
     var room: Int = min(wanted, Self.batchMax) - jobs.count
     if let limit {
       var busy: Int = try db.hlen(keys.cancelled)
@@ -303,7 +321,9 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
   private func promote(_ db: borrowing Writer, _ keys: JobKeys, except suspects: Set<Bytes>) throws -> [Int] {
     guard db.exists(keys.delayed) else { return [] }
     let now = Double(db.unixMilliseconds)
-    let due = try db.zrangebyscore(keys.delayed, min: 0, max: now, limit: .init(offset: 0, count: Self.batchMax + suspects.count)).members
+    let due = try db.zrangebyscore(
+      keys.delayed, min: 0, max: now, limit: .init(offset: 0, count: Self.batchMax + suspects.count)
+    ).members
     let ordinary: [Bytes] = due.filter { !suspects.contains($0) }
     let hasNotes = db.exists(keys.notes)
     for member in ordinary {
@@ -314,7 +334,9 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     return due.filter(suspects.contains).compactMap { $0.as(Int.self) }
   }
 
-  private func claim(_ count: Int, _ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, _ jobs: inout [JobDelivery]) throws {
+  private func claim(
+    _ count: Int, _ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, _ jobs: inout [JobDelivery]
+  ) throws {
     let total: Int = jobs.count + count
     // The numbers of cancelled jobs stay in the lists. They count here, as there may be many.
     var looks = 0
@@ -329,7 +351,9 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     }
   }
 
-  private func assign(_ id: Int, _ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, hasNotes: Bool, _ jobs: inout [JobDelivery])
+  private func assign(
+    _ id: Int, _ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, hasNotes: Bool, _ jobs: inout [JobDelivery]
+  )
     throws
   {
     guard let payload = try db.hget(keys.data, field: id, as: Bytes.self) else { return }

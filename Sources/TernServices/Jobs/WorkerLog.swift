@@ -34,17 +34,24 @@ final class WorkerLog: Sendable {
   }
 
   func noteUnreadable(_ id: Int, _ problem: String) {
-    if isDue(.unreadableJobs) { warn("job \(id) waits for an instance that can read it, for 24 hours at most: \(problem)") }
+    if isDue(.unreadableJobs) {
+      warn("job \(id) waits for an instance that can read it, for 24 hours at most: \(problem)")
+    }
   }
 
   func noteDeaths(in news: SyncJobs.News) {
     if !news.suspected.isEmpty {
-      alert("a worker died with the jobs \(news.suspected); they run one at a time, while the cluster can lose an instance")
+      alert(
+        "a worker died with the jobs \(news.suspected); they run one at a time, while the cluster can lose an instance")
     }
     for id in news.givenUp { alert("job \(id) is a dead letter, as its process ended while it was running") }
     if news.hasPaused == true {
       alert(
-        "the task is paused, as \(SyncJobs.deathsMax) instances in a row died while they ran it. Call its resume(), or send JOBS.RESUME")
+        """
+        the task is paused, as \(SyncJobs.deathsMax) instances in a row died while they ran it. Call its resume(), \
+        or send JOBS.RESUME
+        """
+      )
     }
   }
 

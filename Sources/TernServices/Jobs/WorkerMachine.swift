@@ -103,7 +103,9 @@ package struct WorkerMachine: Sendable {
     let takesSuspect: Bool = room > 0 && turn.isGranted(at: now)
     // A lost answer may have had jobs. Nobody would take them over from a worker that has left.
     let leaves = isEnding && running.isEmpty && !isAnswerLost
-    if hasLeft || !isDue && results.isEmpty && !isAnswerLost && !leaves && !takesSuspect && !(mayHaveJobs && room > 0) { return nil }
+    if hasLeft || !isDue && results.isEmpty && !isAnswerLost && !leaves && !takesSuspect && !(mayHaveJobs && room > 0) {
+      return nil
+    }
     var request = SyncJobs(queue: settings.queue, worker: worker, lease: Int(settings.lease.wholeMilliseconds))
     request.joins = !hasJoined
     request.results = Array(results.prefix(SyncJobs.batchMax))
@@ -121,7 +123,9 @@ package struct WorkerMachine: Sendable {
   /// Takes the answer to `request`.
   ///
   /// - Returns: jobs to begin; `nil` if others gave this worker up, and its jobs are lost.
-  package mutating func answered(_ answer: SyncJobs.Answer, to request: SyncJobs, sentAt: Duration, at now: Duration) -> [JobDelivery]? {
+  package mutating func answered(_ answer: SyncJobs.Answer, to request: SyncJobs, sentAt: Duration, at now: Duration)
+    -> [JobDelivery]?
+  {
     guard !answer.isForgotten else { return nil }
     results.removeFirst(min(request.results.count, results.count))
     hasJoined = answer.news?.isListed ?? true
@@ -133,11 +137,15 @@ package struct WorkerMachine: Sendable {
     if request.asksForWorkers {
       if let time: Duration = survivalReportTime, sentAt >= time { survivalReportTime = nil }
       others.leases.forget(allBut: Set(answer.workers.map(\.name)))
-      others.abandoned = answer.workers.filter { others.leases.isAbandoned($0.name, $0.mark, lease: .milliseconds($0.mark.token), at: now) }
+      others.abandoned = answer.workers.filter {
+        others.leases.isAbandoned($0.name, $0.mark, lease: .milliseconds($0.mark.token), at: now)
+      }
       others.looked = others.abandoned.isEmpty || !request.abandoned.isEmpty ? sentAt : nil
     }
     // The delivery of such a job was lost. Any result ends the leader's wait for it.
-    for id in answer.news?.cancelled ?? [] where running[id] == nil { results.append(JobResult(id: id, attempt: 0, ending: .returned)) }
+    for id in answer.news?.cancelled ?? [] where running[id] == nil {
+      results.append(JobResult(id: id, attempt: 0, ending: .returned))
+    }
     let jobs: [JobDelivery] = answer.jobs.filter { admit($0, at: now) }
     if request.takesSuspect == true, turn.isGranted(at: now) { turn.giveUp() }
     if request.wanted > 0 { turn.isWanted = answer.news?.hasSuspect == true }

@@ -1,7 +1,8 @@
 internal import Synchronization
 internal import Tern
 
-/// One run of a worker: it drives a `WorkerMachine` and an `AttemptWatch` on Tern's own threads. Only the handlers use the program's pool.
+/// One run of a worker: it drives a `WorkerMachine` and an `AttemptWatch` on Tern's own threads. Only the handlers use
+/// the program's pool.
 final class WorkerRun<Work: Job>: Sendable {
   private struct State {
     var machine: WorkerMachine
@@ -85,7 +86,8 @@ final class WorkerRun<Work: Job>: Sendable {
       let room: Int = if let place { turn(in: place, busyAt: &busyAt) } else { sight.isPaused ? 0 : .max }
       // A lane is told of its jobs.
       if place != nil { sight.hasJobs = room > 0 }
-      let outcome: Exchange? = lookout.isPoolStuck ? .failure : await exchange(sight, lookout.expendability, roomMax: room)
+      let outcome: Exchange? =
+        lookout.isPoolStuck ? .failure : await exchange(sight, lookout.expendability, roomMax: room)
       turnBell.ring()
       if outcome == .progress {
         pause = .milliseconds(1)
@@ -106,9 +108,12 @@ final class WorkerRun<Work: Job>: Sendable {
     let machine: WorkerMachine = state.withLock { $0.machine }
     let running: Int = machine.running.count
     if machine.isEnding { place.board.leaves(place.lane) }
-    let turn: (room: Int, isWaiting: Bool, abandoned: [OtherWorker]) = place.board.turn(of: place.lane, running: running)
+    let turn: (room: Int, isWaiting: Bool, abandoned: [OtherWorker]) = place.board.turn(
+      of: place.lane, running: running)
     if !turn.abandoned.isEmpty { state.withLock { $0.machine.report(abandoned: turn.abandoned) } }
-    if running > 0 || !machine.turn.isIdle || turn.room > 0 || turn.isWaiting || !turn.abandoned.isEmpty { busyAt = now }
+    if running > 0 || !machine.turn.isIdle || turn.room > 0 || turn.isWaiting || !turn.abandoned.isEmpty {
+      busyAt = now
+    }
     if !machine.isEnding, now > busyAt + .seconds(1) { end(within: .seconds(1)) }
     return turn.room
   }
@@ -120,11 +125,16 @@ final class WorkerRun<Work: Job>: Sendable {
       state.machine.observe(sight, expendability)
       let takesJobs: Bool = state.attempts.takesJobs
       if takesJobs, state.machine.seeksTurn(at: sentAt) { OwnThreads.start { await self.holdTurn() } }
-      let request: SyncJobs? = state.machine.request(at: sentAt, mayHaveJobs: sight.hasJobs, roomMax: takesJobs ? roomMax : 0)
+      let request: SyncJobs? = state.machine.request(
+        at: sentAt, mayHaveJobs: sight.hasJobs, roomMax: takesJobs ? roomMax : 0)
       return (request, state.machine.timeout(at: sentAt))
     }
     var isFull: Bool = false
-    defer { if let place { place.board.answered(in: place.lane, running: state.withLock { $0.machine.running.count }, isFull: isFull) } }
+    defer {
+      if let place {
+        place.board.answered(in: place.lane, running: state.withLock { $0.machine.running.count }, isFull: isFull)
+      }
+    }
     guard let request else { return nil }
     if let place { place.board.asks(in: place.lane) }
     do {
@@ -142,7 +152,8 @@ final class WorkerRun<Work: Job>: Sendable {
       log.requestFailed(error)
       state.withLock { $0.machine.failed(isOutcomeUnknown: known?.isOutcomeUnknown ?? true) }
       // The jobs cannot be returned. Other workers take them over after the lease.
-      giveUp { state in state.end.map { sentAt >= $0 && state.attempts.isEmpty || known?.code == .notRunning } ?? false }
+      giveUp { state in state.end.map { sentAt >= $0 && state.attempts.isEmpty || known?.code == .notRunning } ?? false
+      }
       return .failure
     }
   }
@@ -152,7 +163,9 @@ final class WorkerRun<Work: Job>: Sendable {
     state.withLock { [now] state in
       // The lease may have run out during the request.
       guard state.machine.worker == request.worker else { return }
-      for job in state.machine.answered(answer, to: request, sentAt: sentAt, at: now) ?? [] { begin(job, &state, at: now) }
+      for job in state.machine.answered(answer, to: request, sentAt: sentAt, at: now) ?? [] {
+        begin(job, &state, at: now)
+      }
       if let ids: [Int] = answer.news?.cancelled, !ids.isEmpty { state.interrupt(ids, because: .cancelled, at: now) }
     }
     guard let news: SyncJobs.News = answer.news else { return }
@@ -197,8 +210,12 @@ final class WorkerRun<Work: Job>: Sendable {
     let task: Int = state.attempts.add(ticket, at: now)
     state.tasks[task] = Task {
       var result = JobResult(ticket, .returned)
-      if self.state.withLock({ !$0.machine.isEnding && !$0.machine.isLost(at: self.now) && $0.attempts.start(task, at: self.now) }) {
-        result = await worker.attempt(job.payload, ticket, log) { self.state.withLock { $0.attempts.interruption(of: task) } }
+      if self.state.withLock({
+        !$0.machine.isEnding && !$0.machine.isLost(at: self.now) && $0.attempts.start(task, at: self.now)
+      }) {
+        result = await worker.attempt(job.payload, ticket, log) {
+          self.state.withLock { $0.attempts.interruption(of: task) }
+        }
       }
       self.state.withLock { state in
         state.tasks[task] = nil
@@ -230,10 +247,16 @@ final class WorkerRun<Work: Job>: Sendable {
       case .abandon(let ticket, let reason):
         // Another attempt would run beside this one, and take another thread.
         let isDead: Bool = reason == .timeLimit
-        let result = JobResult(ticket, isDead ? .dead : .returned, "it exceeded its time limit, and did not end when it was cancelled")
+        let result = JobResult(
+          ticket, isDead ? .dead : .returned, "it exceeded its time limit, and did not end when it was cancelled")
         state.withLock { $0.machine.ended(result, as: ticket.worker) }
         if isDead { worker.queue.figures.dead.add() }
-        log.alert("job \(ticket.id) ignores its cancellation, and continues in this process\(isDead ? "; it is a dead letter" : "")")
+        log.alert(
+          """
+          job \(ticket.id) ignores its cancellation, and continues in this \
+          process\(isDead ? "; it is a dead letter" : "")
+          """
+        )
       }
       bell.ring()
     }

@@ -21,21 +21,25 @@ extension Writer {
   ) throws -> Int {
     try reader.types?.claim(Work.queue, as: .queue, for: Work.self)
     return try addJob(
-      JobKeys(try Lanes.name(for: job, in: Bytes(Work.queue))), try coder.bytes(of: job), delay: delay.wholeMilliseconds,
+      JobKeys(try Lanes.name(for: job, in: Bytes(Work.queue))), try coder.bytes(of: job),
+      delay: delay.wholeMilliseconds,
       priority: priority,
       unique: unique.map { Bytes($0) })
   }
 
   /// Completes a job as part of this transaction, so that the writes in it happen exactly once.
   ///
-  /// - Throws: `jobLost` if the job has ended, or another worker has it by now. Let the error leave the closure, so that the transaction
-  ///   is undone. For a command of yours, `run` throws an error with the `serverCode` `JOBLOST`.
+  /// - Throws: `jobLost` if the job has ended, or another worker has it by now. Let the error leave the closure, so
+  ///   that the transaction is undone. For a command of yours, `run` throws an error with the `serverCode` `JOBLOST`.
   public borrowing func complete(_ job: JobTicket) throws {
     let keys = JobKeys(job.queue)
     let running = keys.running(job.worker)
-    if tracksFields { for key in [running, keys.data, keys.notes, keys.progress, keys.errors] { useOnly([Bytes(job.id)], of: key) } }
+    if tracksFields {
+      for key in [running, keys.data, keys.notes, keys.progress, keys.errors] { useOnly([Bytes(job.id)], of: key) }
+    }
     guard try hget(running, field: job.id, as: Int.self) == job.attempt else {
-      throw TernError(.jobLost, "job \(job.id) of '\(job.queue)' is finished, or another worker has it by now", serverCode: "JOBLOST")
+      throw TernError(
+        .jobLost, "job \(job.id) of '\(job.queue)' is finished, or another worker has it by now", serverCode: "JOBLOST")
     }
     try hdel(running, fields: [job.id])
     try forgetJobs([job.id], keys)
@@ -95,7 +99,9 @@ extension Writer {
   /// Makes a job a dead letter, and frees its unique name, so that another job can replace it.
   borrowing func markFailed(_ id: Int, _ notes: JobNotes, _ error: Bytes, _ keys: JobKeys) throws {
     var notes = notes
-    if let unique = notes.unique, try hget(keys.unique, field: unique, as: Int.self) == id { try hdel(keys.unique, fields: [unique]) }
+    if let unique = notes.unique, try hget(keys.unique, field: unique, as: Int.self) == id {
+      try hdel(keys.unique, fields: [unique])
+    }
     notes.unique = nil
     try hset(keys.notes, field: id, value: notes.text)
     try hset(keys.errors, field: id, value: error)

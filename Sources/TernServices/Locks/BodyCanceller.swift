@@ -1,8 +1,8 @@
 internal import Synchronization
 internal import Tern
 
-/// Cancels a child task from any thread. Its group could only do that from the parent, which needs the program's pool, and an unstructured
-/// task would not inherit the caller's executor.
+/// Cancels a child task from any thread. Its group could only do that from the parent, which needs the program's pool,
+/// and an unstructured task would not inherit the caller's executor.
 final class BodyCanceller: @unchecked Sendable {
   /// Held during the cancellation, so that the task cannot end meanwhile.
   private let isCancelled: Mutex<Bool> = Mutex(false)

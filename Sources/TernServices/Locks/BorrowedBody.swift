@@ -1,6 +1,7 @@
 /// Passes the closure of `withLock` to a child task, which can be cancelled without the caller.
 ///
-/// The closure is not `Sendable`. That is safe because it runs once, on the caller's actor, while the caller is suspended.
+/// The closure is not `Sendable`. That is safe because it runs once, on the caller's actor, while the caller is
+/// suspended.
 final class BorrowedBody<Value: Sendable>: @unchecked Sendable {
   typealias Body = (Fence) async throws -> Value
   typealias SendableBody = @Sendable (Fence) async throws -> Value
@@ -13,8 +14,8 @@ final class BorrowedBody<Value: Sendable>: @unchecked Sendable {
     _ body: nonisolated(nonsending) (Fence) async throws -> Value, on caller: isolated (any Actor)?,
     to borrower: @Sendable (@escaping SendableBody) async throws -> Value
   ) async throws -> Value {
-    // `withoutActuallyEscaping` of a `nonisolated(nonsending)` closure crashes the compiler of Swift 6.2. An ordinary one
-    // runs on the actor `caller` if it captures it.
+    // `withoutActuallyEscaping` of a `nonisolated(nonsending)` closure crashes the compiler of Swift 6.2. An ordinary
+    // one runs on the actor `caller` if it captures it.
     try await lend(
       isolated: { fence in
         _ = caller
@@ -23,13 +24,14 @@ final class BorrowedBody<Value: Sendable>: @unchecked Sendable {
   }
 
   private static func lend(
-    isolated body: Body, on caller: isolated (any Actor)?, to borrower: @Sendable (@escaping SendableBody) async throws -> Value
+    isolated body: Body, on caller: isolated (any Actor)?,
+    to borrower: @Sendable (@escaping SendableBody) async throws -> Value
   ) async throws -> Value {
     try await withoutActuallyEscaping(body) { body in
       _ = caller
       let borrowed: BorrowedBody = BorrowedBody(body)
-      // A finished child task may be destroyed after its group has returned, and `withoutActuallyEscaping` traps if the closure is still
-      // referenced then.
+      // A finished child task may be destroyed after its group has returned, and `withoutActuallyEscaping` traps if the
+      // closure is still referenced then.
       defer { borrowed.body = nil }
       return try await borrower { fence in try await borrowed.call(fence) }
     }

@@ -31,7 +31,9 @@ final class HeldLock: Sendable {
     lease = .milliseconds(request.lease)
     pool = PoolProbe(services.clock)
     state = Mutex(State(deadline: began + lease))
-    state.withLock { $0.timer = clock.schedule(after: began + lease / Self.renewalsPerLease - clock.uptime) { self.beginRenewals() } }
+    state.withLock {
+      $0.timer = clock.schedule(after: began + lease / Self.renewalsPerLease - clock.uptime) { self.beginRenewals() }
+    }
   }
 
   /// Reads the clock, since the timer of a process that was suspended may not have fired yet.
@@ -96,7 +98,9 @@ final class HeldLock: Sendable {
     guard stop() else { return }
     cancelBody()
     let reason: String = pool.isStuck ? ", as Swift's thread pool has been stuck for \(PoolProbe.limit)" : ""
-    OwnThreads.callProgram { [self] in services.warn("a lock was lost while its task was running\(reason)", "lock", fence.lock) }
+    OwnThreads.callProgram { [self] in
+      services.warn("a lock was lost while its task was running\(reason)", "lock", fence.lock)
+    }
   }
 
   private func beginRenewals() {

@@ -1,7 +1,8 @@
 internal import Synchronization
 internal import Tern
 
-/// One instance's part in a leading task. It looks at the lock from the program's pool, so a busy instance does not take the task.
+/// One instance's part in a leading task. It looks at the lock from the program's pool, so a busy instance does not
+/// take the task.
 final class LeadershipRun: Sendable {
   /// This instance's latest attempt to lead.
   private struct Term {
@@ -23,7 +24,8 @@ final class LeadershipRun: Sendable {
     while !Task.isCancelled {
       let isAtHome: Bool = services.isLeadingNode
       do {
-        // The cluster's leader goes first, as it has the data: it waits for the lock, and the others only check from time to time.
+        // The cluster's leader goes first, as it has the data: it waits for the lock, and the others only check from
+        // time to time.
         if !isAtHome { try await clock.sleep(for: min(task.lease, .seconds(2))) }
         if try await !step(isAtHome: isAtHome) { continue }
       } catch let error as TernError where error.code == .locked {

@@ -6,7 +6,8 @@ struct LockRecord {
   var beat = 0
   var lease: Int
   var owner: Bytes
-  /// An abandoned lock expires this long after its lease if nothing takes it. This is much longer than any lease, since the clock may jump.
+  /// An abandoned lock expires this long after its lease if nothing takes it. This is much longer than any lease, since
+  /// the clock may jump.
   static let rest: Duration = .seconds(86_400)
 
   init(token: Int, lease: Int, owner: Bytes) {
@@ -18,7 +19,8 @@ struct LockRecord {
   /// Returns `nil` for any other text, which counts as a free lock.
   init?(_ text: Bytes) {
     let words = text.array.split(separator: UInt8(ascii: " "), maxSplits: 3, omittingEmptySubsequences: false)
-    guard words.count == 4, let token = Bytes(Array(words[0])).as(Int.self), let beat = Bytes(Array(words[1])).as(Int.self),
+    guard words.count == 4, let token = Bytes(Array(words[0])).as(Int.self),
+      let beat = Bytes(Array(words[1])).as(Int.self),
       let lease = Bytes(Array(words[2])).as(Int.self)
     else { return nil }
     self.init(token: token, lease: lease, owner: Bytes(Array(words[3])))
@@ -40,8 +42,8 @@ extension Writer {
   }
 }
 
-/// The keys of locks: `{tern:locks}:held:NAME`, and `{tern:locks}:token`, the last token of all locks, so that a free lock needs no
-/// key. Locks whose names have a hash tag are in the tag's slot, and have a token of their own there.
+/// The keys of locks: `{tern:locks}:held:NAME`, and `{tern:locks}:token`, the last token of all locks, so that a free
+/// lock needs no key. Locks whose names have a hash tag are in the tag's slot, and have a token of their own there.
 package enum LockKeys {
   private static let keys = ModuleKeys("locks")
   private static let token = Bytes("{tern:locks}:token")

@@ -22,7 +22,9 @@ private let script: ServerScript = ServerScript(
     return hold()
     """)
 
-private func start(_ operation: String, _ owner: Bytes) -> ScriptWords { ScriptWords(operation, owner, LockRecord.rest.wholeMilliseconds) }
+private func start(_ operation: String, _ owner: Bytes) -> ScriptWords {
+  ScriptWords(operation, owner, LockRecord.rest.wholeMilliseconds)
+}
 
 extension TakeLock: ScriptedCommand {
   package var scriptCall: ServerScript.Call {
@@ -39,11 +41,15 @@ extension TakeLock: ScriptedCommand {
 }
 
 extension KeepLock: ScriptedCommand {
-  package var scriptCall: ServerScript.Call { ServerScript.Call(script, keys: keys.map(\.array), start("keep", owner).all) }
+  package var scriptCall: ServerScript.Call {
+    ServerScript.Call(script, keys: keys.map(\.array), start("keep", owner).all)
+  }
   package func output(of reply: Reply) -> Bool { reply[0].integer == 1 }
 }
 
 extension FreeLock: ScriptedCommand {
-  package var scriptCall: ServerScript.Call { ServerScript.Call(script, keys: keys.map(\.array), start("free", owner).all) }
+  package var scriptCall: ServerScript.Call {
+    ServerScript.Call(script, keys: keys.map(\.array), start("free", owner).all)
+  }
   package func output(of reply: Reply) -> Bool { reply[0].integer == 1 }
 }

@@ -12,7 +12,9 @@ extension NodeServiceStore {
   var keyspace: any KeyspaceLeading { Self.keyspace(of: store) }
 
   func hasLocally(_ key: Bytes) async -> Bool {
-    func look() throws -> Bool { try store.read(database: 0, fileID: #fileID, line: #line) { try $0.get(key, as: Bytes.self) != nil } }
+    func look() throws -> Bool {
+      try store.read(database: 0, fileID: #fileID, line: #line) { try $0.get(key, as: Bytes.self) != nil }
+    }
     guard let node = store as? Node else { return (try? look()) ?? false }
     return (try? await node.whenUnlocked(until: clock.now + .milliseconds(100), look)) ?? false
   }

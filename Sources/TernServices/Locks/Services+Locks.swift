@@ -3,11 +3,12 @@ public import Tern
 extension Services {
   /// Runs `body` while no other task of any instance holds the lock.
   ///
-  /// The lock is renewed while `body` runs. If that fails for a whole `lease`, the task of `body` is cancelled, and others can take the
-  /// lock a quarter of a lease later. Clock jumps do not matter. ``Fence`` protects against late writes of a suspended process.
+  /// The lock is renewed while `body` runs. If that fails for a whole `lease`, the task of `body` is cancelled, and
+  /// others can take the lock a quarter of a lease later. Clock jumps do not matter. ``Fence`` protects against late
+  /// writes of a suspended process.
   ///
-  /// Tern's own threads renew and cancel, so `body` may compute or block. They stop renewing when Swift's pool has had no free thread for ten
-  /// minutes.
+  /// Tern's own threads renew and cancel, so `body` may compute or block. They stop renewing when Swift's pool has had
+  /// no free thread for ten minutes.
   ///
   /// - Parameters:
   ///   - name: any bytes.
@@ -32,7 +33,8 @@ extension Services {
     return try await held.run(body) { await release(lock, owner: held.owner, lease: held.lease) }
   }
 
-  /// Repeats a request that a broken connection or a mirror's return has cut off. Otherwise others would wait for the end of the lease.
+  /// Repeats a request that a broken connection or a mirror's return has cut off. Otherwise others would wait for the
+  /// end of the lease.
   ///
   /// - Returns: false if it is certain that the owner did not have the lock
   @discardableResult
@@ -48,8 +50,9 @@ extension Services {
     return true
   }
 
-  /// Admits code that is suspected of crashing its process: one suspect at a time in the cluster, until the result is released.
-  /// A suspect job keeps its turn until it ends, which may take hours. Once it has survived two trial periods, a second lock takes over.
+  /// Admits code that is suspected of crashing its process: one suspect at a time in the cluster, until the result is
+  /// released. A suspect job keeps its turn until it ends, which may take hours. Once it has survived two trial
+  /// periods, a second lock takes over.
   ///
   /// - Returns: nil while the cluster needs this instance
   /// - Throws: `locked` during the trial of another suspect
@@ -69,7 +72,8 @@ extension Services {
     return nil
   }
 
-  /// The committed state of a lock. A mark that a failover can undo might return later, and would then seem older than it is.
+  /// The committed state of a lock. A mark that a failover can undo might return later, and would then seem older than
+  /// it is.
   func holder(of lock: Bytes) async throws -> LockRecord? {
     let key: Bytes = LockKeys.held(lock)
     if ShortcutPlants.has(.lockTrustsOwnData) { return try await store.string(at: key).flatMap { LockRecord($0) } }
@@ -92,7 +96,9 @@ extension Services {
       var state: LockState = try await send(request)
       // A failover has used up much of the lease. Asking again renews it.
       let now: Duration = clock.uptime
-      if state.isYours, now - began > .milliseconds(request.lease / 2), let renewed: LockState = try? await send(request) {
+      if state.isYours, now - began > .milliseconds(request.lease / 2),
+        let renewed: LockState = try? await send(request)
+      {
         began = now
         state = renewed
       }
@@ -114,7 +120,8 @@ extension Services {
   /// Waits in the program's pool, so that a task that cannot run does not ask for the lock.
   ///
   /// - Throws: `locked`.
-  func take(_ lock: Bytes, _ lease: Duration, _ limit: Duration?, by sender: LockSender? = nil) async throws -> HeldLock {
+  func take(_ lock: Bytes, _ lease: Duration, _ limit: Duration?, by sender: LockSender? = nil) async throws -> HeldLock
+  {
     var request = TakeLock(lock: lock, owner: Names.unique(), lease: Int(lease.wholeMilliseconds))
     let end = limit.map { clock.uptime + $0 }
     var isUnknown = false
@@ -154,7 +161,9 @@ extension Services {
       let left = end.map { max(.zero, $0 - clock.uptime) } ?? .seconds(1)
       try await clock.sleep(for: min(.milliseconds(pause), left))
       if left <= .milliseconds(pause) { return }
-      guard let text: Bytes = try? await store.withCurrent({ try await $0.string(at: key) }), LockRecord(text)?.mark == mark else { return }
+      guard let text: Bytes = try? await store.withCurrent({ try await $0.string(at: key) }),
+        LockRecord(text)?.mark == mark
+      else { return }
     }
   }
 }

@@ -18,12 +18,16 @@ public struct RateLimit: Codable, Hashable, Sendable {
     self.length = Int(min(max(.milliseconds(10), length), .seconds(1 << 32)).wholeMilliseconds)
   }
 
-  /// At most `limit` in any span of time as long as `window`, wherever it begins. It may take a tenth of the window longer until there is
-  /// room again.
-  public static func slidingWindow(_ limit: Int, per window: Duration) -> RateLimit { RateLimit(.window, limit, window) }
+  /// At most `limit` in any span of time as long as `window`, wherever it begins. It may take a tenth of the window
+  /// longer until there is room again.
+  public static func slidingWindow(_ limit: Int, per window: Duration) -> RateLimit {
+    RateLimit(.window, limit, window)
+  }
 
   /// A bucket that is refilled steadily: at most `limit` at once, and `limit` in each `interval` in the long run.
-  public static func tokenBucket(_ limit: Int, refilledIn interval: Duration) -> RateLimit { RateLimit(.bucket, limit, interval) }
+  public static func tokenBucket(_ limit: Int, refilledIn interval: Duration) -> RateLimit {
+    RateLimit(.bucket, limit, interval)
+  }
 }
 
 /// Whether a request is allowed, and the figures for the client.
@@ -44,11 +48,13 @@ public struct RateDecision: Codable, Hashable, Sendable {
   /// How long until the same request would be allowed; zero if it is.
   public var retryIn: Duration { .milliseconds(retry) }
 
-  /// The usual HTTP headers: `RateLimit-Limit`, `RateLimit-Remaining` and `RateLimit-Reset`, and for a refusal `Retry-After`. Times are in
-  /// whole seconds, rounded up.
+  /// The usual HTTP headers: `RateLimit-Limit`, `RateLimit-Remaining` and `RateLimit-Reset`, and for a refusal
+  /// `Retry-After`. Times are in whole seconds, rounded up.
   public var headers: [(name: String, value: String)] {
     func seconds(_ milliseconds: Int) -> String { "\((milliseconds + 999) / 1000)" }
-    var headers = [("RateLimit-Limit", "\(limit)"), ("RateLimit-Remaining", "\(remaining)"), ("RateLimit-Reset", seconds(reset))]
+    var headers = [
+      ("RateLimit-Limit", "\(limit)"), ("RateLimit-Remaining", "\(remaining)"), ("RateLimit-Reset", seconds(reset)),
+    ]
     if !isAllowed { headers.append(("Retry-After", seconds(max(1, retry)))) }
     return headers.map { (name: $0.0, value: $0.1) }
   }
@@ -82,7 +88,9 @@ package struct TakeRate: CustomCommand {
 
   /// What the request takes from a bucket, in microseconds.
   var price: Int {
-    Int(clamping: Int64((Double(rule.length * 1000) / Double(rule.limit) * Double(min(max(0, cost), rule.limit + 1))).rounded(.up)))
+    Int(
+      clamping: Int64(
+        (Double(rule.length * 1000) / Double(rule.limit) * Double(min(max(0, cost), rule.limit + 1))).rounded(.up)))
   }
 
   /// Also returns the key's new value and its lifetime, if it changes.
@@ -100,7 +108,8 @@ package struct TakeRate: CustomCommand {
       let isAllowed = missing + price <= length
       let after = isAllowed ? missing + price : missing
       let decision = RateDecision(
-        isAllowed: isAllowed, limit: rule.limit, remaining: Int(Double(length - after) / Double(length) * Double(rule.limit) + 1e-6),
+        isAllowed: isAllowed, limit: rule.limit,
+        remaining: Int(Double(length - after) / Double(length) * Double(rule.limit) + 1e-6),
         reset: (after + 999) / 1000, retry: isAllowed ? 0 : (missing + price - length + 999) / 1000)
       return (decision, isAllowed && price > 0 ? (Bytes(now * 1000 + after), after / 1000 + 1) : nil)
     }

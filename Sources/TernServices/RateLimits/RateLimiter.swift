@@ -26,7 +26,8 @@ public struct RateLimiter: Sendable {
   ///   - cost: how much the request counts; 0 only checks.
   /// - Throws: errors of a command.
   public func take(_ client: some KeyspaceBytes, cost: Int = 1) async throws -> RateDecision {
-    let decision = try await services.run(TakeRate(limiter: name, client: Bytes(client), rule: rule, cost: cost), durability: .async)
+    let decision = try await services.run(
+      TakeRate(limiter: name, client: Bytes(client), rule: rule, cost: cost), durability: .async)
     (decision.isAllowed ? allowed : refused).add()
     return decision
   }
@@ -42,5 +43,7 @@ extension Services {
   /// ```
   ///
   /// - Parameter name: any bytes.
-  public func rateLimiter(_ name: some KeyspaceBytes, _ rule: RateLimit) -> RateLimiter { RateLimiter(self, Bytes(name), rule) }
+  public func rateLimiter(_ name: some KeyspaceBytes, _ rule: RateLimit) -> RateLimiter {
+    RateLimiter(self, Bytes(name), rule)
+  }
 }

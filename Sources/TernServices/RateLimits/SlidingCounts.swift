@@ -1,5 +1,6 @@
-/// How much happened in each tenth of a window, the newest first: `SLICE COUNT COUNT …`. The oldest tenth, of which only a part is in the
-/// window, counts as a whole. So a window never has more than allowed, and takes little room however great the limit is.
+/// How much happened in each tenth of a window, the newest first: `SLICE COUNT COUNT …`. The oldest tenth, of which
+/// only a part is in the window, counts as a whole. So a window never has more than allowed, and takes little room
+/// however great the limit is.
 package struct SlidingCounts {
   static let parts = 10
   private let slice: Int
@@ -15,7 +16,8 @@ package struct SlidingCounts {
     // If the clock was set back a little, the counts stay. After more than a window, counting starts over.
     guard stored <= current + Self.parts else { return }
     newest = max(current, stored)
-    counts = Array((Array(repeating: 0, count: min(newest - stored, Self.parts + 1)) + numbers.dropFirst()).prefix(Self.parts + 1))
+    counts = Array(
+      (Array(repeating: 0, count: min(newest - stored, Self.parts + 1)) + numbers.dropFirst()).prefix(Self.parts + 1))
   }
 
   static func slice(of length: Int) -> Int { max(1, (length + parts - 1) / parts) }
@@ -47,7 +49,8 @@ package struct SlidingCounts {
     }
     let last = counts.firstIndex { $0 > 0 }
     return RateDecision(
-      isAllowed: isAllowed, limit: limit, remaining: max(0, limit - sum - (isAllowed ? cost : 0)), reset: last.map(leaves) ?? 0,
+      isAllowed: isAllowed, limit: limit, remaining: max(0, limit - sum - (isAllowed ? cost : 0)),
+      reset: last.map(leaves) ?? 0,
       retry: retry)
   }
 }

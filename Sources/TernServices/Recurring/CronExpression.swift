@@ -7,12 +7,13 @@ internal import TernWire
   public import Foundation
 #endif
 
-/// Times by the calendar, in the syntax of crontab(5): minute, hour, day of the month, month, day of the week. A sixth field in front holds
-/// seconds. `*/5`, `1-5`, `mon,fri`, `mon-sun`, `@daily` and the like are understood. If both days are restricted, either is enough. A step
-/// starts again with its field, so `*/60` minutes are every hour, and `*/90` is an error.
+/// Times by the calendar, in the syntax of crontab(5): minute, hour, day of the month, month, day of the week. A sixth
+/// field in front holds seconds. `*/5`, `1-5`, `mon,fri`, `mon-sun`, `@daily` and the like are understood. If both days
+/// are restricted, either is enough. A step starts again with its field, so `*/60` minutes are every hour, and `*/90`
+/// is an error.
 ///
-/// When clocks are set forward, a time that does not exist becomes the moment of the change. When they are set back, a time that comes
-/// twice counts once. Expressions for every hour (`*` or `*/n`) just go on in both cases.
+/// When clocks are set forward, a time that does not exist becomes the moment of the change. When they are set back, a
+/// time that comes twice counts once. Expressions for every hour (`*` or `*/n`) just go on in both cases.
 public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
   /// As it was written.
   public let description: String
@@ -27,7 +28,9 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
   /// - Throws: `configuration` if it is invalid, or if no date matches it, as with 30 February.
   public init(_ text: String, timeZone: TimeZone = .gmt) throws(TernError) {
     var fields = text.split(whereSeparator: \.isWhitespace).map { $0.lowercased() }
-    if fields.count == 1, let meaning = Self.names[fields[0]] { fields = meaning.split(separator: " ").map(String.init) }
+    if fields.count == 1, let meaning = Self.names[fields[0]] {
+      fields = meaning.split(separator: " ").map(String.init)
+    }
     if fields.count == 5 { fields.insert("0", at: 0) }
     guard fields.count == 6 else {
       throw TernError(.configuration, "'\(text)' is not a cron expression: it needs 5 fields, or 6 with seconds")
@@ -37,7 +40,8 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
     hours = try Self.field(fields[2], 0...23, "hours", in: text)
     days = try Self.field(fields[3], 1...31, "days of the month", in: text)
     months = try Self.field(fields[4], 1...12, "months", Self.monthNames, in: text)
-    let week = try Self.field(fields[5], 0...7, "days of the week", ["sun", "mon", "tue", "wed", "thu", "fri", "sat"], in: text)
+    let week = try Self.field(
+      fields[5], 0...7, "days of the week", ["sun", "mon", "tue", "wed", "thu", "fri", "sat"], in: text)
     // Sunday is 0 and 7.
     weekdays = week | week >> 7
     isEveryHour = fields[2].hasPrefix("*")
@@ -49,7 +53,8 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
 
   private static let monthNames = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"]
   private static let names = [
-    "@yearly": "0 0 1 1 *", "@annually": "0 0 1 1 *", "@monthly": "0 0 1 * *", "@weekly": "0 0 * * 0", "@daily": "0 0 * * *",
+    "@yearly": "0 0 1 1 *", "@annually": "0 0 1 1 *", "@monthly": "0 0 1 * *", "@weekly": "0 0 * * 0",
+    "@daily": "0 0 * * *",
     "@midnight": "0 0 * * *", "@hourly": "0 * * * *",
   ]
 
@@ -58,10 +63,12 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
     _ field: String, _ range: ClosedRange<Int>, _ what: String, _ names: [String] = [], in text: String
   ) throws(TernError) -> UInt64 {
     let wrong = TernError(
-      .configuration, "'\(text)': '\(field)' is wrong for \(what), which are \(range.lowerBound) to \(range.upperBound)")
+      .configuration, "'\(text)': '\(field)' is wrong for \(what), which are \(range.lowerBound) to \(range.upperBound)"
+    )
     func number(_ word: Substring) throws(TernError) -> Int {
       if let place = names.firstIndex(of: String(word)) { return place + range.lowerBound }
-      guard word.utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }), let value = Int(word), range.contains(value)
+      guard word.utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }), let value = Int(word),
+        range.contains(value)
       else { throw wrong }
       return value
     }
@@ -74,7 +81,9 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
       if halves.count == 2 {
         guard let value = Int(halves[1]), value > 0 else { throw wrong }
         guard value <= period else {
-          throw TernError(.configuration, "'\(text)': a step of \(what) is at most \(period); for a longer interval, use Schedule.every")
+          throw TernError(
+            .configuration,
+            "'\(text)': a step of \(what) is at most \(period); for a longer interval, use Schedule.every")
         }
         step = value
       }
@@ -104,7 +113,9 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
   }
 
   /// The time zone's offset from GMT, in seconds.
-  private func offset(_ time: Int64) -> Int64 { Int64(timeZone.secondsFromGMT(for: Date(timeIntervalSince1970: Double(time)))) }
+  private func offset(_ time: Int64) -> Int64 {
+    Int64(timeZone.secondsFromGMT(for: Date(timeIntervalSince1970: Double(time))))
+  }
 
   func next(after time: Int64) -> Int64? {
     let own = offset(time)
@@ -173,7 +184,9 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
     }
     let (hour, minute) = (second / 3600, second / 60 % 60)
     if hours >> UInt64(hour) & 1 == 1 {
-      if minutes >> UInt64(minute) & 1 == 1, let found = first(seconds, from: second % 60) { return hour * 3600 + minute * 60 + found }
+      if minutes >> UInt64(minute) & 1 == 1, let found = first(seconds, from: second % 60) {
+        return hour * 3600 + minute * 60 + found
+      }
       if let next = first(minutes, from: minute + 1) { return hour * 3600 + next * 60 + seconds.trailingZeroBitCount }
     }
     guard let next = first(hours, from: hour + 1) else { return nil }

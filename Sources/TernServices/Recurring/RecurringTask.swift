@@ -7,8 +7,8 @@ public import Tern
   public import Foundation
 #endif
 
-/// A task that runs at certain times, on one instance: ``Services/recurring(_:_:missed:retries:lease:_:)`` returns it. Run it as
-/// a service on every instance.
+/// A task that runs at certain times, on one instance: ``Services/recurring(_:_:missed:retries:lease:_:)`` returns it.
+/// Run it as a service on every instance.
 public struct RecurringTask: Service {
   let services: Services
   let name: Bytes
@@ -28,7 +28,8 @@ public struct RecurringTask: Service {
     }
   }
 
-  /// Keeps all instances from starting slots until ``resume()``. A running slot continues. The slots of the pause count as missed.
+  /// Keeps all instances from starting slots until ``resume()``. A running slot continues. The slots of the pause count
+  /// as missed.
   ///
   /// - Throws: as ``JobQueue/pause()``.
   public func pause() async throws { try await worker.queue.pause() }
@@ -48,14 +49,17 @@ public struct RecurringTask: Service {
     while !Task.isCancelled {
       let began = services.clock.uptime
       let answer = try? await services.run(clock.request)
-      let pause = answer.map { clock.answered($0, after: Int((services.clock.uptime - began).wholeMilliseconds)) } ?? clock.failed()
+      let pause =
+        answer.map { clock.answered($0, after: Int((services.clock.uptime - began).wholeMilliseconds)) }
+        ?? clock.failed()
       if pause > 0 { try? await services.clock.sleep(for: .milliseconds(pause)) }
     }
   }
 }
 
 extension Services {
-  /// A task that runs at certain times, its slots. Each slot is queued once in the whole cluster, and runs on one instance at a time.
+  /// A task that runs at certain times, its slots. Each slot is queued once in the whole cluster, and runs on one
+  /// instance at a time.
   ///
   /// ```swift
   /// let report = services.recurring("report", try .cron("0 6 * * mon-fri", in: "Europe/Berlin")) { slot, _ in
@@ -64,19 +68,22 @@ extension Services {
   /// let group = ServiceGroup(services: [node, report], logger: logger)
   /// ```
   ///
-  /// By default a slot starts **at least once**: like a job, it starts again if it throws, if a shutdown cancels it, or if its instance dies
-  /// or loses the leader for a whole `lease`. With `retries: .atMostOnce` it starts **at most once**, and an interrupted slot stays unfinished.
+  /// By default a slot starts **at least once**: like a job, it starts again if it throws, if a shutdown cancels it, or
+  /// if its instance dies or loses the leader for a whole `lease`. With `retries: .atMostOnce` it starts **at most
+  /// once**, and an interrupted slot stays unfinished.
   ///
-  /// Unless `missed` is ``MissedSlots/runAll``, a slot is skipped while the previous run continues. If the leader's clock is set back by more
-  /// than ten minutes, the slots of that time are queued again.
+  /// Unless `missed` is ``MissedSlots/runAll``, a slot is skipped while the previous run continues. If the leader's
+  /// clock is set back by more than ten minutes, the slots of that time are queued again.
   ///
   /// - Parameters:
   ///   - name: any bytes; the same on every instance.
-  ///   - missed: what happens to slots that no instance could run in time. After a change of `schedule`, only the slots that the
-  ///     previous schedule also had count as missed.
-  ///   - retries: how often a slot is tried before it becomes a dead letter, or ``JobRetries/atMostOnce``. The same on every instance.
+  ///   - missed: what happens to slots that no instance could run in time. After a change of `schedule`, only the slots
+  ///     that the previous schedule also had count as missed.
+  ///   - retries: how often a slot is tried before it becomes a dead letter, or ``JobRetries/atMostOnce``. The same on
+  ///     every instance.
   ///   - lease: how long it takes until another instance repeats the run of one that has died.
-  ///   - body: receives the slot's time, and a context. With its ticket, writes can complete the run in one transaction (`db.complete`).
+  ///   - body: receives the slot's time, and a context. With its ticket, writes can complete the run in one transaction
+  ///     (`db.complete`).
   public func recurring(
     _ name: some KeyspaceBytes, _ schedule: Schedule, missed: MissedSlots = .runLatest,
     retries: JobRetries = JobRetries(attempts: 3, longest: .seconds(60)), lease: Duration = .seconds(15),
@@ -94,7 +101,8 @@ extension Services {
   /// ``JobQueue/worker(concurrency:lease:grace:timeLimit:_:)``.
   public func recurring(
     _ name: some KeyspaceBytes, _ schedule: Schedule, missed: MissedSlots = .runLatest,
-    retries: JobRetries = JobRetries(attempts: 3, longest: .seconds(60)), lease: Duration = .seconds(15), timeLimit: Duration,
+    retries: JobRetries = JobRetries(attempts: 3, longest: .seconds(60)), lease: Duration = .seconds(15),
+    timeLimit: Duration,
     _ body: @escaping @Sendable (Date, JobContext) async throws -> Void
   ) -> RecurringTask {
     var task: RecurringTask = recurring(name, schedule, missed: missed, retries: retries, lease: lease, body)

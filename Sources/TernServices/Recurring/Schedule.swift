@@ -15,19 +15,25 @@ public struct Schedule: Hashable, Sendable {
   }
   private let kind: Kind
 
-  /// At every multiple of `interval` since 1970, so that all instances agree: `.every(.seconds(900))` is at :00, :15, :30 and :45. At least
-  /// 0.1 s.
-  public static func every(_ interval: Duration) -> Schedule { Schedule(kind: .interval(max(100, interval.wholeMilliseconds))) }
+  /// At every multiple of `interval` since 1970, so that all instances agree: `.every(.seconds(900))` is at :00, :15,
+  /// :30 and :45. At least 0.1 s.
+  public static func every(_ interval: Duration) -> Schedule {
+    Schedule(kind: .interval(max(100, interval.wholeMilliseconds)))
+  }
 
   /// By the calendar of a named time zone: `try .cron("30 3 * * mon-fri", in: "Europe/Berlin")`.
   ///
-  /// - Throws: `configuration` for an invalid expression (``CronExpression``) or an unknown zone. A program that imports only
-  ///   FoundationEssentials knows no zones but GMT and UTC.
+  /// - Throws: `configuration` for an invalid expression (``CronExpression``) or an unknown zone. A program that
+  ///   imports only FoundationEssentials knows no zones but GMT and UTC.
   public static func cron(_ expression: String, in zoneName: String) throws(TernError) -> Schedule {
     // FoundationEssentials does not know the name UTC.
-    if let zone: TimeZone = zoneName == "UTC" ? .gmt : TimeZone(identifier: zoneName) { return try cron(expression, in: zone) }
+    if let zone: TimeZone = zoneName == "UTC" ? .gmt : TimeZone(identifier: zoneName) {
+      return try cron(expression, in: zone)
+    }
     let hasZones: Bool = TimeZone(identifier: "Europe/London") != nil
-    let advice: String = hasZones ? "use a name such as Europe/Berlin" : "this program has no time zone data; add `import Foundation` to it"
+    let advice: String =
+      hasZones
+      ? "use a name such as Europe/Berlin" : "this program has no time zone data; add `import Foundation` to it"
     throw TernError(.configuration, "'\(expression)': the time zone '\(zoneName)' is unknown: \(advice)")
   }
 
@@ -117,7 +123,8 @@ package struct TickSchedule: AssumingCommand, RunsWhenMemoryIsFull {
     package var last: Int
     /// The leader's clock, in milliseconds since 1970.
     package var now: Int
-    /// The stored `Schedule.text`, or an empty text. nil if the leader is of an older release, which refuses that argument.
+    /// The stored `Schedule.text`, or an empty text. nil if the leader is of an older release, which refuses that
+    /// argument.
     package var schedule: String?
     package var isPaused: Bool?
   }
@@ -148,7 +155,8 @@ package struct TickSchedule: AssumingCommand, RunsWhenMemoryIsFull {
     try db.set(key, next)
     for slot in slots {
       let payload = Bytes(try db.coder.encode(ScheduledSlot(time: slot)))
-      _ = try db.addJob(JobKeys(Self.queue(of: task)), payload, delay: 0, priority: 0, unique: isExclusive ? "slot" : nil)
+      _ = try db.addJob(
+        JobKeys(Self.queue(of: task)), payload, delay: 0, priority: 0, unique: isExclusive ? "slot" : nil)
     }
     return Answer(last: next, now: now, schedule: text)
   }

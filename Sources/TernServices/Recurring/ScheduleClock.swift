@@ -2,8 +2,9 @@ package import Tern
 
 /// One instance's side of `TickSchedule`, without clocks, tasks or a network: what to send next, and when.
 ///
-/// A deploy may have changed the schedule. So a slot from before this instance's start counts as missed only if the stored schedule has it
-/// too. The instance stores its own schedule once those slots are handled, or another one that starts with it would take them for missed.
+/// A deploy may have changed the schedule. So a slot from before this instance's start counts as missed only if the
+/// stored schedule has it too. The instance stores its own schedule once those slots are handled, or another one that
+/// starts with it would take them for missed.
 package struct ScheduleClock: Sendable {
   private let schedule: Schedule
   private let missed: MissedSlots

@@ -1,6 +1,7 @@
 public import Tern
 
-/// Data that a service keeps for its users between requests, on all instances: ``Services/sessions(_:of:lifetime:)`` returns it.
+/// Data that a service keeps for its users between requests, on all instances: ``Services/sessions(_:of:lifetime:)``
+/// returns it.
 ///
 /// A session ends when it has not been used for its lifetime, and not before.
 public struct Sessions<Value: Codable & Sendable>: Sendable {
@@ -24,13 +25,15 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
     return id
   }
 
-  /// Returns the session with this id, and renews its lifetime; `nil` if there is none. The read is linearizable, so that a user who has just
-  /// signed in is known everywhere.
+  /// Returns the session with this id, and renews its lifetime; `nil` if there is none. The read is linearizable, so
+  /// that a user who has just signed in is known everywhere.
   ///
-  /// It also returns `nil` if this version of the program cannot read the session, and logs why. The session stays, for other instances.
+  /// It also returns `nil` if this version of the program cannot read the session, and logs why. The session stays, for
+  /// other instances.
   public func use(_ id: String) async throws -> Value? { try await stored(id).flatMap(readable) }
 
-  /// Replaces the session's value. Stored fields that `Value` does not know survive. Returns false if the session has ended.
+  /// Replaces the session's value. Stored fields that `Value` does not know survive. Returns false if the session has
+  /// ended.
   ///
   /// - Throws: `newerVersion` if a newer version of the program has written the session; errors of a command.
   @discardableResult
@@ -45,14 +48,16 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
     return false
   }
 
-  /// Changes the session's value. If another request changes it at the same time, `change` is called again with the new one, so that no
-  /// change is lost. Stored fields that `Value` does not know survive.
+  /// Changes the session's value. If another request changes it at the same time, `change` is called again with the new
+  /// one, so that no change is lost. Stored fields that `Value` does not know survive.
   ///
   /// - Returns: the new value; nil if the session has ended.
-  /// - Throws: `newerVersion` or `notConvertible` if this version of the program cannot read the session; errors of `change` and
-  ///   a command.
+  /// - Throws: `newerVersion` or `notConvertible` if this version of the program cannot read the session; errors of
+  ///   `change` and a command.
   @discardableResult
-  public nonisolated(nonsending) func update(_ id: String, _ change: (inout Value) throws -> Void) async throws -> Value? {
+  public nonisolated(nonsending) func update(_ id: String, _ change: (inout Value) throws -> Void) async throws
+    -> Value?
+  {
     while let old = try await stored(id) {
       var value = try decoded(old)
       try change(&value)

@@ -12,21 +12,29 @@ struct NodeServiceStore: ServiceStore {
   var pollInterval: Duration { node == nil ? .milliseconds(20) : .seconds(1) }
   var isLeading: Bool { (try? node?.topology)?.role == .primary }
 
-  nonisolated(nonsending) func withCurrent<Value>(_ body: nonisolated(nonsending) (any ServiceStore) async throws -> Value) async throws
+  nonisolated(nonsending) func withCurrent<Value>(
+    _ body: nonisolated(nonsending) (any ServiceStore) async throws -> Value
+  ) async throws
     -> Value
   {
     guard let node else { return try await body(self) }
-    return try await node.leader.following({ try await body(self) }, there: { try await body(ClusterServiceStore(cluster: $0)) })
+    return try await node.leader.following(
+      { try await body(self) }, there: { try await body(ClusterServiceStore(cluster: $0)) })
   }
 
-  func run<Command: CustomCommand>(_ command: Command, within limit: Duration?, durability: Node.Durability?) async throws -> Command.Output
+  func run<Command: CustomCommand>(_ command: Command, within limit: Duration?, durability: Node.Durability?)
+    async throws -> Command.Output
   {
     try await Self.leader(of: store, limit, durability).run(command)
   }
 
-  nonisolated(nonsending) func string(at key: Bytes) async throws -> Bytes? { try await read { try $0.get(key, as: Bytes.self) } }
+  nonisolated(nonsending) func string(at key: Bytes) async throws -> Bytes? {
+    try await read { try $0.get(key, as: Bytes.self) }
+  }
 
-  nonisolated(nonsending) func entry(for key: Bytes, tags: [String], inCache name: Bytes) async throws -> (CacheEntry?, Int64) {
+  nonisolated(nonsending) func entry(for key: Bytes, tags: [String], inCache name: Bytes) async throws -> (
+    CacheEntry?, Int64
+  ) {
     try await store.read(.local) { db in (try db.cacheEntry(CacheKeys(name), key), db.unixMilliseconds) }
   }
 
@@ -43,7 +51,9 @@ struct NodeServiceStore: ServiceStore {
     try await read { try QueueSight(keys, withWorkers: withWorkers, in: $0) }
   }
 
-  nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws -> KeyChanges? {
+  nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws
+    -> KeyChanges?
+  {
     guard let node else { return nil }
     return try await node.whenUnlocked { try KeyChanges(keys, on: node, changed: changed) }
   }
@@ -53,7 +63,9 @@ struct NodeServiceStore: ServiceStore {
     return try await node.whenUnlocked { node.expendability }
   }
 
-  nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout LaneChanges) async throws -> [LaneSight] {
+  nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout LaneChanges) async throws
+    -> [LaneSight]
+  {
     changes.topics = nil
     // One read for each lane, as a simulation's `slotCheck` demands.
     var sights: [LaneSight] = []
@@ -73,7 +85,8 @@ struct NodeServiceStore: ServiceStore {
     return try await node.whenUnlocked { try node.peek(body) }
   }
 
-  private static func leader(of store: some KeyspaceTransacting, _ limit: Duration?, _ durability: Node.Durability?) -> any KeyspaceLeading
+  private static func leader(of store: some KeyspaceTransacting, _ limit: Duration?, _ durability: Node.Durability?)
+    -> any KeyspaceLeading
   {
     store.leader(database: 0, within: limit, durability: durability)
   }

@@ -10,23 +10,31 @@ protocol ServiceStore: LockStore {
   var types: TypeRegistry? { get }
 
   /// Runs `body` on the store that has the data now. A mirror's switch or return makes it run again.
-  nonisolated(nonsending) func withCurrent<Value>(_ body: nonisolated(nonsending) (any ServiceStore) async throws -> Value) async throws
+  nonisolated(nonsending) func withCurrent<Value>(
+    _ body: nonisolated(nonsending) (any ServiceStore) async throws -> Value
+  ) async throws
     -> Value
 
-  func run<Command: CustomCommand>(_ command: Command, within limit: Duration?, durability: Node.Durability?) async throws -> Command.Output
+  func run<Command: CustomCommand>(_ command: Command, within limit: Duration?, durability: Node.Durability?)
+    async throws -> Command.Output
   nonisolated(nonsending) func string(at key: Bytes) async throws -> Bytes?
   /// - Returns: also the store's time, in milliseconds since 1970
-  nonisolated(nonsending) func entry(for key: Bytes, tags: [String], inCache name: Bytes) async throws -> (CacheEntry?, Int64)
+  nonisolated(nonsending) func entry(for key: Bytes, tags: [String], inCache name: Bytes) async throws -> (
+    CacheEntry?, Int64
+  )
   nonisolated(nonsending) func use(_ session: UseSession) async throws -> Bytes?
   nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueSight
   /// Returns nil if the keys must be polled.
-  nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws -> KeyChanges?
+  nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws
+    -> KeyChanges?
   nonisolated(nonsending) func expendability() async throws -> Expendability
 
   /// - Parameters:
-  ///   - isRound: includes every lane, with its delayed jobs and its workers. Otherwise the call waits a moment for new jobs.
+  ///   - isRound: includes every lane, with its delayed jobs and its workers. Otherwise the call waits a moment for new
+  ///     jobs.
   ///   - changes: the caller keeps it between calls
-  nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout LaneChanges) async throws -> [LaneSight]
+  nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout LaneChanges) async throws
+    -> [LaneSight]
 }
 
 /// The state of one lane of a partitioned queue.

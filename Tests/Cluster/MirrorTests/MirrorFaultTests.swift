@@ -5,8 +5,8 @@ import Testing
 @testable import MirrorTrials
 @testable import TernNode
 
-/// Sequences of faults that the trials find in fewer than one of a hundred seeds. Where they can, they look at the target before the
-/// audit of a switch repairs it.
+/// Sequences of faults that the trials find in fewer than one of a hundred seeds. Where they can, they look at the
+/// target before the audit of a switch repairs it.
 @Suite final class MirrorFaultTests {
   private let scene: Scene = Scene()
   private var shard: ModelShard { scene.cluster.shards[0] }
@@ -166,7 +166,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ["RPUSH {3}k a b", "LMOVE {3}k {3}k LEFT RIGHT", "LRANGE {3}k 0 -1"], ["SADD {3}k a b", "SADD {3}k c", "SORT {3}k ALPHA"],
+    ["RPUSH {3}k a b", "LMOVE {3}k {3}k LEFT RIGHT", "LRANGE {3}k 0 -1"],
+    ["SADD {3}k a b", "SADD {3}k c", "SORT {3}k ALPHA"],
     ["ZADD {3}k 1 a 2 b", "ZADD {3}k 3 b", "ZRANGEBYSCORE {3}k 1 2"],
   ])
   func `a switch repairs a collection whose order, members or scores differ`(commands: [String]) {
@@ -181,7 +182,10 @@ import Testing
   func `a switch to a shard that may evict must be forced`(policy: String) {
     scene.cluster.shards[2].call([words("CONFIG SET maxmemory-policy \(policy)")])
     #expect(!scene.switchOver() && scene.refusal.contains(policy))
-    #expect(scene.status?.obstacles == ["shard2:1 evicts keys when it is full: its maxmemory-policy is \(policy) instead of noeviction"])
+    #expect(
+      scene.status?.obstacles == [
+        "shard2:1 evicts keys when it is full: its maxmemory-policy is \(policy) instead of noeviction"
+      ])
     #expect(scene.switchOver(isForced: true))
   }
 

@@ -85,9 +85,14 @@ import Testing
   @Test(arguments: [1, 7, .max])
   func `commands have their keys and databases`(split: Int) throws {
     let found = try effects(
-      ["SELECT 2", "MULTI", "SET a 1", "RENAME a b", "EXEC", "PUBLISH a b", "SUNIONSTORE d x y", "MOVE d 5", "FLUSHDB"], split: split
+      [
+        "SELECT 2", "MULTI", "SET a 1", "RENAME a b", "EXEC", "PUBLISH a b", "SUNIONSTORE d x y", "MOVE d 5", "FLUSHDB",
+      ], split: split
     ).effects
-    #expect(found.map { $0.changed.map { String(decoding: $0.name, as: UTF8.self) } } == [["a"], ["a", "b"], ["d"], ["d", "d"], []])
+    #expect(
+      found.map { $0.changed.map { String(decoding: $0.name, as: UTF8.self) } } == [
+        ["a"], ["a", "b"], ["d"], ["d", "d"], [],
+      ])
     #expect(found[2].keys.count == 3)
     #expect(found[3].changed.map(\.database) == [2, 5])
     #expect(found.map(\.isWhole) == [false, false, false, false, true])

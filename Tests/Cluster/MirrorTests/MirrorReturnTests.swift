@@ -35,7 +35,9 @@ import Testing
     #expect(scene.status?.handover.dataLoss?.hasPrefix("shard0:") == true && scene.status?.handover.canReturn == false)
     #expect(!scene.returnHere() && scene.refusal.contains("may have lost data"))
     #expect(scene.returnHere(acceptsLoss: true))
-    for key in ["{3}n", "{3}late", "{3}new"] { #expect(scene.sourceValue(key) == shard.call([words("GET \(key)")]).first?.text) }
+    for key in ["{3}n", "{3}late", "{3}new"] {
+      #expect(scene.sourceValue(key) == shard.call([words("GET \(key)")]).first?.text)
+    }
     #expect(scene.saved == ["1"] && scene.status?.handover.dataLoss == nil)
   }
 

@@ -5,7 +5,8 @@ import TernSharding
 
 @testable import MirrorTrials
 
-/// A mirror that follows a node with one key, whose value is 1, to a cluster of three shards. The first shard has the key.
+/// A mirror that follows a node with one key, whose value is 1, to a cluster of three shards. The first shard has the
+/// key.
 final class Scene: MirrorEnvironment, ServerNetwork, @unchecked Sendable {
   static let key: [UInt8] = Array("{3}n".utf8)
 
@@ -72,8 +73,12 @@ final class Scene: MirrorEnvironment, ServerNetwork, @unchecked Sendable {
     return outcome()
   }
 
-  func returnHere(withinMilliseconds limit: Int64 = 3000, holdingMilliseconds hold: Int64 = 60_000, acceptsLoss: Bool = false) -> Bool {
-    mirror?.returnHere(withinMilliseconds: limit, holdingMilliseconds: hold, acceptsLoss: acceptsLoss) { [self] in finish($0) }
+  func returnHere(
+    withinMilliseconds limit: Int64 = 3000, holdingMilliseconds hold: Int64 = 60_000, acceptsLoss: Bool = false
+  ) -> Bool {
+    mirror?.returnHere(withinMilliseconds: limit, holdingMilliseconds: hold, acceptsLoss: acceptsLoss) { [self] in
+      finish($0)
+    }
     return outcome()
   }
 
@@ -94,7 +99,9 @@ final class Scene: MirrorEnvironment, ServerNetwork, @unchecked Sendable {
   func hasLed(until time: Int64) -> Bool { time < leaseEnd }
   func soon(_ body: @escaping @Sendable () -> Void) { time.after(0, body) }
   func schedule(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void) { time.after(delay, body) }
-  func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerChannel { ModelConnection(cluster, to: address) }
+  func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerChannel {
+    ModelConnection(cluster, to: address)
+  }
   func readLogFile(from offset: Int64, limit: Int) -> [UInt8]? { nil }
   func log(_ level: LogLevel, _ text: String) { time.note(text) }
 

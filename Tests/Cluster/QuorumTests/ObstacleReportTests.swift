@@ -5,18 +5,22 @@ import Testing
 
 @Suite struct ObstacleReportTests {
   private let answer = FenceAnswer(
-    position: .init(historyEpoch: 1, offset: 0), isTrusted: true, boots: 1, membership: QuorumMembership(names: ["a", "b"], copies: 2),
+    position: .init(historyEpoch: 1, offset: 0), isTrusted: true, boots: 1,
+    membership: QuorumMembership(names: ["a", "b"], copies: 2),
     keys: 0, lastLed: nil)
 
   /// What `a` lists after a status of `b`.
   private func lines(own: String? = "", isRedisCluster: Bool = true, _ outlook: Outlook?) throws -> [String] {
-    var coordinator = Coordinator(CoordinatorSettings(Instance(port: 1)), run: "1", LocalState(MemberState(name: "a", report: answer)))
+    var coordinator = Coordinator(
+      CoordinatorSettings(Instance(port: 1)), run: "1", LocalState(MemberState(name: "a", report: answer)))
     if let outlook {
       var sent = PeerStatus(run: "2", instance: Instance(port: 2), state: MemberState(name: "b", report: answer))
       sent.outlook = outlook
       let status: PeerStatus = try #require(PeerStatus(words: sent.words))
       #expect(status == sent)
-      coordinator.present = [Peer(address: ServerAddress(host: "b", port: 2), status: status, repliedAt: 0, askedAt: 0, busyAt: 0)]
+      coordinator.present = [
+        Peer(address: ServerAddress(host: "b", port: 2), status: status, repliedAt: 0, askedAt: 0, busyAt: 0)
+      ]
     }
     return coordinator.obstacleReport(own: own).lines(isRedisCluster: isRedisCluster)
   }
@@ -47,7 +51,9 @@ import Testing
 
   @Test func `the longest list fits into a status, and a longer one is cut`() {
     let long = Obstacle(String(repeating: "ü", count: 1000), isAboutSlots: true)
-    #expect(Obstacle.text(of: Array(repeating: long, count: 2 * Obstacle.countMax)).utf8.count < PeerLink.limits.bulkBytesMax - 100)
+    #expect(
+      Obstacle.text(of: Array(repeating: long, count: 2 * Obstacle.countMax)).utf8.count < PeerLink.limits.bulkBytesMax
+        - 100)
     #expect(Obstacle.list(in: String(repeating: "?\n \n", count: 1000)).count == 2 * Obstacle.countMax)
   }
 }

@@ -7,12 +7,18 @@ import Testing
   private static var full: PeerStatus {
     var answer: FenceAnswer = FenceAnswer(
       position: .init(historyEpoch: 4, offset: 900), isTrusted: true, boots: 2,
-      membership: .init(version: .init(epoch: 3, number: 1), names: ["0123456789ab", "b:1", "[::1]:2"], copies: 2), keys: 7, lastLed: 3)
+      membership: .init(version: .init(epoch: 3, number: 1), names: ["0123456789ab", "b:1", "[::1]:2"], copies: 2),
+      keys: 7, lastLed: 3)
     (answer.owed, answer.cluster) = (.init(historyEpoch: 5, offset: 0), "0123456789abcdef")
     answer.knowsCommit = true
-    var status: PeerStatus = PeerStatus(run: "run", instance: Instance(port: 6379), state: MemberState(name: "b:1", report: answer))
-    (status.instance.zone, status.instance.host, status.instance.size, status.instance.group) = ("zone a=1", "::1", 3, "group")
-    (status.state.role, status.state.promise, status.state.isLeaving, status.isOrphaned, status.view) = (.follower, 6, true, true, 99)
+    var status: PeerStatus = PeerStatus(
+      run: "run", instance: Instance(port: 6379), state: MemberState(name: "b:1", report: answer))
+    (status.instance.zone, status.instance.host, status.instance.size, status.instance.group) = (
+      "zone a=1", "::1", 3, "group"
+    )
+    (status.state.role, status.state.promise, status.state.isLeaving, status.isOrphaned, status.view) = (
+      .follower, 6, true, true, 99
+    )
     status.campaign = Campaign(epoch: 7, isPreparing: true, founders: ["a", "b"], winner: "other")
     (status.vote, status.barred) = (Vote(epoch: 7, candidate: "run", answer: answer), ["x", "y"])
     (status.state.defect, status.state.refusesWrites) = ("is out of memory", true)
@@ -48,7 +54,9 @@ import Testing
     local.state.name = "0123456789ab"
     var coordinator: Coordinator = Coordinator(settings, run: "own", local)
     coordinator.discovered([ServerAddress(host: "10.0.0.1", port: 1)], problem: nil)
-    let pieces: [String] = ["", "-1", "0", "4611686018427387903", "18446744073709551615", ",", " ", "é", "leader", "own"]
+    let pieces: [String] = [
+      "", "-1", "0", "4611686018427387903", "18446744073709551615", ",", " ", "é", "leader", "own",
+    ]
     var (accepted, link): (Int, Int) = (0, 0)
     for round in 0..<2000 {
       var status: PeerStatus = Self.full

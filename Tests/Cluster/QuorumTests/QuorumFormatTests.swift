@@ -23,7 +23,9 @@ import Testing
 
   // MARK: members
 
-  @Test(arguments: [1, 2, 3, 4, 30, MemberNames.countMax]) func `a change of the members reads as it is written`(count: Int) {
+  @Test(arguments: [1, 2, 3, 4, 30, MemberNames.countMax]) func `a change of the members reads as it is written`(
+    count: Int
+  ) {
     let names = (1...count).map { "node-\($0):6379" }
     for copies in (count / 2 + 1)...count {
       let membership = QuorumMembership(version: .init(epoch: 7, number: 3), names: names, copies: copies)
@@ -36,14 +38,22 @@ import Testing
     let membership = QuorumMembership(version: .init(epoch: 1, number: 1), names: names, copies: names.count)
     #expect(QuorumMembership(text: membership.text) == nil)
     #expect(
-      FenceAnswer(Self.sent(.init(position: .init(historyEpoch: 1, offset: 1), isTrusted: true, boots: 1, membership: membership))) == nil)
+      FenceAnswer(
+        Self.sent(.init(position: .init(historyEpoch: 1, offset: 1), isTrusted: true, boots: 1, membership: membership))
+      ) == nil)
     #expect(MemberNames.list(names.joined(separator: ",")).count == MemberNames.countMax)
   }
 
-  @Test(arguments: [("a:1,b:2", ["a:1", "b:2"]), ("a:1 b:2 ", ["a:1", "b:2"]), ("", []), ("a:1,\u{1}:2,ü:3", ["a:1"])])
-  func `a list of names has no malformed one`(text: String, names: [String]) { #expect(MemberNames.list(text) == names) }
+  @Test(arguments: [
+    ("a:1,b:2", ["a:1", "b:2"]), ("a:1 b:2 ", ["a:1", "b:2"]), ("", []), ("a:1,\u{1}:2,ü:3", ["a:1"]),
+  ])
+  func `a list of names has no malformed one`(text: String, names: [String]) {
+    #expect(MemberNames.list(text) == names)
+  }
 
-  @Test(arguments: ["a:1": "a 1", "[::1]:65535": "::1 65535", "a": nil, "a:0": nil, ":1": nil, "a:65536": nil, "[]:1": nil, "a:x": nil])
+  @Test(arguments: [
+    "a:1": "a 1", "[::1]:65535": "::1 65535", "a": nil, "a:0": nil, ":1": nil, "a:65536": nil, "[]:1": nil, "a:x": nil,
+  ])
   func `a name consists of a host and a port`(name: String, parts: String?) {
     #expect(MemberNames.endpoint(name).map { "\($0.host) \($0.port)" } == parts)
   }
@@ -68,7 +78,9 @@ import Testing
       membership: .init(version: .init(epoch: 3, number: 1), names: members, copies: 2), keys: 12, lastLed: lastLed)
   }
 
-  @Test(arguments: [answer(), answer(4), answer(trusted: false)]) func `an answer reads as it is written`(answer: FenceAnswer) {
+  @Test(arguments: [answer(), answer(4), answer(trusted: false)]) func `an answer reads as it is written`(
+    answer: FenceAnswer
+  ) {
     #expect(FenceAnswer(answer.reply) == answer)
   }
 
@@ -88,7 +100,8 @@ import Testing
 
   /// The index of a field, and a value that it must not have.
   @Test(arguments: [
-    (0, "-1"), (0, "x"), (1, "-2"), (3, "-1"), (4, "0"), (4, "2"), (5, "0"), (5, "1"), (5, "4"), (6, "-1"), (7, "3"), (8, "a:1,b:2"),
+    (0, "-1"), (0, "x"), (1, "-2"), (3, "-1"), (4, "0"), (4, "2"), (5, "0"), (5, "1"), (5, "4"), (6, "-1"), (7, "3"),
+    (8, "a:1,b:2"),
     (8, "a:1,a:1,b:2"), (8, ""), (9, "-1"),
   ])
   func `an answer with an invalid field is refused`(index: Int, text: String) {

@@ -5,7 +5,8 @@ import Testing
 @Suite struct SeatPlanTests {
   /// A seat is a letter: the first one leads, `?` after it is absent, and `!` is absent for too long.
   @Test(arguments: [
-    ("a b c", "", 3, ""), ("a b c", "d", 3, ""), ("a b c?", "d", 3, ""), ("a b c!", "", 3, ""), ("a b c!", "d", 3, "+d"),
+    ("a b c", "", 3, ""), ("a b c", "d", 3, ""), ("a b c?", "d", 3, ""), ("a b c!", "", 3, ""),
+    ("a b c!", "d", 3, "+d"),
     ("a b c! d", "", 3, "-c"), ("a b c d", "", 3, "-b"), ("a b c d? e", "", 3, "-d"),
     // An even number is only a step.
     ("a", "b", 3, ""), ("a", "b c", 3, "+b"), ("a b", "c", 3, "+c"), ("a b c", "d", 5, ""), ("a b c! d", "", 5, "-c"),
@@ -15,7 +16,9 @@ import Testing
   func `the next change`(voters: String, standbys: String, size: Int, change: String) {
     func seats(_ text: String) -> [SeatPlan.Seat] {
       text.split(separator: " ").map {
-        SeatPlan.Seat(name: String($0.prefix(1)), isSound: $0.count == 1, isUnwanted: $0.hasSuffix("!"), isLeader: $0.hasPrefix("a"))
+        SeatPlan.Seat(
+          name: String($0.prefix(1)), isSound: $0.count == 1, isUnwanted: $0.hasSuffix("!"), isLeader: $0.hasPrefix("a")
+        )
       }
     }
     let name: String = String(change.dropFirst())

@@ -28,18 +28,22 @@ import Testing
         let stock = try db.increment(ada["stock"], by: -1)
         let rank = try db.get(Owned.self, id: 1)?.rank
         let length = try db.rpush(ada["list"], elements: ["b"])
-        let first = try db.run(.eval("return redis.call('LINDEX', ARGV[1], 0)", keys: [Bytes](), args: [ada["list"]], as: String.self))
+        let first = try db.run(
+          .eval("return redis.call('LINDEX', ARGV[1], 0)", keys: [Bytes](), args: [ada["list"]], as: String.self))
         let isRemoved = try db.delete(Owned.self, id: 1)
         #expect(stock == 4 && rank == 8 && length == 2 && first == "a" && isRemoved)
       }
       // A closure that drops the error still commits nothing of that run.
-      try await world.connect().store.transaction { db in try db.set(ada["copy"], (try? db.get(ada["stock"], as: Int.self)) ?? -1) }
+      try await world.connect().store.transaction { db in
+        try db.set(ada["copy"], (try? db.get(ada["stock"], as: Int.self)) ?? -1)
+      }
       #expect(try await store.get(ada["copy"], as: Int.self) == 4)
     }
   }
 
   @Test(.serialized, arguments: testSeeds(1...2))
-  func `the values of one run are from one moment, while other processes move amounts between them`(seed: UInt64) throws {
+  func `the values of one run are from one moment, while other processes move amounts between them`(seed: UInt64) throws
+  {
     try ModelWorld(seed: seed).run { world in
       let accounts = (0..<3).map { Partition("bank")["account \($0)"] }
       for account in accounts { try await world.connect().store.set(account, 100) }
@@ -140,7 +144,9 @@ import Testing
     }
   }
 
-  @Test(arguments: [false, true]) func `a transaction is not repeated if its id may have expired or been evicted`(evicts: Bool) throws {
+  @Test(arguments: [false, true]) func `a transaction is not repeated if its id may have expired or been evicted`(
+    evicts: Bool
+  ) throws {
     try ModelWorld(seed: 1).run { world in
       if evicts { world.everywhere("CONFIG SET maxmemory-policy volatile-lru") }
       let (store, process) = try await world.connect()
@@ -155,7 +161,9 @@ import Testing
         }
         do {
           let lifetime: Duration = .seconds(evicts ? 3600 : 1)
-          let count = try await store.transaction(once: "{a}\(call)", rememberedFor: lifetime) { try $0.increment("{a}count\(call)") }
+          let count = try await store.transaction(once: "{a}\(call)", rememberedFor: lifetime) {
+            try $0.increment("{a}count\(call)")
+          }
           #expect(count == 1)
         } catch let error as TernError { codes.insert(error.code) }
         await world.wait(milliseconds: 2100)
@@ -169,14 +177,17 @@ import Testing
       let store = try await world.connect().store
       try await store.run(.rpush("{a}list", elements: [2, 1]))
       let closures: [(borrowing Writer) throws -> Void] = [
-        { _ = try $0.keys(pattern: "*") }, { $0.removeAll() }, { _ = $0.count }, { _ = try $0.command("SORT", "{a}list", "BY", "{a}*") },
+        { _ = try $0.keys(pattern: "*") }, { $0.removeAll() }, { _ = $0.count },
+        { _ = try $0.command("SORT", "{a}list", "BY", "{a}*") },
         { _ = try $0.command("EVAL", "return redis.call('DBSIZE')", 0) },
       ]
       for closure in closures {
         await #expect { try await store.transaction(closure) } throws: { ($0 as? TernError)?.code == .severalSlots }
       }
       #expect(try await store.transaction { try $0.command("SORT", "{a}list") }[0].integer == 1)
-      for _ in 0..<6 { try await store.transaction { _ = try $0.publish(channel: Partition("pen")["news"], message: "x") } }
+      for _ in 0..<6 {
+        try await store.transaction { _ = try $0.publish(channel: Partition("pen")["news"], message: "x") }
+      }
     }
   }
 
@@ -186,7 +197,9 @@ import Testing
       let items = store.collection(Owned.self)
       try await items.insert(Owned(id: 0, owner: "ada", rank: 0, mail: "m0"))
       let before = process.roundTrips
-      try await store.transaction { db in for id in 1...100 { try db.insert(Owned(id: id, owner: "ada", rank: 0, mail: "m\(id)")) } }
+      try await store.transaction { db in
+        for id in 1...100 { try db.insert(Owned(id: id, owner: "ada", rank: 0, mail: "m\(id)")) }
+      }
       #expect(process.roundTrips - before <= 4)
       #expect(try await items.get(Array(0...100), .leader).allSatisfy { $0 != nil })
     }

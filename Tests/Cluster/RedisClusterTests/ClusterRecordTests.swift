@@ -6,7 +6,8 @@ import TernServices
 import TestSupport
 import Testing
 
-/// Records, jobs and messages on real redis-servers. They take seconds to form a cluster, so each test does much with one.
+/// Records, jobs and messages on real redis-servers. They take seconds to form a cluster, so each test does much with
+/// one.
 @Suite(.serialized) struct ClusterRecordTests {
   private typealias Owned = Item<ByOwner>
 
@@ -25,9 +26,13 @@ import Testing
     try await compare(ByOwner.self, on: try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"]), nil)
   }
 
-  private func compare<Way: Spreading>(_ way: Way.Type, on store: RedisClusterKeyspace, _ cluster: RedisCluster?) async throws {
+  private func compare<Way: Spreading>(_ way: Way.Type, on store: RedisClusterKeyspace, _ cluster: RedisCluster?)
+    async throws
+  {
     var trial = RecordTrial<Way>(seed: 7)
-    @Sendable func names() async throws -> [Bytes] { try await store.run(.keys(pattern: "*")).filter { isRecord($0.array) } }
+    @Sendable func names() async throws -> [Bytes] {
+      try await store.run(.keys(pattern: "*")).filter { isRecord($0.array) }
+    }
     @Sendable func isRecord(_ key: [UInt8]) -> Bool {
       RecordTrial<Way>.isRecord(key) || key.starts(with: "owned:".utf8) && Way.isPartitioned
     }
@@ -35,7 +40,9 @@ import Testing
       try await trial.step(writer: store, reader: store) {
         try RecordTrial<Way>.decode(try await names().concurrentMap { try await store.get($0, as: Bytes.self)?.array })
       } settle: {
-        try await waitUntil("it has expired") { try await names().concurrentMap { try await store.run(.pttl($0)) }.allSatisfy { $0 < 0 } }
+        try await waitUntil("it has expired") {
+          try await names().concurrentMap { try await store.run(.pttl($0)) }.allSatisfy { $0 < 0 }
+        }
       }
       guard number % 30 == 29, let cluster, let key = try await names().first else { continue }
       nonisolated(unsafe) var count: Task<Int, any Error>?
@@ -87,7 +94,8 @@ import Testing
     #expect(try await notes.where(\.text == "t1").count(.leader) == 100)
     #expect(try await store.collection(ShopNote.self).where(\.text == "t1").count(.leader) == 100)
     #expect(try await store.run(.ttl(try notes.key(of: "5"))) > 900 && cluster.ask("GET", "note:count").text == "7")
-    #expect(try cluster.ask("EXISTS", "note:5").integerValue == 0 && cluster.ask("EXISTS", "{shop}note:5").integerValue == 1)
+    #expect(
+      try cluster.ask("EXISTS", "note:5").integerValue == 0 && cluster.ask("EXISTS", "{shop}note:5").integerValue == 1)
 
     // Both versions write, and each finds what the other has written.
     #expect(await code { try await next.insert(NextNote(id: "new", text: "xy")) } == .duplicate)
@@ -121,7 +129,9 @@ import Testing
     var partition: Partition { Partition(owner) }
   }
 
-  @Test func `live queries, subscriptions and commands that wait go on after lost connections and moved slots`() async throws {
+  @Test func `live queries, subscriptions and commands that wait go on after lost connections and moved slots`()
+    async throws
+  {
     let cluster = try RedisCluster(hasReplicas: false)
     let store = try await RedisClusterKeyspace(cluster.addresses)
     let items = store.collection(Owned.self)
@@ -175,23 +185,30 @@ import Testing
       }
     }
     let run = Task { try await worker.run() }
-    try await waitUntil("all are delivered") { try await store.collection(Owned.self).where(\.rank == -1).count(.leader) == 60 }
+    try await waitUntil("all are delivered") {
+      try await store.collection(Owned.self).where(\.rank == -1).count(.leader) == 60
+    }
     run.cancel()
     try await run.value
     #expect(try await deliveries.counts() == JobCounts())
     #expect(try await store.run(.keys(pattern: "tern:jobs:*")).allSatisfy { $0.starts(with: "tern:jobs:number:".utf8) })
     // No key was copied.
-    #expect(try cluster.primaries.allSatisfy { try $0.call("INFO", "commandstats").text?.contains("cmdstat_dump") == false })
+    #expect(
+      try cluster.primaries.allSatisfy { try $0.call("INFO", "commandstats").text?.contains("cmdstat_dump") == false })
   }
 
-  @Test func `a program follows a switch and the return, with its records, live queries and subscriptions`() async throws {
+  @Test func `a program follows a switch and the return, with its records, live queries and subscriptions`()
+    async throws
+  {
     let cluster = try RedisCluster(hasReplicas: false)
     let node = try Node()
     let items = node.collection(Owned.self)
     try node.start()
     defer { node.stop() }
     // As an earlier release has stored them, before the type had a partition key.
-    for id in 1...200 { try node.set("owned:\(id)", #"{"id":\#(id),"owner":"o\#(id % 9)","rank":0,"tags":[],"mail":"m\#(id)"}"#) }
+    for id in 1...200 {
+      try node.set("owned:\(id)", #"{"id":\#(id),"owner":"o\#(id % 9)","rank":0,"tags":[],"mail":"m\#(id)"}"#)
+    }
     try node.set("tern:ids:owned", 5000)
     let channel = MessageChannel<String>("news")
     var messages = try await node.subscribe(to: channel).makeAsyncIterator()
@@ -203,7 +220,9 @@ import Testing
     try await waitUntil("the mirror is in step") { try mirror.status.isInStep }
     // The switch finds and repairs an index that the target has lost.
     for server in cluster.primaries {
-      for key in try server.call("KEYS", "*tern:index:*").elements?.prefix(1) ?? [] { try server.call("DEL", key.text ?? "") }
+      for key in try server.call("KEYS", "*tern:index:*").elements?.prefix(1) ?? [] {
+        try server.call("DEL", key.text ?? "")
+      }
     }
     try await mirror.switchOver()
 

@@ -1,7 +1,8 @@
 import Tern
 import TernServices
 
-// The Swift code of the page Growing.md, and of the documentation comments about clusters. `DocumentationTests` compares them.
+// The Swift code of the page Growing.md, and of the documentation comments about clusters. `DocumentationTests`
+// compares them.
 
 enum DocumentationSnippets {
   static func tags() -> [Bytes] {

@@ -28,7 +28,9 @@ import Testing
     for _ in 0..<60 {
       let event = number(2)
       let own = Guest.where(\.event == event)
-      let steps = (0..<3).map { _ in (number(5), Guest(id: 1 + number(24), event: event, seat: number(8), badge: number(16))) }
+      let steps = (0..<3).map { _ in
+        (number(5), Guest(id: 1 + number(24), event: event, seat: number(8), badge: number(16)))
+      }
       let (leaving, isRefused) = (number(8), number(3) == 0)
       do {
         answers += try await store.transaction { db in
@@ -38,7 +40,9 @@ import Testing
             let isWritten = try isWritten {
               switch kind {
               case 0: try db.update(own.where(\.seat == guest.seat)) { $0.badge = guest.badge }
-              case 1: try db.upsert(Guest(id: 100 + guest.id % 3 * 2 + event, event: event, seat: guest.seat, badge: guest.badge))
+              case 1:
+                try db.upsert(
+                  Guest(id: 100 + guest.id % 3 * 2 + event, event: event, seat: guest.seat, badge: guest.badge))
               default: try db.insert(guest)
               }
               if kind == 2 { try db.delete(guest) }
@@ -82,10 +86,13 @@ import Testing
       for (id, event, seat, badge) in [(1, 1, 2, 2), (1, 2, 2, 2), (2, 1, 1, 2), (2, 2, 2, 1)] {
         let guest = Guest(id: id, event: event, seat: seat, badge: badge)
         let direct = try await #require(throws: TernError.self) { try await guests.insert(guest) }
-        let inClosure = try await #require(throws: TernError.self) { try await store.transaction { try $0.insert(guest) } }
+        let inClosure = try await #require(throws: TernError.self) {
+          try await store.transaction { try $0.insert(guest) }
+        }
         for error in [direct, inClosure] {
           let answers = [
-            error.isDuplicate(of: \Guest.id), error.isDuplicate(of: \Guest.event, \.seat), error.isDuplicate(of: \Guest.badge),
+            error.isDuplicate(of: \Guest.id), error.isDuplicate(of: \Guest.event, \.seat),
+            error.isDuplicate(of: \Guest.badge),
           ]
           #expect(answers == [id, seat, badge].map { $0 == 1 }, "\(error)")
         }
@@ -129,13 +136,16 @@ import Testing
     try ModelWorld(seed: 1).run { world in
       let store = try await world.connect().store
       for n in 0..<80 where n % 4 < 3 {
-        let rival = Guest(id: n % 4 == 0 ? n : 1000 + n, event: n % 4 == 1 ? 1 : 2, seat: n, badge: n % 4 == 2 ? n : 1000 + n)
+        let rival = Guest(
+          id: n % 4 == 0 ? n : 1000 + n, event: n % 4 == 1 ? 1 : 2, seat: n, badge: n % 4 == 2 ? n : 1000 + n)
         try await store.collection(Guest.self).insert(rival)
       }
       var runs = 0
       let written = try await store.transaction { db in
         runs += 1
-        return try (0..<80).filter { n in try Self.isWritten { try db.insert(Guest(id: n, event: 1, seat: n, badge: n)) } }
+        return try (0..<80).filter { n in
+          try Self.isWritten { try db.insert(Guest(id: n, event: 1, seat: n, badge: n)) }
+        }
       }
       #expect(written == (0..<80).filter { $0 % 4 == 3 } && runs <= 5)
     }
@@ -162,7 +172,8 @@ import Testing
 
   @Test func `on a single server`() async throws {
     let server = try RedisServer(port: try FreePorts.one())
-    try await expect(try await Self.answers(seed: 3, on: try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"])), asOnNode: 3)
+    try await expect(
+      try await Self.answers(seed: 3, on: try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"])), asOnNode: 3)
     withExtendedLifetime(server) {}
   }
 }

@@ -13,7 +13,9 @@ private struct Town: Record, Equatable {
 
 private struct Road: Record {
   static let collectionName = "{map}road"
-  static let indexes = [reference(\.from, to: Town.self, onDelete: .cascade), reference(\.to, to: Town.self, onDelete: .setNull)]
+  static let indexes = [
+    reference(\.from, to: Town.self, onDelete: .cascade), reference(\.to, to: Town.self, onDelete: .setNull),
+  ]
   var id: Int
   var from: String?
   var to: String?
@@ -34,7 +36,9 @@ private struct Sample: Record {
 /// Values that are equal in Swift find the same record.
 @Suite struct EqualValueTests {
   /// The first is the composed one.
-  private static func spellings(_ name: String) -> [String] { ["\u{1EC7}", "e\u{323}\u{302}", "\u{EA}\u{323}"].map { name + $0 } }
+  private static func spellings(_ name: String) -> [String] {
+    ["\u{1EC7}", "e\u{323}\u{302}", "\u{EA}\u{323}"].map { name + $0 }
+  }
 
   private static func code(of body: () async throws -> Void) async -> TernError.Code? {
     do { try await body() } catch { return (error as? TernError)?.code }
@@ -81,7 +85,9 @@ private struct Sample: Record {
     try await use(town: names, on: store)
   }
 
-  @Test(arguments: [false, true]) func `all spellings of an id find one record on any instance`(leads: Bool) async throws {
+  @Test(arguments: [false, true]) func `all spellings of an id find one record on any instance`(leads: Bool)
+    async throws
+  {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     for instance in cluster.instances {
       _ = (instance.collection(Word.self), instance.collection(Town.self), instance.collection(Road.self))
@@ -113,7 +119,9 @@ private struct Sample: Record {
     try node.start()
     defer { node.stop() }
     let names = Self.spellings("twin")
-    for i in 0...1 { try node.set("{map}town:" + names[i], Bytes(JSONValueCoder().encode(Town(id: names[i], sign: "\(i)")))) }
+    for i in 0...1 {
+      try node.set("{map}town:" + names[i], Bytes(JSONValueCoder().encode(Town(id: names[i], sign: "\(i)"))))
+    }
     let (towns, roads) = (node.collection(Town.self), node.collection(Road.self))
     for i in 0...1 { try await roads.insert(Road(id: i, from: names[i])) }
     #expect(try towns.get(names).map { $0?.sign } == ["0", "1", "0"])
@@ -133,7 +141,8 @@ private struct Sample: Record {
     let samples = node.collection(Sample.self)
     for seconds in [1.0 / 3, -0.1, 0.9999999999, 5e6 + 1.0 / 7, 8e8 + 1.0 / 3, .infinity] as [Double] {
       let time = Date(timeIntervalSinceReferenceDate: seconds)
-      try await samples.upsert(Sample(id: 1, time: time, level: -0.0, price: Decimal(sign: .plus, exponent: -2, significand: 100)))
+      try await samples.upsert(
+        Sample(id: 1, time: time, level: -0.0, price: Decimal(sign: .plus, exponent: -2, significand: 100)))
       #expect(try samples.where(\.time == time).where(\.level == 0).where(\.price == 1).count() == 1, "\(seconds)")
     }
   }

@@ -9,7 +9,9 @@ import Testing
     let server = try RedisServer(port: try FreePorts.one())
     let store = try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"], limit: .seconds(120))
     let (paused, signal) = AsyncStream<Void>.makeStream()
-    let holder = Task { try await Services(store).withLock("a", lease: .seconds(3600)) { _ in for await _ in paused {} } }
+    let holder = Task {
+      try await Services(store).withLock("a", lease: .seconds(3600)) { _ in for await _ in paused {} }
+    }
     try await waitUntil("the lock is held") { try await store.get(LockKeys.held("a"), as: Bytes.self) != nil }
     _ = try server.call("CLIENT", "PAUSE", "120000", "WRITE")
     signal.finish()

@@ -11,15 +11,20 @@ import Testing
 
   private func remove(_ part: String, in world: ModelWorld) {
     for shard in world.cluster.shards {
-      for key in shard.keys() where String(decoding: key, as: UTF8.self).contains(part) { shard.call([words("DEL") + [key]]) }
+      for key in shard.keys() where String(decoding: key, as: UTF8.self).contains(part) {
+        shard.call([words("DEL") + [key]])
+      }
     }
   }
 
-  @Test func `an index that is lost is filled again before it answers, also after a write has created its key`() throws {
+  @Test func `an index that is lost is filled again before it answers, also after a write has created its key`() throws
+  {
     try ModelWorld(seed: 1).run { world in
       let store = try await world.connect().store
       let items = store.collection(Owned.self)
-      for id in 1...12 { try await items.insert(Owned(id: id, owner: "o\(id % 3)", rank: id, mail: "m\(id)", code: id)) }
+      for id in 1...12 {
+        try await items.insert(Owned(id: id, owner: "o\(id % 3)", rank: id, mail: "m\(id)", code: id))
+      }
       remove("tern:index:", in: world)
       try await items.insert(Owned(id: 13, owner: "o1", rank: 13))
       #expect(try await items.all(.leader).map(\.id) == Array(1...13))
@@ -55,7 +60,9 @@ import Testing
 
   @Test func `a record is found by its id after its claim was evicted`() throws {
     try ModelWorld(seed: 1).run { world in
-      for id in 1...3 { try await world.connect().store.collection(Owned.self).insert(Owned(id: id, owner: "ada", rank: id)) }
+      for id in 1...3 {
+        try await world.connect().store.collection(Owned.self).insert(Owned(id: id, owner: "ada", rank: id))
+      }
       world.everywhere("CONFIG SET maxmemory-policy allkeys-lru")
       remove("tern:claim:", in: world)
       let items = try await world.connect().store.collection(Owned.self)
@@ -70,14 +77,18 @@ import Testing
     try ModelWorld(seed: 1).run { world in
       let items = try await world.connect(limit: .seconds(1)).store.collection(Owned.self)
       var all: [Owned] = []
-      for rank in 0..<30 { all.append(try await items.insert { Owned(id: $0, owner: rank < 25 ? "ada" : "bob", rank: rank) }) }
+      for rank in 0..<30 {
+        all.append(try await items.insert { Owned(id: $0, owner: rank < 25 ? "ada" : "bob", rank: rank) })
+      }
       try await items.insert(expiresIn: .milliseconds(50)) { Owned(id: $0, owner: "ada", rank: 99) }
       let finish = world.cluster.beginMoving(HashSlot.of(Partition("ada")["x"].array))
       await world.wait(milliseconds: 100)
       var rounds = 0
       while world.cluster.isResharding {
         #expect(try await items.count(.leader) == 30)
-        #expect(try await items.order(by: \.rank, .descending).page(10, .leader).records == all.reversed().prefix(10).map { $0 })
+        #expect(
+          try await items.order(by: \.rank, .descending).page(10, .leader).records
+            == all.reversed().prefix(10).map { $0 })
         #expect(try await items.where(\.owner == "ada").sum(\.rank, .leader) == 300)
         if rounds == 0 { finish() }
         rounds += 1

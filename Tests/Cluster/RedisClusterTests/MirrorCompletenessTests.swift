@@ -3,7 +3,8 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// A switch succeeds only if the target has everything. Deleting a key there stands for its early expiry or its eviction.
+/// A switch succeeds only if the target has everything. Deleting a key there stands for its early expiry or its
+/// eviction.
 @Suite(.serialized) struct MirrorCompletenessTests {
   private let node: Node
 
@@ -45,13 +46,16 @@ import Testing
     #expect(try target.call("EXISTS", "other:7").integerValue == 1)
   }
 
-  @Test func `a target that forbids RESTORE, CLUSTER, CLIENT PAUSE and CLIENT TRACKING still takes the data`() async throws {
+  @Test func `a target that forbids RESTORE, CLUSTER, CLIENT PAUSE and CLIENT TRACKING still takes the data`()
+    async throws
+  {
     defer { node.stop() }
     let target: RedisServer = try RedisServer(port: try FreePorts.one())
     try target.call("ACL", "SETUSER", "default", "-restore", "-cluster", "-client|pause", "-client|tracking")
     _ = try node.command("RPUSH", "list", "a", "b")
     let mirror: Node.Mirror = try await mirror(to: target)
-    #expect(try node.command("INFO", "replication").string?.contains("tern_mirror_forbidden:RESTORE,CLIENT PAUSE") == true)
+    #expect(
+      try node.command("INFO", "replication").string?.contains("tern_mirror_forbidden:RESTORE,CLIENT PAUSE") == true)
     #expect(try await mirror.switchOver().keys == 3001)
   }
 

@@ -63,7 +63,9 @@ import Testing
   }
 
   private func refusal(of mirror: Node.Mirror) async -> String {
-    do { try await mirror.switchOver() } catch { return (error as? TernError).map { $0.code == .refused ? $0.message : "" } ?? "" }
+    do { try await mirror.switchOver() } catch {
+      return (error as? TernError).map { $0.code == .refused ? $0.message : "" } ?? ""
+    }
     return "none"
   }
 
@@ -251,18 +253,23 @@ import Testing
     let mirror: Node.Mirror = try await node.mirror(to: ["127.0.0.1:\(try FreePorts.one())"])
     let replica: RedisServer = try RedisServer(["--replicaof", "127.0.0.1", "\(port)"], port: try FreePorts.one())
     defer { replica.stop() }
-    try await waitUntil("it is listed") { try mirror.status.obstacles.first?.hasPrefix("the calls of other instances are unknown") == true }
+    try await waitUntil("it is listed") {
+      try mirror.status.obstacles.first?.hasPrefix("the calls of other instances are unknown") == true
+    }
   }
 
   @available(*, deprecated)
-  @Test func `a follower's calls hold back the switch through a failover, until a deploy has removed them`() async throws {
+  @Test func `a follower's calls hold back the switch through a failover, until a deploy has removed them`()
+    async throws
+  {
     let cluster: RedisCluster = try RedisCluster(hasReplicas: false)
     let folder: TemporaryDirectory = try TemporaryDirectory()
     let port: Int = try FreePorts.consecutive(6)
     func start(_ number: Int) throws -> Node {
       var members: Node.Configuration.Cluster = .discovering(by: .names((0..<3).map { "127.0.0.1:\(port + $0)" }))
       members.sentinelPort = port + 3 + number
-      return try Self.started(Node.Configuration(port: port + number, directory: folder.file("\(number)"), cluster: members))
+      return try Self.started(
+        Node.Configuration(port: port + number, directory: folder.file("\(number)"), cluster: members))
     }
     var nodes: [Node] = try (0..<3).map(start)
     defer { for node in nodes { node.stop() } }
@@ -282,7 +289,9 @@ import Testing
       }
       guard condition(list) else { throw TestFailure("timed out: \(what): \(list.joined(separator: "\n"))") }
     }
-    func settle() async throws { try await waitUntil("all are up") { try nodes.allSatisfy { try $0.health.tolerance == 1 } } }
+    func settle() async throws {
+      try await waitUntil("all are up") { try nodes.allSatisfy { try $0.health.tolerance == 1 } }
+    }
     try await settle()
     let first: Int = try await leader()
     let follower: Int = (first + 1) % 3
@@ -321,7 +330,9 @@ import Testing
       try await settle()
     }
     try await awaitList("the deploy has removed them") { $0.isEmpty }
-    try await waitUntil("the switch succeeds") { await refusal(of: try #require(try await nodes[leader()].mirror)) == "none" }
+    try await waitUntil("the switch succeeds") {
+      await refusal(of: try #require(try await nodes[leader()].mirror)) == "none"
+    }
     #expect(try await nodes[follower].collection(Ticket.self).count(.leader) == 2)
   }
 }

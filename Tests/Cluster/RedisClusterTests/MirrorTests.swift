@@ -4,9 +4,12 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// A mirror to a cluster of real redis-servers, from the first copy to the switch and back. `Tests/Scripts/cluster.sh` does the same with a million keys.
+/// A mirror to a cluster of real redis-servers, from the first copy to the switch and back. `Tests/Scripts/cluster.sh`
+/// does the same with a million keys.
 @Suite(.serialized) struct MirrorTests {
-  private func started(in directory: TemporaryDirectory, persistence: Node.Configuration.Persistence = .none) throws -> Node {
+  private func started(in directory: TemporaryDirectory, persistence: Node.Configuration.Persistence = .none) throws
+    -> Node
+  {
     var configuration = Node.Configuration(directory: directory.path, persistence: persistence)
     configuration.unixSocket = directory.file("s")
     let node = try Node(configuration: configuration)
@@ -98,14 +101,19 @@ import Testing
     }
   }
 
-  @Test func `no acknowledged write is lost while slots move, a server dies, the node restarts and clients are sent there`() async throws {
+  @Test
+  func `no acknowledged write is lost while slots move, a server dies, the node restarts and clients are sent there`()
+    async throws
+  {
     let cluster = try RedisCluster()
     let directory = try TemporaryDirectory()
     var node = try started(in: directory, persistence: .appendOnly(.everySecond))
     try node.write { db in for i in 0..<500 { try db.set("key:\(i)", "\(i)") } }
     var mirror = try await node.mirror(to: [cluster.addresses[0], cluster.addresses[1]])
     let keys = (0..<4).map { "count:\($0)" }
-    func counting(on node: Node) -> [Task<Int, any Error>] { keys.map { key in Task { try await Self.count(key, on: node) } } }
+    func counting(on node: Node) -> [Task<Int, any Error>] {
+      keys.map { key in Task { try await Self.count(key, on: node) } }
+    }
 
     var writers = counting(on: node)
     try await cluster.move(slotOf: keys[0], to: 1)
@@ -214,7 +222,9 @@ import Testing
     _ = try admin.command("AUTH", "new")
     _ = try admin.command("CLIENT", "KILL", "TYPE", "normal")
     _ = try admin.command("CONFIG", "SET", "maxmemory", "0")
-    try await waitUntil("the login fails") { try mirror.status.problem?.contains("refuses the connection: NOAUTH") == true }
+    try await waitUntil("the login fails") {
+      try mirror.status.problem?.contains("refuses the connection: NOAUTH") == true
+    }
     let next = try await node.mirror(to: ["127.0.0.1:\(target.port)"], password: "new")
     try await waitUntilInStep(next)
     #expect(try admin.command("GET", "k").text == "1")

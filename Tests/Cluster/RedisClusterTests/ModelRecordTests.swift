@@ -13,7 +13,9 @@ import Testing
 
   /// The last seed has a descending query by a value that is longer than an index entry.
   @Test(.long, .serialized, arguments: testSeeds(1...2) + [1_142_057_069])
-  func `writes and queries give the results of a node, while slots move, servers fail over and writers die`(seed: UInt64) async throws {
+  func `writes and queries give the results of a node, while slots move, servers fail over and writers die`(
+    seed: UInt64
+  ) async throws {
     if seed % 2 == 0 { try await compare(ByOwner.self, seed) } else { try await compare(ByID.self, seed) }
   }
 
@@ -50,7 +52,8 @@ import Testing
         group.addTask { for turn in 0..<60 { _ = try? await items.update(100 + turn % 6) { $0.rank = 1 - $0.rank } } }
         for _ in 0..<8 {
           let page = try await items.where(.oneOf(\.rank, [0, 1])).order(by: \.id, .descending).page(8, .leader)
-          #expect(page.prefix(6).map(\.id) == steady.reversed().map(\.id) && page.allSatisfy { $0.rank < 2 }, "seed \(seed)")
+          #expect(
+            page.prefix(6).map(\.id) == steady.reversed().map(\.id) && page.allSatisfy { $0.rank < 2 }, "seed \(seed)")
           let all = try RecordTrial<ByOwner>.decode(await world.scan(RecordTrial<ByOwner>.isRecord))
           let mails = all.compactMap(\.mail)
           #expect(Set(all.map(\.id)).count == all.count && Set(mails).count == mails.count, "seed \(seed): \(all)")
@@ -64,7 +67,8 @@ import Testing
       #expect(try await items.get(all.map(\.id), .leader) == all, "seed \(seed)")
       // The claims of dead writers are no obstacle, and those of records are.
       for number in 0..<3 {
-        let isInserted = (try? await items.insert(Owned(id: 200 + number, owner: "o0", rank: 5, mail: "m\(number)"))) != nil
+        let isInserted =
+          (try? await items.insert(Owned(id: 200 + number, owner: "o0", rank: 5, mail: "m\(number)"))) != nil
         #expect(isInserted != all.contains { $0.mail == "m\(number)" }, "seed \(seed)")
       }
     }
@@ -77,7 +81,9 @@ import Testing
       let time = world.time
       writer.process.requestsLeft = time.oneIn(10) ? Int(time.pick(1...4)) : 1 << 20
       writer.process.delay = (writer.process.requestsLeft - Int(time.pick(0...4)), time.pick(0...60))
-      let item = Owned(id: Int(time.pick(0...3)), owner: "o\(time.pick(0...2))", rank: Int(time.pick(0...3)), mail: "m\(time.pick(0...2))")
+      let item = Owned(
+        id: Int(time.pick(0...3)), owner: "o\(time.pick(0...2))", rank: Int(time.pick(0...3)),
+        mail: "m\(time.pick(0...2))")
       let write = time.pick(from: [
         RecordTrial<ByOwner>.Write.insert(item), .upsert(item), .update(item), .delete(item.id), .transaction(item),
       ])
@@ -93,7 +99,8 @@ import Testing
       }
       // The claim is its first request, and the record its second.
       slow.process.delay = (slow.process.requestsLeft - 1, 500)
-      async let late = RecordTrial<ByID>.run(.insert(Plain(id: 3, owner: "o", rank: 0, mail: "m")), on: slow.store, lifetime: .zero)
+      async let late = RecordTrial<ByID>.run(
+        .insert(Plain(id: 3, owner: "o", rank: 0, mail: "m")), on: slow.store, lifetime: .zero)
       await world.wait(milliseconds: 100)
       try await other.store.collection(Plain.self).insert(Plain(id: 4, owner: "o", rank: 0, mail: "m"))
       #expect(try await late == "\(TernError.Code.duplicate)")
@@ -111,9 +118,13 @@ import Testing
         return process.roundTrips - before
       }
       var last = try await items.insert { Owned(id: $0, owner: "ada", rank: 0) }
-      #expect(try await roundTrips { last = try await items.insert { Owned(id: $0, owner: "ada", rank: 1, tags: ["t"], code: 1) } } == 1)
+      #expect(
+        try await roundTrips {
+          last = try await items.insert { Owned(id: $0, owner: "ada", rank: 1, tags: ["t"], code: 1) }
+        } == 1)
       #expect(try await roundTrips { try await items.upsert(last) } == 1)
-      #expect(try await roundTrips { _ = try await items.where(\.owner == "ada").order(by: \.rank).page(1, .leader) } == 1)
+      #expect(
+        try await roundTrips { _ = try await items.where(\.owner == "ada").order(by: \.rank).page(1, .leader) } == 1)
       #expect(try await roundTrips { try await items.delete(last.id) } == 1)
       for number in 0..<200 { try await items.insert { Owned(id: $0, owner: "o\(number % 50)", rank: number) } }
       #expect(try await roundTrips { _ = try await items.where(\.rank > 30).order(by: \.rank).page(20, .leader) } == 2)
@@ -138,8 +149,10 @@ import Testing
   }
 
   @Test func `the keys of buckets and partitions stay as they are stored`() {
-    #expect(Set((0..<Bucket.count).map { HashSlot.of(Bucket.tag($0)) * Bucket.count / HashSlot.count }).count == Bucket.count)
-    #expect((0..<Bucket.count).allSatisfy { Bucket.number(after: 1000, in: $0).map { Bucket.of(number: Int64($0)) } == $0 })
+    #expect(
+      Set((0..<Bucket.count).map { HashSlot.of(Bucket.tag($0)) * Bucket.count / HashSlot.count }).count == Bucket.count)
+    #expect(
+      (0..<Bucket.count).allSatisfy { Bucket.number(after: 1000, in: $0).map { Bucket.of(number: Int64($0)) } == $0 })
     #expect(
       [Partition("pen")["stock"], Partition(7)["a"], Partition("a:b")["c"]].map(\.description) == [
         "{~84}:pen:stock", "{~t8}:7:a", "{~zk}:a%3ab:c",

@@ -7,7 +7,8 @@ import Testing
 
 @testable import MirrorTrials
 
-/// Runs clients of a `ModelCluster` in virtual time. Their tasks are events of its timeline, so a seed decides about all of it.
+/// Runs clients of a `ModelCluster` in virtual time. Their tasks are events of its timeline, so a seed decides about
+/// all of it.
 final class ModelWorld: TaskExecutor, @unchecked Sendable {
   /// One process's way to the cluster.
   final class Process: ServerNetwork, @unchecked Sendable {
@@ -59,7 +60,9 @@ final class ModelWorld: TaskExecutor, @unchecked Sendable {
       _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
     ) {
       guard process.requestsLeft > 0 else { return completion(.failure(.notSent("the process is dead"))) }
-      if let (left, milliseconds) = process.delay, left == process.requestsLeft { inner.delayRequests(milliseconds: milliseconds) }
+      if let (left, milliseconds) = process.delay, left == process.requestsLeft {
+        inner.delayRequests(milliseconds: milliseconds)
+      }
       if process.openCount == 0 { process.roundTrips += 1 }
       process.openCount += 1
       inner.send(bytes, replies: count, withinMilliseconds: limit) { [weak process] in
@@ -68,7 +71,9 @@ final class ModelWorld: TaskExecutor, @unchecked Sendable {
       }
       process.requestsLeft -= 1
       guard process.requestsLeft == 0 else { return }
-      process.world.time.after(0) { [process] in for connection in process.connections { connection.inner.cut("the process is dead") } }
+      process.world.time.after(0) { [process] in
+        for connection in process.connections { connection.inner.cut("the process is dead") }
+      }
     }
   }
 
@@ -144,11 +149,15 @@ final class ModelWorld: TaskExecutor, @unchecked Sendable {
     while cluster.isResharding { await wait(milliseconds: 20) }
   }
 
-  func wait(milliseconds: Int64) async { await withCheckedContinuation { done in time.after(milliseconds) { done.resume() } } }
+  func wait(milliseconds: Int64) async {
+    await withCheckedContinuation { done in time.after(milliseconds) { done.resume() } }
+  }
 
   /// The strings whose keys pass a test, from all shards at one moment.
   func scan(_ isWanted: ([UInt8]) -> Bool) async -> [[UInt8]?] {
     while cluster.shards.contains(where: { $0.core == nil }) { await wait(milliseconds: 50) }
-    return cluster.shards.flatMap { shard in shard.keys().filter(isWanted).map { shard.call([[Array("GET".utf8), $0]]).first?.bytes } }
+    return cluster.shards.flatMap { shard in
+      shard.keys().filter(isWanted).map { shard.call([[Array("GET".utf8), $0]]).first?.bytes }
+    }
   }
 }

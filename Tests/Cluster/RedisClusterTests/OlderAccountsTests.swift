@@ -65,7 +65,9 @@ import Testing
   private let time = Date(timeIntervalSince1970: 1_780_000_000.25)
   private let amount = Decimal(sign: .plus, exponent: -2, significand: 150)
 
-  private func card(_ number: UInt8) -> UUID { UUID(uuid: (0xAB, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, number)) }
+  private func card(_ number: UInt8) -> UUID {
+    UUID(uuid: (0xAB, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, number))
+  }
 
   /// Later releases store a new id with composed characters, which sort after "f".
   private func sortedIDs(of version: String) -> [String] {
@@ -92,7 +94,9 @@ import Testing
   }
 
   private func expectIDs(of version: String, in store: any KeyspaceLeading) async throws {
-    let (accounts, postings, branches) = (store.collection(Account.self), store.collection(Posting.self), store.collection(Branch.self))
+    let (accounts, postings, branches) = (
+      store.collection(Account.self), store.collection(Posting.self), store.collection(Branch.self)
+    )
     #expect(try await accounts.get(decomposed, .leader)?.card == card(1))
     try await accounts.update(decomposed) { $0.bonus = 7 }
     #expect(try await accounts.all(.leader).map { $0.bonus == 7 } == sortedIDs(of: version).map { $0 == decomposed })
@@ -109,11 +113,16 @@ import Testing
   private func expectIndexes(of version: String, in store: any KeyspaceLeading) async throws {
     let accounts = store.collection(Account.self)
     let queries = [
-      accounts.where(\.owner == "Zoe\u{308}"), accounts.where(\.owner == "Zo\u{EB}"), accounts.where(\.rate == Double.zero),
+      accounts.where(\.owner == "Zoe\u{308}"), accounts.where(\.owner == "Zo\u{EB}"),
+      accounts.where(\.rate == Double.zero),
       accounts.where(\.balance == amount), accounts.where(\.card == card(1)), accounts.where(\.opened == time),
     ]
-    for (number, query) in queries.enumerated() { #expect(try await query.all(.leader).map(\.id) == [decomposed], "query \(number)") }
-    for (name, query) in [("id", accounts.where(.all)), ("rate", accounts.order(by: \.rate)), ("balance", accounts.order(by: \.balance))] {
+    for (number, query) in queries.enumerated() {
+      #expect(try await query.all(.leader).map(\.id) == [decomposed], "query \(number)")
+    }
+    for (name, query) in [
+      ("id", accounts.where(.all)), ("rate", accounts.order(by: \.rate)), ("balance", accounts.order(by: \.balance)),
+    ] {
       let cursor = try #require(try await store.get("cursor:" + name, as: String.self).flatMap(RecordCursor.init))
       let rest = name == "id" ? Array(sortedIDs(of: version).dropFirst()) : ["f", "\u{F6}"]
       #expect(try await query.page(9, after: cursor, .leader).map(\.id) == rest, "by \(name)")

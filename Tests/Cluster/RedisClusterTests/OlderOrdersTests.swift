@@ -5,7 +5,8 @@ import TernServices
 import TestSupport
 import Testing
 
-/// A program continues with the records and jobs that earlier versions left: Tests/Compatibility/DataFiles/orders.swift wrote them.
+/// A program continues with the records and jobs that earlier versions left: Tests/Compatibility/DataFiles/orders.swift
+/// wrote them.
 @Suite(.timeLimit(.minutes(5))) struct OlderOrdersTests {
   private struct Customer: Record {
     var id: Int, email: String, city: String
@@ -28,8 +29,13 @@ import Testing
 
   private func continueWork(on store: any KeyspaceLeading) async throws {
     let (customers, orders, services) = (store.collection(Customer.self), store.collection(Order.self), Services(store))
-    #expect(try await customers.where(\.city == "Oslo").all(.leader).map(\.email).sorted() == ["ada@example.com", "eve@example.com"])
-    let error = await #expect(throws: TernError.self) { try await customers.insert(Customer(id: 0, email: "bob@example.com", city: "")) }
+    #expect(
+      try await customers.where(\.city == "Oslo").all(.leader).map(\.email).sorted() == [
+        "ada@example.com", "eve@example.com",
+      ])
+    let error = await #expect(throws: TernError.self) {
+      try await customers.insert(Customer(id: 0, email: "bob@example.com", city: ""))
+    }
     #expect(error?.code == .duplicate)
     // The fourth was deleted.
     #expect(try await customers.insert { Customer(id: $0, email: "joe@example.com", city: "Rome") }.id > 4)
@@ -39,7 +45,8 @@ import Testing
     #expect(pens.map(\.amount) == [2, 4])
     for pen in pens { #expect(try await orders.get(pen.id, .leader)?.amount == pen.amount) }
     let sold = try await store.transaction { db in
-      try db.enqueue(Delivery(item: "pen", order: try db.insert(Order.self) { Order(id: $0, item: "pen", amount: 1) }.id))
+      try db.enqueue(
+        Delivery(item: "pen", order: try db.insert(Order.self) { Order(id: $0, item: "pen", amount: 1) }.id))
       return try db.increment(Partition("pen")["sold"])
     }
     #expect(sold == 7)
@@ -47,7 +54,9 @@ import Testing
     try await services.jobs(Mail.self).enqueue(Mail(to: "twice"), unique: "welcome")
     #expect(try await services.jobs(Mail.self).counts() == JobCounts(waiting: 1))
     let delivered = Mutex<Set<Int>>([])
-    let worker = services.jobs(Delivery.self).worker { delivery, _ in _ = delivered.withLock { $0.insert(delivery.order) } }
+    let worker = services.jobs(Delivery.self).worker { delivery, _ in
+      _ = delivered.withLock { $0.insert(delivery.order) }
+    }
     let task = Task { try await worker.run() }
     defer { task.cancel() }
     try await waitUntil("all deliveries") { delivered.withLock(\.count) == 6 }
@@ -55,13 +64,17 @@ import Testing
     #expect(delivered.withLock { $0 } == Set(ids))
   }
 
-  @Test(arguments: versions) func `records, their indexes and jobs go on in a Redis Cluster`(version: String) async throws {
+  @Test(arguments: versions) func `records, their indexes and jobs go on in a Redis Cluster`(version: String)
+    async throws
+  {
     let cluster = try RedisCluster.restoring(dataFiles: "\(version)/redis-cluster")
     try await continueWork(on: RedisClusterKeyspace(cluster.addresses))
     withExtendedLifetime(cluster) {}
   }
 
-  @Test(arguments: versions) func `three instances go on from logs with filler and receipts`(version: String) async throws {
+  @Test(arguments: versions) func `three instances go on from logs with filler and receipts`(version: String)
+    async throws
+  {
     let folders = try (0..<3).map { try TemporaryDirectory(dataFiles: "\(version)/crashed-\($0)") }
     let ports = try FreePorts.find(6)
     var nodes: [Node] = []
@@ -73,7 +86,8 @@ import Testing
       var cluster = Node.Configuration.Cluster.discovering(by: .names(ports.prefix(3).map { "127.0.0.1:\($0)" }))
       cluster.sentinelPort = ports[3 + number]
       let node = try Node(
-        configuration: .init(port: ports[number], directory: folder.path, persistence: .appendOnly(.always), cluster: cluster))
+        configuration: .init(
+          port: ports[number], directory: folder.path, persistence: .appendOnly(.always), cluster: cluster))
       _ = (node.collection(Customer.self), node.collection(Order.self), Services(node))
       try node.start()
       nodes.append(node)

@@ -59,7 +59,8 @@ private enum Bookings {
       try db.upsert(Room(id: call.room, tenant: call.tenant))
       return "room"
     case 4...12:
-      guard try !db.exists(own.where(\.room == call.room && \.start > call.start - 2 && \.start < call.start + 2)) else { return "taken" }
+      guard try !db.exists(own.where(\.room == call.room && \.start > call.start - 2 && \.start < call.start + 2))
+      else { return "taken" }
       try db.insert(Booking(id: call.id, tenant: call.tenant, room: call.room, start: call.start, price: call.id % 7))
       return "\(try db.count(of: own)) \(try db.count(of: own.where(\.start >= 10)))"
     case 13:
@@ -67,11 +68,15 @@ private enum Bookings {
       guard let next = first.next else { return "\(first.map(\.id))" }
       return "\(first.map(\.id)) \(try db.page(own.order(by: \.start), size: 3, after: next).map(\.id))"
     case 14 where call.id % 2 == 0:
-      let page = try db.page(own.where(.oneOf(\.room, own.where(\.price > 3).select(\.room))).order(by: \.start), size: 2, offset: 1)
+      let page = try db.page(
+        own.where(.oneOf(\.room, own.where(\.price > 3).select(\.room))).order(by: \.start), size: 2, offset: 1)
       return "\(page.map(\.id)) \(page.total) \(try db.distinct(\.room, of: own))"
     case 14:
       return
-        "\(try db.sum(\.price, of: own)) \(try db.maximum(\.start, of: own) ?? -1) \(try db.count(by: \.room, of: own)[call.room] ?? 0)"
+        """
+        \(try db.sum(\.price, of: own)) \(try db.maximum(\.start, of: own) ?? -1) \
+        \(try db.count(by: \.room, of: own)[call.room] ?? 0)
+        """
     case 15:
       var ids: [Int] = []
       for _ in 0..<3 {
@@ -83,7 +88,8 @@ private enum Bookings {
     case 16: return "\(try db.update(own.where(\.start > call.start)) { $0.price += 1 })"
     case 17: return "\(try db.delete(own.where(\.start < call.start / 4))) \(try db.count(of: own))"
     case 18:
-      try db.upsert(Invoice(id: call.room, tenant: call.tenant, booking: try db.first(own.order(by: \.start))?.id ?? call.id))
+      try db.upsert(
+        Invoice(id: call.room, tenant: call.tenant, booking: try db.first(own.order(by: \.start))?.id ?? call.id))
       return "invoice"
     case 19: return "\(try db.delete(Invoice.where(\.tenant == call.tenant)))"
     case 20:
@@ -97,7 +103,9 @@ private enum Bookings {
 
   /// The result, or the code of an error.
   static func run(_ call: Call, on store: any KeyspaceLeading) async throws -> String {
-    do { return try await store.transaction { try answer(call, $0) } } catch let error as TernError { return error.code.rawValue }
+    do { return try await store.transaction { try answer(call, $0) } } catch let error as TernError {
+      return error.code.rawValue
+    }
   }
 
   static func answers(seed: UInt64, on store: any KeyspaceLeading) async throws -> [String] {
@@ -109,7 +117,8 @@ private enum Bookings {
       answers.append("\(call): \(try await run(call, on: store))")
     }
     return answers + [
-      "\(try await store.collection(Booking.self).all(.leader))", "\(try await store.collection(Review.self).all(.leader))",
+      "\(try await store.collection(Booking.self).all(.leader))",
+      "\(try await store.collection(Review.self).all(.leader))",
     ]
   }
 }
@@ -130,15 +139,20 @@ private enum Bookings {
   @Test(.serialized, arguments: testSeeds(1...2))
   func `queries and references on the model give the results of a node`(seed: UInt64) async throws {
     nonisolated(unsafe) var answers: [String] = []
-    try ModelWorld(seed: seed).run { answers = try await Bookings.answers(seed: seed, on: try await $0.connect().store) }
+    try ModelWorld(seed: seed).run {
+      answers = try await Bookings.answers(seed: seed, on: try await $0.connect().store)
+    }
     try await expect(answers, asOnNode: seed)
   }
 
   @Test func `so they do on real shards, and on a single server`() async throws {
     let cluster = try RedisCluster(hasReplicas: false)
-    try await expect(try await Bookings.answers(seed: 3, on: try await RedisClusterKeyspace(cluster.addresses)), asOnNode: 3)
+    try await expect(
+      try await Bookings.answers(seed: 3, on: try await RedisClusterKeyspace(cluster.addresses)), asOnNode: 3)
     let server = try RedisServer(port: try FreePorts.one())
-    try await expect(try await Bookings.answers(seed: 4, on: try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"])), asOnNode: 4)
+    try await expect(
+      try await Bookings.answers(seed: 4, on: try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"])), asOnNode: 4
+    )
     withExtendedLifetime((cluster, server)) {}
   }
 

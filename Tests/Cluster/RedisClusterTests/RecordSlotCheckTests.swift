@@ -32,13 +32,17 @@ import Testing
   }
 
   private func refusal(_ body: () async throws -> Void) async -> String {
-    do { try await body() } catch let error as TernError where error.code == .severalSlots { return error.message } catch {
+    do { try await body() } catch let error as TernError where error.code == .severalSlots {
+      return error.message
+    } catch {
       return "\(error)"
     }
     return "none"
   }
 
-  @Test func `one partition's records, keys and jobs change together, and queries that can wait are allowed`() async throws {
+  @Test func `one partition's records, keys and jobs change together, and queries that can wait are allowed`()
+    async throws
+  {
     defer { node.stop() }
     let items = node.collection(Owned.self)
     try await items.insert(Owned(id: 1, owner: "bob", rank: 0, mail: "m"))
@@ -55,9 +59,13 @@ import Testing
     #expect(await refusal { _ = try await ranked.count(.local) }.contains("subquery"))
     #expect(await refusal { try await ranked.delete() }.contains("subquery"))
     #expect(try items.where(.all).explain().entries == 3)
-    #expect(await refusal { try await items.update(1) { $0.owner = "ada" } }.contains("partition key of 'owned:1' cannot change"))
+    #expect(
+      await refusal { try await items.update(1) { $0.owner = "ada" } }.contains(
+        "partition key of 'owned:1' cannot change"))
     #expect(await refusal { try await items.upsert(Owned(id: 1, owner: "ada", rank: 0)) }.contains("cannot change"))
-    let both = await refusal { try await node.transaction { db in for id in [1, 2] { try db.delete(Owned.self, id: id) } } }
+    let both = await refusal {
+      try await node.transaction { db in for id in [1, 2] { try db.delete(Owned.self, id: id) } }
+    }
     #expect(both.contains("}owned:1' and '{~"))
     #expect(try await items.count(.local) == 3)
   }
@@ -68,9 +76,14 @@ import Testing
     try await carts.insert(Cart(id: "a", total: 0))
     #expect(await refusal { _ = try carts.page(1) }.hasSuffix("use keyspace.records"))
     #expect(await refusal { _ = try carts.get("a") }.hasSuffix("use keyspace.records"))
-    #expect(await refusal { _ = try await node.transaction { try $0.all(Cart.where(.all)) } }.hasSuffix("give its type a partition key"))
+    #expect(
+      await refusal { _ = try await node.transaction { try $0.all(Cart.where(.all)) } }.hasSuffix(
+        "give its type a partition key"))
     #expect(await refusal { _ = try await node.transaction { try $0.keys(pattern: "*") } }.hasSuffix("need all keys"))
-    #expect(await refusal { try await carts.insert(Cart(id: "{u}a", total: 0)) }.hasSuffix("use a partition key instead"))
-    #expect(await refusal { try await node.collection(Line.self).insert(Line(id: 1, cart: "a")) }.contains("from 'line' to 'cart'"))
+    #expect(
+      await refusal { try await carts.insert(Cart(id: "{u}a", total: 0)) }.hasSuffix("use a partition key instead"))
+    #expect(
+      await refusal { try await node.collection(Line.self).insert(Line(id: 1, cart: "a")) }.contains(
+        "from 'line' to 'cart'"))
   }
 }

@@ -17,8 +17,8 @@ struct Item<Way: Spreading>: Record, Hashable {
   }
 }
 
-/// Random writes and queries. They run on a cluster first, where some writers die, and then on a node. Both must give the same answers,
-/// which must be those of a plain scan.
+/// Random writes and queries. They run on a cluster first, where some writers die, and then on a node. Both must give
+/// the same answers, which must be those of a plain scan.
 struct RecordTrial<Way: Spreading>: Sendable {
   typealias Value = Item<Way>
   typealias Scan = @Sendable () async throws -> [Value]
@@ -55,7 +55,9 @@ struct RecordTrial<Way: Spreading>: Sendable {
   mutating func pick(_ count: Int) -> Int { .random(in: 0..<count, using: &random) }
 
   /// One owner is longer than an index entry.
-  private mutating func owner() -> String { pick(25) == 0 ? String(repeating: "o", count: 1100) + "\(pick(2))" : "o\(pick(5))" }
+  private mutating func owner() -> String {
+    pick(25) == 0 ? String(repeating: "o", count: 1100) + "\(pick(2))" : "o\(pick(5))"
+  }
 
   mutating func item() -> Value {
     Value(
@@ -85,7 +87,8 @@ struct RecordTrial<Way: Spreading>: Sendable {
     case 1: return (\.owner == a, { $0.owner == a })
     case 2: return (.oneOf(\.owner, [a, b]), { $0.owner == a || $0.owner == b })
     case 3: return (\.rank >= number, { $0.rank >= number })
-    case 4: return (.containsAny(\.tags, ["t0", "t\(number)"]), { $0.tags.contains("t0") || $0.tags.contains("t\(number)") })
+    case 4:
+      return (.containsAny(\.tags, ["t0", "t\(number)"]), { $0.tags.contains("t0") || $0.tags.contains("t\(number)") })
     case 5: return (.satisfies { $0.id % 7 == 0 }, { $0.id % 7 == 0 })
     case 6: return (\.id < number * 7, { $0.id < number * 7 })
     case let kind:
@@ -116,7 +119,8 @@ struct RecordTrial<Way: Spreading>: Sendable {
         return "\(new?.rank ?? -1)"
       case .delete(let id): return "\(try await items.delete(id))"
       case .expire(let id): return "\(try await items.expire(id, in: lifetime))"
-      case .updateAll(let owner, let rank): return "\(try await items.where(\.owner == owner).update { $0.rank = rank })"
+      case .updateAll(let owner, let rank):
+        return "\(try await items.where(\.owner == owner).update { $0.rank = rank })"
       case .deleteAll(let rank): return "\(try await items.where(\.rank == rank).delete())"
       case .transaction(let item):
         try await store.transaction { db in
@@ -150,7 +154,10 @@ struct RecordTrial<Way: Spreading>: Sendable {
     switch query.order {
     case 0: selection = selection.order(by: \.id)
     case 1: (selection, wanted) = (selection.order(by: \.rank), wanted.sorted { ($0.rank, $0.id) < ($1.rank, $1.id) })
-    case 2: (selection, wanted) = (selection.order(by: \.rank, .descending), wanted.sorted { ($0.rank, $0.id) > ($1.rank, $1.id) })
+    case 2:
+      (selection, wanted) = (
+        selection.order(by: \.rank, .descending), wanted.sorted { ($0.rank, $0.id) > ($1.rank, $1.id) }
+      )
     case 3:
       selection = selection.order(by: \.owner).order(by: \.rank)
       wanted.sort { ($0.owner, $0.rank, $0.id) < ($1.owner, $1.rank, $1.id) }
@@ -172,7 +179,9 @@ struct RecordTrial<Way: Spreading>: Sendable {
   /// - Parameters:
   ///   - writer: may die
   ///   - settle: returns when nothing is under way, and a record with the lifetime of 50 ms has expired
-  mutating func step(writer: any KeyspaceLeading, reader: any KeyspaceLeading, scan: Scan, settle: () async throws -> Void) async throws {
+  mutating func step(
+    writer: any KeyspaceLeading, reader: any KeyspaceLeading, scan: Scan, settle: () async throws -> Void
+  ) async throws {
     let write = write()
     let before = try await scan()
     var outcome = try? await Self.run(write, on: writer, lifetime: .milliseconds(50))
@@ -181,7 +190,9 @@ struct RecordTrial<Way: Spreading>: Sendable {
     let isRepeated = outcome == nil && write.isOfQuery
     while isRepeated, outcome == nil { outcome = try? await Self.run(write, on: reader, lifetime: .zero) }
     let after = try await scan()
-    if outcome != nil || after != before { steps.append(.write(write, outcome: isRepeated ? nil : outcome, then: after)) }
+    if outcome != nil || after != before {
+      steps.append(.write(write, outcome: isRepeated ? nil : outcome, then: after))
+    }
     guard pick(3) == 0 else { return }
     let query = query()
     try await check(query, on: reader, after)
@@ -202,8 +213,11 @@ struct RecordTrial<Way: Spreading>: Sendable {
       case .query(let query): try await check(query, on: node.leader, all)
       case .write(let write, let outcome, let then):
         let own = try await Self.run(write, on: node.leader, lifetime: .zero)
-        all = try Self.decode(try node.keys(pattern: Value.collectionName + ":*").map { try node.get($0, as: Bytes.self)?.array })
-        try #require(own == outcome ?? own && all == then, "\(label): \(write) is \(own) on the node, and \(outcome ?? "applied") there")
+        all = try Self.decode(
+          try node.keys(pattern: Value.collectionName + ":*").map { try node.get($0, as: Bytes.self)?.array })
+        try #require(
+          own == outcome ?? own && all == then,
+          "\(label): \(write) is \(own) on the node, and \(outcome ?? "applied") there")
       }
     }
   }
@@ -213,7 +227,9 @@ struct RecordTrial<Way: Spreading>: Sendable {
   }
 
   /// Whether a key of the cluster is one of the records.
-  static func isRecord(_ key: [UInt8]) -> Bool { key.drop { $0 != UInt8(ascii: "}") }.starts(with: "}\(Value.collectionName):".utf8) }
+  static func isRecord(_ key: [UInt8]) -> Bool {
+    key.drop { $0 != UInt8(ascii: "}") }.starts(with: "}\(Value.collectionName):".utf8)
+  }
 }
 
 extension RecordTrial.Write {

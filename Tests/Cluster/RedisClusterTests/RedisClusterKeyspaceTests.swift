@@ -5,7 +5,8 @@ import TernServices
 import TestSupport
 import Testing
 
-/// The same code on a node and on a cluster of real redis-servers. They take seconds to form it, so one cluster serves all that needs one.
+/// The same code on a node and on a cluster of real redis-servers. They take seconds to form it, so one cluster serves
+/// all that needs one.
 @Suite(.serialized) struct RedisClusterKeyspaceTests {
   private struct Basket: Codable, Equatable {
     var items: [String]
@@ -44,7 +45,9 @@ import Testing
     var key: Bytes
 
     func run(_ db: borrowing Writer) throws -> Bytes {
-      guard let value = try db.get(key, as: Bytes.self) else { throw TernError(.other, "there is no \(key)", serverCode: "ABSENT") }
+      guard let value = try db.get(key, as: Bytes.self) else {
+        throw TernError(.other, "there is no \(key)", serverCode: "ABSENT")
+      }
       return value
     }
   }
@@ -203,7 +206,9 @@ import Testing
     } while cursor != 0
     #expect(found.count == 50)
     let script = try await store.run(.command("SCRIPT", "LOAD", "return KEYS[1]"))
-    for key in ["a", "b", "c"] { #expect(try await store.run(.command("EVALSHA", script.bytes ?? "", 1, key)).string == key) }
+    for key in ["a", "b", "c"] {
+      #expect(try await store.run(.command("EVALSHA", script.bytes ?? "", 1, key)).string == key)
+    }
   }
 
   @available(*, deprecated)
@@ -221,7 +226,8 @@ import Testing
       try await cluster.move(slotOf: "{m}", to: index) {
         // The slot's new keys are on the other server already.
         try await store.set("{m}new:\(index)", index)
-        let sum = try await store.run(.eval("return redis.call('INCRBY', KEYS[1], 5)", keys: ["{m}script:\(index)"], as: Int.self))
+        let sum = try await store.run(
+          .eval("return redis.call('INCRBY', KEYS[1], 5)", keys: ["{m}script:\(index)"], as: Int.self))
         let (first, second) = try await store.transaction(.incr("{m}pair:\(index)"), .incr("{m}pair:\(index)"))
         #expect(try (sum, first.get(), second.get()) == (5, 1, 2))
       }
@@ -237,7 +243,9 @@ import Testing
       let reader = try await RedisClusterKeyspace(cluster.addresses, reads: .replicas)
       try await reader.set("copied", 1)
       while try await reader.get("copied", as: Int.self) == nil { try await Task.sleep(for: .milliseconds(5)) }
-      let calls = try cluster.replicas.filter { try $0.call("INFO", "commandstats").text?.contains("cmdstat_get:") == true }
+      let calls = try cluster.replicas.filter {
+        try $0.call("INFO", "commandstats").text?.contains("cmdstat_get:") == true
+      }
       if !calls.isEmpty { return #expect(calls.count == 1) }
       try await Task.sleep(for: .milliseconds(100))
     }
@@ -268,13 +276,18 @@ import Testing
     try certificates.make("server", hosts: "DNS:localhost")
     let port: Int = try FreePorts.one()
     let server: RedisServer = try RedisServer([
-      "--tls-port", "\(port)", "--tls-cert-file", certificates.certificate("server"), "--tls-key-file", certificates.key("server"),
+      "--tls-port", "\(port)", "--tls-cert-file", certificates.certificate("server"), "--tls-key-file",
+      certificates.key("server"),
       "--tls-auth-clients", "no", "--bind", "127.0.0.1",
     ])
     var tls: Node.Configuration.TLS = .client(authority: certificates.authority)
     try await RedisClusterKeyspace(["localhost:\(port)"], tls: tls).set("a", 1)
-    for (host, tls, reason) in [("127.0.0.1", tls, "is not for 127.0.0.1"), ("localhost", .client(), "certificate verify failed")] {
-      await #expect { try await RedisClusterKeyspace(["\(host):\(port)"], tls: tls, limit: .zero) } throws: { "\($0)".contains(reason) }
+    for (host, tls, reason) in [
+      ("127.0.0.1", tls, "is not for 127.0.0.1"), ("localhost", .client(), "certificate verify failed"),
+    ] {
+      await #expect { try await RedisClusterKeyspace(["\(host):\(port)"], tls: tls, limit: .zero) } throws: {
+        "\($0)".contains(reason)
+      }
     }
     tls.nameCheck = .never
     try await RedisClusterKeyspace(["127.0.0.1:\(port)"], tls: tls).increment("a")
@@ -286,13 +299,16 @@ import Testing
     for name in ["server", "client"] { try certificates.make(name) }
     let port = try FreePorts.one()
     let server = try RedisServer([
-      "--tls-port", "\(port)", "--tls-cert-file", certificates.certificate("server"), "--tls-key-file", certificates.key("server"),
+      "--tls-port", "\(port)", "--tls-cert-file", certificates.certificate("server"), "--tls-key-file",
+      certificates.key("server"),
       "--tls-ca-cert-file", certificates.authority,
     ])
     try server.call("ACL", "SETUSER", "app", "on", ">old", "~*", "+@all")
     let store = try await RedisClusterKeyspace(
       ["127.0.0.1:\(port)"], user: "app", password: "old",
-      tls: .init(certificate: certificates.certificate("client"), key: certificates.key("client"), authority: certificates.authority))
+      tls: .init(
+        certificate: certificates.certificate("client"), key: certificates.key("client"),
+        authority: certificates.authority))
     try await store.set("a", 1)
     #expect(try await store.run(.mget(keys: ["a", "b"])).count == 2, "one server has all slots")
     #expect(try await store.run(.command("ACL", "WHOAMI")).string == "app")
@@ -308,6 +324,8 @@ import Testing
 
     try server.call("ACL", "SETUSER", "app", "resetpass", ">new")
     try server.call("CLIENT", "KILL", "USER", "app")
-    await #expect { try await store.get("a", as: Int.self) } throws: { ($0 as? TernError)?.message.contains("WRONGPASS") == true }
+    await #expect { try await store.get("a", as: Int.self) } throws: {
+      ($0 as? TernError)?.message.contains("WRONGPASS") == true
+    }
   }
 }

@@ -62,7 +62,9 @@ private struct RefusalTrial: Sendable {
   private static let pen = Partition("pen")
 
   /// With only these, the transaction uses one key without a hash tag.
-  private static func list(for writes: [Write]) -> Bytes { writes.allSatisfy { $0 == .push || $0 == .replaceList } ? "cart" : pen["list"] }
+  private static func list(for writes: [Write]) -> Bytes {
+    writes.allSatisfy { $0 == .push || $0 == .replaceList } ? "cart" : pen["list"]
+  }
 
   private static func apply(_ writes: [Write], in store: any KeyspaceLeading) async throws {
     let list = list(for: writes)
@@ -87,7 +89,10 @@ private struct RefusalTrial: Sendable {
   }
 
   private static func state(of store: any KeyspaceLeading) async throws -> String {
-    let lists = [try await store.run(.lrange("cart", start: 0, stop: -1)), try await store.run(.lrange(pen["list"], start: 0, stop: -1))]
+    let lists = [
+      try await store.run(.lrange("cart", start: 0, stop: -1)),
+      try await store.run(.lrange(pen["list"], start: 0, stop: -1)),
+    ]
     let count = try await store.get(pen["count"], as: Int.self) ?? 0
     let others = try await store.run(.exists(keys: [pen["long"], pen["set"]]))
     let orders = try await store.collection(Order.self).where(\.item == "pen").count(.leader)
@@ -97,7 +102,8 @@ private struct RefusalTrial: Sendable {
   /// Shows where the servers stop a script that checks nothing.
   private static func runUnchecked(on store: RedisClusterKeyspace, key: Bytes) async throws -> String {
     let script = """
-      local calls = {{'RPUSH', KEYS[1], 'a'}, {'PUBLISH', 'orders', 'x'}, {'DEL', KEYS[1]}, {'ZADD', KEYS[1], 0, 'z'}, {'DEL', KEYS[1]},
+      local calls = {{'RPUSH', KEYS[1], 'a'}, {'PUBLISH', 'orders', 'x'}, {'DEL', KEYS[1]}, {'ZADD', KEYS[1], 0, \
+      'z'}, {'DEL', KEYS[1]},
         {'SETRANGE', KEYS[1], 1048576, 'x'}, {'DEL', KEYS[1]}, {'SADD', KEYS[1], 's'}}
       for i, words in ipairs(calls) do if not pcall(redis.call, unpack(words)) then return i end end
       """
@@ -110,7 +116,9 @@ private struct RefusalTrial: Sendable {
     _ = try await state(of: servers.store)
     for number in 0..<42 {
       let fault = Fault.allCases[number % Fault.allCases.count]
-      var writes = (0..<Int.random(in: 1...3, using: &random)).compactMap { _ in Write.allCases.randomElement(using: &random) }
+      var writes = (0..<Int.random(in: 1...3, using: &random)).compactMap { _ in
+        Write.allCases.randomElement(using: &random)
+      }
       writes = number % 4 == 2 ? [.replaceList] : [.increment] + writes + [.push]
       let key = Bytes("{\(list(for: writes).hashTag ?? "cart")}unchecked")
       _ = try await servers.store.run(.del(keys: [key]))
@@ -134,7 +142,10 @@ private struct RefusalTrial: Sendable {
         try await attempt(on: servers.store)
       }
       if let end = fault.commands?.end { try servers.everywhere(end) }
-      steps.append(Step(fault: fault, writes: writes, isApplied: isApplied, state: try await state(of: servers.store), remains: remains))
+      steps.append(
+        Step(
+          fault: fault, writes: writes, isApplied: isApplied, state: try await state(of: servers.store),
+          remains: remains))
     }
     return steps
   }
@@ -203,12 +214,16 @@ private struct RefusalTrial: Sendable {
     try ModelWorld(seed: 1).run { world in
       let store = try await world.connect().store
       world.everywhere("ACL SETUSER default resetchannels")
-      await #expect { try await store.run(Charge(), once: "{ada}1") } throws: { ($0 as? TernError)?.serverCode == "NOPERM" }
+      await #expect { try await store.run(Charge(), once: "{ada}1") } throws: {
+        ($0 as? TernError)?.serverCode == "NOPERM"
+      }
       #expect(try await store.get("{ada}charged", as: Int.self) == nil)
       // The first write stays only if the server also refuses to undo it.
       world.everywhere("ACL SETUSER default allchannels -del")
       world.everywhere("CONFIG SET proto-max-bulk-len 1mb")
-      await #expect { try await store.run(Charge(), once: "{ada}1") } throws: { ($0 as? TernError)?.code == .outcomeUnknown }
+      await #expect { try await store.run(Charge(), once: "{ada}1") } throws: {
+        ($0 as? TernError)?.code == .outcomeUnknown
+      }
       #expect(try await store.get("{ada}charged", as: Int.self) == 1)
     }
   }

@@ -9,7 +9,9 @@ import Testing
     #expect(SlotRoute.Summary.sum.reply([.integer(.max), .integer(1)]).integer != nil)
   }
 
-  @Test(arguments: [1, 1 << 53, 1 << 54, 1 << 63, UInt64.max]) func `a server's cursor may use all 64 bits`(theirs: UInt64) {
+  @Test(arguments: [1, 1 << 53, 1 << 54, 1 << 63, UInt64.max]) func `a server's cursor may use all 64 bits`(
+    theirs: UInt64
+  ) {
     let cursors: RedisClusterCursors = RedisClusterCursors()
     let place: RedisClusterCursors.Place? = cursors.place(of: cursors.cursor(for: (7, theirs)))
     #expect(place?.shard == 7 && place?.cursor == theirs)

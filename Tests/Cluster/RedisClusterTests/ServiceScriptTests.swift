@@ -5,13 +5,15 @@ import TernSharding
 import TernTesting
 import Testing
 
-/// The services' scripts do what their commands do. Two simulated nodes get the same random calls at the same virtual times.
+/// The services' scripts do what their commands do. Two simulated nodes get the same random calls at the same virtual
+/// times.
 @Suite struct ServiceScriptTests {
   private let native = SimulatedCluster(seed: 1, clients: 0)
   private let scripted = SimulatedCluster(seed: 1, clients: 0)
 
   @discardableResult
-  private func both<Command: ScriptedCommand>(_ command: Command) throws -> Command.Output where Command.Output: Equatable {
+  private func both<Command: ScriptedCommand>(_ command: Command) throws -> Command.Output
+  where Command.Output: Equatable {
     let call = command.scriptCall
     let expected = try native.write { try $0.run(command) }
     let reply = try scripted.write {
@@ -28,13 +30,17 @@ import Testing
       for key in try db.keys(pattern: "*") {
         let isHash = try db.command("TYPE", key).string == "hash"
         let fields = isHash ? try db.hgetall(key).map { "\($0) \($1)" }.sorted() : []
-        contents[key] = [isHash ? .bytes(Bytes("\(fields)")) : try db.command("DUMP", key), try db.command("PEXPIRETIME", key)]
+        contents[key] = [
+          isHash ? .bytes(Bytes("\(fields)")) : try db.command("DUMP", key), try db.command("PEXPIRETIME", key),
+        ]
       }
       return contents
     }
   }
 
-  private func advance(_ milliseconds: Int) { for node in [native, scripted] { node.advance(by: .milliseconds(milliseconds)) } }
+  private func advance(_ milliseconds: Int) {
+    for node in [native, scripted] { node.advance(by: .milliseconds(milliseconds)) }
+  }
 
   @Test(arguments: ["mails", "schedule:report", "{t}mails", String(Partition("pen")["mails"])])
   func `jobs`(name: String) throws {
@@ -50,7 +56,9 @@ import Testing
       switch pick(12) {
       case 0...3:
         let unique: Bytes? = pick(3) == 0 ? Bytes("u \(pick(3))") : nil
-        ids.append(try both(AddJob(queue: queue, job: Bytes([0, 255]), delay: pick(2) * 300, priority: pick(3) - 1, unique: unique)))
+        ids.append(
+          try both(
+            AddJob(queue: queue, job: Bytes([0, 255]), delay: pick(2) * 300, priority: pick(3) - 1, unique: unique)))
       case 4...7:
         var sync = SyncJobs(queue: queue, worker: worker, lease: 1000)
         sync.joins = pick(4) > 0
@@ -79,7 +87,8 @@ import Testing
       case 9:
         try both(CancelJob(queue: queue, id: id))
         try both(AbortJob(queue: queue, id: pick(2) == 0 ? id : held[worker]?.last?.id ?? id))
-      case 10: try both(ReviveJob(queue: queue, id: try both(ListDeadJobs(queue: queue, count: pick(3))).last?.id ?? id))
+      case 10:
+        try both(ReviveJob(queue: queue, id: try both(ListDeadJobs(queue: queue, count: pick(3))).last?.id ?? id))
       default:
         try both(CountJobs(queue: queue))
         if pick(5) == 0 { try both(PauseJobs(queue: queue)) } else { try both(ResumeJobs(queue: queue)) }
@@ -124,8 +133,11 @@ import Testing
       case 0: mark = try both(TakeLock(lock: lock, owner: owner, lease: 500, abandoned: pick(2) == 0 ? mark : nil)).mark
       case 1: try both(KeepLock(lock: lock, owner: owner))
       case 2: try both(FreeLock(lock: lock, owner: owner))
-      case 3: try both(TakeRate(limiter: "bucket", client: owner, rule: .tokenBucket(7, refilledIn: .seconds(9)), cost: pick(4)))
-      default: try both(TakeRate(limiter: "window", client: owner, rule: .slidingWindow(5, per: .seconds(2)), cost: pick(4)))
+      case 3:
+        try both(
+          TakeRate(limiter: "bucket", client: owner, rule: .tokenBucket(7, refilledIn: .seconds(9)), cost: pick(4)))
+      default:
+        try both(TakeRate(limiter: "window", client: owner, rule: .slidingWindow(5, per: .seconds(2)), cost: pick(4)))
       }
     }
   }

@@ -54,7 +54,9 @@ import Testing
   }
 
   /// `body` must be on the line of this call.
-  private func expectRefusal(of names: String, isOwn: Bool = false, line: UInt = #line, _ body: () async throws -> Void) async {
+  private func expectRefusal(of names: String, isOwn: Bool = false, line: UInt = #line, _ body: () async throws -> Void)
+    async
+  {
     let site: String = isOwn ? names : "\(#fileID):\(line): \(names)"
     await #expect { try await body() } throws: { error in
       let error = error as? TernError
@@ -70,7 +72,9 @@ import Testing
     await expectRefusal(of: "INCR, INCR") { _ = try await node.leader.transaction([.incr("a"), .incr("b")]) }
     await expectRefusal(of: "MSET") { try node.mset(data: [.init(key: "a", value: "1"), .init(key: "b", value: "2")]) }
     await expectRefusal(of: "TEST.SWAP", isOwn: true) { _ = try await node.leader.run(Swap(first: "a", second: "b")) }
-    await expectRefusal(of: "TEST.SWAP", isOwn: true) { _ = try await node.leader.run(Swap(first: "{x}a", second: "{x}b"), once: "id") }
+    await expectRefusal(of: "TEST.SWAP", isOwn: true) {
+      _ = try await node.leader.run(Swap(first: "{x}a", second: "{x}b"), once: "id")
+    }
     // The script does not name its keys.
     let script = "redis.call('SET', 'a', 1) redis.call('SET', 'b', 1)"
     await expectRefusal(of: "EVAL") { _ = try await node.leader.run(.command("EVAL", script, "0")) }
@@ -96,7 +100,9 @@ import Testing
     let count: ([String]) async throws -> Int = node.leader.exists(keys:)
     #expect(try await count(["{x}a", "{x}b"]) == 2)
     // Without a place in the program, the message does not name one in Tern.
-    await #expect { try await count(["a", "b"]) } throws: { ($0 as? TernError)?.message.hasPrefix("EXISTS: the keys ") == true }
+    await #expect { try await count(["a", "b"]) } throws: {
+      ($0 as? TernError)?.message.hasPrefix("EXISTS: the keys ") == true
+    }
   }
 
   @available(*, deprecated)

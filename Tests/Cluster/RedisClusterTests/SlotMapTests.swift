@@ -36,7 +36,9 @@ import Testing
   }
 
   @Test func `a node that does not know its own address is where it was asked`() throws {
-    #expect(try SlotMap(.array([range(0, 16_383, node("", 7001))]), from: asked).primary(of: 0)?.description == "10.0.0.9:7001")
+    #expect(
+      try SlotMap(.array([range(0, 16_383, node("", 7001))]), from: asked).primary(of: 0)?.description
+        == "10.0.0.9:7001")
   }
 
   @Test func `MOVED changes one slot, and can name a new server`() throws {
@@ -48,7 +50,8 @@ import Testing
   }
 
   @Test(arguments: [
-    RESPValue.null, .error(Array("ERR no".utf8)), .array([.integer(1)]), .array([.array([.integer(5), .integer(4), .array([])])]),
+    RESPValue.null, .error(Array("ERR no".utf8)), .array([.integer(1)]),
+    .array([.array([.integer(5), .integer(4), .array([])])]),
     .array([.array([.integer(0), .integer(16_384), .array([.bulkString([97]), .integer(1)])])]),
     .array([.array([.integer(0), .integer(1), .array([.bulkString([97]), .integer(0)])])]),
   ])
@@ -70,21 +73,32 @@ import Testing
 
   @Test func `redirections name the slot and the server`() {
     #expect(
-      Redirection(error: "MOVED 3999 127.0.0.1:6381", from: server) == .moved(slot: 3999, to: ServerAddress(host: "127.0.0.1", port: 6381)))
-    #expect(Redirection(error: "ASK 3999 ::1:6381", from: server) == .ask(slot: 3999, to: ServerAddress(host: "::1", port: 6381)))
-    #expect(Redirection(error: "ASK 1 ?:6381", from: server) == .ask(slot: 1, to: ServerAddress(host: "10.0.0.1", port: 6381)))
+      Redirection(error: "MOVED 3999 127.0.0.1:6381", from: server)
+        == .moved(slot: 3999, to: ServerAddress(host: "127.0.0.1", port: 6381)))
+    #expect(
+      Redirection(error: "ASK 3999 ::1:6381", from: server)
+        == .ask(slot: 3999, to: ServerAddress(host: "::1", port: 6381)))
+    #expect(
+      Redirection(error: "ASK 1 ?:6381", from: server) == .ask(slot: 1, to: ServerAddress(host: "10.0.0.1", port: 6381))
+    )
     // With `cluster-preferred-endpoint-type unknown-endpoint`.
-    #expect(Redirection(error: "MOVED 1 :6381", from: server) == .moved(slot: 1, to: ServerAddress(host: "10.0.0.1", port: 6381)))
+    #expect(
+      Redirection(error: "MOVED 1 :6381", from: server)
+        == .moved(slot: 1, to: ServerAddress(host: "10.0.0.1", port: 6381)))
   }
 
   @Test func `passing states are told from errors of the command`() {
-    for line in ["TRYAGAIN Multiple keys request during rehashing of slot", "LOADING Redis is loading the dataset in memory"] {
+    for line in [
+      "TRYAGAIN Multiple keys request during rehashing of slot", "LOADING Redis is loading the dataset in memory",
+    ] {
       #expect(Redirection(error: line, from: server) == .later(line))
     }
     for line in ["CLUSTERDOWN Hash slot not served", "READONLY You can't write against a read only replica."] {
       #expect(Redirection(error: line, from: server) == .elsewhere(line))
     }
-    for line in ["WRONGTYPE Operation", "MOVED", "MOVED x a:1", "MOVED 16384 a:1", "MOVED 1 a", "OOM command not allowed", ""] {
+    for line in [
+      "WRONGTYPE Operation", "MOVED", "MOVED x a:1", "MOVED 16384 a:1", "MOVED 1 a", "OOM command not allowed", "",
+    ] {
       #expect(Redirection(error: line, from: server) == nil, "\(line)")
     }
   }

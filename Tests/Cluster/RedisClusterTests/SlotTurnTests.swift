@@ -14,7 +14,9 @@ private final class StuckExecutor: TaskExecutor, @unchecked Sendable {
   func enqueue(_ job: consuming ExecutorJob) { run(UnownedJob(job), after: 0) }
 
   private func run(_ job: UnownedJob, after delay: Int64) {
-    world.time.after(delay) { [self] in isStuck ? run(job, after: 100) : job.runSynchronously(on: asUnownedTaskExecutor()) }
+    world.time.after(delay) { [self] in
+      isStuck ? run(job, after: 100) : job.runSynchronously(on: asUnownedTaskExecutor())
+    }
   }
 }
 
@@ -22,7 +24,9 @@ private final class StuckExecutor: TaskExecutor, @unchecked Sendable {
 @Suite struct SlotTurnTests {
   private typealias Plain = Item<ByID>
 
-  private static func connect(_ world: ModelWorld) async throws -> (store: RedisClusterKeyspace, process: ModelWorld.Process) {
+  private static func connect(_ world: ModelWorld) async throws -> (
+    store: RedisClusterKeyspace, process: ModelWorld.Process
+  ) {
     let client = try await world.connect()
     try await client.store.collection(Plain.self).insert(Plain(id: 1, owner: "ada", rank: 0))
     return client

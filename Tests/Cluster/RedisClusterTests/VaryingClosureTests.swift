@@ -15,7 +15,9 @@ import Testing
 
   @discardableResult
   private static func add(_ times: [Int], to store: RedisClusterKeyspace) async throws -> [Int] {
-    try await store.transaction { db in try times.map { time in try db.insert(Visit.self) { Visit(id: $0, site: "a", time: time) }.id } }
+    try await store.transaction { db in
+      try times.map { time in try db.insert(Visit.self) { Visit(id: $0, site: "a", time: time) }.id }
+    }
   }
 
   @Test(.serialized, arguments: testSeeds(1...2))
@@ -40,7 +42,8 @@ import Testing
             let found = try db.all(query).map(\.time)
             #expect(found.sorted() == expected, "seed \(seed)")
           default:
-            let found = try db.page(query.order(by: \.time, kind % 2 == 0 ? .ascending : .descending), size: 3).records.map(\.time)
+            let found = try db.page(query.order(by: \.time, kind % 2 == 0 ? .ascending : .descending), size: 3).records
+              .map(\.time)
             #expect(found == Array((kind % 2 == 0 ? expected : expected.reversed()).prefix(3)), "seed \(seed)")
           }
           try db.increment(Partition("a")["calls"])
@@ -91,7 +94,8 @@ import Testing
       let (store, process) = try await world.connect()
       let other = try await world.connect().store
       let id = try await Self.add((100..<500).map { 1000 * $0 }, to: other)[100]
-      // The first run copies the record, and the next ones find nothing, until a run no longer asks. That one meets the record again.
+      // The first run copies the record, and the next ones find nothing, until a run no longer asks. That one meets the
+      // record again.
       var lastRun = Int.max
       for _ in 0..<2 {
         var runs = 0

@@ -40,7 +40,10 @@ import Testing
         id, words("?", "-1"), address: "h", history: &history, log: LogBounds(start: 40, end: 100), now: 0)
       actions = settle(&machine, actions, now: 0)
       started += transfers(actions)
-      if id > 2 { #expect(actions.lines.contains { $0.contains("waits its turn: 2 are under way, 'tern-repl-full-syncs-max' is 2") }) }
+      if id > 2 {
+        #expect(
+          actions.lines.contains { $0.contains("waits its turn: 2 are under way, 'tern-repl-full-syncs-max' is 2") })
+      }
     }
     #expect(started == [1, 2])
     #expect(machine.nextDeadline.map { $0 > 0 } ?? true, "nothing can be done about them now: the loop must not spin")
@@ -61,7 +64,10 @@ import Testing
     #expect(transfers(settle(&machine, machine.tick(now: 200_002), now: 200_002)).isEmpty)
   }
 
-  @Test mutating func `replicas that ask soon after the start of a transfer share its snapshot, and later ones get their own`() {
+  @Test
+  mutating func
+    `replicas that ask soon after the start of a transfer share its snapshot, and later ones get their own`()
+  {
     var machine = machine()
     func arrive(_ id: Int, at now: Int64) -> [DownstreamAction] {
       _ = machine.replconf(id, words("listening-port", "\(7000 + id)", "capa", "eof", "capa", "psync2"), now: now)
@@ -91,16 +97,21 @@ import Testing
     var machine = machine()
     let log = LogBounds(start: 40, end: 100)
     let requests: [(String, String, FullResyncReason.Kind)] = [
-      ("?", "-1", .firstContact), ("\(id("c"))", "60", .unknownID), ("\(id("b"))", "60", .forked), ("\(id("a"))", "10", .offsetTooOld),
+      ("?", "-1", .firstContact), ("\(id("c"))", "60", .unknownID), ("\(id("b"))", "60", .forked),
+      ("\(id("a"))", "10", .offsetTooOld),
       ("\(id("a"))", "900", .offsetInTheFuture),
     ]
     for (number, (asked, offset, kind)) in requests.enumerated() {
       _ = machine.psync(number, words(asked, offset), address: "h", history: &history, log: log, now: 0)
       #expect(machine.fullSyncReasons[kind] == 1)
     }
-    #expect(machine.lastFullSyncReason == "h:<unknown-replica-port>: the replica asked for byte 900, and the log ends with byte 100")
+    #expect(
+      machine.lastFullSyncReason
+        == "h:<unknown-replica-port>: the replica asked for byte 900, and the log ends with byte 100")
     _ = machine.psync(20, words("\(id("a"))", "10"), address: "h", history: &history, log: log, now: 0)
-    #expect(machine.lastFullSyncReason == "h:<unknown-replica-port>: offset too old by 31 bytes: the replica asked for byte 10")
+    #expect(
+      machine.lastFullSyncReason
+        == "h:<unknown-replica-port>: offset too old by 31 bytes: the replica asked for byte 10")
     _ = machine.sync(21, address: "h", history: &history, log: log, now: 0)
     #expect(machine.fullSyncReasons[.forced] == 1)
     let lines = ReplicationInfo(history: history, log: log, now: 0).ownLines(machine)
@@ -119,7 +130,8 @@ import Testing
     let log = LogBounds(start: 90, end: 100, diskStart: 5)
     let actions = machine.psync(1, words("\(id("a"))", "21"), address: "h", history: &history, log: log, now: 0)
     #expect(actions.sent(to: 1).hasPrefix("+CONTINUE"))
-    #expect(actions.lines.contains("The first 70 of them have left the backlog, and are read from the append only file."))
+    #expect(
+      actions.lines.contains("The first 70 of them have left the backlog, and are read from the append only file."))
     #expect(machine.partialSyncsFromDisk == 1)
     #expect(machine.retainFrom == 90, "a replica that reads files holds no memory")
     #expect(machine.nextPosition(for: 1) == 20)

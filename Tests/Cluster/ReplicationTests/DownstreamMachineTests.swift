@@ -18,7 +18,9 @@ import Testing
     var history = ReplicationHistory(replid: ReplicationTests.id("a"))
     let log = LogBounds(start: 0, end: machine.logEnd)
     _ = machine.replconf(id, words("listening-port", "\(7000 + id)", "capa", "psync2"), now: now)
-    _ = machine.psync(id, words("\(history.replid)", "\(machine.logEnd + 1)"), address: "127.0.0.1", history: &history, log: log, now: now)
+    _ = machine.psync(
+      id, words("\(history.replid)", "\(machine.logEnd + 1)"), address: "127.0.0.1", history: &history, log: log,
+      now: now)
   }
 
   @Test(arguments: [
@@ -53,7 +55,8 @@ import Testing
 
   @Test mutating func `a late replica gets a partial resync under either id, and the new id only if it understands`() {
     for (asked, capability, reply) in [
-      ("a", "psync2", "+CONTINUE \(id("a"))\r\n"), ("b", "psync2", "+CONTINUE \(id("a"))\r\n"), ("a", "eof", "+CONTINUE\r\n"),
+      ("a", "psync2", "+CONTINUE \(id("a"))\r\n"), ("b", "psync2", "+CONTINUE \(id("a"))\r\n"),
+      ("a", "eof", "+CONTINUE\r\n"),
     ] {
       var machine = machine()
       _ = machine.replconf(4, words("listening-port", "6380", "capa", capability), now: 0)
@@ -63,7 +66,10 @@ import Testing
       #expect(
         actions.lines == [
           "Replica 127.0.0.1:6380 asks for synchronization",
-          "Partial resynchronization request from 127.0.0.1:6380 accepted. Sending 50 bytes of backlog starting from offset 51.",
+          """
+          Partial resynchronization request from 127.0.0.1:6380 accepted. Sending 50 bytes of backlog starting \
+          from offset 51.
+          """,
         ])
       #expect(actions.last == .logAvailable(4))
       #expect(machine.takeRange(for: 4, bytesMax: 30) == 50..<80)
@@ -76,23 +82,34 @@ import Testing
   @Test mutating func `a refusal names the requested and the available positions`() {
     var machine = machine()
     func lines(_ id: Int, _ asked: String, _ offset: String) -> [String] {
-      Array(machine.psync(id, words(asked, offset), address: "h", history: &history, log: log, now: 0).lines.dropFirst())
+      Array(
+        machine.psync(id, words(asked, offset), address: "h", history: &history, log: log, now: 0).lines.dropFirst())
     }
     #expect(lines(1, "?", "-1").first == "Full resync requested by replica h:<unknown-replica-port>")
     #expect(
       lines(2, "xyz", "5").first
-        == "Partial resynchronization not accepted: Replication ID mismatch (Replica asked for 'xyz', my replication IDs are '\(id("a"))' and '\(id("b"))')"
+        == """
+        Partial resynchronization not accepted: Replication ID mismatch (Replica asked for 'xyz', my replication \
+        IDs are '\(id("a"))' and '\(id("b"))')
+        """
     )
     #expect(
       lines(3, "\(id("b"))", "52").first
         == "Partial resynchronization not accepted: Requested offset for second ID was 52, but I can reply up to 51")
     #expect(
       lines(4, "\(id("a"))", "10").first
-        == "Unable to partial resync with replica h:<unknown-replica-port> for lack of backlog (Replica request was: 10). It is 31 bytes too old; 'repl-backlog-size' (now 1048576) would have had to be that much larger, or 'appendonly' on."
+        == """
+        Unable to partial resync with replica h:<unknown-replica-port> for lack of backlog (Replica request was: \
+        10). It is 31 bytes too old; 'repl-backlog-size' (now 1048576) would have had to be that much larger, or \
+        'appendonly' on.
+        """
     )
     #expect(
       lines(5, "\(id("a"))", "900")[1]
-        == "Warning: replica h:<unknown-replica-port> tried to PSYNC with an offset that is greater than the master replication offset. It asked for byte 900, the log ends with byte 100."
+        == """
+        Warning: replica h:<unknown-replica-port> tried to PSYNC with an offset that is greater than the master \
+        replication offset. It asked for byte 900, the log ends with byte 100.
+        """
     )
     #expect(machine.fullSyncs == 5)
     #expect(machine.partialSyncsRefused == 4)
@@ -110,7 +127,8 @@ import Testing
     #expect(history.replid != before)
     #expect(history.replid2 == .none)
     #expect(
-      actions.lines.contains("Replication backlog created, my new replication IDs are '\(history.replid)' and '\(ReplicationID.none)'"))
+      actions.lines.contains(
+        "Replication backlog created, my new replication IDs are '\(history.replid)' and '\(ReplicationID.none)'"))
   }
 
   @Test mutating func `a node without a link to its primary starts no syncs`() {
@@ -124,7 +142,8 @@ import Testing
 
   @Test mutating func `PSYNC is refused with pending output, with a filter but no end mark, and without arguments`() {
     var machine = machine()
-    let pending = machine.psync(1, words("?", "-1"), address: "h", hasPendingOutput: true, history: &history, log: log, now: 0)
+    let pending = machine.psync(
+      1, words("?", "-1"), address: "h", hasPendingOutput: true, history: &history, log: log, now: 0)
     #expect(pending.sent(to: 1) == "-ERR SYNC and PSYNC are invalid with pending output\r\n")
     _ = machine.replconf(1, words("rdb-filter-only", ""), now: 0)
     let filtered = machine.psync(1, words("?", "-1"), address: "h", history: &history, log: log, now: 0)
@@ -140,13 +159,18 @@ import Testing
       machine.psync(1, request, address: "h", history: &history, log: log, now: 0).sent(to: 1)
         == "-ERR PSYNC FAILOVER can't be sent to a master.\r\n")
     machine.source = .connected
-    #expect(machine.psync(1, request, address: "h", history: &history, log: log, now: 0).last == .promote(requestedBy: 1))
     #expect(
-      machine.psync(1, words("\(id("c"))", "101", "failover"), address: "h", history: &history, log: log, now: 0).sent(to: 1)
+      machine.psync(1, request, address: "h", history: &history, log: log, now: 0).last == .promote(requestedBy: 1))
+    #expect(
+      machine.psync(1, words("\(id("c"))", "101", "failover"), address: "h", history: &history, log: log, now: 0).sent(
+        to: 1)
         == "-ERR PSYNC FAILOVER replid must match my replid.\r\n")
   }
 
-  @Test mutating func `replicas that come within the delay share one snapshot, and those with a length have one of their own`() {
+  @Test
+  mutating func
+    `replicas that come within the delay share one snapshot, and those with a length have one of their own`()
+  {
     var machine = machine { $0.disklessSyncDelayMilliseconds = 5000 }
     func ask(_ id: Int, _ capability: String, now: Int64) -> [DownstreamAction] {
       _ = machine.replconf(id, words("capa", capability), now: now)
@@ -173,7 +197,9 @@ import Testing
     // A later replica shares the snapshot, whose length is not known yet.
     _ = machine.snapshotTaken(group: 1, offset: 100, history: history, now: 5001)
     let late = ask(4, "none", now: 5002)
-    #expect(late.sent(to: 4) == "+OK\r\n" + "+FULLRESYNC \(id("a")) 100\r\n" || late.sent(to: 4) == "+FULLRESYNC \(id("a")) 100\r\n")
+    #expect(
+      late.sent(to: 4) == "+OK\r\n" + "+FULLRESYNC \(id("a")) 100\r\n"
+        || late.sent(to: 4) == "+FULLRESYNC \(id("a")) 100\r\n")
     #expect(late.lines.last == "Waiting for end of BGSAVE for SYNC")
     let sized = machine.snapshotSized(group: 1, bytes: 777, now: 5003)
     #expect(
@@ -222,7 +248,10 @@ import Testing
     #expect(machine.logAdvanced(to: 130).isEmpty)
     #expect(
       machine.transferCompleted(1, now: 0).lines == [
-        "Streamed RDB transfer with replica h:7001 succeeded (socket). Waiting for REPLCONF ACK from slave to enable streaming",
+        """
+        Streamed RDB transfer with replica h:7001 succeeded (socket). Waiting for REPLCONF ACK from slave to \
+        enable streaming
+        """,
         "Synchronization with replica h:7001 succeeded",
       ])
     #expect(machine.replica(1)?.infoState == "online")
@@ -256,7 +285,8 @@ import Testing
     _ = machine.replconf(2, words("listening-port", "7002", "capa", "eof", "capa", "psync2"), now: 0)
     let asked = words("\(history.replid)", "101")
     let actions = machine.psync(2, asked, address: "h", history: &history, log: LogBounds(start: 40, end: 130), now: 0)
-    #expect(actions.filter { $0 == .logAvailable(1) || $0 == .logAvailable(2) } == [.logAvailable(1), .logAvailable(2)])
+    #expect(
+      actions.filter { $0 == .logAvailable(1) || $0 == .logAvailable(2) } == [.logAvailable(1), .logAvailable(2)])
     for id in [1, 2] { #expect(machine.takeRange(for: id, bytesMax: 1000) == 100..<130) }
     // A snapshot is the log's end, too.
     _ = machine.replconf(3, words("listening-port", "7003", "capa", "eof"), now: 0)
@@ -312,7 +342,8 @@ import Testing
     #expect(machine.replicasSynced(0) == 1)
     _ = machine.replconf(1, words("ack", "200", "fack", "9000"), now: 11)
     #expect(machine.replicasSynced(0) == 1)
-    #expect(machine.requestAcknowledgements() == [.append(bytes("*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n"))])
+    #expect(
+      machine.requestAcknowledgements() == [.append(bytes("*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n"))])
   }
 
   @Test func `min-replicas-to-write counts replicas that answered lately`() {
@@ -381,13 +412,19 @@ import Testing
     #expect(soft.withoutLog.contains(.close(2)) == false)
     #expect(
       soft.lines.first
-        == "Client 127.0.0.1:7001 scheduled to be closed ASAP for overcoming of output buffer limits. The replica is 400 bytes behind (sent up to offset 100 of 500), more than the soft limit of 300 for 60 seconds; a soft limit above 400, or more seconds, in 'client-output-buffer-limit replica' would have kept it, as would 'appendonly yes', whose files could serve it."
+        == """
+        Client 127.0.0.1:7001 scheduled to be closed ASAP for overcoming of output buffer limits. The replica is \
+        400 bytes behind (sent up to offset 100 of 500), more than the soft limit of 300 for 60 seconds; a soft \
+        limit above 400, or more seconds, in 'client-output-buffer-limit replica' would have kept it, as would \
+        'appendonly yes', whose files could serve it.
+        """
     )
     _ = machine.logAdvanced(to: 1500)
     #expect(machine.tick(now: 60_001).withoutLog.contains(.close(2)) == false)
     _ = machine.logAdvanced(to: 1501)
     #expect(
-      machine.tick(now: 60_002).lines.first?.contains("more than the hard limit of 1000; a hard limit above 1001") == true)
+      machine.tick(now: 60_002).lines.first?.contains("more than the hard limit of 1000; a hard limit above 1001")
+        == true)
     #expect(machine.replicas.isEmpty)
   }
 
@@ -429,6 +466,8 @@ import Testing
     #expect(failed.withoutLog == [.close(1), .releaseSnapshot(group: 1)])
     #expect(failed.lines.first == "SYNC failed. BGSAVE child returned an error: out of memory")
     _ = machine.sync(2, address: "h", history: &history, log: log, now: 0)
-    #expect(machine.snapshotFailed(group: 2, reason: "x", now: 0).sent(to: 2) == "-ERR BGSAVE failed, replication can't continue\r\n")
+    #expect(
+      machine.snapshotFailed(group: 2, reason: "x", now: 0).sent(to: 2)
+        == "-ERR BGSAVE failed, replication can't continue\r\n")
   }
 }

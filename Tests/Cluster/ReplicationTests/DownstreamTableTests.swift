@@ -9,7 +9,8 @@ import Testing
     case unknown, candidate, waiting, preparing, streaming, bulk, fresh, online, transmitted
   }
   enum Event: String, CaseIterable {
-    case replconf, ack, newline, psync, sync, taken, sized, failed, drained, moved, completed, advanced, lost, dropAll, silence, ping
+    case replconf, ack, newline, psync, sync, taken, sized, failed, drained, moved, completed, advanced, lost, dropAll,
+      silence, ping
   }
 
   static func machine(_ start: Start) -> (DownstreamMachine, ReplicationHistory) {
@@ -19,7 +20,8 @@ import Testing
     var machine = DownstreamMachine(configuration: configuration, logEnd: 100, random: SplitMix64(seed: 1))
     let log = LogBounds(start: 0, end: 100)
     func full(_ capability: String, rdbOnly: Bool = false) {
-      _ = machine.replconf(1, words("listening-port", "7001", "capa", capability, "rdb-only", rdbOnly ? "1" : "0"), now: 0)
+      _ = machine.replconf(
+        1, words("listening-port", "7001", "capa", capability, "rdb-only", rdbOnly ? "1" : "0"), now: 0)
       _ = machine.psync(1, words("?", "-1"), address: "10.0.0.1", history: &history, log: log, now: 0)
     }
     switch start {
@@ -43,7 +45,9 @@ import Testing
     return (machine, history)
   }
 
-  static func apply(_ event: Event, _ machine: inout DownstreamMachine, _ history: inout ReplicationHistory) -> [DownstreamAction] {
+  static func apply(_ event: Event, _ machine: inout DownstreamMachine, _ history: inout ReplicationHistory)
+    -> [DownstreamAction]
+  {
     let log = LogBounds(start: 0, end: 100)
     switch event {
     case .replconf: return machine.replconf(1, words("version", "7.0.15"), now: 5)

@@ -15,12 +15,16 @@ import Testing
   }
 
   /// Runs the replica's handshake up to the snapshot; returns the required form.
-  private mutating func sync(_ id: Int, _ handshake: [[[UInt8]]], now: Int64 = 0, holdsFieldExpiries: Bool = true) -> FieldExpiryForm? {
+  private mutating func sync(_ id: Int, _ handshake: [[[UInt8]]], now: Int64 = 0, holdsFieldExpiries: Bool = true)
+    -> FieldExpiryForm?
+  {
     _ = machine.replconf(id, words("listening-port", "7001"), now: now)
     for arguments in handshake { _ = machine.replconf(id, arguments, now: now) }
-    let actions = machine.psync(id, words("?", "-1"), address: "h", history: &history, log: LogBounds(start: 40, end: 100), now: now)
+    let actions = machine.psync(
+      id, words("?", "-1"), address: "h", history: &history, log: LogBounds(start: 40, end: 100), now: now)
     for case .takeSnapshot(let group, _, let filter) in actions {
-      _ = machine.snapshotTaken(group: group, offset: 100, holdsFieldExpiries: holdsFieldExpiries, history: history, now: now)
+      _ = machine.snapshotTaken(
+        group: group, offset: 100, holdsFieldExpiries: holdsFieldExpiries, history: history, now: now)
       return filter.fieldExpiries
     }
     return nil
@@ -37,7 +41,9 @@ import Testing
     ("Valkey 9", [common, words("version", "9.1.2")], .valkey),
     ("Valkey 10", [common, words("version", "10.0.0")], .valkey),
   ])
-  mutating func `the replica's reported version determines the format`(_ name: String, handshake: [[[UInt8]]], expected: FieldExpiryForm) {
+  mutating func `the replica's reported version determines the format`(
+    _ name: String, handshake: [[[UInt8]]], expected: FieldExpiryForm
+  ) {
     #expect(sync(1, handshake) == expected, "\(name)")
   }
 

@@ -4,14 +4,16 @@ import Testing
 
 @testable import TernReplication
 
-/// Single rules of the machine, each with the planted bug that breaks it. Covers rules that random schedules are unlikely to reach, and the
-/// handshake.
+/// Single rules of the machine, each with the planted bug that breaks it. Covers rules that random schedules are
+/// unlikely to reach, and the handshake.
 @Suite struct QuorumRuleTests {
   static let id = ReplicationID(Array(String(repeating: "a", count: 40).utf8)) ?? .none
   private static let planted: [Bool] = QuorumPlants.areCompiledIn ? [false, true] : [false]
 
   /// Member `a` of three, idle, with `offset` bytes of epoch 1 and epoch 1 promised.
-  private static func member(_ plants: QuorumPlants = [], offset: Int64 = 100, hasCrashed: Bool = false) -> QuorumMachine {
+  private static func member(_ plants: QuorumPlants = [], offset: Int64 = 100, hasCrashed: Bool = false)
+    -> QuorumMachine
+  {
     var configuration = QuorumConfiguration(members: ["a", "b", "c"], own: "a")
     configuration.leaseMilliseconds = 500
     var stored = QuorumPromise()
@@ -33,8 +35,8 @@ import Testing
     _ = machine.markerAppended(end: markerEnd, now: now)
   }
 
-  /// Figure 8 of the Raft paper: an entry of an earlier epoch that a majority holds can still be lost to a leader of an epoch between, unless
-  /// an entry of the present epoch is with the majority as well.
+  /// Figure 8 of the Raft paper: an entry of an earlier epoch that a majority holds can still be lost to a leader of an
+  /// epoch between, unless an entry of the present epoch is with the majority as well.
   @Test(arguments: planted)
   func `bytes of earlier epochs are not committed before this epoch's marker is`(isPlanted: Bool) {
     var machine = Self.member(isPlanted ? [.commitsBeforeMarker] : [])
@@ -51,7 +53,9 @@ import Testing
     #expect(machine.acknowledgement(now: 1000) == 100)
     _ = machine.fence(2, now: 0, request: 7)
     let answers = machine.persisted(machine.promise, now: 1100)
-    func answered(_ actions: [QuorumAction]) -> Bool { actions.contains { if case .answer(7, _) = $0 { true } else { false } } }
+    func answered(_ actions: [QuorumAction]) -> Bool {
+      actions.contains { if case .answer(7, _) = $0 { true } else { false } }
+    }
     #expect(answered(answers) == isPlanted)
     guard !isPlanted else { return }
     #expect(machine.nextDeadline == 1551)
@@ -66,7 +70,9 @@ import Testing
     var isViolated = false
     let actions = Invariants.watch(
       { _ in isViolated = true },
-      during: { machine.follow(2, host: "b", port: 1, request: 2) + machine.welcomed(epoch: 2, leaderEnd: 100, request: 3) })
+      during: {
+        machine.follow(2, host: "b", port: 1, request: 2) + machine.welcomed(epoch: 2, leaderEnd: 100, request: 3)
+      })
     #expect(actions.contains(.accept(2)) == isPlanted && actions.contains(.accept(3)) == isPlanted)
     #expect(isViolated == isPlanted)
   }
@@ -121,7 +127,8 @@ import Testing
     var stored = QuorumPromise()
     stored.epoch = 1
     var machine = QuorumMachine(
-      configuration: Self.member().configuration, stored: stored, replid: Self.id, position: .init(historyEpoch: 1, offset: 100))
+      configuration: Self.member().configuration, stored: stored, replid: Self.id,
+      position: .init(historyEpoch: 1, offset: 100))
     _ = machine.started(now: 1000)
     _ = machine.persisted(machine.promise, now: 1000)
     _ = machine.fence(2, released: 1, now: 0, request: 7)
@@ -138,7 +145,8 @@ import Testing
     let first = try #require(stored(machine.prepare(5, request: 2)))
     #expect(first.epoch == 5)
     #expect(machine.persisted(first, now: 10) == [.accept(2)])
-    #expect(machine.promise.epoch == 1 && machine.role == .following(epoch: 1) && machine.acknowledgement(now: 20) == 100)
+    #expect(
+      machine.promise.epoch == 1 && machine.role == .following(epoch: 1) && machine.acknowledgement(now: 20) == 100)
     // Later writes of the state must not revert it.
     #expect(machine.prepare(4, request: 3) == [.accept(3)])
     #expect(stored(machine.prepare(6, request: 4))?.epoch == 6)
@@ -148,7 +156,8 @@ import Testing
     #expect(machine.prepare(5, request: 8) == [.refuse(8, "STALEEPOCH prepare 5: promise is 5")])
     // After a restart the node cannot know whether it had made a promise.
     let restarted = QuorumMachine(
-      configuration: machine.configuration, stored: first, replid: Self.id, position: .init(historyEpoch: 1, offset: 100))
+      configuration: machine.configuration, stored: first, replid: Self.id,
+      position: .init(historyEpoch: 1, offset: 100))
     #expect(restarted.promise.epoch == 5)
   }
 
@@ -192,7 +201,8 @@ import Testing
     stored.acknowledgesDisk = true
     var configuration = QuorumConfiguration(members: ["a", "b", "c"], own: "a")
     configuration.acknowledgesDisk = true
-    var machine = QuorumMachine(configuration: configuration, stored: stored, replid: Self.id, position: .init(historyEpoch: 1, offset: 9))
+    var machine = QuorumMachine(
+      configuration: configuration, stored: stored, replid: Self.id, position: .init(historyEpoch: 1, offset: 9))
     _ = machine.started(now: 5000)
     _ = machine.persisted(machine.promise, now: 5001)
     _ = machine.fence(2, now: 0, request: 7)
@@ -210,8 +220,10 @@ import Testing
   @Test func `a promotion may be asked for again, and only for the epoch that is led`() {
     var machine = Self.member()
     Self.lead(&machine, epoch: 2, markerEnd: 150, now: 10)
-    #expect(machine.promote(2, .init(historyEpoch: 1, offset: 100), boots: machine.promise.boots, request: 9) == [.accept(9)])
-    #expect(machine.promote(3, machine.position, boots: 0, request: 9) == [.refuse(9, "STALEEPOCH promote 3: promise is 2")])
+    #expect(
+      machine.promote(2, .init(historyEpoch: 1, offset: 100), boots: machine.promise.boots, request: 9) == [.accept(9)])
+    #expect(
+      machine.promote(3, machine.position, boots: 0, request: 9) == [.refuse(9, "STALEEPOCH promote 3: promise is 2")])
   }
 
   @Test func `a member that left the history of epochs vouches for nothing`() {
@@ -239,7 +251,10 @@ import Testing
 
   @Test func `PSYNC follows when the host has agreed with the leader's epoch`() {
     var machine = Self.introduced()
-    #expect(machine.feed("+TERN 4 77 500\r\n") == [.welcomed(link: 1, epoch: 4, leaderEnd: 77, leaseMilliseconds: 500, isLearner: false)])
+    #expect(
+      machine.feed("+TERN 4 77 500\r\n") == [
+        .welcomed(link: 1, epoch: 4, leaderEnd: 77, leaseMilliseconds: 500, isLearner: false)
+      ])
     let sent = machine.admitted(link: 1, now: 1).withoutLog
     guard case .send(1, let bytes)? = sent.first else {
       Issue.record("\(sent)")
@@ -280,7 +295,8 @@ extension UpstreamMachine {
 @Suite struct QuorumMembershipTests {
   private static let id = QuorumRuleTests.id
 
-  /// Member `a` leads epoch 2 from offset 100, its marker ends at 150, and `b` and `c` have acknowledged that at time 10.
+  /// Member `a` leads epoch 2 from offset 100, its marker ends at 150, and `b` and `c` have acknowledged that at
+  /// time 10.
   private static func leader(_ names: [MemberName] = ["a", "b", "c"], copies: Int? = nil) -> QuorumMachine {
     var configuration = QuorumConfiguration(members: names, own: "a", copies: copies)
     configuration.leaseMilliseconds = 500
@@ -306,7 +322,9 @@ extension UpstreamMachine {
     if case .failure(let refusal) = machine.membership(after: change, now: now) { refusal.text } else { "accepted" }
   }
 
-  private static func make(_ machine: inout QuorumMachine, _ change: QuorumMembership.Change, end: Int64, now: Int64 = 20) throws {
+  private static func make(
+    _ machine: inout QuorumMachine, _ change: QuorumMembership.Change, end: Int64, now: Int64 = 20
+  ) throws {
     let new = try machine.membership(after: change, now: now).get()
     _ = machine.membershipAppended(new, end: end, now: now)
   }
@@ -319,17 +337,21 @@ extension UpstreamMachine {
     #expect(actions == [] && machine.learners == ["d"])
     #expect(machine.acknowledged("d", 150, now: 15) == [], "a learner counts for nothing")
     try Self.make(&machine, .add("d"), end: 200)
-    #expect(machine.membership.names == ["a", "b", "c", "d"] && machine.membership.copies == 3 && machine.learners == [])
+    #expect(
+      machine.membership.names == ["a", "b", "c", "d"] && machine.membership.copies == 3 && machine.learners == [])
     #expect(machine.membership.version == .init(epoch: 2, number: 1))
     // Three of four, by the new count.
     #expect(machine.acknowledged("b", 200, now: 30) == [] && machine.committed == 150)
     #expect(machine.acknowledged("d", 200, now: 31) == [.release(upTo: 200)])
   }
 
-  @Test func `a member with another list is refused until the members have been changed, and is not a learner`() throws {
+  @Test func `a member with another list is refused until the members have been changed, and is not a learner`() throws
+  {
     var machine = Self.leader()
     let larger = QuorumMembership(names: ["a", "b", "c", "d", "e"], copies: 3)
-    guard case (.refused(let text), []) = machine.memberArrived("b", promise: 2, list: larger) else { return #expect(Bool(false)) }
+    guard case (.refused(let text), []) = machine.memberArrived("b", promise: 2, list: larger) else {
+      return #expect(Bool(false))
+    }
     #expect(text.hasPrefix("NOMEMBER b counts by other members (a b c d e, 3 copies) than this leader (a b c, 2)"))
     // In any order; a member that sends no list is accepted as before.
     for list in [nil, QuorumMembership(names: ["c", "b", "a"], copies: 2)] {
@@ -346,8 +368,8 @@ extension UpstreamMachine {
     }
   }
 
-  /// Three nodes were started with a list of five, two of them as learners of a leader with the old list of three. They would elect a
-  /// second leader, while the first continues with its own quorum.
+  /// Three nodes were started with a list of five, two of them as learners of a leader with the old list of three. They
+  /// would elect a second leader, while the first continues with its own quorum.
   @Test func `a learner vouches for nothing, over a restart as well, until it is counted`() {
     var configuration = QuorumConfiguration(members: ["a", "b", "c", "d", "e"], own: "d")
     configuration.acknowledgesDisk = true
@@ -402,17 +424,23 @@ extension UpstreamMachine {
     #expect(Self.refusal(machine, .remove("x")).contains("x is not a member"))
     #expect(Self.refusal(machine, .add("b")).contains("b is a member already"))
     // Long after the last message from both.
-    #expect(Self.refusal(machine, .remove("c"), now: 5000).contains("only 1 of the 2 members would acknowledge (a), 2 are needed"))
+    #expect(
+      Self.refusal(machine, .remove("c"), now: 5000).contains(
+        "only 1 of the 2 members would acknowledge (a), 2 are needed"))
     #expect(Self.refusal(machine, .remove("c")) == "accepted")
     // With four members and three copies, two answers are enough for an election; they need not meet three of five.
-    #expect(Self.refusal(Self.leader(["a", "b", "c", "d"]), .remove("d")).contains("members cannot be changed while 3 copies of 4"))
-    #expect(Self.refusal(Self.leader(copies: 3), .remove("c")).contains("members cannot be changed while 3 copies of 3"))
+    #expect(
+      Self.refusal(Self.leader(["a", "b", "c", "d"]), .remove("d")).contains(
+        "members cannot be changed while 3 copies of 4"))
+    #expect(
+      Self.refusal(Self.leader(copies: 3), .remove("c")).contains("members cannot be changed while 3 copies of 3"))
     #expect(Self.refusal(Self.leader(["a"]), .add("d")).contains("does not follow"))
   }
 
   @Test func `a removed node keeps following, deposes no leader, and is not promoted`() {
     var machine = Self.leader()
-    #expect(machine.membershipApplied(.init(version: .init(epoch: 1, number: 1), names: ["b", "c"], copies: 2)).count == 1)
+    #expect(
+      machine.membershipApplied(.init(version: .init(epoch: 1, number: 1), names: ["b", "c"], copies: 2)).count == 1)
     #expect(!machine.isMember)
     let (hello, actions) = machine.memberArrived("z", promise: 9)
     #expect(actions == [] && hello == .refused("STALEEPOCH epoch is 2, your promise 9"), "no member, no say")
@@ -434,12 +462,14 @@ extension UpstreamMachine {
   }
 
   @Test(arguments: [
-    "", "1.1", "1.1 2", "1.1 2 ", "1.1 1 a,b", "1.1 3 a,b", "0.0 1 a", "1 1 a", "1.1 1 a,a", "1.1 x a", "1.-1 1 a", "1.1 1 a b",
+    "", "1.1", "1.1 2", "1.1 2 ", "1.1 1 a,b", "1.1 3 a,b", "0.0 1 a", "1 1 a", "1.1 1 a,a", "1.1 x a", "1.-1 1 a",
+    "1.1 1 a b",
   ])
   func `invalid memberships are refused`(text: String) { #expect(QuorumMembership(text: text) == nil) }
 
   @Test func `the entry reads as it is written`() {
-    let membership = QuorumMembership(version: .init(epoch: 7, number: 3), names: ["a:1", "[::1]:2", "c.example:3"], copies: 2)
+    let membership = QuorumMembership(
+      version: .init(epoch: 7, number: 3), names: ["a:1", "[::1]:2", "c.example:3"], copies: 2)
     #expect(membership.text == "7.3 2 a:1,[::1]:2,c.example:3")
     #expect(QuorumMembership(text: membership.text) == membership)
   }

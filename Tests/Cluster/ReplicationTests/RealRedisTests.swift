@@ -63,12 +63,16 @@ struct RealRedisTests {
         case .loadHeldBytes(let held): rdb += held
         case .endLoad(let link):
           stream = []
-          if let id = lines.compactMap({ line in line.split(separator: " ").last.map(String.init) }).last(where: { $0.contains(":") }) {
+          if let id = lines.compactMap({ line in line.split(separator: " ").last.map(String.init) }).last(where: {
+            $0.contains(":")
+          }) {
             history.adoptFullResync(ReplicationID(String(id.prefix(40))) ?? .none)
           }
           perform(machine.loadFinished(link: link, now: milliseconds()), [])
         case .abortLoad: rdb = []
-        case .pauseReading, .resumeReading, .introduceMember, .welcomed, .metStranger, .acknowledge, .primarySharesUsers: break
+        case .pauseReading, .resumeReading, .introduceMember, .welcomed, .metStranger, .acknowledge,
+          .primarySharesUsers:
+          break
         case .continued(let id): _ = history.adoptContinue(id, at: machine.appliedOffset ?? 0)
         case .stream(let range): execute(Array(bytes[range]))
         case .streamBytes(let early): execute(early)
@@ -96,7 +100,9 @@ struct RealRedisTests {
   }
 
   @Test(arguments: ["yes", "no"])
-  func `a replica of redis-server gets a full sync, the stream, and a partial resync after a cut`(_ diskless: String) throws {
+  func `a replica of redis-server gets a full sync, the stream, and a partial resync after a cut`(_ diskless: String)
+    throws
+  {
     let redis = try RedisServer.withPort("--repl-diskless-sync", diskless, "--requirepass", "")
     try redis.call("SET", "before", "the sync")
     var configuration = UpstreamConfiguration()
@@ -130,7 +136,9 @@ struct RealRedisTests {
     #expect(try redis.call("INFO", "stats").text?.contains("sync_partial_ok:1\r\n") == true)
   }
 
-  @Test func `redis-server distinguishes wrong and right passwords, and the handshake continues with the right one`() throws {
+  @Test func `redis-server distinguishes wrong and right passwords, and the handshake continues with the right one`()
+    throws
+  {
     let redis = try RedisServer.withPort()
     try redis.call("CONFIG", "SET", "requirepass", "geheim")
     var configuration = UpstreamConfiguration()
@@ -210,7 +218,8 @@ struct RealRedisTests {
         case "REPLCONF": perform(machine.replconf(id, arguments, now: milliseconds()))
         case "PSYNC":
           let bounds = LogBounds(start: 0, end: Int64(log.count))
-          perform(machine.psync(id, arguments, address: "127.0.0.1", history: &history, log: bounds, now: milliseconds()))
+          perform(
+            machine.psync(id, arguments, address: "127.0.0.1", history: &history, log: bounds, now: milliseconds()))
         default: connections[i].socket.write(ReplicationTests.bytes("+PONG\r\n"))
         }
       }
@@ -228,7 +237,9 @@ struct RealRedisTests {
         case .close(let id): connections.removeAll { $0.id == id }
         case .takeSnapshot(let group, let framing, _):
           perform(machine.snapshotTaken(group: group, offset: Int64(log.count), history: history, now: milliseconds()))
-          if framing == .length { perform(machine.snapshotSized(group: group, bytes: Int64(rdb.count), now: milliseconds())) }
+          if framing == .length {
+            perform(machine.snapshotSized(group: group, bytes: Int64(rdb.count), now: milliseconds()))
+          }
         case .transfer(let id, _, let preamble, let trailer):
           connections.first { $0.id == id }?.socket.write(preamble + rdb + trailer)
           perform(machine.transferCompleted(id, now: milliseconds()))
@@ -251,7 +262,9 @@ struct RealRedisTests {
   }
 
   @Test(arguments: [true, false])
-  func `redis-server follows a primary through a full sync, the stream, and a partial resync after a cut`(_ diskless: Bool) throws {
+  func `redis-server follows a primary through a full sync, the stream, and a partial resync after a cut`(
+    _ diskless: Bool
+  ) throws {
     let primary = try Primary(rdb: Self.someRDB(), disklessSync: diskless)
     let redis = try RedisServer.withPort("--replicaof", "127.0.0.1 \(primary.port)")
     #expect(try primary.run { try redis.info("master_link_status") == "up" })
@@ -262,9 +275,12 @@ struct RealRedisTests {
     #expect(try redis.call("GET", "a").text == "1")
     #expect(try redis.info("master_replid") == "\(primary.history.replid)")
     #expect(
-      ReplicationInfo(history: primary.history, log: LogBounds(start: 0, end: Int64(primary.log.count)), now: milliseconds())
-        .lines(primary.machine, UpstreamMachine(configuration: .init(), random: SplitMix64(seed: 1)))
-        .contains { $0.hasPrefix("slave0:ip=127.0.0.1,port=\(redis.port),state=online,offset=\(primary.log.count),lag=") })
+      ReplicationInfo(
+        history: primary.history, log: LogBounds(start: 0, end: Int64(primary.log.count)), now: milliseconds()
+      )
+      .lines(primary.machine, UpstreamMachine(configuration: .init(), random: SplitMix64(seed: 1)))
+      .contains { $0.hasPrefix("slave0:ip=127.0.0.1,port=\(redis.port),state=online,offset=\(primary.log.count),lag=") }
+    )
     primary.cutAll()
     for number in 0..<50 { primary.append("SET", "b", "\(number)") }
     #expect(try primary.run { try redis.call("GET", "b").text == "49" })

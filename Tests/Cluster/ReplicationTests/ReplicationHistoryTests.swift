@@ -66,7 +66,8 @@ import Testing
   @Test func `a restarted primary is known under its saved id up to the saved offset only`() {
     let history = ReplicationHistory.restarted(saved: id("a"), offset: 100, newID: id("b"))
     let log = LogBounds(start: 100, end: 180)
-    #expect(history.partialResyncDecision(requestedID: id("a").utf8, requestedOffset: 101, log: log) == .continue(from: 100))
+    #expect(
+      history.partialResyncDecision(requestedID: id("a").utf8, requestedOffset: 101, log: log) == .continue(from: 100))
     #expect(
       history.partialResyncDecision(requestedID: id("a").utf8, requestedOffset: 102, log: log)
         == .full(.forked(asked: 102, validUpTo: 101)))
@@ -114,7 +115,10 @@ import Testing
 
   @Test func `a reason says its numbers`() {
     #expect(
-      FullResyncReason.tooOld(asked: 31, byBytes: 70).description == "offset too old by 70 bytes: the replica asked for byte 31")
-    #expect(FullResyncReason.inTheFuture(asked: 9, end: 5).description == "the replica asked for byte 9, and the log ends with byte 5")
+      FullResyncReason.tooOld(asked: 31, byBytes: 70).description
+        == "offset too old by 70 bytes: the replica asked for byte 31")
+    #expect(
+      FullResyncReason.inTheFuture(asked: 9, end: 5).description
+        == "the replica asked for byte 9, and the log ends with byte 5")
   }
 }

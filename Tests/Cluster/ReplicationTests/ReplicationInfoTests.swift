@@ -23,7 +23,8 @@ extension ReplicationInfo {
     let before = ReplicationInfo(history: history, log: Self.log, now: 0).lines(primary, replica)
     #expect(
       before.suffix(4) == [
-        "repl_backlog_active:0", "repl_backlog_size:1048576", "repl_backlog_first_byte_offset:0", "repl_backlog_histlen:0",
+        "repl_backlog_active:0", "repl_backlog_size:1048576", "repl_backlog_first_byte_offset:0",
+        "repl_backlog_histlen:0",
       ])
     _ = primary.replconf(1, words("listening-port", "17002"), now: 0)
     _ = primary.psync(1, words("\(id("a"))", "51"), address: "127.0.0.1", history: &history, log: Self.log, now: 0)
@@ -59,13 +60,20 @@ extension ReplicationInfo {
     var replica = UpstreamMachine(configuration: .init(), random: SplitMix64(seed: 1))
     let history = ReplicationHistory(replid: id("a"))
     func lines(_ now: Int64) -> [String] {
-      Array(ReplicationInfo(history: history, log: nil, now: now).lines(primary, replica).prefix { $0 != "slave_priority:100" })
+      Array(
+        ReplicationInfo(history: history, log: nil, now: now).lines(primary, replica).prefix {
+          $0 != "slave_priority:100"
+        })
     }
-    func roleState() -> [RESPValue]? { ReplicationInfo(history: history, log: nil, now: 0).role(primary, replica).elements }
+    func roleState() -> [RESPValue]? {
+      ReplicationInfo(history: history, log: nil, now: 0).role(primary, replica).elements
+    }
     _ = replica.replicate("redis-0", 6379, resume: nil, requestedBy: nil, now: 0)
     let down = [
-      "role:slave", "master_host:redis-0", "master_port:6379", "master_link_status:down", "master_last_io_seconds_ago:-1",
-      "master_sync_in_progress:0", "slave_read_repl_offset:1", "slave_repl_offset:1", "master_link_down_since_seconds:-1",
+      "role:slave", "master_host:redis-0", "master_port:6379", "master_link_status:down",
+      "master_last_io_seconds_ago:-1",
+      "master_sync_in_progress:0", "slave_read_repl_offset:1", "slave_repl_offset:1",
+      "master_link_down_since_seconds:-1",
     ]
     #expect(lines(0) == down)
     #expect(roleState()?[3] == .bulkString(bytes("connecting")))
@@ -81,7 +89,8 @@ extension ReplicationInfo {
     _ = replica.receive("$120\r\nREDIS0010", now: 1500)
     #expect(
       lines(1500).suffix(6).prefix(4) == [
-        "master_sync_total_bytes:120", "master_sync_read_bytes:9", "master_sync_left_bytes:111", "master_sync_perc:7.50",
+        "master_sync_total_bytes:120", "master_sync_read_bytes:9", "master_sync_left_bytes:111",
+        "master_sync_perc:7.50",
       ])
     _ = replica.receive([UInt8](repeating: 0, count: 111), now: 1600)
     _ = replica.loadFinished(link: 1, now: 2000)
@@ -89,7 +98,8 @@ extension ReplicationInfo {
     _ = replica.applied(to: 910, link: 1, now: 3000)
     #expect(
       lines(4000) == [
-        "role:slave", "master_host:redis-0", "master_port:6379", "master_link_status:up", "master_last_io_seconds_ago:1",
+        "role:slave", "master_host:redis-0", "master_port:6379", "master_link_status:up",
+        "master_last_io_seconds_ago:1",
         "master_sync_in_progress:0", "slave_read_repl_offset:914", "slave_repl_offset:910",
       ])
     #expect(roleState()?.suffix(2) == [.bulkString(bytes("connected")), .integer(910)])
@@ -97,7 +107,9 @@ extension ReplicationInfo {
     #expect(lines(7900).last == "master_link_down_since_seconds:2")
   }
 
-  @Test(arguments: [(9, 100, "9.00"), (1, 3, "33.33"), (2, 3, "66.67"), (5, 0, "0.00"), (3, 3, "100.00"), (1, 1000, "0.10")])
+  @Test(arguments: [
+    (9, 100, "9.00"), (1, 3, "33.33"), (2, 3, "66.67"), (5, 0, "0.00"), (3, 3, "100.00"), (1, 1000, "0.10"),
+  ])
   func `percentages have two digits`(_ part: Int64, _ total: Int64, _ text: String) {
     #expect(ReplicationInfo.percentage(of: part, in: total) == text)
   }

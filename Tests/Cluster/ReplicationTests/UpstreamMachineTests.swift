@@ -19,7 +19,9 @@ import Testing
   }
 
   /// After the handshake, waiting for the reply to PSYNC.
-  func asking(resume: UpstreamMachine.ResumePoint? = nil, _ change: (inout UpstreamConfiguration) -> Void = { _ in }) -> UpstreamMachine {
+  func asking(resume: UpstreamMachine.ResumePoint? = nil, _ change: (inout UpstreamConfiguration) -> Void = { _ in })
+    -> UpstreamMachine
+  {
     var machine = machine(resume: resume, change)
     _ = machine.receive("+PONG\r\n", now: 0)
     _ = machine.receive("+OK\r\n+OK\r\n+OK\r\n", now: 0)
@@ -53,8 +55,11 @@ import Testing
 
   @Test(arguments: [
     ("-NOAUTH Authentication required.\r\n", true), ("-NOPERM x\r\n", true), ("-ERR operation not permitted\r\n", true),
-    ("+anything\r\n", true), ("-ERR max number of clients reached\r\n", false), ("-LOADING x\r\n", false), ("PONG\r\n", false),
-  ]) func `the reply to PING decides whether the handshake continues, as in redis-server`(_ reply: String, _ goesOn: Bool) {
+    ("+anything\r\n", true), ("-ERR max number of clients reached\r\n", false), ("-LOADING x\r\n", false),
+    ("PONG\r\n", false),
+  ]) func `the reply to PING decides whether the handshake continues, as in redis-server`(
+    _ reply: String, _ goesOn: Bool
+  ) {
     var machine = machine()
     let actions = machine.receive(reply, now: 0)
     #expect(actions.lines.contains("Master replied to PING, replication can continue...") == goesOn)
@@ -65,7 +70,10 @@ import Testing
     var machine = machine { $0.masterAuth = bytes("geheim") }
     _ = machine.receive("+PONG\r\n", now: 0)
     let actions = machine.receive("-WRONGPASS invalid username-password pair\r\n", now: 0)
-    #expect(actions == [.log(.warning, "Unable to AUTH to MASTER: -WRONGPASS invalid username-password pair"), .close(link: 1)])
+    #expect(
+      actions == [
+        .log(.warning, "Unable to AUTH to MASTER: -WRONGPASS invalid username-password pair"), .close(link: 1),
+      ])
   }
 
   @Test func `a missing masterauth is reported with its remedy`() {
@@ -94,7 +102,9 @@ import Testing
       ])
     #expect(machine.receive("0010" + Self.mark.prefix(12), now: 200).withoutLog == [.loadBytes(0..<4)])
     #expect(
-      machine.receive(Self.mark.dropFirst(12) + "*1\r\n", now: 200).withoutLog == [.pauseReading(link: 1), .endLoad(link: 1)])
+      machine.receive(Self.mark.dropFirst(12) + "*1\r\n", now: 200).withoutLog == [
+        .pauseReading(link: 1), .endLoad(link: 1),
+      ])
     #expect(machine.isLoading)
     #expect(machine.receive("$4\r\nPING\r\n", now: 200).isEmpty)
     #expect(machine.resume == nil)
@@ -116,7 +126,10 @@ import Testing
     let lost = machine.disconnected(link: 1, reason: "Connection reset by peer", now: 10)
     #expect(
       lost == [
-        .log(.warning, "I/O error trying to sync with MASTER: Connection reset by peer. Internal error in RDB: it ends after 5 bytes"),
+        .log(
+          .warning,
+          "I/O error trying to sync with MASTER: Connection reset by peer. Internal error in RDB: it ends after 5 bytes"
+        ),
         .abortLoad,
       ])
     #expect(machine.resume == .init(replid: id("a"), offset: 50))
@@ -139,7 +152,8 @@ import Testing
     let failed = machine.loadFailed(link: 1, reason: "bad checksum", now: 10)
     #expect(
       failed == [
-        .log(.warning, "Failed trying to load the MASTER synchronization DB from socket: bad checksum"), .abortLoad, .close(link: 1),
+        .log(.warning, "Failed trying to load the MASTER synchronization DB from socket: bad checksum"), .abortLoad,
+        .close(link: 1),
       ])
     #expect(machine.tick(now: 2000).withoutLog == [.connect(link: 2, host: "redis-0", port: 6379)])
   }
@@ -161,7 +175,9 @@ import Testing
 
   @Test(arguments: [
     ("+CONTINUE\r\n", "Master replied with +CONTINUE, but nothing was asked to be continued (reply: +CONTINUE)"),
-    ("+CONTINUE x y\r\n", "Master replied with +CONTINUE, but nothing was asked to be continued (reply: +CONTINUE x y)"),
+    (
+      "+CONTINUE x y\r\n", "Master replied with +CONTINUE, but nothing was asked to be continued (reply: +CONTINUE x y)"
+    ),
     ("+FULLRESYNC abc 5\r\n", "Master replied with wrong +FULLRESYNC syntax. (reply: +FULLRESYNC abc 5)"),
     ("+FULLRESYNC\r\n", "Master replied with wrong +FULLRESYNC syntax. (reply: +FULLRESYNC)"),
     ("SSH-2.0-OpenSSH\r\n", "Unexpected reply to PSYNC from master: SSH-2.0-OpenSSH"),
@@ -189,13 +205,19 @@ import Testing
     ("-ERR no\r\n", "MASTER aborted replication with an error: ERR no"),
     (
       "hello\r\n",
-      "Bad protocol from MASTER, the first byte is not '$' (we received 'hello'), are you sure the host and port are right?"
+      """
+      Bad protocol from MASTER, the first byte is not '$' (we received 'hello'), are you sure the host and port \
+      are right?
+      """
     ),
     ("$\r\n", "Bad protocol from MASTER: invalid RDB length '$'"),
     ("$-1\r\n", "Bad protocol from MASTER: invalid RDB length '$-1'"),
     ("$9223372036854775807\r\n", "Bad protocol from MASTER: invalid RDB length '$9223372036854775807'"),
     ("$EOF:short\r\n", "Bad protocol from MASTER: an end mark of 5 bytes instead of 40 ('$EOF:short')"),
-    (String(repeating: "$", count: 1025), "Bad protocol from MASTER: a line longer than 1024 bytes where the RDB's length belongs"),
+    (
+      String(repeating: "$", count: 1025),
+      "Bad protocol from MASTER: a line longer than 1024 bytes where the RDB's length belongs"
+    ),
   ]) func `garbage for an RDB ends the link with a line in the log`(_ header: String, _ line: String) {
     var machine = asking()
     _ = machine.receive("+FULLRESYNC \(id("c")) 900\r\n", now: 0)
@@ -224,7 +246,9 @@ import Testing
     var machine = asking(resume: .init(replid: id("a"), offset: 50))
     let actions = machine.receive(reply + "\r\n", now: 0)
     #expect(
-      actions == [.log(.notice, "Master is currently unable to PSYNC but should be in the future: \(reply)"), .close(link: 1)])
+      actions == [
+        .log(.notice, "Master is currently unable to PSYNC but should be in the future: \(reply)"), .close(link: 1),
+      ])
     #expect(machine.tick(now: 1000).withoutLog == [.connect(link: 2, host: "redis-0", port: 6379)])
     #expect(machine.resume != nil)
   }
@@ -237,7 +261,11 @@ import Testing
       let link = attempt + 1
       let reply = answer == "+" ? "+CONTINUE\r\n" : "-NOMASTERLINK \(answer)\r\n"
       logged += machine.receive(reply, link: link, now: 0).lines.filter { $0.contains("unable to PSYNC") }
-      if answer == "+" { _ = machine.disconnected(link: link, reason: nil, now: 0) } else { _ = machine.tick(now: 2000) }
+      if answer == "+" {
+        _ = machine.disconnected(link: link, reason: nil, now: 0)
+      } else {
+        _ = machine.tick(now: 2000)
+      }
       _ = machine.connected(link: link + 1, now: 0)
       _ = machine.receive("+PONG\r\n", link: link + 1, now: 0)
       _ = machine.receive("+OK\r\n+OK\r\n+OK\r\n", link: link + 1, now: 0)
@@ -285,7 +313,10 @@ import Testing
     #expect(machine.applied(to: 78, link: 1, now: 2600).isEmpty)
   }
 
-  @Test func `each acknowledgement contains the position on disk, and another one is sent when it reaches the requested position`() {
+  @Test
+  func
+    `each acknowledgement contains the position on disk, and another one is sent when it reaches the requested position`()
+  {
     var machine = asking(resume: .init(replid: id("a"), offset: 50))
     _ = machine.receive("+CONTINUE\r\n" + "*1\r\n$4\r\nPING\r\n", now: 0)
     #expect(machine.fsynced(to: 50, now: 1).isEmpty)
@@ -324,14 +355,18 @@ import Testing
     let actions = machine.streamFailed(link: 1, reason: "'*' expected, got 'x'", now: 0)
     #expect(
       actions.lines.first
-        == "WARNING: the stream from master is corrupt: '*' expected, got 'x'. Closing the master connection and discarding the cached master."
+        == """
+        WARNING: the stream from master is corrupt: '*' expected, got 'x'. Closing the master connection and \
+        discarding the cached master.
+        """
     )
     #expect(actions.withoutLog == [.discardPartialCommand, .close(link: 1)])
     #expect(machine.resume == nil)
     _ = machine.tick(now: 1000)
     _ = machine.connected(link: 2, now: 1000)
     #expect(
-      machine.receive("+PONG\r\n+OK\r\n+OK\r\n+OK\r\n", link: 2, now: 1000).sent.hasSuffix("*3\r\n$5\r\nPSYNC\r\n$1\r\n?\r\n$2\r\n-1\r\n"))
+      machine.receive("+PONG\r\n+OK\r\n+OK\r\n+OK\r\n", link: 2, now: 1000).sent.hasSuffix(
+        "*3\r\n$5\r\nPSYNC\r\n$1\r\n?\r\n$2\r\n-1\r\n"))
   }
 
   @Test func `a driver that does not stop reading while the host loads is bounded`() {
@@ -356,13 +391,17 @@ import Testing
     #expect(
       promoted.lines == [
         "Discarding previously cached master state.",
-        "Setting secondary replication ID to \(id("a")), valid up to offset: 65. New replication ID is \(history.replid)",
+        """
+        Setting secondary replication ID to \(id("a")), valid up to offset: 65. New replication ID is \
+        \(history.replid)
+        """,
         "MASTER MODE enabled (user request from 'id=7')",
       ])
     #expect(history.replid2 == id("a"))
     #expect(machine.becomePrimary(&history, offset: 64, requestedBy: "id=7", now: 2).isEmpty)
     #expect(machine.stateName == "none")
-    let back = machine.replicate("redis-2", 6379, resume: .init(replid: history.replid, offset: 64), requestedBy: "id=8", now: 3)
+    let back = machine.replicate(
+      "redis-2", 6379, resume: .init(replid: history.replid, offset: 64), requestedBy: "id=8", now: 3)
     #expect(back.lines.first?.hasPrefix("Before turning into a replica, using my own master parameters") == true)
   }
 }

@@ -9,7 +9,8 @@ import Testing
     case none, waiting, connecting, pong, introduced, psync, header, sized, marked, loading, connected
   }
   enum Event: String, CaseIterable {
-    case connected, refused, closed, stale, pong, ok, denied, empty, fullResync, `continue`, garbage, endless, marked, sized, data, early,
+    case connected, refused, closed, stale, pong, ok, denied, empty, fullResync, `continue`, garbage, endless, marked,
+      sized, data, early,
       loadFinished, loadFailed, applied, getAck, streamFailed, second, silence, replicate, promote
   }
 
@@ -114,7 +115,8 @@ import Testing
       case .streamBytes(let bytes): "early\(bytes.count)"
       case .discardPartialCommand: "discard"
       case .introduceMember: "introduce"
-      case .welcomed(_, let epoch, let end, let lease, let isLearner, _): "welcomed(\(epoch),\(end),\(lease)\(isLearner ? ",learner" : ""))"
+      case .welcomed(_, let epoch, let end, let lease, let isLearner, _):
+        "welcomed(\(epoch),\(end),\(lease)\(isLearner ? ",learner" : ""))"
       case .metStranger: "stranger"
       case .primarySharesUsers: "users"
       case .acknowledge(_, let offset): "ack\(offset)"
@@ -128,7 +130,8 @@ import Testing
     let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\r\n", omittingEmptySubsequences: false)
     var names: [String] = []
     for (number, line) in lines.enumerated() where line.hasPrefix("*") && number + 2 < lines.count {
-      names.append(lines[number + 2] + (number + 4 < lines.count && lines[number + 2] != "AUTH" ? "-\(lines[number + 4])" : ""))
+      names.append(
+        lines[number + 2] + (number + 4 < lines.count && lines[number + 2] != "AUTH" ? "-\(lines[number + 4])" : ""))
     }
     return names.joined(separator: ",")
   }

@@ -9,20 +9,27 @@ struct ClusterBootstrapTests {
 
   private func node(_ n: Int, saved: (Int, UInt64)? = nil, hasData: Bool = false) -> ClusterBootstrap {
     ClusterBootstrap(
-      own: members[n], members: members, saved: saved.map { .init(primary: members[$0.0], configEpoch: $0.1) }, hasData: hasData)
+      own: members[n], members: members, saved: saved.map { .init(primary: members[$0.0], configEpoch: $0.1) },
+      hasData: hasData)
   }
 
   private func view(_ n: Int, _ epoch: UInt64, hasData: Bool? = nil) -> Answer {
     Answer(view: .init(primary: members[n], configEpoch: epoch), hasData: hasData)
   }
 
-  private func isLead(_ decision: ClusterBootstrap.Decision) -> Bool { if case .lead = decision { true } else { false } }
+  private func isLead(_ decision: ClusterBootstrap.Decision) -> Bool {
+    if case .lead = decision { true } else { false }
+  }
 
-  @Test func `on a first start the first member leads once all have shown that they are empty, and the others follow it`() {
+  @Test
+  func `on a first start the first member leads once all have shown that they are empty, and the others follow it`() {
     #expect(node(1).decide([Answer(), Answer()]) == .follow(members[0]))
     #expect(
-      node(0).decide([Answer(hasData: false), Answer()]) == .wait("this node is empty, and has no answer from 10.0.1.2:6379"))
-    #expect(node(0).decide([view(0, 0, hasData: false), view(0, 0, hasData: false)]) == .lead("first start, no member has data"))
+      node(0).decide([Answer(hasData: false), Answer()])
+        == .wait("this node is empty, and has no answer from 10.0.1.2:6379"))
+    #expect(
+      node(0).decide([view(0, 0, hasData: false), view(0, 0, hasData: false)])
+        == .lead("first start, no member has data"))
   }
 
   @Test func `an empty first member waits while another has data`() {
@@ -61,10 +68,12 @@ struct ClusterBootstrapTests {
 
   @Test func `members of the list are known from the start, and removed ones are forgotten`() {
     var configuration = SentinelConfiguration(
-      name: "mymaster", members: members, own: members[0], quorum: 2, downAfter: 1000, failoverTimeout: 6000, sentinelPort: { $0 + 20_000 })
+      name: "mymaster", members: members, own: members[0], quorum: 2, downAfter: 1000, failoverTimeout: 6000,
+      sentinelPort: { $0 + 20_000 })
     let known = String(repeating: "b", count: 40)
     configuration.masters[0].knownSentinels = [
-      .init(host: "10.0.1.1", port: 26379, runID: known), .init(host: "10.0.9.9", port: 26379, runID: String(repeating: "c", count: 40)),
+      .init(host: "10.0.1.1", port: 26379, runID: known),
+      .init(host: "10.0.9.9", port: 26379, runID: String(repeating: "c", count: 40)),
     ]
     configuration.masters[0].knownReplicas = [.init(host: "10.0.9.9", port: 6379)]
     configuration.meet(members, own: members[0], sentinelPort: { $0 + 20_000 })

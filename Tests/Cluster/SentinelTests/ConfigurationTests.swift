@@ -49,17 +49,28 @@ struct ConfigurationTests {
     (["deny-scripts-reconfig x"], "Please specify yes or no for the deny-scripts-reconfig options.", 2),
     (["resolve-hostnames x"], "Please specify yes or no for the resolve-hostnames option.", 2),
     (["announce-hostnames x"], "Please specify yes or no for the announce-hostnames option.", 2),
-    (["monitor a 1.2.3.4 1 1", "notification-script a /nosuch"], "Notification script seems non existing or non executable.", 3),
     (
-      ["monitor a 1.2.3.4 1 1", "client-reconfig-script a /nosuch"], "Client reconfiguration script seems non existing or non executable.",
+      ["monitor a 1.2.3.4 1 1", "notification-script a /nosuch"],
+      "Notification script seems non existing or non executable.", 3
+    ),
+    (
+      ["monitor a 1.2.3.4 1 1", "client-reconfig-script a /nosuch"],
+      "Client reconfiguration script seems non existing or non executable.",
       3
     ),
     (
-      ["monitor a 1.2.3.4 1 1", "rename-command a x y", "rename-command a X z"], "Same command renamed multiple times with rename-command.",
+      ["monitor a 1.2.3.4 1 1", "rename-command a x y", "rename-command a X z"],
+      "Same command renamed multiple times with rename-command.",
       4
     ),
-    (["monitor a 1.2.3.4 1 1", "known-replica a 1.2.3.4 2", "known-slave a 1.2.3.4 2"], "Duplicate hostname and port for replica.", 4),
-    (["monitor a 1.2.3.4 1 1", "known-sentinel a 1.2.3.4 2 abc", "known-sentinel a 1.2.3.4 2 abc"], "Duplicate runid for sentinel.", 4),
+    (
+      ["monitor a 1.2.3.4 1 1", "known-replica a 1.2.3.4 2", "known-slave a 1.2.3.4 2"],
+      "Duplicate hostname and port for replica.", 4
+    ),
+    (
+      ["monitor a 1.2.3.4 1 1", "known-sentinel a 1.2.3.4 2 abc", "known-sentinel a 1.2.3.4 2 abc"],
+      "Duplicate runid for sentinel.", 4
+    ),
     (["monitor a 1.2.3.4 1 1", "master-reboot-down-after-period a -1"], "negative time parameter.", 3),
     (["monitor a 1.2.3.4 1 1", "parallel-syncs a"], "Unrecognized sentinel configuration statement.", 3),
     (["monitor a 1.2.3.4 1 1", "parallel-syncs b 1"], "No such master with specified name.", 3),
@@ -75,25 +86,33 @@ struct ConfigurationTests {
 
   @Test func `the state is read back as it was written`() throws {
     let configuration = try parse(
-      "monitor mymaster 10.0.1.0 6379 2", "auth-pass mymaster \"pass \\\"word\"", "auth-user mymaster joe", "parallel-syncs mymaster 3",
+      "monitor mymaster 10.0.1.0 6379 2", "auth-pass mymaster \"pass \\\"word\"", "auth-user mymaster joe",
+      "parallel-syncs mymaster 3",
       "failover-timeout mymaster 9", "down-after-milliseconds mymaster 8", "notification-script mymaster /bin/true",
-      "client-reconfig-script mymaster /bin/true", "master-reboot-down-after-period mymaster 5", "config-epoch mymaster 4",
-      "leader-epoch mymaster 6", "current-epoch 9", "myid \(String(repeating: "a", count: 40))", "known-replica mymaster 10.0.1.1 6379",
-      "known-sentinel mymaster 10.0.0.2 26379 \(String(repeating: "b", count: 40))", "rename-command mymaster CONFIG abc",
+      "client-reconfig-script mymaster /bin/true", "master-reboot-down-after-period mymaster 5",
+      "config-epoch mymaster 4",
+      "leader-epoch mymaster 6", "current-epoch 9", "myid \(String(repeating: "a", count: 40))",
+      "known-replica mymaster 10.0.1.1 6379",
+      "known-sentinel mymaster 10.0.0.2 26379 \(String(repeating: "b", count: 40))",
+      "rename-command mymaster CONFIG abc",
       "announce-ip 1.1.1.1", "announce-port 7", "sentinel-user u", "sentinel-pass p", "deny-scripts-reconfig no")
     var core = SentinelCore(configuration: configuration, seed: 1)
     core.start(now: 0)
     let lines = core.directives().enumerated().map {
-      SentinelConfigurationLine(number: $0.offset, arguments: Array((QuotedArguments.split($0.element.line.utf8) ?? []).dropFirst()))
+      SentinelConfigurationLine(
+        number: $0.offset, arguments: Array((QuotedArguments.split($0.element.line.utf8) ?? []).dropFirst()))
     }
     #expect(try SentinelConfiguration(lines: lines) == configuration)
   }
 
   @Test func `a file that a sentinel has written is accepted even if an included file repeats its lines`() throws {
     let id = "myid \(String(repeating: "a", count: 40))"
-    let included = ["monitor a 10.0.1.0 6379 2", "known-replica a 10.0.1.1 6379", "rename-command a CONFIG x", "parallel-syncs a 2"]
+    let included = [
+      "monitor a 10.0.1.0 6379 2", "known-replica a 10.0.1.1 6379", "rename-command a CONFIG x", "parallel-syncs a 2",
+    ]
     let written = [
-      "monitor a 10.0.1.1 6379 2", "known-replica a 10.0.1.0 6379", "known-replica a 10.0.1.0 6379", "rename-command a CONFIG x",
+      "monitor a 10.0.1.1 6379 2", "known-replica a 10.0.1.0 6379", "known-replica a 10.0.1.0 6379",
+      "rename-command a CONFIG x",
     ]
     let configuration = SentinelWorld.configuration(included + [id] + written)
     let master = try #require(configuration.masters.first)
@@ -108,7 +127,9 @@ struct ConfigurationTests {
     let file = Array("loglevel debug\nport 26379\nloglevel debug\n".utf8)
     let changed = SentinelConfiguration.rewritten(file: file, state: [SentinelDirectiveLine(logLevel: "warning")])
     #expect(String(decoding: changed, as: UTF8.self) == "loglevel warning\nport 26379\n")
-    #expect(String(decoding: SentinelConfiguration.rewritten(file: changed, state: []), as: UTF8.self) == "loglevel notice\nport 26379\n")
+    #expect(
+      String(decoding: SentinelConfiguration.rewritten(file: changed, state: []), as: UTF8.self)
+        == "loglevel notice\nport 26379\n")
   }
 
   @Test func `a file is rewritten in place, as redis-sentinel does`() {
@@ -123,7 +144,8 @@ struct ConfigurationTests {
       """
     let state = [
       SentinelDirectiveLine("myid", ["a"]), SentinelDirectiveLine("monitor", ["mymaster", "10.0.1.1", "6379", "2"]),
-      SentinelDirectiveLine("known-replica", ["mymaster", "10.0.1.0", "6379"]), SentinelDirectiveLine("current-epoch", ["1"]),
+      SentinelDirectiveLine("known-replica", ["mymaster", "10.0.1.0", "6379"]),
+      SentinelDirectiveLine("current-epoch", ["1"]),
     ]
     let once = SentinelConfiguration.rewritten(file: Array(file.utf8), state: state)
     let expected = """

@@ -15,14 +15,18 @@ struct CoordinatedFailoverTests {
     world.nodes["10.0.1.2"]?.offset = 200
     let start = world.now
     #expect(world.ask(0, "SENTINEL", "FAILOVER", "mymaster", "COORDINATED") == SentinelCore.ok)
-    #expect(world.run(limit: 5000) { w in (0..<3).allSatisfy { w.cores[$0].groups[0].currentAddress.ip == "10.0.1.2" } })
+    #expect(
+      world.run(limit: 5000) { w in (0..<3).allSatisfy { w.cores[$0].groups[0].currentAddress.ip == "10.0.1.2" } })
     #expect(world.now - start < 100)
-    #expect(world.nodes["10.0.1.0"]?.received.contains(["FAILOVER", "TO", "10.0.1.2", "6379", "TIMEOUT", "80"]) == true)
+    #expect(
+      world.nodes["10.0.1.0"]?.received.contains(["FAILOVER", "TO", "10.0.1.2", "6379", "TIMEOUT", "80"]) == true)
     #expect(world.nodes["10.0.1.2"]?.received.contains(["SLAVEOF", "NO", "ONE"]) == false)
     #expect(world.run(limit: 15_000) { $0.nodes["10.0.1.1"]?.primary == "10.0.1.2" && $0.isSettled })
     #expect(world.nodes["10.0.1.0"]?.primary == "10.0.1.2")
     #expect(
-      (0..<3).allSatisfy { n in world.published[n].filter { $0 == "+switch-master mymaster 10.0.1.0 6379 10.0.1.2 6379" }.count == 1 })
+      (0..<3).allSatisfy { n in
+        world.published[n].filter { $0 == "+switch-master mymaster 10.0.1.0 6379 10.0.1.2 6379" }.count == 1
+      })
     #expect((0..<3).allSatisfy { !world.hasLogged($0, "+sdown") })
   }
 
@@ -30,7 +34,8 @@ struct CoordinatedFailoverTests {
     var world: SentinelWorld = settled()
     if refuses { world.nodes["10.0.1.0"]?.handoverRefusal = "ERR unknown command 'FAILOVER'" }
     #expect(world.ask(0, "SENTINEL", "FAILOVER", "mymaster") == SentinelCore.ok)
-    #expect(world.run(limit: 10_000) { w in (0..<3).allSatisfy { w.cores[$0].groups[0].currentAddress.ip == "10.0.1.1" } })
+    #expect(
+      world.run(limit: 10_000) { w in (0..<3).allSatisfy { w.cores[$0].groups[0].currentAddress.ip == "10.0.1.1" } })
     #expect(world.nodes["10.0.1.0"]?.received.contains { $0[0] == "FAILOVER" } == true)
     #expect(world.nodes["10.0.1.1"]?.received.contains(["SLAVEOF", "NO", "ONE"]) == refuses)
   }
@@ -39,7 +44,8 @@ struct CoordinatedFailoverTests {
     var world = settled()
     world.nodes["10.0.1.0"]?.handoverRefusal = "ERR unknown command 'FAILOVER'"
     #expect(world.ask(0, "SENTINEL", "FAILOVER", "mymaster", "coordinated") == SentinelCore.ok)
-    #expect(world.run(limit: 2000) { $0.hasLogged(0, "the master answers FAILOVER with: ERR unknown command 'FAILOVER'") })
+    #expect(
+      world.run(limit: 2000) { $0.hasLogged(0, "the master answers FAILOVER with: ERR unknown command 'FAILOVER'") })
     #expect(world.cores[0].groups[0].failover == nil)
     world.run(milliseconds: 20_000)
     #expect((0..<3).allSatisfy { world.primary($0) == "10.0.1.0" })
@@ -47,7 +53,9 @@ struct CoordinatedFailoverTests {
 
   /// A redis-server gets the offsets of its replicas only once a second.
   @Test(arguments: [(true, 80, 5), (false, 2500, 1)])
-  func `a primary that gave up a handover accepts writes, and is asked again a few times`(isTern: Bool, pause: Int, attempts: Int) {
+  func `a primary that gave up a handover accepts writes, and is asked again a few times`(
+    isTern: Bool, pause: Int, attempts: Int
+  ) {
     var world = settled()
     world.nodes["10.0.1.0"]?.givesUpHandover = true
     world.nodes["10.0.1.0"]?.isTern = isTern
@@ -66,7 +74,8 @@ struct CoordinatedFailoverTests {
     #expect(world.run(limit: 5000) { $0.nodes["10.0.1.0"]?.received.contains { $0.last == "500" } == true })
     #expect(world.run(limit: 5000) { w in w.cores.allSatisfy { $0.groups[0].failover == nil } })
     world.resign("10.0.1.0")
-    #expect(world.run(limit: 5000) { w in w.cores.contains { $0.groups[0].failover?.phase.handover?.restsUntil != nil } })
+    #expect(
+      world.run(limit: 5000) { w in w.cores.contains { $0.groups[0].failover?.phase.handover?.restsUntil != nil } })
     world.nodes["10.0.1.0"]?.givesUpHandover = false
     #expect(world.run(limit: 1000) { w in w.cores.allSatisfy { $0.groups[0].currentAddress.ip != "10.0.1.0" } })
   }
@@ -88,7 +97,8 @@ struct CoordinatedFailoverTests {
     #expect(world.run(limit: 500) { $0.nodes["10.0.1.0"]?.received.contains { $0[0] == "FAILOVER" } == true })
     world.kill("10.0.1.0")
     // Not after failover-timeout (6 s), nor after twice that.
-    #expect(world.run(limit: 5000) { w in (0..<3).allSatisfy { w.cores[$0].groups[0].currentAddress.ip != "10.0.1.0" } })
+    #expect(
+      world.run(limit: 5000) { w in (0..<3).allSatisfy { w.cores[$0].groups[0].currentAddress.ip != "10.0.1.0" } })
     #expect((0..<3).contains { world.hasLogged($0, "aborted: the master is down") })
   }
 
@@ -112,7 +122,10 @@ struct CoordinatedFailoverTests {
     #expect(ask(&world, "0") == "ERR timeout is not a positive integer")
     #expect(ask(&world, "soon") == "ERR timeout is not a positive integer")
     #expect(ask(&world, "300") == "OK")
-    #expect(world.run(limit: 100) { $0.nodes["10.0.1.0"]?.received.contains { $0[0] == "FAILOVER" && $0.last == "300" } == true })
+    #expect(
+      world.run(limit: 100) {
+        $0.nodes["10.0.1.0"]?.received.contains { $0[0] == "FAILOVER" && $0.last == "300" } == true
+      })
   }
 
   @Test func `a coordinated failover needs a primary that is up, and wrong options get Redis's errors`() {
@@ -123,7 +136,8 @@ struct CoordinatedFailoverTests {
       world.ask(0, "SENTINEL", "FAILOVER", "mymaster", "COORDINATED")?.text
         == "NOGOODMASTER No coordinated failover: the master is disconnected")
     #expect(
-      world.ask(0, "SENTINEL", "FAILOVER", "mymaster", "NOW")?.text == "ERR wrong number of arguments for 'sentinel|failover' command")
+      world.ask(0, "SENTINEL", "FAILOVER", "mymaster", "NOW")?.text
+        == "ERR wrong number of arguments for 'sentinel|failover' command")
   }
 
   @Test(arguments: 1...10)
@@ -131,7 +145,8 @@ struct CoordinatedFailoverTests {
     var world = settled(seed: seed)
     let start = world.now
     world.resign("10.0.1.0")
-    #expect(world.run(limit: 2000) { w in (0..<3).allSatisfy { w.cores[$0].groups[0].currentAddress.ip != "10.0.1.0" } })
+    #expect(
+      world.run(limit: 2000) { w in (0..<3).allSatisfy { w.cores[$0].groups[0].currentAddress.ip != "10.0.1.0" } })
     #expect(world.now - start < 200)
     #expect(world.nodes["10.0.1.0"]?.received.filter { $0[0] == "FAILOVER" }.count == 1)
     #expect(world.run(limit: 15_000) { $0.isSettled })

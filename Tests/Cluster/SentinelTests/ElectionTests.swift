@@ -33,7 +33,9 @@ struct ElectionTests {
       ([("a", 5), ("a", 5), (nil, 0), (nil, 0)], 1, "a"),
       ([("b", 5), ("b", 5), ("a", 5), (nil, 0)], 1, "b"),
     ] as [([(String?, UInt64)], Int, String?)])
-  func `a leader has more than half of all known sentinels, and the quorum`(votes: [(String?, UInt64)], quorum: Int, winner: String?) {
+  func `a leader has more than half of all known sentinels, and the quorum`(
+    votes: [(String?, UInt64)], quorum: Int, winner: String?
+  ) {
     func id(_ letter: String?) -> String? { letter.map { String(repeating: $0, count: 40) } }
     var core = core(votes: votes.map { (id($0.0), $0.1) }, quorum: quorum)
     #expect(core.withGroup { $0.electedLeader(in: 5, &$1) } == id(winner))
@@ -45,7 +47,9 @@ struct ElectionTests {
       ([("b", 5), ("c", 4)], "a", false), ([("b", 5), ("c", 5), ("d", 5), ("a", 5)], "a", true),
       ([("b", 5), ("b", 5), ("a", 5), (nil, 0)], "a", false),
     ] as [([(String?, UInt64)], String, Bool)])
-  func `an election is lost when all have voted and no candidate has enough votes`(votes: [(String?, UInt64)], mine: String, isLost: Bool) {
+  func `an election is lost when all have voted and no candidate has enough votes`(
+    votes: [(String?, UInt64)], mine: String, isLost: Bool
+  ) {
     var core = core(votes: votes)
     core.groups[0].election.leader = mine
     core.groups[0].election.leaderEpoch = 5
@@ -54,7 +58,8 @@ struct ElectionTests {
     let open = core.groups[0].sentinels.indices.filter { core.groups[0].sentinels[$0].opinion.votedLeaderEpoch != 5 }
     for s in open { core.groups[0].sentinels[s].down.isDown = true }
     let counts = Dictionary((votes.filter { $0.1 == 5 }.compactMap(\.0) + [mine]).map { ($0, 1) }, uniquingKeysWith: +)
-    #expect(core.groups[0].isElectionLost(in: 5, core.context) == counts.values.allSatisfy { $0 < (votes.count + 1) / 2 + 1 })
+    #expect(
+      core.groups[0].isElectionLost(in: 5, core.context) == counts.values.allSatisfy { $0 < (votes.count + 1) / 2 + 1 })
     #expect(core.groups[0].isElectionLost(in: 4, core.context), "a later epoch has begun")
   }
 

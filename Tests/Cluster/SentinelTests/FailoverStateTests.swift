@@ -17,7 +17,8 @@ struct FailoverStateTests {
     return (world.cores[0], world.now)
   }
 
-  /// A core whose primary is down for all sentinels, in `state` of a failover in epoch 5 that began `age` milliseconds ago.
+  /// A core whose primary is down for all sentinels, in `state` of a failover in epoch 5 that began `age` milliseconds
+  /// ago.
   private func core(in state: State, age: Int64 = 0) -> (core: SentinelCore, now: Int64) {
     var (core, now) = Self.settledCore()
     core.context.links[core.groups[0].primary.link]?.activePing = now - 5000
@@ -69,7 +70,10 @@ struct FailoverStateTests {
   @Test(
     arguments: zip(
       State.allCases,
-      ["none", "wait_start", "wait_promotion", "wait_promotion", "wait_promotion", "reconf_slaves", "wait_handover", "wait_fence"]))
+      [
+        "none", "wait_start", "wait_promotion", "wait_promotion", "wait_promotion", "reconf_slaves", "wait_handover",
+        "wait_fence",
+      ]))
   func `each state proceeds at once if possible`(state: State, expected: String) {
     var (core, now) = core(in: state)
     core.tick(now: now)
@@ -100,7 +104,10 @@ struct FailoverStateTests {
   @Test(
     arguments: zip(
       State.allCases,
-      ["none", "wait_start", "select_slave", "send_slaveof_noone", "reconf_slaves", "reconf_slaves", "reconf_slaves", "wait_fence"]))
+      [
+        "none", "wait_start", "select_slave", "send_slaveof_noone", "reconf_slaves", "reconf_slaves", "reconf_slaves",
+        "wait_fence",
+      ]))
   func `a replica that says it is a master advances only a failover that waits for it`(state: State, expected: String) {
     var (core, now) = core(in: state)
     core.begin(now)
@@ -125,7 +132,8 @@ struct FailoverStateTests {
   @Test(arguments: State.allCases)
   func `SENTINEL FAILOVER starts one, or says that one is in progress`(state: State) {
     var (core, now) = core(in: state)
-    core.command(["SENTINEL", "FAILOVER", "mymaster"].map { Array($0.utf8) }, from: SentinelClientID(rawValue: 1), now: now)
+    core.command(
+      ["SENTINEL", "FAILOVER", "mymaster"].map { Array($0.utf8) }, from: SentinelClientID(rawValue: 1), now: now)
     var reply: RESPValue?
     while true {
       let batch = core.takeActions()
@@ -151,7 +159,8 @@ struct FailoverStateTests {
   func `a newer configuration of another sentinel ends any failover`(state: State) {
     var (core, now) = core(in: state)
     let hello = "10.0.0.1,26379,\(core.groups[0].sentinels[0].runID ?? ""),9,mymaster,10.0.1.2,6379,9"
-    core.command(["PUBLISH", HelloMessage.channel, hello].map { Array($0.utf8) }, from: SentinelClientID(rawValue: 1), now: now)
+    core.command(
+      ["PUBLISH", HelloMessage.channel, hello].map { Array($0.utf8) }, from: SentinelClientID(rawValue: 1), now: now)
     #expect(core.groups[0].failover == nil)
     #expect(core.groups[0].primary.address.ip == "10.0.1.2")
     #expect(core.groups[0].configEpoch == 9 && core.context.currentEpoch == 9)
@@ -196,7 +205,8 @@ struct FailoverStateTests {
     #expect(start >= now && start < now + SentinelTiming.desynchronizationMax)
     core.groups[0].touch()
     core.tick(now: now + 1000)
-    #expect(core.groups[0].failover == nil && core.groups[0].election.candidacy == nil && core.context.currentEpoch == 5)
+    #expect(
+      core.groups[0].failover == nil && core.groups[0].election.candidacy == nil && core.context.currentEpoch == 5)
   }
 
   @Test(arguments: State.allCases)
@@ -208,7 +218,8 @@ struct FailoverStateTests {
     #expect(!core.groups[0].isObjectivelyDown)
     #expect(core.groups[0].isFailoverInProgress == wasInProgress)
     let texts = texts(&core, now: now)
-    #expect(texts.contains("-sdown master mymaster 10.0.1.0 6379") && texts.contains("-odown master mymaster 10.0.1.0 6379"))
+    #expect(
+      texts.contains("-sdown master mymaster 10.0.1.0 6379") && texts.contains("-odown master mymaster 10.0.1.0 6379"))
   }
 
   @Test(arguments: State.allCases)
@@ -240,6 +251,9 @@ struct FailoverStateTests {
     core.finish()
     core.tick(now: now + 200)
     #expect(core.groups[0].failover == nil)
-    #expect(texts(&core, now: now + 200).contains { $0.contains("not started: the epoch \(SentinelEpoch.max) cannot be raised") })
+    #expect(
+      texts(&core, now: now + 200).contains {
+        $0.contains("not started: the epoch \(SentinelEpoch.max) cannot be raised")
+      })
   }
 }

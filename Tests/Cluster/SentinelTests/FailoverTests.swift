@@ -5,7 +5,9 @@ import Testing
 @testable import TernSentinel
 
 struct FailoverTests {
-  private func settled(sentinels: Int = 3, replicas: Int = 2, quorum: Int = 2, seed: UInt64 = 1, extra: [String] = []) -> SentinelWorld {
+  private func settled(sentinels: Int = 3, replicas: Int = 2, quorum: Int = 2, seed: UInt64 = 1, extra: [String] = [])
+    -> SentinelWorld
+  {
     var world = SentinelWorld(sentinels: sentinels, replicas: replicas, quorum: quorum, seed: seed, extra: extra)
     #expect(world.run(limit: 30_000) { $0.isSettled })
     return world
@@ -22,12 +24,17 @@ struct FailoverTests {
     #expect(world.unsavedVotes == [])
     world.run(milliseconds: 2500)
     #expect((0..<3).allSatisfy { !world.hasLogged($0, "+sdown master mymaster 10.0.1.2") })
-    let switches = (0..<3).map { n in world.published[n].filter { $0 == "+switch-master mymaster 10.0.1.0 6379 10.0.1.2 6379" }.count }
+    let switches = (0..<3).map { n in
+      world.published[n].filter { $0 == "+switch-master mymaster 10.0.1.0 6379 10.0.1.2 6379" }.count
+    }
     #expect(switches == [1, 1, 1])
 
     world.restart("10.0.1.0")
     #expect(world.run(limit: 60_000) { $0.nodes["10.0.1.0"]?.primary == "10.0.1.2" })
-    #expect((0..<3).contains { world.hasLogged($0, "+convert-to-slave slave 10.0.1.0:6379 10.0.1.0 6379 @ mymaster 10.0.1.2 6379") })
+    #expect(
+      (0..<3).contains {
+        world.hasLogged($0, "+convert-to-slave slave 10.0.1.0:6379 10.0.1.0 6379 @ mymaster 10.0.1.2 6379")
+      })
     #expect(world.run(limit: 60_000) { $0.isSettled })
     #expect(Set(world.cores.map { $0.groups[0].configEpoch }) == [world.cores[0].context.currentEpoch])
   }
@@ -43,7 +50,8 @@ struct FailoverTests {
 
   @Test func `SENTINEL RESET does not make a majority of two sentinels among five`() {
     var world = settled(sentinels: 5)
-    world.cut(["10.0.0.0", "10.0.0.1", "10.0.1.1"], from: ["10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.1.0", "10.0.1.2"])
+    world.cut(
+      ["10.0.0.0", "10.0.0.1", "10.0.1.1"], from: ["10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.1.0", "10.0.1.2"])
     world.run(milliseconds: 10_000)
     _ = world.ask(0, "SENTINEL", "RESET", "mymaster")
     #expect(!world.run(limit: 60_000) { $0.nodes["10.0.1.1"]?.primary == nil })
@@ -70,17 +78,23 @@ struct FailoverTests {
       "voted for \(world.cores[leader].context.settings.myID) 1", "+elected-leader master mymaster 10.0.1.0 6379",
       "+failover-state-select-slave master mymaster 10.0.1.0 6379",
       "+selected-slave slave 10.0.1.1:6379 10.0.1.1 6379 @ mymaster 10.0.1.0 6379",
-      "* +failover-state-send-slaveof-noone slave 10.0.1.1:6379", "* +failover-state-wait-promotion slave 10.0.1.1:6379",
+      "* +failover-state-send-slaveof-noone slave 10.0.1.1:6379",
+      "* +failover-state-wait-promotion slave 10.0.1.1:6379",
       "# +promoted-slave slave 10.0.1.1:6379", "# +failover-state-reconf-slaves master mymaster 10.0.1.0 6379",
-      "* +slave-reconf-sent slave 10.0.1.2:6379", "* +slave-reconf-inprog slave 10.0.1.2:6379", "* +slave-reconf-done slave 10.0.1.2:6379",
+      "* +slave-reconf-sent slave 10.0.1.2:6379", "* +slave-reconf-inprog slave 10.0.1.2:6379",
+      "* +slave-reconf-done slave 10.0.1.2:6379",
       "# +failover-end master mymaster 10.0.1.0 6379", "# +switch-master mymaster 10.0.1.0 6379 10.0.1.1 6379",
       "* +slave slave 10.0.1.2:6379 10.0.1.2 6379 @ mymaster 10.0.1.1 6379",
     ]
     let lines = try words.map { try #require(world.line(leader, containing: $0), "\($0)") }
     #expect(lines == lines.sorted())
-    let transaction = world.nodes["10.0.1.1"]?.received.drop { $0 != ["MULTI"] }.prefix(6).map { $0.joined(separator: " ") }
+    let transaction = world.nodes["10.0.1.1"]?.received.drop { $0 != ["MULTI"] }.prefix(6).map {
+      $0.joined(separator: " ")
+    }
     #expect(
-      transaction == ["MULTI", "SLAVEOF NO ONE", "CONFIG REWRITE", "CLIENT KILL TYPE normal", "CLIENT KILL TYPE pubsub", "EXEC"])
+      transaction == [
+        "MULTI", "SLAVEOF NO ONE", "CONFIG REWRITE", "CLIENT KILL TYPE normal", "CLIENT KILL TYPE pubsub", "EXEC",
+      ])
     let observer = (leader + 1) % 3
     #expect(world.hasLogged(observer, "+config-update-from sentinel \(world.cores[leader].context.settings.myID)"))
   }
@@ -109,7 +123,9 @@ struct FailoverTests {
     #expect(world.run(limit: 20_000) { $0.cores[0].groups[0].isObjectivelyDown })
     world.run(milliseconds: 30_000)
     #expect(world.cores[0].context.currentEpoch == 0)
-    #expect(world.hasLogged(0, "Failover of master mymaster not started: 1 of 3 known Sentinels reachable, 2 needed to authorize it"))
+    #expect(
+      world.hasLogged(
+        0, "Failover of master mymaster not started: 1 of 3 known Sentinels reachable, 2 needed to authorize it"))
     #expect(world.logs[0].filter { $0.contains("not started") }.count == 1)
     #expect((0..<3).allSatisfy { world.primary($0) == "10.0.1.0" })
   }
@@ -131,7 +147,10 @@ struct FailoverTests {
     world.run(milliseconds: 15_000)
     #expect(world.unsavedVotes == [])
     #expect((0..<3).allSatisfy { world.primary($0) == "10.0.1.0" })
-    #expect((1..<3).contains { world.hasLogged($0, "WARNING: Sentinel was not able to save the new configuration on disk!!!: No space") })
+    #expect(
+      (1..<3).contains {
+        world.hasLogged($0, "WARNING: Sentinel was not able to save the new configuration on disk!!!: No space")
+      })
     world.isDiskFull = [false, false, false]
     #expect(world.run(limit: 60_000) { w in (0..<3).allSatisfy { w.primary($0) == "10.0.1.1" } })
     #expect(world.unsavedVotes == [])
@@ -140,7 +159,8 @@ struct FailoverTests {
   @Test func `SENTINEL FAILOVER needs no agreement, and only one runs at a time`() {
     var world = settled()
     #expect(world.ask(0, "SENTINEL", "FAILOVER", "mymaster") == SentinelCore.ok)
-    #expect(world.ask(0, "SENTINEL", "FAILOVER", "mymaster") == .error(Array("INPROG Failover already in progress".utf8)))
+    #expect(
+      world.ask(0, "SENTINEL", "FAILOVER", "mymaster") == .error(Array("INPROG Failover already in progress".utf8)))
     #expect(world.run(limit: 30_000) { w in (0..<3).allSatisfy { w.primary($0) == "10.0.1.1" } })
     #expect(world.hasLogged(0, "# Executing user requested FAILOVER of 'mymaster'"))
     #expect(world.run(limit: 60_000) { $0.nodes["10.0.1.0"]?.primary == "10.0.1.1" })
@@ -158,7 +178,8 @@ struct FailoverTests {
     world.kill("10.0.1.0")
     world.run(milliseconds: 30_000)
     #expect((0..<3).allSatisfy { world.primary($0) == "10.0.1.0" })
-    #expect((0..<3).contains { world.hasLogged($0, "10.0.1.1:6379 is empty and has never been in sync with its master") })
+    #expect(
+      (0..<3).contains { world.hasLogged($0, "10.0.1.1:6379 is empty and has never been in sync with its master") })
 
     world.restart("10.0.1.0")
     world.nodes["10.0.1.0"]?.keys = 0
@@ -178,11 +199,14 @@ struct FailoverTests {
     world.run(milliseconds: 6000)
     world.restart("10.0.1.0")
     world.nodes["10.0.1.0"]?.keys = 0
-    #expect(world.run(limit: 10_000) { w in (0..<3).allSatisfy { w.cores[$0].groups[0].replicas.first?.info.hasKeys == false } })
+    #expect(
+      world.run(limit: 10_000) { w in (0..<3).allSatisfy { w.cores[$0].groups[0].replicas.first?.info.hasKeys == false }
+      })
     #expect(world.nodes["10.0.1.0"]?.primary == nil)
     world.run(milliseconds: 30_000)
     #expect((0..<3).allSatisfy { world.primary($0) == "10.0.1.1" })
-    #expect((0..<3).contains { world.hasLogged($0, "10.0.1.0:6379 is empty and has never been in sync with its master") })
+    #expect(
+      (0..<3).contains { world.hasLogged($0, "10.0.1.0:6379 is empty and has never been in sync with its master") })
   }
 
   @Test func `a replica that is not a member is pointed to the leader that the members have elected`() {
@@ -229,7 +253,9 @@ struct FailoverTests {
       world.cores[0].adopt(view, ofMaster: "mymaster", now: world.now)
       world.perform(0)
     }
-    func known() -> [String] { (world.cores[0].groups[0].replicas + world.cores[0].groups[0].sentinels).map(\.address.host) }
+    func known() -> [String] {
+      (world.cores[0].groups[0].replicas + world.cores[0].groups[0].sentinels).map(\.address.host)
+    }
     world.run(milliseconds: 15_000)
     #expect(known().count == 4)
     for number in 1...2 {
@@ -254,7 +280,10 @@ struct FailoverTests {
     world.run(milliseconds: 60_000)
     world.kill("10.0.1.0")
     let reason = "1 of 3 known Sentinels reachable, 2 needed to agree that it is down"
-    #expect(world.run(limit: 60_000) { $0.published[0].contains { $0.hasPrefix("-failover-refused") && $0.hasSuffix("#" + reason) } })
+    #expect(
+      world.run(limit: 60_000) {
+        $0.published[0].contains { $0.hasPrefix("-failover-refused") && $0.hasSuffix("#" + reason) }
+      })
     #expect(world.cores[0].failoverRefusal(ofMaster: "mymaster") == reason)
     world.restart("10.0.1.0")
     #expect(world.run(limit: 60_000) { $0.cores[0].failoverRefusal(ofMaster: "mymaster") == nil })
@@ -329,13 +358,16 @@ struct FailoverTests {
     var world = settled()
     world.wakeups = 0
     world.run(milliseconds: 60_000)
-    // 5 instances: a ping and half a hello a second each, INFO now and then; a busy loop would be at a thousand a second.
+    // 5 instances: a ping and half a hello a second each, INFO now and then; a busy loop would be at a thousand a
+    // second.
     #expect(world.wakeups < 3 * 60 * 20)
   }
 
   @Test func `an unreachable world does not make a sentinel spin`() {
     var world = settled()
-    world.cut([SentinelWorld.sentinelHost(0)], from: [1, 2].map(SentinelWorld.sentinelHost) + (0...2).map(SentinelWorld.redisHost))
+    world.cut(
+      [SentinelWorld.sentinelHost(0)],
+      from: [1, 2].map(SentinelWorld.sentinelHost) + (0...2).map(SentinelWorld.redisHost))
     world.run(milliseconds: 5000)
     world.wakeups = 0
     world.run(milliseconds: 60_000)

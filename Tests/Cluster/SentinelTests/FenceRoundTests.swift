@@ -9,7 +9,9 @@ struct FenceRoundTests {
   private func candidate(
     _ n: UInt64, _ reply: FenceRound.Reply?, priority: Int = 100, isPrimary: Bool = false
   ) -> Election<InstanceID>.Candidate {
-    .init(id: InstanceID(rawValue: n), name: "node-\(n):6379", priority: priority, runID: "\(n)", isPrimary: isPrimary, reply: reply)
+    .init(
+      id: InstanceID(rawValue: n), name: "node-\(n):6379", priority: priority, runID: "\(n)", isPrimary: isPrimary,
+      reply: reply)
   }
 
   private func answer(_ history: UInt64, _ offset: Int64, trusted: Bool = true, keys: Int64 = 0) -> FenceRound.Reply {
@@ -48,14 +50,18 @@ struct FenceRoundTests {
     #expect(winner(choose(lost(4, 20, owes: (4, 100)))) == 1)
   }
 
-  @Test func `empty members with an old promise count only if they may be founders, or are too few for a commit`() throws {
+  @Test func `empty members with an old promise count only if they may be founders, or are too few for a commit`()
+    throws
+  {
     func elects(knowsCommit: Bool = true, trusted: Bool = true, boots: UInt64 = 1, members: UInt64 = 3) throws -> Bool {
-      guard case .answered(var survivor) = answer(4, 100, trusted: trusted), case .answered(var empty) = lost(0, 0, owes: (3, 0))
+      guard case .answered(var survivor) = answer(4, 100, trusted: trusted),
+        case .answered(var empty) = lost(0, 0, owes: (3, 0))
       else { throw CancellationError() }
       survivor.knowsCommit = knowsCommit
       empty.boots = boots
       let all = (1...members).map { candidate($0, .answered($0 == 1 ? survivor : empty)) }
-      return winner(Election<InstanceID>.choose(all, members: all.count, copies: 2, version: .init(epoch: 1, number: 0))) == 1
+      return winner(
+        Election<InstanceID>.choose(all, members: all.count, copies: 2, version: .init(epoch: 1, number: 0))) == 1
     }
     #expect(try !elects())
     #expect(try !elects(trusted: false))
@@ -69,7 +75,10 @@ struct FenceRoundTests {
     guard case .answered(var leader) = answer(4, 100) else { throw CancellationError() }
     leader.lastLed = 4
     func choose(owing epoch: UInt64, latestEpoch: UInt64 = 4) -> Election<InstanceID>.Choice {
-      let all = [candidate(1, .answered(leader)), candidate(2, lost(0, 0, owes: (epoch, 900))), candidate(3, lost(0, 0, owes: (6, 0)))]
+      let all = [
+        candidate(1, .answered(leader)), candidate(2, lost(0, 0, owes: (epoch, 900))),
+        candidate(3, lost(0, 0, owes: (6, 0))),
+      ]
       return Election<InstanceID>.choose(all, members: 3, copies: 2, latestEpoch: latestEpoch)
     }
     #expect(winner(choose(owing: 4)) == 1)
@@ -96,21 +105,29 @@ struct FenceRoundTests {
 
   @Test func `among equal histories the greatest offset wins, whatever its priority`() {
     let choice = Election<InstanceID>.choose(
-      [candidate(1, answer(4, 100), priority: 1), candidate(2, answer(4, 101), priority: 0), candidate(3, nil)], members: 3, copies: 2)
+      [candidate(1, answer(4, 100), priority: 1), candidate(2, answer(4, 101), priority: 0), candidate(3, nil)],
+      members: 3, copies: 2)
     #expect(winner(choice) == 2)
   }
 
   @Test(arguments: [(100, 10, UInt64(2)), (10, 100, 1), (0, 100, 2), (100, 0, 1), (50, 50, 1), (0, 0, 1)])
-  func `among equal data priority decides, then the run id, and priority 0 comes last`(first: Int, second: Int, expected: UInt64) {
-    let candidates = [candidate(1, answer(4, 100), priority: first), candidate(2, answer(4, 100), priority: second), candidate(3, nil)]
+  func `among equal data priority decides, then the run id, and priority 0 comes last`(
+    first: Int, second: Int, expected: UInt64
+  ) {
+    let candidates = [
+      candidate(1, answer(4, 100), priority: first), candidate(2, answer(4, 100), priority: second), candidate(3, nil),
+    ]
     #expect(winner(Election<InstanceID>.choose(candidates, members: 3, copies: 2)) == expected)
     #expect(winner(Election<InstanceID>.choose(candidates.reversed(), members: 3, copies: 2)) == expected)
   }
 
   @Test(arguments: [(4, 100), (4, 101), (5, 90)])
-  func `an election that includes a new member keeps the primary, unless another has more data`(history: UInt64, offset: Int64) {
+  func `an election that includes a new member keeps the primary, unless another has more data`(
+    history: UInt64, offset: Int64
+  ) {
     let candidates = [
-      candidate(1, answer(history, offset)), candidate(2, answer(4, 100), isPrimary: true), candidate(3, answer(0, 0, trusted: false)),
+      candidate(1, answer(history, offset)), candidate(2, answer(4, 100), isPrimary: true),
+      candidate(3, answer(0, 0, trusted: false)),
     ]
     let choice = Election<InstanceID>.choose(candidates, members: 3, copies: 2, keepsPrimary: true)
     #expect(winner(choice) == ((history, offset) == (4, 100) ? 2 : 1))
@@ -119,7 +136,9 @@ struct FenceRoundTests {
   @Test(arguments: [(3, 2, 2), (5, 3, 3), (5, 4, 2), (4, 3, 2), (3, 3, 1), (1, 1, 1)])
   func `enough trusted answers are needed to include every acknowledged write`(members: Int, copies: Int, needed: Int) {
     for trusted in 0...members {
-      let candidates = (0..<UInt64(members)).map { candidate($0, $0 < trusted ? answer(4, 100) : .refused("STALEEPOCH")) }
+      let candidates = (0..<UInt64(members)).map {
+        candidate($0, $0 < trusted ? answer(4, 100) : .refused("STALEEPOCH"))
+      }
       let choice = Election<InstanceID>.choose(candidates, members: members, copies: copies)
       #expect((winner(choice) != nil) == (trusted >= needed), "\(trusted) of \(members)")
     }
@@ -130,24 +149,32 @@ struct FenceRoundTests {
   func `after a change of the members at least a majority is needed`(members: Int, copies: Int, needed: Int) throws {
     let version = try #require(QuorumMembership.Version("3.1"))
     for trusted in 0...members {
-      let candidates = (0..<UInt64(members)).map { candidate($0, $0 < trusted ? answer(4, 100) : .refused("STALEEPOCH")) }
+      let candidates = (0..<UInt64(members)).map {
+        candidate($0, $0 < trusted ? answer(4, 100) : .refused("STALEEPOCH"))
+      }
       let choice = Election<InstanceID>.choose(candidates, members: members, copies: copies, version: version)
       #expect((winner(choice) != nil) == (trusted >= needed), "\(trusted) of \(members)")
     }
   }
 
   @Test func `an untrusted answer never wins against enough trusted ones, and does not count`() {
-    let enough = [candidate(1, answer(4, 100)), candidate(2, answer(4, 100)), candidate(3, answer(4, 999, trusted: false))]
+    let enough = [
+      candidate(1, answer(4, 100)), candidate(2, answer(4, 100)), candidate(3, answer(4, 999, trusted: false)),
+    ]
     #expect([1, 2].contains(winner(Election<InstanceID>.choose(enough, members: 3, copies: 2))))
-    let tooFew = [candidate(1, answer(4, 100)), candidate(2, answer(4, 999, trusted: false)), candidate(3, .refused("LOADING"))]
+    let tooFew = [
+      candidate(1, answer(4, 100)), candidate(2, answer(4, 999, trusted: false)), candidate(3, .refused("LOADING")),
+    ]
     let choice = Election<InstanceID>.choose(tooFew, members: 3, copies: 2)
-    let reason = "1 of 3 members answered and are trusted, 2 needed: node-2:6379 is untrusted; node-3:6379 refused: LOADING"
+    let reason =
+      "1 of 3 members answered and are trusted, 2 needed: node-2:6379 is untrusted; node-3:6379 refused: LOADING"
     #expect(choice == .insufficient(reason))
   }
 
   @Test func `when all have answered and too few are trusted, the greatest of all wins, and writes may be lost`() {
     let candidates = [
-      candidate(1, answer(4, 100)), candidate(2, answer(4, 200, trusted: false)), candidate(3, answer(3, 900, trusted: false)),
+      candidate(1, answer(4, 100)), candidate(2, answer(4, 200, trusted: false)),
+      candidate(3, answer(3, 900, trusted: false)),
     ]
     let choice = Election<InstanceID>.choose(candidates, members: 3, copies: 2)
     #expect(winner(choice) == 2)
@@ -157,7 +184,9 @@ struct FenceRoundTests {
   @Test func `a first start prefers the configured primary, unless it is empty and another is not`() {
     func first(_ keys: [Int64], offsets: [Int64] = [0, 0, 0]) -> Election<InstanceID>.Choice {
       Election<InstanceID>.choose(
-        (0..<3).map { candidate(UInt64($0), answer(0, offsets[$0], trusted: false, keys: keys[$0]), isPrimary: $0 == 2) }, members: 3,
+        (0..<3).map {
+          candidate(UInt64($0), answer(0, offsets[$0], trusted: false, keys: keys[$0]), isPrimary: $0 == 2)
+        }, members: 3,
         copies: 2)
     }
     #expect(winner(first([0, 0, 0])) == 2)
@@ -168,7 +197,9 @@ struct FenceRoundTests {
   }
 
   @Test func `blank members are not a first start while one is missing`() {
-    let two = [candidate(1, answer(0, 0, trusted: false)), candidate(2, answer(0, 0, trusted: false)), candidate(3, nil)]
+    let two = [
+      candidate(1, answer(0, 0, trusted: false)), candidate(2, answer(0, 0, trusted: false)), candidate(3, nil),
+    ]
     #expect(
       Election<InstanceID>.choose(two, members: 3, copies: 2)
         == .insufficient(

@@ -18,7 +18,8 @@ struct ForeignReplicaTests {
 
   @Test func `a replica that moved to another group is not promoted`() {
     var world = world()
-    world.nodes["10.0.9.9"] = FakeRedis(host: "10.0.9.9", runID: String(repeating: "9", count: 40), replicationID: Self.theirs)
+    world.nodes["10.0.9.9"] = FakeRedis(
+      host: "10.0.9.9", runID: String(repeating: "9", count: 40), replicationID: Self.theirs)
     world.nodes["10.0.1.1"]?.primary = "10.0.9.9"
     world.nodes["10.0.1.1"]?.replicationID = Self.theirs
     world.kill("10.0.1.0")

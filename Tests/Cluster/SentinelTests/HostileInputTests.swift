@@ -6,10 +6,14 @@ import Testing
 struct HostileInputTests {
   private func text(_ random: inout SplitMix64) -> [UInt8] {
     let words = [
-      "PONG", "+OK", "message", HelloMessage.channel, "mymaster", "role:master\r\n", "role:slave\r\nmaster_host:x\r\nmaster_port:-1\r\n",
-      "slave0:ip=10.0.1.9,port=6379\r\n", "10.0.0.1,26379,zz,1,mymaster,10.0.1.1,6379,1", "10.0.0.1,1,b,7,mymaster,::1,1,7", "*", "-1", "",
-      "18446744073709551615", "SENTINEL", "SET", "RESET", "is-master-down-by-addr", "failover", "10.0.1.0", "6379", "config", "get",
-      "monitor", "remove", "quorum", "masters", "debug", "tilt-period", "rename-command", "\u{0}\u{1}", "PUBLISH", "INFO", "ROLE",
+      "PONG", "+OK", "message", HelloMessage.channel, "mymaster", "role:master\r\n",
+      "role:slave\r\nmaster_host:x\r\nmaster_port:-1\r\n",
+      "slave0:ip=10.0.1.9,port=6379\r\n", "10.0.0.1,26379,zz,1,mymaster,10.0.1.1,6379,1",
+      "10.0.0.1,1,b,7,mymaster,::1,1,7", "*", "-1", "",
+      "18446744073709551615", "SENTINEL", "SET", "RESET", "is-master-down-by-addr", "failover", "10.0.1.0", "6379",
+      "config", "get",
+      "monitor", "remove", "quorum", "masters", "debug", "tilt-period", "rename-command", "\u{0}\u{1}", "PUBLISH",
+      "INFO", "ROLE",
       "master_link_down_since_seconds:9223372036854775807\r\nrun_id:\(String(repeating: "9", count: 40))\r\n",
     ]
     return Array(words[Int(random.below(Int64(words.count)))].utf8)
@@ -53,7 +57,8 @@ struct HostileInputTests {
         if random.below(4) == 0 { core.persistFailed(reason: "full", now: now) } else { core.persisted(now: now) }
         _ = try SentinelConfiguration(
           lines: lines.map {
-            SentinelConfigurationLine(number: 1, arguments: Array((QuotedArguments.split($0.line.utf8) ?? []).dropFirst()))
+            SentinelConfigurationLine(
+              number: 1, arguments: Array((QuotedArguments.split($0.line.utf8) ?? []).dropFirst()))
           })
       }
       #expect(core.groups.allSatisfy { $0.replicas.count <= InfoReport.replicasMax })

@@ -69,8 +69,10 @@ struct MonitoringTests {
     world.kill("10.0.1.0")
     world.run(milliseconds: 20_000)
     #expect(!world.hasLogged(0, "+sdown"))
-    #expect(world.ask(0, "SENTINEL", "is-master-down-by-addr", "10.0.1.0", "6379", "0", "*")?.elements?.first == .integer(0))
-    #expect(world.run(limit: 20_000) { $0.hasLogged(0, "# -tilt #tilt mode exited") && $0.hasLogged(0, "+sdown master") })
+    #expect(
+      world.ask(0, "SENTINEL", "is-master-down-by-addr", "10.0.1.0", "6379", "0", "*")?.elements?.first == .integer(0))
+    #expect(
+      world.run(limit: 20_000) { $0.hasLogged(0, "# -tilt #tilt mode exited") && $0.hasLogged(0, "+sdown master") })
   }
 
   @Test func `a restarted instance is noticed by its run id`() {
@@ -90,9 +92,12 @@ struct MonitoringTests {
     var world = settled()
     let (b, c) = (String(repeating: "b", count: 40), String(repeating: "c", count: 40))
     world.ask(0, "PUBLISH", HelloMessage.channel, "10.0.0.9,26379,\(b),0,mymaster,10.0.1.0,6379,0")
-    #expect(world.hasLogged(0, "* +sentinel-address-switch master mymaster 10.0.1.0 6379 ip 10.0.0.9 port 26379 for \(b)"))
+    #expect(
+      world.hasLogged(0, "* +sentinel-address-switch master mymaster 10.0.1.0 6379 ip 10.0.0.9 port 26379 for \(b)"))
     #expect(world.cores[0].groups[0].sentinels.count == 2)
-    world.ask(0, "PUBLISH", HelloMessage.channel, "10.0.0.2,26379,\(String(repeating: "d", count: 40)),0,mymaster,10.0.1.0,6379,0")
+    world.ask(
+      0, "PUBLISH", HelloMessage.channel,
+      "10.0.0.2,26379,\(String(repeating: "d", count: 40)),0,mymaster,10.0.1.0,6379,0")
     #expect(world.hasLogged(0, "* +sentinel-invalid-addr sentinel \(c) 10.0.0.2 26379 @ mymaster 10.0.1.0 6379"))
     #expect(world.cores[0].groups[0].sentinels.count == 2)
     #expect(!world.cores[0].groups[0].sentinels.contains { $0.runID == c })
@@ -101,8 +106,12 @@ struct MonitoringTests {
   @Test func `our own hello and hellos about unknown masters are ignored`() {
     var world = settled()
     let before = world.cores[0].groups[0].sentinels.count
-    world.ask(0, "PUBLISH", HelloMessage.channel, "10.0.0.9,26379,\(world.cores[0].context.settings.myID),9,mymaster,10.0.1.1,6379,9")
-    world.ask(0, "PUBLISH", HelloMessage.channel, "10.0.0.9,26379,\(String(repeating: "d", count: 40)),9,nobody,10.0.1.1,6379,9")
+    world.ask(
+      0, "PUBLISH", HelloMessage.channel,
+      "10.0.0.9,26379,\(world.cores[0].context.settings.myID),9,mymaster,10.0.1.1,6379,9")
+    world.ask(
+      0, "PUBLISH", HelloMessage.channel, "10.0.0.9,26379,\(String(repeating: "d", count: 40)),9,nobody,10.0.1.1,6379,9"
+    )
     #expect(world.cores[0].groups[0].sentinels.count == before && world.cores[0].context.currentEpoch == 0)
   }
 
@@ -121,7 +130,8 @@ struct MonitoringTests {
   ])
   func `an instance that refuses its hellos is shown as disconnected`(refusal: String, isDisconnected: Bool) throws {
     var world = settled(sentinels: 1)
-    let subscription = try #require(world.cores[0].context.links[world.cores[0].groups[0].primary.link]?.subscription?.id)
+    let subscription = try #require(
+      world.cores[0].context.links[world.cores[0].groups[0].primary.link]?.subscription?.id)
     world.cores[0].received(.error(Array(refusal.utf8)), on: subscription, now: world.now)
     world.perform(0)
     guard case .map(let fields)? = world.ask(0, "SENTINEL", "MASTER", "mymaster") else { throw CancellationError() }
@@ -130,10 +140,13 @@ struct MonitoringTests {
   }
 
   @Test func `renamed commands and credentials are used on every link`() {
-    let world = settled(sentinels: 1, extra: ["auth-pass mymaster pw", "auth-user mymaster joe", "rename-command mymaster ping gnip"])
+    let world = settled(
+      sentinels: 1, extra: ["auth-pass mymaster pw", "auth-user mymaster joe", "rename-command mymaster ping gnip"])
     let received = world.nodes["10.0.1.1"]?.received.map { $0.joined(separator: " ") } ?? []
     #expect(received.contains("AUTH joe pw") && received.contains("gnip") && !received.contains("PING"))
-    #expect(received.contains("CLIENT SETNAME sentinel-aaaaaaaa-cmd") && received.contains("CLIENT SETNAME sentinel-aaaaaaaa-pubsub"))
+    #expect(
+      received.contains("CLIENT SETNAME sentinel-aaaaaaaa-cmd")
+        && received.contains("CLIENT SETNAME sentinel-aaaaaaaa-pubsub"))
   }
 
   @Test func `SENTINEL MONITOR replies when its host has been looked up, with or without success`() {
@@ -146,7 +159,9 @@ struct MonitoringTests {
       return actions.compactMap { if case .reply(_, let value) = $0 { value } else { nil } }
     }
     func monitor(_ host: String, now: Int64) {
-      core.command(["SENTINEL", "MONITOR", "m", host, "6379", "1"].map { Array($0.utf8) }, from: SentinelClientID(rawValue: 1), now: now)
+      core.command(
+        ["SENTINEL", "MONITOR", "m", host, "6379", "1"].map { Array($0.utf8) }, from: SentinelClientID(rawValue: 1),
+        now: now)
     }
     for time in [Int64(1), 3] {
       monitor("nowhere.invalid", now: time)
@@ -162,7 +177,9 @@ struct MonitoringTests {
   }
 
   @Test func `names are resolved before a connection is made, and again before the next`() throws {
-    var configuration = SentinelWorld.configuration(["resolve-hostnames yes", "announce-hostnames yes", "monitor m redis-0 6379 1"])
+    var configuration = SentinelWorld.configuration([
+      "resolve-hostnames yes", "announce-hostnames yes", "monitor m redis-0 6379 1",
+    ])
     configuration.myID = String(repeating: "a", count: 40)
     var core = SentinelCore(configuration: configuration, seed: 1)
     core.start(now: 0)
@@ -180,7 +197,8 @@ struct MonitoringTests {
   }
 
   @Test func `scripts run for warnings, are repeated on exit code 1, and are killed on timeout`() throws {
-    var world = settled(sentinels: 1, extra: ["notification-script mymaster /bin/notify", "client-reconfig-script mymaster /bin/reconf"])
+    var world = settled(
+      sentinels: 1, extra: ["notification-script mymaster /bin/notify", "client-reconfig-script mymaster /bin/reconf"])
     _ = world.ask(0, "SENTINEL", "SET", "mymaster", "quorum", "1")
     let script = try #require(world.scripts.last)
     #expect(script.2 == ["/bin/notify", "+set", "master mymaster 10.0.1.0 6379 quorum 1"])
@@ -192,7 +210,11 @@ struct MonitoringTests {
     #expect(world.scripts.dropFirst(before).contains { $0.1 == script.1 })
     world.kill("10.0.1.0")
     #expect(
-      world.run { $0.scripts.contains { $0.2 == ["/bin/reconf", "mymaster", "leader", "start", "10.0.1.0", "6379", "10.0.1.1", "6379"] } })
+      world.run {
+        $0.scripts.contains {
+          $0.2 == ["/bin/reconf", "mymaster", "leader", "start", "10.0.1.0", "6379", "10.0.1.1", "6379"]
+        }
+      })
     world.run(milliseconds: 61_000)
     #expect(world.hasLogged(0, "# -script-timeout /bin/notify"))
   }

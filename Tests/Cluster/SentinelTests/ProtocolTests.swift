@@ -10,7 +10,9 @@ struct ProtocolTests {
     let text = "10.0.0.1,26379,\(id),3,mymaster,10.0.1.0,6379,2"
     let hello = HelloMessage(Array(text.utf8))
     #expect(hello?.host == "10.0.0.1" && hello?.port == 26379 && hello?.runID == id && hello?.currentEpoch == 3)
-    #expect(hello?.group == "mymaster" && hello?.primaryHost == "10.0.1.0" && hello?.primaryPort == 6379 && hello?.configEpoch == 2)
+    #expect(
+      hello?.group == "mymaster" && hello?.primaryHost == "10.0.1.0" && hello?.primaryPort == 6379
+        && hello?.configEpoch == 2)
     #expect(hello?.payload == text)
   }
 
@@ -54,7 +56,8 @@ struct ProtocolTests {
   }
 
   @Test(arguments: [
-    "", "role", "master_link_down_since_seconds:99999999999999999999", "slave0:ip=1,port=-1", "slave_repl_offset:-5", "\r\n:\r\n",
+    "", "role", "master_link_down_since_seconds:99999999999999999999", "slave0:ip=1,port=-1", "slave_repl_offset:-5",
+    "\r\n:\r\n",
   ])
   func `malformed INFO has no effect`(text: String) {
     let report = InfoReport(Array(text.utf8))
@@ -63,15 +66,22 @@ struct ProtocolTests {
 
   @Test(
     arguments: [
-      ("127.0.0.1", "127.0.0.1"), ("::1", "::1"), ("0:0:0:0:0:0:0:1", "::1"), ("2001:DB8::1:0:0:1", "2001:db8::1:0:0:1"),
-      ("::ffff:1.2.3.4", "::ffff:102:304"), ("1:0:0:2:0:0:0:3", "1:0:0:2::3"), ("::", "::"), ("redis-0", nil), ("1.2.3", nil),
-      ("1.2.3.256", nil), ("01.2.3.4", nil), (":::", nil), ("1::2::3", nil), ("12345::", nil), ("", nil), ("1:2:3:4:5:6:7:8:9", nil),
+      ("127.0.0.1", "127.0.0.1"), ("::1", "::1"), ("0:0:0:0:0:0:0:1", "::1"),
+      ("2001:DB8::1:0:0:1", "2001:db8::1:0:0:1"),
+      ("::ffff:1.2.3.4", "::ffff:102:304"), ("1:0:0:2:0:0:0:3", "1:0:0:2::3"), ("::", "::"), ("redis-0", nil),
+      ("1.2.3", nil),
+      ("1.2.3.256", nil), ("01.2.3.4", nil), (":::", nil), ("1::2::3", nil), ("12345::", nil), ("", nil),
+      ("1:2:3:4:5:6:7:8:9", nil),
     ] as [(String, String?)])
-  func `address literals are distinguished from names`(text: String, expected: String?) { #expect(IPLiteral.canonical(text) == expected) }
+  func `address literals are distinguished from names`(text: String, expected: String?) {
+    #expect(IPLiteral.canonical(text) == expected)
+  }
 
   @Test(arguments: [
-    ("*", "abc", true), ("a?c", "abc", true), ("a[a-c]c", "abc", true), ("a[^b]c", "abc", false), ("a\\*c", "a*c", true),
-    ("a\\*c", "abc", false), ("", "", true), ("", "a", false), ("a*b*c", "a1b2c", true), ("a*b*c", "a1c2b", false), ("[", "[", false),
+    ("*", "abc", true), ("a?c", "abc", true), ("a[a-c]c", "abc", true), ("a[^b]c", "abc", false),
+    ("a\\*c", "a*c", true),
+    ("a\\*c", "abc", false), ("", "", true), ("", "a", false), ("a*b*c", "a1b2c", true), ("a*b*c", "a1c2b", false),
+    ("[", "[", false),
     ("*a*a*a*a*a*a*b", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", false),
   ])
   func `glob patterns match as in Redis`(pattern: String, text: String, expected: Bool) {
@@ -87,16 +97,21 @@ struct ProtocolTests {
   @Test func `the better replica has the lower priority, then the greater offset, then the smaller run id`() {
     func replica(_ priority: Int, _ offset: UInt64, _ runID: String?) -> MonitoredInstance {
       var replica = MonitoredInstance(
-        id: InstanceID(rawValue: 1), role: .replica, name: "r", address: SentinelAddress(host: "1.1.1.1", ip: "1.1.1.1", port: 1),
+        id: InstanceID(rawValue: 1), role: .replica, name: "r",
+        address: SentinelAddress(host: "1.1.1.1", ip: "1.1.1.1", port: 1),
         link: LinkID(rawValue: 1), now: 0)
       replica.replication.priority = priority
       replica.replication.offset = offset
       replica.runID = runID
       return replica
     }
-    let ordered = [replica(1, 0, nil), replica(100, 9, "b"), replica(100, 5, "a"), replica(100, 5, "B"), replica(100, 5, nil)]
+    let ordered = [
+      replica(1, 0, nil), replica(100, 9, "b"), replica(100, 5, "a"), replica(100, 5, "B"), replica(100, 5, nil),
+    ]
     for i in ordered.indices {
-      for j in ordered.indices { #expect(ReplicaSelection.isBetter(ordered[i], than: ordered[j]) == (i < j), "\(i) \(j)") }
+      for j in ordered.indices {
+        #expect(ReplicaSelection.isBetter(ordered[i], than: ordered[j]) == (i < j), "\(i) \(j)")
+      }
     }
   }
 }

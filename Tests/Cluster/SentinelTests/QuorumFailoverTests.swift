@@ -20,14 +20,19 @@ struct QuorumFailoverTests {
   /// All nodes that are up follow one leader, and all sentinels name it.
   static func hasLeader(_ world: SentinelWorld) -> Bool {
     let up = world.nodes.values.filter { $0.isUp }
-    guard let leader = up.first(where: { $0.member?.state == "leader" }), let epoch = leader.member?.epoch else { return false }
+    guard let leader = up.first(where: { $0.member?.state == "leader" }), let epoch = leader.member?.epoch else {
+      return false
+    }
     return up.allSatisfy { $0.host == leader.host || ($0.member?.state == "follower" && $0.member?.epoch == epoch) }
       && world.cores.indices.filter { world.isAlive[$0] }.allSatisfy {
-        world.primary($0) == leader.host && world.cores[$0].groups[0].configEpoch == epoch && world.cores[$0].groups[0].failover == nil
+        world.primary($0) == leader.host && world.cores[$0].groups[0].configEpoch == epoch
+          && world.cores[$0].groups[0].failover == nil
       }
   }
 
-  private func epochs(_ world: SentinelWorld) -> [String] { world.leaderships.map { String($0.split(separator: " ")[1]) } }
+  private func epochs(_ world: SentinelWorld) -> [String] {
+    world.leaderships.map { String($0.split(separator: " ")[1]) }
+  }
 
   @Test(arguments: 1...6)
   func `blank nodes get the configured master as their first leader`(seed: UInt64) {
@@ -48,7 +53,10 @@ struct QuorumFailoverTests {
     #expect(world.leaderships == [])
     #expect(world.nodes.values.allSatisfy { $0.member?.promise == 0 })
     let reason =
-      "0 of 3 members are reachable and trusted, 2 needed: 10.0.1.0:6379 is untrusted; 10.0.1.1:6379 is untrusted; 10.0.1.2:6379 is not reachable"
+      """
+      0 of 3 members are reachable and trusted, 2 needed: 10.0.1.0:6379 is untrusted; 10.0.1.1:6379 is untrusted; \
+      10.0.1.2:6379 is not reachable
+      """
     #expect(world.hasLogged(0, "Failover of master mymaster not started: \(reason)"))
     #expect(world.published[0].filter { $0 == "-failover-refused master mymaster 10.0.1.0 6379 #\(reason)" }.count == 1)
     #expect(field(world.ask(0, "SENTINEL", "MASTER", "mymaster"), "failover-refusal") == reason)
@@ -145,7 +153,11 @@ struct QuorumFailoverTests {
     world.run(milliseconds: 30_000)
     #expect(world.leaderships.count == 1)
     #expect(world.nodes["10.0.1.2"]?.member?.promise == world.nodes["10.0.1.2"]?.member?.epoch)
-    let reason = "1 of 3 members are reachable and trusted, 2 needed: 10.0.1.0:6379 is not reachable; 10.0.1.1:6379 is not reachable"
+    let reason =
+      """
+      1 of 3 members are reachable and trusted, 2 needed: 10.0.1.0:6379 is not reachable; 10.0.1.1:6379 is not \
+      reachable
+      """
     #expect(world.hasLogged(0, "Failover of master mymaster not started: \(reason)"))
     #expect(world.ask(0, "SENTINEL", "FAILOVER", "mymaster")?.text == "NOQUORUM \(reason)")
     world.restart("10.0.1.1")
@@ -159,10 +171,15 @@ struct QuorumFailoverTests {
     world.kill("10.0.1.0")
     world.kill("10.0.1.1")
     world.run(milliseconds: 30_000)
-    let reason = "1 of 3 members are reachable and trusted, 2 needed: 10.0.1.0:6379 is not reachable; 10.0.1.1:6379 is not reachable"
+    let reason =
+      """
+      1 of 3 members are reachable and trusted, 2 needed: 10.0.1.0:6379 is not reachable; 10.0.1.1:6379 is not \
+      reachable
+      """
     let information = world.cores[0].informationSection()
     #expect(information.contains("\r\n\(field)0:\(reason)\r\n"))
-    #expect(information.contains("\r\nmaster0:name=mymaster,status=odown,address=10.0.1.0:6379,slaves=2,sentinels=3\r\n"))
+    #expect(
+      information.contains("\r\nmaster0:name=mymaster,status=odown,address=10.0.1.0:6379,slaves=2,sentinels=3\r\n"))
     // Text of peers cannot add a line.
     world.cores[0].groups[0].refusal = "a\r\nmaster1:name=b\nc"
     #expect(world.cores[0].informationSection().contains("\r\n\(field)0:a master1:name=b c\r\n"))
@@ -205,7 +222,8 @@ struct QuorumFailoverTests {
     let words = ["SENTINEL", "FAILOVER", "mymaster"] + (option.isEmpty ? [] : [option])
     world.nodes["10.0.1.0"]?.member?.offset += 50
     let reply =
-      words.count == 3 ? world.ask(0, "SENTINEL", "FAILOVER", "mymaster") : world.ask(0, "SENTINEL", "FAILOVER", "mymaster", option)
+      words.count == 3
+      ? world.ask(0, "SENTINEL", "FAILOVER", "mymaster") : world.ask(0, "SENTINEL", "FAILOVER", "mymaster", option)
     #expect(reply == SentinelCore.ok)
     #expect(world.run(limit: 10_000) { Self.hasLeader($0) && $0.leaderships.count == 2 })
     #expect(world.primary(0) != "10.0.1.0")
@@ -285,25 +303,34 @@ struct QuorumFailoverTests {
     #expect(world.run(limit: 3000) { Self.hasLeader($0) && $0.primary(0) != second })
   }
 
-  @Test(arguments: ["ERR the promise cannot be stored: No space left on device", "ERR unknown subcommand 'PREPARE'. Try TERN HELP."])
+  @Test(arguments: [
+    "ERR the promise cannot be stored: No space left on device", "ERR unknown subcommand 'PREPARE'. Try TERN HELP.",
+  ])
   func `a planned failover leaves the leader alone if too few members can record the epoch`(refusal: String) {
     var world = led()
     let isOld = refusal.contains("unknown")
     for host in ["10.0.1.1", "10.0.1.2"] { world.nodes[host]?.member?.preparationRefusal = refusal }
     #expect(world.ask(0, "SENTINEL", "FAILOVER", "mymaster", "COORDINATED") == SentinelCore.ok)
-    #expect(world.run(limit: 3000) { isOld ? $0.leaderships.count == 2 : $0.hasLogged(0, "1 of 3 members have written epoch") })
+    #expect(
+      world.run(limit: 3000) {
+        isOld ? $0.leaderships.count == 2 : $0.hasLogged(0, "1 of 3 members have written epoch")
+      })
     world.run(milliseconds: 3000)
     #expect(world.nodes["10.0.1.0"]?.received.contains { $0.starts(with: ["CLIENT", "PAUSE"]) } == isOld)
     #expect(world.leaderships.count == (isOld ? 2 : 1))
     #expect(Self.hasLeader(world))
   }
 
-  @Test func `members record the epoch of a planned failover before writes are held back, and follow before sentinels save`() throws {
+  @Test
+  func `members record the epoch of a planned failover before writes are held back, and follow before sentinels save`()
+    throws
+  {
     var world = led()
     for host in world.nodes.keys { world.nodes[host]?.received = [] }
     #expect(world.ask(0, "SENTINEL", "FAILOVER", "mymaster", "COORDINATED", "TIMEOUT", "40") == SentinelCore.ok)
     #expect(world.run(limit: 3000) { Self.hasLeader($0) && $0.leaderships.count == 2 })
-    let orders = try #require(world.nodes["10.0.1.0"]?.received.filter { ["TERN", "CLIENT"].contains($0[0]) }.map { $0[1...].prefix(2) })
+    let orders = try #require(
+      world.nodes["10.0.1.0"]?.received.filter { ["TERN", "CLIENT"].contains($0[0]) }.map { $0[1...].prefix(2) })
     #expect(orders.prefix(3).map(\.first) == ["PREPARE", "PAUSE", "FENCE"], "\(orders)")
     #expect(orders[1].last == "40")
   }
@@ -326,9 +353,12 @@ struct QuorumFailoverTests {
     var world = led()
     world.nodes["10.0.1.2"]?.member?.answersFences = false
     world.kill("10.0.1.0")
-    let reason = "1 of 3 members answered and are trusted, 2 needed: 10.0.1.0:6379 is not reachable; 10.0.1.2:6379 did not answer"
+    let reason =
+      "1 of 3 members answered and are trusted, 2 needed: 10.0.1.0:6379 is not reachable; 10.0.1.2:6379 did not answer"
     let event = "-failover-abort-no-quorum master mymaster 10.0.1.0 6379 #\(reason)"
-    #expect(world.run(limit: 8000) { w in (0..<3).contains { w.hasLogged($0, event) } }, "\(world.logs.map { $0.suffix(25) })")
+    #expect(
+      world.run(limit: 8000) { w in (0..<3).contains { w.hasLogged($0, event) } }, "\(world.logs.map { $0.suffix(25) })"
+    )
     world.nodes["10.0.1.2"]?.member?.answersFences = true
     #expect(world.run(limit: 10_000) { Self.hasLeader($0) })
   }
@@ -336,7 +366,8 @@ struct QuorumFailoverTests {
   @Test func `no member is fenced for the sake of a node that is not a member`() {
     var world = led()
     let stranger = "10.0.1.9"
-    world.nodes[stranger] = FakeRedis(host: stranger, runID: String(repeating: "9", count: 40), primary: world.primary(0))
+    world.nodes[stranger] = FakeRedis(
+      host: stranger, runID: String(repeating: "9", count: 40), primary: world.primary(0))
     // The fake nodes list all nodes as members, so this only shows the effect of a node without a promise.
     world.run(milliseconds: 15_000)
     #expect(world.nodes[stranger]?.received.contains { $0[0] == "TERN" } == false)
@@ -363,7 +394,8 @@ struct QuorumFailoverTests {
     #expect(core.groups[0].membership == membership && core.groups[0].fences(core.context))
     // It can reach only a replica that is not a member.
     let observer = "10.0.1.9"
-    world.nodes[observer] = FakeRedis(host: observer, runID: String(repeating: "9", count: 40), primary: world.primary(0))
+    world.nodes[observer] = FakeRedis(
+      host: observer, runID: String(repeating: "9", count: 40), primary: world.primary(0))
     for n in world.cores.indices {
       world.cores[n] = restarted(world, n)
       let address = SentinelAddress(host: observer, ip: observer, port: 6379)
@@ -386,8 +418,12 @@ struct QuorumFailoverTests {
     world.perform(0)
     world.run(milliseconds: 3000)
     let r = try #require(world.cores[0].groups[0].replicas.firstIndex { $0.address.ip == silent })
-    func isReached(_ core: SentinelCore) -> Bool { core.context.links[core.groups[0].replicas[r].link]?.isUsable == true }
-    #expect(world.cores[0].groups[0].fences(world.cores[0].context) && world.cores[0].groups[0].replicas[r].info.received == nil)
+    func isReached(_ core: SentinelCore) -> Bool {
+      core.context.links[core.groups[0].replicas[r].link]?.isUsable == true
+    }
+    #expect(
+      world.cores[0].groups[0].fences(world.cores[0].context)
+        && world.cores[0].groups[0].replicas[r].info.received == nil)
     world.restart(silent)
     #expect(world.run(limit: 5000) { isReached($0.cores[0]) })
     #expect(world.cores[0].groups[0].replicas[r].info.received == nil)
@@ -408,14 +444,19 @@ struct QuorumFailoverTests {
     let link = core.groups[0].primary.link
     core.takeMemberships(world.cores[1].informationSection(), link)
     #expect(core.groups[0].membership == world.cores[1].groups[0].membership)
-    for text in ["sentinel_tern_members0:mymaster 0.0 1 9 a:1", "sentinel_tern_members0:other 0.0 1 1 a:1", "sentinel_tern_members0"] {
+    for text in [
+      "sentinel_tern_members0:mymaster 0.0 1 9 a:1", "sentinel_tern_members0:other 0.0 1 1 a:1",
+      "sentinel_tern_members0",
+    ] {
       var core = started(["monitor mymaster 10.0.1.0 6379 2"], 0)
       core.takeMemberships(text, core.groups[0].primary.link)
       #expect(core.groups[0].membership == nil)
     }
   }
 
-  @Test(arguments: [["0.0", "1", "2", "a:1,b:2,c:3"], ["7.2", "7", "1", "a:1"], ["0.0", "3", "3", "[::1]:1,b:2,c:3"]])
+  @Test(arguments: [
+    ["0.0", "1", "2", "a:1,b:2,c:3"], ["7.2", "7", "1", "a:1"], ["0.0", "3", "3", "[::1]:1,b:2,c:3"],
+  ])
   func `members are saved as they are read`(words: [String]) {
     #expect(ReportedMembership(words: words)?.words == words)
   }
@@ -457,11 +498,14 @@ struct QuorumFailoverTests {
     var world = led()
     let link = world.cores[0].groups[0].sentinels[0].link
     for n in world.cores.indices {
-      for sentinel in world.cores[n].groups[0].sentinels { world.cores[n].context.links[sentinel.link]?.kind = .notFencing }
+      for sentinel in world.cores[n].groups[0].sentinels {
+        world.cores[n].context.links[sentinel.link]?.kind = .notFencing
+      }
     }
     #expect(world.cores[0].context.links[link] != nil)
     world.kill("10.0.1.0")
-    #expect(world.run(limit: 20_000) { w in w.nodes.values.contains { $0.received.contains(["SLAVEOF", "NO", "ONE"]) } })
+    #expect(
+      world.run(limit: 20_000) { w in w.nodes.values.contains { $0.received.contains(["SLAVEOF", "NO", "ONE"]) } })
     #expect(world.leaderships.count == 1)
     #expect(world.logs[0].filter { $0.contains("+mixed-company") }.count == 1)
   }
@@ -483,7 +527,9 @@ struct QuorumFailoverTests {
     }
     world.cuts = []
     for host in hosts where world.nodes[host]?.isUp == false { world.restart(host) }
-    #expect(world.run(limit: 120_000) { Self.hasLeader($0) }, "seed \(seed): \(world.leaderships) \(world.logs[0].suffix(30))")
+    #expect(
+      world.run(limit: 120_000) { Self.hasLeader($0) }, "seed \(seed): \(world.leaderships) \(world.logs[0].suffix(30))"
+    )
     #expect(Set(epochs(world)).count == world.leaderships.count, "\(world.leaderships)")
     #expect(world.unsavedVotes == [])
   }

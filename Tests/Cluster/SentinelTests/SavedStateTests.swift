@@ -44,10 +44,17 @@ struct SavedStateTests {
   @Test func `settings of clients survive a restart`() throws {
     var machine = Machine("monitor mymaster 10.0.1.0 6379 2", "auth-user mymaster joe", "deny-scripts-reconfig no")
     try machine.run(
-      "SENTINEL SET mymaster quorum 3 down-after-milliseconds 1234 failover-timeout 5678 parallel-syncs 4 auth-pass \"pass word\"",
-      "SENTINEL SET mymaster auth-user \"\" notification-script /bin/true client-reconfig-script /bin/true rename-command CONFIG abc",
+      """
+      SENTINEL SET mymaster quorum 3 down-after-milliseconds 1234 failover-timeout 5678 parallel-syncs 4 auth-pass \
+      \"pass word\"
+      """,
+      """
+      SENTINEL SET mymaster auth-user \"\" notification-script /bin/true client-reconfig-script /bin/true \
+      rename-command CONFIG abc
+      """,
       "SENTINEL SET mymaster master-reboot-down-after-period 9", "SENTINEL CONFIG SET announce-ip 1.1.1.1",
-      "SENTINEL CONFIG SET announce-port 7", "SENTINEL CONFIG SET announce-hostnames yes", "SENTINEL CONFIG SET resolve-hostnames yes",
+      "SENTINEL CONFIG SET announce-port 7", "SENTINEL CONFIG SET announce-hostnames yes",
+      "SENTINEL CONFIG SET resolve-hostnames yes",
       "SENTINEL CONFIG SET sentinel-user u loglevel warning sentinel-pass p")
     for _ in 0..<2 {
       let restored = try machine.restored()
@@ -108,7 +115,9 @@ struct SavedStateTests {
   }
 
   @Test(arguments: [true, false]) func `no vote is given twice, whichever file is older`(isStateLater: Bool) throws {
-    let (earlier, later) = (["config-epoch m 3", "leader-epoch m 4", "current-epoch 5"], ["leader-epoch m 6", "current-epoch 7"])
+    let (earlier, later) = (
+      ["config-epoch m 3", "leader-epoch m 4", "current-epoch 5"], ["leader-epoch m 6", "current-epoch 7"]
+    )
     var machine = Machine("monitor m 10.0.1.0 6379 1")
     machine.configuration += isStateLater ? later : earlier
     try machine.run()
@@ -183,7 +192,9 @@ struct SavedStateTests {
     #expect(try machine.restored().myID == Self.other)
   }
 
-  @Test func `a sentinel that died between the promotion and the end of a failover returns to the promoted replica`() throws {
+  @Test func `a sentinel that died between the promotion and the end of a failover returns to the promoted replica`()
+    throws
+  {
     // Seen in practice: the primary is listed among its own replicas.
     var world = SentinelWorld(
       sentinels: 1, quorum: 1, extra: ["known-replica mymaster 10.0.1.0 6379", "known-replica mymaster 10.0.1.1 6379"])
@@ -193,10 +204,12 @@ struct SavedStateTests {
     #expect(world.run { $0.hasLogged(0, "Sentinel CRASH") })
     let lines = world.disks[0].map(\.line)
     #expect(Set(lines).count == lines.count)
-    let restored = SentinelWorld.configuration(lines.filter { $0.hasPrefix("sentinel ") }.map { String($0.dropFirst("sentinel ".count)) })
+    let restored = SentinelWorld.configuration(
+      lines.filter { $0.hasPrefix("sentinel ") }.map { String($0.dropFirst("sentinel ".count)) })
     let master = try #require(restored.masters.first)
     #expect(world.nodes[master.host]?.primary == nil && master.host != "10.0.1.0")
-    #expect(Set(master.knownReplicas.map(\.host)) == Set(["10.0.1.0", "10.0.1.1", "10.0.1.2"]).subtracting([master.host]))
+    #expect(
+      Set(master.knownReplicas.map(\.host)) == Set(["10.0.1.0", "10.0.1.1", "10.0.1.2"]).subtracting([master.host]))
   }
 
   @Test func `saved names are accepted after resolve-hostnames was switched off`() throws {

@@ -56,10 +56,13 @@ struct FakeMember {
 
 extension SentinelCore {
   /// The first group and the state it shares, for tests of a group's own methods.
-  mutating func withGroup<R>(_ body: (inout MonitoredGroup, inout SentinelContext) -> R) -> R { body(&groups[0], &context) }
+  mutating func withGroup<R>(_ body: (inout MonitoredGroup, inout SentinelContext) -> R) -> R {
+    body(&groups[0], &context)
+  }
 }
 
-/// Sentinels, fake nodes and a network with one millisecond of delay, in virtual time. Everything happens in one order for one seed.
+/// Sentinels, fake nodes and a network with one millisecond of delay, in virtual time. Everything happens in one order
+/// for one seed.
 struct SentinelWorld: CustomTestStringConvertible {
   var testDescription: String { "a world at \(now)" }
 
@@ -111,7 +114,8 @@ struct SentinelWorld: CustomTestStringConvertible {
 
   /// `10.0.1.0` is the primary of the others.
   init(
-    sentinels: Int = 3, replicas: Int = 2, quorum: Int = 2, seed: UInt64 = 1, extra: [String] = [], member: FakeMember? = nil,
+    sentinels: Int = 3, replicas: Int = 2, quorum: Int = 2, seed: UInt64 = 1, extra: [String] = [],
+    member: FakeMember? = nil,
     seeded: Bool = false
   ) {
     for n in 0...replicas {
@@ -123,7 +127,10 @@ struct SentinelWorld: CustomTestStringConvertible {
     }
     for n in 0..<sentinels {
       let text =
-        ["monitor mymaster 10.0.1.0 6379 \(quorum)", "down-after-milliseconds mymaster 1000", "failover-timeout mymaster 6000"] + extra
+        [
+          "monitor mymaster 10.0.1.0 6379 \(quorum)", "down-after-milliseconds mymaster 1000",
+          "failover-timeout mymaster 6000",
+        ] + extra
       var configuration = Self.configuration(text)
       configuration.announceIP = Self.sentinelHost(n)
       configuration.myID = String(repeating: "abcdefg".map(String.init)[n], count: 40)
@@ -162,7 +169,9 @@ struct SentinelWorld: CustomTestStringConvertible {
 
   /// Runs until `condition` holds; false when `limit` milliseconds passed first.
   @discardableResult
-  mutating func run(limit: Int64 = 60_000, until condition: (SentinelWorld) -> Bool) -> Bool { run(until: now + limit, condition) }
+  mutating func run(limit: Int64 = 60_000, until condition: (SentinelWorld) -> Bool) -> Bool {
+    run(until: now + limit, condition)
+  }
 
   @discardableResult
   private mutating func run(until end: Int64, _ condition: (SentinelWorld) -> Bool) -> Bool {
@@ -176,7 +185,8 @@ struct SentinelWorld: CustomTestStringConvertible {
       }
       now = next
       if event <= now {
-        guard let at = events.indices.min(by: { (events[$0].at, events[$0].order) < (events[$1].at, events[$1].order) }) else { continue }
+        guard let at = events.indices.min(by: { (events[$0].at, events[$0].order) < (events[$1].at, events[$1].order) })
+        else { continue }
         handle(events.remove(at: at).event)
       } else {
         for n in cores.indices where isAlive[n] && (cores[n].nextDeadline ?? .max) <= now {
@@ -246,7 +256,9 @@ struct SentinelWorld: CustomTestStringConvertible {
     // Replies keep their order, so a delayed one delays those after it.
     peers[p].heldUntil = answers ? max(peers[p].heldUntil, now + hold) : .max
     let until = peers[p].heldUntil
-    for reply in execute(words, p) where until != .max { later(.answer(to: n, connection, reply), after: until - now + 1) }
+    for reply in execute(words, p) where until != .max {
+      later(.answer(to: n, connection, reply), after: until - now + 1)
+    }
   }
 
   // MARK: The fake node
@@ -287,25 +299,32 @@ struct SentinelWorld: CustomTestStringConvertible {
   private func refusal(_ text: String) -> [RESPValue] { [.error(Array(text.utf8))] }
 
   private mutating func tern(_ words: [String], _ host: String) -> [RESPValue] {
-    guard var member = nodes[host]?.member, words.count > 2, let epoch = UInt64(words[2]) else { return refusal("ERR no member") }
+    guard var member = nodes[host]?.member, words.count > 2, let epoch = UInt64(words[2]) else {
+      return refusal("ERR no member")
+    }
     defer { nodes[host]?.member = member }
     switch words[1] {
     case "PREPARE":
       if let text = member.preparationRefusal { return refusal(text) }
-      return epoch > member.promise ? [SentinelCore.ok] : refusal("STALEEPOCH prepare \(epoch): promise is \(member.promise)")
+      return epoch > member.promise
+        ? [SentinelCore.ok] : refusal("STALEEPOCH prepare \(epoch): promise is \(member.promise)")
     case "FENCE":
       guard epoch > member.promise else { return refusal("STALEEPOCH fence \(epoch): promise is \(member.promise)") }
       member.promise = epoch
       member.state = "idle"
       nodes[host]?.primary = "none"
       let answer = FenceAnswer(
-        position: .init(historyEpoch: UInt64(member.history), offset: Int64(member.offset)), isTrusted: member.isTrusted,
-        boots: UInt64(member.boots), membership: .init(names: nodes.keys.sorted().map { "\($0):6379" }, copies: nodes.count / 2 + 1),
+        position: .init(historyEpoch: UInt64(member.history), offset: Int64(member.offset)),
+        isTrusted: member.isTrusted,
+        boots: UInt64(member.boots),
+        membership: .init(names: nodes.keys.sorted().map { "\($0):6379" }, copies: nodes.count / 2 + 1),
         keys: Int64(member.keys))
       return [answer.reply]
     case "PROMOTE":
       guard epoch == member.promise else { return refusal("STALEEPOCH promote \(epoch): promise is \(member.promise)") }
-      guard !member.refusesPromotion, words.count == 6, words[3...] == ["\(member.history)", "\(member.offset)", "\(member.boots)"] else {
+      guard !member.refusesPromotion, words.count == 6,
+        words[3...] == ["\(member.history)", "\(member.offset)", "\(member.boots)"]
+      else {
         return refusal("ERR promote \(epoch): the data have changed since they were reported")
       }
       member.state = "leader"
@@ -318,7 +337,9 @@ struct SentinelWorld: CustomTestStringConvertible {
       return [SentinelCore.ok]
     case "FOLLOW":
       guard epoch >= member.promise else { return refusal("STALEEPOCH follow \(epoch): promise is \(member.promise)") }
-      guard member.state != "leader" || epoch > member.epoch else { return refusal("ERR follow \(epoch): this member leads that epoch") }
+      guard member.state != "leader" || epoch > member.epoch else {
+        return refusal("ERR follow \(epoch): this member leads that epoch")
+      }
       member.promise = epoch
       member.state = "follower"
       member.epoch = epoch
@@ -336,7 +357,9 @@ struct SentinelWorld: CustomTestStringConvertible {
 
   private mutating func handOver(_ words: [String], _ host: String) -> RESPValue {
     if let text = nodes[host]?.handoverRefusal { return .error(Array(text.utf8)) }
-    if nodes[host]?.givesUpHandover == false, nodes[host]?.isHandoverStuck == false, words.count > 2, nodes[words[2]]?.isUp == true {
+    if nodes[host]?.givesUpHandover == false, nodes[host]?.isHandoverStuck == false, words.count > 2,
+      nodes[words[2]]?.isUp == true
+    {
       nodes[words[2]]?.primary = nil
       nodes[host]?.primary = words[2]
     }
@@ -368,22 +391,28 @@ struct SentinelWorld: CustomTestStringConvertible {
     if node.isTern { text += "tern_version:1.0.0\r\n" }
     if let member = node.member {
       text += "tern_durability:quorum\r\ntern_state:\(member.state)\r\n"
-      text += "tern_epoch:\(member.state == "idle" ? member.promise : member.epoch)\r\ntern_promise:\(member.promise)\r\n"
+      text +=
+        "tern_epoch:\(member.state == "idle" ? member.promise : member.epoch)\r\ntern_promise:\(member.promise)\r\n"
       text += "tern_history_epoch:\(member.history)\r\ntern_member:\(host):6379\r\n"
       text += "tern_members:\(nodes.keys.sorted().map { "\($0):6379" }.joined(separator: ","))\r\n"
       text += "tern_copies:\(nodes.count / 2 + 1)\r\ntern_trusted:\(member.isTrusted ? 1 : 0)\r\n"
     }
     if let primary = node.primary {
       let isLinked = nodes[primary]?.isUp == true && nodes[primary]?.primary == nil && node.linkDownSeconds == nil
-      text += "role:slave\r\nmaster_host:\(primary)\r\nmaster_port:6379\r\nmaster_link_status:\(isLinked ? "up" : "down")\r\n"
+      text +=
+        "role:slave\r\nmaster_host:\(primary)\r\nmaster_port:6379\r\nmaster_link_status:\(isLinked ? "up" : "down")\r\n"
       if !isLinked { text += "master_link_down_since_seconds:\(node.linkDownSeconds ?? 1)\r\n" }
       text += "slave_repl_offset:\(node.offset)\r\nslave_priority:\(node.priority)\r\nreplica_announced:1\r\n"
     } else {
       text += "role:master\r\nmaster_failover_state:\(node.isHandoverStuck ? "waiting-for-sync" : "no-failover")\r\n"
       let replicas = nodes.values.filter { $0.primary == host && $0.isUp }.map { $0.announcedHost ?? $0.host }.sorted()
-      for (n, replica) in replicas.enumerated() { text += "slave\(n):ip=\(replica),port=6379,state=online,offset=1,lag=0\r\n" }
+      for (n, replica) in replicas.enumerated() {
+        text += "slave\(n):ip=\(replica),port=6379,state=online,offset=1,lag=0\r\n"
+      }
     }
-    if let id = node.replicationID { text += "master_replid:\(id)\r\nmaster_replid2:\(String(repeating: "0", count: 40))\r\n" }
+    if let id = node.replicationID {
+      text += "master_replid:\(id)\r\nmaster_replid2:\(String(repeating: "0", count: 40))\r\n"
+    }
     if let keys = node.keys { text += "# Keyspace\r\n" + (keys > 0 ? "db0:keys=\(keys),expires=0,avg_ttl=0\r\n" : "") }
     return text
   }
@@ -401,7 +430,9 @@ struct SentinelWorld: CustomTestStringConvertible {
   private mutating func perform(_ action: SentinelAction, _ n: Int) {
     switch action {
     case .connect(let connection, let host, _, _, _):
-      guard isReachable(Self.sentinelHost(n), host) else { return peers.append(Peer(sentinel: n, connection: connection, host: host)) }
+      guard isReachable(Self.sentinelHost(n), host) else {
+        return peers.append(Peer(sentinel: n, connection: connection, host: host))
+      }
       let isUp = nodes[host]?.isUp ?? cores.indices.contains { Self.sentinelHost($0) == host && isAlive[$0] }
       guard isUp else { return later(.refused(n, connection)) }
       peers.append(Peer(sentinel: n, connection: connection, host: host))
@@ -429,7 +460,8 @@ struct SentinelWorld: CustomTestStringConvertible {
   }
 
   private mutating func checkVote(_ value: RESPValue, _ n: Int) {
-    guard let fields = value.elements, fields.count == 3, let leader = fields[1].text, leader != "*", case .integer(let epoch) = fields[2]
+    guard let fields = value.elements, fields.count == 3, let leader = fields[1].text, leader != "*",
+      case .integer(let epoch) = fields[2]
     else { return }
     let saved = disks[n].contains { $0.line == "sentinel leader-epoch mymaster \(epoch)" }
     if !saved { unsavedVotes.append("sentinel \(n) for \(leader) in \(epoch)") }
@@ -479,7 +511,9 @@ struct SentinelWorld: CustomTestStringConvertible {
       guard let group = cores[n].groups.first else { return false }
       return group.sentinels.count == cores.count - 1 && group.replicas.count == nodes.count - 1
         && group.replicas.allSatisfy { $0.info.received != nil }
-        && group.refs.allSatisfy { cores[n].context.links[group[$0].link]?.isDisconnected(role: group[$0].role) == false }
+        && group.refs.allSatisfy {
+          cores[n].context.links[group[$0].link]?.isDisconnected(role: group[$0].role) == false
+        }
         && !group.isObjectivelyDown && group.failover == nil
     }
   }

@@ -16,7 +16,9 @@ import Testing
   private func stored(_ db: some KeyspaceWriting) throws -> Int? {
     try db.set("a", 1, expiresIn: .seconds(9))
     try db.increment("a")
-    _ = try (db.append("b", "x"), db.hset("h", field: "f", value: 1), db.zadd("z", score: 1, member: "m"), db.exists("a"))
+    _ = try (
+      db.append("b", "x"), db.hset("h", field: "f", value: 1), db.zadd("z", score: 1, member: "m"), db.exists("a")
+    )
     _ = try (db.expire("b", in: .seconds(1)), db.delete("b"), db.contains("s", member: "m"), db.lifetime(of: "a"))
     return try db.get("a")
   }
@@ -59,8 +61,10 @@ import Testing
 
   @Test func `errors have codes`() throws {
     let codes: [TernError.Code] = [
-      .wrongType, .notAnInteger, .notConvertible, .readOnly, .loading, .refused, .outcomeUnknown, .unavailable, .stale, .noSuchDatabase,
-      .configuration, .addressUnavailable, .storage, .notStartable, .notRunning, .reentrant, .inUse, .conflict, .tooOld, .notEncodable,
+      .wrongType, .notAnInteger, .notConvertible, .readOnly, .loading, .refused, .outcomeUnknown, .unavailable, .stale,
+      .noSuchDatabase,
+      .configuration, .addressUnavailable, .storage, .notStartable, .notRunning, .reentrant, .inUse, .conflict, .tooOld,
+      .notEncodable,
       .other,
     ]
     #expect(Set(codes.map(\.rawValue)).count == codes.count)
@@ -71,12 +75,17 @@ import Testing
 
   @Test func `bytes and replies`() throws {
     let bytes: Bytes = "12"
-    #expect(bytes.as(Int.self) == 12 && bytes.count == 2 && bytes[0] == 49 && bytes.array == [49, 50] && String(bytes) == "12")
+    #expect(
+      bytes.as(Int.self) == 12 && bytes.count == 2 && bytes[0] == 49 && bytes.array == [49, 50] && String(bytes) == "12"
+    )
     #expect(Bytes([49, 50]) == bytes && Bytes(12) == bytes && bytes.description == "12")
     let reply = Reply.array([
-      .integer(1), .bytes("b"), .null, .double(1.5), .boolean(true), .map([.init(key: .bytes("k"), value: .integer(2))]),
+      .integer(1), .bytes("b"), .null, .double(1.5), .boolean(true),
+      .map([.init(key: .bytes("k"), value: .integer(2))]),
     ])
-    #expect(reply[0].integer == 1 && reply[1].string == "b" && reply[1].bytes == "b" && reply[2].isNull && reply[3].double == 1.5)
+    #expect(
+      reply[0].integer == 1 && reply[1].string == "b" && reply[1].bytes == "b" && reply[2].isNull
+        && reply[3].double == 1.5)
     #expect(reply[5]["k"].integer == 2 && reply.elements?.count == 6)
   }
 
@@ -89,17 +98,22 @@ import Testing
     if let rank = try node.zrank("z", member: "m", withscore: true) { let _: (Int, Double?) = (rank.rank, rank.score) }
     if let popped = try node.lmpop(keys: ["l"], where: .left) { let _: (Bytes, [Bytes]) = (popped.key, popped.value) }
     let page = try node.hscan("h", cursor: 0)
-    let _: (Int, Bool, [Bytes], [KeyspaceContent.Field]?) = (page.cursor, page.isLast, page.items.names, page.items.fields)
+    let _: (Int, Bool, [Bytes], [KeyspaceContent.Field]?) = (
+      page.cursor, page.isLast, page.items.names, page.items.fields
+    )
     let sorted = try node.sort("l")
     let _: ([Bytes?]?, Int?) = (sorted.found, sorted.stored)
-    for match in try node.geosearch("g", from: .member("m"), by: .circle(.init(radius: 1, unit: .km)), withcoord: true) {
+    for match in try node.geosearch("g", from: .member("m"), by: .circle(.init(radius: 1, unit: .km)), withcoord: true)
+    {
       let _: (Bytes, Double?, Int?, Double?) = (match.member, match.distance, match.hash, match.coordinates?.latitude)
     }
     for stream in try node.xread(streams: .init(keys: ["x"], ids: ["0"])) {
       for entry in stream.entries { let _: (Bytes, Bytes?) = (entry.id, entry["field"]) }
     }
     let claimed = try node.xautoclaim("x", group: "g", consumer: "c", minIdleTime: "0", start: "0")
-    let _: (Bytes, [KeyspaceContent.Entry]?, [Bytes], Bool) = (claimed.next, claimed.claimed.entries, claimed.deleted, claimed.isLast)
+    let _: (Bytes, [KeyspaceContent.Entry]?, [Bytes], Bool) = (
+      claimed.next, claimed.claimed.entries, claimed.deleted, claimed.isLast
+    )
     let pending = try node.xpending("x", group: "g")
     let _: (Int?, [StreamPending.Entry]?) = (pending.summary?.count, pending.entries)
     switch try node.xinfoStream("x").content {

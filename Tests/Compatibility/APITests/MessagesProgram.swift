@@ -21,7 +21,8 @@ import Testing
     try node.start()
     defer { node.stop() }
     let orders: MessageChannel<Order> = "orders"
-    let subscription: MessageSubscription<Order> = try await node.subscribe(to: orders, buffer: MessageBuffer(messages: 10, bytes: 4096))
+    let subscription: MessageSubscription<Order> = try await node.subscribe(
+      to: orders, buffer: MessageBuffer(messages: 10, bytes: 4096))
     let matching = try await node.subscribe(matching: "ord*", as: Order.self)
     let listed = try await node.subscribe(toAll: [orders, "returns"])
     try await node.publish(Order(id: 7), to: orders)
@@ -46,7 +47,8 @@ import Testing
     _ = try node.command("XGROUP", "CREATE", "events", "billing", "0", "MKSTREAM")
     _ = try node.command("XADD", "events", "1-1", "order", "7")
     let streams = try await node.leader.xreadgroup(
-      groupBlock: .init(group: "billing", consumer: "a"), count: 10, milliseconds: 5000, streams: .init(keys: ["events"], ids: [">"]))
+      groupBlock: .init(group: "billing", consumer: "a"), count: 10, milliseconds: 5000,
+      streams: .init(keys: ["events"], ids: [">"]))
     #expect(try await node.leader.xack("events", group: "billing", ids: streams.flatMap(\.entries).map(\.id)) == 1)
   }
 }

@@ -38,7 +38,8 @@ import Testing
     defer { node.stop() }
     var reports: Set<RecordProgress> = []
     let report: RecordProgress.Handler = { reports.insert($0) }
-    try await players.insertInBatches([Player(id: 1, score: 1)], expiresIn: .seconds(3600), migration: "first", progress: report)
+    try await players.insertInBatches(
+      [Player(id: 1, score: 1)], expiresIn: .seconds(3600), migration: "first", progress: report)
     check(reports.contains { $0.completed == 1 && $0.total == 1 })
     try await players.insertInBatches(stream(of: Player(id: 2, score: 2)))
     try await players.insertInBatches([3]) { id, score in Player(id: id, score: score) }
@@ -60,8 +61,11 @@ import Testing
     let store: any KeyspaceLeading = node.leader
     for isFirst in [true, false] {
       check(try await node.transaction(once: "a") { db in try db.increment("runs") } == 1)
-      check(try await store.transaction(once: "b", rememberedFor: .seconds(3600)) { db in try db.increment("runs") } == 2)
-      try await node.transaction(once: "c", database: 0, within: .seconds(60), durability: .configured) { _ = try $0.increment("runs") }
+      check(
+        try await store.transaction(once: "b", rememberedFor: .seconds(3600)) { db in try db.increment("runs") } == 2)
+      try await node.transaction(once: "c", database: 0, within: .seconds(60), durability: .configured) {
+        _ = try $0.increment("runs")
+      }
       try await store.transaction(once: Partition(1)["d"]) { db in _ = try db.increment("runs") }
       check(try await node.migrate("e") { db in try db.increment("runs") } == isFirst)
       check(try await store.migrate("f") { db in try db.increment("runs") } == isFirst)
@@ -86,7 +90,9 @@ import Testing
     check(try players.sum(\.score, by: \.team) == [1: 5])
     check(try await node.transaction { db in try db.delete(Team(id: 1)) })
     check(try await players.sum(\.score, by: \.team, .leader) == [nil: 5])
-    let error = await #expect(throws: TernError.self) { try await node.transaction { db in try db.update(Team(id: 1)) } }
+    let error = await #expect(throws: TernError.self) {
+      try await node.transaction { db in try db.update(Team(id: 1)) }
+    }
     check(error?.code == .notFound)
     check(try await players.where(\.score == 5).update(fileID: #fileID, line: #line) { $0.score = 6 } == 1)
     check(try await players.where(\.score == 5).delete(fileID: #fileID, line: #line) == 0)

@@ -2,8 +2,8 @@ import Foundation
 import Tern
 import Testing
 
-/// A program written for the public API. Nothing in this folder may be changed to make it compile: what breaks it here breaks the programs of
-/// those who use Tern. New API gets tests of its own, elsewhere.
+/// A program written for the public API. Nothing in this folder may be changed to make it compile: what breaks it here
+/// breaks the programs of those who use Tern. New API gets tests of its own, elsewhere.
 @Suite struct NodeProgram {
   struct Session: Codable, Equatable, Sendable {
     var user: String
@@ -19,7 +19,8 @@ import Testing
 
   @Test func `a node is configured`() throws {
     var configuration = Node.Configuration(
-      port: nil, directory: nil, persistence: .none, replicaOf: nil, password: nil, cluster: nil, text: "maxmemory 100mb")
+      port: nil, directory: nil, persistence: .none, replicaOf: nil, password: nil, cluster: nil,
+      text: "maxmemory 100mb")
     configuration.addresses = ["127.0.0.1"]
     configuration.unixSocket = nil
     configuration.file = nil
@@ -37,7 +38,8 @@ import Testing
       case .none, .snapshots: break
       case .appendOnly(let sync):
         switch sync {
-        case .always, .everySecond, .whenTheSystemLikes: #expect(Node.Configuration.Persistence.Sync(rawValue: sync.rawValue) == sync)
+        case .always, .everySecond, .whenTheSystemLikes:
+          #expect(Node.Configuration.Persistence.Sync(rawValue: sync.rawValue) == sync)
         }
       }
     }
@@ -52,7 +54,8 @@ import Testing
 
     let node = try Node(configuration: configuration)
     try node.start()
-    check(try node.port == nil && node.topology.role == .primary && node.topology.primary == nil && !node.figures.isEmpty)
+    check(
+      try node.port == nil && node.topology.role == .primary && node.topology.primary == nil && !node.figures.isEmpty)
     check(try node.topology.isConnected || node.topology.replicas.isEmpty)
     node.stop()
     #expect(throws: TernError.self) { try node.set("a", 1) }
@@ -96,7 +99,8 @@ import Testing
     let sessions = Namespace("shop", "session")
     let key = sessions.key("42", holding: Session.self)
     let same: Key<Session> = "shop:session:\(42)"
-    #expect(key == same && key.name == "shop:session:42" && sessions.pattern == "shop:session:*" && sessions["1"].count == 14)
+    #expect(
+      key == same && key.name == "shop:session:42" && sessions.pattern == "shop:session:*" && sessions["1"].count == 14)
     #expect(sessions.namespace("old").prefix == "shop:session:old:" && Key<Int>("n").description == "n")
     try node.set(key, Session(user: "ada"))
     try node.update(key) { $0?.hits += 1 }
@@ -114,11 +118,14 @@ import Testing
     try await withNode { node in
       let sum = try node.write(database: 1) { db -> Int in
         try db.set("a", 1)
-        check(try db.get("a", as: Int.self) == 1 && db.withBytes(at: "a") { $0.count } == 1 && db.exists("a") && db.count == 1)
+        check(
+          try db.get("a", as: Int.self) == 1 && db.withBytes(at: "a") { $0.count } == 1 && db.exists("a")
+            && db.count == 1)
         check(try db.hset("h", field: "f", value: "v") && db.hget("h", field: "f") == "v")
         check(try db.zadd("z", score: 2, member: "m") && db.zscore("z", member: "m") == 2)
         check(try db.rpush("l", elements: [1, 2]) == 2 && db.popLast("l") == 2 && db.lpush("l", elements: [0]) == 2)
-        check(try db.popFirst("l", as: Int.self) == 0 && db.sadd("s", members: ["m"]) == 1 && db.contains("s", member: "m"))
+        check(
+          try db.popFirst("l", as: Int.self) == 0 && db.sadd("s", members: ["m"]) == 1 && db.contains("s", member: "m"))
         #expect(db.expire("h", in: .seconds(5)) && db.lifetime(of: "z") == .unlimited && db.delete("z"))
         #expect(try db.append("t", "ab") == 2)
         return try db.increment("a", by: 2)

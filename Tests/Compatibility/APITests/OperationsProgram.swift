@@ -43,7 +43,8 @@ import Testing
   }
 
   @Test func `backups and discovery are configured`() {
-    var configuration = Node.Configuration(port: 6379, directory: "data", password: "secret", cluster: .discovering("desk.internal"))
+    var configuration = Node.Configuration(
+      port: 6379, directory: "data", password: "secret", cluster: .discovering("desk.internal"))
     configuration.backup = .init(to: .folder("backup"), restoresWhenEmpty: true)
     configuration.restore = .init(from: .folder("backup"))
     #expect(configuration.backup?.byteLimit == nil && configuration.restore?.moment == nil)

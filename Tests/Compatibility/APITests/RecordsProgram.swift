@@ -68,7 +68,9 @@ import Testing
     defer { node.stop() }
     try node.set("people:ada", #"{"id":"ada","mail":"ada@example.com"}"#)
     #expect(try customers.get("ada")?.email == "ada@example.com")
-    let error = await #expect(throws: TernError.self) { try await customers.insert(Customer(id: "eve", email: "ada@example.com")) }
+    let error = await #expect(throws: TernError.self) {
+      try await customers.insert(Customer(id: "eve", email: "ada@example.com"))
+    }
     #expect(error?.code == .duplicate)
   }
 
@@ -79,7 +81,8 @@ import Testing
     defer { node.stop() }
     for id in 1...4 {
       let opened = Date(timeIntervalSince1970: Double(id))
-      try await tickets.insert(Ticket(id: id, owner: id < 4 ? "ada" : "bob", opened: opened, tags: ["t\(id)"], priority: id))
+      try await tickets.insert(
+        Ticket(id: id, owner: id < 4 ? "ada" : "bob", opened: opened, tags: ["t\(id)"], priority: id))
     }
     let newest: RecordSelection<Ticket> = tickets.where(\.owner == "ada").order(by: \.opened, .descending)
     let page: RecordPage<Ticket> = try newest.page(2)
@@ -90,7 +93,9 @@ import Testing
     let plan: RecordQueryPlan = try newest.explain()
     #expect(!plan.scans && !plan.sorts && plan.indexes.count == 1)
 
-    func ids(_ condition: RecordCondition<Ticket>) throws -> [Int] { try tickets.where(condition).all().map(\.id).sorted() }
+    func ids(_ condition: RecordCondition<Ticket>) throws -> [Int] {
+      try tickets.where(condition).all().map(\.id).sorted()
+    }
     #expect(try ids(\.priority < 2 || \.priority >= 4) == [1, 4])
     #expect(try ids(\.priority > 1 && \.priority <= 2) == [2])
     #expect(try ids(\.owner != "ada") == [4])

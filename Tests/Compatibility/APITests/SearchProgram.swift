@@ -17,7 +17,9 @@ import Testing
     var title: String
     var embedding: [Float]
     static let indexes = [index(\.author)]
-    static let searchFields = [text(\.title, weight: 3), vector(\.embedding, dimension: 2, metric: .cosine, algorithm: .hnsw())]
+    static let searchFields = [
+      text(\.title, weight: 3), vector(\.embedding, dimension: 2, metric: .cosine, algorithm: .hnsw()),
+    ]
   }
 
   @Test func `documents are changed and found`() async throws {
@@ -27,15 +29,18 @@ import Testing
     try node.start()
     defer { node.stop() }
     let shape = FTCREATE.Field.vector("$.shape", as: "shape", dim: 2, distanceMetric: .cosine)
-    try await node.leader.ftCreate(indexName: "bikes", on: .json, prefix: ["bike:"], schema: [.text("$.name", as: "name"), shape])
+    try await node.leader.ftCreate(
+      indexName: "bikes", on: .json, prefix: ["bike:"], schema: [.text("$.name", as: "name"), shape])
     try await node.leader.jsonSet("bike:1", value: Bike(name: "Trail bike", price: 900, shape: [1, 0]))
     try node.jsonSet("bike:2", path: "$", json: #"{"name":"City bike","price":400,"shape":[0,1]}"#)
     try await node.leader.jsonNumincrby("bike:1", path: "$.price", number: -50)
     #expect(try await node.leader.jsonGet("bike:1", path: "$.price", as: Int.self) == 850)
 
     let found = try await node.leader.ftSearch(index: "bikes", query: "@name:$word", params: ["word": "trails"])
-    #expect(try found.hits.map { try $0.document(as: Bike.self) } == [Bike(name: "Trail bike", price: 850, shape: [1, 0])])
-    let nearest = try await node.leader.ftSearch(index: "bikes", query: "*=>[KNN 1 @shape $v]", params: ["v": [0, 1] as [Float]])
+    #expect(
+      try found.hits.map { try $0.document(as: Bike.self) } == [Bike(name: "Trail bike", price: 850, shape: [1, 0])])
+    let nearest = try await node.leader.ftSearch(
+      index: "bikes", query: "*=>[KNN 1 @shape $v]", params: ["v": [0, 1] as [Float]])
     #expect(try nearest.hits.map { try $0.document(as: Bike.self).price } == [400])
   }
 

@@ -9,7 +9,9 @@ import Testing
       seed: 7, nodes: 3, sentinels: 3, clients: 0, downAfter: .seconds(1), durability: .quorum, storage: .always)
     cluster.commandLimit = .seconds(30)
     #expect(cluster.run(for: .seconds(20), untilSettled: true) && cluster.isSettled)
-    #expect(cluster.nodeNames.count == 3 && cluster.sentinelNames.count == 3 && cluster.leader != nil && cluster.primary != nil)
+    #expect(
+      cluster.nodeNames.count == 3 && cluster.sentinelNames.count == 3 && cluster.leader != nil
+        && cluster.primary != nil)
     try cluster.set("a", 1)
     #expect(cluster.crashPrimary())
     #expect(try cluster.increment("a") == 2)

@@ -65,7 +65,9 @@ import Testing
 
   @Test func `references restrict and cascade`() async throws {
     let node = try Node()
-    let (projects, topics, invoices) = (node.collection(Project.self), node.collection(Topic.self), node.collection(Invoice.self))
+    let (projects, topics, invoices) = (
+      node.collection(Project.self), node.collection(Topic.self), node.collection(Invoice.self)
+    )
     try node.start()
     defer { node.stop() }
     try await node.transaction { db in

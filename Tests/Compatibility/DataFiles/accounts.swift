@@ -1,5 +1,6 @@
-// Leaves values that have several forms, `once:` records, reversible records and jobs on the Redis Cluster at the given address: see make.sh.
-// Without an address, it leaves them in the current folder, with migrations, a batch's receipt and a recurring task, and ends as a crash does.
+// Leaves values that have several forms, `once:` records, reversible records and jobs on the Redis Cluster at the given
+// address: see make.sh. Without an address, it leaves them in the current folder, with migrations, a batch's receipt
+// and a recurring task, and ends as a crash does.
 import Foundation
 import TernServices
 
@@ -62,10 +63,14 @@ func card(_ number: UInt8) -> UUID { UUID(uuid: (0xAB, 1, 2, 3, 4, 5, 6, 7, 8, 9
 
 func fillRecords(_ store: any KeyspaceLeading) async throws {
   let accounts: RecordCollection<Account> = store.collection(Account.self)
-  try await accounts.insert(Account(id: decomposed, owner: "Zoe\u{308}", rate: -0.0, balance: amount, card: card(1), opened: time))
+  try await accounts.insert(
+    Account(id: decomposed, owner: "Zoe\u{308}", rate: -0.0, balance: amount, card: card(1), opened: time))
   try await accounts.insert(Account(id: "f", owner: "Zo\u{F6}", rate: 1, balance: 2, card: card(2), opened: time + 1))
-  try await accounts.insert(Account(id: "\u{F6}", owner: "Zu\u{308}", rate: 2, balance: 100, card: card(3), opened: time + 2))
-  for (name, query) in [("id", accounts.where(.all)), ("rate", accounts.order(by: \.rate)), ("balance", accounts.order(by: \.balance))] {
+  try await accounts.insert(
+    Account(id: "\u{F6}", owner: "Zu\u{308}", rate: 2, balance: 100, card: card(3), opened: time + 2))
+  for (name, query) in [
+    ("id", accounts.where(.all)), ("rate", accounts.order(by: \.rate)), ("balance", accounts.order(by: \.balance)),
+  ] {
     try await store.set("cursor:" + name, try await query.page(1, .leader).next?.description ?? "")
   }
   try await store.collection(Posting.self).insert(Posting(id: card(9), account: decomposed))
@@ -100,7 +105,8 @@ func fillResults(_ store: any KeyspaceLeading) async throws {
   try await keep("dictionary", ["a": 1])
   try await keep(decomposed, payment)
   try await store.transaction(once: "nothing", rememberedFor: lifetime) { _ in }
-  _ = try await store.run(Pay(payment: payment, text: decomposed, fee: -0.0, due: time), once: "{pay}", rememberedFor: lifetime)
+  _ = try await store.run(
+    Pay(payment: payment, text: decomposed, fee: -0.0, due: time), once: "{pay}", rememberedFor: lifetime)
 }
 
 func fill(_ store: any KeyspaceLeading) async throws {
@@ -114,19 +120,24 @@ func fill(_ store: any KeyspaceLeading) async throws {
 /// One finishes. The others stop after their first batch, which ends with a decomposed id.
 func beginMigrations(_ node: Node) async throws {
   _ = try await node.migrate("finished") { db in try db.set("migrated", 1) }
-  _ = try? await node.collection(Account.self).updateInBatches(migration: "bonus", progress: { _ in throw Interruption() }) {
+  _ = try? await node.collection(Account.self).updateInBatches(
+    migration: "bonus", progress: { _ in throw Interruption() }
+  ) {
     $0.bonus += 1
     // This uses up the batch's time.
     usleep(50_000)
   }
   let loans: [Loan] = (1...257).map { Loan(id: "\(decomposed)\($0)", account: decomposed) }
-  _ = try? await node.collection(Loan.self).insertInBatches(loans, migration: "loans", progress: { _ in throw Interruption() })
+  _ = try? await node.collection(Loan.self).insertInBatches(
+    loans, migration: "loans", progress: { _ in throw Interruption() })
 }
 
 /// Commits a batch as a follower does, and keeps its bytes and those of its inquiry.
 func commitBatch(_ node: Node) throws {
   let receipt = Receipt(key: "__tern:commit:recorded", number: 7)
-  let entries: [CommitEntry] = (1...2).map { _ in CommitEntry(.commands(Array("*2\r\n$4\r\nINCR\r\n$6\r\nvisits\r\n".utf8))) }
+  let entries: [CommitEntry] = (1...2).map { _ in
+    CommitEntry(.commands(Array("*2\r\n$4\r\nINCR\r\n$6\r\nvisits\r\n".utf8)))
+  }
   let batch = Bytes(CommitBatch(sender: 1, receipt: receipt, entries: entries).packed)
   try node.set("batch", batch)
   try node.set("inquiry", Bytes(CommitBatch(sender: 1, receipt: receipt, entries: []).packed))

@@ -1,5 +1,5 @@
-// Leaves partitioned records and jobs on the Redis Cluster at the given address: see make.sh. Without an address, it leaves them in three
-// instances, with the receipts of transactions, and ends as a crash does.
+// Leaves partitioned records and jobs on the Redis Cluster at the given address: see make.sh. Without an address, it
+// leaves them in three instances, with the receipts of transactions, and ends as a crash does.
 import Foundation
 import Tern
 import TernServices

@@ -37,7 +37,9 @@ try node.start()
 
 for (number, owner) in ["ada", "ada", "bob", "ada", "bob"].enumerated() {
   let opened = Date(timeIntervalSince1970: 1_700_000_000.25 + Double(number))
-  _ = try await tickets.insert { id in Ticket(id: id, owner: owner, state: .open, opened: opened, tags: number == 2 ? ["urgent"] : []) }
+  _ = try await tickets.insert { id in
+    Ticket(id: id, owner: owner, state: .open, opened: opened, tags: number == 2 ? ["urgent"] : [])
+  }
 }
 try await tickets.update(2) { $0.state = .closed }
 try await tickets.update(3) { $0.priority = 1 }

@@ -8,15 +8,19 @@ import Testing
   private let store = ModelStore()
   private let origin: BackupOrigin = BackupOrigin(replid: "id", cluster: "-")
 
-  private func run(_ generation: Int64 = 1, timeline: String = "t", source: String = "s", fork: Int64 = 0, epoch: Int64 = 0)
+  private func run(
+    _ generation: Int64 = 1, timeline: String = "t", source: String = "s", fork: Int64 = 0, epoch: Int64 = 0
+  )
     -> BackupObject.Run
   {
     BackupObject.Run(source: source, timeline: timeline, generation: generation, epoch: epoch, fork: fork)
   }
 
   @discardableResult
-  private func snapshot(_ text: String, at offset: Int64, second: Int64, _ run: BackupObject.Run) throws -> BackupObject {
-    var object: BackupObject = BackupObject(run, .part, offsets: (offset, offset), times: (second * 1000, second * 1000))
+  private func snapshot(_ text: String, at offset: Int64, second: Int64, _ run: BackupObject.Run) throws -> BackupObject
+  {
+    var object: BackupObject = BackupObject(
+      run, .part, offsets: (offset, offset), times: (second * 1000, second * 1000))
     try store.write(object.name, object.pack(Array(text.utf8)))
     (object.kind, object.part) = (.snapshot, 1)
     try store.write(object.name, object.pack(LogSegment(origin: origin, marks: [], bytes: Array("|".utf8)).contents))
@@ -26,7 +30,8 @@ import Testing
   /// Each letter is a transaction, one second after the one before it.
   @discardableResult
   private func log(
-    _ text: String, at offset: Int64, second: Int64, _ run: BackupObject.Run, _ kind: BackupObject.Kind = .log, part: Int64 = 0
+    _ text: String, at offset: Int64, second: Int64, _ run: BackupObject.Run, _ kind: BackupObject.Kind = .log,
+    part: Int64 = 0
   ) throws
     -> BackupObject
   {
@@ -34,12 +39,14 @@ import Testing
     let marks: [LogMark] = (0..<count).map { LogMark(offset: offset + $0 + 1, time: (second + $0) * 1000) }
     let object: BackupObject = BackupObject(
       run, kind, offsets: (offset, offset + count), times: (second * 1000, (second + count - 1) * 1000), part: part)
-    try store.write(object.name, object.pack(LogSegment(origin: origin, marks: marks, bytes: Array(text.utf8)).contents))
+    try store.write(
+      object.name, object.pack(LogSegment(origin: origin, marks: marks, bytes: Array(text.utf8)).contents))
     return object
   }
 
   private func heartbeat(at offset: Int64, second: Int64, part: Int64 = 0) throws {
-    let object = BackupObject(run(), .heartbeat, offsets: (offset, offset), times: (second * 1000, second * 1000), part: part)
+    let object = BackupObject(
+      run(), .heartbeat, offsets: (offset, offset), times: (second * 1000, second * 1000), part: part)
     try store.write(object.name, object.pack(LogSegment(origin: origin, marks: [], bytes: []).contents))
   }
 
@@ -97,7 +104,9 @@ import Testing
       #expect(restore().contains("\(middle.name) is damaged") && restore(second: 12) == "A|ab")
     }
     try store.remove(middle.name)
-    #expect(restore().contains("lacks the log from offset 2 to 4; --restore-to 1970-01-01T00:00:12.000Z") && restore(second: 12) == "A|ab")
+    #expect(
+      restore().contains("lacks the log from offset 2 to 4; --restore-to 1970-01-01T00:00:12.000Z")
+        && restore(second: 12) == "A|ab")
     try store.remove(try #require(Array(first.pieces).first).name)
     #expect(restore(second: 12).hasPrefix("refused"))
     try store.remove(first.name)
@@ -141,7 +150,9 @@ import Testing
 
   @Test func `a merged segment and its parts give the same log`() throws {
     try snapshot("A", at: 0, second: 10, run())
-    let parts: [BackupObject] = try [("ab", 0), ("cd", 2), ("ef", 4)].map { try log($0, at: $1, second: 11 + $1, run()) }
+    let parts: [BackupObject] = try [("ab", 0), ("cd", 2), ("ef", 4)].map {
+      try log($0, at: $1, second: 11 + $1, run())
+    }
     #expect(BackupCatalog(try store.list()).mergeable(now: 25_000) == [Array(parts.prefix(2))])
     try log("abcd", at: 0, second: 11, run())
     #expect(restore() == "A|abcdef")
@@ -165,14 +176,16 @@ import Testing
     // Format 3 has no heartbeats.
     #expect(restore(second: 900) == "A|ab")
     try heartbeat(at: 2, second: 100)
-    #expect(restore(second: 150) == "A|ab" && restore(second: 900).contains("The last moment is 1970-01-01T00:01:40.000Z"))
+    #expect(
+      restore(second: 150) == "A|ab" && restore(second: 900).contains("The last moment is 1970-01-01T00:01:40.000Z"))
     try heartbeat(at: 2, second: 104, part: BackupObject.released)
     #expect(restore(second: 900) == "A|ab" && restore(second: 1001).contains("is in the future"))
   }
 
   @Test func `a transaction is restored whole or not at all, however many segments it has`() throws {
     try snapshot("A", at: 0, second: 10, run())
-    let open = BackupObject(run(), .log, offsets: (0, 2), times: (12_000, 12_000), part: BackupObject.Form.open.rawValue)
+    let open = BackupObject(
+      run(), .log, offsets: (0, 2), times: (12_000, 12_000), part: BackupObject.Form.open.rawValue)
     try store.write(open.name, open.pack(LogSegment(origin: origin, marks: [], bytes: Array("xx".utf8)).contents))
     #expect(restore() == "A|")
     try log("xa", at: 2, second: 12, run())

@@ -11,20 +11,24 @@ import Testing
   }
 
   @Test(arguments: [
-    "2026-12-26T10:00:00Z", "2026-12-26t10:00z", "2026-12-26T11:30:00.000+01:30", "2026-12-26 11:00:00+01:00", "2026-12-26T11:00:00+0100",
-    "2026-12-26 06:00:00.000123-04", "2026-12-26 10:00:00 +0000", "2026-12-26 10:00:00 UTC", "1798279200", "1798279200.0",
+    "2026-12-26T10:00:00Z", "2026-12-26t10:00z", "2026-12-26T11:30:00.000+01:30", "2026-12-26 11:00:00+01:00",
+    "2026-12-26T11:00:00+0100",
+    "2026-12-26 06:00:00.000123-04", "2026-12-26 10:00:00 +0000", "2026-12-26 10:00:00 UTC", "1798279200",
+    "1798279200.0",
     "26 Dec 2026 11:00:00.000", "26 Dec 2026 10:00:00 GMT", "90m ago", "1h30m ago", "90 minutes ago",
   ])
   func `the usual spellings name one moment`(_ text: String) throws { #expect(try parse(text) == Self.ten) }
 
   @Test(arguments: [
-    "", "2026-02-30T10:00:00Z", "2026-12-26", "2026-12-26T24:00:00Z", "2026-12-26T10:00:00Zx", "2026-12-26T10:00:00 CET", "20261226",
+    "", "2026-02-30T10:00:00Z", "2026-12-26", "2026-12-26T24:00:00Z", "2026-12-26T10:00:00Zx",
+    "2026-12-26T10:00:00 CET", "20261226",
     "1798279200000", "10 ago", "ago", "99999999w ago", "2026-12-26T10:00:00+1",
   ])
   func `anything else is refused`(_ text: String) { #expect(throws: BackupError.self) { try parse(text) } }
 
   @Test func `a time without a zone is refused, and so is a local time that came twice`() {
-    #expect(#expect(throws: BackupError.self) { try parse("2026-12-26T10:00:00") }?.description.contains("zone") == true)
+    #expect(
+      #expect(throws: BackupError.self) { try parse("2026-12-26T10:00:00") }?.description.contains("zone") == true)
     let error = #expect(throws: BackupError.self) { try parse("26 Dec 2026 11:30:00") { $0 < Self.ten ? 7200 : 3600 } }
     #expect(error?.description.contains("clocks were changed") == true)
   }

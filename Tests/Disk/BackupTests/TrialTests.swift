@@ -4,8 +4,8 @@ import TestSupport
 import Testing
 
 @Suite struct TrialTests {
-  /// In 592723508, a volume is mounted while the store is being listed. In 313649296, a leader dies just after a spoiled snapshot.
-  /// In 969466401, a restarted node needs many uploads for its old log.
+  /// In 592723508, a volume is mounted while the store is being listed. In 313649296, a leader dies just after a
+  /// spoiled snapshot. In 969466401, a restarted node needs many uploads for its old log.
   @Test(.long, arguments: [UInt64(1), 592_723_508, 313_649_296, 969_466_401])
   func `the backup keeps its promises through random faults`(_ seed: UInt64) {
     let report = BackupTrial.run(seed: seed)

@@ -4,8 +4,9 @@ import Testing
 @testable import TernFiles
 @testable import TernFormats
 
-/// Runs one history of a log (start, appends, a rewrite, more appends) and makes each disk operation fail in turn; then the power fails or
-/// the process is killed. The next start must find a prefix of the log with everything that was synced.
+/// Runs one history of a log (start, appends, a rewrite, more appends) and makes each disk operation fail in turn; then
+/// the power fails or the process is killed. The next start must find a prefix of the log with everything that was
+/// synced.
 @Suite struct AOFFaultTests {
   struct Progress {
     var appended = 0
@@ -20,7 +21,9 @@ import Testing
     var store = try LogModel.fresh(disk)
     let start = store.writtenOffset
     func note(_ progress: inout Progress) {
-      while progress.synced < progress.appended, offset(progress.synced + 1) <= store.syncedOffset { progress.synced += 1 }
+      while progress.synced < progress.appended, offset(progress.synced + 1) <= store.syncedOffset {
+        progress.synced += 1
+      }
     }
     func offset(_ count: Int) -> Int64 { (0..<count).reduce(start) { $0 + Int64(LogModel.set($1).count) } }
     func append(_ progress: inout Progress) throws(AOFError) {
@@ -71,10 +74,13 @@ import Testing
 
   enum Ending: CaseIterable { case powerLoss, tornWrites, manifestAhead, manifestBehind, processDeath }
 
-  @Test(arguments: Ending.allCases) func `synced data survive the failure of any call to the disk`(ending: Ending) throws {
+  @Test(arguments: Ending.allCases) func `synced data survive the failure of any call to the disk`(ending: Ending)
+    throws
+  {
     #expect(Self.callCount > 60)
     for step in 0..<Self.callCount {
-      // From there on everything fails, as when a disk dies; or the one call does and the rest of the history is not run.
+      // From there on everything fails, as when a disk dies; or the one call does and the rest of the history is not
+      // run.
       for isLasting in [true, false] {
         let disk = TestDisk()
         var progress = Progress()

@@ -46,11 +46,16 @@ import Testing
     dataset.databases.mapValues { items in Dictionary(uniqueKeysWithValues: items.map { ($0.key, $0.value) }) }
   }
 
-  @Test(arguments: ["yes", "no"]) func `a log that Redis wrote is read, before and after its rewrite`(preamble: String) throws {
+  @Test(arguments: ["yes", "no"]) func `a log that Redis wrote is read, before and after its rewrite`(preamble: String)
+    throws
+  {
     let directory = try TemporaryDirectory()
     // With everysec Redis may write the file two seconds after it has answered.
     let server = try RedisServer(
-      ["--appendonly", "yes", "--appendfsync", "always", "--aof-use-rdb-preamble", preamble, "--aof-timestamp-enabled", "yes"],
+      [
+        "--appendonly", "yes", "--appendfsync", "always", "--aof-use-rdb-preamble", preamble, "--aof-timestamp-enabled",
+        "yes",
+      ],
       in: directory)
     let dataset = Dataset.generated(seed: 51, count: 600)
     try server.pipeline(dataset.commands)
@@ -79,7 +84,8 @@ import Testing
     #expect(try again.call("DBSIZE").integerValue == Int64((expected[3]?.count ?? 0) + 1))
   }
 
-  @Test(arguments: [AOFManifest.BaseFormat.rdb, .resp]) func `Redis starts from a log of ours with the digest of the same commands`(
+  @Test(arguments: [AOFManifest.BaseFormat.rdb, .resp])
+  func `Redis starts from a log of ours with the digest of the same commands`(
     format: AOFManifest.BaseFormat
   ) throws {
     let dataset = Dataset.generated(seed: 52, count: 600)
@@ -99,7 +105,8 @@ import Testing
     for command in dataset.commands { try store.append(RESPCommand.encode(command)) }
     try store.append(RESPCommand.encode("MULTI") + late + RESPCommand.encode("EXEC"))
     try store.sync()
-    let server = try RedisServer(["--appendonly", "yes", "--aof-use-rdb-preamble", format == .rdb ? "yes" : "no"], in: directory)
+    let server = try RedisServer(
+      ["--appendonly", "yes", "--aof-use-rdb-preamble", format == .rdb ? "yes" : "no"], in: directory)
     #expect(try server.call("DEBUG", "DIGEST") == digest)
     server.stop()
 
@@ -133,9 +140,12 @@ import Testing
     expected[0]?[Array("tail".utf8)] = Array("1".utf8)
     #expect(found.databases == expected)
     #expect(try Found(redis).databases == expected)
-    #expect(found.notices.map(\.text) == ["Reading RDB preamble from AOF file...", "Reading the remaining AOF tail..."])
+    #expect(
+      found.notices.map(\.text) == ["Reading RDB preamble from AOF file...", "Reading the remaining AOF tail..."])
     for notice in found.notices { #expect(server.log.contains(notice.text)) }
-    #expect(server.log.contains("Successfully migrated an old-style AOF file (appendonly.aof) into the AOF directory (appendonlydir)."))
+    #expect(
+      server.log.contains(
+        "Successfully migrated an old-style AOF file (appendonly.aof) into the AOF directory (appendonlydir)."))
   }
 
   @Test func `a truncated log is cut at the offset at which Redis cuts it`() throws {
@@ -153,8 +163,10 @@ import Testing
     }
   }
 
-  @Test func `a log that ends within an EXEC is cut before its MULTI, where Redis leaves the transaction open`() throws {
-    // Redis 7.0.15 cuts in the middle of the transaction; the next start queues everything that was appended since, and loses it.
+  @Test func `a log that ends within an EXEC is cut before its MULTI, where Redis leaves the transaction open`() throws
+  {
+    // Redis 7.0.15 cuts in the middle of the transaction; the next start queues everything that was appended since, and
+    // loses it.
     let bytes = LogModel.set(0) + RESPCommand.encode("MULTI") + LogModel.set(1) + RESPCommand.encode("EXEC").dropLast(3)
     let ours = try TemporaryDirectory()
     try ours.write(bytes, to: "appendonly.aof")
@@ -166,7 +178,10 @@ import Testing
     let cut = Array(LogModel.set(0).dropLast(4))
     for (bytes, options, text) in [
       (cut, ["--aof-load-truncated", "no"], "Unexpected end of file reading the append only file appendonly.aof."),
-      (LogModel.set(0) + Array("what\r\n".utf8), [], "Bad file format reading the append only file appendonly.aof: make a backup"),
+      (
+        LogModel.set(0) + Array("what\r\n".utf8), [],
+        "Bad file format reading the append only file appendonly.aof: make a backup"
+      ),
       (
         Array(Dataset.generated(seed: 54, count: 5).rdb().dropLast(30)), [],
         "Unexpected EOF reading RDB"

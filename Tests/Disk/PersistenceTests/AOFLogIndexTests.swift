@@ -144,7 +144,9 @@ import Testing
     var store = try AOFStore.open(fileSystem, .init(directory: "d"))
     let base = try store.beginRewrite(format: .rdb, snapshotOffset: 42)
     var writer = RDBWriter()
-    writer.header(.init(createdAt: 1, usedMemoryBytes: 1, replication: .init(streamDB: 0, id: Self.id, offset: 42), isAOFBase: true))
+    writer.header(
+      .init(createdAt: 1, usedMemoryBytes: 1, replication: .init(streamDB: 0, id: Self.id, offset: 42), isAOFBase: true)
+    )
     writer.end()
     try base.write(writer.takeChunk())
     try base.seal()
@@ -165,7 +167,8 @@ import Testing
     try writer.store.close()
     #expect(try scan(fileSystem).replicationID == Self.id)
     // Another increment without information about its log.
-    let manifest = try #require(try fileSystem.contents(of: "d/appendonlydir/appendonly.aof.manifest", byteCountMax: 9999))
+    let manifest = try #require(
+      try fileSystem.contents(of: "d/appendonlydir/appendonly.aof.manifest", byteCountMax: 9999))
     let next = "appendonly.aof.9.incr.aof"
     let out = try fileSystem.open("d/appendonlydir/" + next, for: .replace)
     try out.writeAll(RESPCommand.encode("SET", "a", "1"))

@@ -37,7 +37,8 @@ import Testing
       let words: [[UInt8]] = ["SET", "k", "v"].map { Array($0.utf8) }
       #expect(
         read.events == [
-          .timestamp(1_628_217_470), .annotation(Array("# anything".utf8)), Self.command("SET", "k", "v"), .timestamp(1_628_217_471),
+          .timestamp(1_628_217_470), .annotation(Array("# anything".utf8)), Self.command("SET", "k", "v"),
+          .timestamp(1_628_217_471),
           .transaction([words, words]),
           Self.command("DEL", ""),
         ])
@@ -68,17 +69,23 @@ import Testing
   @Test(arguments: [
     ("+OK\r\n", 0), ("*0\r\n", 0), ("*-1\r\n", 0), ("*1\r\n:1\r\n", 4), ("*99999999999\r\n", 0), ("*1\r\n$-1\r\n", 4),
     ("*1\r\n$99999999999\r\n", 4), ("*1\r\n$3\r\nabcd\r\n", 11), ("*1\n$1\r\na\r\n", 0), ("*1x\r\n", 0), ("*\r\n", 0),
-    ("*1\r\n$4\r\nEXEC\r\n", 0), ("*1\r\n$5\r\nMULTI\r\n*1\r\n$5\r\nMULTI\r\n", 0), ("*" + String(repeating: "1", count: 2000), 0),
+    ("*1\r\n$4\r\nEXEC\r\n", 0), ("*1\r\n$5\r\nMULTI\r\n*1\r\n$5\r\nMULTI\r\n", 0),
+    ("*" + String(repeating: "1", count: 2000), 0),
   ]) func `bad bytes are refused with their place`(text: String, place: Int) throws {
     for pieces in [Int.max, 1] {
-      let error = try #require(throws: AOFParser.Malformed.self) { try Self.read(Self.set + Array(text.utf8), pieces: pieces) }
+      let error = try #require(throws: AOFParser.Malformed.self) {
+        try Self.read(Self.set + Array(text.utf8), pieces: pieces)
+      }
       #expect(error.offset == Self.set.count + place)
     }
   }
 
-  /// As many arguments as a client may send, and values as long as a key may hold: everything that was logged must be readable.
+  /// As many arguments as a client may send, and values as long as a key may hold: everything that was logged must be
+  /// readable.
   @Test func `a huge count or length is waited for, and takes no memory`() throws {
-    for text in ["*1000000\r\n$1\r\na\r\n", "*2147483647\r\n$1\r\na\r\n", "*1\r\n$500000000\r\na", "*1\r\n$4294960000\r\na"] {
+    for text in [
+      "*1000000\r\n$1\r\na\r\n", "*2147483647\r\n$1\r\na\r\n", "*1\r\n$500000000\r\na", "*1\r\n$4294960000\r\na",
+    ] {
       #expect(try Self.read(Array(text.utf8)).end == .truncated(inTransaction: false), "\(text)")
     }
     for text in ["*2147483648\r\n", "*1\r\n$4294967296\r\n"] {
@@ -117,7 +124,9 @@ import Testing
 
   @Test func `flipped bits never trap`() {
     var random = SplitMix64(seed: 99)
-    let bytes = Dataset.generated(seed: 31, count: 3).rdb() + Self.set + Self.multi + Self.set + Self.exec + Array("#TS:12\r\n".utf8)
+    let bytes =
+      Dataset.generated(seed: 31, count: 3).rdb() + Self.set + Self.multi + Self.set + Self.exec
+      + Array("#TS:12\r\n".utf8)
     for round in 0..<2000 {
       var mutated = bytes
       let first = round % 2 == 0 ? 0 : bytes.count - 90

@@ -21,20 +21,24 @@ struct LogModel {
   }
 
   /// The keys that a start finds, by applying all files.
-  static func load(_ disk: any FileSystem, _ store: AOFStore, loadsTruncated: Bool = true) throws(AOFError) -> [String] {
+  static func load(_ disk: any FileSystem, _ store: AOFStore, loadsTruncated: Bool = true) throws(AOFError) -> [String]
+  {
     var replay = AOFReplay(disk, try store.loadPlan(), loadsTruncated: loadsTruncated, chunkByteCount: 50)
     var keys: [String] = []
     while let event = try replay.next() {
       switch event {
       case .rdb(.key(let key)): keys.append(String(decoding: key.name, as: UTF8.self))
-      case .command(let arguments) where arguments.count == 3: keys.append(String(decoding: arguments[1], as: UTF8.self))
+      case .command(let arguments) where arguments.count == 3:
+        keys.append(String(decoding: arguments[1], as: UTF8.self))
       default: break
       }
     }
     return keys
   }
 
-  static func reopen(_ disk: any FileSystem) throws(AOFError) -> [String] { try load(disk, AOFStore.open(disk, configuration)) }
+  static func reopen(_ disk: any FileSystem) throws(AOFError) -> [String] {
+    try load(disk, AOFStore.open(disk, configuration))
+  }
 
   static func keys(_ count: Int) -> [String] { (0..<count).map { "key\($0)" } }
 
@@ -46,7 +50,8 @@ struct LogModel {
   }
 
   static func rewrite(_ store: inout AOFStore, count: Int, onServerStart: Bool = false) throws(AOFError) {
-    let rewrite = try store.beginRewrite(format: .rdb, snapshotOffset: store.writtenOffset, onServerStart: onServerStart)
+    let rewrite = try store.beginRewrite(
+      format: .rdb, snapshotOffset: store.writtenOffset, onServerStart: onServerStart)
     try write(base(count), to: rewrite, of: &store)
     try store.finishRewrite(rewrite)
   }
@@ -72,7 +77,9 @@ struct LogModel {
       try disk.entries(of: "/appendonlydir")
         == ["appendonly.aof.1.base.rdb", "appendonly.aof.1.incr.aof", "appendonly.aof.manifest"])
     #expect(
-      try disk.contents(of: "/appendonlydir/appendonly.aof.manifest", byteCountMax: 1000).map { String(decoding: $0, as: UTF8.self) }
+      try disk.contents(of: "/appendonlydir/appendonly.aof.manifest", byteCountMax: 1000).map {
+        String(decoding: $0, as: UTF8.self)
+      }
         == "file appendonly.aof.1.base.rdb seq 1 type b\nfile appendonly.aof.1.incr.aof seq 1 type i\n")
     disk.powerLoss()
     #expect(try LogModel.reopen(disk) == [])
@@ -120,7 +127,10 @@ struct LogModel {
     #expect(
       store.takeNotices().map(\.text).suffix(4) == [
         "Creating AOF incr file appendonly.aof.2.incr.aof on background rewrite",
-        "Successfully renamed the temporary AOF base file temp-rewriteaof-bg-1.appendonly.aof into appendonly.aof.2.base.rdb",
+        """
+        Successfully renamed the temporary AOF base file temp-rewriteaof-bg-1.appendonly.aof into \
+        appendonly.aof.2.base.rdb
+        """,
         "Removing the history file appendonly.aof.1.incr.aof in the background",
         "Removing the history file appendonly.aof.1.base.rdb in the background",
       ])
@@ -299,7 +309,10 @@ struct LogModel {
     #expect(try LogModel.reopen(disk) == LogModel.keys(1))
   }
 
-  @Test func `two logs in one directory do not touch each other's files, and each start removes its own remains of a crash`() throws {
+  @Test
+  func `two logs in one directory do not touch each other's files, and each start removes its own remains of a crash`()
+    throws
+  {
     let disk = TestDisk()
     func temporaryFiles() throws -> [String] { try disk.entries(of: "/appendonlydir").filter { $0.hasPrefix("temp-") } }
     var first = try LogModel.fresh(disk)
@@ -353,7 +366,9 @@ struct LogModel {
     _ = try LogModel.fresh(disk)
     try disk.remove("/appendonlydir/appendonly.aof.1.base.rdb")
     let error = try #require(throws: AOFError.self) { try LogModel.reopen(disk) }
-    #expect(error.message == "Unable to obtain the AOF file appendonly.aof.1.base.rdb length. stat: No such file or directory")
+    #expect(
+      error.message == "Unable to obtain the AOF file appendonly.aof.1.base.rdb length. stat: No such file or directory"
+    )
   }
 
   @Test func `an empty base is refused`() throws {
@@ -371,7 +386,9 @@ struct LogModel {
     let strict = try #require(throws: AOFError.self) { try LogModel.load(disk, store, loadsTruncated: false) }
     #expect(strict.code == .truncated)
     #expect(strict.offset == LogModel.set(0).count)
-    #expect(strict.message.hasPrefix("Unexpected end of file reading the append only file appendonly.aof.1.incr.aof. You can: 1)"))
+    #expect(
+      strict.message.hasPrefix(
+        "Unexpected end of file reading the append only file appendonly.aof.1.incr.aof. You can: 1)"))
 
     var replay = AOFReplay(disk, try store.loadPlan())
     while try replay.next() != nil {}
@@ -402,6 +419,7 @@ struct LogModel {
     let error = try #require(throws: AOFError.self) { try LogModel.reopen(disk) }
     #expect(error.code == .malformed)
     #expect(error.offset == LogModel.set(0).count)
-    #expect(error.message.hasPrefix("Bad file format reading the append only file appendonly.aof.1.incr.aof: make a backup"))
+    #expect(
+      error.message.hasPrefix("Bad file format reading the append only file appendonly.aof.1.incr.aof: make a backup"))
   }
 }

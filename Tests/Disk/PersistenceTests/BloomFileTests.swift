@@ -6,8 +6,8 @@ import Testing
 
 /// Bloom filters in files. They stand for every `DataType`.
 @Suite struct BloomFileTests {
-  /// Saved by RedisBloom 2.8.2, beside RediSearch: `plain` has a, b and c; `scaled` has item0 to item49 in three layers; `fixed` is full
-  /// with item0 to item19.
+  /// Saved by RedisBloom 2.8.2, beside RediSearch: `plain` has a, b and c; `scaled` has item0 to item49 in three
+  /// layers; `fixed` is full with item0 to item19.
   private static let stackFile: [UInt8] = Array(
     Data(
       base64Encoded: """
@@ -33,7 +33,9 @@ import Testing
 
   private func items(_ count: Int) -> [String] { (0..<count).map { "item\($0)" } }
 
-  @Test(arguments: [Int.max, 1]) func `a file of Redis Stack has the filters that the same commands make here`(pieces: Int) {
+  @Test(arguments: [Int.max, 1]) func `a file of Redis Stack has the filters that the same commands make here`(
+    pieces: Int
+  ) {
     send(["BF.MADD", "plain", "a", "b", "c"])
     send(["BF.RESERVE", "scaled", "0.01", "10"])
     send(["BF.MADD", "scaled"] + items(50))
@@ -77,7 +79,9 @@ import Testing
         try ValuePayload.decode($0, copy.engine)
       }
       guard case .collection(let restored) = value else { throw CommandError.wrongType }
-      entry.keyBytes.withUnsafeBytes { copy.engine.database(0).setCollectionValue(copy.engine.database(0).key($0), restored, expiry: nil) }
+      entry.keyBytes.withUnsafeBytes {
+        copy.engine.database(0).setCollectionValue(copy.engine.database(0).key($0), restored, expiry: nil)
+      }
     }
     #expect(copy.digest == subject.digest)
   }

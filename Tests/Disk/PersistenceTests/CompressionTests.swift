@@ -18,7 +18,9 @@ import Testing
     whole.update(bytes)
     for step in [1, 3, 7, 8, 9, 64, 999] {
       var crc = CRC64()
-      for begin in stride(from: 0, to: bytes.count, by: step) { crc.update(Array(bytes[begin..<min(begin + step, bytes.count)])) }
+      for begin in stride(from: 0, to: bytes.count, by: step) {
+        crc.update(Array(bytes[begin..<min(begin + step, bytes.count)]))
+      }
       #expect(crc == whole)
     }
   }
@@ -43,11 +45,14 @@ import Testing
 @Suite struct LZFTests {
   static func compress(_ bytes: [UInt8], with compressor: inout LZFCompressor, capacity: Int? = nil) -> [UInt8]? {
     var output = [UInt8](repeating: 0, count: capacity ?? bytes.count * 33 / 32 + 8)
-    let count = bytes.withUnsafeBytes { input in output.withUnsafeMutableBytes { compressor.compress(input, into: $0) } }
+    let count = bytes.withUnsafeBytes { input in output.withUnsafeMutableBytes { compressor.compress(input, into: $0) }
+    }
     return count.map { Array(output[..<$0]) }
   }
 
-  @Test(arguments: [8191, 8192, 8193]) func `a match reaches 8192 bytes back, and never into an earlier text`(distance: Int) throws {
+  @Test(arguments: [8191, 8192, 8193]) func `a match reaches 8192 bytes back, and never into an earlier text`(
+    distance: Int
+  ) throws {
     var compressor = LZFCompressor()
     let word = [UInt8](1...30)
     let bytes: [UInt8] = word + [UInt8](repeating: 0, count: distance - word.count) + word
@@ -106,7 +111,8 @@ import Testing
     var random = SplitMix64(seed: 11)
     var accepted = 0
     for _ in 0..<5000 {
-      let bytes = (0..<Int.random(in: 0..<40, using: &random)).map { _ in UInt8.random(in: 0...255, using: &random) >> 2 }
+      let bytes = (0..<Int.random(in: 0..<40, using: &random)).map { _ in UInt8.random(in: 0...255, using: &random) >> 2
+      }
       if (try? LZF.decompress(bytes, count: Int.random(in: 0..<80, using: &random))) != nil { accepted += 1 }
     }
     #expect(accepted > 0)

@@ -21,7 +21,8 @@ struct Dataset {
     var random = SplitMix64(seed: seed)
     var dataset = Dataset()
     let edges: [Int64] = [
-      0, -1, 1, 127, 128, -128, -129, 255, 32767, 32768, -32768, -32769, 65536, 2_147_483_647, 2_147_483_648, -2_147_483_648,
+      0, -1, 1, 127, 128, -128, -129, 255, 32767, 32768, -32768, -32769, 65536, 2_147_483_647, 2_147_483_648,
+      -2_147_483_648,
       -2_147_483_649, 99_999_999_999, .max, .min,
     ]
     for index in 0..<count {
@@ -37,7 +38,8 @@ struct Dataset {
       case 0: value = Array(String(edges[index / 9 % edges.count]).utf8)
       case 1: value = Array(String(Int64.random(in: -100_000...100_000, using: &random)).utf8)
       case 2: value = []
-      case 3: value = (0..<Int.random(in: 1..<100, using: &random)).map { _ in UInt8.random(in: 0...255, using: &random) }
+      case 3:
+        value = (0..<Int.random(in: 1..<100, using: &random)).map { _ in UInt8.random(in: 0...255, using: &random) }
       case 4: value = Array(String(repeating: "compressible ", count: Int.random(in: 1..<60, using: &random)).utf8)
       case 5: value = [UInt8](repeating: UInt8(index & 0xff), count: [20, 21, 63, 64, 16383, 16384, 70000][index % 7])
       case 6: value = Array(["007", "-0", "+5", " 1", "1 ", "1.0", "-", "2147483648", "-2147483649"][index % 9].utf8)
@@ -76,7 +78,9 @@ struct Dataset {
     for (index, items) in databases.sorted(by: { $0.key < $1.key }) {
       writer.selectDB(index, keys: items.count, expires: items.count { $0.expireAt != nil })
       for item in items {
-        if integers, let value = Int64(String(decoding: item.value, as: UTF8.self)), Array(String(value).utf8) == item.value {
+        if integers, let value = Int64(String(decoding: item.value, as: UTF8.self)),
+          Array(String(value).utf8) == item.value
+        {
           writer.integer(key: item.key, value: value, expireAt: item.expireAt)
         } else {
           writer.string(key: item.key, value: item.value, expireAt: item.expireAt)

@@ -41,7 +41,8 @@ import Testing
   static let set = RESPCommand.encode("SET", "a", "b")
 
   @Test func `the contents of a valid file are reported, with the offsets of redis-check-rdb`() throws {
-    let (isGood, text) = try Self.checkRDB(RDBReaderTests.file([0xFA, 1, 97, 1, 98, 0xFE, 0, 0, 1, 65, 1, 66, 2, 1, 115, 1, 1, 97]))
+    let (isGood, text) = try Self.checkRDB(
+      RDBReaderTests.file([0xFA, 1, 97, 1, 98, 0xFE, 0, 0, 1, 65, 1, 66, 2, 1, 115, 1, 1, 97]))
     #expect(isGood)
     #expect(text.contains("[offset 14] AUX FIELD a = 'b'"))
     #expect(text.contains("[offset 16] Selecting DB ID 0"))
@@ -51,7 +52,8 @@ import Testing
   }
 
   @Test func `a damaged file is reported with the key, the position and the loss`() throws {
-    let (isGood, text) = try Self.checkRDB(RDBReaderTests.file([0, 1, 65, 1, 66, 16, 1, 104, 7, 7, 0, 0, 0, 1, 0, 255]))
+    let (isGood, text) = try Self.checkRDB(
+      RDBReaderTests.file([0, 1, 65, 1, 66, 16, 1, 104, 7, 7, 0, 0, 0, 1, 0, 255]))
     #expect(!isGood)
     #expect(text.contains("--- RDB ERROR DETECTED ---"))
     #expect(text.contains("key 'h'"))
@@ -99,13 +101,16 @@ import Testing
   static func saved(_ bytes: [UInt8]) throws -> [UInt8] {
     let disk = try disk([:])
     let saver = try RDBFileSaver(disk, path: "/d/dump.rdb", number: 1, isCompressed: true)
-    for start in stride(from: 0, to: bytes.count, by: 10_000) { try saver.write(Array(bytes[start..<min(start + 10_000, bytes.count)])) }
+    for start in stride(from: 0, to: bytes.count, by: 10_000) {
+      try saver.write(Array(bytes[start..<min(start + 10_000, bytes.count)]))
+    }
     try saver.finish()
     return try #require(try disk.contents(of: "/d/dump.rdb", byteCountMax: .max))
   }
 
   static func loaded(_ file: [UInt8], chunk: Int) throws -> [RDBEvent] {
-    var loader = try #require(try RDBFileLoader(try disk(["dump.rdb": file]), path: "/d/dump.rdb", chunkByteCount: chunk))
+    var loader = try #require(
+      try RDBFileLoader(try disk(["dump.rdb": file]), path: "/d/dump.rdb", chunkByteCount: chunk))
     var events: [RDBEvent] = []
     while let event = try loader.next() { events.append(event) }
     return events

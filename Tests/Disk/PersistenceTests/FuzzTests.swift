@@ -4,9 +4,11 @@ import Testing
 /// A short version of Tests/Scripts/fuzz.sh.
 @Suite struct FuzzTests {
   @Test(arguments: 0..<4)
-  func `mutated payloads, files and logs are refused or read in the same way by every reader, and leave nothing allocated`(
-    batch: UInt64
-  ) {
+  func
+    `mutated payloads, files and logs are refused or read in the same way by every reader, and leave nothing allocated`(
+      batch: UInt64
+    )
+  {
     let targets = FuzzTargets()
     for i in 0..<500 as Range<UInt64> {
       let seed = 1_000_000 * (batch + 1) + i

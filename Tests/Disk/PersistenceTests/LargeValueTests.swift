@@ -14,22 +14,28 @@ import Testing
     text.reserveCapacity(count + 100)
     while text.count < count {
       switch Int.random(in: 0..<3, using: &random) {
-      case 0: text += [UInt8](repeating: UInt8.random(in: 0...3, using: &random), count: Int.random(in: 1...400, using: &random))
-      case 1: text += (0..<Int.random(in: 1...80, using: &random)).map { _ in UInt8.random(in: 0...255, using: &random) }
+      case 0:
+        text += [UInt8](
+          repeating: UInt8.random(in: 0...3, using: &random), count: Int.random(in: 1...400, using: &random))
+      case 1:
+        text += (0..<Int.random(in: 1...80, using: &random)).map { _ in UInt8.random(in: 0...255, using: &random) }
       default: text += Array("a line that comes again \(Int.random(in: 0..<50, using: &random))\n".utf8)
       }
     }
     return Array(text.prefix(count))
   }
 
-  @Test(arguments: [0, 1, 3, 31, 32, 33, 34, 35, 36, 100, 5000, 100_000]) func `compression in pieces gives the same bytes as at once`(
+  @Test(arguments: [0, 1, 3, 31, 32, 33, 34, 35, 36, 100, 5000, 100_000])
+  func `compression in pieces gives the same bytes as at once`(
     count: Int
   ) {
     for seed in 1..<4 as Range<UInt64> {
       let text = Self.text(count, seed: seed, isRandom: seed == 3)
       var compressor = LZFCompressor()
       var whole = [UInt8](repeating: 0, count: count * 2 + 64)
-      let wholeCount = text.withUnsafeBytes { text in whole.withUnsafeMutableBytes { compressor.compress(text, into: $0) } }
+      let wholeCount = text.withUnsafeBytes { text in
+        whole.withUnsafeMutableBytes { compressor.compress(text, into: $0) }
+      }
       for room in [LZFCompressor.pieceBytesMin, 50, 4096] {
         var pieces: [UInt8] = []
         var piece = [UInt8](repeating: 0, count: room)
@@ -51,7 +57,9 @@ import Testing
             let more = pieces[read..<min(pieces.count, read + step)]
             read += more.count
             rest += more
-            let outcome = rest.withUnsafeBytes { expander.expand($0, isLast: read == pieces.count, atMost: count - expanded.count) }
+            let outcome = rest.withUnsafeBytes {
+              expander.expand($0, isLast: read == pieces.count, atMost: count - expanded.count)
+            }
             guard case .done(let consumed) = outcome else {
               Issue.record("\(outcome)")
               break
@@ -66,7 +74,9 @@ import Testing
   }
 
   /// The entry alone, as a file.
-  private static func encoded(_ entry: Entry, compression: Bool, pieceBytes: Int?) -> (bytes: [UInt8], largestPiece: Int) {
+  private static func encoded(_ entry: Entry, compression: Bool, pieceBytes: Int?) -> (
+    bytes: [UInt8], largestPiece: Int
+  ) {
     var writer = RDBWriter(options: .init(compression: compression))
     guard let pieceBytes else {
       writer.entry(entry)
@@ -100,21 +110,29 @@ import Testing
     send(word("SADD"), Self.text(300_001, seed: 3), long)
     send(word("ZADD"), Self.text(300_002, seed: 3), word("1.5"), long)
     send(word("HSET"), Self.text(300_003, seed: 3), word("f"), long)
-    send(word("HSETEX"), Self.text(300_004, seed: 3), word("EX"), word("100000"), word("FIELDS"), word("1"), word("f"), long)
+    send(
+      word("HSETEX"), Self.text(300_004, seed: 3), word("EX"), word("100000"), word("FIELDS"), word("1"), word("f"),
+      long)
     for i in 0..<4000 {
       send(word("RPUSH"), word("list"), Self.text(i == 2000 ? 600_000 : 100, seed: UInt64(i)))
       send(word("SADD"), word("set"), Self.text(i == 2000 ? 600_000 : 100, seed: UInt64(i)) + word("\(i)"))
       send(word("SADD"), word("integers"), word("\(i * 1_000_003)"))
       send(word("HSET"), word("hash"), word("\(i)"), Self.text(i == 2000 ? 600_000 : 100, seed: UInt64(i)))
-      send(word("HSET"), word("hash"), Self.text(i == 2001 ? 600_000 : 100, seed: UInt64(i)) + word("\(i)"), word("\(i)"))
-      send(word("ZADD"), word("zset"), word("\(Double(i) / 7)"), Self.text(i == 2000 ? 600_000 : 100, seed: UInt64(i)) + word("\(i)"))
-      send(word("XADD"), word("stream"), word("\(i + 1)-1"), word("f"), Self.text(i == 2000 ? 600_000 : 100, seed: UInt64(i)))
+      send(
+        word("HSET"), word("hash"), Self.text(i == 2001 ? 600_000 : 100, seed: UInt64(i)) + word("\(i)"), word("\(i)"))
+      send(
+        word("ZADD"), word("zset"), word("\(Double(i) / 7)"),
+        Self.text(i == 2000 ? 600_000 : 100, seed: UInt64(i)) + word("\(i)"))
+      send(
+        word("XADD"), word("stream"), word("\(i + 1)-1"), word("f"),
+        Self.text(i == 2000 ? 600_000 : 100, seed: UInt64(i)))
     }
     send(word("XGROUP"), word("CREATE"), word("stream"), word("g"), word("0"))
     send(word("XGROUP"), word("CREATE"), word("stream"), Self.text(300_000, seed: 9), word("0"))
     for i in 0..<30 {
       send(
-        word("XREADGROUP"), word("GROUP"), word("g"), i == 3 ? Self.text(300_000, seed: 8) : word("c\(i)"), word("COUNT"), word("100"),
+        word("XREADGROUP"), word("GROUP"), word("g"), i == 3 ? Self.text(300_000, seed: 8) : word("c\(i)"),
+        word("COUNT"), word("100"),
         word("STREAMS"), word("stream"), word(">"))
     }
     client.reply.removeAll()
@@ -126,7 +144,8 @@ import Testing
         #expect(pieces.bytes == whole, "\(entry.type)")
         // The name of a group or a consumer is not divided, and neither is the key of a collection.
         #expect(
-          pieces.largestPiece <= pieceBytes + RDBStringWriter.wholeBytesMax + (entry.type == .stream || entry.isLargePack ? 301_000 : 1000),
+          pieces.largestPiece <= pieceBytes + RDBStringWriter.wholeBytesMax
+            + (entry.type == .stream || entry.isLargePack ? 301_000 : 1000),
           "\(entry.type)")
         if whole.count > 300_000 { #expect(pieces.largestPiece > 0, "\(entry.type)") }
       }
@@ -182,7 +201,8 @@ import Testing
     return record
   }
 
-  @Test(.timeLimit(.minutes(1))) func `very many consumers in whatever order are put in order, and a name that comes twice is refused`() {
+  @Test(.timeLimit(.minutes(1)))
+  func `very many consumers in whatever order are put in order, and a name that comes twice is refused`() {
     let names = (0..<100_000).map { "consumer \(1_000_000 + $0)" }
     let ascending = LoadedEngine()
     #expect(ascending.load(RDBReaderTests.file(Self.stream(names))) == nil)

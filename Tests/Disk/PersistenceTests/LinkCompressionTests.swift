@@ -8,12 +8,16 @@ import Testing
 @Suite struct LinkCompressionTests {
   static func text(_ count: Int, _ generator: inout SplitMix64) -> [UInt8] {
     var bytes: [UInt8] = []
-    while bytes.count < count { bytes += Array("*3\r\n$3\r\nSET\r\n$6\r\nkey:\(generator.next() % 90)\r\n$5\r\nvalue\r\n".utf8) }
+    while bytes.count < count {
+      bytes += Array("*3\r\n$3\r\nSET\r\n$6\r\nkey:\(generator.next() % 90)\r\n$5\r\nvalue\r\n".utf8)
+    }
     return Array(bytes.prefix(count))
   }
 
   static func noise(_ count: Int, _ generator: inout SplitMix64) -> [UInt8] {
-    (0...count / 8).map { _ in generator.next() }.withUnsafeBytes { Array(UnsafeRawBufferPointer(rebasing: $0[..<count])) }
+    (0...count / 8).map { _ in generator.next() }.withUnsafeBytes {
+      Array(UnsafeRawBufferPointer(rebasing: $0[..<count]))
+    }
   }
 
   static func expand(_ expander: LinkExpander, _ wire: [UInt8], pieces: Int) throws -> [UInt8] {
@@ -117,7 +121,8 @@ import Testing
     func littleEndian(_ value: UInt32) -> [UInt8] { (0..<4).map { UInt8(truncatingIfNeeded: value >> ($0 * 8)) } }
     func sum(_ bytes: [UInt8]) -> UInt32 { bytes.withUnsafeBytes { XXHash32.hash($0) } }
     let flags: [UInt8] = [0x70, blockBytes == 64 << 10 ? 0x40 : 0x50]
-    var wire = CompressedEnvelope.rdbHeader + [0x04, 0x22, 0x4d, 0x18] + flags + [UInt8(truncatingIfNeeded: sum(flags) >> 8)]
+    var wire =
+      CompressedEnvelope.rdbHeader + [0x04, 0x22, 0x4d, 0x18] + flags + [UInt8(truncatingIfNeeded: sum(flags) >> 8)]
     for start in stride(from: 0, to: raw.count, by: blockBytes) {
       let block = Array(raw[start..<min(raw.count, start + blockBytes)])
       wire += littleEndian(UInt32(block.count) | 1 << 31) + block + littleEndian(sum(block))
@@ -165,9 +170,13 @@ import Testing
     for (index, byte) in [(3, 2), (4, 2), (5, 1), (6, 1), (8, 0), (200, nil as Int?), (wire.count - 1, nil)] {
       var damaged = wire
       damaged[index] = byte.map { UInt8($0) } ?? damaged[index] ^ 0x10
-      #expect(throws: LinkExpander.Malformed.self, "\(index)") { try Self.expand(LinkExpander(.stream), damaged, pieces: 999) }
+      #expect(throws: LinkExpander.Malformed.self, "\(index)") {
+        try Self.expand(LinkExpander(.stream), damaged, pieces: 999)
+      }
     }
-    #expect(throws: LinkExpander.Malformed.self) { try Self.expand(LinkExpander(.stream), wire + [0, 0, 0, 0], pieces: 999) }
+    #expect(throws: LinkExpander.Malformed.self) {
+      try Self.expand(LinkExpander(.stream), wire + [0, 0, 0, 0], pieces: 999)
+    }
     #expect(throws: LinkExpander.Malformed.self) { try Self.expand(LinkExpander(.rdb), wire, pieces: 999) }
   }
 

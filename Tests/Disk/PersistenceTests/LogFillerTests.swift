@@ -58,11 +58,16 @@ import Testing
     var log = try Log(MemoryFileSystem())
     let path = log.path
     try log.append(bytes: 10)
-    if rewrites { _ = try log.store.beginRewrite(format: .rdb, snapshotOffset: log.store.writtenOffset) } else { try log.store.close() }
+    if rewrites {
+      _ = try log.store.beginRewrite(format: .rdb, snapshotOffset: log.store.writtenOffset)
+    } else {
+      try log.store.close()
+    }
     #expect(try log.disk.bytes(path).suffix(3) == Array("v\r\n".utf8))
   }
 
-  @Test(arguments: testSeeds(1...3)) func `whichever overwritten sectors a power failure keeps, no synced block is lost`(seed: UInt64)
+  @Test(arguments: testSeeds(1...3))
+  func `whichever overwritten sectors a power failure keeps, no synced block is lost`(seed: UInt64)
     throws
   {
     var random = SplitMix64(seed: seed)
@@ -70,11 +75,16 @@ import Testing
     var log = try Log(disk)
     var tornCount = 0
     for _ in 0..<60 {
-      for _ in 0..<Int.random(in: 1...3, using: &random) { try log.append(bytes: Int.random(in: 0...600, using: &random)) }
+      for _ in 0..<Int.random(in: 1...3, using: &random) {
+        try log.append(bytes: Int.random(in: 0...600, using: &random))
+      }
       try log.store.sync()
       let (synced, size) = (log.count, try disk.bytes(log.path).count)
-      for _ in 0..<Int.random(in: 1...3, using: &random) { try log.append(bytes: Int.random(in: 0...2000, using: &random)) }
-      disk.powerLoss(tear: { path, count in Bool.random(using: &random) && path.hasSuffix("aof") ? count : count / 2 }) { _ in
+      for _ in 0..<Int.random(in: 1...3, using: &random) {
+        try log.append(bytes: Int.random(in: 0...2000, using: &random))
+      }
+      disk.powerLoss(tear: { path, count in Bool.random(using: &random) && path.hasSuffix("aof") ? count : count / 2 })
+      { _ in
         false
       } hole: { _, block in
         block.upperBound <= size && block.lowerBound / 512 % 3 == synced % 3
@@ -104,7 +114,9 @@ import Testing
       let whole = try log.disk.bytes(log.path)
       let left = Array(whole.prefix(stop) + before.dropFirst(stop))
       try log.disk.write(left, to: log.path)
-      #expect(try before.count == 1280 && Log(log.disk).count == (left.starts(with: whole.prefix(end)) ? 2 : 1), "after \(stop) bytes")
+      #expect(
+        try before.count == 1280 && Log(log.disk).count == (left.starts(with: whole.prefix(end)) ? 2 : 1),
+        "after \(stop) bytes")
     }
   }
 
@@ -129,7 +141,8 @@ import Testing
       damaged[offset] ^= 1 << UInt8(offset % 8)
       try disk.write(damaged, to: log.path)
       let audit = try LogAudit(disk, Self.configuration(), ignoresSeal: true)
-      // The last block's line may have become a comment. Loading then reads its command, and the file gets no more filler.
+      // The last block's line may have become a comment. Loading then reads its command, and the file gets no more
+      // filler.
       #expect(audit.damage != nil || audit.torn == nil, "at \(offset)")
     }
   }

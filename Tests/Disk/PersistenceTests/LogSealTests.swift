@@ -7,7 +7,9 @@ import Testing
     let file = LogSeal.File(type: .increment, sequence: .min, byteCount: .min, digest: .max, head: .max)
     for epoch in [0, UInt64(Int64.max), .max] {
       let seal = LogSeal(historyEpoch: epoch, offset: .min, files: Array(repeating: file, count: fileCount))
-      let text = "\(epoch) \(Int64.min)" + String(repeating: " i\(Int64.min):\(Int.min):\(UInt32.max):\(UInt32.max)", count: fileCount)
+      let text =
+        "\(epoch) \(Int64.min)"
+        + String(repeating: " i\(Int64.min):\(Int.min):\(UInt32.max):\(UInt32.max)", count: fileCount)
       #expect(String(decoding: seal.line, as: UTF8.self) == "\(text) \(XXHash32.hash(text))\n")
     }
   }

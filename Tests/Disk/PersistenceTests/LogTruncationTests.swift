@@ -51,7 +51,9 @@ import Testing
     for _ in 1...2 { #expect(try restart(disk) == kept + 1) }
   }
 
-  @Test(arguments: [3, 4], [false, true]) func `a power failure at any step leaves the whole log or the kept part`(kept: Int, keeps: Bool)
+  @Test(arguments: [3, 4], [false, true]) func `a power failure at any step leaves the whole log or the kept part`(
+    kept: Int, keeps: Bool
+  )
     throws
   {
     var outcomes: Set<Int> = []

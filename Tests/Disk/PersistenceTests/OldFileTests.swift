@@ -56,7 +56,8 @@ import Testing
     #expect(keys.count == 9)
     for key in keys {
       switch key.value {
-      case .list(let elements), .set(let elements), .hash(let elements), .sortedSet(let elements): #expect(elements.isEmpty)
+      case .list(let elements), .set(let elements), .hash(let elements), .sortedSet(let elements):
+        #expect(elements.isEmpty)
       default: Issue.record("\(key)")
       }
     }

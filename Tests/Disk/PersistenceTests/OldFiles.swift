@@ -1,18 +1,22 @@
 import TernEngine
 
-/// RDB files in the encodings of Redis 2 to 6, which no installed server writes any more. Tests have redis-server confirm their contents.
+/// RDB files in the encodings of Redis 2 to 6, which no installed server writes any more. Tests have redis-server
+/// confirm their contents.
 enum OldFiles {
   /// Each has one key in one encoding.
   static let byEncoding: [String: [UInt8]] = [
-    "zipmap": file(3, key(9, "hash") + string(zipmap([("name", "Ada"), ("n", "36"), ("long", String(repeating: "x", count: 70))]))),
+    "zipmap": file(
+      3, key(9, "hash") + string(zipmap([("name", "Ada"), ("n", "36"), ("long", String(repeating: "x", count: 70))]))),
     "hash as a ziplist": file(4, key(13, "hash") + string(ziplist("name", "Ada", "n", 36, 7, ""))),
     "list as a ziplist": file(4, key(10, "list") + string(mixedList)),
     "quicklist": file(8, key(14, "list"), [2], string(mixedList), string(ziplist("last"))),
-    "sorted set as a ziplist": file(4, key(12, "zset") + string(ziplist("one", 1, "half", "2.5", 300, -4, "most", "inf"))),
+    "sorted set as a ziplist": file(
+      4, key(12, "zset") + string(ziplist("one", 1, "half", "2.5", 300, -4, "most", "inf"))),
     // 254 and 255 are the infinities.
     "scores as text": file(4, key(3, "zset"), [3], string("a"), string("1.25"), string("b"), [254], string("c"), [255]),
     "linked list": file(4, key(1, "list"), [3], string("a"), [0xC0, 0xFB], [0xC1, 0xE8, 0x03]),
-    "intset": file(4, key(11, "set") + string(little(4, 4) + little(3, 4) + little(-9, 4) + little(0, 4) + little(70_000, 4))),
+    "intset": file(
+      4, key(11, "set") + string(little(4, 4) + little(3, 4) + little(-9, 4) + little(0, 4) + little(70_000, 4))),
     "expiry in seconds": file(2, [0xFD], little(2_140_000_000, 4), key(0, "string"), string("value")),
   ]
 
@@ -36,12 +40,14 @@ enum OldFiles {
 
   /// An append-only file of Redis 4 to 6: a snapshot with `old`, then a command that sets `new`.
   static let logWithPreamble: [UInt8] =
-    file(9, [0xFA] + string("aof-preamble") + [0xC0, 1] + key(0, "old") + string("1")) + RESPCommand.encode("SELECT", "0")
+    file(9, [0xFA] + string("aof-preamble") + [0xC0, 1] + key(0, "old") + string("1"))
+    + RESPCommand.encode("SELECT", "0")
     + RESPCommand.encode("set", "new", "2")
 
   /// Every size of integer, and a string that is long enough for the wide forms of both length fields.
   private static let mixedList: [UInt8] = ziplist(
-    0, 12, -100, 30_000, -8_000_000, 2_000_000_000, 9_000_000_000_000, "", .text(String(repeating: "y", count: 300)), "after")
+    0, 12, -100, 30_000, -8_000_000, 2_000_000_000, 9_000_000_000_000, "", .text(String(repeating: "y", count: 300)),
+    "after")
 
   // MARK: the formats
 
@@ -60,7 +66,9 @@ enum OldFiles {
     (bytes.count < 64 ? [UInt8(bytes.count)] : [0x40 | UInt8(bytes.count >> 8), UInt8(bytes.count & 0xFF)]) + bytes
   }
 
-  private static func little(_ value: Int, _ bytes: Int) -> [UInt8] { (0..<bytes).map { UInt8(truncatingIfNeeded: value >> (8 * $0)) } }
+  private static func little(_ value: Int, _ bytes: Int) -> [UInt8] {
+    (0..<bytes).map { UInt8(truncatingIfNeeded: value >> (8 * $0)) }
+  }
 
   private static func zipmap(_ pairs: [(String, String)]) -> [UInt8] {
     var bytes: [UInt8] = [UInt8(pairs.count)]

@@ -83,7 +83,8 @@ extension LoadedEngine {
       #expect(loaded.digest == digest)
       // Small values take the short way, large ones do not.
       #expect(simple > 300 && events > 10, "\(simple) \(events)")
-      // The values in memory must be those that commands would have created: saving them gives the same file as without batches.
+      // The values in memory must be those that commands would have created: saving them gives the same file as without
+      // batches.
       let other = LoadedEngine()
       #expect(other.load(file) == nil)
       #expect(Self.encodings(loaded) == Self.encodings(other))
@@ -144,7 +145,9 @@ extension LoadedEngine {
 
   @Test func `expired keys are omitted, and a duplicate key is reported`() {
     let record: [UInt8] =
-      [252, 10, 0, 0, 0, 0, 0, 0, 0, 0, 1, 97, 1, 120] + [252, 20, 0, 0, 0, 0, 0, 0, 0, 0, 1, 98, 1, 120] + [0, 1, 99, 1, 120]
+      [252, 10, 0, 0, 0, 0, 0, 0, 0, 0, 1, 97, 1, 120] + [252, 20, 0, 0, 0, 0, 0, 0, 0, 0, 1, 98, 1, 120] + [
+        0, 1, 99, 1, 120,
+      ]
       + [0, 1, 99, 1, 121]
     let loaded = LoadedEngine()
     let staged = loaded.engine.stageKeyspace()
@@ -155,7 +158,9 @@ extension LoadedEngine {
     #expect(batch.count == 5)
     var progress = StagedKeyspace.BatchProgress()
     var dropped: [[UInt8]] = []
-    let stop = staged.insert(batch.keys, &progress, count: 100, .init(dropsUpTo: 10, replaces: false)) { name, _ in dropped.append(name) }
+    let stop = staged.insert(batch.keys, &progress, count: 100, .init(dropsUpTo: 10, replaces: false)) { name, _ in
+      dropped.append(name)
+    }
     #expect(stop == .duplicate)
     #expect(progress.index == 3 && progress.inserted == 2 && progress.expired == 1)
     #expect(dropped == [[97]])

@@ -7,7 +7,9 @@ import Testing
   private func save(_ dataset: Dataset, to disk: any FileSystem) throws(FileSystemError) {
     let saver = try RDBFileSaver(disk, path: "dump.rdb", number: 77, autosyncByteCount: 500)
     let file = dataset.rdb()
-    for begin in stride(from: 0, to: file.count, by: 300) { try saver.write(Array(file[begin..<min(begin + 300, file.count)])) }
+    for begin in stride(from: 0, to: file.count, by: 300) {
+      try saver.write(Array(file[begin..<min(begin + 300, file.count)]))
+    }
     try saver.finish()
   }
 
@@ -74,7 +76,9 @@ import Testing
     #expect(error.code == .truncated)
     #expect(path == "dump.rdb")
     disk.plan { _, operation, _ in operation == .read ? .error(5) : nil }
-    #expect(throws: RDBFileLoader.Failure.fileSystem(.init(.read, path: "dump.rdb", code: 5, reason: "Input/output error"))) {
+    #expect(
+      throws: RDBFileLoader.Failure.fileSystem(.init(.read, path: "dump.rdb", code: 5, reason: "Input/output error"))
+    ) {
       try load(disk)
     }
   }

@@ -8,7 +8,9 @@ import Testing
 
 /// RDB files that cross between this implementation and a real redis-server.
 @Suite struct RDBInteropTests {
-  @Test(arguments: ["yes", "no"]) func `a file that Redis saved reads as what Redis was given`(compression: String) throws {
+  @Test(arguments: ["yes", "no"]) func `a file that Redis saved reads as what Redis was given`(compression: String)
+    throws
+  {
     let directory = try TemporaryDirectory()
     let server = try RedisServer(["--rdbcompression", compression], in: directory)
     let dataset = Dataset.generated(seed: 21, count: 1500)
@@ -35,7 +37,9 @@ import Testing
     try server.call("SET", "touched", "now")
     try server.call("SAVE")
     let lru = try ReadRDB(directory.read("dump.rdb"))
-    #expect(lru.events.contains(.key(.init(name: Array("touched".utf8), value: .string(Array("now".utf8)), eviction: .idle(seconds: 0)))))
+    #expect(
+      lru.events.contains(
+        .key(.init(name: Array("touched".utf8), value: .string(Array("now".utf8)), eviction: .idle(seconds: 0)))))
   }
 
   @Test(.long, arguments: [true, false])

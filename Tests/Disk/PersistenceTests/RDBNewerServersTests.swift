@@ -5,8 +5,8 @@ import Testing
 @testable import TernFiles
 @testable import TernFormats
 
-/// Files of Redis after 7.4 and Valkey 9, given as bytes. The formats come from files of redis-server 8.2.3 and valkey-server 9.1.2, and
-/// for later versions from descriptions.
+/// Files of Redis after 7.4 and Valkey 9, given as bytes. The formats come from files of redis-server 8.2.3 and
+/// valkey-server 9.1.2, and for later versions from descriptions.
 @Suite struct RDBNewerServersTests {
   static func keys(_ records: [UInt8], version: String) throws -> [RDBKey] {
     try ReadRDB(RDBReaderTests.file([0xFE, 0] + records, version: version)).events.compactMap {
@@ -24,7 +24,9 @@ import Testing
     let key = try #require(try Self.keys(record, version: "VALKEY080").first)
     guard case .hash(let elements) = key.value else { throw TestFailure("\(key)") }
     var fields: [String: Int64?] = [:]
-    elements.forEachField { field, value, expiry in fields[String(decoding: Array(field) + Array(value), as: UTF8.self)] = expiry }
+    elements.forEachField { field, value, expiry in
+      fields[String(decoding: Array(field) + Array(value), as: UTF8.self)] = expiry
+    }
     #expect(fields == ["a1": 9_999_999_999_999, "b2": Int64?.none])
     let refusal = RDBReaderTests.error(RDBReaderTests.file(record, version: "REDIS0012"))
     #expect(refusal?.code == .unsupportedType)
@@ -70,14 +72,18 @@ import Testing
     #expect(items.count == 6)
     #expect(same.map(\.value) == [.stream(items)])
     let record: [UInt8] = StreamRecords.record(producer: "p1".utf8, message: "i1".utf8, id: StreamID(9, 1))
-    let group: RDBStreamItem = .group(name: StreamRecords.producersGroup, lastID: RDBStreamID(.max, .max), entriesRead: -1)
+    let group: RDBStreamItem = .group(
+      name: StreamRecords.producersGroup, lastID: RDBStreamID(.max, .max), entriesRead: -1)
     #expect(messages.map(\.value) == [.stream(items + [group, .consumer(name: record, seenAt: 0, activeAt: nil)])])
     // The pending entry has no consumer, and is in the list of released ones.
     var released: [UInt8] = Self.stream(type: 27, group: [], end: [])
     released.removeLast(Self.id.count + 1)
     released += [0, 1] + Self.id + defaults
     let holder: RDBStreamItem = .consumer(name: StreamRecords.releasedConsumer, seenAt: 0, activeAt: nil)
-    #expect(try Self.keys(released, version: "REDIS0014").map(\.value) == [.stream(items.dropLast() + [holder] + items.suffix(1))])
+    #expect(
+      try Self.keys(released, version: "REDIS0014").map(\.value) == [
+        .stream(items.dropLast() + [holder] + items.suffix(1))
+      ])
   }
 
   @Test(
@@ -86,8 +92,11 @@ import Testing
       ("REDIS0015", [242, 1, 1, 1, 102], "share"),
       ("REDIS0013", [243, 1, 1, 1, 1, 1, 0], "a module's data"), ("VALKEY080", [243, 1, 1], "slot import"),
       ("VALKEY081", [23, 1, 107, 0], "path hash"),
-      ("VALKEY082", [24, 1, 107, 0], "a set with member TTLs"), ("REDIS0017", [40, 1, 107, 0], "type 40 in a file of version 17"),
-    ] as [(String, [UInt8], String)]) func `unsupported types are refused by name`(version: String, record: [UInt8], name: String)
+      ("VALKEY082", [24, 1, 107, 0], "a set with member TTLs"),
+      ("REDIS0017", [40, 1, 107, 0], "type 40 in a file of version 17"),
+    ] as [(String, [UInt8], String)]) func `unsupported types are refused by name`(
+      version: String, record: [UInt8], name: String
+    )
     throws
   {
     let error = try #require(RDBReaderTests.error(RDBReaderTests.file([0, 1, 65, 1, 66] + record, version: version)))

@@ -41,11 +41,13 @@ import Testing
   @Test func `the header contains the position that a replica needs to resume`() throws {
     let id = String(repeating: "0123456789", count: 4)
     let header = RDBWriter.Header(
-      createdAt: 1_700_000_000, usedMemoryBytes: 123_456, replication: .init(streamDB: 3, id: id, offset: 987_654_321_012), isAOFBase: true)
+      createdAt: 1_700_000_000, usedMemoryBytes: 123_456,
+      replication: .init(streamDB: 3, id: id, offset: 987_654_321_012), isAOFBase: true)
     let read = try ReadRDB(Dataset().rdb(header: header))
     #expect(
       read.aux == [
-        "redis-ver": "7.0.15", "redis-bits": "64", "ctime": "1700000000", "used-mem": "123456", "repl-stream-db": "3", "repl-id": id,
+        "redis-ver": "7.0.15", "redis-bits": "64", "ctime": "1700000000", "used-mem": "123456", "repl-stream-db": "3",
+        "repl-id": id,
         "repl-offset": "987654321012", "aof-base": "1",
       ])
   }
@@ -85,7 +87,9 @@ import Testing
 
   @Test func `bytes after the end are left to the caller`() throws {
     let bytes = Dataset.generated(seed: 5, count: 20).rdb()
-    for pieces in [Int.max, 1, 50] { #expect(try ReadRDB(bytes + Array("*1\r\n".utf8), pieces: pieces).remainder == Array("*1\r\n".utf8)) }
+    for pieces in [Int.max, 1, 50] {
+      #expect(try ReadRDB(bytes + Array("*1\r\n".utf8), pieces: pieces).remainder == Array("*1\r\n".utf8))
+    }
   }
 
   @Test func `every version is read that a server has, or will have, written`() throws {
@@ -115,8 +119,11 @@ import Testing
   }
 
   @Test func `every type that cannot be represented is refused with its name, its key and its place`() throws {
-    for type in [RDBType.modulePreGA, .hashMetadataPreGA, .hashListpackTTLPreGA, .array, .hashTemplateListpackReference] {
-      let error = try #require(Self.error(Self.file([0xFE, 0, 0, 1, 65, 1, 66, type.rawValue, 4] + Array("mine".utf8) + [1, 2, 3])))
+    for type in [
+      RDBType.modulePreGA, .hashMetadataPreGA, .hashListpackTTLPreGA, .array, .hashTemplateListpackReference,
+    ] {
+      let error = try #require(
+        Self.error(Self.file([0xFE, 0, 0, 1, 65, 1, 66, type.rawValue, 4] + Array("mine".utf8) + [1, 2, 3])))
       #expect(error.code == .unsupportedType)
       #expect(error.message.contains(type == .modulePreGA ? "module" : type.name))
       #expect(error.message.contains("'mine'"))
@@ -138,7 +145,10 @@ import Testing
     records += [2, 1, 2, 5, 1, 63, 5, 3, 65, 66, 67, 3, 0, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0]
     for pieces in [Int.max, 1] {
       let read = try ReadRDB(Self.file(records + [0, 1, 65, 1, 66]), pieces: pieces)
-      #expect(read.events.contains { if case .moduleAux(let aux) = $0 { aux.name == "ReJSON-RL" && aux.items?.count == 6 } else { false } })
+      #expect(
+        read.events.contains {
+          if case .moduleAux(let aux) = $0 { aux.name == "ReJSON-RL" && aux.items?.count == 6 } else { false }
+        })
       #expect(read.databases.count == 1)
     }
   }
@@ -149,7 +159,8 @@ import Testing
     #expect(plain.code == .malformed)
     let huge = try #require(Self.error(Self.file([0, 1, 65, 0x81, 0x80, 0, 0, 0, 0, 0, 0, 0])))
     #expect(huge.message.contains("9223372036854775808"))
-    let bomb = try #require(Self.error(Self.file([0, 1, 65, 0xC3, 10, 0x80, 0x1F, 0, 0, 0] + [UInt8](repeating: 0, count: 10))))
+    let bomb = try #require(
+      Self.error(Self.file([0, 1, 65, 0xC3, 10, 0x80, 0x1F, 0, 0, 0] + [UInt8](repeating: 0, count: 10))))
     #expect(bomb.message.contains("Invalid LZF compressed string"))
     let short = try #require(Self.error(Self.file([0, 1, 65, 0x80, 0x1F, 0, 0, 0], end: false)))
     #expect(short.code == .truncated)
@@ -180,7 +191,9 @@ import Testing
     var refused = 0
     for round in 0..<4000 {
       var mutated = bytes
-      for _ in 0...(round % 4) { mutated[Int.random(in: 0..<bytes.count, using: &random)] ^= 1 << UInt8.random(in: 0..<8, using: &random) }
+      for _ in 0...(round % 4) {
+        mutated[Int.random(in: 0..<bytes.count, using: &random)] ^= 1 << UInt8.random(in: 0..<8, using: &random)
+      }
       // Without the checksum the damage reaches the parser's depths; with it, none may pass.
       _ = try? ReadRDB(mutated, pieces: round % 3 == 0 ? 100 : .max, options: .init(verifiesChecksum: false))
       if mutated == bytes || Self.error(mutated) != nil { refused += 1 }

@@ -15,11 +15,13 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
     [],
     ["--rdbcompression", "no"],
     [
-      "--hash-max-listpack-entries", "0", "--zset-max-listpack-entries", "0", "--set-max-intset-entries", "0", "--list-max-listpack-size",
+      "--hash-max-listpack-entries", "0", "--zset-max-listpack-entries", "0", "--set-max-intset-entries", "0",
+      "--list-max-listpack-size",
       "3", "--list-compress-depth", "1", "--stream-node-max-entries", "7",
     ],
     [
-      "--hash-max-listpack-entries", "100000", "--hash-max-listpack-value", "10000", "--zset-max-listpack-entries", "100000",
+      "--hash-max-listpack-entries", "100000", "--hash-max-listpack-value", "10000", "--zset-max-listpack-entries",
+      "100000",
       "--zset-max-listpack-value", "10000", "--set-max-intset-entries", "100000", "--list-max-listpack-size", "-5",
       "--stream-node-max-entries", "0", "--stream-node-max-bytes", "0",
     ],
@@ -44,7 +46,9 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
     let directory = try TemporaryDirectory()
     let server = try RedisServer(["--rdbcompression", "no"], in: directory)
     let element = String(repeating: "x", count: 1000)
-    for _ in 0..<20 { try server.pipeline((0..<100).map { [Array("RPUSH".utf8), Array("l".utf8), Array("\(element)\($0)".utf8)] }) }
+    for _ in 0..<20 {
+      try server.pipeline((0..<100).map { [Array("RPUSH".utf8), Array("l".utf8), Array("\(element)\($0)".utf8)] })
+    }
     try server.call("SAVE")
     let read = try ReadRDB(directory.read("dump.rdb"))
     let parts = read.events.compactMap { if case .key(let key) = $0 { key } else { nil } }
@@ -87,7 +91,11 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
     var fields: [String] = []
     guard case .hash(let elements) = key.value else { return [] }
     elements.forEachField {
-      fields.append("\(String(decoding: $0, as: UTF8.self))=\(String(decoding: $1, as: UTF8.self))@\($2.map(String.init) ?? "never")")
+      fields.append(
+        """
+        \(String(decoding: $0, as: UTF8.self))=\(String(decoding: $1, as: UTF8.self))@\($2.map(String.init) ?? "never")
+        """
+      )
     }
     return fields
   }
@@ -96,7 +104,8 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
     let base: Int64 = 4_102_444_800_000
     let baseBytes = withUnsafeBytes(of: base.littleEndian) { Array($0) }
     let flat = Self.listpack([
-      .text("f"), .text("v"), .number(base), .text("g"), .number(7), .number(base + 5), .text("h"), .text(""), .number(0),
+      .text("f"), .text("v"), .number(base), .text("g"), .number(7), .number(base + 5), .text("h"), .text(""),
+      .number(0),
     ])
     let flatKey = try #require(try Self.keys([25] + Self.blob(Array("k".utf8)) + baseBytes + Self.blob(flat)).first)
     #expect(Self.fields(flatKey) == ["f=v@\(base)", "g=7@\(base + 5)", "h=@never"])
@@ -108,11 +117,14 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
   @Test func `sets in listpacks and streams of version 3 are read`() throws {
     let set = try #require(try Self.keys([20, 1, 115] + Self.blob(Self.listpack([.text("a"), .number(5)]))).first)
     var members: [String] = []
-    if case .set(let elements) = set.value { elements.forEachString { members.append(String(decoding: $0, as: UTF8.self)) } }
+    if case .set(let elements) = set.value {
+      elements.forEachString { members.append(String(decoding: $0, as: UTF8.self)) }
+    }
     #expect(members == ["a", "5"])
 
     let node = Self.listpack([
-      .number(1), .number(0), .number(1), .text("f"), .number(0), .number(2), .number(0), .number(0), .text("v"), .number(4),
+      .number(1), .number(0), .number(1), .text("f"), .number(0), .number(2), .number(0), .number(0), .text("v"),
+      .number(4),
     ])
     let id: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 1]
     var stream: [UInt8] = [21, 1, 115, 1, 16] + id + Self.blob(node)
@@ -131,7 +143,9 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
   @Test(
     arguments: [
       ([6, 1, 107, 0], "pre-release"), ([22, 1, 107, 0], "pre-release"), ([23, 1, 107, 0], "pre-release"),
-    ] as [([UInt8], String)]) func `what cannot be represented is refused by its name and key`(record: [UInt8], word: String) throws
+    ] as [([UInt8], String)]) func `what cannot be represented is refused by its name and key`(
+      record: [UInt8], word: String
+    ) throws
   {
     let error = try #require(RDBReaderTests.error(RDBReaderTests.file(record)))
     #expect(error.code == .unsupportedType)
@@ -141,12 +155,14 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
 
   // MARK: corruption
 
-  /// Changes every byte of a file with all types in turn: the result is an error or other values, never a trap. The checksum does not help
-  /// here.
+  /// Changes every byte of a file with all types in turn: the result is an error or other values, never a trap. The
+  /// checksum does not help here.
   @Test(.long, arguments: 0..<3) func `a file with any byte changed is an error or a value`(index: Int) throws {
     let directory = try TemporaryDirectory()
-    let server = try RedisServer(Self.settings[index == 0 ? 1 : index] + ["--rdbcompression", index == 0 ? "no" : "yes"], in: directory)
-    try server.pipeline(TypedDataset(seed: 77).commands.filter { !String(decoding: $0[1], as: UTF8.self).contains("large") })
+    let server = try RedisServer(
+      Self.settings[index == 0 ? 1 : index] + ["--rdbcompression", index == 0 ? "no" : "yes"], in: directory)
+    try server.pipeline(
+      TypedDataset(seed: 77).commands.filter { !String(decoding: $0[1], as: UTF8.self).contains("large") })
     try server.call("SAVE")
     let file = try directory.read("dump.rdb").prefix(60_000)
     var random = SplitMix64(seed: UInt64(index))

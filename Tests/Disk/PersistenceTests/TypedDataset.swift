@@ -30,7 +30,8 @@ struct TypedDataset {
 
   private mutating func text(_ bytesMax: Int) -> [UInt8] {
     switch Int.random(in: 0..<5, using: &random) {
-    case 0: Array(String(Int64.random(in: .min ... .max, using: &random) >> Int64.random(in: 0..<64, using: &random)).utf8)
+    case 0:
+      Array(String(Int64.random(in: .min ... .max, using: &random) >> Int64.random(in: 0..<64, using: &random)).utf8)
     case 1: Array(String(repeating: "ab", count: Int.random(in: 0...bytesMax / 2, using: &random)).utf8)
     case 2: Array("007".utf8) + [UInt8.random(in: 0...255, using: &random)]
     default: (0..<Int.random(in: 0...bytesMax, using: &random)).map { _ in UInt8.random(in: 0...255, using: &random) }
@@ -55,8 +56,12 @@ struct TypedDataset {
   private mutating func sets(_ round: Int) {
     let limits: [ClosedRange<Int64>] = [-100...100, -100_000...100_000, .min ... .max]
     let range = limits[round]
-    many("SADD", "set:integers:\(round)", (0..<60).map { _ in Array(String(Int64.random(in: range, using: &random)).utf8) })
-    many("SADD", "set:manyintegers:\(round)", (0..<1500).map { _ in Array(String(Int64.random(in: .min ... .max, using: &random)).utf8) })
+    many(
+      "SADD", "set:integers:\(round)", (0..<60).map { _ in Array(String(Int64.random(in: range, using: &random)).utf8) }
+    )
+    many(
+      "SADD", "set:manyintegers:\(round)",
+      (0..<1500).map { _ in Array(String(Int64.random(in: .min ... .max, using: &random)).utf8) })
     many("SADD", "set:small:\(round)", (0..<10).map { _ in text(30) } + [Array("a".utf8)])
     many("SADD", "set:large:\(round)", (0..<1500).map { _ in text(80) })
   }
@@ -199,7 +204,8 @@ struct DecodedDigest {
       for _ in 0..<number(0) + number(1) {
         let flags = number(i)
         let id = RDBStreamID(
-          master.milliseconds &+ UInt64(bitPattern: number(i + 1)), master.sequence &+ UInt64(bitPattern: number(i + 2)))
+          master.milliseconds &+ UInt64(bitPattern: number(i + 1)), master.sequence &+ UInt64(bitPattern: number(i + 2))
+        )
         i += 3
         var pairs: [[UInt8]] = []
         if flags & 2 != 0 {

@@ -9,7 +9,8 @@ import Testing
 /// An engine whose keyspace the tests load from files and inspect.
 final class LoadedEngine {
   let engine = Engine(
-    commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: 1), now: 1_700_000_000_000, monotonicNanoseconds: { 0 })
+    commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: 1), now: 1_700_000_000_000,
+    monotonicNanoseconds: { 0 })
   private(set) var skipped: [String] = []
 
   var digest: String { Hex.text(engine.datasetDigest()) }
@@ -151,8 +152,10 @@ final class LoadedEngine {
             let database = target.engine.database(database)
             do throws(ValuePayload.Refusal) {
               switch try ValuePayload.decode(payload, target.engine) {
-              case .collection(let value): database.restore(database.key(key), .collection(value), expiry: entry.expiry, access: nil)
-              case .string(.string(let bytes)): database.restore(database.key(key), .bytes(bytes), expiry: entry.expiry, access: nil)
+              case .collection(let value):
+                database.restore(database.key(key), .collection(value), expiry: entry.expiry, access: nil)
+              case .string(.string(let bytes)):
+                database.restore(database.key(key), .bytes(bytes), expiry: entry.expiry, access: nil)
               case .string(.integer(let integer)):
                 database.restore(database.key(key), .integer(integer), expiry: entry.expiry, access: nil)
               case .string: Issue.record("\(name)")
@@ -181,7 +184,8 @@ final class LoadedEngine {
     #expect(loaded.load(try directory.read("dump.rdb")) == nil)
     let session = loaded.engine.openSession(address: "t", localAddress: "")
     for key in try #require(try server.call("KEYS", "*").elements).compactMap(\.bytes) {
-      let expected = try server.call(bytes: [Array("DEBUG".utf8), Array("DIGEST-VALUE".utf8), key]).elements?.first?.bytes
+      let expected = try server.call(bytes: [Array("DEBUG".utf8), Array("DIGEST-VALUE".utf8), key]).elements?.first?
+        .bytes
       loaded.engine.settings.debugCommand = .yes
       loaded.engine.execute(session, [Array("DEBUG".utf8), Array("DIGEST-VALUE".utf8), key])
       var parser = RESPReplyParser()
@@ -201,7 +205,8 @@ final class LoadedEngine {
   @Test func `duplicate members are refused, and nothing stays allocated`() throws {
     let used = LoadedEngine().engine.usedBytes
     for record: [UInt8] in [
-      [2, 1, 115, 2, 1, 97, 1, 97], [4, 1, 104, 2, 1, 97, 1, 98, 1, 97, 1, 99], [3, 1, 122, 2, 1, 97, 1, 49, 1, 97, 1, 50],
+      [2, 1, 115, 2, 1, 97, 1, 97], [4, 1, 104, 2, 1, 97, 1, 98, 1, 97, 1, 99],
+      [3, 1, 122, 2, 1, 97, 1, 49, 1, 97, 1, 50],
     ] {
       let loaded = LoadedEngine()
       let failure = try #require(loaded.load(RDBReaderTests.file(record)))
@@ -225,7 +230,9 @@ final class LoadedEngine {
       if payload.count > 30_000 { continue }
       for i in stride(from: 0, to: payload.count - 10, by: max(1, payload.count / 400)) {
         var bytes = payload
-        bytes[i] = i % 2 == 0 ? UInt8.random(in: 0...255, using: &random) : bytes[i] ^ (1 << UInt8.random(in: 0..<8, using: &random))
+        bytes[i] =
+          i % 2 == 0
+          ? UInt8.random(in: 0...255, using: &random) : bytes[i] ^ (1 << UInt8.random(in: 0..<8, using: &random))
         bytes.withUnsafeBytes { payload in
           do throws(ValuePayload.Refusal) {
             let value = try ValuePayload.decode(payload, target.engine)

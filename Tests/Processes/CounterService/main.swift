@@ -3,7 +3,8 @@ import Hummingbird
 import Logging
 import Tern
 
-// A web service that counts and is its own database: three instances form a highly available cluster, with no other server to run.
+// A web service that counts and is its own database: three instances form a highly available cluster, with no other
+// server to run.
 //
 //   HTTP_PORT=8001 NODE_PORT=7001 MEMBERS=127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003 DATA=data/1 CounterService
 //
@@ -61,8 +62,8 @@ let node: Node = await exitOnError {
 
 let counters = Namespace("counter")
 
-/// Tells clients what to conclude: 503 means that nothing was counted, so they can try again; 500 means that the increment may or may not
-/// have been counted.
+/// Tells clients what to conclude: 503 means that nothing was counted, so they can try again; 500 means that the
+/// increment may or may not have been counted.
 func asResponse<Value>(_ body: () async throws -> Value) async throws -> Value {
   do {
     return try await body()
@@ -118,6 +119,7 @@ router.get("/ready") { request, _ -> String in
 
 // On SIGTERM, the node hands over its leadership at once, and serves until the web server has ended.
 let app = Application(
-  router: router, configuration: .init(address: .hostname(environment.get("HTTP_HOST") ?? "127.0.0.1", port: httpPort)), services: [node],
+  router: router, configuration: .init(address: .hostname(environment.get("HTTP_HOST") ?? "127.0.0.1", port: httpPort)),
+  services: [node],
   logger: logger)
 await exitOnError { try await app.runService() }

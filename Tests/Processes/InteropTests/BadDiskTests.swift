@@ -4,7 +4,8 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// Three server processes whose files are damaged or lost. `Tests/Processes/Faults/restore.py` does more of it under load.
+/// Three server processes whose files are damaged or lost. `Tests/Processes/Faults/restore.py` does more of it under
+/// load.
 @Suite(.long, .timeLimit(.minutes(10))) struct BadDiskTests {
   @Test func `two members that are damaged at different places repair themselves from the third`() async throws {
     let cluster: EmbeddedCluster = try await EmbeddedCluster("quorum")
@@ -13,7 +14,8 @@ import Testing
     try await ServerProcess.kill(cluster.nodes)
     // The others would be waited for if they had got further than the one that stays intact.
     let ends: [[Int]] = try cluster.nodes.map { node in
-      let line: ArraySlice<UInt8> = try node.directory.read(".appendonlydir.appendonly.aof.seal").split(separator: 10).last ?? []
+      let line: ArraySlice<UInt8> =
+        try node.directory.read(".appendonlydir.appendonly.aof.seal").split(separator: 10).last ?? []
       return String(decoding: line, as: UTF8.self).split(separator: " ").prefix(2).compactMap { Int($0) }
     }
     let intact: Int = try #require(ends.indices.max { ends[$0].lexicographicallyPrecedes(ends[$1]) })
@@ -34,7 +36,9 @@ import Testing
     try await ServerProcess.kill(cluster.nodes)
   }
 
-  @Test func `a member whose directory is a copy is not trusted, and one with a damaged sentinel state starts`() async throws {
+  @Test func `a member whose directory is a copy is not trusted, and one with a damaged sentinel state starts`()
+    async throws
+  {
     let cluster: EmbeddedCluster = try await EmbeddedCluster("quorum")
     try await cluster.write("key", "value")
     for node in cluster.nodes { try await node.waitForInfo("tern_trusted", "1") }
@@ -83,7 +87,9 @@ import Testing
     let offset: Int = Int(try await leader.info()["master_repl_offset"]) ?? .max
     try await leader.wait("the log in the backup", within: .seconds(60)) {
       try await cluster.write("more", "4")
-      let ends: [Int] = try backups.names().filter { $0.hasSuffix(".log") }.compactMap { Int($0.split(separator: "-")[7]) }
+      let ends: [Int] = try backups.names().filter { $0.hasSuffix(".log") }.compactMap {
+        Int($0.split(separator: "-")[7])
+      }
       return ends.contains { $0 >= offset } ? nil : "\(ends) of \(offset)"
     }
   }

@@ -10,13 +10,16 @@ import Testing
 /// Real processes tell a leader that works from one that hangs.
 @Suite(.long, .timeLimit(.minutes(5))) struct BusyLeaderTests {
   @Test func `a long script sees that a replica has gone`() async throws {
-    let primary = try await ServerProcess.start(.tern, configuration: ["busy-reply-threshold 10", "tern-script-time-limit 60000"])
+    let primary = try await ServerProcess.start(
+      .tern, configuration: ["busy-reply-threshold 10", "tern-script-time-limit 60000"])
     let replica = try await ServerProcess.start(.tern)
     try await replica.follow(primary.port)
     let connection = try await primary.connect(commandTimeout: .seconds(90))
     let script = "repeat until redis.call('INFO', 'replication'):find('connected_slaves:0') return 'alone'"
     async let replies = connection.pipeline([["EVAL", script, "0"]])
-    try await primary.wait("a busy script", within: .seconds(30)) { try await primary.ask("PING").isError ? nil : "it answers" }
+    try await primary.wait("a busy script", within: .seconds(30)) {
+      try await primary.ask("PING").isError ? nil : "it answers"
+    }
     try await replica.kill()
     #expect(try await replies.first?.text == "alone")
     try await primary.kill()
@@ -79,7 +82,9 @@ import Testing
     // The ordinary lease must run out, and its renewal only works in real time.
     try await Task.sleep(for: .milliseconds(600))
     for node in trio.all {
-      try await waitUntil("a read") { (try? await node.leader(within: .milliseconds(200)).get("k", as: String.self)) == "committed" }
+      try await waitUntil("a read") {
+        (try? await node.leader(within: .milliseconds(200)).get("k", as: String.self)) == "committed"
+      }
     }
     flags.mayEnd.store(true, ordering: .relaxed)
     try await trio.end()
@@ -103,7 +108,9 @@ import Testing
     try await survivor.waitForTrustOnDisk()
     try await ServerProcess.kill([leader, survivor])
     survivor = try await survivor.restarted()
-    try await survivor.wait("the value", within: .seconds(60)) { (try? await survivor.ask("GET", "k").text) == "v" ? nil : "no leader" }
+    try await survivor.wait("the value", within: .seconds(60)) {
+      (try? await survivor.ask("GET", "k").text) == "v" ? nil : "no leader"
+    }
     try await ServerProcess.kill([survivor, followers[1]])
   }
 }

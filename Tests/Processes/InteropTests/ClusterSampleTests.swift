@@ -26,7 +26,8 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
   ]
 
   func arguments() throws -> [String] {
-    try servers.flatMap { ["--server", try $0.path()] } + sentinels.flatMap { ["--sentinel-server", try $0.path(as: .sentinel)] }
+    try servers.flatMap { ["--server", try $0.path()] }
+      + sentinels.flatMap { ["--sentinel-server", try $0.path(as: .sentinel)] }
   }
 }
 
@@ -43,9 +44,11 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
   }
 
   @Test(arguments: ClusterPairing.tested)
-  func `a killed master is replaced and returns as a replica, all three are equal, and the next run continues from the files`(
-    pairing: ClusterPairing
-  ) async throws {
+  func
+    `a killed master is replaced and returns as a replica, all three are equal, and the next run continues from the files`(
+      pairing: ClusterPairing
+    ) async throws
+  {
     let directory = try TemporaryDirectory()
     let port = try FreePorts.consecutive(6)
     let first = try SampleRun(
@@ -93,7 +96,9 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
     try await expectNobodyListens(on: port, within: .seconds(20))
   }
 
-  @Test func `a port that is taken, a program that does not exist and files of other ports are clear errors`() async throws {
+  @Test func `a port that is taken, a program that does not exist and files of other ports are clear errors`()
+    async throws
+  {
     let directory = try TemporaryDirectory()
     let port = try FreePorts.consecutive(6)
     let squatter = try await ServerProcess.start(.redis, port: port + 1)
@@ -118,7 +123,8 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
     let directory = try TemporaryDirectory()
     let port = try FreePorts.consecutive(6)
     try FileManager.default.createDirectory(atPath: directory.file("cluster"), withIntermediateDirectories: true)
-    try "port \(port + 2)\nno-such-directive 1\n".write(toFile: directory.file("cluster/redis-2.conf"), atomically: true, encoding: .utf8)
+    try "port \(port + 2)\nno-such-directive 1\n".write(
+      toFile: directory.file("cluster/redis-2.conf"), atomically: true, encoding: .utf8)
     let run = try SampleRun(["--server", ServerProgram.redis.path()], in: directory, port: port)
     #expect(try await run.exit(within: .seconds(60)) == .exited(1))
     #expect(run.log.contains("redis-2 (pid ") && run.log.contains("with exit status 1"), "\(run.log)")

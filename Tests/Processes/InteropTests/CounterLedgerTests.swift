@@ -77,6 +77,8 @@ import Testing
     #expect(ServerAddress("redis-0:6379") == ServerAddress(host: "redis-0", port: 6379))
     #expect(ServerAddress("[::1]:5000") == ServerAddress(host: "::1", port: 5000))
     #expect(ServerAddress("[::1]:5000")?.bracketed == "[::1]:5000")
-    for text in ["", "redis-0", "redis-0:", ":6379", "redis-0:0", "redis-0:65536", "redis-0:x"] { #expect(ServerAddress(text) == nil) }
+    for text in ["", "redis-0", "redis-0:", ":6379", "redis-0:0", "redis-0:65536", "redis-0:x"] {
+      #expect(ServerAddress(text) == nil)
+    }
   }
 }

@@ -29,13 +29,16 @@ import Testing
     }
   }
 
-  @Test(arguments: Handover.all) func `a server starts from the files that the other wrote`(handover: Handover) async throws {
+  @Test(arguments: Handover.all) func `a server starts from the files that the other wrote`(handover: Handover)
+    async throws
+  {
     let writer = try await ServerProcess.start(handover.writer, configuration: handover.way.configuration)
     let connection = try await writer.connect(commandTimeout: .seconds(20))
     var generator = WriteGenerator(seed: 1, expiring: false)
     for _ in 0..<150 { _ = try await generator.send(to: connection) }
     _ = try await connection.command("SELECT", "2")
-    _ = try await connection.command("SET", "a \u{0} b \r\n", String(repeating: "long ", count: 10_000), "PXAT", "4102444800123")
+    _ = try await connection.command(
+      "SET", "a \u{0} b \r\n", String(repeating: "long ", count: 10_000), "PXAT", "4102444800123")
 
     switch handover.way {
     case .save: _ = try await connection.command("SAVE")
@@ -83,7 +86,9 @@ import Testing
   }
 
   @Test(arguments: [(ServerProgram.tern, ServerProgram.redis), (.redis, .tern), (.tern, .tern)])
-  func `every acknowledged write outlives kill -9 with appendfsync always`(writer: ServerProgram, reader: ServerProgram) async throws {
+  func `every acknowledged write outlives kill -9 with appendfsync always`(writer: ServerProgram, reader: ServerProgram)
+    async throws
+  {
     let server = try await ServerProcess.start(writer, configuration: ["appendonly yes", "appendfsync always"])
     var clients: [Task<Int64, any Error>] = []
     for client in 0..<6 {
@@ -111,24 +116,31 @@ import Testing
       let acknowledged = try await task.value
       let found = try await again.ask("GET", "counter:\(client)").integerValue ?? 0
       // One more may have been under way.
-      #expect(acknowledged > 0 && (acknowledged...acknowledged + 1).contains(found), "\(acknowledged) acknowledged, \(found) found")
+      #expect(
+        acknowledged > 0 && (acknowledged...acknowledged + 1).contains(found),
+        "\(acknowledged) acknowledged, \(found) found")
     }
     try await again.kill()
   }
 
-  @Test(arguments: [ServerProgram.tern, .redis]) func `data of every type go over in files of every kind`(writer: ServerProgram)
+  @Test(arguments: [ServerProgram.tern, .redis]) func `data of every type go over in files of every kind`(
+    writer: ServerProgram
+  )
     async throws
   {
     let samples = [
-      ["RPUSH", "list", "a", "1", "b"], ["SADD", "set", "a", "b"], ["SADD", "integers", "1", "70000", "-5"], ["HSET", "hash", "f", "v"],
-      ["ZADD", "zset", "1.5", "m", "-inf", "n"], ["XADD", "stream", "1-1", "f", "v"], ["XGROUP", "CREATE", "stream", "group", "0"],
+      ["RPUSH", "list", "a", "1", "b"], ["SADD", "set", "a", "b"], ["SADD", "integers", "1", "70000", "-5"],
+      ["HSET", "hash", "f", "v"],
+      ["ZADD", "zset", "1.5", "m", "-inf", "n"], ["XADD", "stream", "1-1", "f", "v"],
+      ["XGROUP", "CREATE", "stream", "group", "0"],
       ["XREADGROUP", "GROUP", "group", "consumer", "STREAMS", "stream", ">"], ["PFADD", "log", "a", "b"],
       ["GEOADD", "geo", "2.35", "48.85", "p"],
       ["SETBIT", "bits", "77", "1"],
     ]
     for configuration in [
       // With `everysec`, Redis may write late, and kill -9 loses what has not been written.
-      ["save \"\""], ["appendonly yes", "appendfsync always"], ["appendonly yes", "appendfsync always", "aof-use-rdb-preamble no"],
+      ["save \"\""], ["appendonly yes", "appendfsync always"],
+      ["appendonly yes", "appendfsync always", "aof-use-rdb-preamble no"],
     ] {
       let first = try await ServerProcess.start(writer, configuration: configuration)
       let connection = try await first.connect()

@@ -25,16 +25,21 @@ import Testing
     }
 
     let integers: [Int64] = [
-      0, 1, -1, 9, 10, 12, 13, 127, 128, -128, -129, 255, 256, 4095, 4096, -4096, -4097, 32767, 32768, -32768, -32769, 65535, 8_388_607,
+      0, 1, -1, 9, 10, 12, 13, 127, 128, -128, -129, 255, 256, 4095, 4096, -4096, -4097, 32767, 32768, -32768, -32769,
+      65535, 8_388_607,
       8_388_608, -8_388_608, -8_388_609, 2_147_483_647, 2_147_483_648, -2_147_483_648, -2_147_483_649, .max, .min,
     ]
     for (i, value) in integers.enumerated() { send(text("SET"), text("integer:\(i)"), text("\(value)")) }
-    for count in [0, 1, 20, 21, 22, 44, 45, 63, 64, 65, 255, 256, 1023, 1024, 1025, 16383, 16384, 65535, 65536, 300_000, 1_200_000] {
+    for count in [
+      0, 1, 20, 21, 22, 44, 45, 63, 64, 65, 255, 256, 1023, 1024, 1025, 16383, 16384, 65535, 65536, 300_000, 1_200_000,
+    ] {
       send(text("SET"), text("random:\(count)"), bytes(count, count))
       send(text("SET"), text("repeated:\(count)"), [UInt8](repeating: 97, count: count))
       send(text("SET"), text("lines:\(count)"), (0..<count).map { UInt8($0 * $0 / 7 % 23 + 97) })
     }
-    for odd in ["007", "-0", "+1", " 1", "1 ", "1.0", "", "-", "99999999999999999999"] { send(text("SET"), text("odd:\(odd)"), text(odd)) }
+    for odd in ["007", "-0", "+1", " 1", "1 ", "1.0", "", "-", "99999999999999999999"] {
+      send(text("SET"), text("odd:\(odd)"), text(odd))
+    }
     send(text("SET"), bytes(300, 1), text("a binary key"))
     send(text("SET"), text("12345"), text("an integer's key"))
     send(text("SET"), text("expiring"), text("x"), text("PXAT"), text("4102444800123"))
@@ -42,12 +47,14 @@ import Testing
     for count in [1, 2, 127, 128, 129, 511, 512, 513, 2000] {
       many("RPUSH", "list:\(count)", (0..<count).map { $0 % 3 == 0 ? text("\($0 * 1000)") : text("element \($0)") })
       many(
-        "HSET", "hash:\(count)", (0..<count).flatMap { [text("field \($0)"), $0 % 2 == 0 ? text("\($0)") : text("value \($0)")] }, width: 2)
+        "HSET", "hash:\(count)",
+        (0..<count).flatMap { [text("field \($0)"), $0 % 2 == 0 ? text("\($0)") : text("value \($0)")] }, width: 2)
       many("SADD", "integers:\(count)", (0..<count).map { text("\(Int64($0) * (count % 2 == 0 ? 70_000 : 3) - 50)") })
       many("SADD", "set:\(count)", (0..<count).map { text("member \($0)") })
       many("SADD", "mixed:\(count)", (0..<count).map { $0 == count - 1 ? text("last") : text("\($0)") })
       many(
-        "ZADD", "zset:\(count)", (0..<count).flatMap { [text("\($0 % 2 == 0 ? Double($0) : Double($0) / 7)"), text("member \($0)")] },
+        "ZADD", "zset:\(count)",
+        (0..<count).flatMap { [text("\($0 % 2 == 0 ? Double($0) : Double($0) / 7)"), text("member \($0)")] },
         width: 2)
     }
     many("SADD", "wide integers", [text("1"), text("100000"), text("10000000000"), text("-10000000000")])
@@ -60,11 +67,14 @@ import Testing
       many("ZADD", "zset of \(count)", [text("1"), long, text("2.5"), random], width: 2)
     }
     let scores = [
-      "0", "-0", "1", "-1", "0.1", "3.14159265358979", "1e300", "-1e-300", "inf", "-inf", "9007199254740992", "9007199254740993",
+      "0", "-0", "1", "-1", "0.1", "3.14159265358979", "1e300", "-1e-300", "inf", "-inf", "9007199254740992",
+      "9007199254740993",
       "4611686018427387904", "1e21", "5e-324", "123456789012345680",
     ]
     many("ZADD", "scores", scores.flatMap { [text($0), text("s\($0)")] }, width: 2)
-    many("ZADD", "many scores", scores.flatMap { [text($0), text("s\($0)" + String(repeating: "x", count: 70))] }, width: 2)
+    many(
+      "ZADD", "many scores", scores.flatMap { [text($0), text("s\($0)" + String(repeating: "x", count: 70))] }, width: 2
+    )
 
     for count in [1, 99, 100, 101, 350] {
       let key = text("stream:\(count)")
@@ -75,8 +85,12 @@ import Testing
       }
       send(text("XGROUP"), text("CREATE"), key, text("all"), text("0"))
       send(text("XGROUP"), text("CREATE"), key, text("none"), text("$"))
-      send(text("XREADGROUP"), text("GROUP"), text("all"), text("zoe"), text("COUNT"), text("40"), text("STREAMS"), key, text(">"))
-      send(text("XREADGROUP"), text("GROUP"), text("all"), text("adam"), text("COUNT"), text("40"), text("STREAMS"), key, text(">"))
+      send(
+        text("XREADGROUP"), text("GROUP"), text("all"), text("zoe"), text("COUNT"), text("40"), text("STREAMS"), key,
+        text(">"))
+      send(
+        text("XREADGROUP"), text("GROUP"), text("all"), text("adam"), text("COUNT"), text("40"), text("STREAMS"), key,
+        text(">"))
       send(text("XACK"), key, text("all"), text("1000-1"))
       send(text("XDEL"), key, text("1000-1"), text("1001-2"))
     }
@@ -106,14 +120,17 @@ import Testing
       Way(configuration: ["save \"\"", "rdbchecksum no"]), Way(configuration: ["save \"\"", "rdbcompression lz4"]),
       Way(configuration: ["save \"\"", "sanitize-dump-payload yes"]),
       Way(configuration: [
-        "save \"\"", "hash-max-listpack-entries 8", "zset-max-listpack-value 16", "set-max-intset-entries 20", "list-max-listpack-size 5",
+        "save \"\"", "hash-max-listpack-entries 8", "zset-max-listpack-value 16", "set-max-intset-entries 20",
+        "list-max-listpack-size 5",
         "stream-node-max-entries 9",
       ]), Way(configuration: ["appendonly yes", "appendfsync always"]),
       Way(configuration: ["appendonly yes", "appendfsync always", "aof-use-rdb-preamble no"]),
     ]
   }
 
-  @Test(arguments: Way.all) func `data at the borders of the encodings cross both ways with equal digests`(way: Way) async throws {
+  @Test(arguments: Way.all) func `data at the borders of the encodings cross both ways with equal digests`(way: Way)
+    async throws
+  {
     let commands = Self.commands()
     for (first, second) in [(ServerProgram.tern, ServerProgram.redis), (.redis, .tern), (.tern, .tern)] {
       if way.isOurs, first == .redis || second == .redis { continue }
@@ -121,7 +138,9 @@ import Testing
       let connection = try await writer.connect(commandTimeout: .seconds(60))
       for command in commands {
         let reply = try await connection.send(command)
-        if reply.isError { Issue.record("\(reply) for \(command.prefix(3).map { String(decoding: $0.prefix(40), as: UTF8.self) })") }
+        if reply.isError {
+          Issue.record("\(reply) for \(command.prefix(3).map { String(decoding: $0.prefix(40), as: UTF8.self) })")
+        }
       }
       if way.isLog {
         _ = try await connection.command("BGREWRITEAOF")

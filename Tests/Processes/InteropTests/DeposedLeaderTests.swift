@@ -13,16 +13,24 @@ import Testing
     for command in [["HSET", "h", "f", "1"], ["SET", "k", "kept"]] { #expect(try await !old.ask(command).isError) }
     for other in others { try await other.waitForTrustOnDisk() }
     try await ServerProcess.kill(others)
-    let tail = [["CLIENT", "DURABILITY", "async"], ["SET", "k", "undone"], ["DEL", "h"], ["WAITAOF", "1", "0", "0"]]
+    let tail = [
+      ["CLIENT", "DURABILITY", "async"], ["SET", "k", "undone"], ["DEL", "h"], ["WAITAOF", "1", "0", "0"],
+    ]
     #expect(try await !old.connect(commandTimeout: .seconds(60)).pipeline(tail).contains { $0.isError })
-    try await replica.wait("the tail", within: .seconds(60)) { try await replica.ask("GET", "k").text == "undone" ? nil : "not yet" }
+    try await replica.wait("the tail", within: .seconds(60)) {
+      try await replica.ask("GET", "k").text == "undone" ? nil : "not yet"
+    }
     if restarts { try await old.kill() } else { old.signal(SIGSTOP) }
     others = [try await others[0].restarted(), try await others[1].restarted()]
-    try await others[0].wait("a leader", within: .seconds(60)) { (try? await others[0].ask("GET", "k").text) == "kept" ? nil : "none" }
+    try await others[0].wait("a leader", within: .seconds(60)) {
+      (try? await others[0].ask("GET", "k").text) == "kept" ? nil : "none"
+    }
     if restarts { old = try await old.restarted() } else { old.signal(SIGCONT) }
 
     for server in [old, replica] {
-      try await server.wait("the old value", within: .seconds(60)) { (try? await server.ask("GET", "k").text) == "kept" ? nil : "another" }
+      try await server.wait("the old value", within: .seconds(60)) {
+        (try? await server.ask("GET", "k").text) == "kept" ? nil : "another"
+      }
       #expect(try await server.ask("HGET", "h", "f").text == "1")
     }
     #expect(try await old.info()["tern_log_cuts"] == "1")

@@ -7,29 +7,44 @@ import Testing
 /// Features of redis-server that production setups rely on, besides its start and its commands.
 @Suite(.long, .serialized, .timeLimit(.minutes(10))) struct DropInTests {
   @Test(arguments: ServerProgram.allCases)
-  func `commands have the names that the configuration gives them, and the data outlive that`(program: ServerProgram) async throws {
-    let renames = ["rename-command FLUSHALL \"\"", "rename-command CONFIG cfg-7f3a", "rename-command SET put", "rename-command GET set"]
-    let server = try await ServerProcess.start(program, configuration: ["appendonly yes", "appendfsync always"] + renames)
+  func `commands have the names that the configuration gives them, and the data outlive that`(program: ServerProgram)
+    async throws
+  {
+    let renames = [
+      "rename-command FLUSHALL \"\"", "rename-command CONFIG cfg-7f3a", "rename-command SET put",
+      "rename-command GET set",
+    ]
+    let server = try await ServerProcess.start(
+      program, configuration: ["appendonly yes", "appendfsync always"] + renames)
     let connection = try await server.connect()
     #expect(try await connection.command("put", "a", "1").text == "OK")
     #expect(try await connection.command("set", "a").text == "1")
     #expect(try await connection.command("CFG-7F3A", "GET", "appendonly").elements?.last?.text == "yes")
     for gone in [["FLUSHALL"], ["CONFIG", "GET", "port"], ["GET", "a"]] {
-      #expect(try await connection.send(gone.map { Array($0.utf8) }).text?.hasPrefix("ERR unknown command '\(gone[0])'") == true)
+      #expect(
+        try await connection.send(gone.map { Array($0.utf8) }).text?.hasPrefix("ERR unknown command '\(gone[0])'")
+          == true)
     }
-    #expect(try await connection.command("COMMAND", "INFO", "flushall", "config").elements?.allSatisfy { $0.elements == nil } == true)
-    #expect(try await connection.command("COMMAND", "INFO", "cfg-7f3a").elements?.first?.elements?.first?.text == "config")
+    #expect(
+      try await connection.command("COMMAND", "INFO", "flushall", "config").elements?.allSatisfy { $0.elements == nil }
+        == true)
+    #expect(
+      try await connection.command("COMMAND", "INFO", "cfg-7f3a").elements?.first?.elements?.first?.text == "config")
     guard program == .tern else { return try await server.kill() }
 
     // Redis logs the new names, and then refuses files with the old ones. Tern always logs the old ones.
     let plain = try await ServerProcess.start(.redis, configuration: ["replicaof 127.0.0.1 \(server.port)"])
     try await plain.waitForLink()
     _ = try await connection.command("put", "b", "2")
-    try await plain.wait("the write", within: .seconds(20)) { try await plain.ask("GET", "b").text == "2" ? nil : "not yet" }
+    try await plain.wait("the write", within: .seconds(20)) {
+      try await plain.ask("GET", "b").text == "2" ? nil : "not yet"
+    }
     let follower = try await ServerProcess.start(.tern, configuration: ["replicaof 127.0.0.1 \(plain.port)"] + renames)
     try await follower.waitForLink()
     _ = try await connection.command("put", "c", "3")
-    try await follower.wait("the write", within: .seconds(20)) { try await follower.ask("set", "c").text == "3" ? nil : "not yet" }
+    try await follower.wait("the write", within: .seconds(20)) {
+      try await follower.ask("set", "c").text == "3" ? nil : "not yet"
+    }
     for process in [plain, follower, server] { try await process.kill() }
     let again = try await server.restarted()
     #expect(try await again.ask("set", "a").text == "1")
@@ -84,7 +99,9 @@ import Testing
         #expect(info["process_id"] == "\(server.pid)")
         return info["run_id"] == runID ? "the old run" : nil
       }
-      try await server.wait("the value", within: .seconds(20)) { try await server.ask("GET", "a").text == "1" ? nil : "it is not there" }
+      try await server.wait("the value", within: .seconds(20)) {
+        try await server.ask("GET", "a").text == "1" ? nil : "it is not there"
+      }
     }
     try await server.kill()
   }
@@ -102,9 +119,12 @@ import Testing
     for isSignalled in [true, false] {
       let child = try ChildProcess(
         executable: try program.path(),
-        arguments: [first.configurationFile, "--key-load-delay", "10000", "--loading-process-events-interval-bytes", "1024"],
+        arguments: [
+          first.configurationFile, "--key-load-delay", "10000", "--loading-process-events-interval-bytes", "1024",
+        ],
         log: directory.file("log"))
-      let connection = try await connectWhenUp(port, isReady: { InfoText(try await $0.command("INFO", "persistence"))["loading"] == "1" })
+      let connection = try await connectWhenUp(
+        port, isReady: { InfoText(try await $0.command("INFO", "persistence"))["loading"] == "1" })
       if !isSignalled {
         #expect(try await connection.send("DBSIZE").text?.hasPrefix("LOADING") == true)
         // Test suites end the delay once they have seen enough.
@@ -124,9 +144,13 @@ import Testing
     let server = try await ServerProcess.start(.tern, configuration: ["logfile crash.log"])
     let connection = try await server.connect()
     await #expect(throws: RedisClientError.self) { try await connection.command("DEBUG", word) }
-    _ = try await waitUntil("the end", within: .seconds(20)) { () -> Attempt<Bool> in server.isRunning ? .missing("it runs") : .done(true) }
+    _ = try await waitUntil("the end", within: .seconds(20)) { () -> Attempt<Bool> in
+      server.isRunning ? .missing("it runs") : .done(true)
+    }
     let log = try String(contentsOfFile: server.directory.file("crash.log"), encoding: .utf8)
-    #expect(log.contains("=== TERN BUG REPORT START") && log.contains("------ STACK TRACE ------") && log.contains("tern-server("))
+    #expect(
+      log.contains("=== TERN BUG REPORT START") && log.contains("------ STACK TRACE ------")
+        && log.contains("tern-server("))
   }
 
   @Test func `a server that does not answer logs the reason, and continues`() async throws {
@@ -142,7 +166,9 @@ import Testing
   }
 
   @Test(arguments: ServerProgram.allCases)
-  func `a replica continues with a partial resync after CLIENT KILL has closed its link`(program: ServerProgram) async throws {
+  func `a replica continues with a partial resync after CLIENT KILL has closed its link`(program: ServerProgram)
+    async throws
+  {
     let primary = try await ServerProcess.start(program)
     let replica = try await ServerProcess.start(program, configuration: ["replicaof 127.0.0.1 \(primary.port)"])
     try await replica.waitForLink()
@@ -170,7 +196,8 @@ import Testing
       let child = try ChildProcess(
         executable: "/bin/sh",
         arguments: [
-          "-c", "NOTIFY_SOCKET=\(directory.file("notify")) exec \"$0\" \"$@\"", try program.path(), "--port", "\(port)", "--dir",
+          "-c", "NOTIFY_SOCKET=\(directory.file("notify")) exec \"$0\" \"$@\"", try program.path(), "--port", "\(port)",
+          "--dir",
           directory.path, "--daemonize", "yes", "--supervised", "systemd",
         ], log: directory.file("log"))
       var told = ""
@@ -218,7 +245,8 @@ import Testing
       let child = try ChildProcess(
         executable: link,
         arguments: [
-          "--port", "\(port)", "--bind", "127.0.0.1", "--dir", directory.path, "--daemonize", "yes", "--pidfile", directory.file("pid"),
+          "--port", "\(port)", "--bind", "127.0.0.1", "--dir", directory.path, "--daemonize", "yes", "--pidfile",
+          directory.file("pid"),
           "--save", "",
         ], log: directory.file("log"))
       #expect(try await child.waitForExit() == .exited(0))
@@ -237,12 +265,15 @@ import Testing
     private let descriptor: Int32
 
     init(_ path: String) throws {
-      descriptor = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_NONBLOCK.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
+      descriptor = socket(
+        AF_UNIX, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_NONBLOCK.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
       var address = sockaddr_un()
       address.sun_family = sa_family_t(AF_UNIX)
       withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: path.utf8.prefix($0.count - 1)) }
       let result = withUnsafePointer(to: &address) { pointer in
-        pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { bind(descriptor, $0, socklen_t(MemoryLayout<sockaddr_un>.size)) }
+        pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+          bind(descriptor, $0, socklen_t(MemoryLayout<sockaddr_un>.size))
+        }
       }
       guard result == 0 else { throw TestFailure("bind: \(String(cString: strerror(errno)))") }
     }

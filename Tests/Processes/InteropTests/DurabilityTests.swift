@@ -6,7 +6,9 @@ import Testing
 
 /// Processes that use each other's files, and WAITAOF between them.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct DurabilityTests {
-  @Test func `a server on the files of another is refused with its pid, and kill -9 leaves nothing in the way`() async throws {
+  @Test func `a server on the files of another is refused with its pid, and kill -9 leaves nothing in the way`()
+    async throws
+  {
     let first = try await ServerProcess.start(.tern, configuration: ["appendonly yes", "appendfsync always"])
     _ = try await first.ask("SET", "a", "1")
     let failure = try await #require(throws: TestFailure.self) {
@@ -72,7 +74,9 @@ import Testing
     try await replica.follow(primary.port)
     try await silent.follow(primary.port)
     // The file that follows the full sync is synced whatever `appendfsync` is, so it must not contain the write.
-    for field in ["aof_rewrite_scheduled", "aof_rewrite_in_progress"] { try await replica.waitForInfo(field, "0", section: "persistence") }
+    for field in ["aof_rewrite_scheduled", "aof_rewrite_in_progress"] {
+      try await replica.waitForInfo(field, "0", section: "persistence")
+    }
     let client = try await primary.connect(commandTimeout: .seconds(20))
     _ = try await client.command("INCR", "a")
     // Nothing is synced there, and Redis 7.0 does not report it.

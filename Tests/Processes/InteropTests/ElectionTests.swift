@@ -18,7 +18,8 @@ import Testing
       var strange: [String] = []
       /// Feeds that were opened.
       var opened = 0
-      /// Consecutive refusals, by node: it adopted another history by a full sync, and its log does not contain the position.
+      /// Consecutive refusals, by node: it adopted another history by a full sync, and its log does not contain the
+      /// position.
       var refusals: [Int: Int] = [:]
     }
     let state = Mutex(State())
@@ -57,8 +58,12 @@ import Testing
   /// Compares the outcomes that writers saw with the data.
   private func expectKept(_ told: WriteOutcomes.Told, _ list: [String]) {
     let held = Set(list)
-    #expect(list.count == held.count, "there twice: \(Dictionary(grouping: list) { $0 }.filter { $1.count > 1 }.keys.sorted())")
-    #expect(told.acknowledged.subtracting(held).isEmpty, "acknowledged, and lost: \(told.acknowledged.subtracting(held).sorted())")
+    #expect(
+      list.count == held.count,
+      "there twice: \(Dictionary(grouping: list) { $0 }.filter { $1.count > 1 }.keys.sorted())")
+    #expect(
+      told.acknowledged.subtracting(held).isEmpty,
+      "acknowledged, and lost: \(told.acknowledged.subtracting(held).sorted())")
     let applied = told.refused.union(told.cancelled).intersection(held)
     #expect(applied.isEmpty, "said not to be applied, and there: \(applied.sorted())")
     #expect(told.strange.isEmpty)
@@ -142,7 +147,10 @@ import Testing
     throw TestFailure("no feed tells of what was just written")
   }
 
-  @Test func `a change feed delivers every change once, after kill -9 of the leader, after a handover, and on another node`() async throws {
+  @Test
+  func `a change feed delivers every change once, after kill -9 of the leader, after a handover, and on another node`()
+    async throws
+  {
     let trio = try await NodeTrio(isFirstKillable: true)
     _ = try await trio.leader()
     let outcomes = WriteOutcomes()
@@ -172,12 +180,15 @@ import Testing
       let (written, told) = (outcomes.all.acknowledged.count, following.seen.values.count)
       _ = try await waitUntil("writes without member \(leader)", within: .seconds(60)) { () -> Attempt<Bool> in
         let count = outcomes.all.acknowledged.count - written
-        return count > 20 ? .done(true) : .missing("\(count) writes; the first member's log ends with \(trio.log.suffix(3000))")
+        return count > 20
+          ? .done(true) : .missing("\(count) writes; the first member's log ends with \(trio.log.suffix(3000))")
       }
-      // The one node that was left may have had to take over the leader's history by a full sync: then this one has the place.
+      // The one node that was left may have had to take over the leader's history by a full sync: then this one has the
+      // place.
       try await trio.start(leader)
       let seen = following.seen
-      let goesOn = try await waitUntil("changes behind the end of member \(leader)", within: .seconds(60)) { () -> Attempt<Bool> in
+      let goesOn = try await waitUntil("changes behind the end of member \(leader)", within: .seconds(60)) {
+        () -> Attempt<Bool> in
         if seen.isLost { return .done(false) }
         let count = seen.values.count - told
         return count > 20 ? .done(true) : .missing("\(count) changes; \(seen.state.withLock { $0.strange })")
@@ -185,7 +196,8 @@ import Testing
       if goesOn {
         if leader == 0 { kills += 1 } else { handovers += 1 }
       } else {
-        // There were elections enough for both nodes of this process to be synced in full: `tooOld` is right. Once more.
+        // There were elections enough for both nodes of this process to be synced in full: `tooOld` is right. Once
+        // more.
         await following.end()
         all.append(try await begin(trio, outcomes))
       }
@@ -199,7 +211,8 @@ import Testing
     _ = try await waitUntil("the last change", within: .seconds(60)) { () -> Attempt<Bool> in
       let state = seen.state.withLock { $0 }
       return state.values.contains(last)
-        ? .done(true) : .missing("\(state.values.count) changes, and not '\(last)'; refusals \(state.refusals); \(state.strange)")
+        ? .done(true)
+        : .missing("\(state.values.count) changes, and not '\(last)'; refusals \(state.refusals); \(state.strange)")
     }
     await following.end()
     let list = try await list(trio)
@@ -207,8 +220,12 @@ import Testing
     for following in all {
       let values = following.seen.values
       let wanted = list.drop { $0 != following.start }.dropFirst().prefix(values.count)
-      let differences = zip(values, wanted).enumerated().filter { $1.0 != $1.1 }.prefix(3).map { "\($0): \($1.0) for \($1.1)" }
-      #expect(values.count == wanted.count && differences.isEmpty, "\(values.count) changes of \(wanted.count): \(differences)")
+      let differences = zip(values, wanted).enumerated().filter { $1.0 != $1.1 }.prefix(3).map {
+        "\($0): \($1.0) for \($1.1)"
+      }
+      #expect(
+        values.count == wanted.count && differences.isEmpty,
+        "\(values.count) changes of \(wanted.count): \(differences)")
       #expect(following.seen.state.withLock { $0.strange }.isEmpty)
     }
     // Everything before that value in the list must have been delivered, and that includes all acknowledged values.
@@ -278,8 +295,8 @@ import Testing
       _ = await task.value
     }
 
-    // The leader has the write but does not answer: the caller learns at once that the outcome is unknown. Whether the write was sent
-    // before the cancellation depends on the machine.
+    // The leader has the write but does not answer: the caller learns at once that the outcome is unknown. Whether the
+    // write was sent before the cancellation depends on the machine.
     for i in 0..<50 where outcomes.all.unknown.allSatisfy({ !$0.hasPrefix("sent-") }) {
       let n = try await trio.leader()
       let leader = try #require(trio[n])

@@ -20,7 +20,9 @@ final class EmbeddedCluster {
   ///   - room: the greatest number of nodes; `members` by default
   ///   - password: for all nodes and their sentinels
   ///   - lines: further directives
-  init(_ durability: String, members: Int = 3, room: Int? = nil, password: String? = nil, lines: [String] = []) async throws {
+  init(_ durability: String, members: Int = 3, room: Int? = nil, password: String? = nil, lines: [String] = [])
+    async throws
+  {
     let count = room ?? members
     let first = try FreePorts.consecutive(count * 2)
     ports = Array(first..<first + count)
@@ -41,8 +43,10 @@ final class EmbeddedCluster {
   /// The configuration of a node as one of `count` members.
   func membership(_ n: Int, of count: Int) -> [String] {
     [
-      "tern-durability \(durability)", "tern-cluster mymaster", "tern-members " + ports.prefix(count).map(Self.name).joined(separator: " "),
-      "tern-sentinel-port \(ports[n] + ports.count)", "tern-sentinel-down-after 2500", "tern-sentinel-failover-timeout 10000",
+      "tern-durability \(durability)", "tern-cluster mymaster",
+      "tern-members " + ports.prefix(count).map(Self.name).joined(separator: " "),
+      "tern-sentinel-port \(ports[n] + ports.count)", "tern-sentinel-down-after 2500",
+      "tern-sentinel-failover-timeout 10000",
     ]
   }
 
@@ -51,7 +55,9 @@ final class EmbeddedCluster {
     let started = try await withThrowingTaskGroup(of: ServerProcess.self) { group in
       for n in places {
         let (port, configuration, password) = (ports[n], Self.files + lines + membership(n, of: count), password)
-        group.addTask { try await ServerProcess.start(.tern, configuration: configuration, password: password, port: port) }
+        group.addTask {
+          try await ServerProcess.start(.tern, configuration: configuration, password: password, port: port)
+        }
       }
       var started: [ServerProcess] = []
       for try await server in group { started.append(server) }
@@ -68,12 +74,15 @@ final class EmbeddedCluster {
       : try await nodes[n].restarted()
   }
 
-  /// Writes through the current leader until a majority has the write, and returns the leader's index. The leader is looked up each time:
-  /// on a busy machine an election may follow at any moment, and a write that it refuses is not an error.
+  /// Writes through the current leader until a majority has the write, and returns the leader's index. The leader is
+  /// looked up each time: on a busy machine an election may follow at any moment, and a write that it refuses is not an
+  /// error.
   @discardableResult
   func write(_ key: String, _ value: String) async throws -> Int {
     var leader = 0
-    try await (nodes.first(where: \.isRunning) ?? nodes[0]).wait("an acknowledged write of \(key)", within: .seconds(60)) {
+    try await (nodes.first(where: \.isRunning) ?? nodes[0]).wait(
+      "an acknowledged write of \(key)", within: .seconds(60)
+    ) {
       leader = try await self.settle()
       let connection = try await self.nodes[leader].connect(commandTimeout: .seconds(15))
       let reply = try await connection.send("SET", key, value)
@@ -133,13 +142,16 @@ final class EmbeddedCluster {
         let reply = try await self.askSentinel(n, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")
         named.insert(Int(reply.elements?.last?.text ?? "") ?? 0)
       }
-      guard named.count == 1, let port = named.first, let at = self.ports.firstIndex(of: port), self.nodes[at].isRunning else {
+      guard named.count == 1, let port = named.first, let at = self.ports.firstIndex(of: port), self.nodes[at].isRunning
+      else {
         return "the sentinels name \(named)"
       }
       for node in running {
         let info = try await node.info()
         if node.port == port {
-          guard info["role"] == "master", info["connected_slaves"] == "\(running.count - 1)" else { return "leader: \(info.text)" }
+          guard info["role"] == "master", info["connected_slaves"] == "\(running.count - 1)" else {
+            return "leader: \(info.text)"
+          }
         } else if info["master_port"] != "\(port)" || info["master_link_status"] != "up" {
           return "\(node.port): \(info.text)"
         }

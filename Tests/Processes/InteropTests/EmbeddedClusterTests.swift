@@ -6,7 +6,9 @@ import Testing
 /// Three processes that each run a node with its sentinel, and nothing else.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct EmbeddedClusterTests {
   @Test(arguments: ["async", "quorum"])
-  func `three empty processes become a cluster that survives a kill of its leader, and of all processes`(durability: String) async throws {
+  func `three empty processes become a cluster that survives a kill of its leader, and of all processes`(
+    durability: String
+  ) async throws {
     let trio = try await EmbeddedCluster(durability)
     let first = try await trio.write("a", "1")
     let reason = durability == "async" ? "this node leads: first start, no member has data" : "is elected for epoch"
@@ -32,7 +34,9 @@ import Testing
   }
 
   @Test(arguments: ["async", "quorum"])
-  func `a leader that comes back with an empty disk is passed by, and gets the data of the others`(durability: String) async throws {
+  func `a leader that comes back with an empty disk is passed by, and gets the data of the others`(durability: String)
+    async throws
+  {
     let trio = try await EmbeddedCluster(durability)
     let leader = try await trio.write("a", "1")
     try await trio.nodes[leader].kill()
@@ -75,7 +79,9 @@ import Testing
   }
 
   @Test(arguments: ["async", "quorum"])
-  func `with a password, the nodes and their sentinels elect as usual, and refuse other clients`(durability: String) async throws {
+  func `with a password, the nodes and their sentinels elect as usual, and refuse other clients`(durability: String)
+    async throws
+  {
     let trio = try await EmbeddedCluster(durability, password: "password")
     let leader = try await trio.write("a", "1")
     for endpoint in [trio.nodes[leader].endpoint, trio.sentinel(leader)] {

@@ -46,7 +46,9 @@ final class FakePrimary: Sendable {
     return FakePrimary(port: port, listener: listener, counter: counter)
   }
 
-  static func send(_ channel: any Channel, _ bytes: [UInt8]) { channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil) }
+  static func send(_ channel: any Channel, _ bytes: [UInt8]) {
+    channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil)
+  }
   static func send(_ channel: any Channel, _ text: String) { send(channel, Array(text.utf8)) }
 
   private final class Handler: ChannelInboundHandler {

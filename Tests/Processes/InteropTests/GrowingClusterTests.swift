@@ -7,7 +7,9 @@ import Testing
 /// Clusters that grow as the articles about them say, from a single node that has data already.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct GrowingClusterTests {
   @Test(arguments: ["async", "quorum"])
-  func `one node becomes three members, and five, two die, and no acknowledged write is lost`(durability: String) async throws {
+  func `one node becomes three members, and five, two die, and no acknowledged write is lost`(durability: String)
+    async throws
+  {
     let isQuorum = durability == "quorum"
     let cluster = try await EmbeddedCluster(durability, members: 0, room: 5)
     // Without a quorum it is an ordinary node; with one, a single node is already a cluster.
@@ -42,7 +44,8 @@ import Testing
     try await expectFive(cluster, isQuorum)
     try await writer.expectMore(cluster)
 
-    // Removes one of the first three and one of the later two: the rest could not continue if the later ones did not count.
+    // Removes one of the first three and one of the later two: the rest could not continue if the later ones did not
+    // count.
     let first = try await cluster.settle()
     try await cluster.nodes[first].kill()
     writer.copies = 3
@@ -64,7 +67,8 @@ import Testing
   }
 
   @Test(arguments: ["async", "quorum"])
-  func `new members that have no data yet do not take over from the node that has them`(durability: String) async throws {
+  func `new members that have no data yet do not take over from the node that has them`(durability: String) async throws
+  {
     let cluster = try await EmbeddedCluster(durability, members: 0, room: 3)
     // A plain node that gives its replicas nothing for as long as this takes.
     let lines = EmbeddedCluster.files + ["repl-diskless-sync-delay 600"]
@@ -82,7 +86,10 @@ import Testing
     // It is away for longer than it takes to elect another.
     try await cluster.nodes[0].kill()
     try await cluster.nodes[1].wait("a refusal", within: .seconds(60)) {
-      if cluster.nodes[1...].contains(where: { $0.log.contains("is empty and has never been in sync with its master") }) { return nil }
+      if cluster.nodes[1...].contains(where: { $0.log.contains("is empty and has never been in sync with its master") })
+      {
+        return nil
+      }
       let reason: String = try await cluster.nodes[1].info()["tern_cluster_wait"]
       return durability == "quorum" && reason.contains("members answered and are trusted") ? nil : reason
     }
@@ -201,7 +208,9 @@ private final class CountingWriter: Sendable {
   /// Some more are acknowledged from here on.
   func expectMore(_ cluster: EmbeddedCluster) async throws {
     let before = shared.state.withLock { $0.acknowledged.count }
-    try await (cluster.nodes.first(where: \.isRunning) ?? cluster.nodes[0]).wait("acknowledged writes", within: .seconds(60)) {
+    try await (cluster.nodes.first(where: \.isRunning) ?? cluster.nodes[0]).wait(
+      "acknowledged writes", within: .seconds(60)
+    ) {
       let count = shared.state.withLock { $0.acknowledged.count }
       return count >= before + 10 ? nil : "\(count - before)"
     }

@@ -19,14 +19,16 @@ import Testing
     init(_ program: ServerProgram) async throws {
       nodes.append(try await ServerProcess.start(program, configuration: ["save ''"]))
       for _ in 0..<2 {
-        nodes.append(try await ServerProcess.start(program, configuration: ["save ''", "replicaof 127.0.0.1 \(nodes[0].port)"]))
+        nodes.append(
+          try await ServerProcess.start(program, configuration: ["save ''", "replicaof 127.0.0.1 \(nodes[0].port)"]))
       }
       for _ in 0..<3 {
         sentinels.append(
           try await ServerProcess.start(
             .tern, as: .sentinel,
             configuration: [
-              "sentinel monitor mymaster 127.0.0.1 \(nodes[0].port) 2", "sentinel down-after-milliseconds mymaster 3000",
+              "sentinel monitor mymaster 127.0.0.1 \(nodes[0].port) 2",
+              "sentinel down-after-milliseconds mymaster 3000",
               "sentinel failover-timeout mymaster 10000",
             ]))
       }
@@ -118,7 +120,8 @@ import Testing
     try await waitForWrites(on: primary)
     stop.set()
     let written = await acknowledged
-    let kept = Set((try await primary.ask("LRANGE", "written", "0", "-1").elements ?? []).compactMap { $0.text.flatMap(Int.init) })
+    let kept = Set(
+      (try await primary.ask("LRANGE", "written", "0", "-1").elements ?? []).compactMap { $0.text.flatMap(Int.init) })
     #expect(written.count > 10)
     #expect(written.filter { !kept.contains($0) } == [])
     #expect(!cluster.sentinels.contains { $0.log.contains("+sdown master mymaster 127.0.0.1 \(old)") })

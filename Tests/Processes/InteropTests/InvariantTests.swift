@@ -30,19 +30,34 @@ import Testing
   }
 
   @Test func `a violation in a killed process fails the run`() async {
-    await #expect(processExitsWith: .success) { _ = try await InvariantTests.run("true", BuildProducts.path("tern-violator")) }
-    await #expect(processExitsWith: .exitCode(1)) { _ = try await InvariantTests.run(BuildProducts.path("tern-violator")) }
+    await #expect(processExitsWith: .success) {
+      _ = try await InvariantTests.run("true", BuildProducts.path("tern-violator"))
+    }
+    await #expect(processExitsWith: .exitCode(1)) {
+      _ = try await InvariantTests.run(BuildProducts.path("tern-violator"))
+    }
   }
 
   @Test(arguments: [
-    ("bash", #". "$0/Tests/Scripts/phases.sh"; quietly() { "$1" 2>/dev/null || true; }; phase a quietly "$1"; exit "$status""#),
-    ("python3", "import sys; sys.path.append(sys.argv[1] + '/Benchmarks/Scripts'); import servers; servers.spawn(sys.argv[2:]).wait()"),
+    (
+      "bash",
+      #". "$0/Tests/Scripts/phases.sh"; quietly() { "$1" 2>/dev/null || true; }; phase a quietly "$1"; exit "$status""#
+    ),
+    (
+      "python3",
+      """
+      import sys; sys.path.append(sys.argv[1] + '/Benchmarks/Scripts'); import servers; \
+      servers.spawn(sys.argv[2:]).wait()
+      """
+    ),
   ])
   func `a violation in a killed process fails a script`(interpreter: String, script: String) async throws {
     guard Programs.find(interpreter) != nil else { try Programs.endTest(lacking: interpreter) }
     for (program, violates) in [("true", false), (try BuildProducts.path("tern-violator"), true)] {
       let result = try await Self.run("-u", "TERN_PHASES", interpreter, "-c", script, Repository.root.path, program)
-      #expect(result.succeeded != violates && result.output.contains("\"planted\" does not hold") == violates, "\(result.output)")
+      #expect(
+        result.succeeded != violates && result.output.contains("\"planted\" does not hold") == violates,
+        "\(result.output)")
     }
   }
 

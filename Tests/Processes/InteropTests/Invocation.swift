@@ -18,11 +18,14 @@ struct Invocation: Sendable {
     try input.write(toFile: folder + "/input", atomically: true, encoding: .utf8)
     let script = "cd \"$1\" && shift && exec \"$0\" \"$@\" < \(folder)/input 2> \(folder)/errors"
     let child = try ChildProcess(
-      executable: "/bin/sh", arguments: ["-c", script, try program.path(), directory.path] + arguments, log: folder + "/output")
+      executable: "/bin/sh", arguments: ["-c", script, try program.path(), directory.path] + arguments,
+      log: folder + "/output")
     let status = await child.waitForExit(within: limit)
     if status == nil { await child.terminate(grace: .zero) }
     func text(_ name: String) -> String { (try? String(contentsOfFile: folder + "/" + name, encoding: .utf8)) ?? "" }
-    guard let status else { throw TestFailure("\(program.rawValue) \(arguments) did not end:\n\(text("output"))\(text("errors"))") }
+    guard let status else {
+      throw TestFailure("\(program.rawValue) \(arguments) did not end:\n\(text("output"))\(text("errors"))")
+    }
     return Invocation(status: status, output: text("output"), errors: text("errors"))
   }
 

@@ -4,8 +4,9 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// Programs that are members of a quorum, each with its sentinel. Their own tasks write through the Swift API: with closures
-/// (`write(durability: .quorum)`), which succeed on the leader, and through `leader`, which works on every node.
+/// Programs that are members of a quorum, each with its sentinel. Their own tasks write through the Swift API: with
+/// closures (`write(durability: .quorum)`), which succeed on the leader, and through `leader`, which works on every
+/// node.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct KilledLeaderTests {
   private func makeMembers() async throws -> [MemberProcess] {
     let first = try FreePorts.consecutive(6)
@@ -14,8 +15,10 @@ import Testing
       try MemberProcess(
         name: "m\(number)", port: port,
         configuration: [
-          "tern-cluster trio", "tern-members " + ports.map { "127.0.0.1:\($0)" }.joined(separator: " "), "tern-durability quorum",
-          "tern-sentinel-port \(port + 3)", "tern-sentinel-down-after 2500", "tern-sentinel-failover-timeout 10000", "save ''",
+          "tern-cluster trio", "tern-members " + ports.map { "127.0.0.1:\($0)" }.joined(separator: " "),
+          "tern-durability quorum",
+          "tern-sentinel-port \(port + 3)", "tern-sentinel-down-after 2500", "tern-sentinel-failover-timeout 10000",
+          "save ''",
           "appendonly yes", "repl-diskless-sync-delay 0",
         ])
     }
@@ -47,13 +50,15 @@ import Testing
     for member in members where member.isRunning { try member.listen() }
     let before = members.map(closures)
     return try await wait("a leader whose closures succeed", members) {
-      for (number, member) in members.enumerated() where member.isRunning && closures(member) > before[number] { return .done(number) }
+      for (number, member) in members.enumerated() where member.isRunning && closures(member) > before[number] {
+        return .done(number)
+      }
       return .missing("none has succeeded since")
     }
   }
 
-  /// If a leader dies before the others have caught up, no election is possible until it returns, because no other member has everything
-  /// that it acknowledged.
+  /// If a leader dies before the others have caught up, no election is possible until it returns, because no other
+  /// member has everything that it acknowledged.
   private func waitForTrust(in members: [MemberProcess]) async throws {
     _ = try await wait("members that vouch for their data", members) { () -> Attempt<Bool> in
       for member in members {
@@ -72,7 +77,8 @@ import Testing
     for member in members { try begin(member) }
     var leaders: Set<Int> = []
     var hasLostAnswers = false
-    // The leader may change between two of these steps. Then perhaps no call was waiting for an answer, and the round is repeated.
+    // The leader may change between two of these steps. Then perhaps no call was waiting for an answer, and the round
+    // is repeated.
     for round in 0..<8 where round < 2 || !hasLostAnswers || leaders.count < 2 {
       try await waitForTrust(in: members)
       let leader = try await findLeader(of: members)
@@ -88,7 +94,11 @@ import Testing
         try await Task.sleep(for: .milliseconds(20))
         for (number, known) in zip(others, before) {
           try members[number].listen()
-          isSent = isSent || members[number].ledger.pending.contains { $0.value.client.hasSuffix("-writer") && !known.contains($0.key) }
+          isSent =
+            isSent
+            || members[number].ledger.pending.contains {
+              $0.value.client.hasSuffix("-writer") && !known.contains($0.key)
+            }
         }
       }
       if isSent { hasLostAnswers = true }
@@ -111,7 +121,8 @@ import Testing
     let held = try await wait("the leader's answer", members) { () -> Attempt<Set<String>> in
       var answers: [String] = []
       for member in members {
-        let reply = try? await RedisConnection.connect(to: .loopback(member.port), commandTimeout: .seconds(15)).send("SMEMBERS", "added")
+        let reply = try? await RedisConnection.connect(to: .loopback(member.port), commandTimeout: .seconds(15)).send(
+          "SMEMBERS", "added")
         // A follower of a quorum answers with an error.
         if let reply, !reply.isError, let elements = reply.elements { return .done(Set(elements.compactMap(\.text))) }
         answers.append(reply?.text ?? "none")
@@ -121,12 +132,14 @@ import Testing
     let ledgers = members.map(\.ledger)
     let acknowledged = ledgers.reduce(into: Set<String>()) { $0.formUnion($1.acknowledged) }
     let refused = ledgers.reduce(into: Set<String>()) { $0.formUnion($1.refused) }
-    #expect(acknowledged.subtracting(held).isEmpty, "acknowledged, and lost: \(acknowledged.subtracting(held).sorted())")
+    #expect(
+      acknowledged.subtracting(held).isEmpty, "acknowledged, and lost: \(acknowledged.subtracting(held).sorted())")
     #expect(refused.isDisjoint(with: held), "said not to be applied, and there: \(refused.intersection(held).sorted())")
     #expect(ledgers.flatMap(\.complaints).isEmpty)
     // Each case occurred, and where it should.
     #expect(acknowledged.count > 50 && !refused.isEmpty && hasLostAnswers && leaders.count > 1)
-    let codes = ledgers.reduce(into: [String: Set<String>]()) { all, ledger in all.merge(ledger.codes) { $0.union($1) } }
+    let codes = ledgers.reduce(into: [String: Set<String>]()) { all, ledger in all.merge(ledger.codes) { $0.union($1) }
+    }
     #expect(codes.contains { $0.key.hasSuffix("-closures") && $0.value.contains("readOnly") }, "\(codes)")
     for member in members { try await member.kill() }
   }

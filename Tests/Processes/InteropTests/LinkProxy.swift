@@ -36,10 +36,14 @@ final class LinkProxy: Sendable {
         return ClientBootstrap(group: accepted.eventLoop)
           .channelOption(.autoRead, value: false)
           .channelInitializer { upstream in
-            upstream.eventLoop.makeCompletedFuture { try upstream.pipeline.syncOperations.addHandler(Relay(to: accepted, transcript)) }
+            upstream.eventLoop.makeCompletedFuture {
+              try upstream.pipeline.syncOperations.addHandler(Relay(to: accepted, transcript))
+            }
           }
           .connect(host: "127.0.0.1", port: target)
-          .flatMapThrowing { upstream in try accepted.pipeline.syncOperations.addHandler(Relay(to: upstream, transcript)) }
+          .flatMapThrowing { upstream in
+            try accepted.pipeline.syncOperations.addHandler(Relay(to: upstream, transcript))
+          }
       }
     let (port, listener) = try await bootstrap.listenOnFreePort()
     return LinkProxy(port: port, listener: listener, links: links)

@@ -13,7 +13,9 @@ import Testing
     ])
     var info: InfoFields = InfoFields(replies.last?.text ?? "")
     #expect(info["aof_enabled"] == "1" && info["aof_rewrite_in_progress"] == "1")
-    while info["aof_rewrite_in_progress"] != "0" || info["aof_rewrite_scheduled"] != "0" { info = try await server.info("persistence") }
+    while info["aof_rewrite_in_progress"] != "0" || info["aof_rewrite_scheduled"] != "0" {
+      info = try await server.info("persistence")
+    }
     try await server.kill()
     server = try await server.restarted(configuration: ["appendonly yes"])
     #expect(try await server.ask("DBSIZE") == .integer(100_000))

@@ -2,7 +2,8 @@ import Foundation
 import SampleSupport
 import TestSupport
 
-/// A `tern-member` (see Tests/Processes/Member): a node whose own tasks write and read through the Swift API, and report the outcomes.
+/// A `tern-member` (see Tests/Processes/Member): a node whose own tasks write and read through the Swift API, and
+/// report the outcomes.
 final class MemberProcess {
   let name: String
   let port: Int
@@ -19,7 +20,8 @@ final class MemberProcess {
     self.port = port
     directory = try TemporaryDirectory()
     let lines = ["port \(port)", "bind 127.0.0.1", "dir \"\(directory.path)\""] + configuration
-    try lines.joined(separator: "\n").appending("\n").write(toFile: directory.file("member.conf"), atomically: true, encoding: .utf8)
+    try lines.joined(separator: "\n").appending("\n").write(
+      toFile: directory.file("member.conf"), atomically: true, encoding: .utf8)
   }
 
   /// May be called again after `kill`; the files are kept.
@@ -37,7 +39,8 @@ final class MemberProcess {
     child = try ChildProcess(
       executable: "/bin/sh",
       arguments: [
-        "-c", #"exec "$0" "$1" "$2" <"$3""#, try BuildProducts.path("tern-member"), directory.file("member.conf"), name, pipe,
+        "-c", #"exec "$0" "$1" "$2" <"$3""#, try BuildProducts.path("tern-member"), directory.file("member.conf"), name,
+        pipe,
       ], log: directory.file("log"))
   }
 
@@ -70,7 +73,9 @@ final class MemberProcess {
   /// The lines that are not operations: its log.
   var log: String {
     let text = (try? String(contentsOfFile: directory.file("log"), encoding: .utf8)) ?? ""
-    let lines = text.split(separator: "\n").filter { !$0.hasPrefix("begin ") && !$0.hasPrefix("end ") && !$0.hasPrefix("error ") }
+    let lines = text.split(separator: "\n").filter {
+      !$0.hasPrefix("begin ") && !$0.hasPrefix("end ") && !$0.hasPrefix("error ")
+    }
     return "\(name):\n\(lines.suffix(40).joined(separator: "\n"))\n"
   }
 }

@@ -4,7 +4,8 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// A group that grows from three members to five, loses two, and continues with three, with separate sentinels and a writer that counts.
+/// A group that grows from three members to five, loses two, and continues with three, with separate sentinels and a
+/// writer that counts.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct MembershipTests {
   private struct Group {
     var nodes: [ServerProcess] = []
@@ -21,7 +22,9 @@ import Testing
     init() async throws {
       let first = try FreePorts.consecutive(3)
       let ports = (0..<3).map { first + $0 }
-      for port in ports { nodes.append(try await ServerProcess.start(.tern, configuration: Self.lines(ports), port: port)) }
+      for port in ports {
+        nodes.append(try await ServerProcess.start(.tern, configuration: Self.lines(ports), port: port))
+      }
       for _ in 0..<3 {
         sentinels.append(
           try await ServerProcess.start(
@@ -33,7 +36,8 @@ import Testing
       }
     }
 
-    /// The node that acknowledges writes, once all living members follow it. A member that missed the election causes another one.
+    /// The node that acknowledges writes, once all living members follow it. A member that missed the election causes
+    /// another one.
     func leader() async throws -> ServerProcess {
       var found: ServerProcess?
       let living: [ServerProcess] = nodes.filter(\.isRunning)
@@ -53,7 +57,8 @@ import Testing
       return try #require(found)
     }
 
-    /// Sends a command to the leader until the reply is accepted. On a busy machine the leader can change at any moment.
+    /// Sends a command to the leader until the reply is accepted. On a busy machine the leader can change at any
+    /// moment.
     func order(_ what: String, _ attempt: (ServerProcess) async throws -> String?) async throws {
       try await sentinels[0].wait(what, within: .seconds(120)) { try await attempt(try await leader()) }
     }
@@ -83,12 +88,15 @@ import Testing
 
     /// Appends the numbers that follow the list's last one. A write whose outcome is unknown is not applied twice.
     func write(upTo count: Int) async throws {
-      let append = "if redis.call('LLEN', KEYS[1]) == tonumber(ARGV[1]) then redis.call('RPUSH', KEYS[1], ARGV[1]) end return 1"
+      let append =
+        "if redis.call('LLEN', KEYS[1]) == tonumber(ARGV[1]) then redis.call('RPUSH', KEYS[1], ARGV[1]) end return 1"
       var next: Int = count - 50
       try await order("\(count) writes") { leader in
         let connection = try await leader.connect(commandTimeout: .seconds(10))
         while next < count {
-          guard let reply = try? await connection.command("EVAL", append, "1", "written", "\(next)") else { return "no reply" }
+          guard let reply = try? await connection.command("EVAL", append, "1", "written", "\(next)") else {
+            return "no reply"
+          }
           guard reply.integerValue == 1 else { return "\(reply)" }
           next += 1
         }

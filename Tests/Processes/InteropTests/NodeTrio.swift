@@ -4,8 +4,8 @@ import Synchronization
 import Tern
 import TestSupport
 
-/// Three members of a quorum, each with its sentinel. They are nodes in this process, except that the first may be a separate process,
-/// which can be killed.
+/// Three members of a quorum, each with its sentinel. They are nodes in this process, except that the first may be a
+/// separate process, which can be killed.
 final class NodeTrio: Sendable {
   private struct State {
     var process: ServerProcess?
@@ -18,7 +18,8 @@ final class NodeTrio: Sendable {
   private let certificates: TestCertificates?
   private let state = Mutex(State())
 
-  /// - Parameter certificates: for connections with TLS; there is one named `server`, for `localhost`. Not with `isFirstKillable`.
+  /// - Parameter certificates: for connections with TLS; there is one named `server`, for `localhost`. Not with
+  ///   `isFirstKillable`.
   init(isFirstKillable: Bool, _ certificates: TestCertificates? = nil) async throws {
     self.certificates = certificates
     let first = try FreePorts.consecutive(6)
@@ -57,7 +58,8 @@ final class NodeTrio: Sendable {
       text: "repl-diskless-sync-delay 0")
     if let certificates {
       configuration.tls = .init(
-        certificate: certificates.certificate("server"), key: certificates.key("server"), authority: certificates.authority)
+        certificate: certificates.certificate("server"), key: certificates.key("server"),
+        authority: certificates.authority)
       configuration.tls?.nameCheck = .always
     }
     let node = try Tern.Node(configuration: configuration)
@@ -68,9 +70,11 @@ final class NodeTrio: Sendable {
   private var members: [String] { ports.map { "\(certificates == nil ? "127.0.0.1" : "localhost"):\($0)" } }
   private var processLines: [String] {
     [
-      "tern-cluster trio", "tern-members " + members.joined(separator: " "), "tern-durability quorum", "tern-sentinel-port \(ports[0] + 3)",
+      "tern-cluster trio", "tern-members " + members.joined(separator: " "), "tern-durability quorum",
+      "tern-sentinel-port \(ports[0] + 3)",
       "tern-sentinel-down-after 2500", "tern-sentinel-failover-timeout 10000", "save ''", "appendonly yes",
-      // Among members with equal data the priority decides, and then the run id. With a high run id this one would never lead.
+      // Among members with equal data the priority decides, and then the run id. With a high run id this one would
+      // never lead.
       "replica-priority 10",
     ]
   }
@@ -92,7 +96,8 @@ final class NodeTrio: Sendable {
     for n in 0..<3 { try await stop(n) }
   }
 
-  /// The leader, once all running nodes agree and have caught up, so that any of them may stop. Another election may follow at any moment.
+  /// The leader, once all running nodes agree and have caught up, so that any of them may stop. Another election may
+  /// follow at any moment.
   func leader() async throws -> Int {
     try await waitUntil("one leader", within: .seconds(60)) { () -> Attempt<Int> in
       var named: Set<Int> = []
@@ -111,10 +116,14 @@ final class NodeTrio: Sendable {
         let info = try await process.info()
         let isLeader = info["role"] == "master"
         // After a kill it may lack acknowledged data, and counts again only when it has caught up.
-        guard info["tern_trusted"] == "1", isLeader || info["master_link_status"] == "up" else { return .missing(info.text) }
+        guard info["tern_trusted"] == "1", isLeader || info["master_link_status"] == "up" else {
+          return .missing(info.text)
+        }
         named.insert(isLeader ? process.port : Int(info["master_port"]) ?? 0)
       }
-      guard named.count == 1, let port = named.first, let n = self.ports.firstIndex(of: port) else { return .missing("\(named)") }
+      guard named.count == 1, let port = named.first, let n = self.ports.firstIndex(of: port) else {
+        return .missing("\(named)")
+      }
       return .done(n)
     }
   }

@@ -18,7 +18,9 @@ import Testing
     try await ServerProcess.start(.tern, configuration: ["dir \(directory.path)"], in: directory)
   }
 
-  private func startMember(_ directory: TemporaryDirectory, on port: Int, joining ports: [Int]) async throws -> ServerProcess {
+  private func startMember(_ directory: TemporaryDirectory, on port: Int, joining ports: [Int]) async throws
+    -> ServerProcess
+  {
     let join = "tern-join " + ports.map { "127.0.0.1:\($0)" }.joined(separator: " ")
     // `start` waits for the reply to a read, which a member without a leader refuses only after this timeout.
     let lines = ["dir \(directory.path)", join, "tern-quorum-timeout 100"]
@@ -35,12 +37,15 @@ import Testing
     return String(try #require(lines.first { $0.hasPrefix(prefix) }).dropFirst(prefix.count))
   }
 
-  @Test(arguments: versions, ["rdb", "aof"]) func `data of every type are read whole`(version: String, kind: String) async throws {
+  @Test(arguments: versions, ["rdb", "aof"]) func `data of every type are read whole`(version: String, kind: String)
+    async throws
+  {
     let directory = try TemporaryDirectory(dataFiles: "\(version)/\(kind)")
     let server = try await start(directory)
     #expect(try await server.ask("DEBUG", "DIGEST").text == digest(directory))
     #expect(try await server.ask("XPENDING", "stream", "group").elements?.first == .integer(1))
-    #expect(try await server.ask("HPEXPIRETIME", "fields", "FIELDS", "1", "goes") == .array([.integer(4_102_444_800_123)]))
+    #expect(
+      try await server.ask("HPEXPIRETIME", "fields", "FIELDS", "1", "goes") == .array([.integer(4_102_444_800_123)]))
     #expect(try await server.ask("GET", "elsewhere", database: 3).text == "1")
     if kind == "aof" { #expect(try await server.ask("GET", "after").text == "1") }
     // It writes such files as well.
@@ -54,7 +59,8 @@ import Testing
   @Test(arguments: versions) func `a member of a quorum keeps its promise and its data`(version: String) async throws {
     let directory = try TemporaryDirectory(dataFiles: "\(version)/quorum")
     // The test plays the sentinel.
-    let server = try await ServerProcess.start(.tern, configuration: ["dir \(directory.path)", "tern-elections sentinels"], in: directory)
+    let server = try await ServerProcess.start(
+      .tern, configuration: ["dir \(directory.path)", "tern-elections sentinels"], in: directory)
     let status = try await server.info()
     #expect(status["tern_promise"] == "5" && status["tern_history_epoch"] == "5", "\(status.text)")
     #expect(status["tern_trusted"] == "1" && status["tern_state"] == "idle", "\(status.text)")
@@ -62,25 +68,33 @@ import Testing
     let answer = try await server.ask("TERN", "FENCE", "6").elements ?? []
     let numbers = answer.prefix(4).compactMap(\.integerValue)
     try #require(numbers.count == 4)
-    #expect(try await server.ask("TERN", "PROMOTE", "6", "\(numbers[0])", "\(numbers[1])", "\(numbers[3])").text == "OK")
+    #expect(
+      try await server.ask("TERN", "PROMOTE", "6", "\(numbers[0])", "\(numbers[1])", "\(numbers[3])").text == "OK")
     #expect(try await server.ask("DEBUG", "DIGEST").text == digest(directory))
   }
 
-  @Test(arguments: versions) func `a sentinel knows its group, its epoch and the replicas`(version: String) async throws {
+  @Test(arguments: versions) func `a sentinel knows its group, its epoch and the replicas`(version: String) async throws
+  {
     let directory = try TemporaryDirectory(dataFiles: "\(version)/sentinel")
-    let sentinel = try await ServerProcess.start(.tern, as: .sentinel, configuration: ["dir \(directory.path)"], in: directory)
+    let sentinel = try await ServerProcess.start(
+      .tern, as: .sentinel, configuration: ["dir \(directory.path)"], in: directory)
     let fields = try await sentinel.ask("SENTINEL", "MASTER", "mymaster").elements?.compactMap(\.text) ?? []
     func field(_ name: String) -> String? { fields.firstIndex(of: name).map { fields[$0 + 1] } }
-    #expect(field("num-slaves") == "1" && field("config-epoch") == "3" && field("down-after-milliseconds") == "2500", "\(fields)")
+    #expect(
+      field("num-slaves") == "1" && field("config-epoch") == "3" && field("down-after-milliseconds") == "2500",
+      "\(fields)")
   }
 
   @Test(arguments: laterVersions) func `users keep their passwords and rules`(version: String) async throws {
     let server: ServerProcess = try await start(TemporaryDirectory(dataFiles: "\(version)/users"))
     let commands: [[String]] = [
-      ["AUTH", "shop", "wrong"], ["AUTH", "gone", "secret"], ["AUTH", "shop", "secret"], ["SET", "shop:a", "1"], ["GET", "other"],
+      ["AUTH", "shop", "wrong"], ["AUTH", "gone", "secret"], ["AUTH", "shop", "secret"], ["SET", "shop:a", "1"],
+      ["GET", "other"],
       ["STRLEN", "report:a"], ["SET", "report:a", "1"], ["FLUSHALL"],
     ]
-    let codes: [Substring] = try await server.connect().pipeline(commands).map { ($0.text ?? "number").prefix { $0 != " " } }
+    let codes: [Substring] = try await server.connect().pipeline(commands).map {
+      ($0.text ?? "number").prefix { $0 != " " }
+    }
     #expect(codes == ["WRONGPASS", "WRONGPASS", "OK", "OK", "NOPERM", "number", "NOPERM", "NOPERM"])
   }
 
@@ -95,14 +109,17 @@ import Testing
     #expect(!server.log.contains("copies"), "\(server.log)")
   }
 
-  @Test(arguments: laterVersions) func `a node that has switched still sends clients away`(version: String) async throws {
+  @Test(arguments: laterVersions) func `a node that has switched still sends clients away`(version: String) async throws
+  {
     let directory: TemporaryDirectory = try TemporaryDirectory(dataFiles: "\(version)/switched")
     let server: ServerProcess = try await start(directory)
     #expect(try await server.connect().send("GET", "mirrored").text?.hasPrefix("MOVED") == true)
   }
 
   /// The target of the switch has ended, so this one counts as its replacement.
-  @Test(arguments: laterVersions) func `a node that has switched saves its data and returns`(version: String) async throws {
+  @Test(arguments: laterVersions) func `a node that has switched saves its data and returns`(version: String)
+    async throws
+  {
     let target: ServerProcess = try await ServerProcess.start(.redis)
     _ = try await target.ask("SET", "there", "2")
     let directory: TemporaryDirectory = try TemporaryDirectory(dataFiles: "\(version)/switched")
@@ -112,7 +129,8 @@ import Testing
     #expect(try await server.connect().send("TERN", "MIRROR", "RETURN").isError)
     #expect(try await server.ask("TERN", "MIRROR", "RETURN", "HOLD", "0", "ACCEPTLOSS").text == "OK")
     #expect(try await server.ask("MGET", "mirrored", "there").elements?.map(\.text) == [nil, "2"])
-    let past: ServerProcess = try await ServerProcess.start(.tern, configuration: ["tern-restore \(directory.file("switch-dump.rdb"))"])
+    let past: ServerProcess = try await ServerProcess.start(
+      .tern, configuration: ["tern-restore \(directory.file("switch-dump.rdb"))"])
     #expect(try await past.ask("GET", "mirrored").text == "1")
   }
 
@@ -129,7 +147,8 @@ import Testing
 
   /// What `fill_modules` and `change_modules` of make.sh wrote.
   private func expectModules(_ server: ServerProcess) async throws {
-    let bike = #"{"name":"Trail bike","price":850,"kind":"mountain","shape":[1,0],"parts":{"bell":null,"new":true,"kg":12.5}}"#
+    let bike =
+      #"{"name":"Trail bike","price":850,"kind":"mountain","shape":[1,0],"parts":{"bell":null,"new":true,"kg":12.5}}"#
     #expect(try await server.ask("JSON.GET", "bike:1").text == bike)
     let seen = try await server.ask("BF.MEXISTS", "seen", "a", "f", "later", "never").elements
     #expect(seen?.map(\.integerValue) == [1, 1, 1, 0])
@@ -153,7 +172,9 @@ import Testing
     #expect(try await server.ask("DEBUG", "DIGEST").text == digest(directory))
   }
 
-  @Test(arguments: recentVersions, [false, true]) func `a backup is restored`(version: String, toMoment: Bool) async throws {
+  @Test(arguments: recentVersions, [false, true]) func `a backup is restored`(version: String, toMoment: Bool)
+    async throws
+  {
     let backup = try TemporaryDirectory(dataFiles: "\(version)/backup")
     let moment = try line("moment", in: backup)
     let server = try await ServerProcess.start(
@@ -164,28 +185,37 @@ import Testing
   }
 
   @Test(arguments: recentVersions)
-  func `a backup is continued by a node that was restored from it, and keeps its moments`(version: String) async throws {
+  func `a backup is continued by a node that was restored from it, and keeps its moments`(version: String) async throws
+  {
     let backup = try TemporaryDirectory(dataFiles: "\(version)/backup")
     let restore = "tern-restore \(backup.file("place"))"
-    let writer = try await ServerProcess.start(.tern, configuration: [restore, "tern-backup-dir \(backup.file("place"))"])
+    let writer = try await ServerProcess.start(
+      .tern, configuration: [restore, "tern-backup-dir \(backup.file("place"))"])
     _ = try await writer.ask("SET", "later", "1")
-    try await writer.wait("the takeover", within: .seconds(60)) { writer.log.contains("The backup has a new snapshot") ? nil : "none yet" }
+    try await writer.wait("the takeover", within: .seconds(60)) {
+      writer.log.contains("The backup has a new snapshot") ? nil : "none yet"
+    }
     let digest = try await writer.ask("DEBUG", "DIGEST").text
     _ = await writer.stop()
     #expect(try await ServerProcess.start(.tern, configuration: [restore]).ask("DEBUG", "DIGEST").text == digest)
-    let earlier = try await ServerProcess.start(.tern, configuration: [restore, "tern-restore-to \(try line("moment", in: backup))"])
+    let earlier = try await ServerProcess.start(
+      .tern, configuration: [restore, "tern-restore-to \(try line("moment", in: backup))"])
     #expect(try await earlier.ask("DEBUG", "DIGEST").text == line("digest-at-moment", in: backup))
   }
 
   /// What `share_users` of make.sh wrote.
   private func expectSharedUsers(_ member: ServerProcess) async throws {
-    let commands = [["AUTH", "gone", "secret"], ["AUTH", "late", "secret"], ["AUTH", "shop", "secret"], ["GET", "other"]]
+    let commands = [
+      ["AUTH", "gone", "secret"], ["AUTH", "late", "secret"], ["AUTH", "shop", "secret"], ["GET", "other"],
+    ]
     let codes = try await member.connect().pipeline(commands).map { ($0.text ?? "").prefix { $0 != " " } }
     #expect(codes == ["WRONGPASS", "OK", "OK", "NOPERM"])
   }
 
   @Test(arguments: recentVersions)
-  func `discovered members find each other at new addresses, and keep their ids, data and users`(version: String) async throws {
+  func `discovered members find each other at new addresses, and keep their ids, data and users`(version: String)
+    async throws
+  {
     let directories = try (0..<3).map { try TemporaryDirectory(dataFiles: "\(version)/discovered-\($0)") }
     let ids = try directories.map { try line("tern-quorum.state", in: $0, after: "member ") }
     let ports = try FreePorts.find(3)
@@ -198,7 +228,9 @@ import Testing
       try await member.wait("a leader, and the data", within: .seconds(60)) {
         let info = try await member.info()
         let voters = info["tern_members"].split(separator: ",").map(String.init)
-        guard ["leader", "follower"].contains(info["tern_state"]), voters.sorted() == ids.sorted() else { return info.text }
+        guard ["leader", "follower"].contains(info["tern_state"]), voters.sorted() == ids.sorted() else {
+          return info.text
+        }
         return try await member.ask("DEBUG", "DIGEST").text == expected ? nil : "other data"
       }
     }
@@ -249,7 +281,8 @@ import Testing
     let names: TemporaryDirectory = try TemporaryDirectory(dataFiles: "\(version)/names")
     let server: ServerProcess = try await ServerProcess.start(.tern)
     for (file, question) in [("commands", ["COMMAND", "LIST"]), ("directives", ["CONFIG", "GET", "*"])] {
-      let recorded: [String] = String(decoding: try names.read(file), as: UTF8.self).split(separator: "\n").map(String.init)
+      let recorded: [String] = String(decoding: try names.read(file), as: UTF8.self).split(separator: "\n").map(
+        String.init)
       let present: [String] = try await server.ask(question).elements?.compactMap(\.text) ?? []
       #expect(recorded.count > 100 && Set(recorded).subtracting(present) == [])
     }

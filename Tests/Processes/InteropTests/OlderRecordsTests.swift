@@ -3,7 +3,8 @@ import Tern
 import TestSupport
 import Testing
 
-/// Collections continue with the records that earlier versions left: Tests/Compatibility/DataFiles/records.swift wrote them.
+/// Collections continue with the records that earlier versions left: Tests/Compatibility/DataFiles/records.swift wrote
+/// them.
 @Suite(.long) struct OlderRecordsTests {
   private struct Ticket: Record {
     enum State: String, Codable, Indexable { case open, closed }
@@ -39,7 +40,8 @@ import Testing
     let urgent = try #require(try tickets.where(.contains(\.tags, "urgent")).first())
     #expect(urgent.id == 3 && urgent.priority == 1 && urgent.opened == Date(timeIntervalSince1970: 1_700_000_002.25))
     let cursor = try #require(try node.get("cursor", as: String.self).flatMap(RecordCursor.init))
-    #expect(try tickets.where(\.owner == "ada").order(by: \.opened, .descending).page(9, after: cursor).map(\.id) == [2, 1])
+    #expect(
+      try tickets.where(\.owner == "ada").order(by: \.opened, .descending).page(9, after: cursor).map(\.id) == [2, 1])
     // The fifth was deleted.
     #expect(try await tickets.insert { Ticket(id: $0, owner: "eve", state: .open, opened: .now, tags: []) }.id == 6)
 

@@ -3,8 +3,8 @@ import SampleSupport
 import TestSupport
 import Testing
 
-/// redis-py with hiredis, and libraries that are built on it, used like in applications: the programs in Tests/Processes/Clients. They also pass with
-/// redis-server, so a failure is Tern's.
+/// redis-py with hiredis, and libraries that are built on it, used like in applications: the programs in
+/// Tests/Processes/Clients. They also pass with redis-server, so a failure is Tern's.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct PythonClientTests {
   /// Made by `Tests/run.sh --all`.
   private static let python = Repository.path(".build/python/bin/python")
@@ -35,7 +35,8 @@ import Testing
     let script = Repository.path("Tests/Processes/Clients/places.py")
     let server: String = try ServerProgram.tern.path()
     let port: Int = try FreePorts.consecutive(12)
-    let child = try ChildProcess(executable: Self.python, arguments: ["-u", script, "--tern", server, "--base-port", "\(port)"], log: log)
+    let child = try ChildProcess(
+      executable: Self.python, arguments: ["-u", script, "--tern", server, "--base-port", "\(port)"], log: log)
     let status = await child.waitForExit(within: .seconds(600))
     if status == nil { await child.terminate(grace: .zero) }
     let output = (try? String(contentsOfFile: log, encoding: .utf8)) ?? ""
@@ -54,11 +55,13 @@ import Testing
     var configuration = ["save \"\""]
     if let certificates {
       configuration += [
-        "tls-port \(port)", "tls-cert-file \(certificates.certificate("server"))", "tls-key-file \(certificates.key("server"))",
+        "tls-port \(port)", "tls-cert-file \(certificates.certificate("server"))",
+        "tls-key-file \(certificates.key("server"))",
         "tls-ca-cert-file \(certificates.authority)",
       ]
     }
-    let server = try await ServerProcess.start(program, configuration: configuration, password: "secret", port: plainPort)
+    let server = try await ServerProcess.start(
+      program, configuration: configuration, password: "secret", port: plainPort)
     let arguments = ["\(port)", "secret"] + arguments + (certificates.map { ["all", $0.folder] } ?? [])
     let directory = try TemporaryDirectory()
     let log = directory.file("output")

@@ -20,7 +20,8 @@ import Testing
           try await ServerProcess.start(
             .tern,
             configuration: [
-              "tern-durability quorum", "tern-members \(members)", "save \"\"", "tern-quorum-timeout 2000", "tern-elections sentinels",
+              "tern-durability quorum", "tern-members \(members)", "save \"\"", "tern-quorum-timeout 2000",
+              "tern-elections sentinels",
             ] + lines,
             port: port))
       }
@@ -51,7 +52,9 @@ import Testing
       let trusted = answers.filter(\.isTrusted)
       guard trusted.count >= 2 || answers.count == 3 else { throw TestFailure("too few are trusted: \(answers)") }
       let pool = trusted.count >= 2 ? trusted : answers
-      guard let winner = pool.max(by: { ($0.values[0], $0.values[1], -$0.index) < ($1.values[0], $1.values[1], -$1.index) }) else {
+      guard
+        let winner = pool.max(by: { ($0.values[0], $0.values[1], -$0.index) < ($1.values[0], $1.values[1], -$1.index) })
+      else {
         throw TestFailure("nobody answered")
       }
       let v = winner.values
@@ -72,14 +75,17 @@ import Testing
     func end() async throws { try await ServerProcess.kill(servers) }
   }
 
-  @Test func `kill -9 of the leader loses no acknowledged write, and an empty member is not trusted until it has caught up`()
+  @Test
+  func `kill -9 of the leader loses no acknowledged write, and an empty member is not trusted until it has caught up`()
     async throws
   {
     let group = try await Group()
     let first = try await group.elect(1)
     var acknowledged: [String] = []
     let writer = try await first.connect()
-    for i in 0..<300 where try await writer.command("SET", "key:\(i)", "\(i)").text == "OK" { acknowledged.append("\(i)") }
+    for i in 0..<300 where try await writer.command("SET", "key:\(i)", "\(i)").text == "OK" {
+      acknowledged.append("\(i)")
+    }
     #expect(acknowledged.count == 300)
     try await first.kill()
     let second = try await group.elect(2, among: group.others(first))
@@ -97,7 +103,9 @@ import Testing
     try await group.end()
   }
 
-  @Test func `a suspended and replaced leader acknowledges nothing and returns no stale read when it continues`() async throws {
+  @Test func `a suspended and replaced leader acknowledges nothing and returns no stale read when it continues`()
+    async throws
+  {
     let group = try await Group()
     let first = try await group.elect(1)
     let old = try await first.connect(commandTimeout: .seconds(20))
@@ -133,7 +141,9 @@ import Testing
     let leader = try await group.elect(3)
     for i in 0..<100 { #expect(try await leader.ask("GET", "key:\(i)").text == "\(i)") }
     let info = try await leader.info("stats")
-    #expect(info["sync_full"] == "0" && info["sync_partial_ok"] != "0", "a restart with a log goes on with a partial resync: \(info.text)")
+    #expect(
+      info["sync_full"] == "0" && info["sync_partial_ok"] != "0",
+      "a restart with a log goes on with a partial resync: \(info.text)")
     try await group.end()
   }
 

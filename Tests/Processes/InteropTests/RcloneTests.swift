@@ -12,7 +12,9 @@ import Testing
     ("InvalidAccessKeyId", "", "rclone copyto failed: Failed to copyto: InvalidAccessKeyId status code: 403"),
     ("NoSuchBucket", "AccessDenied", "The bucket does not exist, and cannot be created"),
   ])
-  func `only a missing bucket is created, and an error keeps its cause`(upload: String, creation: String, line: String) async throws {
+  func `only a missing bucket is created, and an error keeps its cause`(upload: String, creation: String, line: String)
+    async throws
+  {
     let folder: TemporaryDirectory = try TemporaryDirectory()
     let script: String = #"""
       #!/bin/sh

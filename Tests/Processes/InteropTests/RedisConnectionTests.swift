@@ -8,7 +8,9 @@ import Testing
   @Test func `pipelined commands get their replies in order, errors in their place`() async throws {
     let server = try await ServerProcess.start(.redis, password: "password")
     let connection = try await server.connect()
-    let replies = try await connection.pipeline([["SET", "a", "1"], ["INCR", "a"], ["LPUSH", "a", "x"], ["GET", "a"], ["GET", "none"]])
+    let replies = try await connection.pipeline([
+      ["SET", "a", "1"], ["INCR", "a"], ["LPUSH", "a", "x"], ["GET", "a"], ["GET", "none"],
+    ])
     #expect(replies.count == 5)
     #expect(replies[0] == .simpleString(Array("OK".utf8)))
     #expect(replies[1] == .integer(2))
@@ -35,7 +37,9 @@ import Testing
     #expect(refused?.replyCode == "WRONGPASS")
     #expect(refused?.mayHaveBeenApplied == false)
     await server.stop()
-    let unreachable = await #expect(throws: RedisClientError.self) { _ = try await RedisConnection.connect(to: server.endpoint) }
+    let unreachable = await #expect(throws: RedisClientError.self) {
+      _ = try await RedisConnection.connect(to: server.endpoint)
+    }
     #expect(unreachable?.code == .cannotConnect)
     #expect(unreachable?.message.lowercased().contains("refused") == true)
   }
@@ -50,7 +54,9 @@ import Testing
     #expect(next?.mayHaveBeenApplied == false)
   }
 
-  @Test func `when the server dies, pending requests have an unknown outcome, and later ones fail at once`() async throws {
+  @Test func `when the server dies, pending requests have an unknown outcome, and later ones fail at once`()
+    async throws
+  {
     let server = try await ServerProcess.start(.redis)
     let connection = try await server.connect(commandTimeout: .seconds(60))
     async let outstanding = connection.send("BLPOP", "nothing", "0")

@@ -10,7 +10,10 @@ import Testing
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationAdmissionTests {
   @Test func `full syncs run as many at once as is set, the others wait, and none fails`() async throws {
     let primary = try await ServerProcess.start(
-      .tern, configuration: ["tern-repl-full-syncs-max 1", "repl-ping-replica-period 1", "repl-timeout 3", "rdb-key-save-delay 500"])
+      .tern,
+      configuration: [
+        "tern-repl-full-syncs-max 1", "repl-ping-replica-period 1", "repl-timeout 3", "rdb-key-save-delay 500",
+      ])
     try await ReplicationDiskTests.write(primary, 3000, bytes: 10)
     // On a busy machine, starting a server takes as long as a transfer.
     primary.signal(SIGSTOP)
@@ -18,7 +21,8 @@ import Testing
     for program in [ServerProgram.redis, .tern, .redis, .tern] {
       replicas.append(
         try await ServerProcess.start(
-          program, configuration: ["replicaof 127.0.0.1 \(primary.port)", "repl-timeout 3", "repl-diskless-load disabled"]))
+          program,
+          configuration: ["replicaof 127.0.0.1 \(primary.port)", "repl-timeout 3", "repl-diskless-load disabled"]))
     }
     primary.signal(SIGCONT)
     // Four transfers of 1.5 s in a row take longer than the replicas wait for a silent primary.
@@ -44,13 +48,16 @@ import Testing
     try await ServerProcess.kill(replicas + [primary])
   }
 
-  @Test func `hashes with expiring fields reach a redis-server 7.0 without the expiry times, and it remains equal otherwise`() async throws
+  @Test
+  func `hashes with expiring fields reach a redis-server 7.0 without the expiry times, and it remains equal otherwise`()
+    async throws
   {
     let primary = try await ServerProcess.start(.tern)
     let connection = try await primary.connect()
     for number in 0..<20 {
       _ = try await connection.command("HSET", "hash:\(number)", "keep", "1", "go", "2")
-      _ = try await connection.command("HPEXPIRE", "hash:\(number)", number < 10 ? "2500" : "1000000", "FIELDS", "1", "go")
+      _ = try await connection.command(
+        "HPEXPIRE", "hash:\(number)", number < 10 ? "2500" : "1000000", "FIELDS", "1", "go")
     }
     let redis = try await ServerProcess.start(.redis)
     let tern = try await ServerProcess.start(.tern)
@@ -72,7 +79,9 @@ import Testing
     try await ServerProcess.kill([redis, tern, primary])
   }
 
-  @Test func `with back-pressure, writers wait for a slow replica instead of losing it, but only for a limited time for a stuck one`()
+  @Test
+  func
+    `with back-pressure, writers wait for a slow replica instead of losing it, but only for a limited time for a stuck one`()
     async throws
   {
     let primary = try await ServerProcess.start(
@@ -109,7 +118,10 @@ import Testing
 
   @Test func `replicas that do not read cost the memory of one log together`() async throws {
     let primary = try await ServerProcess.start(
-      .tern, configuration: ["repl-backlog-size 1mb", "client-output-buffer-limit replica 1gb 0 0", "repl-ping-replica-period 3600"])
+      .tern,
+      configuration: [
+        "repl-backlog-size 1mb", "client-output-buffer-limit replica 1gb 0 0", "repl-ping-replica-period 3600",
+      ])
     _ = try await primary.ask("SET", "a", "1")
     var deaf: [any Channel] = []
     for _ in 0..<6 { deaf.append(try await Self.ask(primary, [["PSYNC", "?", "-1"]], reads: false)) }
@@ -121,7 +133,9 @@ import Testing
     let before = try await primary.residentMegabytes()
     let connection = try await primary.connect(commandTimeout: .seconds(20))
     let value = String(repeating: "x", count: 100_000)
-    for start in 0..<60 { _ = try await connection.pipeline((0..<10).map { ["SET", "key:\($0)", "\(start)" + value] }) }
+    for start in 0..<60 {
+      _ = try await connection.pipeline((0..<10).map { ["SET", "key:\($0)", "\(start)" + value] })
+    }
     let behind = 60
     // INFO shows values that were measured a moment ago.
     try await primary.wait("a new measurement", within: .seconds(20)) {
@@ -150,7 +164,10 @@ import Testing
     let end = Int(try await primary.info()["master_repl_offset"]) ?? 0
     let requests: [(String, [String], String)] = [
       ("unknown_id", ["PSYNC", String(repeating: "b", count: 40), "1"], "Replication ID mismatch"),
-      ("offset_too_old", ["PSYNC", id, "1"], "bytes too old; 'repl-backlog-size' (now 16384) would have had to be that much larger"),
+      (
+        "offset_too_old", ["PSYNC", id, "1"],
+        "bytes too old; 'repl-backlog-size' (now 16384) would have had to be that much larger"
+      ),
       ("offset_in_the_future", ["PSYNC", id, "\(end + 500)"], "the log ends with byte \(end)"),
       ("forced", ["SYNC"], "is forced: it sent SYNC"),
       ("first_contact", ["PSYNC", "?", "-1"], "Full resync requested by replica 127.0.0.1:7007"),

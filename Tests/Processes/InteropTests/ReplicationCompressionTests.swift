@@ -3,7 +3,8 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// `repl-compression lz4`. No released server that speaks it is at hand: two of ours, and redis-server, which must not notice.
+/// `repl-compression lz4`. No released server that speaks it is at hand: two of ours, and redis-server, which must not
+/// notice.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationCompressionTests {
   static let on = ["repl-compression lz4", "repl-backlog-size 64mb", "repl-ping-replica-period 3600"]
 
@@ -51,13 +52,15 @@ import Testing
     let replica = try await ServerProcess.start(.tern, configuration: ["replicaof 127.0.0.1 \(primary.port)"])
     try await replica.waitForLink()
     for (server, value, expected) in [
-      (replica, "lz4", false), (primary, "yes", true), (replica, "no", false), (replica, "yes", true), (primary, "no", false),
+      (replica, "lz4", false), (primary, "yes", true), (replica, "no", false), (replica, "yes", true),
+      (primary, "no", false),
     ] {
       #expect(try await server.ask("CONFIG", "SET", "repl-compression", value).isError == false)
       try await primary.wait("compression \(expected)", within: .seconds(20)) {
         let info = try await primary.info()
         let links = try await primary.info("tern")["repl_compression_links"]
-        return info["slave0"].contains("state=online") && links == (expected ? "1" : "0") ? nil : "\(info.text) \(links)"
+        return info["slave0"].contains("state=online") && links == (expected ? "1" : "0")
+          ? nil : "\(info.text) \(links)"
       }
       _ = try await primary.ask("INCR", "count")
       try await ServerProcess.expectEqual([primary, replica])

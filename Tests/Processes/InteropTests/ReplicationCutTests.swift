@@ -24,32 +24,41 @@ import Testing
     try await ServerProcess.expectEqual(link.servers)
     #expect(try await link.primary.info("stats")["sync_full"] == "1")
     #expect(link.primary.log.contains("accepted. Sending "), "\(link.primary.log)")
-    let continued = link.replica.log.components(separatedBy: "Successful partial resynchronization with master.").count - 1
+    let continued =
+      link.replica.log.components(separatedBy: "Successful partial resynchronization with master.").count - 1
     #expect(continued == 3)
     try await link.end()
   }
 
   @Test(arguments: ReplicationPair.withTern)
-  func `a replica that comes back after its place in the backlog is gone gets a full copy`(pair: ReplicationPair) async throws {
+  func `a replica that comes back after its place in the backlog is gone gets a full copy`(pair: ReplicationPair)
+    async throws
+  {
     let link = try await ReplicationLink.start(pair, primary: ["repl-backlog-size 16kb"])
     let connection = try await link.primary.connect()
     _ = try await connection.command("SET", "before", "1")
     try await ServerProcess.expectEqual(link.servers)
     link.proxy.shut()
     try await link.primary.waitForInfo("connected_slaves", "0")
-    for number in 0..<400 { _ = try await connection.command("SET", "key:\(number)", String(repeating: "x", count: 1000)) }
+    for number in 0..<400 {
+      _ = try await connection.command("SET", "key:\(number)", String(repeating: "x", count: 1000))
+    }
     link.proxy.open()
     try await link.waitForCount("sync_full", 2)
     try await ServerProcess.expectEqual(link.servers)
     let stats = try await link.primary.info("stats")
     #expect(stats["sync_partial_err"] == "1")
     #expect(stats["sync_partial_ok"] == "0")
-    #expect(link.primary.log.contains("Unable to partial resync with replica 127.0.0.1:\(link.replica.port) for lack of backlog"))
+    #expect(
+      link.primary.log.contains(
+        "Unable to partial resync with replica 127.0.0.1:\(link.replica.port) for lack of backlog"))
     try await link.end()
   }
 
   @Test(arguments: ReplicationPair.mixed)
-  func `a replica that does not read is disconnected at its limit, and gets a full sync when it continues`(pair: ReplicationPair)
+  func `a replica that does not read is disconnected at its limit, and gets a full sync when it continues`(
+    pair: ReplicationPair
+  )
     async throws
   {
     let link = try await ReplicationLink.start(
@@ -70,7 +79,9 @@ import Testing
     try await ServerProcess.expectEqual(link.servers)
     #expect(link.primary.log.contains("overcoming of output buffer limits"), "\(link.primary.log)")
     if pair.primary == .tern {
-      #expect(link.primary.log.contains(/The replica is \d+ bytes behind .* in 'client-output-buffer-limit replica' would have kept it/))
+      #expect(
+        link.primary.log.contains(
+          /The replica is \d+ bytes behind .* in 'client-output-buffer-limit replica' would have kept it/))
     }
     try await link.end()
   }
@@ -95,9 +106,11 @@ import Testing
   }
 
   @Test(arguments: ReplicationPair.withTern)
-  func `without the primary's password, the log reports it, the replica keeps serving, and the right password repairs the link`(
-    pair: ReplicationPair
-  ) async throws {
+  func
+    `without the primary's password, the log reports it, the replica keeps serving, and the right password repairs the link`(
+      pair: ReplicationPair
+    ) async throws
+  {
     let primary = try await ServerProcess.start(pair.primary, password: "password")
     _ = try await primary.ask("SET", "a", "1")
     let replica = try await ServerProcess.start(pair.replica, configuration: ["replicaof 127.0.0.1 \(primary.port)"])

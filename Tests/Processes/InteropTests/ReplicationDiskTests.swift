@@ -6,7 +6,9 @@ import Testing
 
 /// The log in the append-only file: data that has left memory, and data that a restart finds.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationDiskTests {
-  static let ternPrimaries = [ReplicationPair(primary: .tern, replica: .redis), ReplicationPair(primary: .tern, replica: .tern)]
+  static let ternPrimaries = [
+    ReplicationPair(primary: .tern, replica: .redis), ReplicationPair(primary: .tern, replica: .tern),
+  ]
   /// Keepalives would change the offsets while digests of much data are calculated.
   static let files = ["appendonly yes", "repl-backlog-size 16kb", "save \"\"", "repl-ping-replica-period 3600"]
 
@@ -21,7 +23,9 @@ import Testing
   }
 
   @Test(arguments: ternPrimaries)
-  func `a replica that was away for far more than the backlog continues from the files`(pair: ReplicationPair) async throws {
+  func `a replica that was away for far more than the backlog continues from the files`(pair: ReplicationPair)
+    async throws
+  {
     let link = try await ReplicationLink.start(pair, primary: Self.files)
     try await ServerProcess.expectEqual(link.servers)
     link.proxy.shut()
@@ -40,12 +44,16 @@ import Testing
     #expect(stats["sync_full"] == "1")
     #expect(stats["sync_partial_err"] == "0")
     #expect(try await link.primary.info("tern")["sync_partial_from_disk"] == "1")
-    #expect(link.primary.log.contains("have left the backlog, and are read from the append only file."), "\(link.primary.log)")
+    #expect(
+      link.primary.log.contains("have left the backlog, and are read from the append only file."), "\(link.primary.log)"
+    )
     try await link.end()
   }
 
   @Test(arguments: ternPrimaries)
-  func `a rewrite that removes an increment under a replica that reads it does not disturb it`(pair: ReplicationPair) async throws {
+  func `a rewrite that removes an increment under a replica that reads it does not disturb it`(pair: ReplicationPair)
+    async throws
+  {
     let link = try await ReplicationLink.start(pair, primary: Self.files + ["tern-repl-disk-backlog-size 1"])
     link.proxy.shut()
     try await link.primary.waitForInfo("connected_slaves", "0")
@@ -73,7 +81,8 @@ import Testing
     try await replica.follow(primary.port)
     try await Self.write(primary, 300)
     #expect(try await primary.ask("WAIT", "1", "10000") == .integer(1))
-    // WAIT's own message to the replica is not a write, and may not be on disk yet; everything before an acknowledged write is.
+    // WAIT's own message to the replica is not a write, and may not be on disk yet; everything before an acknowledged
+    // write is.
     try await Self.write(primary, 1)
     let before = try await primary.info()
     try await primary.kill()

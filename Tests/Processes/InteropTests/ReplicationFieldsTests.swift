@@ -29,7 +29,8 @@ import Testing
     switch value {
     case .array(let elements): "[" + elements.map(shape).joined(separator: " ") + "]"
     case .integer: "integer"
-    case .bulkString(let bytes): Int64(String(decoding: bytes, as: UTF8.self)) == nil ? String(decoding: bytes, as: UTF8.self) : "'digits'"
+    case .bulkString(let bytes):
+      Int64(String(decoding: bytes, as: UTF8.self)) == nil ? String(decoding: bytes, as: UTF8.self) : "'digits'"
     default: "\(value)"
     }
   }

@@ -7,7 +7,8 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// Peers that send invalid data, disconnect, do not read, or never stop. The node must continue, log the problem, and keep its data.
+/// Peers that send invalid data, disconnect, do not read, or never stop. The node must continue, log the problem, and
+/// keep its data.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationLiarTests {
   static let id = String(repeating: "7", count: 40)
 
@@ -36,17 +37,27 @@ import Testing
     @Sendable func send(_ channel: any Channel, _ parts: [UInt8]...) { FakePrimary.send(channel, parts.flatMap { $0 }) }
     @Sendable func text(_ text: String) -> [UInt8] { Array(text.utf8) }
     return [
-      Lie(testDescription: "no such answer", words: "Unexpected reply to PSYNC from master") { send($0, text("+HELLO\r\n")) },
+      Lie(testDescription: "no such answer", words: "Unexpected reply to PSYNC from master") {
+        send($0, text("+HELLO\r\n"))
+      },
       Lie(testDescription: "a wrong id", words: "wrong +FULLRESYNC syntax") { send($0, text("+FULLRESYNC abc 5\r\n")) },
-      Lie(testDescription: "a negative offset", words: "wrong +FULLRESYNC syntax") { send($0, text("+FULLRESYNC \(id) -9\r\n")) },
+      Lie(testDescription: "a negative offset", words: "wrong +FULLRESYNC syntax") {
+        send($0, text("+FULLRESYNC \(id) -9\r\n"))
+      },
       Lie(testDescription: "an offset that does not fit", words: "wrong +FULLRESYNC syntax") {
         send($0, text("+FULLRESYNC \(id) 9223372036854775807\r\n"))
       },
-      Lie(testDescription: "+CONTINUE for nothing", words: "nothing was asked to be continued") { send($0, text("+CONTINUE\r\n")) },
-      Lie(testDescription: "an endless line", words: "A line longer than") { send($0, [UInt8](repeating: 65, count: 100_000)) },
+      Lie(testDescription: "+CONTINUE for nothing", words: "nothing was asked to be continued") {
+        send($0, text("+CONTINUE\r\n"))
+      },
+      Lie(testDescription: "an endless line", words: "A line longer than") {
+        send($0, [UInt8](repeating: 65, count: 100_000))
+      },
       Lie(testDescription: "no RDB", words: "the first byte is not '$'") { send($0, text(full + "HELLO\r\n")) },
       Lie(testDescription: "a length that is none", words: "invalid RDB length") { send($0, text(full + "$12x\r\n")) },
-      Lie(testDescription: "a short end mark", words: "an end mark of 3 bytes") { send($0, text(full + "$EOF:abc\r\n")) },
+      Lie(testDescription: "a short end mark", words: "an end mark of 3 bytes") {
+        send($0, text(full + "$EOF:abc\r\n"))
+      },
       Lie(testDescription: "garbage for an RDB", words: "Failed trying to load the MASTER synchronization DB") {
         send($0, text(full + "$1000\r\n"), [UInt8](repeating: 0xff, count: 1000))
       },
@@ -88,7 +99,9 @@ import Testing
     }
   }
 
-  @Test func `garbage in the stream, a bulk of 4 GB, a compressed stream that breaks: the link is given up, the data stay whole`()
+  @Test
+  func
+    `garbage in the stream, a bulk of 4 GB, a compressed stream that breaks: the link is given up, the data stay whole`()
     async throws
   {
     let rdb = try await Self.file()
@@ -97,11 +110,17 @@ import Testing
     let envelope = Array("VCS".utf8)
     let streams: [(name: String, bytes: [UInt8], words: String, isGoodFirst: Bool)] = [
       ("garbage", Self.join(good, Array("garbage that is no command\r\n\u{1}\u{2}".utf8)), "Protocol error", true),
-      ("4 GB", Self.join(good, Array("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$4294967296\r\n".utf8)), "invalid bulk length", true),
+      (
+        "4 GB", Self.join(good, Array("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$4294967296\r\n".utf8)), "invalid bulk length",
+        true
+      ),
       ("too many arguments", Self.join(good, Array("*3000000000\r\n".utf8)), "invalid multibulk length", true),
       ("a negative length", Self.join(good, Array("*2\r\n$-5\r\n".utf8)), "invalid bulk length", true),
       ("no string", Self.join(good, Array("*1\r\n:4\r\n".utf8)), "expected '$', got ':'", true),
-      ("no LZ4 frame", Self.join(envelope, [1, 1, 0, 2], Array("this is no frame of LZ4".utf8)), "malformed compressed stream", false),
+      (
+        "no LZ4 frame", Self.join(envelope, [1, 1, 0, 2], Array("this is no frame of LZ4".utf8)),
+        "malformed compressed stream", false
+      ),
       ("another codec", Self.join(envelope, [1, 9, 0, 2], good), "malformed compressed stream", false),
       ("an RDB's envelope", Self.join(envelope, [1, 1, 0, 1], good), "malformed compressed stream", false),
     ]
@@ -138,7 +157,9 @@ import Testing
     try await ServerProcess.kill([replica])
   }
 
-  @Test func `sizes that are announced and do not come take no memory, and the connection ends after repl-timeout`() async throws {
+  @Test func `sizes that are announced and do not come take no memory, and the connection ends after repl-timeout`()
+    async throws
+  {
     let rdb = try await Self.file()
     let full = Array("+FULLRESYNC \(Self.id) 100\r\n".utf8)
     let header = Array("$4000000000\r\nREDIS0010".utf8)
@@ -149,7 +170,10 @@ import Testing
       ("MASTER timeout: no data nor PING received", Self.join(full, Array("$\(rdb.count)\r\n".utf8), rdb, bulk)),
       // A string, one that is compressed to ten bytes, the sizes of the tables, and a set with `count` members.
       (timeout, Self.join(full, header, [0xfe, 0, 0, 1, 97], fourGigabytes, [120])),
-      ("10 bytes cannot expand to 4294901760", Self.join(full, header, [0xfe, 0, 0, 1, 97, 0xc3, 10], fourGigabytes, [1, 97])),
+      (
+        "10 bytes cannot expand to 4294901760",
+        Self.join(full, header, [0xfe, 0, 0, 1, 97, 0xc3, 10], fourGigabytes, [1, 97])
+      ),
       (timeout, Self.join(full, header, [0xfe, 0, 0xfb], fourGigabytes, fourGigabytes)),
       (timeout, Self.join(full, header, [0xfe, 0, 2, 1, 97], fourGigabytes, [1, 120])),
     ]
@@ -171,7 +195,9 @@ import Testing
     try await ServerProcess.kill([replica])
   }
 
-  @Test func `a primary that is silent is given up after repl-timeout wherever it stopped, and a silent replica, too`() async throws {
+  @Test func `a primary that is silent is given up after repl-timeout wherever it stopped, and a silent replica, too`()
+    async throws
+  {
     let rdb = try await Self.file()
     let full = Array("+FULLRESYNC \(Self.id) 100\r\n$\(rdb.count)\r\n".utf8)
     // The test changes the answer, so that it sees each state however late it looks.
@@ -212,8 +238,12 @@ import Testing
     }
     let replica = try await ServerProcess.start(.tern)
     _ = try await replica.ask("REPLICAOF", "127.0.0.1", "\(primary.port)")
-    try await replica.wait("the key behind", within: .seconds(20)) { try await replica.ask("GET", "after").text == "1" ? nil : "not yet" }
-    #expect(replica.log.contains("== CRITICAL == This replica is sending an error to its master: '-WRONGTYPE"), "\(replica.log)")
+    try await replica.wait("the key behind", within: .seconds(20)) {
+      try await replica.ask("GET", "after").text == "1" ? nil : "not yet"
+    }
+    #expect(
+      replica.log.contains("== CRITICAL == This replica is sending an error to its master: '-WRONGTYPE"),
+      "\(replica.log)")
     #expect(try await replica.info("stats")["unexpected_error_replies"] == "100")
     // A storm of them does not fill the log.
     #expect(replica.log.components(separatedBy: "== CRITICAL ==").count < 10)
@@ -243,14 +273,19 @@ import Testing
     try await replica.wait("the last key", within: .seconds(20)) {
       try await replica.ask("GET", "last", database: 2).text == "1" ? nil : "no"
     }
-    try await end.wait("the last key", within: .seconds(20)) { try await end.ask("GET", "last", database: 2).text == "1" ? nil : "no" }
+    try await end.wait("the last key", within: .seconds(20)) {
+      try await end.ask("GET", "last", database: 2).text == "1" ? nil : "no"
+    }
     for server in [replica, end] {
       #expect(try await server.ask("DBSIZE") == .integer(0))
       #expect(try await server.ask("GET", "key", database: 1).text == "ours")
     }
     #expect(try await end.ask("GET", "key", database: 9).text == "!")
     let words =
-      "== CRITICAL == This replica is sending an error to its master: 'DB index is out of range' after processing the command 'select'"
+      """
+      == CRITICAL == This replica is sending an error to its master: 'DB index is out of range' after processing \
+      the command 'select'
+      """
     #expect(replica.log.contains(words), "\(replica.log)")
     #expect((Int(try await replica.info("stats")["unexpected_error_replies"]) ?? 0) >= 3)
     // A full copy logs the reason, and is rejected.
@@ -262,12 +297,15 @@ import Testing
     try await ServerProcess.kill([end, replica, primary])
   }
 
-  @Test func `with propagation-error-behavior panic-on-replicas, a server ends on the first failing command`() async throws {
+  @Test func `with propagation-error-behavior panic-on-replicas, a server ends on the first failing command`()
+    async throws
+  {
     let rdb = try await Self.file()
     let primary = try await FakePrimary.start { _, channel in
       FakePrimary.send(
         channel,
-        Array("+FULLRESYNC \(Self.id) 0\r\n$\(rdb.count)\r\n".utf8) + rdb + RESPCommand.encode("LPUSH", "from the primary", "x"))
+        Array("+FULLRESYNC \(Self.id) 0\r\n$\(rdb.count)\r\n".utf8) + rdb
+          + RESPCommand.encode("LPUSH", "from the primary", "x"))
     }
     let replica = try await ServerProcess.start(.tern, configuration: ["propagation-error-behavior panic-on-replicas"])
     // Its answer may be lost with it.
@@ -275,7 +313,9 @@ import Testing
     _ = try await waitUntil("the end of the replica", within: .seconds(20)) { () -> Attempt<Bool> in
       replica.isRunning ? .missing("it runs") : .done(true)
     }
-    #expect(replica.log.contains("panicked sending an error to its master after processing the command 'lpush'"), "\(replica.log)")
+    #expect(
+      replica.log.contains("panicked sending an error to its master after processing the command 'lpush'"),
+      "\(replica.log)")
   }
 
   @Test(arguments: ServerProgram.allCases)
@@ -337,7 +377,9 @@ import Testing
     try await ServerProcess.kill([replica, primary])
   }
 
-  @Test func `a replica that never reads its full sync is dropped after repl-timeout, and costs the others nothing`() async throws {
+  @Test func `a replica that never reads its full sync is dropped after repl-timeout, and costs the others nothing`()
+    async throws
+  {
     let primary = try await ServerProcess.start(
       .tern, configuration: ["repl-timeout 2", "tern-repl-full-syncs-max 2", "rdbcompression no"])
     try await ReplicationDiskTests.write(primary, 3000, bytes: 10_000)

@@ -4,15 +4,18 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// Two hosts on one machine: network namespaces joined by a veth pair, with delay and loss where the kernel has netem. Skipped where a
-/// process may not make namespaces; `ReplicationCutTests` has the same cuts by a proxy.
+/// Two hosts on one machine: network namespaces joined by a veth pair, with delay and loss where the kernel has netem.
+/// Skipped where a process may not make namespaces; `ReplicationCutTests` has the same cuts by a proxy.
 final class NetworkPair: Sendable {
   let left: String
   let right: String
   static let addresses = ("10.211.7.1", "10.211.7.2")
   /// Why there can be none here; nil if there can.
   static let obstacle: String? = {
-    guard FileManager.default.isExecutableFile(atPath: "/usr/sbin/ip") || FileManager.default.isExecutableFile(atPath: "/sbin/ip") else {
+    guard
+      FileManager.default.isExecutableFile(atPath: "/usr/sbin/ip")
+        || FileManager.default.isExecutableFile(atPath: "/sbin/ip")
+    else {
       return "no ip (iproute2)"
     }
     let name = "tern-probe-\(getpid())"
@@ -38,8 +41,10 @@ final class NetworkPair: Sendable {
     right = "tern-b-\(getpid())"
     let (a, b) = NetworkPair.addresses
     for line in [
-      "ip netns add \(left)", "ip netns add \(right)", "ip -n \(left) link add eth0 type veth peer name eth0 netns \(right)",
-      "ip -n \(left) addr add \(a)/24 dev eth0", "ip -n \(right) addr add \(b)/24 dev eth0", "ip -n \(left) link set eth0 up",
+      "ip netns add \(left)", "ip netns add \(right)",
+      "ip -n \(left) link add eth0 type veth peer name eth0 netns \(right)",
+      "ip -n \(left) addr add \(a)/24 dev eth0", "ip -n \(right) addr add \(b)/24 dev eth0",
+      "ip -n \(left) link set eth0 up",
       "ip -n \(right) link set eth0 up", "ip -n \(left) link set lo up", "ip -n \(right) link set lo up",
     ] {
       guard NetworkPair.run(line) else { throw TestFailure("'\(line)' failed") }
@@ -52,7 +57,9 @@ final class NetworkPair: Sendable {
   }
 
   /// Returns false if the kernel has no netem.
-  func impair(_ what: String) -> Bool { NetworkPair.run("ip netns exec \(left) tc qdisc replace dev eth0 root netem \(what)") }
+  func impair(_ what: String) -> Bool {
+    NetworkPair.run("ip netns exec \(left) tc qdisc replace dev eth0 root netem \(what)")
+  }
 
   func setLink(_ isUp: Bool) { NetworkPair.run("ip -n \(left) link set eth0 \(isUp ? "up" : "down")") }
 }
@@ -70,13 +77,16 @@ final class NamespaceServer: Sendable {
     directory = try TemporaryDirectory()
     try
       ([
-        "port 6379", "bind \(address)", "protected-mode no", "dir \(directory.path)", "enable-debug-command yes", "save \"\"",
+        "port 6379", "bind \(address)", "protected-mode no", "dir \(directory.path)", "enable-debug-command yes",
+        "save \"\"",
         "repl-diskless-sync-delay 0", "repl-timeout 3", "repl-ping-replica-period 1",
       ] + lines)
-      .joined(separator: "\n").appending("\n").write(toFile: directory.file("server.conf"), atomically: true, encoding: .utf8)
+      .joined(separator: "\n").appending("\n").write(
+        toFile: directory.file("server.conf"), atomically: true, encoding: .utf8)
     let ip = ["/usr/sbin/ip", "/sbin/ip"].first(where: FileManager.default.isExecutableFile(atPath:)) ?? "ip"
     child = try ChildProcess(
-      executable: ip, arguments: ["netns", "exec", namespace, try program.path(), directory.file("server.conf")], log: directory.file("log")
+      executable: ip, arguments: ["netns", "exec", namespace, try program.path(), directory.file("server.conf")],
+      log: directory.file("log")
     )
   }
 
@@ -103,7 +113,9 @@ final class NamespaceServer: Sendable {
     return String(decoding: data, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)
   }
 
-  func field(_ name: String, _ section: String = "replication") throws -> String { InfoFields(try ask("INFO \(section)"))[name] }
+  func field(_ name: String, _ section: String = "replication") throws -> String {
+    InfoFields(try ask("INFO \(section)"))[name]
+  }
 
   func wait(_ what: String, within limit: Duration = .seconds(40), _ condition: () throws -> Bool) async throws {
     _ = try await waitUntil("\(what): \(log.suffix(1500))", within: limit) { () -> Attempt<Bool> in

@@ -9,7 +9,9 @@ struct ReplicationPair: Sendable, CustomTestStringConvertible {
 
   var testDescription: String { "\(replica.rawValue) follows \(primary.rawValue)" }
 
-  static let mixed = [ReplicationPair(primary: .tern, replica: .redis), ReplicationPair(primary: .redis, replica: .tern)]
+  static let mixed = [
+    ReplicationPair(primary: .tern, replica: .redis), ReplicationPair(primary: .redis, replica: .tern),
+  ]
   static let withTern = mixed + [ReplicationPair(primary: .tern, replica: .tern)]
 }
 
@@ -32,7 +34,8 @@ struct ReplicationLink: Sendable {
 
   var servers: [ServerProcess] { [primary, replica] }
 
-  /// How many resynchronizations of a kind the primary has granted (`sync_full`, `sync_partial_ok`) or refused (`sync_partial_err`).
+  /// How many resynchronizations of a kind the primary has granted (`sync_full`, `sync_partial_ok`) or refused
+  /// (`sync_partial_err`).
   func waitForCount(_ field: String, _ count: Int) async throws {
     try await primary.waitForInfo(field, "\(count)", section: "stats")
     try await replica.waitForLink()

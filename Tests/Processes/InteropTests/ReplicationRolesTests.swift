@@ -4,7 +4,8 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// Changing roles: the primary leaves and returns, replicas take over, and chains stay connected. No full sync is needed.
+/// Changing roles: the primary leaves and returns, replicas take over, and chains stay connected. No full sync is
+/// needed.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationRolesTests {
   /// Without expiry: a killed primary may send its last deletions to one replica only.
   private static func load(_ server: ServerProcess) async throws {
@@ -65,7 +66,9 @@ import Testing
   }
 
   @Test(arguments: ReplicationPair.withTern)
-  func `in a chain, the middle changes to another head, and neither it nor the end copies anything`(pair: ReplicationPair) async throws {
+  func `in a chain, the middle changes to another head, and neither it nor the end copies anything`(
+    pair: ReplicationPair
+  ) async throws {
     let head = try await ServerProcess.start(pair.primary)
     let sibling = try await ServerProcess.start(pair.replica)
     let middle = try await ServerProcess.start(pair.replica, configuration: ["repl-backlog-size 64mb"])
@@ -90,7 +93,9 @@ import Testing
   }
 
   @Test(arguments: ReplicationPair.mixed)
-  func `in a chain, the end keeps its data when the head changes and the middle is promoted`(pair: ReplicationPair) async throws {
+  func `in a chain, the end keeps its data when the head changes and the middle is promoted`(pair: ReplicationPair)
+    async throws
+  {
     let head = try await ServerProcess.start(pair.primary)
     let middle = try await ServerProcess.start(pair.replica, configuration: ["repl-backlog-size 64mb"])
     try await middle.follow(head.port)
@@ -133,7 +138,8 @@ import Testing
     let load = try await WriteLoad(on: primary, expiring: false)
     try await load.proceed()
     try await load.stop()
-    #expect(try await primary.ask("FAILOVER", "TO", "127.0.0.1", "\(replica.port)", "TIMEOUT", "10000").isError == false)
+    #expect(
+      try await primary.ask("FAILOVER", "TO", "127.0.0.1", "\(replica.port)", "TIMEOUT", "10000").isError == false)
     try await primary.waitForInfo("role", "slave")
     try await replica.waitForInfo("role", "master")
     try await primary.waitForLink()
@@ -144,9 +150,11 @@ import Testing
   }
 
   @Test(arguments: ReplicationPair.withTern)
-  func `FAILOVER with FORCE accepts a replica that is behind, with ABORT the primary stays, without TO any replica takes over`(
-    pair: ReplicationPair
-  ) async throws {
+  func
+    `FAILOVER with FORCE accepts a replica that is behind, with ABORT the primary stays, without TO any replica takes over`(
+      pair: ReplicationPair
+    ) async throws
+  {
     let primary = try await ServerProcess.start(pair.primary)
     let replica = try await ServerProcess.start(pair.replica)
     try await replica.follow(primary.port)

@@ -7,12 +7,15 @@ import Testing
 /// Every setting of replication, between this server and the real one.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ReplicationSettingsTests {
   @Test(arguments: ReplicationPair.withTern)
-  func `a replica announces its address, port, priority and that it wants no clients`(pair: ReplicationPair) async throws {
+  func `a replica announces its address, port, priority and that it wants no clients`(pair: ReplicationPair)
+    async throws
+  {
     let primary = try await ServerProcess.start(pair.primary)
     let replica = try await ServerProcess.start(
       pair.replica,
       configuration: [
-        "replicaof 127.0.0.1 \(primary.port)", "replica-announce-ip 10.1.2.3", "replica-announce-port 7777", "replica-priority 42",
+        "replicaof 127.0.0.1 \(primary.port)", "replica-announce-ip 10.1.2.3", "replica-announce-port 7777",
+        "replica-priority 42",
         "replica-announced no",
       ])
     try await replica.waitForLink()
@@ -25,7 +28,9 @@ import Testing
   }
 
   @Test(arguments: ServerProgram.allCases)
-  func `enough waiting replicas end repl-diskless-sync-delay, and share one snapshot`(replica program: ServerProgram) async throws {
+  func `enough waiting replicas end repl-diskless-sync-delay, and share one snapshot`(replica program: ServerProgram)
+    async throws
+  {
     let primary = try await ServerProcess.start(
       .tern, configuration: ["repl-diskless-sync-delay 600", "repl-diskless-sync-max-replicas 2"])
     let lines = ["replicaof 127.0.0.1 \(primary.port)"]
@@ -39,7 +44,9 @@ import Testing
   }
 
   @Test(arguments: ["disabled", "on-empty-db", "swapdb"], [ServerProgram.redis, .tern])
-  func `whatever repl-diskless-load says, readers see the old data or the new`(mode: String, primary program: ServerProgram) async throws {
+  func `whatever repl-diskless-load says, readers see the old data or the new`(
+    mode: String, primary program: ServerProgram
+  ) async throws {
     let primary = try await ServerProcess.start(program, configuration: ["rdb-key-save-delay 300"])
     try await ReplicationDiskTests.write(primary, 3000, bytes: 20)
     let replica = try await ServerProcess.start(.tern, configuration: ["repl-diskless-load \(mode)"])
@@ -78,7 +85,9 @@ import Testing
   }
 
   @Test(arguments: ReplicationPair.withTern)
-  func `the backlog is freed after repl-backlog-ttl, and writes wait for min-replicas-to-write`(pair: ReplicationPair) async throws {
+  func `the backlog is freed after repl-backlog-ttl, and writes wait for min-replicas-to-write`(pair: ReplicationPair)
+    async throws
+  {
     let primary = try await ServerProcess.start(
       pair.primary, configuration: ["repl-backlog-ttl 1", "min-replicas-to-write 1", "min-replicas-max-lag 2"])
     let refused = try await primary.ask("SET", "a", "1")
@@ -101,7 +110,8 @@ import Testing
   }
 
   @Test(arguments: [ReplicationPair(primary: .redis, replica: .tern), ReplicationPair(primary: .tern, replica: .tern)])
-  func `stale data are served or not, local writes are taken or not, and stay local`(pair: ReplicationPair) async throws {
+  func `stale data are served or not, local writes are taken or not, and stay local`(pair: ReplicationPair) async throws
+  {
     let link = try await ReplicationLink.start(
       pair, replica: ["replica-serve-stale-data no", "replica-read-only no"])
     #expect(try await link.replica.ask("SET", "local", "1").isError == false)
@@ -113,7 +123,8 @@ import Testing
     #expect((Int(after["master_repl_offset"]) ?? 0) - (Int(before) ?? 0) < 60, "nothing but keepalives")
     // The primary sends no DEL for keys that it does not know.
     for command in [
-      ["SET", "short", "1", "PX", "100"], ["COPY", "short", "copied", "DB", "3"], ["SADD", "set", "a"], ["PEXPIRE", "set", "50"],
+      ["SET", "short", "1", "PX", "100"], ["COPY", "short", "copied", "DB", "3"], ["SADD", "set", "a"],
+      ["PEXPIRE", "set", "50"],
     ] {
       #expect(try await link.replica.ask(command).isError == false)
     }
@@ -124,7 +135,8 @@ import Testing
     link.proxy.shut()
     try await link.replica.waitForInfo("master_link_status", "down")
     let stale = try await link.replica.ask("GET", "local")
-    #expect(stale == .error(Array("MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.".utf8)))
+    #expect(
+      stale == .error(Array("MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.".utf8)))
     #expect(try await link.replica.ask("CONFIG", "SET", "replica-serve-stale-data", "yes").isError == false)
     #expect(try await link.replica.ask("GET", "local").text == "2")
     try await link.end()
@@ -148,7 +160,8 @@ import Testing
 
   @Test(arguments: ReplicationPair.withTern)
   func `a larger backlog keeps data that a smaller one would have lost`(pair: ReplicationPair) async throws {
-    let link = try await ReplicationLink.start(pair, primary: ["repl-backlog-size 16kb", "repl-ping-replica-period 3600"])
+    let link = try await ReplicationLink.start(
+      pair, primary: ["repl-backlog-size 16kb", "repl-ping-replica-period 3600"])
     #expect(try await link.primary.info()["repl_backlog_size"] == "16384")
     #expect(try await link.primary.ask("CONFIG", "SET", "repl-backlog-size", "8mb").isError == false)
     #expect(try await link.primary.info()["repl_backlog_size"] == "8388608")
@@ -163,10 +176,13 @@ import Testing
   }
 
   @Test(arguments: ReplicationPair.withTern)
-  func `a replica leaves evicting to its primary, unless replica-ignore-maxmemory is off`(pair: ReplicationPair) async throws {
+  func `a replica leaves evicting to its primary, unless replica-ignore-maxmemory is off`(pair: ReplicationPair)
+    async throws
+  {
     let primary = try await ServerProcess.start(pair.primary, configuration: ["maxmemory-policy allkeys-random"])
     let replica = try await ServerProcess.start(
-      pair.replica, configuration: ["replicaof 127.0.0.1 \(primary.port)", "maxmemory 3mb", "maxmemory-policy allkeys-random"])
+      pair.replica,
+      configuration: ["replicaof 127.0.0.1 \(primary.port)", "maxmemory 3mb", "maxmemory-policy allkeys-random"])
     try await replica.waitForLink()
     try await ReplicationDiskTests.write(primary, 3000, bytes: 4000)
     try await ServerProcess.expectEqual([primary, replica])
@@ -199,14 +215,17 @@ import Testing
   }
 
   @Test(arguments: ReplicationPair.withTern)
-  func `blocking commands and transactions are replicated by their effects, and WAIT counts exactly`(pair: ReplicationPair) async throws {
+  func `blocking commands and transactions are replicated by their effects, and WAIT counts exactly`(
+    pair: ReplicationPair
+  ) async throws {
     let primary = try await ServerProcess.start(pair.primary)
     let one = try await ServerProcess.start(pair.replica, configuration: ["replicaof 127.0.0.1 \(primary.port)"])
     let two = try await ServerProcess.start(pair.replica, configuration: ["replicaof 127.0.0.1 \(primary.port)"])
     for server in [one, two] { try await server.waitForLink() }
     let blocked = try await primary.connect(commandTimeout: .seconds(20))
     async let popped = blocked.command("BLPOP", "queue", "10")
-    async let moved = primary.connect(commandTimeout: .seconds(20)).command("BLMOVE", "from", "to", "LEFT", "RIGHT", "10")
+    async let moved = primary.connect(commandTimeout: .seconds(20)).command(
+      "BLMOVE", "from", "to", "LEFT", "RIGHT", "10")
     async let least = primary.connect(commandTimeout: .seconds(20)).command("BZPOPMIN", "scores", "10")
     #expect(try await primary.ask("XGROUP", "CREATE", "stream", "group", "$", "MKSTREAM").isError == false)
     async let read = primary.connect(commandTimeout: .seconds(20))
@@ -215,7 +234,8 @@ import Testing
     let connection = try await primary.connect(commandTimeout: .seconds(20))
     _ = try await connection.command("MULTI")
     for command in [
-      ["RPUSH", "queue", "a", "b"], ["SPOP", "none"], ["INCR", "n"], ["RPUSH", "from", "x"], ["ZADD", "scores", "1", "a", "2", "b"],
+      ["RPUSH", "queue", "a", "b"], ["SPOP", "none"], ["INCR", "n"], ["RPUSH", "from", "x"],
+      ["ZADD", "scores", "1", "a", "2", "b"],
       ["XADD", "stream", "*", "field", "1"],
     ] {
       _ = try await connection.pipeline([command])
@@ -227,7 +247,11 @@ import Testing
     #expect(try await read.elements?.count == 1)
     // The effects of a script, not the script.
     if pair.primary == .redis {
-      let script = "for i = 1, 9 do redis.call('SADD', 'made', i) end; redis.call('SPOP', 'made', 3); return redis.call('INCR', 'n')"
+      let script =
+        """
+        for i = 1, 9 do redis.call('SADD', 'made', i) end; redis.call('SPOP', 'made', 3); return \
+        redis.call('INCR', 'n')
+        """
       #expect(try await connection.command("EVAL", script, "0") == .integer(2))
     }
     #expect(try await connection.command("WAIT", "2", "10000") == .integer(2))

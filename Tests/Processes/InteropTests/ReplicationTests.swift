@@ -10,11 +10,15 @@ import Testing
     var isDiskless: Bool
     var testDescription: String { "\(pair.testDescription), \(isDiskless ? "diskless" : "by length")" }
 
-    static let all = ReplicationPair.withTern.flatMap { [FullSync(pair: $0, isDiskless: true), FullSync(pair: $0, isDiskless: false)] }
+    static let all = ReplicationPair.withTern.flatMap {
+      [FullSync(pair: $0, isDiskless: true), FullSync(pair: $0, isDiskless: false)]
+    }
   }
 
   @Test(arguments: FullSync.all)
-  func `a replica takes over the data of its primary and follows its stream while clients write`(sync: FullSync) async throws {
+  func `a replica takes over the data of its primary and follows its stream while clients write`(sync: FullSync)
+    async throws
+  {
     let primary = try await ServerProcess.start(
       sync.pair.primary, configuration: ["repl-diskless-sync \(sync.isDiskless ? "yes" : "no")"], password: "password")
     let replica = try await ServerProcess.start(sync.pair.replica, password: "password")
@@ -30,7 +34,9 @@ import Testing
     try await ServerProcess.expectEqual([primary, replica])
     #expect(try await replica.ask("EXISTS", "own", database: 9) == .integer(0))
 
-    for line in ["MASTER <-> REPLICA sync started", "Full resync from master: ", "MASTER <-> REPLICA sync: Finished with success"] {
+    for line in [
+      "MASTER <-> REPLICA sync started", "Full resync from master: ", "MASTER <-> REPLICA sync: Finished with success",
+    ] {
       #expect(replica.log.contains(line))
     }
     let framing = sync.isDiskless ? "receiving streamed RDB from master with EOF" : " bytes from master to "
@@ -59,10 +65,14 @@ import Testing
     // Without its primary, a replica hides expired keys but keeps them: only the primary deletes keys.
     _ = try await connection.command("DEBUG", "SET-ACTIVE-EXPIRE", "0")
     _ = try await connection.command("SET", "hidden", "x", "PX", "700")
-    try await link.replica.wait("the key", within: .seconds(20)) { try await link.replica.ask("DBSIZE") == .integer(2) ? nil : "not yet" }
+    try await link.replica.wait("the key", within: .seconds(20)) {
+      try await link.replica.ask("DBSIZE") == .integer(2) ? nil : "not yet"
+    }
     link.proxy.shut()
     _ = try await connection.command("DEBUG", "SET-ACTIVE-EXPIRE", "1")
-    try await link.primary.wait("its end", within: .seconds(20)) { try await link.primary.ask("DBSIZE") == .integer(1) ? nil : "not yet" }
+    try await link.primary.wait("its end", within: .seconds(20)) {
+      try await link.primary.ask("DBSIZE") == .integer(1) ? nil : "not yet"
+    }
     #expect(try await link.replica.ask("GET", "hidden") == .null)
     #expect(try await link.replica.ask("DBSIZE") == .integer(2))
     link.proxy.open()
@@ -72,7 +82,9 @@ import Testing
   }
 
   @Test(arguments: ReplicationPair.mixed)
-  func `a replica of a replica gets the same stream, also after its primary was cut off`(pair: ReplicationPair) async throws {
+  func `a replica of a replica gets the same stream, also after its primary was cut off`(pair: ReplicationPair)
+    async throws
+  {
     let head = try await ServerProcess.start(pair.primary, configuration: ["repl-backlog-size 64mb"])
     let proxy = try await LinkProxy.start(to: head.port)
     let middle = try await ServerProcess.start(

@@ -21,14 +21,19 @@ import Testing
   /// Persistence is enabled, but nothing has been saved when the primary is killed.
   private static let unsaved = ["save 3600 1000000"]
 
-  @Test func `it takes the data back from the Tern replica that has the most, and answers LOADING meanwhile`() async throws {
+  @Test func `it takes the data back from the Tern replica that has the most, and answers LOADING meanwhile`()
+    async throws
+  {
     let first: ServerProcess = try await ServerProcess.start(.tern, configuration: Self.unsaved)
     var replicas: [ServerProcess] = []
     for count in [3, 5] {
-      let replica: ServerProcess = try await ServerProcess.start(.tern, configuration: ["replicaof 127.0.0.1 \(first.port)"])
+      let replica: ServerProcess = try await ServerProcess.start(
+        .tern, configuration: ["replicaof 127.0.0.1 \(first.port)"])
       try await replica.waitForLink(within: .seconds(60))
       try await write(first, 1...count)
-      try await replica.wait("the data", within: .seconds(60)) { try await replica.ask("DBSIZE") == .integer(Int64(count)) ? nil : "" }
+      try await replica.wait("the data", within: .seconds(60)) {
+        try await replica.ask("DBSIZE") == .integer(Int64(count)) ? nil : ""
+      }
       // It cannot log in for now, and falls behind.
       #expect(try await replica.ask("CONFIG", "SET", "masterauth", "wrong").text == "OK")
       #expect(try await replica.ask("CLIENT", "KILL", "TYPE", "master") == .integer(1))
@@ -46,7 +51,9 @@ import Testing
     #expect(refusals.isSubset(of: ["LOADING"]) && primary.log.contains("Clients are not served"))
     try await write(primary, 6...6)
     for replica in replicas {
-      try await replica.wait("all data", within: .seconds(60)) { try await replica.ask("DBSIZE") == .integer(6) ? nil : replica.log }
+      try await replica.wait("all data", within: .seconds(60)) {
+        try await replica.ask("DBSIZE") == .integer(6) ? nil : replica.log
+      }
     }
     try await ServerProcess.kill(replicas + [primary])
   }
@@ -55,7 +62,8 @@ import Testing
   func `it serves no clients and empties no replica until the empty data are confirmed`(shape: Case) async throws {
     let first = try await ServerProcess.start(.tern, configuration: Self.unsaved)
     if shape.isEarly { try await write(first, 1...5) }
-    let replica = try await ServerProcess.start(shape.replica, configuration: ["save ''", "replicaof 127.0.0.1 \(first.port)"])
+    let replica = try await ServerProcess.start(
+      shape.replica, configuration: ["save ''", "replicaof 127.0.0.1 \(first.port)"])
     try await replica.waitForLink(within: .seconds(60))
     if !shape.isEarly { try await write(first, 1...5) }
     try await replica.wait("the data", within: .seconds(60)) {
@@ -67,11 +75,13 @@ import Testing
     let primary = try await first.restarted()
     try await primary.wait("a replica that is refused", within: .seconds(60)) {
       let info = try await primary.info()
-      return info["tern_refusal"].hasPrefix("this primary started empty, and the replica at 127.0.0.1 has data") ? nil : info.text
+      return info["tern_refusal"].hasPrefix("this primary started empty, and the replica at 127.0.0.1 has data")
+        ? nil : info.text
     }
     for words in [["PING"], ["GET", "key:1"], ["SET", "key:6", "6"]] {
       let reply = try await primary.ask(words)
-      #expect(reply.isError && reply.text?.hasPrefix("EMPTYSTART this primary started empty") == true, "\(words): \(reply)")
+      #expect(
+        reply.isError && reply.text?.hasPrefix("EMPTYSTART this primary started empty") == true, "\(words): \(reply)")
     }
     #expect(primary.log.contains("Clients are not served: this primary started empty"))
     #expect(try await primary.info()["connected_slaves"] == "0")
@@ -86,9 +96,13 @@ import Testing
     try await ServerProcess.kill([replica, primary])
   }
 
-  @Test func `a cache that keeps no files serves again at once, and its redis replica follows when no sentinel has come`() async throws {
+  @Test
+  func `a cache that keeps no files serves again at once, and its redis replica follows when no sentinel has come`()
+    async throws
+  {
     let first = try await ServerProcess.start(.tern, configuration: ["save ''"])
-    let replica = try await ServerProcess.start(.redis, configuration: ["save ''", "replicaof 127.0.0.1 \(first.port)"])
+    let replica = try await ServerProcess.start(
+      .redis, configuration: ["save ''", "replicaof 127.0.0.1 \(first.port)"])
     try await replica.waitForLink(within: .seconds(60))
     try await write(first, 1...5)
     try await replica.wait("the data", within: .seconds(60)) {
@@ -108,7 +122,9 @@ import Testing
     try await ServerProcess.kill([replica, primary])
   }
 
-  @Test func `a redis replica that is sent to another primary by hand is synced at once, and costs that one's clients nothing`()
+  @Test
+  func
+    `a redis replica that is sent to another primary by hand is synced at once, and costs that one's clients nothing`()
     async throws
   {
     let old = try await ServerProcess.start(.tern)
@@ -124,9 +140,12 @@ import Testing
     try await ServerProcess.kill([replica, old, new])
   }
 
-  @Test func `sentinels of both kinds promote the redis replica that kept the data, and it gives them back`() async throws {
+  @Test func `sentinels of both kinds promote the redis replica that kept the data, and it gives them back`()
+    async throws
+  {
     let first = try await ServerProcess.start(.tern, configuration: ["save ''"])
-    let replica = try await ServerProcess.start(.redis, configuration: ["save ''", "replicaof 127.0.0.1 \(first.port)"])
+    let replica = try await ServerProcess.start(
+      .redis, configuration: ["save ''", "replicaof 127.0.0.1 \(first.port)"])
     try await replica.waitForLink(within: .seconds(60))
     var sentinels: [ServerProcess] = []
     for program in [ServerProgram.redis, .tern, .redis] {
@@ -171,14 +190,19 @@ import Testing
     try await primary.wait("the data, and an end of the refusal", within: .seconds(60)) {
       let (size, pong) = (try await primary.ask("DBSIZE"), try await primary.ask("PING"))
       let info = try await primary.info()
-      return size == .integer(22) && pong.text == "PONG" && info["tern_refusal"].isEmpty ? nil : "\(size) \(pong) \(info.text)"
+      return size == .integer(22) && pong.text == "PONG" && info["tern_refusal"].isEmpty
+        ? nil : "\(size) \(pong) \(info.text)"
     }
     try await ServerProcess.kill(sentinels + [replica, primary])
   }
 
-  @Test func `one that comes back with older data is not empty: it serves them, and its replica follows, as with Redis`() async throws {
+  @Test
+  func `one that comes back with older data is not empty: it serves them, and its replica follows, as with Redis`()
+    async throws
+  {
     let first = try await ServerProcess.start(.tern, configuration: ["save ''"])
-    let replica = try await ServerProcess.start(.redis, configuration: ["save ''", "replicaof 127.0.0.1 \(first.port)"])
+    let replica = try await ServerProcess.start(
+      .redis, configuration: ["save ''", "replicaof 127.0.0.1 \(first.port)"])
     try await replica.waitForLink(within: .seconds(60))
     try await write(first, 1...5)
     #expect(try await first.ask("SAVE").text == "OK")

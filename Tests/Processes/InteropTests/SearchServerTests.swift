@@ -6,7 +6,8 @@ import Testing
 
 /// JSON and search in tern-server: Redis Stack's files, replicas, and the mirror.
 @Suite(.long, .timeLimit(.minutes(5))) struct SearchServerTests {
-  /// Saved by Redis Stack 7.4: the documents `bird:1` and `bird:2` in the index `birds` (alias `flock`), and the hash `place:1` in `places`.
+  /// Saved by Redis Stack 7.4: the documents `bird:1` and `bird:2` in the index `birds` (alias `flock`), and the hash
+  /// `place:1` in `places`.
   private static let stackFile: String = """
     UkVESVMwMDEx+glyZWRpcy12ZXIGNy4yLjEx+gpyZWRpcy1iaXRzwED6BWN0aW1lwtdgL2v6CHVzZWQtbWVtwjgrGgD6CGFvZi1iYXNlwAD3gbHHbcqXtNABAgEA94F+3+Kd
     17HQFwIBAgIFBmJpcmRzAAKAAAhAUwIDBQVuYW1lAAIBBQckLm5hbWUAAgECAAKB//////////8CAAQAAAAAAAAAQAUFdGFncwACAQUKJC50YWdzWypdAAIIAgACgf//////
@@ -21,22 +22,28 @@ import Testing
 
   private func startFromStack(_ configuration: [String] = []) async throws -> ServerProcess {
     let directory: TemporaryDirectory = try TemporaryDirectory()
-    try directory.write(Array(Data(base64Encoded: Self.stackFile, options: .ignoreUnknownCharacters) ?? Data()), to: "dump.rdb")
+    try directory.write(
+      Array(Data(base64Encoded: Self.stackFile, options: .ignoreUnknownCharacters) ?? Data()), to: "dump.rdb")
     return try await ServerProcess.start(.tern, configuration: configuration, in: directory)
   }
 
-  private func expect(_ server: ServerProcess, finds keys: [String], in index: String = "flock", _ query: String) async throws {
+  private func expect(_ server: ServerProcess, finds keys: [String], in index: String = "flock", _ query: String)
+    async throws
+  {
     try await server.wait("\(keys) for \(query)", within: .seconds(30)) {
       let reply: RESPValue = try await server.ask("FT.SEARCH", index, query, "NOCONTENT")
       return reply.elements?.compactMap(\.text).sorted() == keys ? nil : "\(reply.text ?? "\(reply)")"
     }
   }
 
-  @Test(arguments: ["yes", "no"]) func `the indexes of Redis Stack's file reach a replica, and survive a crash`(preamble: String)
+  @Test(arguments: ["yes", "no"]) func `the indexes of Redis Stack's file reach a replica, and survive a crash`(
+    preamble: String
+  )
     async throws
   {
     let primary: ServerProcess = try await startFromStack([
-      "loadmodule /opt/redis-stack/lib/redisearch.so MAXSEARCHRESULTS 10000", "loadmodule /opt/redis-stack/lib/rejson.so",
+      "loadmodule /opt/redis-stack/lib/redisearch.so MAXSEARCHRESULTS 10000",
+      "loadmodule /opt/redis-stack/lib/rejson.so",
       "search-workers 4", "appendonly yes", "appendfsync always", "aof-use-rdb-preamble \(preamble)",
     ])
     let replica: ServerProcess = try await ServerProcess.start(.tern)
@@ -63,7 +70,8 @@ import Testing
     }
     func megabytes() async throws -> Int { (Int(try await server.info("memory")["used_memory"]) ?? 0) >> 20 }
     func open() async throws -> String {
-      let reply: RESPValue = try await server.ask("FT.AGGREGATE", "i", "*", "LOAD", "*", "WITHCURSOR", "COUNT", "1", "TIMEOUT", "0")
+      let reply: RESPValue = try await server.ask(
+        "FT.AGGREGATE", "i", "*", "LOAD", "*", "WITHCURSOR", "COUNT", "1", "TIMEOUT", "0")
       return "\(try #require(reply.elements?.last?.integerValue))"
     }
     _ = try await server.ask("FT.CREATE", "i", "SCHEMA", "n", "NUMERIC")
@@ -73,7 +81,8 @@ import Testing
     for _ in 0..<10 { cursors.append(try await open()) }
     #expect(try await megabytes() <= before + 2)
     try await fill("b")
-    let row: [RESPValue] = try await server.ask("FT.CURSOR", "READ", "i", cursors[0]).elements?.first?.elements?.last?.elements ?? []
+    let row: [RESPValue] =
+      try await server.ask("FT.CURSOR", "READ", "i", cursors[0]).elements?.first?.elements?.last?.elements ?? []
     #expect(row.compactMap { $0.text?.prefix(4) }.sorted() == ["1", "aaaa", "body", "n"])
     // The old values of two moments take more than a quarter of the memory.
     let last: String = try await open()
@@ -82,14 +91,18 @@ import Testing
       try await server.ask("FT.CURSOR", "READ", "i", cursors[9]).text == "Cursor not found" ? nil : "they are open"
     }
     _ = try await server.ask("FT.CURSOR", "DEL", "i", last)
-    try await server.wait("free memory", within: .seconds(30)) { try await megabytes() <= before + 2 ? nil : "it is in use" }
+    try await server.wait("free memory", within: .seconds(30)) {
+      try await megabytes() <= before + 2 ? nil : "it is in use"
+    }
     try await server.kill()
   }
 
   @Test func `without libstemmer, a language is refused by name, also in an index that is loaded`() async throws {
     let server: ServerProcess = try await ServerProcess.start(.tern, environment: ["TERN_STEMMER_LIBRARY=/nowhere"])
     let refusal: String = "ERR the language german needs Snowball's libstemmer"
-    #expect(try await server.ask("FT.CREATE", "i", "LANGUAGE", "german", "SCHEMA", "t", "TEXT").text?.hasPrefix(refusal) == true)
+    #expect(
+      try await server.ask("FT.CREATE", "i", "LANGUAGE", "german", "SCHEMA", "t", "TEXT").text?.hasPrefix(refusal)
+        == true)
     #expect(try await server.ask("FT.CREATE", "zh", "LANGUAGE", "chinese", "SCHEMA", "t", "TEXT").text == "OK")
     guard Stemmers.areInstalled else { return try await server.kill() }
     let primary: ServerProcess = try await ServerProcess.start(.tern)
@@ -128,8 +141,12 @@ import Testing
     try await ServerProcess.kill([primary, replica])
   }
 
-  @Test func `the mirror takes documents and indexes there and back, and names a module that the target lacks`() async throws {
-    let (node, target): (ServerProcess, ServerProcess) = (try await startFromStack(), try await ServerProcess.start(.tern))
+  @Test func `the mirror takes documents and indexes there and back, and names a module that the target lacks`()
+    async throws
+  {
+    let (node, target): (ServerProcess, ServerProcess) = (
+      try await startFromStack(), try await ServerProcess.start(.tern)
+    )
     let plain: ServerProcess = try await ServerProcess.start(.redis)
     _ = try await node.ask("CONFIG", "SET", "mirror-to", "127.0.0.1:\(plain.port)")
     try await node.waitForLog("need the module 'search'")
@@ -142,8 +159,9 @@ import Testing
     #expect(try await node.ask("TERN", "MIRROR", "SWITCH").isError == false, "\(node.log)")
 
     let create: String =
-      "FT.CREATE new ON JSON PREFIX 1 bird: STOPWORDS 1 a SCHEMA $.name AS name TEXT NOSTEM WEIGHT 2.5 SORTABLE $.tags[*] AS tags TAG "
-      + "CASESENSITIVE INDEXMISSING $.v AS v VECTOR HNSW 8 TYPE FLOAT32 DIM 2 DISTANCE_METRIC IP M 7"
+      "FT.CREATE new ON JSON PREFIX 1 bird: STOPWORDS 1 a SCHEMA $.name AS name TEXT NOSTEM WEIGHT 2.5 SORTABLE "
+      + "$.tags[*] AS tags TAG CASESENSITIVE INDEXMISSING $.v AS v VECTOR HNSW 8 TYPE FLOAT32 DIM 2 DISTANCE_METRIC "
+      + "IP M 7"
     for line in [create, "FT.DROPINDEX gone", "JSON.SET bird:1 $.name \"Gull\""] {
       #expect(try await target.ask(line.split(separator: " ").map(String.init)).text == "OK")
     }

@@ -3,12 +3,14 @@ import SampleSupport
 import TernEngine
 import TestSupport
 
-/// Servers and sentinels with TLS on every link, and a user for each role. They connect to each other through proxies, which record all
-/// bytes and can cut a server off.
+/// Servers and sentinels with TLS on every link, and a user for each role. They connect to each other through proxies,
+/// which record all bytes and can cut a server off.
 ///
 /// Each server also has a port without TLS, which only the test uses.
 final class SecureCompany: Sendable {
-  static let passwords = (app: "app-password-81723", replica: "replica-password-27164", sentinel: "sentinel-password-55210")
+  static let passwords = (
+    app: "app-password-81723", replica: "replica-password-27164", sentinel: "sentinel-password-55210"
+  )
 
   let certificates: TestCertificates
   let transcript = LinkProxy.Transcript()
@@ -17,7 +19,9 @@ final class SecureCompany: Sendable {
   let sentinels: [ServerProcess]
 
   /// - Parameter isEncrypted: without TLS the recording shows everything
-  init(nodes programs: [ServerProgram], sentinels sentinelPrograms: [ServerProgram], isEncrypted: Bool = true) async throws {
+  init(nodes programs: [ServerProgram], sentinels sentinelPrograms: [ServerProgram], isEncrypted: Bool = true)
+    async throws
+  {
     let certificates = try TestCertificates()
     try certificates.make("server")
     try certificates.make("app")
@@ -31,9 +35,10 @@ final class SecureCompany: Sendable {
     }
     let passwords = Self.passwords
     let users = [
-      "user default off", "user app on >\(passwords.app) ~* &* +@all", "user replica on >\(passwords.replica) +psync +replconf +ping",
-      "user sentinel on >\(passwords.sentinel) allchannels +multi +slaveof +ping +exec +subscribe +config|rewrite +role +publish +info "
-        + "+client|setname +client|kill +script|kill",
+      "user default off", "user app on >\(passwords.app) ~* &* +@all",
+      "user replica on >\(passwords.replica) +psync +replconf +ping",
+      "user sentinel on >\(passwords.sentinel) allchannels +multi +slaveof +ping +exec +subscribe +config|rewrite "
+        + "+role +publish +info +client|setname +client|kill +script|kill",
       "masteruser replica", "masterauth \(passwords.replica)", "save ''",
     ]
     var (proxies, nodes, sentinels): ([LinkProxy], [ServerProcess], [ServerProcess]) = ([], [], [])
@@ -51,9 +56,11 @@ final class SecureCompany: Sendable {
       let own = [
         "sentinel monitor mymaster 127.0.0.1 \(proxies[0].port) 2", "sentinel down-after-milliseconds mymaster 2500",
         "sentinel failover-timeout mymaster 10000", "sentinel auth-user mymaster sentinel",
-        "sentinel auth-pass mymaster \(passwords.sentinel)", "sentinel announce-ip 127.0.0.1", "sentinel announce-port \(proxy.port)",
+        "sentinel auth-pass mymaster \(passwords.sentinel)", "sentinel announce-ip 127.0.0.1",
+        "sentinel announce-port \(proxy.port)",
       ]
-      sentinels.append(try await ServerProcess.start(program, as: .sentinel, configuration: lines(ports + 1) + own, port: ports))
+      sentinels.append(
+        try await ServerProcess.start(program, as: .sentinel, configuration: lines(ports + 1) + own, port: ports))
       proxies.append(proxy)
     }
     (self.proxies, self.nodes, self.sentinels) = (proxies, nodes, sentinels)
@@ -72,18 +79,22 @@ final class SecureCompany: Sendable {
     return try RedisProgram.commandLine.output(login + certificates.clientArguments("app") + words)
   }
 
-  /// The number of the server that all sentinels name, when it is a primary with `replicas` replicas, and all sentinels know each other.
+  /// The number of the server that all sentinels name, when it is a primary with `replicas` replicas, and all sentinels
+  /// know each other.
   func primary(besides former: Int? = nil, replicas: Int) async throws -> Int {
     var found = 0
     try await sentinels[0].wait("a primary with \(replicas) replicas, of which all know", within: .seconds(90)) {
       var ports: Set<String> = []
       for sentinel in sentinels {
         let connection = try await sentinel.connect(commandTimeout: .seconds(20))
-        ports.insert(try await connection.send("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster").elements?.last?.text ?? "")
+        ports.insert(
+          try await connection.send("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster").elements?.last?.text ?? "")
         let others = try await connection.send("SENTINEL", "SENTINELS", "mymaster").elements?.count ?? 0
         guard others == sentinels.count - 1 else { return "\(others) other sentinels" }
       }
-      guard ports.count == 1, let n = proxies.firstIndex(where: { ports.contains("\($0.port)") }), n != former else { return "\(ports)" }
+      guard ports.count == 1, let n = proxies.firstIndex(where: { ports.contains("\($0.port)") }), n != former else {
+        return "\(ports)"
+      }
       found = n
       let role = try await ask(nodes[n], "ROLE").elements ?? []
       guard role.first?.text == "master", role.last?.elements?.count == replicas else { return "\(role)" }

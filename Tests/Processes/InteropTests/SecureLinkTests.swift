@@ -10,7 +10,8 @@ import Testing
 
   @Test(arguments: [true, false])
   func `keys, values and passwords are unreadable on the network`(isEncrypted: Bool) async throws {
-    let company = try await SecureCompany(nodes: [.tern, .tern, .redis], sentinels: [.tern, .redis], isEncrypted: isEncrypted)
+    let company = try await SecureCompany(
+      nodes: [.tern, .tern, .redis], sentinels: [.tern, .redis], isEncrypted: isEncrypted)
     _ = try await company.primary(replicas: 2)
     if isEncrypted {
       #expect(try company.app(0, "SET", Self.key, Self.value) == "OK")

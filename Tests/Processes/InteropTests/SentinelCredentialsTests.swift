@@ -3,7 +3,8 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// Sentinels and real redis-servers that authenticate with users and passwords, in a setup where no connection is trusted.
+/// Sentinels and real redis-servers that authenticate with users and passwords, in a setup where no connection is
+/// trusted.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct SentinelCredentialsTests {
   /// How the sentinels' own ports are guarded.
   enum Guard: String, Sendable, CaseIterable, CustomTestStringConvertible {
@@ -20,8 +21,8 @@ import Testing
     /// The minimum that redis-sentinel's documentation requires.
     static let users = [
       "user default off",
-      "user sentinel on >watched allchannels +multi +slaveof +ping +exec +subscribe +config|rewrite +role +publish +info "
-        + "+client|setname +client|kill +script|kill",
+      "user sentinel on >watched allchannels +multi +slaveof +ping +exec +subscribe +config|rewrite +role +publish "
+        + "+info +client|setname +client|kill +script|kill",
       "user replica on >copied +psync +replconf +ping", "user app on >used ~* &* +@all",
       "masteruser replica", "masterauth copied", "save ''",
     ]
@@ -30,13 +31,15 @@ import Testing
       self.guarded = guarded
       nodes.append(try await ServerProcess.start(.redis, configuration: Self.users))
       for program in [ServerProgram.tern, .redis] {
-        nodes.append(try await ServerProcess.start(program, configuration: Self.users + ["replicaof 127.0.0.1 \(nodes[0].port)"]))
+        nodes.append(
+          try await ServerProcess.start(program, configuration: Self.users + ["replicaof 127.0.0.1 \(nodes[0].port)"]))
       }
       for node in nodes[1...] { try await waitForLink(node, to: nodes[0].port) }
       for program in [ServerProgram.tern, .tern, .redis] {
         var lines = [
           "sentinel monitor mymaster 127.0.0.1 \(nodes[0].port) 2", "sentinel down-after-milliseconds mymaster 2500",
-          "sentinel failover-timeout mymaster 10000", "sentinel auth-user mymaster sentinel", "sentinel auth-pass mymaster watched",
+          "sentinel failover-timeout mymaster 10000", "sentinel auth-user mymaster sentinel",
+          "sentinel auth-pass mymaster watched",
         ]
         switch guarded {
         // Sentinels use the password of their own port for other sentinels too; one also sets it explicitly.
@@ -46,7 +49,8 @@ import Testing
           lines += ["user default off", "user peer on >peers ~* &* +@all"]
         }
         sentinels.append(
-          try await ServerProcess.start(program, as: .sentinel, configuration: lines, password: guarded == .password ? "peers" : nil))
+          try await ServerProcess.start(
+            program, as: .sentinel, configuration: lines, password: guarded == .password ? "peers" : nil))
       }
       try await settle()
     }
@@ -70,7 +74,8 @@ import Testing
       }
     }
 
-    /// Waits until all sentinels know the same primary, two replicas with a link to it, and each other, with none of them down.
+    /// Waits until all sentinels know the same primary, two replicas with a link to it, and each other, with none of
+    /// them down.
     func settle() async throws {
       for sentinel in sentinels {
         try await sentinel.wait("a whole cluster", within: .seconds(60)) {
@@ -108,7 +113,8 @@ import Testing
   }
 
   @Test(arguments: Guard.allCases)
-  func `sentinels of both kinds fail over redis-servers that accept only configured users`(guarded: Guard) async throws {
+  func `sentinels of both kinds fail over redis-servers that accept only configured users`(guarded: Guard) async throws
+  {
     let company = try await Company(guarded)
     let first = company.nodes[0]
     #expect(try await first.ask("PING").text?.hasPrefix("NOAUTH") == true)
@@ -119,14 +125,18 @@ import Testing
       }
     }
     let writer = try await RedisConnection.connect(to: first.endpoint, commandTimeout: .seconds(20))
-    let replies = try await writer.pipeline([["AUTH", "app", "used"], ["RPUSH", "written", "1", "2", "3"], ["WAIT", "2", "10000"]])
+    let replies = try await writer.pipeline([
+      ["AUTH", "app", "used"], ["RPUSH", "written", "1", "2", "3"], ["WAIT", "2", "10000"],
+    ])
     #expect(replies.last?.integerValue == 2, "\(replies)")
     try await first.kill()
 
     var second = first
     try await company.sentinels[0].wait("another primary, of which all know", within: .seconds(60)) {
       let ports = try await company.primaryPorts()
-      guard ports.count == 1, let node = company.nodes.first(where: { ports.contains($0.port) }), node.isRunning else { return "\(ports)" }
+      guard ports.count == 1, let node = company.nodes.first(where: { ports.contains($0.port) }), node.isRunning else {
+        return "\(ports)"
+      }
       second = node
       let role = try await company.app(node, "ROLE")
       return role.elements?.first?.text == "master" ? nil : "\(role)"
@@ -170,10 +180,12 @@ import Testing
         return primary[0].contains("s_down") ? nil : "\(primary)"
       }
       guard sentinel.program == .tern else { continue }
-      try await sentinel.waitForLog("master mymaster 127.0.0.1 \(port) answers AUTH with: WRONGPASS", within: .seconds(60))
+      try await sentinel.waitForLog(
+        "master mymaster 127.0.0.1 \(port) answers AUTH with: WRONGPASS", within: .seconds(60))
     }
     try await company.sentinels[0].wait("a failover that comes to nothing", within: .seconds(60)) {
-      company.sentinels.contains { $0.log.contains("-failover-abort-no-good-slave master mymaster 127.0.0.1 \(port)") } ? nil : "not yet"
+      company.sentinels.contains { $0.log.contains("-failover-abort-no-good-slave master mymaster 127.0.0.1 \(port)") }
+        ? nil : "not yet"
     }
     #expect(try await company.primaryPorts() == [port])
     #expect(try await company.app(company.nodes[0], "ROLE").elements?.first?.text == "master")
@@ -186,9 +198,13 @@ import Testing
     try await company.end()
   }
 
-  @Test func `a sentinel that the others refuse reports it, and does not count until it has their password`() async throws {
+  @Test func `a sentinel that the others refuse reports it, and does not count until it has their password`()
+    async throws
+  {
     let node = try await ServerProcess.start(.tern, configuration: ["save ''"])
-    let lines = ["sentinel monitor mymaster 127.0.0.1 \(node.port) 2", "sentinel down-after-milliseconds mymaster 2500"]
+    let lines = [
+      "sentinel monitor mymaster 127.0.0.1 \(node.port) 2", "sentinel down-after-milliseconds mymaster 2500",
+    ]
     let first = try await ServerProcess.start(.tern, as: .sentinel, configuration: lines, password: "one")
     let second = try await ServerProcess.start(.tern, as: .sentinel, configuration: lines, password: "two")
     func quorum(_ sentinel: ServerProcess) async throws -> String {
@@ -196,7 +212,8 @@ import Testing
     }
     for (sentinel, other) in [(first, second), (second, first)] {
       try await sentinel.wait("the other's refusal", within: .seconds(60)) {
-        let isNamed = sentinel.log.contains("127.0.0.1 \(other.port) @ mymaster 127.0.0.1 \(node.port) answers AUTH with: WRONGPASS")
+        let isNamed = sentinel.log.contains(
+          "127.0.0.1 \(other.port) @ mymaster 127.0.0.1 \(node.port) answers AUTH with: WRONGPASS")
         let text = try await quorum(sentinel)
         return isNamed && text.hasPrefix("NOQUORUM 1 usable Sentinels") ? nil : text
       }

@@ -42,11 +42,14 @@ extension ServerProcess {
 
   /// Waits until clients have incremented each of these keys so often.
   func waitForGrowth(of keys: [String], by count: Int) async throws {
-    func values() async throws -> [Int] { (try await ask(["MGET"] + keys).elements ?? []).map { $0.text.flatMap(Int.init) ?? 0 } }
+    func values() async throws -> [Int] {
+      (try await ask(["MGET"] + keys).elements ?? []).map { $0.text.flatMap(Int.init) ?? 0 }
+    }
     let before: [Int] = try await values()
     try await wait("\(count) more increments", within: .seconds(60)) {
       let now: [Int] = try await values()
-      return now.count == keys.count && zip(before, now).allSatisfy { $1 - $0 >= count } ? nil : "from \(before) to \(now)"
+      return now.count == keys.count && zip(before, now).allSatisfy { $1 - $0 >= count }
+        ? nil : "from \(before) to \(now)"
     }
   }
 
@@ -72,7 +75,8 @@ extension ServerProcess {
     }
   }
 
-  /// Waits until all servers have the same part of one stream, and then compares their data. There must be no writes during this time.
+  /// Waits until all servers have the same part of one stream, and then compares their data. There must be no writes
+  /// during this time.
   static func expectEqual(_ servers: [ServerProcess], within limit: Duration = .seconds(30)) async throws {
     guard let first = servers.first else { return }
     let digests = try await waitUntil("equal offsets", within: limit) { () -> Attempt<[String]> in
@@ -111,7 +115,9 @@ extension ServerProcess {
 
   /// The end of the log, without attempts to reach a missing primary, which would fill it.
   func lastLines(_ characters: Int) -> Substring {
-    let attempts = ["* Connecting to MASTER", "* MASTER <-> REPLICA sync started", "# Error condition on socket for SYNC"]
+    let attempts = [
+      "* Connecting to MASTER", "* MASTER <-> REPLICA sync started", "# Error condition on socket for SYNC",
+    ]
     let lines = log.split(separator: "\n").filter { line in !attempts.contains { line.contains($0) } }
     return lines.joined(separator: "\n").suffix(characters)
   }
@@ -123,8 +129,12 @@ extension ServerProcess {
     for database in 0..<16 {
       _ = try await connection.command("SELECT", "\(database)")
       for key in (try await connection.command("KEYS", "*").elements ?? []).compactMap(\.text) {
-        let replies = try await connection.pipeline([["TYPE", key], ["GET", key], ["DEBUG", "DIGEST-VALUE", key], ["PEXPIRETIME", key]])
-        let words = replies.map { $0.isError ? "" : $0.text ?? $0.elements?.first?.text ?? $0.integerValue.map(String.init) ?? "none" }
+        let replies = try await connection.pipeline([
+          ["TYPE", key], ["GET", key], ["DEBUG", "DIGEST-VALUE", key], ["PEXPIRETIME", key],
+        ])
+        let words = replies.map {
+          $0.isError ? "" : $0.text ?? $0.elements?.first?.text ?? $0.integerValue.map(String.init) ?? "none"
+        }
         contents["\(database)/\(key)"] = words.joined(separator: " ")
       }
     }

@@ -7,7 +7,8 @@ import TestSupport
 ///
 /// - Parameter check: throws if waiting is pointless
 func connectWhenUp(
-  _ port: Int, password: String? = nil, check: () throws -> Void = {}, isReady: (RedisConnection) async throws -> Bool = { _ in true }
+  _ port: Int, password: String? = nil, check: () throws -> Void = {},
+  isReady: (RedisConnection) async throws -> Bool = { _ in true }
 ) async throws -> RedisConnection {
   try await waitUntil("a connection", within: .seconds(20)) { () -> Attempt<RedisConnection> in
     try check()
@@ -20,8 +21,8 @@ func connectWhenUp(
   }
 }
 
-/// A server that a test started, on its own port and in its own folder. It ends with `stop`, with the object, and in any case with the test
-/// process.
+/// A server that a test started, on its own port and in its own folder. It ends with `stop`, with the object, and in
+/// any case with the test process.
 final class ServerProcess: Sendable {
   enum Role: Sendable { case data, sentinel }
 
@@ -41,7 +42,10 @@ final class ServerProcess: Sendable {
   /// Everything that the server wrote to its standard output and error.
   var log: String { (try? String(contentsOfFile: directory.file("log"), encoding: .utf8)) ?? "" }
 
-  private init(program: ServerProgram, role: Role, port: Int, password: String?, directory: TemporaryDirectory, environment: [String])
+  private init(
+    program: ServerProgram, role: Role, port: Int, password: String?, directory: TemporaryDirectory,
+    environment: [String]
+  )
     throws
   {
     self.program = program
@@ -51,17 +55,19 @@ final class ServerProcess: Sendable {
     self.directory = directory
     let arguments = [directory.file("server.conf")] + (role == .sentinel ? ["--sentinel"] : [])
     child = try ChildProcess(
-      executable: "/usr/bin/env", arguments: environment + [try program.path(as: role)] + arguments, log: directory.file("log"))
+      executable: "/usr/bin/env", arguments: environment + [try program.path(as: role)] + arguments,
+      log: directory.file("log"))
   }
 
   /// Starts a server and waits until it answers PING.
   /// - Parameters:
-  ///   - configuration: lines for its configuration file, besides `port`, `bind`, `dir` and, with a `password`, `requirepass` and
-  ///     `masterauth`. If an earlier server left a file in `directory`, they are appended to it.
+  ///   - configuration: lines for its configuration file, besides `port`, `bind`, `dir` and, with a `password`,
+  ///     `requirepass` and `masterauth`. If an earlier server left a file in `directory`, they are appended to it.
   ///   - environment: further variables, as `NAME=value`
   ///   - limit: includes loading the data; PING is refused until that is done
   static func start(
-    _ program: ServerProgram, as role: Role = .data, configuration: [String] = [], password: String? = nil, port: Int? = nil,
+    _ program: ServerProgram, as role: Role = .data, configuration: [String] = [], password: String? = nil,
+    port: Int? = nil,
     in directory: TemporaryDirectory? = nil, environment: [String] = [], within limit: Duration = .seconds(30)
   ) async throws -> ServerProcess {
     let directory = try directory ?? TemporaryDirectory()
@@ -75,7 +81,8 @@ final class ServerProcess: Sendable {
       if role == .data { lines += ["enable-debug-command local", "repl-diskless-sync-delay 0"] }
       if let password { lines += ["requirepass \(password)"] + (role == .data ? ["masterauth \(password)"] : []) }
     }
-    try (lines + configuration).joined(separator: "\n").appending("\n").write(toFile: file, atomically: true, encoding: .utf8)
+    try (lines + configuration).joined(separator: "\n").appending("\n").write(
+      toFile: file, atomically: true, encoding: .utf8)
 
     let leavesElections = (lines + configuration).contains { $0.contains("tern-elections sentinels") }
     // The log of an earlier start in this directory.
@@ -83,12 +90,13 @@ final class ServerProcess: Sendable {
     let server = try ServerProcess(
       program: program, role: role, port: chosen, password: password, directory: directory, environment: environment)
     do {
-      _ = try await waitUntil("\(program.rawValue) on port \(chosen) to serve", within: limit, every: .milliseconds(30)) {
+      _ = try await waitUntil("\(program.rawValue) on port \(chosen) to serve", within: limit, every: .milliseconds(30))
+      {
         () -> Attempt<Bool> in
         if let status = server.child.exitStatus { throw TestFailure("it ended with \(status)") }
         do {
-          // A server answers PING while it loads its data; a sentinel has none. The port opens just before loading begins, so a reply at
-          // that moment proves nothing unless the log says that the server is ready.
+          // A server answers PING while it loads its data; a sentinel has none. The port opens just before loading
+          // begins, so a reply at that moment proves nothing unless the log says that the server is ready.
           guard role == .data else {
             let reply = try await server.connect().send("PING")
             return Self.serves(reply) ? .done(true) : .missing(reply.text ?? "")

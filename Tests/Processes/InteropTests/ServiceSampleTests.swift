@@ -16,7 +16,8 @@ import Testing
     try await run("Shop", ["0.5", cluster.addresses.joined(separator: ",")])
   }
 
-  @Test func `the shop moves to three shards under load, gets a fourth, and returns, and nothing is lost`() async throws {
+  @Test func `the shop moves to three shards under load, gets a fourth, and returns, and nothing is lost`() async throws
+  {
     for program in ["redis-server", "redis-cli"] { try Programs.require(program) }
     try await run("Shop", ["1"], check: "move")
   }
@@ -32,7 +33,8 @@ import Testing
     let squatter = try await ServerProcess.start(.redis, port: port)
     defer { withExtendedLifetime((squatter, directory)) {} }
     let settings = ["TERN_PORT=\(port)", "HTTP_PORT=\(port + 1)", "TERN_DIRECTORY=\(directory.file("data"))"]
-    let child = try ChildProcess(executable: "/usr/bin/env", arguments: settings + [program], log: directory.file("output"))
+    let child = try ChildProcess(
+      executable: "/usr/bin/env", arguments: settings + [program], log: directory.file("output"))
     let status = await child.waitForExit(within: .seconds(60))
     if status == nil { await child.terminate(grace: .seconds(10)) }
     let output = try String(contentsOfFile: directory.file("output"), encoding: .utf8)

@@ -23,7 +23,9 @@ import Testing
       Mistake(name: "a memory size", arguments: ["server.conf"], file: "repl-backlog-size 1xb\n"),
       Mistake(name: "unbalanced quotes", arguments: ["server.conf"], file: "port 1234\nrequirepass \"secret\n"),
       Mistake(name: "a directory that does not exist", arguments: ["server.conf"], file: "dir /no/such/folder\n"),
-      Mistake(name: "a password file included that does not exist", arguments: ["server.conf"], file: "include /no/such/file.conf\n"),
+      Mistake(
+        name: "a password file included that does not exist", arguments: ["server.conf"],
+        file: "include /no/such/file.conf\n"),
       Mistake(name: "an option without a value", arguments: ["server.conf", "--port"], file: "port 1234\n"),
       Mistake(name: "an option with a bad value", arguments: ["--appendfsync", "maybe"]),
       Mistake(name: "an unknown option", arguments: ["server.conf", "--no-such-directive", "1"], file: "port 1234\n"),
@@ -34,7 +36,8 @@ import Testing
 
   @Test func `the server names a variable that only a Swift program reads`() async throws {
     let variables: [String] = ["TERN_CLUSTER_JOIN=127.0.0.1", "TERN_PERSISTENCE=no"]
-    let server: ServerProcess = try await ServerProcess.start(.tern, configuration: ["appendonly no"], environment: variables)
+    let server: ServerProcess = try await ServerProcess.start(
+      .tern, configuration: ["appendonly no"], environment: variables)
     try await server.waitForLog("does not read the variable TERN_CLUSTER_JOIN: use the option --tern-join")
     #expect(!server.log.contains("TERN_PERSISTENCE"))
   }
@@ -44,7 +47,9 @@ import Testing
     try await server.waitForLog("tern-join is empty")
   }
 
-  @Test(arguments: Mistake.all) func `a mistake in the configuration ends the start as redis-server's does`(mistake: Mistake) async throws {
+  @Test(arguments: Mistake.all) func `a mistake in the configuration ends the start as redis-server's does`(
+    mistake: Mistake
+  ) async throws {
     let directory = try TemporaryDirectory()
     try mistake.file.write(toFile: directory.file("server.conf"), atomically: true, encoding: .utf8)
     let theirs = try await Invocation.run(.redis, mistake.arguments, input: mistake.input, in: directory)
@@ -86,18 +91,26 @@ import Testing
     let directory = try TemporaryDirectory()
     let port = try FreePorts.one()
     let log = directory.file("log")
-    try "port 1\nmaxclients 100\ntimeout 100\nsave 900 1\n".write(toFile: directory.file("server.conf"), atomically: true, encoding: .utf8)
-    try "timeout 300\nappendfilename \"with a space.aof\"\n".write(toFile: directory.file("input"), atomically: true, encoding: .utf8)
+    try "port 1\nmaxclients 100\ntimeout 100\nsave 900 1\n".write(
+      toFile: directory.file("server.conf"), atomically: true, encoding: .utf8)
+    try "timeout 300\nappendfilename \"with a space.aof\"\n".write(
+      toFile: directory.file("input"), atomically: true, encoding: .utf8)
     let arguments = [
-      directory.file("server.conf"), "--port", "\(port)", "--bind", "127.0.0.1", "--maxclients 200", "--dir", directory.path, "--save",
+      directory.file("server.conf"), "--port", "\(port)", "--bind", "127.0.0.1", "--maxclients 200", "--dir",
+      directory.path, "--save",
       "--loglevel", "verbose", "-",
     ]
     let child = try ChildProcess(
-      executable: "/bin/sh", arguments: ["-c", "exec \"$0\" \"$@\" < \(directory.file("input"))", try program.path()] + arguments, log: log)
+      executable: "/bin/sh",
+      arguments: ["-c", "exec \"$0\" \"$@\" < \(directory.file("input"))", try program.path()] + arguments, log: log)
     let connection = try await connectWhenUp(port) {
-      if let status = child.exitStatus { throw TestFailure("\(status): \((try? String(contentsOfFile: log, encoding: .utf8)) ?? "")") }
+      if let status = child.exitStatus {
+        throw TestFailure("\(status): \((try? String(contentsOfFile: log, encoding: .utf8)) ?? "")")
+      }
     }
-    func setting(_ name: String) async throws -> String? { try await connection.command("CONFIG", "GET", name).elements?.last?.text }
+    func setting(_ name: String) async throws -> String? {
+      try await connection.command("CONFIG", "GET", name).elements?.last?.text
+    }
     #expect(try await setting("maxclients") == "200")
     #expect(try await setting("timeout") == "300")
     #expect(try await setting("save") == "")
@@ -114,7 +127,8 @@ import Testing
     let (port, log) = (try FreePorts.one(), directory.file("log"))
     let options = ["--port", "\(port)", "--bind", "127.0.0.1", "--dir", directory.path, "--io-threads", "2"]
     let child = try ChildProcess(
-      executable: "/bin/sh", arguments: ["-c", "ulimit -n 80; exec \"$0\" \"$@\"", try ServerProgram.tern.path()] + options, log: log)
+      executable: "/bin/sh",
+      arguments: ["-c", "ulimit -n 80; exec \"$0\" \"$@\"", try ServerProgram.tern.path()] + options, log: log)
     let connection = try await connectWhenUp(port) {
       if let status = child.exitStatus { throw TestFailure("\(status)") }
     } isReady: {
@@ -130,16 +144,20 @@ import Testing
     #expect(try !String(contentsOfFile: log, encoding: .utf8).contains("Too many open files"))
   }
 
-  @Test(arguments: ServerProgram.allCases) func `SIGTERM saves when there are save points, and ends with status 0`(program: ServerProgram)
+  @Test(arguments: ServerProgram.allCases) func `SIGTERM saves when there are save points, and ends with status 0`(
+    program: ServerProgram
+  )
     async throws
   {
-    let server = try await ServerProcess.start(program, configuration: ["save 3600 1", "always-show-logo yes", "pidfile server.pid"])
+    let server = try await ServerProcess.start(
+      program, configuration: ["save 3600 1", "always-show-logo yes", "pidfile server.pid"])
     #expect(server.log.contains(" PID: \(server.pid)\n"))
     #expect(try String(contentsOfFile: server.directory.file("server.pid"), encoding: .utf8) == "\(server.pid)\n")
     _ = try await server.ask("SET", "a", "1")
     #expect(await server.stop() == .exited(0))
     for text in [
-      "Received SIGTERM scheduling shutdown...", "User requested shutdown...", "Saving the final RDB snapshot before exiting.",
+      "Received SIGTERM scheduling shutdown...", "User requested shutdown...",
+      "Saving the final RDB snapshot before exiting.",
       "DB saved on disk", "ready to exit, bye bye...",
     ] {
       #expect(server.log.contains(text), "\(server.log)")
@@ -157,7 +175,9 @@ import Testing
     try await last.kill()
   }
 
-  @Test(arguments: ServerProgram.allCases) func `SHUTDOWN waits for the replicas to have everything`(program: ServerProgram) async throws {
+  @Test(arguments: ServerProgram.allCases) func `SHUTDOWN waits for the replicas to have everything`(
+    program: ServerProgram
+  ) async throws {
     let primary = try await ServerProcess.start(program)
     let replica = try await ServerProcess.start(.redis, configuration: ["replicaof 127.0.0.1 \(primary.port)"])
     try await replica.waitForLink()
@@ -178,7 +198,9 @@ import Testing
     let theirs = try await Invocation.run(.redis, arguments, in: directory)
     let ours = try await Invocation.run(.tern, arguments, in: directory)
     #expect(ours.status == .exited(1) && theirs.status == .exited(1))
-    let expected = theirs.comparableLog.filter { $0.contains("Warning: Could not create") || $0.contains("Failed listening") }
+    let expected = theirs.comparableLog.filter {
+      $0.contains("Warning: Could not create") || $0.contains("Failed listening")
+    }
     #expect(expected.count == 2)
     for line in expected { #expect(ours.comparableLog.contains(line), "\(line) in \(ours.output)") }
     await squatter.stop()
@@ -204,7 +226,8 @@ import Testing
   @Test func `a server that is started twice continues on its socket, and keeps its pid file`() async throws {
     let directory = try TemporaryDirectory()
     let (socket, pid) = (directory.file("s"), directory.file("pid"))
-    let first = try await ServerProcess.start(.tern, configuration: ["unixsocket \(socket)", "pidfile \(pid)", "save 3600 1"])
+    let first = try await ServerProcess.start(
+      .tern, configuration: ["unixsocket \(socket)", "pidfile \(pid)", "save 3600 1"])
     for lines in ["--port 0", "--port \(first.port)", "--port 0 --unixsocket \(socket)2 --bind 127.0.0.1"] {
       let second = try await Invocation.run(
         .tern, [first.configurationFile] + lines.split(separator: " ").map(String.init), in: try TemporaryDirectory())
@@ -217,13 +240,17 @@ import Testing
   }
 
   @Test(arguments: [(ServerProgram.tern, ServerProgram.redis), (.redis, .tern)])
-  func `a configuration file that one has rewritten is good for the other`(writer: ServerProgram, reader: ServerProgram) async throws {
+  func `a configuration file that one has rewritten is good for the other`(writer: ServerProgram, reader: ServerProgram)
+    async throws
+  {
     let server = try await ServerProcess.start(
       writer,
-      configuration: ["# kept", "masterauth secret", "client-output-buffer-limit replica 1mb 512kb 10"], password: "first")
+      configuration: ["# kept", "masterauth secret", "client-output-buffer-limit replica 1mb 512kb 10"],
+      password: "first")
     let connection = try await server.connect()
     let changes = [
-      ["maxclients", "222"], ["repl-backlog-size", "2mb"], ["save", "100 1 200 2"], ["replica-priority", "7"], ["appendfsync", "always"],
+      ["maxclients", "222"], ["repl-backlog-size", "2mb"], ["save", "100 1 200 2"], ["replica-priority", "7"],
+      ["appendfsync", "always"],
       ["requirepass", "quote\" and \\ and \n"], ["timeout", "17"],
     ]
     for change in changes { _ = try await connection.command("CONFIG", "SET", change[0], change[1]) }
@@ -260,7 +287,9 @@ import Testing
     // The sentinel rewrites its file, so the directories must outlive the servers.
     var directories: [TemporaryDirectory] = []
     defer { withExtendedLifetime(directories) {} }
-    func start(_ lines: [String], _ arguments: [String] = []) async throws -> (child: ChildProcess, connection: RedisConnection) {
+    func start(_ lines: [String], _ arguments: [String] = []) async throws -> (
+      child: ChildProcess, connection: RedisConnection
+    ) {
       let directory = try TemporaryDirectory()
       directories.append(directory)
       let port = try FreePorts.one()
@@ -269,7 +298,8 @@ import Testing
       let program = try ServerProgram.tern.path()
       let child = try ChildProcess(
         executable: try #require(Programs.find("setpriv")),
-        arguments: ["--bounding-set=-all", "--inh-caps=-all", "--no-new-privs", program, directory.file("server.conf")] + arguments,
+        arguments: ["--bounding-set=-all", "--inh-caps=-all", "--no-new-privs", program, directory.file("server.conf")]
+          + arguments,
         log: directory.file("log"))
       let connection = try await connectWhenUp(port) {
         if let status = child.exitStatus { throw TestFailure("\(status)") }
@@ -285,7 +315,8 @@ import Testing
       return text == "1" ? .done(true) : .missing(text ?? "nothing")
     }
     _ = try await waitUntil("the sentinel's link", within: .seconds(20)) { () -> Attempt<Bool> in
-      let words = try await sentinel.connection.command("SENTINEL", "MASTER", "mymaster").elements?.compactMap(\.text) ?? []
+      let words =
+        try await sentinel.connection.command("SENTINEL", "MASTER", "mymaster").elements?.compactMap(\.text) ?? []
       let index = words.firstIndex(of: "flags").map { $0 + 1 } ?? words.endIndex
       return index < words.endIndex && words[index] == "master" ? .done(true) : .missing("\(words)")
     }

@@ -2,7 +2,8 @@ import Foundation
 import SampleSupport
 
 extension ChildProcess {
-  /// After SIGSTOP. Each thread stops when it gets its turn, which on a busy machine is not at once. Waits for two seconds at most.
+  /// After SIGSTOP. Each thread stops when it gets its turn, which on a busy machine is not at once. Waits for two
+  /// seconds at most.
   func waitUntilStopped() {
     for _ in 0..<2000 {
       let threads = (try? FileManager.default.contentsOfDirectory(atPath: "/proc/\(pid)/task")) ?? []

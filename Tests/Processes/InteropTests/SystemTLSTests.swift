@@ -4,7 +4,8 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// TLS takes two things from the system: the library and the authorities. The environment selects both, so each server is a process.
+/// TLS takes two things from the system: the library and the authorities. The environment selects both, so each server
+/// is a process.
 @Suite(.long, .timeLimit(.minutes(3))) struct SystemTLSTests {
   private let certificates: TestCertificates
 
@@ -14,7 +15,10 @@ import Testing
   }
 
   private func serving(_ port: Int) -> [String] {
-    ["tls-port \(port)", "tls-cert-file \(certificates.certificate("server"))", "tls-key-file \(certificates.key("server"))"]
+    [
+      "tls-port \(port)", "tls-cert-file \(certificates.certificate("server"))",
+      "tls-key-file \(certificates.key("server"))",
+    ]
   }
 
   @Test func `an empty variable for the library counts as none`() async throws {
@@ -41,7 +45,8 @@ import Testing
     @Test func `TLS is refused in a program whose OpenSSL is bound to a BoringSSL`() async throws {
       let directory = try TemporaryDirectory()
       let (source, library) = (directory.file("boring.c"), directory.file("boring.so"))
-      try "void CRYPTO_library_init(void) {} void OPENSSL_init_crypto(void) {}".write(toFile: source, atomically: true, encoding: .utf8)
+      try "void CRYPTO_library_init(void) {} void OPENSSL_init_crypto(void) {}".write(
+        toFile: source, atomically: true, encoding: .utf8)
       let compiler = try ChildProcess(
         executable: "/usr/bin/env", arguments: ["clang", "-shared", "-o", library, source], log: directory.file("log"))
       try #require(try await compiler.waitForExit() == .exited(0))
@@ -55,13 +60,17 @@ import Testing
     }
   #endif
 
-  @Test func `a replica without a certificate trusts the system's authorities on request, and then checks the name`() async throws {
+  @Test func `a replica without a certificate trusts the system's authorities on request, and then checks the name`()
+    async throws
+  {
     try certificates.make("server", hosts: "DNS:localhost")
     let port: Int = try FreePorts.one()
-    let primary: ServerProcess = try await ServerProcess.start(.redis, configuration: serving(port) + ["tls-auth-clients no"])
+    let primary: ServerProcess = try await ServerProcess.start(
+      .redis, configuration: serving(port) + ["tls-auth-clients no"])
     let other: TestCertificates = try TestCertificates()
     let replica: ServerProcess = try await ServerProcess.start(
-      .tern, configuration: ["tls-replication yes", "tls-ca-cert-file \(other.authority)", "replicaof 127.0.0.1 \(port)"],
+      .tern,
+      configuration: ["tls-replication yes", "tls-ca-cert-file \(other.authority)", "replicaof 127.0.0.1 \(port)"],
       environment: ["SSL_CERT_FILE=\(certificates.authority)"])
     try await replica.waitForLog("certificate verify failed")
     #expect(try await replica.ask("CONFIG", "SET", "tern-tls-system-ca", "yes", "tls-ca-cert-file", "").text == "OK")
@@ -80,7 +89,8 @@ import Testing
       environment: ["SSL_CERT_FILE=\(certificates.authority)"])
     func ping(_ issuer: TestCertificates, _ name: String) throws -> String {
       let identity: [String] = ["--cert", issuer.certificate(name), "--key", issuer.key(name)]
-      return try RedisProgram.commandLine.output(["-p", "\(port)", "--tls", "--cacert", certificates.authority] + identity + ["PING"])
+      return try RedisProgram.commandLine.output(
+        ["-p", "\(port)", "--tls", "--cacert", certificates.authority] + identity + ["PING"])
     }
     #expect(try ping(own, "client") == "PONG")
     #expect(try ping(certificates, "server") != "PONG")

@@ -38,7 +38,8 @@ final class WriteLoad: Sendable {
   /// Waits until this many more commands have been answered.
   func proceed(by commands: Int = 1500) async throws {
     let wanted: Int = progress.answered.load(ordering: .relaxed) + commands
-    _ = try await waitUntil("\(commands) more writes", within: .seconds(60), every: .milliseconds(10)) { () -> Attempt<Bool> in
+    _ = try await waitUntil("\(commands) more writes", within: .seconds(60), every: .milliseconds(10)) {
+      () -> Attempt<Bool> in
       // A client has failed: this throws its error.
       if progress.isOver.load(ordering: .relaxed) { try await stop() }
       let missing: Int = wanted - progress.answered.load(ordering: .relaxed)
@@ -113,8 +114,8 @@ struct WriteGenerator {
     }
   }
 
-  /// Commands on lists, hashes, sets, sorted sets, streams and strings. Those with random results, or with ids and times, must have the
-  /// same effect everywhere.
+  /// Commands on lists, hashes, sets, sorted sets, streams and strings. Those with random results, or with ids and
+  /// times, must have the same effect everywhere.
   private mutating func collectionCommand() -> [String] {
     let list = "list:\(below(5))"
     let hash = "hash:\(below(5))"

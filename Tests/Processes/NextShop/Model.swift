@@ -1,7 +1,8 @@
 import Tern
 import TernServices
 
-// The second version of Shop: new fields in its record and its job, and a new index. `Tests/Processes/samples.py deploy` runs it.
+// The second version of Shop: new fields in its record and its job, and a new index.
+// `Tests/Processes/samples.py deploy` runs it.
 
 struct Order: Record {
   static let indexes: [RecordIndex<Self>] = [
@@ -21,7 +22,9 @@ struct Buy: CustomCommand {
   func run(_ db: borrowing Writer) throws -> Int? {
     guard try db.get(Partition(item)["stock"], as: Int.self) ?? 0 > 0 else { return nil }
     try db.increment(Partition(item)["stock"], by: -1)
-    let order: Order = try db.insert(Order.self) { Order(id: $0, item: item, deliveries: 0, carrier: "bicycle", receipt: "R\($0)") }
+    let order: Order = try db.insert(Order.self) {
+      Order(id: $0, item: item, deliveries: 0, carrier: "bicycle", receipt: "R\($0)")
+    }
     // So that some are delivered by an instance of the first version, which must keep their receipts.
     try db.enqueue(Delivery(item: item, order: order.id), delay: .seconds(1))
     try db.sadd("receipts", members: [order.id])

@@ -1,7 +1,8 @@
 import Tern
 import TernServices
 
-// An item's stock, orders and deliveries are one partition. So one transaction can change them, also on a Redis Cluster.
+// An item's stock, orders and deliveries are one partition. So one transaction can change them, also on a Redis
+// Cluster.
 
 struct Order: Record {
   static let indexes = [partition(\.item), index(\.deliveries)]

@@ -6,14 +6,15 @@ import Tern
 import TernHummingbird
 import TernServices
 
-// A shop. It is also its own database, job queue and rate limiter, so it needs no other server. One variable decides where the data are:
+// A shop. It is also its own database, job queue and rate limiter, so it needs no other server. One variable decides
+// where the data are:
 //
 //   Shop                                                                    in this process
 //   TERN_CLUSTER_JOIN=10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001 Shop        in three instances of the shop
 //   SHOP_SERVERS=10.0.0.1:6379,10.0.0.2:6379 Shop                           on a Valkey or Redis Cluster
 //
-// The data of an instance are in TERN_DIRECTORY; HTTP_PORT and TERN_PORT are its ports. Running instances follow their data to a Redis
-// Cluster, and back: see the page Growing of the manual.
+// The data of an instance are in TERN_DIRECTORY; HTTP_PORT and TERN_PORT are its ports. Running instances follow their
+// data to a Redis Cluster, and back: see the page Growing of the manual.
 //
 //   POST /stock/pen?count=5    adds pens, and returns how many there are
 //   POST /buy/pen?key=1a2b     buys a pen, and returns the order's number; with a unique key, it is safe to repeat
@@ -62,7 +63,9 @@ do {
     return "\(order)\n"
   }
   router.get("orders/:id") { _, context in
-    guard let order = try await orders.get(context.parameters.require("id", as: Int.self)) else { throw HTTPError(.notFound) }
+    guard let order = try await orders.get(context.parameters.require("id", as: Int.self)) else {
+      throw HTTPError(.notFound)
+    }
     return "\(order.item), deliveries: \(order.deliveries)\n"
   }
   router.get("orders") { request, _ in
@@ -93,7 +96,8 @@ do {
   }
   let address = BindAddress.hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: port)
   // On SIGTERM, the node hands over its leadership at once, and serves until the web server and the worker have ended.
-  let app = Application(router: router, configuration: .init(address: address), services: background + [worker], logger: logger)
+  let app = Application(
+    router: router, configuration: .init(address: address), services: background + [worker], logger: logger)
   try await app.runService()
 } catch {
   // An error that leaves main.swift would crash the program.

@@ -5,8 +5,8 @@ import Tern
 import TernServices
 import UnixSignals
 
-// Three instances of a program share their work: a task that one of them runs every second, a lookout that only one keeps, and a number
-// that only one may change at a time.
+// Three instances of a program share their work: a task that one of them runs every second, a lookout that only one
+// keeps, and a number that only one may change at a time.
 //
 //   TERN_PORT=7001 TERN_DIRECTORY=data/1 TERN_CLUSTER_JOIN=127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003 Trio
 //
@@ -82,7 +82,8 @@ do {
   }
 
   let counting = Counting(node: node, services: services)
-  let group = ServiceGroup(services: [node, ticks, lookout, counting], gracefulShutdownSignals: [.sigint, .sigterm], logger: logger)
+  let group = ServiceGroup(
+    services: [node, ticks, lookout, counting], gracefulShutdownSignals: [.sigint, .sigterm], logger: logger)
   try await group.run()
 } catch {
   // An error that leaves main.swift would crash the program.

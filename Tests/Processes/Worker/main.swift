@@ -6,8 +6,9 @@ import Tern
 import TernServices
 import UnixSignals
 
-// A service that computes, blocks and traps on request, for Tests/Processes/Faults/program.py. The `TERN_` variables configure it. All the
-// time, it updates one record, takes one lock, and enqueues and runs jobs. It uses only the API of commit c48d2730.
+// A service that computes, blocks and traps on request, for Tests/Processes/Faults/program.py. The `TERN_` variables
+// configure it. All the time, it updates one record, takes one lock, and enqueues and runs jobs. It uses only the API
+// of commit c48d2730.
 //
 //   < compute    enqueues a job that takes the lock and keeps every thread of its instance's pool busy
 //   < block      runs a transaction that blocks, beside a thread that computes
@@ -60,7 +61,9 @@ final class Instance: Service {
 
   func run() async {
     await withDiscardingTaskGroup { group in
-      for _ in 0..<3 { group.addTask { await self.repeating("update", every: .milliseconds(50)) { try await self.update() } } }
+      for _ in 0..<3 {
+        group.addTask { await self.repeating("update", every: .milliseconds(50)) { try await self.update() } }
+      }
       group.addTask {
         await self.repeating("lock", every: .milliseconds(200)) {
           try await self.holdingLock(waiting: .seconds(1)) { try await Task.sleep(for: .milliseconds(10)) }
@@ -88,7 +91,8 @@ final class Instance: Service {
         case "compute": try await chores.enqueue(.compute)
         case "trap": try await chores.enqueue(.trap)
         case "block": try await block()
-        case "dead": for letter in try await chores.deadLetters() { tell("letter \(letter.job.map { "\($0)" } ?? "unreadable")") }
+        case "dead":
+          for letter in try await chores.deadLetters() { tell("letter \(letter.job.map { "\($0)" } ?? "unreadable")") }
         default: tell("unknown \(order)")
         }
       }
@@ -156,9 +160,12 @@ final class Instance: Service {
 
 LoggingSystem.bootstrap(StreamLogHandler.standardError)
 let logger: Logger = Logger(label: "worker")
-let node: Node = try Node(configuration: Node.Configuration(environment: ProcessInfo.processInfo.environment), logger: logger)
+let node: Node = try Node(
+  configuration: Node.Configuration(environment: ProcessInfo.processInfo.environment), logger: logger)
 let instance: Instance = Instance(node, logger: logger)
 Thread.detachNewThread { [instance] in
   while let order: String = readLine() { instance.obey(order) }
 }
-try await ServiceGroup(services: [node, instance.worker, instance], gracefulShutdownSignals: [.sigterm], logger: logger).run()
+try await ServiceGroup(
+  services: [node, instance.worker, instance], gracefulShutdownSignals: [.sigterm], logger: logger
+).run()

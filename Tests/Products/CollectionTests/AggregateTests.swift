@@ -20,14 +20,19 @@ private struct Sale: Record {
     let all = (1...600).map {
       Sale(
         id: $0, shop: draw(0...4), count: draw(-3...9), discount: draw(0...2) == 0 ? nil : Int8(draw(100...127)),
-        price: Foundation.Decimal(draw(1...40)) / 10, tags: [draw(0...5), draw(0...5)], weight: Double(draw(0...99)) / 4)
+        price: Foundation.Decimal(draw(1...40)) / 10, tags: [draw(0...5), draw(0...5)], weight: Double(draw(0...99)) / 4
+      )
     }
     try node.write { db in for sale in all { try db.insert(sale) } }
     let cases: [(RecordCondition<Sale>, (Sale) -> Bool)] = [
-      (.all, { _ in true }), (\.shop == 1, { $0.shop == 1 }), (\.shop == 9, { _ in false }), (\.count == 2, { $0.count == 2 }),
-      (.oneOf(\.shop, [0, 3]), { [0, 3].contains($0.shop) }), (\.shop == 2 && \.count == 4, { $0.shop == 2 && $0.count == 4 }),
-      (.containsAny(\.tags, [1, 2]), { $0.tags.contains(1) || $0.tags.contains(2) }), (\.discount == nil, { $0.discount == nil }),
-      (\.shop == 1 || \.price > 3, { $0.shop == 1 || $0.price > 3 }), (\.weight < 5 && \.shop > 1, { $0.weight < 5 && $0.shop > 1 }),
+      (.all, { _ in true }), (\.shop == 1, { $0.shop == 1 }), (\.shop == 9, { _ in false }),
+      (\.count == 2, { $0.count == 2 }),
+      (.oneOf(\.shop, [0, 3]), { [0, 3].contains($0.shop) }),
+      (\.shop == 2 && \.count == 4, { $0.shop == 2 && $0.count == 4 }),
+      (.containsAny(\.tags, [1, 2]), { $0.tags.contains(1) || $0.tags.contains(2) }),
+      (\.discount == nil, { $0.discount == nil }),
+      (\.shop == 1 || \.price > 3, { $0.shop == 1 || $0.price > 3 }),
+      (\.weight < 5 && \.shop > 1, { $0.weight < 5 && $0.shop > 1 }),
       (.oneOf(\.discount, [101, 102, nil]), { [101, 102, nil].contains($0.discount) }),
     ]
     for (number, (condition, holds)) in cases.enumerated() {
@@ -37,9 +42,14 @@ private struct Sale: Record {
       #expect(try query.sum(\.id) == found.map(\.id).reduce(0, +), "\(number)")
       #expect(try await query.sum(\.price, .leader) == found.map(\.price).reduce(0, +), "\(number)")
       #expect(try node.read { try $0.sum(\.weight, of: query.query) } == found.map(\.weight).reduce(0, +), "\(number)")
-      #expect(try query.average(\.discount) == (discounts.isEmpty ? nil : Double(discounts.reduce(0, +)) / Double(discounts.count)))
-      #expect(try query.minimum(\.discount).map(Int.init) == discounts.min() && query.maximum(\.price) == found.map(\.price).max())
-      #expect(try query.count(by: \.discount) == Dictionary(grouping: found, by: \.discount).mapValues(\.count), "\(number)")
+      #expect(
+        try query.average(\.discount)
+          == (discounts.isEmpty ? nil : Double(discounts.reduce(0, +)) / Double(discounts.count)))
+      #expect(
+        try query.minimum(\.discount).map(Int.init) == discounts.min()
+          && query.maximum(\.price) == found.map(\.price).max())
+      #expect(
+        try query.count(by: \.discount) == Dictionary(grouping: found, by: \.discount).mapValues(\.count), "\(number)")
       let sums: [Int: Int] = found.reduce(into: [:]) { $0[$1.shop, default: 0] += Int($1.discount ?? 0) }
       #expect(try query.sum(\.discount, by: \.shop) == sums, "\(number)")
       #expect(try node.read { try $0.sum(\.discount, by: \.shop, of: query.query) } == sums, "\(number)")
@@ -52,8 +62,11 @@ private struct Sale: Record {
     let node = try runningNode()
     defer { node.stop() }
     let sales = node.collection(Sale.self)
-    for id in 1...2 { try await sales.insert(Sale(id: id, shop: 0, count: .max, discount: nil, price: 1, tags: [], weight: 0)) }
-    #expect(await failure { _ = try sales.sum(\.count) } == "notConvertible: the sum of 'count' in 'sale' is out of range")
+    for id in 1...2 {
+      try await sales.insert(Sale(id: id, shop: 0, count: .max, discount: nil, price: 1, tags: [], weight: 0))
+    }
+    #expect(
+      await failure { _ = try sales.sum(\.count) } == "notConvertible: the sum of 'count' in 'sale' is out of range")
     #expect(await failure { _ = try sales.sum(\.count, by: \.shop) }.hasSuffix("is out of range"))
 
     try node.set("sale:3", "{}")

@@ -64,7 +64,8 @@ private struct Tile: Record {
     for node in trio.all { _ = node.collection(Tile.self) }
     let number: Int = try await trio.leader()
     let leader: Node = trio.all[number]
-    try await leader.transaction { db in for id in 1...300 { try db.set("tile:\(id)", #"{"turns": 0, "id": \#(id)}"#) } }
+    try await leader.transaction { db in for id in 1...300 { try db.set("tile:\(id)", #"{"turns": 0, "id": \#(id)}"#) }
+    }
     let before: Double = try #require(try leader.figures["tern.commits.count"])
     let tiles: RecordCollection<Tile> = trio.all[(number + 1) % 3].collection(Tile.self)
     for count in [300, 0] { #expect(try await tiles.rewriteOldRecords() == count) }

@@ -26,10 +26,12 @@ private final class Barrier: Sendable {
     return node.collection(Row.self)
   }
 
-  @Test(arguments: 0..<5) func `an interrupted migration changes each match once, also in the field of its query`(number: Int) async throws
-  {
+  @Test(arguments: 0..<5) func `an interrupted migration changes each match once, also in the field of its query`(
+    number: Int
+  ) async throws {
     let cases: [(RecordCondition<Row>, Set<Int>)] = [
-      (.all, [0, 1, 2]), (\.rank == 1, [1]), (\.rank >= 1, [1, 2]), (.satisfies { $0.rank != 1 }, [0, 2]), (\.rank == 9, []),
+      (.all, [0, 1, 2]), (\.rank == 1, [1]), (\.rank >= 1, [1, 2]), (.satisfies { $0.rank != 1 }, [0, 2]),
+      (\.rank == 9, []),
     ]
     let (condition, ranks): (RecordCondition<Row>, Set<Int>) = cases[number]
     let node: Node = try runningNode()
@@ -65,9 +67,13 @@ private final class Barrier: Sendable {
   @Test func `a range that is too long to sort is read by id`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    try node.write { db in for id in 1...10_100 { try db.set("row:\(id)", #"{"id":\#(id),"rank":\#(-id),"changes":0}"#) } }
+    try node.write { db in
+      for id in 1...10_100 { try db.set("row:\(id)", #"{"id":\#(id),"rank":\#(-id),"changes":0}"#) }
+    }
     var ids: [Int] = []
-    try await node.collection(Row.self).where(\.rank < -1 && .satisfies { $0.id % 2500 < 2 }).updateInBatches { ids.append($0.id) }
+    try await node.collection(Row.self).where(\.rank < -1 && .satisfies { $0.id % 2500 < 2 }).updateInBatches {
+      ids.append($0.id)
+    }
     #expect(ids == [2500, 2501, 5000, 5001, 7500, 7501, 10_000, 10_001])
   }
 
@@ -103,7 +109,9 @@ private final class Barrier: Sendable {
     var reports: [Int] = []
     try await all[1].updateInBatches(migration: "m") { progress in
       reports.append(progress.completed)
-      if reports.count == 1 { _ = try? await all[2].updateInBatches(migration: "m", progress: { _ in throw Stop() }, { $0.changes += 10 }) }
+      if reports.count == 1 {
+        _ = try? await all[2].updateInBatches(migration: "m", progress: { _ in throw Stop() }, { $0.changes += 10 })
+      }
     } _: {
       $0.changes += 1
     }
@@ -111,10 +119,13 @@ private final class Barrier: Sendable {
     #expect(try await all[0].count(by: \.changes, .leader) == [1: 344, 10: 256])
   }
 
-  @Test(arguments: [false, true]) func `a batch whose answer is lost in a crash is applied once`(callerLeads: Bool) async throws {
+  @Test(arguments: [false, true]) func `a batch whose answer is lost in a crash is applied once`(callerLeads: Bool)
+    async throws
+  {
     let cluster = SimulatedCluster(seed: 4, instances: 3)
     try await cluster.collection(Row.self).insertInBatches((1...600).map { Row(id: $0) })
-    let caller: RecordCollection<Row> = try #require(cluster.instances.first { $0.isLeader == callerLeads }).collection(Row.self)
+    let caller: RecordCollection<Row> = try #require(cluster.instances.first { $0.isLeader == callerLeads }).collection(
+      Row.self)
     let survivor: RecordCollection<Row> = try #require(cluster.instances.last { !$0.isLeader }).collection(Row.self)
     let outcome: String = await failure {
       try await caller.updateInBatches(migration: "m") {
@@ -169,7 +180,9 @@ private final class Barrier: Sendable {
       withUnsafeCurrentTask { $0?.cancel() }
       return nil
     })
-    await #expect(throws: CancellationError.self) { try await Task { try await rows.insertInBatches(input, migration: "m") }.value }
+    await #expect(throws: CancellationError.self) {
+      try await Task { try await rows.insertInBatches(input, migration: "m") }.value
+    }
     #expect(try await rows.insertInBatches([Row(id: 1)], expiresIn: .seconds(900), migration: "m") == 1)
     #expect(try node.read { $0.lifetime(of: "row:1") } != .unlimited)
   }
@@ -180,11 +193,15 @@ private final class Barrier: Sendable {
     let rows: RecordCollection<Row> = node.collection(Row.self)
     let input: [Row] = (1...300).map { Row(id: $0) }
     try await rows.insert(Row(id: 290))
-    let error: TernError? = await #expect(throws: TernError.self) { try await rows.insertInBatches(input, migration: "m") }
+    let error: TernError? = await #expect(throws: TernError.self) {
+      try await rows.insertInBatches(input, migration: "m")
+    }
     #expect(error?.code == .duplicate && error?.isOutcomeUnknown == true)
     try await rows.delete(290)
     for other in [Array(input.prefix(5)), [Row(id: 777)] + input.dropFirst()] {
-      #expect(await failure { try await rows.insertInBatches(other, migration: "m") }.contains("the input does not begin with"))
+      #expect(
+        await failure { try await rows.insertInBatches(other, migration: "m") }.contains(
+          "the input does not begin with"))
     }
     #expect(try await rows.insertInBatches(input, migration: "m") == 300)
     #expect(try rows.all() == input)
@@ -210,9 +227,12 @@ private final class Barrier: Sendable {
     defer { node.stop() }
     let accounts: RecordCollection<PlainAccount> = node.collection(PlainAccount.self)
     let email = String(repeating: "x", count: 20_000)
-    try await accounts.insertInBatches((0..<40).map { PlainAccount(id: String(repeating: "é", count: $0), email: email) })
+    try await accounts.insertInBatches(
+      (0..<40).map { PlainAccount(id: String(repeating: "é", count: $0), email: email) })
     try TestClient(port: try #require(node.port)).expectOK("CONFIG", "SET", "maxmemory", "1")
-    #expect(await failure { try await accounts.insertInBatches([PlainAccount(id: "a", email: email)]) }.hasPrefix("refused: OOM"))
+    #expect(
+      await failure { try await accounts.insertInBatches([PlainAccount(id: "a", email: email)]) }.hasPrefix(
+        "refused: OOM"))
     #expect(try await accounts.deleteInBatches(migration: "m") == 40)
   }
 }

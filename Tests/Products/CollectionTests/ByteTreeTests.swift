@@ -15,7 +15,8 @@ import Testing
     case .ascending: return digits(step) + [UInt8](repeating: 7, count: 40)
     case .descending: return digits(1_000_000 - step) + [UInt8](repeating: 7, count: 40)
     case .longPrefixes: return [UInt8](repeating: UInt8(number % 3), count: 900 + number % 4 * 100) + digits(number)
-    case .huge: return digits(number) + [UInt8](repeating: 7, count: number % 9 == 0 ? ByteTree.keyBytesMax - 4 : number % 5)
+    case .huge:
+      return digits(number) + [UInt8](repeating: 7, count: number % 9 == 0 ? ByteTree.keyBytesMax - 4 : number % 5)
     }
   }
 
@@ -59,10 +60,13 @@ import Testing
       model.sort { $0.precedes($1) }
       #expect(tree.count == model.count && keys(tree, everything) == model, "round \(round)")
       let (a, b): (Int, Int) = (
-        Int.random(in: 0..<model.count / 2, using: &random), Int.random(in: model.count / 2..<model.count, using: &random)
+        Int.random(in: 0..<model.count / 2, using: &random),
+        Int.random(in: model.count / 2..<model.count, using: &random)
       )
       let range: ByteRange = ByteRange(lower: model[a], upper: model[b] + [0])
-      #expect(tree.count(in: range) == b - a + 1 && keys(tree, range, isDescending: true) == model[a...b].reversed(), "round \(round)")
+      #expect(
+        tree.count(in: range) == b - a + 1 && keys(tree, range, isDescending: true) == model[a...b].reversed(),
+        "round \(round)")
       if round % 4 == 2 { snapshots.append((heap.takeSnapshot(), tree, model)) }
     }
     var done: Int = 0

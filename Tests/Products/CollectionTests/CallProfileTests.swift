@@ -29,13 +29,16 @@ private final class Profiled {
 
   deinit { node.stop() }
 
-  func places() throws -> [RESPValue] { try #require(try client.command("RECORDS", "CALLS", "LIMIT", "5000")["places"]?.elements) }
+  func places() throws -> [RESPValue] {
+    try #require(try client.command("RECORDS", "CALLS", "LIMIT", "5000")["places"]?.elements)
+  }
 
   /// Some fields of the row of the line above the caller's.
   func above(_ names: String = "call calls decoded returned scans", line: Int = #line) throws -> String {
     let row = try places().first { $0["place"]?.text == "\(#fileID):\(line - 1)" }
-    return names.split(separator: " ").map { row?[String($0)] }.map { $0?.integerValue?.description ?? $0?.text ?? "-" }.joined(
-      separator: " ")
+    return names.split(separator: " ").map { row?[String($0)] }.map { $0?.integerValue?.description ?? $0?.text ?? "-" }
+      .joined(
+        separator: " ")
   }
 }
 
@@ -63,7 +66,8 @@ private final class Profiled {
     #expect(try profiled.above() == "get ticket 1500 1500 1500 0")
     _ = try await tickets.where(\.owner == "bob").page(5, .leader)
     #expect(
-      try profiled.above("calls returned plan index") == "1 2 ticket on owner ordered by opened: searches (owner, opened), 2 entries -")
+      try profiled.above("calls returned plan index")
+        == "1 2 ticket on owner ordered by opened: searches (owner, opened), 2 entries -")
     _ = try await tickets.where(\.cost > 18).all(.leader)
     #expect(try profiled.above() == "query ticket 1 20 2 1")
     _ = try tickets.where(\.cost > 18).count()
@@ -101,7 +105,9 @@ private final class Profiled {
   @Test func `the suggested index ends the waste`() async throws {
     let profiled = try Profiled()
     let (bare, repaired) = (profiled.node.collection(Bare.self), profiled.node.collection(Repaired.self))
-    for id in 1...20 { _ = try await (bare.insert(Bare(id: id, cost: id)), repaired.insert(Repaired(id: id, cost: id))) }
+    for id in 1...20 {
+      _ = try await (bare.insert(Bare(id: id, cost: id)), repaired.insert(Repaired(id: id, cost: id)))
+    }
     _ = try bare.where(\.owner == "ada").order(by: \.day, .descending).page(2)
     #expect(try profiled.above("type index") == #"Bare index(\.owner, \.day)"#)
     _ = try repaired.where(\.owner == "ada").order(by: \.day, .descending).page(2)
@@ -152,7 +158,9 @@ private final class Profiled {
       while .now < end {}
     }
     await withCheckedContinuation { done in profiled.node.host.soon { _ in done.resume() } }
-    let entries = try profiled.client.command("SLOWLOG", "GET").elements?.map { $0.elements?[3].elements?.compactMap(\.text) }
+    let entries = try profiled.client.command("SLOWLOG", "GET").elements?.map {
+      $0.elements?[3].elements?.compactMap(\.text)
+    }
     #expect(entries?.contains(["swift", "transaction", "\(#fileID):7"]) == true)
   }
 
@@ -163,7 +171,9 @@ private final class Profiled {
       profiled.node.closures.note(Int64(milliseconds) * 1_000_000, site)
       profiled.node.places.place(site, .read).noteRun(nanoseconds: milliseconds * 1_000_000)
     }
-    func logged(_ text: String) -> [Int] { profiled.log.containing(text).flatMap { $0.split(separator: " ").compactMap { Int($0) } } }
+    func logged(_ text: String) -> [Int] {
+      profiled.log.containing(text).flatMap { $0.split(separator: " ").compactMap { Int($0) } }
+    }
     #expect(logged("held the node") == [100, 3000, 15_000])
     #expect(logged("(read) ran") == [3000, 15_000])
   }
@@ -177,8 +187,13 @@ private final class Profiled {
     #expect(throws: TernError.self) { try profiled.node.command("RECORDS", "CALLS", "CLUSTER") }
     _ = try (client.command("MULTI"), client.command("RECORDS", "CALLS", "CLUSTER"))
     #expect(try client.command("EXEC").elements?.first?.isError == true)
-    _ = try (client.command("ACL", "SETUSER", "app", "on", ">pw", "~*", "+@all", "-@admin"), client.command("AUTH", "app", "pw"))
-    for name in ["CALLS", "RESETCALLS"] { #expect(try client.command("RECORDS", name).text?.hasPrefix("NOPERM") == true) }
+    _ = try (
+      client.command("ACL", "SETUSER", "app", "on", ">pw", "~*", "+@all", "-@admin"),
+      client.command("AUTH", "app", "pw")
+    )
+    for name in ["CALLS", "RESETCALLS"] {
+      #expect(try client.command("RECORDS", name).text?.hasPrefix("NOPERM") == true)
+    }
     withExtendedLifetime(profiled) {}
   }
 

@@ -14,7 +14,9 @@ private struct Regret: CustomCommand {
 }
 
 extension Writer {
-  @discardableResult fileprivate borrowing func tally() throws -> Int { try update(Tally.self, id: 1) { $0.count += 1 }?.count ?? 0 }
+  @discardableResult fileprivate borrowing func tally() throws -> Int {
+    try update(Tally.self, id: 1) { $0.count += 1 }?.count ?? 0
+  }
 }
 
 @Suite(.timeLimit(.minutes(5))) @MainActor struct ChainedClosureTests {
@@ -105,7 +107,11 @@ extension Writer {
     cluster.administer(cluster.nodeNames, "ACL SETUSER default -sadd")
     let counts = try await race(isChained: !refuses, runsMax: refuses ? 8 : 5) { db, number in
       let count = try db.count(of: change == "id" ? Slip.where(.all) : Slip.where(\.seat == 1))
-      if change == "delete" { try db.delete(Slip.self, id: number) } else { try db.upsert(Slip(id: number, seat: isEmptied ? 2 : 1)) }
+      if change == "delete" {
+        try db.delete(Slip.self, id: number)
+      } else {
+        try db.upsert(Slip(id: number, seat: isEmptied ? 2 : 1))
+      }
       if refuses, number % 10 == 5 { try db.sadd("denied:\(number)", members: ["a"]) }
       return isEmptied ? 40 - count : count
     }
@@ -134,7 +140,9 @@ extension Writer {
   }
 
   @Test func `closures that share a hash commit one by one, without further runs`() async throws {
-    let counts = try await race(isChained: false, runsMax: 2) { db, _ in try db.hincrby("hash", field: "n", increment: 1) }
+    let counts = try await race(isChained: false, runsMax: 2) { db, _ in
+      try db.hincrby("hash", field: "n", increment: 1)
+    }
     #expect(counts == Array(1...40))
   }
 

@@ -49,7 +49,9 @@ private struct NextAccount: Record {
     try await new.insert(NextAccount(id: "a", email: "x", plan: "paid"))
     let old: RecordCollection<PlainAccount> = try cluster.collection(PlainAccount.self, on: leader)
     try await old.insert(PlainAccount(id: "b"))
-    #expect(await failure { try await new.update("b") { $0.email = "x" } }.contains("'account:b' has the same (email) as 'account:a'"))
+    #expect(
+      await failure { try await new.update("b") { $0.email = "x" } }.contains(
+        "'account:b' has the same (email) as 'account:a'"))
     try await old.update("a") { $0.email = "y" }
     #expect(try await new.order(by: \.plan).all(.leader).map { "\($0.id) \($0.plan)" } == ["b free", "a paid"])
     #expect(!cluster.transcript.contains { $0.contains("The leader does not enforce") })
@@ -63,7 +65,9 @@ private struct NextAccount: Record {
     let (upper, lower): (TemporaryDirectory, TemporaryDirectory) = (try TemporaryDirectory(), try TemporaryDirectory())
     let port: Int = try FreePorts.consecutive(1)
     let primary: RedisServer = try RedisServer(
-      arguments: ["--port", "\(port)", "--bind", "127.0.0.1", "--unixsocket", upper.file("s"), "--repl-diskless-sync-delay", "0"],
+      arguments: [
+        "--port", "\(port)", "--bind", "127.0.0.1", "--unixsocket", upper.file("s"), "--repl-diskless-sync-delay", "0",
+      ],
       in: upper, port: port)
     defer { primary.stop() }
     _ = try primary.call("SET", "account:a", #"{"id":"a","email":"x","visits":1}"#)
@@ -78,12 +82,17 @@ private struct NextAccount: Record {
     try await accounts.insert(Account(id: "b", email: "y"))
     #expect(try accounts.count() == 2)
     #expect(await failure { try await accounts.insert(Account(id: "c", email: "x")) }.hasPrefix("duplicate"))
-    try await waitUntil("the warning") { log.containing("The leader does not enforce the unique indexes (email) of 'account'").count == 1 }
+    try await waitUntil("the warning") {
+      log.containing("The leader does not enforce the unique indexes (email) of 'account'").count == 1
+    }
     #expect(await failure { try await node.transaction { try $0.set("a", 1) } }.hasPrefix("unknownCommand"))
     let replica: RedisServer = try RedisServer(
-      arguments: RedisServer.reachable(in: lower) + ["--replicaof", "127.0.0.1", "\(try #require(node.port))"], in: lower)
+      arguments: RedisServer.reachable(in: lower) + ["--replicaof", "127.0.0.1", "\(try #require(node.port))"],
+      in: lower)
     defer { replica.stop() }
-    try await waitUntil("the record") { (try? replica.call("GET", "account:b").text) == #"{"email":"y","id":"b","visits":0}"# }
+    try await waitUntil("the record") {
+      (try? replica.call("GET", "account:b").text) == #"{"email":"y","id":"b","visits":0}"#
+    }
   }
 
   @Test func `on a Redis Cluster, reads that can wait work, and the others say so`() async throws {
@@ -105,7 +114,8 @@ private struct NextAccount: Record {
     #expect(await failure { try await tickets.deleteInBatches(migration: "new") }.hasPrefix("severalSlots"))
     #expect(await failure { try await tickets.insertInBatches([Ticket(id: 9)]) }.hasPrefix("severalSlots"))
     #expect(await failure { for try await _ in tickets.where(.all) {} }.hasPrefix("severalSlots"))
-    try await store.set("__tern:once:migration:old", #"{"operation":"delete ticket","completed":7,"position":[],"isFinished":true}"#)
+    try await store.set(
+      "__tern:once:migration:old", #"{"operation":"delete ticket","completed":7,"position":[],"isFinished":true}"#)
     #expect(try await tickets.deleteInBatches(migration: "old") == 7)
     for isFirst in [true, false] { #expect(try await store.migrate("{a}") { try $0.increment("{a}:runs") } == isFirst) }
     withExtendedLifetime(cluster) {}

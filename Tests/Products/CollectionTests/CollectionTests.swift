@@ -46,7 +46,9 @@ private struct Close: CustomCommand {
     #expect(await failure { try await tickets.insert(ticket) } == "duplicate: DUPLICATE 'ticket:7' exists")
     #expect(try await tickets.update(7) { $0.state = .closed }?.state == .closed)
     #expect(try await tickets.update(8) { _ in Issue.record() } == nil)
-    #expect(await failure { try await tickets.update(7) { $0.id = 8 } } == "notEncodable: an update cannot change the id of 'ticket:7'")
+    #expect(
+      await failure { try await tickets.update(7) { $0.id = 8 } }
+        == "notEncodable: an update cannot change the id of 'ticket:7'")
     try await tickets.upsert(ticket, expiresIn: .seconds(100))
     try await tickets.update(7) { $0.cost = 1 }
     #expect(try node.read { $0.lifetime(of: "ticket:7") } != .unlimited)
@@ -54,7 +56,9 @@ private struct Close: CustomCommand {
     #expect(try node.read { $0.lifetime(of: "ticket:7") } == .unlimited)
     #expect(try await tickets.get(7, .leader)?.cost == 1)
     #expect(try await [tickets.delete(7), tickets.delete(7)] == [true, false])
-    #expect(await failure { try await node.leader(database: 1).collection(Ticket.self).insert(ticket) }.hasPrefix("noSuchDatabase"))
+    #expect(
+      await failure { try await node.leader(database: 1).collection(Ticket.self).insert(ticket) }.hasPrefix(
+        "noSuchDatabase"))
   }
 
   @Test func `generated ids skip those that were chosen by hand`() async throws {
@@ -72,7 +76,9 @@ private struct Close: CustomCommand {
     try await tickets.insert(Ticket(id: next.id + 1))
     #expect(try node.write { try $0.insert(Ticket.self) { Ticket(id: $0) } }.id > next.id + 1)
     #expect(try tickets.count() == 103)
-    #expect(await failure { try await tickets.insert { _ in Ticket(id: 0) } }.hasPrefix("notEncodable: a new Ticket was given the id"))
+    #expect(
+      await failure { try await tickets.insert { _ in Ticket(id: 0) } }.hasPrefix(
+        "notEncodable: a new Ticket was given the id"))
   }
 
   @Test func `ids, fields and indexes can be of the program's own types`() async throws {
@@ -80,7 +86,8 @@ private struct Close: CustomCommand {
     defer { node.stop() }
     let badges: RecordCollection<Badge> = node.collection(Badge.self)
     let all: [Badge] = [(2, 0, "Ada"), (1, 255, "ADA"), (-1, 3, "Bob")].map {
-      Badge(id: Badge.Number(rawValue: UUID()), level: Badge.Level(major: $0, minor: $1), name: $2, doors: [$0, $0 + 100])
+      Badge(
+        id: Badge.Number(rawValue: UUID()), level: Badge.Level(major: $0, minor: $1), name: $2, doors: [$0, $0 + 100])
     }
     for badge in all { try await badges.insert(badge) }
     #expect(try badges.key(of: all[0].id) == Bytes("badge:\(all[0].id.rawValue.uuidString)"))
@@ -102,7 +109,8 @@ private struct Close: CustomCommand {
     for id in ["a", "b"] { try await accounts.insert(Account(id: id)) }
     try await accounts.update("a") { $0.email = "x" }
     try await accounts.update("a") { $0.visits += 1 }
-    let refusal: String = "duplicate: DUPLICATE 'account:b' has the same (email) as 'account:a', but the index is unique."
+    let refusal: String =
+      "duplicate: DUPLICATE 'account:b' has the same (email) as 'account:a', but the index is unique."
     #expect(await failure { try await accounts.update("b") { $0.email = "x" } } == refusal)
     #expect(await failure { try node.write { try $0.upsert(Account(id: "b", email: "x")) } } == refusal)
     try await accounts.expire("a", in: .milliseconds(1))
@@ -132,7 +140,9 @@ private struct Close: CustomCommand {
     node.register(Close.self)
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
     try node.fill(tickets: 20)
-    #expect(await failure { try await node.leader.run(Close(owner: "bob")) }.contains("collection(Account.self) on every instance"))
+    #expect(
+      await failure { try await node.leader.run(Close(owner: "bob")) }.contains(
+        "collection(Account.self) on every instance"))
     #expect(try tickets.where(\.state == .closed).count() == 0)
     _ = node.collection(Account.self)
     #expect(try await node.leader.run(Close(owner: "bob")) == 2)
@@ -152,7 +162,9 @@ private struct Close: CustomCommand {
     for id in [75, 110] { try await tickets.upsert(Ticket(id: id, owner: "bob")) }
     #expect(try await newest.page(3, after: first.next, .leader).map(\.id) == [75, 70, 60])
     #expect(try newest.page(8, after: first.next).next == nil)
-    #expect(await failure { _ = try tickets.order(by: \.cost).page(3, after: first.next) }.hasPrefix("invalidQuery: the cursor belongs"))
+    #expect(
+      await failure { _ = try tickets.order(by: \.cost).page(3, after: first.next) }.hasPrefix(
+        "invalidQuery: the cursor belongs"))
     #expect(await failure { _ = try newest.page(0) }.hasPrefix("invalidQuery"))
     #expect(RecordCursor("12x4") == nil && RecordCursor("123") == nil && RecordCursor("") == nil)
   }
@@ -164,12 +176,17 @@ private struct Close: CustomCommand {
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
     try node.fill(tickets: 700)
     func plan(_ selection: RecordSelection<Ticket>) throws -> String { try selection.explain(limit: 20).description }
-    #expect(try plan(tickets.where(\.owner == "bob").order(by: \.opened, .descending)) == "searches (owner, opened), 70 entries")
     #expect(
-      try plan(tickets.where(\.state == .open && \.owner == "bob")) == "searches (owner, opened), 70 entries, then intersects with state")
-    #expect(try plan(tickets.where(\.owner == "bob").order(by: \.cost)) == "searches (owner, opened), 70 entries, then sorts")
+      try plan(tickets.where(\.owner == "bob").order(by: \.opened, .descending))
+        == "searches (owner, opened), 70 entries")
     #expect(
-      try plan(tickets.where(\.owner == "bob" || .contains(\.tags, "a"))).hasPrefix("searches (owner, opened) and (tags), 70 entries"))
+      try plan(tickets.where(\.state == .open && \.owner == "bob"))
+        == "searches (owner, opened), 70 entries, then intersects with state")
+    #expect(
+      try plan(tickets.where(\.owner == "bob").order(by: \.cost)) == "searches (owner, opened), 70 entries, then sorts")
+    #expect(
+      try plan(tickets.where(\.owner == "bob" || .contains(\.tags, "a"))).hasPrefix(
+        "searches (owner, opened) and (tags), 70 entries"))
     #expect(try plan(tickets.where(.within(\.id, 5...7)).order(by: \.id, .descending)) == "searches (id), 3 entries")
     #expect(try plan(tickets.where(\.cost > 698.5)) == "scans (id), 700 entries, then filters")
     // These are too long for the lock.
@@ -180,7 +197,10 @@ private struct Close: CustomCommand {
     #expect(
       log.containing("A query") == [
         "A query of 'ticket' on cost scans the collection: add an index to Ticket.indexes.",
-        "A query of 'ticket' on state ordered by cost sorts all its matches for each page: add an index to Ticket.indexes.",
+        """
+        A query of 'ticket' on state ordered by cost sorts all its matches for each page: add an index to \
+        Ticket.indexes.
+        """,
       ])
   }
 
@@ -190,7 +210,9 @@ private struct Close: CustomCommand {
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
     try node.fill(tickets: 700)
     // Under the lock, the call of the node would throw. The query does not see the change, as it reads a snapshot.
-    let found: [Ticket] = try tickets.where(.satisfies { $0.id == 700 || $0.id == 650 && (try? node.delete("ticket:700")) == true }).all()
+    let found: [Ticket] = try tickets.where(
+      .satisfies { $0.id == 700 || $0.id == 650 && (try? node.delete("ticket:700")) == true }
+    ).all()
     #expect(found.map(\.id) == [650, 700])
   }
 }

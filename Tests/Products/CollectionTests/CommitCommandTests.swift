@@ -19,14 +19,21 @@ extension TestClient {
   /// The verdicts as text, or the error of the whole batch.
   fileprivate func commit(_ packed: [UInt8]) throws -> [String] {
     let reply = try command([Array("TERN.COMMIT".utf8), Array("BATCH".utf8), packed])
-    guard !reply.isError, case .verdicts(let verdicts, _) = try CommitCommand.answer(in: Reply(reply)) else { return [reply.text ?? ""] }
-    return verdicts.map { if case .applied(let bytes) = $0 { String(Bytes(Array(bytes.dropLast(2)))) } else { "\($0)" } }
+    guard !reply.isError, case .verdicts(let verdicts, _) = try CommitCommand.answer(in: Reply(reply)) else {
+      return [reply.text ?? ""]
+    }
+    return verdicts.map {
+      if case .applied(let bytes) = $0 { String(Bytes(Array(bytes.dropLast(2)))) } else { "\($0)" }
+    }
   }
 
   fileprivate func commit(_ entries: CommitEntry..., number: Int? = nil) throws -> [String] {
     try commit(
-      CommitBatch(sender: 1, receipt: number.map { Receipt(key: "__tern:commit:a", number: $0, milliseconds: 600_000) }, entries: entries)
-        .packed)
+      CommitBatch(
+        sender: 1, receipt: number.map { Receipt(key: "__tern:commit:a", number: $0, milliseconds: 600_000) },
+        entries: entries
+      )
+      .packed)
   }
 }
 
@@ -79,7 +86,8 @@ extension TestClient {
     defer { node.stop() }
     try node.set("n", 6)
     let chain = [5, 6].map { KeyChange(key: "n", action: .set(Bytes($0 + 1)), condition: .equal(Bytes($0))).entry }
-    #expect(try TestClient(port: #require(node.port)).commit(chain[0], chain[1]).count { $0.hasPrefix("conflict") } == 2)
+    #expect(
+      try TestClient(port: #require(node.port)).commit(chain[0], chain[1]).count { $0.hasPrefix("conflict") } == 2)
   }
 
   @Test func `a call ends at its deadline while its own script is still running`() async throws {
@@ -90,7 +98,9 @@ extension TestClient {
     // On a busy machine, the time can be over before the script begins.
     var text = "unavailable"
     while text.hasPrefix("unavailable") {
-      text = await failure { try await node.leader(within: .milliseconds(200)).run(.command("EVAL", "while true do end", 0)) }
+      text = await failure {
+        try await node.leader(within: .milliseconds(200)).run(.command("EVAL", "while true do end", 0))
+      }
     }
     #expect(try text.hasPrefix("outcomeUnknown") && client.command("SCRIPT", "KILL").text == "OK")
   }
@@ -111,7 +121,9 @@ extension TestClient {
       CommitEntry(.ids([IDRequest(counter: "kept", count: 9)])))
     #expect(verdicts.count { $0.contains("no permissions") } == 4, "\(verdicts)")
     for rest in ["0 kept 9", "1 1 FLUSHDB"] {
-      #expect(try client.command("TERN.COMMIT __tern:commit:b 1 1 1000 0 0 x 0 0 0 0 \(rest)".components(separatedBy: " ")).isError)
+      #expect(
+        try client.command("TERN.COMMIT __tern:commit:b 1 1 1000 0 0 x 0 0 0 0 \(rest)".components(separatedBy: " "))
+          .isError)
     }
     #expect(try node.get("kept") == 1 && node.read { $0.count } == 1)
   }
@@ -133,31 +145,41 @@ extension TestClient {
     try await node.collection(Slip.self).insert(Slip(id: 1), expiresIn: .seconds(600))
     let rich = CommitEntry(.effects(entry("SET a 1", "HSET b c d").commands))
     rich.footprint.keys = [
-      ("x", .absent), ("slip:1", .unchanged), ("y", .field("f", value: nil)), ("tern:ids:slip", .string("1", expiry: 0)),
+      ("x", .absent), ("slip:1", .unchanged), ("y", .field("f", value: nil)),
+      ("tern:ids:slip", .string("1", expiry: 0)),
     ]
     rich.footprint.regions = [
-      .init(prefix: "slip:", schema: RecordSchema<Slip>.shared.fingerprints.whole, ranges: [(0, .all, 1)], nextExpiry: .max)
+      .init(
+        prefix: "slip:", schema: RecordSchema<Slip>.shared.fingerprints.whole, ranges: [(0, .all, 1)], nextExpiry: .max)
     ]
     rich.footprint.rehearsal = (try node.token.position, .min)
     rich.ids = [
       IDUse(counter: "n", last: .max, source: .guess), IDUse(counter: "o", first: 1, last: 7, source: .lease(step: 3)),
     ]
-    let packed = CommitBatch(sender: .min, entries: [rich, entry("INCR c"), CommitEntry(.ids([IDRequest(counter: "m", count: .max)]))])
-      .packed
+    let packed = CommitBatch(
+      sender: .min, entries: [rich, entry("INCR c"), CommitEntry(.ids([IDRequest(counter: "m", count: .max)]))]
+    )
+    .packed
     #expect(try CommitBatch(packed: packed).packed == packed)
     let client = try TestClient(port: try #require(node.port))
     var random = SplitMix64(seed: seed)
     var malformed = 0
     for _ in 0..<1000 {
       var damaged = packed
-      for _ in 0...random.next() % 2 { damaged[.random(in: packed.indices, using: &random)] = .random(in: 0...255, using: &random) }
+      for _ in 0...random.next() % 2 {
+        damaged[.random(in: packed.indices, using: &random)] = .random(in: 0...255, using: &random)
+      }
       _ = try node.delete("n")
-      if try client.commit(damaged).first?.hasPrefix("ERR the batch of TERN.COMMIT is malformed at byte") == true { malformed += 1 }
+      if try client.commit(damaged).first?.hasPrefix("ERR the batch of TERN.COMMIT is malformed at byte") == true {
+        malformed += 1
+      }
     }
     #expect((100..<900).contains(malformed))
   }
 
-  @Test func `while another thread has the node, calls are suspended, and end at their deadline or when cancelled`() async throws {
+  @Test func `while another thread has the node, calls are suspended, and end at their deadline or when cancelled`()
+    async throws
+  {
     let node = try runningNode(Node.Configuration())
     defer { node.stop() }
     let (taken, release) = (AsyncStream<Void>.makeStream(), EndSignal())
@@ -194,7 +216,8 @@ extension TestClient {
     for key in ["a", "b"] { try node.set(key, 1) }
     let letters = Services(node).jobs(Letter.self)
     #expect(
-      await failure { while true { try await letters.enqueue(Letter(text: String(repeating: "x", count: 500_000))) } }.contains("OOM"))
+      await failure { while true { try await letters.enqueue(Letter(text: String(repeating: "x", count: 500_000))) } }
+        .contains("OOM"))
     #expect(try node.delete("a") && node.write { $0.delete("b") })
     #expect(await failure { try node.write { try $0.set("c", 1) } }.contains("OOM"))
     let worker = Task { try await letters.worker { _, _ in }.run() }

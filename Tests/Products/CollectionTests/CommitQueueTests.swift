@@ -35,7 +35,9 @@ private struct Stamp: CustomCommand {
   }
 
   /// The runs of each of four transactions on a follower, while other tasks repeat `load`.
-  func runs(beside load: @escaping @MainActor (SimulatedLeader) async throws -> Void, _ body: (borrowing Writer) throws -> Void)
+  func runs(
+    beside load: @escaping @MainActor (SimulatedLeader) async throws -> Void, _ body: (borrowing Writer) throws -> Void
+  )
     async throws -> [Int]
   {
     let eager = leader.leader(durability: .async)
@@ -93,7 +95,8 @@ private struct Stamp: CustomCommand {
       try db.enqueue(Letter(), unique: "\(slip.id)")
     }
     #expect(try await trio.runs(beside: { try await $0.transaction(add) }, add) == [2, 2, 2, 2])
-    #expect(try await Services(trio.cluster).jobs(Letter.self).counts().waiting == trio.cluster.collection(Slip.self).count())
+    #expect(
+      try await Services(trio.cluster).jobs(Letter.self).counts().waiting == trio.cluster.collection(Slip.self).count())
   }
 
   @Test func `a job is found although a worker has emptied its queue since the rehearsal`() async throws {
@@ -138,10 +141,12 @@ private struct Stamp: CustomCommand {
     #expect(runs == [1, 1, 1, 1])
   }
 
-  @Test func `a transaction commits within five runs beside writers whose keys are not known in advance`() async throws {
+  @Test func `a transaction commits within five runs beside writers whose keys are not known in advance`() async throws
+  {
     let trio = try await Trio()
     func bump(_ leader: SimulatedLeader) async throws {
-      _ = try await leader.commit(CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), leader.commitOptions))
+      _ = try await leader.commit(
+        CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), leader.commitOptions))
     }
     let runs = try await trio.runs(beside: bump) { try $0.increment("count") }
     #expect((4...5).contains(runs.max() ?? 0), "\(runs)")
@@ -153,7 +158,10 @@ private struct Stamp: CustomCommand {
     try trio.cluster.setLag(.milliseconds(80), of: trio.follower.name)
     let doomed = Task {
       try await trio.runs(
-        beside: { _ = try await $0.commit(CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), $0.commitOptions)) },
+        beside: {
+          _ = try await $0.commit(
+            CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), $0.commitOptions))
+        },
         { try $0.increment("count") })
     }
     while !engine.pause.isOn(.turn), !Task.isCancelled { await Task.yield() }
@@ -164,7 +172,8 @@ private struct Stamp: CustomCommand {
     try await trio.leader.leader(within: .milliseconds(250)).set("other", 1)
   }
 
-  @Test(arguments: [3, 5]) func `without a quorum for an election timeout, no write is applied`(size: Int) async throws {
+  @Test(arguments: [3, 5]) func `without a quorum for an election timeout, no write is applied`(size: Int) async throws
+  {
     let cluster = SimulatedCluster(seed: 1, instances: size)
     cluster.register(Bump.self)
     try await cluster.collection(Tally.self).insert(Tally(id: 1))
@@ -207,14 +216,16 @@ private struct Stamp: CustomCommand {
     }
     for task in tasks { #expect(try await task.value <= 3) }
     // In virtual time, one commit after the other would take a second.
-    #expect(try trio.cluster.elapsed - start < .milliseconds(300) && trio.cluster.collection(Tally.self).get(1)?.count == 60)
+    #expect(
+      try trio.cluster.elapsed - start < .milliseconds(300) && trio.cluster.collection(Tally.self).get(1)?.count == 60)
   }
 
   @Test func `a receipt in the log settles a conflict, but a result waits for the commit`() async throws {
     let trio = try await Trio()
     var queue = CommitQueue(name: "test")
     queue.leader.observe(
-      try #require(trio.cluster.world.nodes.compactMap(\.core).first { $0.isConnectedToPrimary }), assuming: .batches, now: 0)
+      try #require(trio.cluster.world.nodes.compactMap(\.core).first { $0.isConnectedToPrimary }), assuming: .batches,
+      now: 0)
     let call = queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil))
     queue.submit(.line("k"), of: call)
     for verdict in [Verdict.conflict("k", time: nil), .applied([])] {
@@ -236,8 +247,11 @@ private struct Stamp: CustomCommand {
   @Test(arguments: [(20, 16), (50, 25), (500, 64)])
   func `a batch is full when half of the calls are ready, within bounds`(callCount: Int, size: Int) {
     var queue = CommitQueue(name: "test")
-    let calls = (0..<callCount).map { _ in queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil)) }
-    for call in calls where !queue.hasFullBatch { queue.submit(.send(KeyChange(key: "k", action: .delete).entry), of: call) }
+    let calls = (0..<callCount).map { _ in queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil))
+    }
+    for call in calls where !queue.hasFullBatch {
+      queue.submit(.send(KeyChange(key: "k", action: .delete).entry), of: call)
+    }
     #expect(queue.takeDepartures().map(\.batch.entries.count) == [size])
   }
 
@@ -260,7 +274,8 @@ private struct Stamp: CustomCommand {
     #expect(call.claimLevel == .everything)
   }
 
-  @Test(arguments: [0, 5]) func `updates of one record on all instances commit within five runs`(lag: Int) async throws {
+  @Test(arguments: [0, 5]) func `updates of one record on all instances commit within five runs`(lag: Int) async throws
+  {
     let trio = try await Trio()
     for name in trio.cluster.nodeNames { try trio.cluster.setLag(.milliseconds(lag), of: name) }
     let tasks = (trio.cluster.instances + trio.cluster.instances).map { instance in

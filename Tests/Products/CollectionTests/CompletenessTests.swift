@@ -58,7 +58,9 @@ private struct DeleteAccounts: CustomCommand {
     try await accounts.upsert(Account(id: "new", email: "x"))
     #expect(try accounts.count() == 3)
     try node.set("account:cut", #"{"id":"cu"#)
-    #expect(await failure { _ = try accounts.count() }.hasPrefix("notConvertible: a query of 'account' may lack 'account:cut', which"))
+    #expect(
+      await failure { _ = try accounts.count() }.hasPrefix(
+        "notConvertible: a query of 'account' may lack 'account:cut', which"))
     try await accounts.expire("cut", in: .milliseconds(1))
     try await waitUntil("the damaged record has expired") { (try? accounts.count()) == 3 }
   }
@@ -117,7 +119,9 @@ private struct DeleteAccounts: CustomCommand {
   @Test func `old records are rewritten, and present ones are left alone`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    try node.write { db in for i in 0..<250 { try db.set("account:\(i)", #"{"email":"\#(i)","id":"\#(i)","visits":0}"#) } }
+    try node.write { db in
+      for i in 0..<250 { try db.set("account:\(i)", #"{"email":"\#(i)","id":"\#(i)","visits":0}"#) }
+    }
     let accounts = node.collection(RenamedAccount.self)
     try await accounts.insert(RenamedAccount(id: "new", address: "x"))
     try await accounts.expire("7", in: .seconds(1000))

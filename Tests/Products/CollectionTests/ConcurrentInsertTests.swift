@@ -18,12 +18,15 @@ import Testing
     return try #require(cluster.instances.last { $0.isLeader == onLeader }).collection(Member.self)
   }
 
-  private func concurrently<Value: Sendable>(_ count: Int, _ body: @escaping @Sendable (Int) async throws -> Value) async
+  private func concurrently<Value: Sendable>(_ count: Int, _ body: @escaping @Sendable (Int) async throws -> Value)
+    async
     -> [Result<Value, any Error>]
   {
     await withTaskGroup { group in
       for number in 0..<count {
-        group.addTask { do { return Result<Value, any Error>.success(try await body(number)) } catch { return .failure(error) } }
+        group.addTask {
+          do { return Result<Value, any Error>.success(try await body(number)) } catch { return .failure(error) }
+        }
       }
       return await group.reduce(into: []) { $0.append($1) }
     }
@@ -98,7 +101,9 @@ import Testing
     let results = await concurrently(70) {
       try await members.insert(Member(id: $0 < 60 ? $0 % 50 : $0, email: "\($0 < 60 ? $0 : $0 - 40)"))
     }
-    let codes = results.compactMap { result in if case .failure(let error) = result { (error as? TernError)?.code ?? .other } else { nil } }
+    let codes = results.compactMap { result in
+      if case .failure(let error) = result { (error as? TernError)?.code ?? .other } else { nil }
+    }
     #expect(codes == Array(repeating: .duplicate, count: 20))
     #expect(try members.count() == 50 && members.problems().isEmpty)
   }

@@ -13,11 +13,17 @@ private protocol Card: Record where ID == Int {
 }
 
 extension Card {
-  fileprivate static func total(_ db: borrowing Writer) throws -> Int { try db.all(Self.where(.all)).reduce(0) { $0 + $1.weight } }
+  fileprivate static func total(_ db: borrowing Writer) throws -> Int {
+    try db.all(Self.where(.all)).reduce(0) { $0 + $1.weight }
+  }
 
   /// Changes that leave the total as it is.
-  @MainActor fileprivate static func touch(on instance: SimulatedInstance, kind: Int, board: Int, id: Int, label: String) async throws {
-    let (cards, weightless) = (instance.collection(Self.self), Self(id: 12 + id % 4, board: board, label: label, weight: 0))
+  @MainActor fileprivate static func touch(
+    on instance: SimulatedInstance, kind: Int, board: Int, id: Int, label: String
+  ) async throws {
+    let (cards, weightless) = (
+      instance.collection(Self.self), Self(id: 12 + id % 4, board: board, label: label, weight: 0)
+    )
     switch kind {
     case 0: try await cards.insert(weightless)
     case 1: try await cards.upsert(weightless, expiresIn: .seconds(1))
@@ -56,7 +62,9 @@ private struct RenamedCard: Card {
     case title = "label"
   }
   var id: Int, board: Int, title: String, weight: Int
-  init(id: Int, board: Int, label: String, weight: Int) { (self.id, self.board, title, self.weight) = (id, board, label, weight) }
+  init(id: Int, board: Int, label: String, weight: Int) {
+    (self.id, self.board, title, self.weight) = (id, board, label, weight)
+  }
 }
 
 private struct SplitCard: Card, Versioned {
@@ -68,7 +76,9 @@ private struct SplitCard: Card, Versioned {
     get { parts.reduce(0, +) }
     set { parts = [newValue] }
   }
-  init(id: Int, board: Int, label: String, weight: Int) { (self.id, self.board, title, parts) = (id, board, label, [weight]) }
+  init(id: Int, board: Int, label: String, weight: Int) {
+    (self.id, self.board, title, parts) = (id, board, label, [weight])
+  }
   init(migrating old: RenamedCard) { self.init(id: old.id, board: old.board, label: old.title, weight: old.weight) }
 }
 
@@ -107,17 +117,25 @@ private struct Weigh<Version: Card>: CustomCommand {
 
   func request(on number: Int) async throws {
     let (version, kind, board, id, label) = (versions[number], draw(8), draw(3), draw(12), "\(draw(16))")
-    if draw(3) == 0 { return try await version.touch(on: cluster.instances[number], kind: kind / 2, board: board, id: id, label: label) }
-    try await cluster.instances[number].transaction { try version.change($0, kind: kind, board: board, id: id, label: label) }
+    if draw(3) == 0 {
+      return try await version.touch(on: cluster.instances[number], kind: kind / 2, board: board, id: id, label: label)
+    }
+    try await cluster.instances[number].transaction {
+      try version.change($0, kind: kind, board: board, id: id, label: label)
+    }
   }
 
   /// Reads the keys as the newest version does, without any instance's indexes.
   func check() throws {
     try cluster.read { db in
       let cards = try (0..<16).compactMap { try db.get(SplitCard.self, id: $0) }
-      if try cards.reduce(0, { $0 + $1.weight }) != db.get("total", as: Int.self) ?? 0 { violations.append("the sum differs") }
+      if try cards.reduce(0, { $0 + $1.weight }) != db.get("total", as: Int.self) ?? 0 {
+        violations.append("the sum differs")
+      }
       if Set(cards.map(\.title)).count < cards.count { violations.append("a title is taken twice") }
-      for card in cards where try db.get(Board.self, id: card.board) == nil { violations.append("card \(card.id) has no board") }
+      for card in cards where try db.get(Board.self, id: card.board) == nil {
+        violations.append("card \(card.id) has no board")
+      }
     }
   }
 
@@ -130,9 +148,13 @@ private struct Weigh<Version: Card>: CustomCommand {
           do {
             try await request(on: number)
             commits += 1
-          } catch let error as TernError where error.code == .newerVersion && refuses && versions[number] != SplitCard.self {
+          } catch let error as TernError
+            where error.code == .newerVersion && refuses && versions[number] != SplitCard.self
+          {
             refusals += 1
-          } catch let error as TernError where error.code == .duplicate || error.code == .reference || error.serverCode == "OOM" {}
+          } catch let error as TernError
+            where error.code == .duplicate || error.code == .reference || error.serverCode == "OOM"
+          {}
           try check()
         }
       }
@@ -145,7 +167,8 @@ private struct Weigh<Version: Card>: CustomCommand {
     let writes = try await EveryWrite(cluster, seed: random.next())
     try await load(refuses: false, writes)
     let steps: [(version: any Card.Type, instances: [Int], refuses: Bool)] = [
-      (RenamedCard.self, [0, 1], false), (FirstCard.self, [1], false), (RenamedCard.self, [1, 2], false), (SplitCard.self, [2, 1], true),
+      (RenamedCard.self, [0, 1], false), (FirstCard.self, [1], false), (RenamedCard.self, [1, 2], false),
+      (SplitCard.self, [2, 1], true),
       (RenamedCard.self, [1], true), (SplitCard.self, [0, 1], true),
     ]
     for step in steps {
@@ -161,7 +184,9 @@ private struct Weigh<Version: Card>: CustomCommand {
 
 @Suite(.long, .timeLimit(.minutes(10))) @MainActor struct DeployTests {
   @Test(arguments: testSeeds(1...2))
-  func `sums, references and unique values hold through a rename, a new version and their rollbacks`(seed: UInt64) async throws {
+  func `sums, references and unique values hold through a rename, a new version and their rollbacks`(seed: UInt64)
+    async throws
+  {
     let rollout = Rollout(seed: seed)
     try await rollout.run()
     #expect(rollout.violations == [], "\(rollout.cluster.faultLog)")
@@ -180,7 +205,9 @@ private struct Weigh<Version: Card>: CustomCommand {
 
   @Test func `a new instance takes over without a failed request, also after an old one was elected`() async throws {
     let rollout = Rollout(seed: 3)
-    let (cluster, followers) = (rollout.cluster, rollout.cluster.instances.indices.filter { !rollout.cluster.instances[$0].isLeader })
+    let (cluster, followers) = (
+      rollout.cluster, rollout.cluster.instances.indices.filter { !rollout.cluster.instances[$0].isLeader }
+    )
     try rollout.deploy(SplitCard.self, to: followers[0])
     let (new, old) = (cluster.instances[followers[0]], cluster.instances[followers[1]])
     cluster.run(for: .seconds(2))

@@ -70,7 +70,8 @@ import Testing
     try await tickets.update(ticket.id) { $0.state = .closed }
     try await tickets.upsert(ticket, expiresIn: .seconds(3600))
     try await tickets.delete(ticket.id)
-    #expect(try await overview(node, Ticket(id: 7, owner: "ada", state: .open, opened: .now, tags: ["urgent"])).count == 1)
+    #expect(
+      try await overview(node, Ticket(id: 7, owner: "ada", state: .open, opened: .now, tags: ["urgent"])).count == 1)
     let newest = tickets.where(\.owner == "ada").order(by: \.opened, .descending)
     let page = try await newest.page(20)
     if let cursor = page.next { print(try await newest.page(20, after: cursor).records) }
@@ -212,7 +213,9 @@ import Testing
   let store = node.keyspace
   let amount = 5
   for (request, balance) in [(1, -5), (2, -10), (1, -5)] {
-    let left = try await store.transaction(once: "payment:\(request)") { db in try db.increment("balance:ada", by: -amount) }
+    let left = try await store.transaction(once: "payment:\(request)") { db in
+      try db.increment("balance:ada", by: -amount)
+    }
     try await store.transaction(once: "note:\(request)") { db in
       try db.increment("notes")
       try db.set("last", request)

@@ -23,8 +23,8 @@ private struct Register: SearchableRecord {
 
 private struct Answer: Error { let version: Int? }
 
-/// Reads three registers in every public way, beside writes that are under way or will be undone. The reads are linearizable if no version is
-/// below one that was returned earlier, and all are in the final histories.
+/// Reads three registers in every public way, beside writes that are under way or will be undone. The reads are
+/// linearizable if no version is below one that was returned earlier, and all are in the final histories.
 private final class Registers: @unchecked Sendable {
   static let closureWays = 9, ways = 27
   let cluster: SimulatedCluster
@@ -92,10 +92,12 @@ private final class Registers: @unchecked Sendable {
     case 0: return try db.get(Register.self, id: id)?.version
     case 1: return try db.hget("copy:\(id)", field: "version") ?? 0
     case 2: return try db.hgetall("copy:\(id)")["version"]?.as(Int.self) ?? 0
-    case 3: return try db.command("EVAL_RO", "return redis.call('HGET', 'copy:\(id)', 'version')", 0).bytes?.as(Int.self) ?? 0
+    case 3:
+      return try db.command("EVAL_RO", "return redis.call('HGET', 'copy:\(id)', 'version')", 0).bytes?.as(Int.self) ?? 0
     case 4: return try db.maximum(\.version, of: Register.where(\.name == id))
     case 5: return try db.best(1, of: Register.search("register\(id)")).first?.record.version
-    case 6: return try db.best(1, of: Register.nearest(\.place, to: Register(id: id, name: id).place)).first?.record.version
+    case 6:
+      return try db.best(1, of: Register.nearest(\.place, to: Register(id: id, name: id).place)).first?.record.version
     case 7: return try db.first(Register.where(\.version >= 0 && \.id == id))?.version
     default:
       if let found = try db.first(Register.where(\.name == id && \.shelf == 0)) { return found.version }
@@ -117,7 +119,8 @@ private final class Registers: @unchecked Sendable {
     case 17: return try await one.page(1, including: .one(Register.self, by: \.id), .leader).first?.related?.version
     case 18: return try await one.stream(.leader).first { _ in true }?.version
     case 19: return try await all.search("register\(id)").best(1, .leader).first?.record.version
-    case 20: return try await all.nearest(\.place, to: Register(id: id, name: id).place).best(1, .leader).first?.record.version
+    case 20:
+      return try await all.nearest(\.place, to: Register(id: id, name: id).place).best(1, .leader).first?.record.version
     case 21: return try await services[instance.name]?.sessions("registers", of: Int.self).use("\(id)")
     case 22: return try cluster.read(anyClosure)
     case 23: return try await instance.transaction { try anyClosure($0.reader) }
@@ -132,7 +135,9 @@ private final class Registers: @unchecked Sendable {
     let (way, least) = (deck.removeLast(), written ?? seen[id].max() ?? 0)
     let isHolder = instance.holdsReadLease
     let found: Int?
-    do { found = try await version(id, way: way, on: instance) } catch let answer as Answer { found = answer.version } catch { return }
+    do { found = try await version(id, way: way, on: instance) } catch let answer as Answer {
+      found = answer.version
+    } catch { return }
     answeredWays.insert(way)
     if isHolder { waysOnHolders.insert(way) }
     seen[id].insert(found ?? -1)
@@ -156,20 +161,30 @@ private final class Registers: @unchecked Sendable {
     for usesToken in [true, false] {
       let written = writeUnawaited(id) ?? 0
       let token = ConsistencyToken(try #require(cluster.leadingNode?.core).notePosition())
-      let found = try await instance.read(usesToken ? .after(token) : .atMost(behind: .zero)) { try Self.version(id, way: way, in: $0) }
-      if found ?? -1 < written { violations.append("a weak read on \(instance.name) has \(found ?? -1) after \(written)") }
+      let found = try await instance.read(usesToken ? .after(token) : .atMost(behind: .zero)) {
+        try Self.version(id, way: way, in: $0)
+      }
+      if found ?? -1 < written {
+        violations.append("a weak read on \(instance.name) has \(found ?? -1) after \(written)")
+      }
     }
     let cache = try #require(services[instance.name]).cache("versions", of: Int.self, lifetime: .seconds(3600))
     try await cache.remove("\(id)")
-    let cached = [try await cache.value(for: "\(id)") { [version] in version }, try await cache.value(for: "\(id)") { -1 }]
-    if cached != [version, version] { violations.append("the cache of \(instance.name) has \(cached) after \(version)") }
+    let cached = [
+      try await cache.value(for: "\(id)") { [version] in version }, try await cache.value(for: "\(id)") { -1 },
+    ]
+    if cached != [version, version] {
+      violations.append("the cache of \(instance.name) has \(cached) after \(version)")
+    }
   }
 
   /// After a write without a transaction, an instance that is up to date shows it to a read without the lock.
   func writeAndReadAlone(on instance: SimulatedInstance) async throws {
     version += 1
     try #require(cluster.instances.first { $0.isLeader }).setAlone("alone", to: version)
-    let found = [try await instance.read(.leader) { try $0.get("alone", as: Int.self) }, try instance.getAlone("alone")]
+    let found = [
+      try await instance.read(.leader) { try $0.get("alone", as: Int.self) }, try instance.getAlone("alone"),
+    ]
     if found != [version, version] { violations.append("\(instance.name) has \(found) after setting \(version)") }
   }
 
@@ -227,7 +242,9 @@ private final class Registers: @unchecked Sendable {
       cluster.endFaults()
       #expect(cluster.run(for: .seconds(20), untilSettled: true))
       for register in try await cluster.collection(Register.self).all(.leader) {
-        for version in seen[register.id].subtracting(register.history) { violations.append("version \(version) was undone") }
+        for version in seen[register.id].subtracting(register.history) {
+          violations.append("version \(version) was undone")
+        }
       }
       if !violations.isEmpty { return }
     }
@@ -235,7 +252,9 @@ private final class Registers: @unchecked Sendable {
 }
 
 @Suite(.long, .timeLimit(.minutes(10))) struct EveryReadTests {
-  @Test(arguments: testSeeds(1...2)) func `every way to read is linearizable, and observers miss nothing`(seed: UInt64) async throws {
+  @Test(arguments: testSeeds(1...2)) func `every way to read is linearizable, and observers miss nothing`(seed: UInt64)
+    async throws
+  {
     let registers = try await Registers(seed: seed)
     try await registers.run()
     #expect(registers.violations == [] && registers.answeredWays.count == Registers.ways, "\(registers.violations)")

@@ -29,7 +29,9 @@ extension SimulatedInstance: DeprecatedWrites {
   @available(*, deprecated)
   fileprivate func countDurably() throws -> Int { try write(durability: .configured) { try $0.increment("count") } }
   @available(*, deprecated)
-  fileprivate func countByCommands() throws -> Int { try leader().transaction(.incrby("count", increment: 2), .decr("count")).1.get() }
+  fileprivate func countByCommands() throws -> Int {
+    try leader().transaction(.incrby("count", increment: 2), .decr("count")).1.get()
+  }
 }
 
 /// Keeps the methods that leave the main actor on its queue, so that a seed decides their order.
@@ -61,8 +63,8 @@ extension SimulatedCluster {
   func setMemory(isFull: Bool) { administer(nodeNames, "CONFIG SET maxmemory \(isFull ? 1 : 0)") }
 }
 
-/// Draws from every public way to write, on any instance, and checks what each call returns. Some calls are cancelled, and memory is full
-/// at times.
+/// Draws from every public way to write, on any instance, and checks what each call returns. Some calls are cancelled,
+/// and memory is full at times.
 @MainActor final class EveryWrite {
   private typealias Way = (name: String, counter: String, run: @MainActor (SimulatedInstance) async throws -> Int)
 
@@ -103,13 +105,19 @@ extension SimulatedCluster {
       ("durable write", "count", { try ($0 as any DeprecatedWrites).countDurably() }),
       ("command", "count", { try $0.leader().run(.incr("count")) }),
       ("commands", "count", { try ($0 as any DeprecatedWrites).countByCommands() }),
-      ("script", "count", { try $0.leader().run(.command("EVAL", "return redis.call('incr', 'count')", 0)).integer ?? 0 }),
+      (
+        "script", "count",
+        { try $0.leader().run(.command("EVAL", "return redis.call('incr', 'count')", 0)).integer ?? 0 }
+      ),
       ("custom command", "count", { try $0.leader().run(Bump()) }),
       ("custom command once", "count", { try $0.leader().run(Bump(), once: id, rememberedFor: .seconds(600)) }),
       ("update of a key", "count", { try await $0.leader().update(Key<Int>("count")) { $0 = ($0 ?? 0) + 1 } ?? 0 }),
       ("update", "tally", { try await $0.collection(Tally.self).update(1) { $0.count += 1 }?.count ?? 0 }),
       ("update by query", "tally", updateByQuery),
-      ("transaction on a hash", "hash", { try await $0.transaction { try $0.hincrby("hash", field: "count", increment: 1) } }),
+      (
+        "transaction on a hash", "hash",
+        { try await $0.transaction { try $0.hincrby("hash", field: "count", increment: 1) } }
+      ),
       ("new id", "ids", { try await $0.collection(Slip.self).insert { Slip(id: $0) }.id }),
       ("new id in a transaction", "ids", { try await $0.transaction { try $0.insert(Slip.self) { Slip(id: $0) }.id } }),
       ("job", "jobs", { try $0.leader().run(AddJob(queue: Bytes(Letter.queue), job: "{}")) }),
@@ -155,7 +163,9 @@ extension SimulatedCluster {
 
   /// Returns whether the outcome is unknown. That needs a cancellation, or a crash of the caller's own instance.
   @discardableResult
-  private func attempt(_ name: String, on instance: SimulatedInstance, _ body: @escaping @MainActor () async throws -> Void) async -> Bool {
+  private func attempt(
+    _ name: String, on instance: SimulatedInstance, _ body: @escaping @MainActor () async throws -> Void
+  ) async -> Bool {
     let crashes = { self.cluster.faultLog.count { $0.hasSuffix("crash \(instance.name)") } }
     let before = crashes()
     let task = MainQueue.task(body)
@@ -185,7 +195,9 @@ extension SimulatedCluster {
     let isUnknown = await attempt(way.name, on: instance) { [self] in
       let result = try await way.run(instance)
       let isNew = counters[way.counter, default: Counter()].results.insert(result).inserted
-      if !isNew || result <= before.max() ?? 0 { violations.append("\(way.name) returned \(result) after \(before.max() ?? 0)") }
+      if !isNew || result <= before.max() ?? 0 {
+        violations.append("\(way.name) returned \(result) after \(before.max() ?? 0)")
+      }
       if let shown = try? instance.read({ try stored(way.counter, in: $0) }), shown <= before.count {
         violations.append("\(way.name) is not shown")
       }
@@ -218,7 +230,8 @@ extension SimulatedCluster {
       try db.insert(Slip(id: -seat, seat: seat), expiresIn: .milliseconds(200))
       return db.unixMilliseconds + 200
     }
-    cluster.advance(by: .milliseconds(end - (try cluster.read(on: instance.name) { $0.unixMilliseconds }) - Int64(1 + draw(4))))
+    cluster.advance(
+      by: .milliseconds(end - (try cluster.read(on: instance.name) { $0.unixMilliseconds }) - Int64(1 + draw(4))))
     func resell() async throws -> Bool {
       cluster.advance(by: .milliseconds(4))
       return try await cluster.transaction { db in
@@ -231,7 +244,9 @@ extension SimulatedCluster {
       resale = resale ?? Task { try await resell() }
       return try db.first(held) != nil && db.increment("confirmed:\(seat)") > 0
     }
-    if try await resale?.value == true, isConfirmed == true { violations.append("seat \(seat) was confirmed and sold again") }
+    if try await resale?.value == true, isConfirmed == true {
+      violations.append("seat \(seat) was confirmed and sold again")
+    }
   }
 
   /// Compares the data with the calls that have returned.

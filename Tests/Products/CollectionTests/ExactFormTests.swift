@@ -17,13 +17,18 @@ private enum Cell: Codable, Equatable {
   init(from decoder: any Decoder) throws {
     let container = try decoder.singleValueContainer()
     func read<Value: Decodable>(_ make: (Value) -> Cell) -> Cell? { (try? container.decode(Value.self)).map(make) }
-    let fitting = [read(Cell.bool), read(Cell.date), read(Cell.int), read(Cell.real), read(Cell.string), read(Cell.list), read(Cell.table)]
+    let fitting = [
+      read(Cell.bool), read(Cell.date), read(Cell.int), read(Cell.real), read(Cell.string), read(Cell.list),
+      read(Cell.table),
+    ]
     self = fitting.compactMap { $0 }.first ?? .empty
   }
 
   func encode(to encoder: any Encoder) throws {
     var container = encoder.singleValueContainer()
-    guard let content = Mirror(reflecting: self).children.first?.value as? any Encodable else { return try container.encodeNil() }
+    guard let content = Mirror(reflecting: self).children.first?.value as? any Encodable else {
+      return try container.encodeNil()
+    }
     try container.encode(content)
   }
 }
@@ -42,7 +47,8 @@ private struct Repeat<Value: Codable & Sendable>: CustomCommand {
       for instance in cluster.instances {
         let leader: any KeyspaceLeading = instance.leader()
         let results: [Value] = [
-          try await leader.transaction(once: "closure \(number)") { _ in value }, try await leader.run(Repeat(value: value)),
+          try await leader.transaction(once: "closure \(number)") { _ in value },
+          try await leader.run(Repeat(value: value)),
           try await leader.run(Repeat(value: value), once: "command \(number)"),
         ]
         #expect("\(results)" == "\([value, value, value])")
@@ -52,13 +58,16 @@ private struct Repeat<Value: Codable & Sendable>: CustomCommand {
 
   @Test func `a type that tries several forms is the same on every instance and in a repeated call`() async throws {
     let cells: [Cell] = [
-      .empty, .bool(true), .int(0), .int(7), .real(1), .real(2.5), .string(""), .string("7"), .string("true"), .string("[]"),
+      .empty, .bool(true), .int(0), .int(7), .real(1), .real(2.5), .string(""), .string("7"), .string("true"),
+      .string("[]"),
       .date(Date(timeIntervalSince1970: 86400)), .table(["a": .int(7)]),
     ]
     try await expectUnchanged(cells + [.list(cells)])
   }
 
-  @Test func `nil in a generic argument is not an empty text`() async throws { try await expectUnchanged([nil, "", "a"] as [String?]) }
+  @Test func `nil in a generic argument is not an empty text`() async throws {
+    try await expectUnchanged([nil, "", "a"] as [String?])
+  }
 
   @Test func `unusual numbers stay as they are`() async throws {
     try await expectUnchanged([-0.0, .infinity, .nan, .leastNonzeroMagnitude, 1e17, 0.1 + 0.2] as [Double])

@@ -32,7 +32,8 @@ private struct Postcard: Sent, Titled {
   var id: String { code }
   var length: Int { subject.count }
   static let indexes = [
-    index(senderPath, \.id), index(subjectPath), index(\.place.city.folded), index(\.length), index(\.rank), unique(\.sender, \.rank),
+    index(senderPath, \.id), index(subjectPath), index(\.place.city.folded), index(\.length), index(\.rank),
+    unique(\.sender, \.rank),
   ]
 }
 
@@ -48,7 +49,9 @@ private struct Postcard: Sent, Titled {
     let node = try runningNode()
     defer { node.stop() }
     let cards = try await cards(on: node)
-    func check(_ condition: RecordCondition<Postcard>, finds id: String, sourceLocation: SourceLocation = #_sourceLocation) throws {
+    func check(
+      _ condition: RecordCondition<Postcard>, finds id: String, sourceLocation: SourceLocation = #_sourceLocation
+    ) throws {
       let query = cards.where(condition)
       #expect(try query.all().map(\.id) == [id], sourceLocation: sourceLocation)
       if Build.namesGetters { #expect(try !query.explain().scans, sourceLocation: sourceLocation) }
@@ -79,7 +82,9 @@ private struct Postcard: Sent, Titled {
   func `only the entries of a computed property depend on the build`() {
     #expect(FieldIdentity.of(Postcard.senderPath).entries == "sender: String")
     #expect(FieldIdentity.of(Postcard.foldedCityPath).entries == "place.city.folded: FoldedText")
-    #expect(FieldIdentity.of(Postcard.lengthPath).entries != "length: Int" && FieldIdentity.of(Postcard.rankPath).entries != "rank: Int")
+    #expect(
+      FieldIdentity.of(Postcard.lengthPath).entries != "length: Int"
+        && FieldIdentity.of(Postcard.rankPath).entries != "rank: Int")
   }
 
   @Test func `only structs are searched for stored properties`() {

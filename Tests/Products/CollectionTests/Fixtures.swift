@@ -16,7 +16,8 @@ struct Ticket: Record, Hashable {
   var cost: Double = 0
 
   static let indexes: [RecordIndex<Self>] = [
-    index(\.owner, \.opened), index(\.state), index(\.tags), index(\.assignee, \.state, \.id), index(\.state, \.tags, \.opened),
+    index(\.owner, \.opened), index(\.state), index(\.tags), index(\.assignee, \.state, \.id),
+    index(\.state, \.tags, \.opened),
   ]
 }
 
@@ -46,7 +47,9 @@ final class LogLines: Sendable {
       set { metadata[key] = newValue }
     }
     func log(event: LogEvent) {
-      lines.lines.withLock { $0.append("\(event.message)" + (event.metadata?["tern.closure.site"].map { " \($0)" } ?? "")) }
+      lines.lines.withLock {
+        $0.append("\(event.message)" + (event.metadata?["tern.closure.site"].map { " \($0)" } ?? ""))
+      }
     }
   }
 
@@ -63,13 +66,17 @@ func runningNode(_ configuration: Node.Configuration = Node.Configuration(), log
 
 /// The code and the message of the error that `body` throws.
 func failure(isolation: isolated (any Actor)? = #isolation, of body: () async throws -> Void) async -> String {
-  do { try await body() } catch { return (error as? TernError).map { "\($0.code.rawValue): \($0.message)" } ?? "\(error)" }
+  do { try await body() } catch {
+    return (error as? TernError).map { "\($0.code.rawValue): \($0.message)" } ?? "\(error)"
+  }
   return "no error"
 }
 
 extension Node {
   /// Tickets 1 to `count`, of which every tenth belongs to bob.
   func fill(tickets count: Int) throws {
-    try write { db in for id in 1...count { try db.insert(Ticket(id: id, owner: id % 10 == 0 ? "bob" : "ada", cost: Double(id))) } }
+    try write { db in
+      for id in 1...count { try db.insert(Ticket(id: id, owner: id % 10 == 0 ? "bob" : "ada", cost: Double(id))) }
+    }
   }
 }

@@ -10,7 +10,8 @@ private final class ListSchema: DocumentSchema {
   let layout: DocumentLayout = DocumentLayout(
     "doc", prefix: Array("doc:".utf8), ids: .integer,
     fields: [DocumentLayout.Field("mail", isArray: false), DocumentLayout.Field("tags", isArray: true)],
-    indexes: [DocumentLayout.Index([0], isUnique: true), DocumentLayout.Index([1, 0], isUnique: false)], isEvictable: false)
+    indexes: [DocumentLayout.Index([0], isUnique: true), DocumentLayout.Index([1, 0], isUnique: false)],
+    isEvictable: false)
 
   func readFields(of value: RawBytes, id: RawBytes, into values: inout FieldValues) throws(DocumentError) {
     guard value.first == UInt8(ascii: "{") else { throw DocumentError("is not a list", isForeign: true) }

@@ -15,7 +15,8 @@ private enum Old {
   enum Color: String, Codable, Indexable, CaseIterable { case green, red }
 
   struct Post: Record {
-    var id: Int, level: Level = .high, maybe: Level? = .high, levels: [Level] = [], color: Color = .red, name: String = "Ada"
+    var id: Int, level: Level = .high, maybe: Level? = .high, levels: [Level] = [], color: Color = .red,
+      name: String = "Ada"
     var rank: Int = 1, price: Int = 1, tags: [String: Int] = [:]
     @Default var likes = 1
     @Default var views = 5
@@ -52,17 +53,24 @@ private enum New {
 }
 
 @Suite struct IndexIdentityTests {
-  private func entries<Value>(_ path: KeyPath<Value, some IndexField>) -> String { FieldIdentity.of(RecordField(path)).stored.entries }
+  private func entries<Value>(_ path: KeyPath<Value, some IndexField>) -> String {
+    FieldIdentity.of(RecordField(path)).stored.entries
+  }
 
   @Test(arguments: [RecordOrder.ascending, .descending])
-  func `a cursor continues after a deploy if its fields compute the same, and otherwise throws`(direction: RecordOrder) async throws {
+  func `a cursor continues after a deploy if its fields compute the same, and otherwise throws`(direction: RecordOrder)
+    async throws
+  {
     let node = try runningNode()
     defer { node.stop() }
     let posts = node.collection(Old.Post.self)
     try node.write { db in for id in 1...5 { try db.insert(Old.Post(id: id)) } }
-    func rest<Value: Record>(_ old: KeyPath<Old.Post, some Indexable>, _ new: KeyPath<Value, some Indexable>) throws -> Int? {
+    func rest<Value: Record>(_ old: KeyPath<Old.Post, some Indexable>, _ new: KeyPath<Value, some Indexable>) throws
+      -> Int?
+    {
       let cursor = try posts.order(by: old, direction).page(2).next
-      do { return try node.collection(Value.self).order(by: new, direction).page(9, after: cursor).count } catch let error as TernError
+      do { return try node.collection(Value.self).order(by: new, direction).page(9, after: cursor).count } catch let
+        error as TernError
         where error.code == .invalidQuery
       { return nil }
     }
@@ -104,7 +112,9 @@ private enum New {
       static let indexes = [unique(\.names["de"]), unique(\.names["en"])]
     }
     let placement = RecordPlacement(RecordSchema<Shop>.shared, isRedisCluster: true)
-    let record = #"{"id":1,"names":{"de":"a","en":"a"}}"#.withKeyspaceBytes { placement.place(Array("shop:1".utf8), $0) }
+    let record = #"{"id":1,"names":{"de":"a","en":"a"}}"#.withKeyspaceBytes {
+      placement.place(Array("shop:1".utf8), $0)
+    }
     #expect(Set(record.claims.map(\.key)).count == 2)
   }
 }

@@ -34,10 +34,14 @@ private struct CountTickets: CustomCommand {
     try client.expectOK("CLIENT", "FORCE-RECORDS", "ON")
     try client.expectOK("SET", "ticket:1", "one")
     _ = try client.values(
-      [["DEL", "ticket:2"], ["HSET", "ticket:2", "a", "b"], ["RENAME", "ticket:3", "ticket:30"]].map { $0.map { Array($0.utf8) } })
+      [["DEL", "ticket:2"], ["HSET", "ticket:2", "a", "b"], ["RENAME", "ticket:3", "ticket:30"]].map {
+        $0.map { Array($0.utf8) }
+      })
     #expect(await failure { _ = try tickets.get(1) }.hasPrefix("notConvertible: 'ticket:1' cannot be read as Ticket: "))
-    #expect(await failure { try await tickets.update(2) { _ in } }.hasPrefix("notConvertible: 'ticket:2' is not a string"))
-    #expect(await failure { _ = try tickets.sum(\.cost) }.hasSuffix("'ticket:30', which holds the record with the id 3"))
+    #expect(
+      await failure { try await tickets.update(2) { _ in } }.hasPrefix("notConvertible: 'ticket:2' is not a string"))
+    #expect(
+      await failure { _ = try tickets.sum(\.cost) }.hasSuffix("'ticket:30', which holds the record with the id 3"))
     let page: RecordPage<Ticket> = try tickets.where(\.state == .open).skippingUnreadable().page(10)
     #expect(page.map(\.id) == [4, 5, 6] && page.unreadableCount == 3)
     #expect(
@@ -54,30 +58,46 @@ private struct CountTickets: CustomCommand {
   @Test func `values that no index can take are refused by name`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    let (tickets, shares): (RecordCollection<Ticket>, RecordCollection<Share>) = (node.collection(Ticket.self), node.collection(Share.self))
+    let (tickets, shares): (RecordCollection<Ticket>, RecordCollection<Share>) = (
+      node.collection(Ticket.self), node.collection(Share.self)
+    )
     let start: String = "notEncodable: the record for 'ticket:1' "
     let huge: String = String(repeating: "x", count: 2_000_000)
     #expect(
-      await failure { try await tickets.insert(Ticket(id: 1, tags: (0..<5000).map(String.init))) }.hasPrefix(start + "has more than 16384"))
-    #expect(await failure { try await tickets.insert(Ticket(id: 1, cost: .nan)) }.hasPrefix(start + "cannot be encoded: cost"))
-    #expect(await failure { try await shares.insert(Share(id: 1, part: 0, whole: 0)) }.contains("'share:1' has NaN in the indexed field"))
-    #expect(await failure { _ = try shares.where(!(\.part < .nan)).count() } == "invalidQuery: a query of 'share' compares 'part' with NaN")
+      await failure { try await tickets.insert(Ticket(id: 1, tags: (0..<5000).map(String.init))) }.hasPrefix(
+        start + "has more than 16384"))
+    #expect(
+      await failure { try await tickets.insert(Ticket(id: 1, cost: .nan)) }.hasPrefix(start + "cannot be encoded: cost")
+    )
+    #expect(
+      await failure { try await shares.insert(Share(id: 1, part: 0, whole: 0)) }.contains(
+        "'share:1' has NaN in the indexed field"))
+    #expect(
+      await failure { _ = try shares.where(!(\.part < .nan)).count() }
+        == "invalidQuery: a query of 'share' compares 'part' with NaN")
     let accounts: RecordCollection<PlainAccount> = node.collection(PlainAccount.self)
     #expect(
-      await failure { try await accounts.insert(PlainAccount(id: "a", email: huge)) }.hasSuffix("'account:a' is longer than 1048576 bytes"))
+      await failure { try await accounts.insert(PlainAccount(id: "a", email: huge)) }.hasSuffix(
+        "'account:a' is longer than 1048576 bytes"))
     #expect(await failure { try await accounts.insert(PlainAccount(id: huge)) }.hasSuffix("is longer than 250 bytes"))
     try await shares.insert(Share(id: 1, part: 1, whole: 0))
-    #expect(try shares.where(\.ratio > 1e300).count() == 1 && Set(node.keys(pattern: "*")) == ["share:1", "tern:ids:share"])
+    #expect(
+      try shares.where(\.ratio > 1e300).count() == 1 && Set(node.keys(pattern: "*")) == ["share:1", "tern:ids:share"])
   }
 
   @Test func `a unique index over duplicates names them, and accepts no further one`() async throws {
     let log: LogLines = LogLines()
     let node: Node = try runningNode(log: log)
     defer { node.stop() }
-    try node.write { db in for id in ["a", "b"] { try db.set("account:\(id)", #"{"id":"\#(id)","email":"x","visits":0}"#) } }
+    try node.write { db in
+      for id in ["a", "b"] { try db.set("account:\(id)", #"{"id":"\#(id)","email":"x","visits":0}"#) }
+    }
     let accounts: RecordCollection<Account> = node.collection(Account.self)
-    #expect(try accounts.problems().map(\.code) == [.duplicate, .duplicate] && accounts.where(\.email == "x").count() == 2)
-    try await waitUntil("the warning") { log.containing("but the index is unique").first?.contains("'account:a'") ?? false }
+    #expect(
+      try accounts.problems().map(\.code) == [.duplicate, .duplicate] && accounts.where(\.email == "x").count() == 2)
+    try await waitUntil("the warning") {
+      log.containing("but the index is unique").first?.contains("'account:a'") ?? false
+    }
     try await accounts.update("a") { $0.visits += 1 }
     #expect(await failure { try await accounts.insert(Account(id: "c", email: "x")) }.hasPrefix("duplicate"))
     try await accounts.update("b") { $0.email = nil }
@@ -114,7 +134,8 @@ private struct CountTickets: CustomCommand {
 
   @Test func `indexes are complete when a node has started from its files`() async throws {
     let folder: TemporaryDirectory = try TemporaryDirectory()
-    let configuration: Node.Configuration = Node.Configuration(directory: folder.path, persistence: .appendOnly(.everySecond))
+    let configuration: Node.Configuration = Node.Configuration(
+      directory: folder.path, persistence: .appendOnly(.everySecond))
     let first: Node = try runningNode(configuration)
     try first.fill(tickets: 1500)
     first.stop()
@@ -154,7 +175,10 @@ private struct CountTickets: CustomCommand {
     let node = try runningNode(configuration)
     defer { node.stop() }
     let tickets = node.collection(Ticket.self)
-    let own = ["{tern:jobs}:data:mails", "tern:jobs:data:{shop}mails", "{tern:locks}:token", "tern:locks:token:{a}", "__tern:once:1"]
+    let own = [
+      "{tern:jobs}:data:mails", "tern:jobs:data:{shop}mails", "{tern:locks}:token", "tern:locks:token:{a}",
+      "__tern:once:1",
+    ]
     try node.write { db in
       for _ in 0..<200 { try db.insert(Ticket.self, expiresIn: .seconds(1000)) { Ticket(id: $0) } }
       for key in own { try db.set(key, "1", expiresIn: .seconds(1000)) }

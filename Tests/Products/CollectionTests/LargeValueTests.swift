@@ -14,11 +14,15 @@ import Testing
     defer { node.stop() }
     node.host.withCore { $0.engine.memory.writeLimit = WriteLimit(freeBytes: 0) }
     let client = try TestClient(port: try #require(node.port))
-    #expect(try client.command("SET", "k", String(repeating: "\u{16}", count: 2_000_000)).text?.hasPrefix("OOM a request") == true)
+    #expect(
+      try client.command("SET", "k", String(repeating: "\u{16}", count: 2_000_000)).text?.hasPrefix("OOM a request")
+        == true)
     try client.expectOK("SET", "k", "short")
   }
 
-  @Test(arguments: [true, false]) func `no call writes a value that does not fit into memory`(isLeader: Bool) async throws {
+  @Test(arguments: [true, false]) func `no call writes a value that does not fit into memory`(isLeader: Bool)
+    async throws
+  {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     let instance = try #require(cluster.instances.first { $0.isLeader == isLeader })
     _ = try await instance.leader().update(Key<String>("own")) { $0 = "short" }

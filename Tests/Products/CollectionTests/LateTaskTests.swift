@@ -27,7 +27,8 @@ private final class Bench {
 
   func build(_ call: CommitCall) {
     let old: Bytes = (call.pendingValue ?? nil) ?? ""
-    queue.submit(.send(KeyChange(key: "k", action: .set(Bytes(old.array + [1])), condition: .equal(old)).entry), of: call)
+    queue.submit(
+      .send(KeyChange(key: "k", action: .set(Bytes(old.array + [1])), condition: .equal(old)).entry), of: call)
   }
 
   /// Sends an entry as a rehearsal does. Returns whether the call was allowed to run.

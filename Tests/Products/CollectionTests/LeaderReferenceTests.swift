@@ -23,7 +23,9 @@ private struct Loan: Record {
 
 private struct Visitor: Record, Equatable {
   var id: Int, reads: Int?, likes: Int?
-  static let indexes = [reference(\.reads, to: Book.self, onDelete: .setNull), reference(\.likes, to: Book.self, onDelete: .setNull)]
+  static let indexes = [
+    reference(\.reads, to: Book.self, onDelete: .setNull), reference(\.likes, to: Book.self, onDelete: .setNull),
+  ]
 }
 
 @Suite struct LeaderReferenceTests {
@@ -32,7 +34,9 @@ private struct Visitor: Record, Equatable {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     let leader = try #require(cluster.instances.first { $0.isLeader })
     let other = try #require(cluster.instances.first { !$0.isLeader })
-    let (books, loans, visitors) = (leader.collection(Book.self), leader.collection(Loan.self), leader.collection(Visitor.self))
+    let (books, loans, visitors) = (
+      leader.collection(Book.self), leader.collection(Loan.self), leader.collection(Visitor.self)
+    )
     let (shelves, loose) = (other.collection(Shelf.self), other.collection(LooseBook.self))
     // A process that has never met the referring type sends a DEL.
     func deleteShelf() async throws {
@@ -42,15 +46,20 @@ private struct Visitor: Record, Equatable {
         try await shelves.delete("a")
       }
     }
-    #expect(await failure { try await loose.insert(LooseBook(id: 1, shelf: "a")) }.hasPrefix("reference: REFERENCE 'book:1' refers to"))
+    #expect(
+      await failure { try await loose.insert(LooseBook(id: 1, shelf: "a")) }.hasPrefix(
+        "reference: REFERENCE 'book:1' refers to"))
     try await other.transaction { db in
       for id in ["a", "b"] { try db.insert(Shelf(id: id)) }
       for id in 1...3 { try db.insert(LooseBook(id: id, shelf: id < 3 ? "a" : "b")) }
     }
-    #expect(await failure { try await loose.where(.all).update { if $0.id == 3 { $0.shelf = "c" } } }.hasPrefix("reference"))
+    #expect(
+      await failure { try await loose.where(.all).update { if $0.id == 3 { $0.shelf = "c" } } }.hasPrefix("reference"))
     try await loans.insert(Loan(id: 1, book: 2))
     try await visitors.insert(Visitor(id: 1, reads: 1, likes: 3))
-    #expect(await failure { try await deleteShelf() } == "reference: REFERENCE 'book:2' cannot be removed, because 'loan:1' refers to it")
+    #expect(
+      await failure { try await deleteShelf() }
+        == "reference: REFERENCE 'book:2' cannot be removed, because 'loan:1' refers to it")
     #expect(try await shelves.count(.leader) == 2 && books.count() == 3 && visitors.get(1)?.reads == 1)
     try await loans.delete(1)
     try await deleteShelf()
@@ -93,6 +102,8 @@ private struct Visitor: Record, Equatable {
     for id in 1...2 { try await signs.insert(Sign(id: id, shelf: "a")) }
     try await node.transaction { _ = try? $0.delete(Shelf.self, id: "a") }
     #expect(try signs.all().map(\.shelf) == ["a", "a"] && shelves.count() == 1)
-    #expect(await failure { _ = try node.collection(Label.self).count() }.hasSuffix("for its shelf, which is not an optional `var`"))
+    #expect(
+      await failure { _ = try node.collection(Label.self).count() }.hasSuffix(
+        "for its shelf, which is not an optional `var`"))
   }
 }

@@ -41,7 +41,9 @@ import Testing
     for seats: (Int, Int?) in [(2, 1), (1, 2), (1, nil)] { #expect(try await !goesBackInTime(seats), "\(seats)") }
   }
 
-  @Test(.enabled(if: QuorumPlants.areCompiledIn)) func `a change without its old entries lets a read go back in time`() async throws {
+  @Test(.enabled(if: QuorumPlants.areCompiledIn)) func `a change without its old entries lets a read go back in time`()
+    async throws
+  {
     #expect(try await goesBackInTime((1, 2), isPlanted: true))
   }
 }

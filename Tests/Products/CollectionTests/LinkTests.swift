@@ -35,13 +35,17 @@ private struct Site: Record {
       #expect(PairID(written: Array(key.array.dropFirst(8))) == pair)
     }
     #expect("\(PairID(-7, "~,{}"))" == "-7,~0~1~2~3")
-    for text in ["1", "1,2,3", "1,~", "1,~4", "1,~!", "x,1"] { #expect(PairID<Int, String>(written: Array(text.utf8)) == nil) }
+    for text in ["1", "1,2,3", "1,~", "1,~4", "1,~!", "x,1"] {
+      #expect(PairID<Int, String>(written: Array(text.utf8)) == nil)
+    }
   }
 
   @Test func `a link exists once, and goes with what it refers to`() async throws {
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }
-    let (accounts, taggings, votes) = (node.collection(Tagger.self), node.collection(Tagging.self), node.collection(Vote.self))
+    let (accounts, taggings, votes) = (
+      node.collection(Tagger.self), node.collection(Tagging.self), node.collection(Vote.self)
+    )
     try await accounts.insert(Tagger(id: "a,b"))
     #expect(try await taggings.insertIfAbsent(Tagging(account: "a,b", tag: "e\u{301}", weight: 1)))
     #expect(try await !taggings.insertIfAbsent(Tagging(account: "a,b", tag: "é", weight: 2)))
@@ -50,7 +54,8 @@ private struct Site: Record {
     let vote = Vote(id: PairID(id, 5))
     #expect(try node.write { db in try [db.insertIfAbsent(vote), db.insertIfAbsent(vote)] } == [true, false])
     #expect(await failure { try await taggings.insertIfAbsent(Tagging(account: "c", tag: "")) }.hasPrefix("reference"))
-    #expect(await failure { _ = try taggings.where(\.id > PairID("a", "")).count() }.contains("PairID in 'id' by order"))
+    #expect(
+      await failure { _ = try taggings.where(\.id > PairID("a", "")).count() }.contains("PairID in 'id' by order"))
     let long = Tagging(account: "a,b", tag: String(repeating: "x", count: 246))
     #expect(await failure { try await taggings.insertIfAbsent(long) }.hasPrefix("notEncodable"))
     let client = try TestClient(port: try #require(node.port))
@@ -67,7 +72,8 @@ private struct Site: Record {
     try await all[0].insert(Site(id: 1, email: "a", address: address, slot: 1))
     let relative = URL(string: "a", relativeTo: URL(string: "https://example.com/"))
     let rivals = [
-      Site(id: 1, email: "b"), Site(id: 2, email: "A"), Site(id: 2, email: "b", address: relative), Site(id: 2, email: "b", slot: 1),
+      Site(id: 1, email: "b"), Site(id: 2, email: "A"), Site(id: 2, email: "b", address: relative),
+      Site(id: 2, email: "b", slot: 1),
     ]
     for (node, sites) in zip(trio.all, all) {
       #expect(try await sites.where(\.address == address).count(.leader) == 1)
@@ -75,11 +81,14 @@ private struct Site: Record {
       #expect(await failure { try await sites.insertIfAbsent(rivals[1]) }.hasPrefix("duplicate"))
       for (number, rival) in rivals.enumerated() {
         let direct = try await #require(throws: TernError.self) { try await sites.insert(rival) }
-        let inClosure = try await #require(throws: TernError.self) { try await node.transaction { try $0.insert(rival) } }
+        let inClosure = try await #require(throws: TernError.self) {
+          try await node.transaction { try $0.insert(rival) }
+        }
         for error in [direct, inClosure] {
           let answers = [
             error.isDuplicate(of: \Site.id), error.isDuplicate(of: \Site.email), error.isDuplicate(of: \Site.address),
-            error.isDuplicate(of: \Site.rack, \.slot), error.isDuplicate(of: \Site.rack), error.isDuplicate(of: \Account.email),
+            error.isDuplicate(of: \Site.rack, \.slot), error.isDuplicate(of: \Site.rack),
+            error.isDuplicate(of: \Account.email),
             error.isDuplicate(of: \Account.id),
           ]
           #expect(answers.indices.filter { answers[$0] } == [number], "\(error)")

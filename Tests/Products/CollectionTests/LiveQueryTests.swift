@@ -23,7 +23,10 @@ import Testing
     try await tickets.update(1) { $0.state = .closed }
     try await tickets.update(2) { $0.cost = 9 }
     let update: LiveQuery<Ticket>.Update = try #require(try await updates.next())
-    #expect([update.records, update.inserted, update.updated, update.removed].map { $0.map(\.id) } == [[2, 3, 10], [10], [2], [1]])
+    #expect(
+      [update.records, update.inserted, update.updated, update.removed].map { $0.map(\.id) } == [
+        [2, 3, 10], [10], [2], [1],
+      ])
   }
 
   @Test(arguments: ["", "a longer ", "a much longer common prefix "])
@@ -36,9 +39,12 @@ import Testing
     try node.read { db in
       let view: IndexView = try tickets.schema.indexes(in: db)
       for (i, watch) in watches.enumerated() {
-        let query: RecordQuery<Ticket> = Ticket.where(i % 2 == 0 ? \.owner == "\(prefix)\(i)" : .within(\.id, i * 10..<i * 10 + 25))
+        let query: RecordQuery<Ticket> = Ticket.where(
+          i % 2 == 0 ? \.owner == "\(prefix)\(i)" : .within(\.id, i * 10..<i * 10 + 25))
         let ranges = RangeReads()
-        for source in try RecordSearch(query, tickets.schema).plan(limit: .max, in: view).sources { ranges.note(view.set, source) }
+        for source in try RecordSearch(query, tickets.schema).plan(limit: .max, in: view).sources {
+          ranges.note(view.set, source)
+        }
         var footprint = ReadFootprint()
         footprint.ranges = ranges.all
         all.set(watch, footprint)
@@ -46,7 +52,9 @@ import Testing
       }
       for i in 100..<150 { all.remove(watches[i]) }
     }
-    func woken() throws -> [Int] { try node.peek { _ in watches.indices.filter { watches[$0].takeChanges()?.count != 0 } } }
+    func woken() throws -> [Int] {
+      try node.peek { _ in watches.indices.filter { watches[$0].takeChanges()?.count != 0 } }
+    }
     try await tickets.insert(Ticket(id: 72, owner: prefix + "40"))
     #expect(try woken() == [5, 7, 40])
     try await tickets.insert(Ticket(id: 1200, owner: prefix + "120"))

@@ -12,7 +12,9 @@ import VirtualClock
   private struct Undo: Error {}
 
   /// Whether `change` makes an observer run its closure again.
-  private func wakes(_ node: Node, _ read: @escaping @Sendable (borrowing Reader) throws -> Void, _ change: () throws -> Void) async throws
+  private func wakes(
+    _ node: Node, _ read: @escaping @Sendable (borrowing Reader) throws -> Void, _ change: () throws -> Void
+  ) async throws
     -> Bool
   {
     let observer = Observer()
@@ -33,7 +35,9 @@ import VirtualClock
       _ = try db.count(of: Ticket.where(\.owner == "bob"))
       _ = (db.exists("flag"), try db.command("XPENDING", "events", "group"))
     }
-    func update(_ id: Int, owner: String = "eve") throws { try node.write { try $0.update(Ticket.self, id: id) { $0.owner = owner } } }
+    func update(_ id: Int, owner: String = "eve") throws {
+      try node.write { try $0.update(Ticket.self, id: id) { $0.owner = owner } }
+    }
     func undo() {
       try? node.write { db in
         try db.set("flag", 1)
@@ -47,7 +51,8 @@ import VirtualClock
     #expect(try await wakes(node, { _ = $0.count }, { try node.set("another", 1) }))
     let changes: [() throws -> Void] = [
       { try update(39) }, { try update(10) }, { try update(2, owner: "bob") }, { try node.set("flag", 1) },
-      { _ = try node.command("XREADGROUP", "GROUP", "group", "ada", "STREAMS", "events", ">") }, { _ = try node.command("FLUSHALL") },
+      { _ = try node.command("XREADGROUP", "GROUP", "group", "ada", "STREAMS", "events", ">") },
+      { _ = try node.command("FLUSHALL") },
     ]
     for (number, change) in changes.enumerated() { #expect(try await wakes(node, page, change), "\(number)") }
   }
@@ -75,7 +80,9 @@ import VirtualClock
       Task.detached { ran.signal() }
       return ran.wait(timeout: .now() + 30) == .success
     }
-    let tasks = (0..<8 * ProcessInfo.processInfo.activeProcessorCount).map { _ in Task { try await results.first { _ in true } } }
+    let tasks = (0..<8 * ProcessInfo.processInfo.activeProcessorCount).map { _ in
+      Task { try await results.first { _ in true } }
+    }
     for task in tasks { #expect(try await task.value == true) }
   }
 

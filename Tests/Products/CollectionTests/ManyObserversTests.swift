@@ -32,7 +32,8 @@ import Testing
     let client = try TestClient(port: try #require(node.port))
     func runs() throws -> Int64 {
       let places = try client.command("RECORDS", "CALLS")["places"]?.elements ?? []
-      return places.filter { $0["call"]?.text?.contains("observe") == true }.compactMap { $0["calls"]?.integerValue }.reduce(0, +)
+      return places.filter { $0["call"]?.text?.contains("observe") == true }.compactMap { $0["calls"]?.integerValue }
+        .reduce(0, +)
     }
     let deliveries = Counter()
     try await withThrowingTaskGroup(of: Void.self) { group in

@@ -58,7 +58,8 @@ private struct Parts: Codable, Equatable, Sendable {
 }
 
 private struct Everything: Codable, Equatable, Sendable {
-  var date: Date, later: Date?, price: Decimal, discount: Decimal?, link: URL, wide: Int128, unsigned: UInt64, real: Double, short: Float
+  var date: Date, later: Date?, price: Decimal, discount: Decimal?, link: URL, wide: Int128, unsigned: UInt64,
+    real: Double, short: Float
   var text: String, note: String?, texts: [String?], priority: Priority, id: UUID, span: Duration, parts: Parts
 }
 
@@ -85,7 +86,9 @@ private struct ReadAccount: CustomCommand {
 @Suite(.timeLimit(.minutes(3))) struct MeaningTests {
   private static func decimal(_ random: inout SplitMix64) -> Decimal {
     let digits = Int.random(in: -1200...1200, using: &random) / ([1, 100, 1000].randomElement(using: &random) ?? 1)
-    return Decimal(sign: digits < 0 ? .minus : .plus, exponent: Int.random(in: -4...3, using: &random), significand: Decimal(abs(digits)))
+    return Decimal(
+      sign: digits < 0 ? .minus : .plus, exponent: Int.random(in: -4...3, using: &random),
+      significand: Decimal(abs(digits)))
   }
 
   @Test func `an enum sorts by its own order, or the query throws`() async throws {
@@ -93,7 +96,8 @@ private struct ReadAccount: CustomCommand {
     defer { node.stop() }
     let parcels = node.collection(Parcel.self)
     for (id, priority) in Priority.allCases.enumerated() {
-      try await parcels.insert(Parcel(id: id, priority: priority, size: id == 0 ? .small : .large, postage: Cents(rawValue: -id)))
+      try await parcels.insert(
+        Parcel(id: id, priority: priority, size: id == 0 ? .small : .large, postage: Cents(rawValue: -id)))
     }
     #expect(try parcels.where(\.priority >= .high).all().map(\.priority) == [.high, .urgent])
     #expect(try parcels.order(by: \.priority, .descending).all().map(\.id) == [3, 2, 1, 0])
@@ -103,7 +107,8 @@ private struct ReadAccount: CustomCommand {
       await failure { _ = try parcels.where(\.id > 0 && !(\.size > .small)).count() },
       await failure { _ = try parcels.order(by: \.size).first() },
     ] {
-      #expect(text.hasPrefix("invalidQuery: Size has small < large, but is indexed by its raw values: make it CaseIterable"))
+      #expect(
+        text.hasPrefix("invalidQuery: Size has small < large, but is indexed by its raw values: make it CaseIterable"))
     }
   }
 
@@ -128,7 +133,8 @@ private struct ReadAccount: CustomCommand {
     let (composed, decomposed, long) = ("caf\u{E9}", "cafe\u{301}", String(repeating: "x", count: 3000))
     try await accounts.insert(Account(id: decomposed, email: decomposed))
     #expect(await failure { try await accounts.insert(Account(id: "b", email: composed)) }.hasPrefix("duplicate"))
-    #expect(try accounts.where(\.email == composed).count() == 1 && accounts.where(.hasPrefix(\.email, "cafe")).count() == 0)
+    #expect(
+      try accounts.where(\.email == composed).count() == 1 && accounts.where(.hasPrefix(\.email, "cafe")).count() == 0)
     #expect(try node.read { $0.exists("account:" + composed) } && accounts.where(\.id == decomposed).count() == 1)
     for ending in ["1", "2"] { try await accounts.insert(Account(id: ending, email: long + ending)) }
     #expect(await failure { try await accounts.insert(Account(id: "3", email: long + "2")) }.hasPrefix("duplicate"))
@@ -143,7 +149,9 @@ private struct ReadAccount: CustomCommand {
       await failure { try await mails.upsert(Mail.Message(id: 1)) }, await failure { _ = try mails.get(1) },
       await failure { _ = try mails.count() }, await failure { try await mails.delete(1) },
     ] {
-      #expect(text.hasPrefix("configuration") && text.contains("Mail.Message and ") && text.contains("Chat.Message would share"))
+      #expect(
+        text.hasPrefix("configuration") && text.contains("Mail.Message and ")
+          && text.contains("Chat.Message would share"))
     }
     #expect(try node.collection(Archive.Message.self).count() == 1 && node.collection(Chat.Message.self).count() == 1)
   }
@@ -152,7 +160,9 @@ private struct ReadAccount: CustomCommand {
     #expect(String(decoding: try JSONValueCoder().encode(Lenient()), as: UTF8.self) == #"{"list":[1,3],"second":2}"#)
   }
 
-  @Test(arguments: testSeeds(1...1)) func `commands get and return the same values and errors on every member`(seed: UInt64) async throws {
+  @Test(arguments: testSeeds(1...1)) func `commands get and return the same values and errors on every member`(
+    seed: UInt64
+  ) async throws {
     let trio = try await VirtualTrio()
     _ = try await trio.leader()
     for node in trio.all { node.register(EchoArguments.self, EchoPrices.self, ReadAccount.self) }
@@ -165,16 +175,22 @@ private struct ReadAccount: CustomCommand {
     let link = try #require(URL(string: "https://example.com/a?b=c"))
     for _ in 0..<25 {
       let parts = Parts(
-        date: date(), price: Self.decimal(&random), dates: [date(), nil], names: [text(): Self.decimal(&random)], link: pick(link, nil),
+        date: date(), price: Self.decimal(&random), dates: [date(), nil], names: [text(): Self.decimal(&random)],
+        link: pick(link, nil),
         data: Data(text().utf8))
       let value = Everything(
-        date: date(), later: pick(date(), nil), price: Self.decimal(&random), discount: pick(Self.decimal(&random), nil), link: link,
-        wide: pick(.min, .max, 7), unsigned: random.next(), real: Double.random(in: -1...1, using: &random) * pick(1, 1e-300, 1e300),
-        short: Float.random(in: -9...9, using: &random), text: text(), note: pick(text(), nil), texts: pick([], [nil, text()]),
-        priority: pick(.low, .urgent), id: UUID(), span: .nanoseconds(Int64(truncatingIfNeeded: random.next())), parts: parts)
+        date: date(), later: pick(date(), nil), price: Self.decimal(&random),
+        discount: pick(Self.decimal(&random), nil), link: link,
+        wide: pick(.min, .max, 7), unsigned: random.next(),
+        real: Double.random(in: -1...1, using: &random) * pick(1, 1e-300, 1e300),
+        short: Float.random(in: -9...9, using: &random), text: text(), note: pick(text(), nil),
+        texts: pick([], [nil, text()]),
+        priority: pick(.low, .urgent), id: UUID(), span: .nanoseconds(Int64(truncatingIfNeeded: random.next())),
+        parts: parts)
       for node in trio.all {
         #expect(try await node.leader.run(EchoArguments(value)) == value)
-        #expect(try await node.leader.run(EchoPrices(prices: [value.price, value.discount])) == [value.price, value.discount])
+        #expect(
+          try await node.leader.run(EchoPrices(prices: [value.price, value.discount])) == [value.price, value.discount])
       }
     }
     try await trio.all[0].leader.set("account:new", #"{"id":"new","tern:version":2}"#)

@@ -32,7 +32,9 @@ private let days: Duration = .seconds(3 * 86_400)
   }
 
   /// The leader applies a follower's write and crashes. `fault` comes before the follower's next request.
-  func loseAnswer(of write: @escaping @MainActor (SimulatedInstance) async throws -> Int, fault: () throws -> Void) async throws -> String {
+  func loseAnswer(of write: @escaping @MainActor (SimulatedInstance) async throws -> Int, fault: () throws -> Void)
+    async throws -> String
+  {
     cluster.crashBeforeNextAcknowledgement()
     let call = Task { try await write(followers[0]) }
     while cluster.crashesNext { await Task.yield() }
@@ -41,9 +43,13 @@ private let days: Duration = .seconds(3 * 86_400)
     do { return "\(try await call.value)" } catch let error as TernError { return error.code.rawValue }
   }
 
-  func bump(_ instance: SimulatedInstance) async throws -> Int { try await instance.transaction { try $0.increment("count") } }
+  func bump(_ instance: SimulatedInstance) async throws -> Int {
+    try await instance.transaction { try $0.increment("count") }
+  }
 
-  func deleteReceipts() throws { try cluster.write { db in for key in try db.keys(pattern: "__tern:commit:*") { _ = db.delete(key) } } }
+  func deleteReceipts() throws {
+    try cluster.write { db in for key in try db.keys(pattern: "__tern:commit:*") { _ = db.delete(key) } }
+  }
 }
 
 @Suite(.long, .timeLimit(.minutes(5))) @MainActor struct MissingReceiptTests {
@@ -121,7 +127,9 @@ private let days: Duration = .seconds(3 * 86_400)
     #expect(try !node.exists("__tern:commit:idle"))
   }
 
-  @Test(arguments: [false, true]) func `a missing receipt is proof only until the sweeper may have come`(isLate: Bool) throws {
+  @Test(arguments: [false, true]) func `a missing receipt is proof only until the sweeper may have come`(isLate: Bool)
+    throws
+  {
     var queue = CommitQueue(name: "test")
     let call = queue.begin(CommitOptions(database: 0, limit: days, durability: nil))
     queue.submit(.send(KeyChange(key: "k", action: .delete).entry), of: call)
@@ -134,11 +142,15 @@ private let days: Duration = .seconds(3 * 86_400)
       #expect(error?.code == .outcomeUnknown)
     } else {
       #expect("\(call.failure)".hasSuffix("nothing was applied: this node is no longer the leader"))
-      #expect((call.failure as? TernError)?.after(write: true).message.contains("nothing") == false, "as after an earlier batch")
+      #expect(
+        (call.failure as? TernError)?.after(write: true).message.contains("nothing") == false,
+        "as after an earlier batch")
     }
   }
 
-  @Test(arguments: [[days], [days, .zero - days]]) func `an id whose record has expired early does not run again`(steps: [Duration])
+  @Test(arguments: [[days], [days, .zero - days]]) func `an id whose record has expired early does not run again`(
+    steps: [Duration]
+  )
     async throws
   {
     let scene = try Scene()
@@ -150,7 +162,9 @@ private let days: Duration = .seconds(3 * 86_400)
     try steps.forEach(scene.moveClocks)
     for instance in scene.cluster.instances {
       #expect(await failure { try await pay("a", on: instance) }.hasPrefix("outcomeUnknown"))
-      #expect(await failure { try instance.leader().run(Bump(), once: "b", rememberedFor: .seconds(6)) }.hasPrefix("outcomeUnknown"))
+      #expect(
+        await failure { try instance.leader().run(Bump(), once: "b", rememberedFor: .seconds(6)) }.hasPrefix(
+          "outcomeUnknown"))
     }
     try await pay("new", on: scene.followers[0])
     scene.cluster.advance(by: .seconds(6))
@@ -159,9 +173,12 @@ private let days: Duration = .seconds(3 * 86_400)
   }
 
   @Test(arguments: [(Duration.zero, "1"), (days, "outcomeUnknown")])
-  func `without receipts, a call with an id is repeated only while its record lasts`(step: Duration, expected: String) async throws {
+  func `without receipts, a call with an id is repeated only while its record lasts`(step: Duration, expected: String)
+    async throws
+  {
     let scene = try Scene(dialect: .singleCommits)
-    let batch = try ForwardedBatch(Bump(), once: OnceRecord("a", lifetime: .seconds(3600), words: []), scene.cluster.commands)
+    let batch = try ForwardedBatch(
+      Bump(), once: OnceRecord("a", lifetime: .seconds(3600), words: []), scene.cluster.commands)
     let result = try await scene.loseAnswer {
       try await $0.leader().commit(CommandWrite(batch, $0.leader().commitOptions)).replies.first?.get().integer ?? 0
     } fault: {
@@ -170,7 +187,9 @@ private let days: Duration = .seconds(3 * 86_400)
     #expect(try result == expected && scene.count == 1)
   }
 
-  @Test(arguments: [false, true]) func `a next leader whose clock is ahead knows the ids of its predecessor`(wasAlwaysAhead: Bool)
+  @Test(arguments: [false, true]) func `a next leader whose clock is ahead knows the ids of its predecessor`(
+    wasAlwaysAhead: Bool
+  )
     async throws
   {
     let scene = try Scene()
@@ -184,12 +203,16 @@ private let days: Duration = .seconds(3 * 86_400)
     try scene.cluster.crash(scene.leader.name)
     scene.cluster.advance(by: .seconds(10))
     for follower in scene.followers {
-      #expect(await failure { _ = try await follower.transaction(once: "a") { try $0.increment("count") } }.hasPrefix("outcomeUnknown"))
+      #expect(
+        await failure { _ = try await follower.transaction(once: "a") { try $0.increment("count") } }.hasPrefix(
+          "outcomeUnknown"))
     }
     #expect(try scene.count == 1)
   }
 
-  @Test(arguments: [false, true]) func `a call just after its instance's clock was set back runs once`(onLeader: Bool) async throws {
+  @Test(arguments: [false, true]) func `a call just after its instance's clock was set back runs once`(onLeader: Bool)
+    async throws
+  {
     let scene = try Scene()
     let caller = onLeader ? scene.leader : scene.followers[0]
     try scene.cluster.moveClock(of: caller.name, by: .zero - days)

@@ -84,9 +84,17 @@ extension Idle { func run(_ db: borrowing Writer) -> Bool { true } }
     struct Give: Idle { static let keys = "stock" }
     let log = LogLines()
     let node = try Node(logger: log.logger)
-    for _ in 0..<2 { _ = (node.collection(Page.self), Services(node).jobs(Send.self), node.register(Take.self, Give.self)) }
+    for _ in 0..<2 {
+      _ = (node.collection(Page.self), Services(node).jobs(Send.self), node.register(Take.self, Give.self))
+    }
     let names = log.containing("because").map { $0.prefix { $0 != " " } }.joined(separator: " ")
-    #expect(names == "Page.indexes Page.isEvictable Page.collectionName Send.queue Send.retries Send.limit Take.name Take.keys Give.keys")
+    #expect(
+      names
+        == """
+        Page.indexes Page.isEvictable Page.collectionName Send.queue Send.retries Send.limit Take.name Take.keys \
+        Give.keys
+        """
+    )
   }
 
   @Test func `functions in place of settings are logged, and can still be called`() throws {

@@ -13,7 +13,9 @@ private struct Jotting: Record {
   @Default var likes = 1
   var key: String { name.lowercased() }
   static let collectionName = "note"
-  static let indexes = [index(\.name), index(\.level), index(\.day), index(\.likes), index(\.key), index(\.name.folded)]
+  static let indexes = [
+    index(\.name), index(\.level), index(\.day), index(\.likes), index(\.key), index(\.name.folded),
+  ]
 }
 
 @Suite struct OlderCursorTests {
@@ -24,7 +26,9 @@ private struct Jotting: Record {
     let notes = node.collection(Jotting.self)
     for id in 1...5 {
       let level = id > 3 ? "high" : "low"
-      try node.set("note:\(id)", #"{"day":"1970-01-01T00:00:0\#(id)Z","id":\#(id),"level":"\#(level)","likes":\#(id),"name":"N\#(id)"}"#)
+      try node.set(
+        "note:\(id)",
+        #"{"day":"1970-01-01T00:00:0\#(id)Z","id":\#(id),"level":"\#(level)","likes":\#(id),"name":"N\#(id)"}"#)
     }
     func rest(_ query: RecordSelection<Jotting>, _ cursor: String) throws -> [Int] {
       try query.page(9, after: RecordCursor(cursor)).map(\.id)

@@ -40,7 +40,9 @@ struct Patron2: Patron {
 extension Patron2: Reversible {
   static let version = 2
 
-  init(id: Int, email: String, name: String) { self.init(id: id, email: email, names: name.split(separator: " ").map(String.init)) }
+  init(id: Int, email: String, name: String) {
+    self.init(id: id, email: email, names: name.split(separator: " ").map(String.init))
+  }
   init(migrating old: Patron1) {
     self.init(id: old.id, email: old.email, name: old.name)
     visits = old.visits

@@ -46,7 +46,8 @@ private struct Publishing {
     let heap = subject.core.engine.heap
     heap.state.pointee.renewal.threshold = 4
     let tickets = subject.leader.collection(Ticket.self)
-    var random = seed % 2 == 0 ? RandomTickets(seed: seed, ids: 0...20, texts: RandomTickets.longTexts) : RandomTickets(seed: seed)
+    var random =
+      seed % 2 == 0 ? RandomTickets(seed: seed, ids: 0...20, texts: RandomTickets.longTexts) : RandomTickets(seed: seed)
     for _ in 0..<12 {
       for _ in 0..<6 { try await tickets.upsert(random.ticket()) }
       let all = try subject.leader.read(RandomTickets.scan)
@@ -55,7 +56,9 @@ private struct Publishing {
         let selection = RecordSelection(collection: tickets, query: query.query)
         let size = 1 + random.below(8)
         var pages = [try selection.page(size)]
-        while let next = pages.last?.next, pages.count <= all.count { pages.append(try await selection.page(size, after: next, .leader)) }
+        while let next = pages.last?.next, pages.count <= all.count {
+          pages.append(try await selection.page(size, after: next, .leader))
+        }
         #expect(query.normalized(Array(pages.joined())) == query.scan(all), "\(query.text.debugDescription)")
         #expect(try pages[0].next == subject.leader.read { try $0.page(query.query, size: size).next })
       }
@@ -100,7 +103,9 @@ private struct Publishing {
     _ = try await subject.memos.get(1, .leader)
     try subject.keepReading(for: 1)
     #expect(subject.core.engine.keyspaceHits == hits + 1)
-    let idle = try subject.leader.read { db in try (1...2).map { try db.command("OBJECT", "IDLETIME", "memo:\($0)").integer ?? 0 } }
+    let idle = try subject.leader.read { db in
+      try (1...2).map { try db.command("OBJECT", "IDLETIME", "memo:\($0)").integer ?? 0 }
+    }
     #expect(idle[0] <= 1 && idle[1] >= 5)
   }
 

@@ -25,12 +25,15 @@ import Testing
     try await store.records(User.self).insert(User(id: me, name: "Ada"))
     try await likes.insert(Like(user: me, article: 2))
     for (id, author, title, tag) in [(1, 7, "How", "c"), (2, 8, "Why", "swift"), (3, 7, "When", "swift")] {
-      try await articles.insert(Article(id: id, author: author, title: title, words: 300 * id, tags: [tag], created: .now + Double(id)))
+      try await articles.insert(
+        Article(id: id, author: author, title: title, words: 300 * id, tags: [tag], created: .now + Double(id)))
     }
     let liked = Like.where(\.user == me).select(\.article)
     let query = Article.where(.oneOf(\.id, liked) && .contains(\.tags, "swift")).order(by: \.created, .descending)
     let page = try await store.read { db in
-      try db.page(query, size: 20, offset: 0, including: .both(.one(User.self, by: \.author), .count { Like.where(\.article == $0.id) }))
+      try db.page(
+        query, size: 20, offset: 0,
+        including: .both(.one(User.self, by: \.author), .count { Like.where(\.article == $0.id) }))
     }
     for (article, (author, count)) in page { print(article.title, author?.name ?? "", count) }
     print(page.total, "articles in all")
@@ -51,9 +54,12 @@ import Testing
     #expect(try await articles.where(.oneOf(\.id, Like.where(\.user == me).select(\.article))).all().map(\.id) == [2])
     #expect(try await articles.where(!.oneOf(\.id, Like.where(.all).select(\.article))).all().map(\.id) == [1, 3])
     #expect(try await articles.page(20, including: .one(User.self, by: \.author)).first?.related?.name == "Ada")
-    #expect(try await articles.page(20, including: .count { Like.where(\.article == $0.id) }).map(\.related) == [0, 1, 0])
     #expect(
-      try await articles.page(20, including: .exists { Like.where(\.id == PairID(me, $0.id)) }).map(\.related) == [false, true, false])
+      try await articles.page(20, including: .count { Like.where(\.article == $0.id) }).map(\.related) == [0, 1, 0])
+    #expect(
+      try await articles.page(20, including: .exists { Like.where(\.id == PairID(me, $0.id)) }).map(\.related) == [
+        false, true, false,
+      ])
     #expect(try await likes.insertIfAbsent(Like(user: me, article: 2)) == false)
     #expect(try await articles.where(\.author == 7).update { $0.words = 0 } == 2)
     #expect(try await articles.where(\.author == 7).delete() == 2)

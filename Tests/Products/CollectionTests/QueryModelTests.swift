@@ -11,7 +11,9 @@ import VirtualClock
 /// Compares random queries with a plain scan. `TERN_SEEDS` runs more seeds.
 @Suite(.long, .timeLimit(.minutes(5))) struct QueryModelTests {
   @Test(arguments: testSeeds(1...3))
-  func `queries agree with a scan through rollbacks, scripts, expiry and snapshots, and nothing leaks`(seed: UInt64) async throws {
+  func `queries agree with a scan through rollbacks, scripts, expiry and snapshots, and nothing leaks`(seed: UInt64)
+    async throws
+  {
     let clock: VirtualClock = VirtualClock()
     let node: Node = try clock.startNode()
     defer { node.stop() }
@@ -41,13 +43,17 @@ import VirtualClock
         try random.compare(tickets, db, queries: 5)
       }
     }
-    while let (snapshot, tickets) = snapshots.popLast() { try snapshot.read { try random.compare(tickets, $0, queries: 5) } }
+    while let (snapshot, tickets) = snapshots.popLast() {
+      try snapshot.read { try random.compare(tickets, $0, queries: 5) }
+    }
     try node.write { db in _ = try db.command("FLUSHALL") }
     try await clock.wait(for: "all memory but the indexes' root") { node.host.withCore { $0.engine.usedBytes } < 240 }
   }
 
   @Test(arguments: testSeeds(1...2))
-  func `queries and live queries agree with a scan on every node through failovers and restarts`(seed: UInt64) async throws {
+  func `queries and live queries agree with a scan on every node through failovers and restarts`(seed: UInt64)
+    async throws
+  {
     let cluster: SimulatedCluster = SimulatedCluster(seed: seed, clients: 0, durability: .quorum, storage: .always)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
     var random: RandomTickets = RandomTickets(seed: seed)
@@ -72,7 +78,9 @@ import VirtualClock
       cluster.restartAll()
       #expect(cluster.run(for: .seconds(60), untilSettled: true))
       try random.transaction(on: cluster)
-      for name in cluster.nodeNames { try cluster.read(on: name) { try random.compare(try RandomTickets.scan($0), $0, queries: 3) } }
+      for name in cluster.nodeNames {
+        try cluster.read(on: name) { try random.compare(try RandomTickets.scan($0), $0, queries: 3) }
+      }
       // Until all lifetimes are over.
       cluster.advance(by: .seconds(1))
       let tickets: [Ticket] = try cluster.read(RandomTickets.scan)
@@ -104,7 +112,9 @@ import VirtualClock
     let cluster: SimulatedCluster = SimulatedCluster(seed: seed, nodes: 1, sentinels: 0, clients: 0)
     let tickets: RecordCollection<Ticket> = cluster.collection(Ticket.self)
     var random: RandomTickets = RandomTickets(seed: seed, ids: 0...25)
-    var observers: [Observer] = (0..<24).map { Observer(tickets, random.query(), limit: $0 % 2 == 0 ? nil : 1 + $0 % 4) }
+    var observers: [Observer] = (0..<24).map {
+      Observer(tickets, random.query(), limit: $0 % 2 == 0 ? nil : 1 + $0 % 4)
+    }
     for _ in 0..<50 {
       for _ in 0...random.below(2) { try random.transaction(on: cluster) }
       cluster.advance(by: .milliseconds(600))

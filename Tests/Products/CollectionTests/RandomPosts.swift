@@ -28,7 +28,9 @@ enum Blog {
     var counter = DecodeCounter()
 
     /// `score` only follows a field of unknown length.
-    static let indexes = [index(\.day), index(\.author, \.day), index(\.tags, \.day), index(\.editor, \.title), index(\.kind, \.score)]
+    static let indexes = [
+      index(\.day), index(\.author, \.day), index(\.tags, \.day), index(\.editor, \.title), index(\.kind, \.score),
+    ]
   }
 
   struct Follow: Record, Hashable {
@@ -60,7 +62,8 @@ final class RandomPosts {
     var query: RecordQuery<Post> { sorted(Post.where(condition)) }
     func result(in world: World) -> [Post] { world.posts.filter(test(world)).sorted(by: precedes) }
 
-    /// The decodes that it may need beyond its result: one for each kind, to learn its length. nil if a field is in no index.
+    /// The decodes that it may need beyond its result: one for each kind, to learn its length. nil if a field is in no
+    /// index.
     var extraDecodes: Int? {
       // Narrowing a subquery takes another pass.
       let passes = text.contains("subquery") ? 2 : 1
@@ -83,20 +86,24 @@ final class RandomPosts {
   private func skewed(_ limit: Int) -> Int { below(1 + below(1 + below(limit))) }
   private func id() -> Int { below(40) == 0 ? (below(9) - 4) << 40 : below(size) }
   private func text() -> String {
-    (below(2) == 0 ? padding : "") + ["", "a", "ab", "a\u{0}b", "\u{E9}", "abcdefg", "abcdefh"][below(2) == 0 ? skewed(7) : below(7)]
+    (below(2) == 0 ? padding : "")
+      + ["", "a", "ab", "a\u{0}b", "\u{E9}", "abcdefg", "abcdefh"][below(2) == 0 ? skewed(7) : below(7)]
   }
 
   func post() -> Post {
     let author = skewed(30)
     // Some authors only have old posts, which is the worst case for a walk by day.
     return Post(
-      id: id(), author: author, day: author % 3 == 1 ? -below(20) : below(300), tags: (0..<below(4)).map { _ in text() },
-      editor: below(3) == 0 ? nil : skewed(9), kind: Blog.Kind.allCases[skewed(3)], score: below(600) - 300, title: text(), words: below(9))
+      id: id(), author: author, day: author % 3 == 1 ? -below(20) : below(300),
+      tags: (0..<below(4)).map { _ in text() },
+      editor: below(3) == 0 ? nil : skewed(9), kind: Blog.Kind.allCases[skewed(3)], score: below(600) - 300,
+      title: text(), words: below(9))
   }
 
   func follow() -> Follow {
     Follow(
-      id: "f\(below(size / 4))", reader: skewed(6), author: below(12), favorite: below(4) == 0 ? nil : below(3) == 0 ? below(9) : id(),
+      id: "f\(below(size / 4))", reader: skewed(6), author: below(12),
+      favorite: below(4) == 0 ? nil : below(3) == 0 ? below(9) : id(),
       topics: (0..<below(2)).map { _ in text() })
   }
 
@@ -126,7 +133,8 @@ final class RandomPosts {
     let (reader, form) = (skewed(7), below(7))
     let own = Follow.where(\.reader == reader)
     func made<Field: Hashable>(
-      _ condition: RecordCondition<Post>, _ inner: @escaping ([Follow], World) -> [Field], _ outer: @escaping (Post) -> [Field]
+      _ condition: RecordCondition<Post>, _ inner: @escaping ([Follow], World) -> [Field],
+      _ outer: @escaping (Post) -> [Field]
     ) -> Query {
       Query(condition: condition, text: "subquery \(form) of \(reader)") { world in
         let values = Set(inner(world.follows.filter { $0.reader == reader }, world))
@@ -136,7 +144,8 @@ final class RandomPosts {
     switch form {
     case 0: return made(.oneOf(\.author, own.select(\.author)), { own, _ in own.map(\.author) }, { [$0.author] })
     case 1: return made(.oneOf(\.id, own.select(\.favorite)), { own, _ in own.compactMap(\.favorite) }, { [$0.id] })
-    case 2: return made(.oneOf(\.editor, own.select(\.author)), { own, _ in own.map { Int?($0.author) } }, { [$0.editor] })
+    case 2:
+      return made(.oneOf(\.editor, own.select(\.author)), { own, _ in own.map { Int?($0.author) } }, { [$0.editor] })
     case 3: return made(.oneOf(\.editor, own.select(\.favorite)), { own, _ in own.map(\.favorite) }, { [$0.editor] })
     case 4: return made(.containsAny(\.tags, own.select(\.topics)), { own, _ in own.flatMap(\.topics) }, \.tags)
     case 5:
@@ -145,7 +154,8 @@ final class RandomPosts {
     default:
       let second = Follow.where(.oneOf(\.reader, own.select(\.author))).select(\.author)
       return made(
-        .oneOf(\.author, second), { own, all in all.follows.filter { own.map(\.author).contains($0.reader) }.map(\.author) },
+        .oneOf(\.author, second),
+        { own, all in all.follows.filter { own.map(\.author).contains($0.reader) }.map(\.author) },
         { [$0.author] })
     }
   }
@@ -154,7 +164,8 @@ final class RandomPosts {
     guard depth > 0 else { return below(4) == 0 ? subquery() : comparison() }
     let (a, b, form) = (condition(depth: depth - 1), condition(depth: below(depth)), below(6))
     let joined = form == 0 ? a.condition || b.condition : a.condition && (form == 1 ? !b.condition : b.condition)
-    return Query(condition: joined, text: "(\(a.text) \(form == 0 ? "or" : form == 1 ? "and not" : "and") \(b.text))") { world in
+    return Query(condition: joined, text: "(\(a.text) \(form == 0 ? "or" : form == 1 ? "and not" : "and") \(b.text))") {
+      world in
       let (first, second) = (a.test(world), b.test(world))
       return { form == 0 ? first($0) || second($0) : first($0) && second($0) == (form != 1) }
     }
@@ -166,7 +177,9 @@ final class RandomPosts {
     for step in 0...below(4) / 3 {
       let ascends = below(3) == 0
       if step == 0 { query.precedes = { $0.id != $1.id && ($0.id < $1.id) == ascends } }
-      func add<Field: Indexable, Key: Comparable>(_ name: String, _ path: KeyPath<Post, Field>, _ key: @escaping (Post) -> Key) {
+      func add<Field: Indexable, Key: Comparable>(
+        _ name: String, _ path: KeyPath<Post, Field>, _ key: @escaping (Post) -> Key
+      ) {
         let (sorted, precedes) = (query.sorted, query.precedes)
         query.text += " by \(name) \(ascends)"
         query.sorted = { sorted($0.order(by: path, ascends ? .ascending : .descending)) }

@@ -58,20 +58,28 @@ struct RandomTickets {
       ["UNLINK", Bytes(key), Bytes(other)],
       ["APPEND", Bytes(key), pick([" ", "x"])], ["SETRANGE", Bytes(key), "0", pick(["{", "["])],
       ["SETBIT", Bytes(key), "2", Bytes(below(2))],
-      ["BITFIELD", Bytes(key), "SET", "u8", "0", pick(["123", "0"])], ["BITOP", "OR", Bytes(key), Bytes(pick([key, other]))],
+      ["BITFIELD", Bytes(key), "SET", "u8", "0", pick(["123", "0"])],
+      ["BITOP", "OR", Bytes(key), Bytes(pick([key, other]))],
       ["RENAME", Bytes(key), "spare"], ["RENAME", "spare", Bytes(key)], ["COPY", Bytes(other), Bytes(key), "REPLACE"],
       ["MOVE", Bytes(key), "1"],
-      ["SORT", "list", "STORE", Bytes(key)], ["RPUSH", pick(["list", Bytes(key)]), "1"], ["ZUNIONSTORE", Bytes(key), "1", "none"],
-      ["GETEX", Bytes(key), "PX", Bytes(1 + below(300))], ["PERSIST", Bytes(key)], ["PEXPIRE", Bytes(key), Bytes(below(300))],
+      ["SORT", "list", "STORE", Bytes(key)], ["RPUSH", pick(["list", Bytes(key)]), "1"],
+      ["ZUNIONSTORE", Bytes(key), "1", "none"],
+      ["GETEX", Bytes(key), "PX", Bytes(1 + below(300))], ["PERSIST", Bytes(key)],
+      ["PEXPIRE", Bytes(key), Bytes(below(300))],
       ["SET", Bytes(key + ":notes"), json], ["SET", Bytes("ticket:0\(new.id)"), json],
       [
-        "EVAL", "#!lua flags=tern-undo-on-error\nredis.call('SET', KEYS[1], ARGV[1]) redis.call('DEL', KEYS[2]) error('no')", "2",
+        "EVAL",
+        "#!lua flags=tern-undo-on-error\nredis.call('SET', KEYS[1], ARGV[1]) redis.call('DEL', KEYS[2]) error('no')",
+        "2",
         Bytes(key), Bytes(other), json,
       ],
     ]
     switch below(100) {
     case 0..<45: try db.upsert(new, expiresIn: below(4) == 0 ? .milliseconds(1 + below(400)) : nil)
-    case 45..<60: _ = try? db.update(Ticket.self, id: new.id) { if new.cost > 0 { $0.state = new.state } else { $0.cost = new.cost } }
+    case 45..<60:
+      _ = try? db.update(Ticket.self, id: new.id) {
+        if new.cost > 0 { $0.state = new.state } else { $0.cost = new.cost }
+      }
     case 60..<65: try db.delete(Ticket.self, id: new.id)
     case 65: _ = try db.command("SWAPDB", "0", "1")
     case 66 where below(3) == 0: db.removeAll()
@@ -95,7 +103,8 @@ struct RandomTickets {
         }
       }
     } catch is Undo {
-    } catch let error as TernError where error.isOutcomeUnknown || error.message.contains("the transaction is undone") {}
+    } catch let error as TernError where error.isOutcomeUnknown || error.message.contains("the transaction is undone") {
+    }
   }
 
   // MARK: queries
@@ -127,13 +136,24 @@ struct RandomTickets {
     case 2, 3: return comparison(\.state, sample.state) { Self.bytes($0.rawValue) }
     case 4: return comparison(\.opened, sample.opened) { [$0.timeIntervalSince1970] }
     case 5: return comparison(\.assignee, sample.assignee) { $0.map(Self.bytes) }
-    case 6: return below(2) == 0 ? comparison(\.id, sample.id) { [Double($0)] } : comparison(\.cost, sample.cost) { [$0] }
+    case 6:
+      return below(2) == 0 ? comparison(\.id, sample.id) { [Double($0)] } : comparison(\.cost, sample.cost) { [$0] }
     case 7: return (.contains(\.tags, text), "tags has \(text)", { $0.tags.contains(text) })
     case 8:
-      return (.containsAny(\.tags, [text, other]), "tags has \(text) or \(other)", { $0.tags.contains(text) || $0.tags.contains(other) })
+      return (
+        .containsAny(\.tags, [text, other]), "tags has \(text) or \(other)",
+        { $0.tags.contains(text) || $0.tags.contains(other) }
+      )
     case 9: return (.hasPrefix(\.owner, text), "owner begins with \(text)", { $0.owner.utf8.starts(with: text.utf8) })
-    case 10: return (.hasPrefix(\.assignee, text), "assignee begins with \(text)", { $0.assignee?.utf8.starts(with: text.utf8) ?? false })
-    case 11: return (.oneOf(\.owner, [text, other, "b"]), "owner in \(text), \(other), b", { [text, other, "b"].contains($0.owner) })
+    case 10:
+      return (
+        .hasPrefix(\.assignee, text), "assignee begins with \(text)",
+        { $0.assignee?.utf8.starts(with: text.utf8) ?? false }
+      )
+    case 11:
+      return (
+        .oneOf(\.owner, [text, other, "b"]), "owner in \(text), \(other), b", { [text, other, "b"].contains($0.owner) }
+      )
     case 12: return (.all, "all", { _ in true })
     case 13, 14:
       let a: Condition = condition(depth: depth - 1)
@@ -149,7 +169,8 @@ struct RandomTickets {
 
   mutating func query() -> Query {
     let condition: Condition = condition(depth: below(4))
-    var query: Query = Query(query: Ticket.where(condition.condition).skippingUnreadable(), text: condition.text, holds: condition.holds)
+    var query: Query = Query(
+      query: Ticket.where(condition.condition).skippingUnreadable(), text: condition.text, holds: condition.holds)
     var steps: [(value: (Ticket) -> [Double], direction: RecordOrder)] = []
     var direction: RecordOrder = pick([.ascending, .descending])
     func add<Field: Indexable>(_ path: KeyPath<Ticket, Field>, _ value: @escaping (Field) -> [Double]) {
@@ -171,7 +192,9 @@ struct RandomTickets {
     guard !steps.isEmpty else { return query }
     steps.append(({ [Double($0.id)] }, direction))
     query.precedes = { a, b in
-      steps.first { $0.value(a) != $0.value(b) }.map { $0.value(a).lexicographicallyPrecedes($0.value(b)) == ($0.direction == .ascending) }
+      steps.first { $0.value(a) != $0.value(b) }.map {
+        $0.value(a).lexicographicallyPrecedes($0.value(b)) == ($0.direction == .ascending)
+      }
         ?? false
     }
     return query
@@ -195,7 +218,9 @@ struct RandomTickets {
     #expect(count == tickets.count)
     for _ in 0..<queries {
       let query: Query = query()
-      let (expected, all, count): ([Ticket], [Ticket], Int) = (query.scan(tickets), try db.all(query.query), try db.count(of: query.query))
+      let (expected, all, count): ([Ticket], [Ticket], Int) = (
+        query.scan(tickets), try db.all(query.query), try db.count(of: query.query)
+      )
       #expect(query.normalized(all) == expected && count == expected.count, "\(query.text.debugDescription)")
       let size: Int = 1 + expected.count / 4 + below(3)
       var (paged, cursor): ([Ticket], RecordCursor?) = ([], nil)

@@ -27,7 +27,9 @@ import VirtualClock
     defer { node.stop() }
     for number in 1...6 {
       func look(_ db: borrowing Reader) throws -> Int {
-        elsewhere { if number % 3 == 0 { try node.set("n", number) } else { try node.write { try $0.set("n", number) } } }
+        elsewhere {
+          if number % 3 == 0 { try node.set("n", number) } else { try node.write { try $0.set("n", number) } }
+        }
         return try db.get("n") ?? 0
       }
       let seen = if number % 2 == 0 { try node.read(look) } else { try await node.read(.leader, look) }
@@ -63,7 +65,8 @@ import VirtualClock
   }
 
   @Test func `a node that evicts keys serves commands from snapshots, and counts their accesses`() async throws {
-    let node = try runningNode(Node.Configuration(port: 0, text: "maxmemory-policy allkeys-lfu\nlfu-log-factor 0\nlfu-decay-time 0"))
+    let node = try runningNode(
+      Node.Configuration(port: 0, text: "maxmemory-policy allkeys-lfu\nlfu-log-factor 0\nlfu-decay-time 0"))
     defer { node.stop() }
     try node.set("k", 1)
     try node.read { _ in }
@@ -93,7 +96,8 @@ import VirtualClock
     #expect(replies[0] == "v" && replies[1]?.contains("db3:keys=1") == true)
   }
 
-  @Test func `a long scan ends at a cancellation and at its limit, even if the closure ignores the error`() async throws {
+  @Test func `a long scan ends at a cancellation and at its limit, even if the closure ignores the error`() async throws
+  {
     let node = try runningNode()
     defer { node.stop() }
     let tickets = node.collection(Ticket.self)
@@ -148,7 +152,9 @@ import VirtualClock
     let tickets = leader.collection(Ticket.self)
     _ = try await tickets.get(1, .leader)
     for name in cluster.nodeNames where name != leader.name { try cluster.setLag(.milliseconds(30), of: name) }
-    let outcome = await failure { try await leader.transaction(within: .milliseconds(5)) { try $0.insert(Ticket(id: 1)) } }
+    let outcome = await failure {
+      try await leader.transaction(within: .milliseconds(5)) { try $0.insert(Ticket(id: 1)) }
+    }
     #expect(outcome.hasPrefix("outcomeUnknown"))
     #expect(try await tickets.get(1, .leader) != nil)
   }
@@ -172,7 +178,8 @@ import VirtualClock
 
   @Test func `one function serves a read and a transaction`() async throws {
     func peers(in db: borrowing Reader) throws -> [Int] {
-      try db.page(Ticket.where(.all), size: 9, including: .many { Ticket.where(\.owner == $0.owner) }).map(\.related.count)
+      try db.page(Ticket.where(.all), size: 9, including: .many { Ticket.where(\.owner == $0.owner) }).map(
+        \.related.count)
     }
     let node = try runningNode()
     defer { node.stop() }
@@ -181,7 +188,8 @@ import VirtualClock
     let found = try await node.transaction { db in
       try db.insert(Ticket(id: 2))
       return (
-        try peers(in: db.reader), try db.get(Ticket.self, ids: [2, 3]).map { $0?.id }, try db.explain(Ticket.where(\.cost > 0)).scans
+        try peers(in: db.reader), try db.get(Ticket.self, ids: [2, 3]).map { $0?.id },
+        try db.explain(Ticket.where(\.cost > 0)).scans
       )
     }
     #expect(found == ([2, 2], [2, nil], true))
@@ -212,6 +220,8 @@ import VirtualClock
       elsewhere { try node.set("k", "new") }
       return try db.command("EVAL_RO", "return redis.call('GET', 'k')", 0)
     }
-    #expect(try reply.string == "old" && node.command("INFO", "memory").string?.contains("number_of_cached_scripts:1") == true)
+    #expect(
+      try reply.string == "old" && node.command("INFO", "memory").string?.contains("number_of_cached_scripts:1") == true
+    )
   }
 }

@@ -42,7 +42,8 @@ import Testing
     try await invoices.where(\.customer == "ada").exportJSONLines { try file.write(contentsOf: $0) }
     try file.close()
     let exported = String(decoding: pipe.fileHandleForReading.availableData, as: UTF8.self)
-    #expect(exported == #"{"cents":150,"currency":"EUR","customer":"ada","id":7,"issued":"2026-03-01T12:00:00Z"}"# + "\n")
+    #expect(
+      exported == #"{"cents":150,"currency":"EUR","customer":"ada","id":7,"issued":"2026-03-01T12:00:00Z"}"# + "\n")
     let removed = try await invoices.where(\.customer == "ada").deleteInBatches { progress in
       print(progress.completed, "of", progress.total as Any)
     }
@@ -58,7 +59,9 @@ import Testing
         return try await store.transaction(once: "bill:\(request)") { db in
           try db.insert(Invoice.self) { id in Invoice(id: id, customer: customer, cents: cents) }
         }
-      } catch let error as TernError where attempts > 1 && [.outcomeUnknown, .unavailable, .conflict].contains(error.code) {
+      } catch let error as TernError
+        where attempts > 1 && [.outcomeUnknown, .unavailable, .conflict].contains(error.code)
+      {
         return try await bill(customer, cents: cents, request: request, attempts: attempts - 1)
       }
     }

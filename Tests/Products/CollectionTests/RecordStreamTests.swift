@@ -9,8 +9,10 @@ import Testing
     try node.fill(tickets: 300)
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
     let queries: [RecordSelection<Ticket>] = [
-      tickets.where(.all), tickets.where(\.owner == "ada").order(by: \.opened, .descending), tickets.order(by: \.cost, .descending),
-      tickets.where(.oneOf(\.owner, ["ada", "bob"])), tickets.where(\.owner == "bob" || \.state == .open).order(by: \.cost),
+      tickets.where(.all), tickets.where(\.owner == "ada").order(by: \.opened, .descending),
+      tickets.order(by: \.cost, .descending),
+      tickets.where(.oneOf(\.owner, ["ada", "bob"])),
+      tickets.where(\.owner == "bob" || \.state == .open).order(by: \.cost),
       tickets.where(\.cost > 100), tickets.where(\.owner == "eve"),
     ]
     var loops: [(first: Ticket?, rest: RecordStream<Ticket>.AsyncIterator, expected: [Ticket])] = []
@@ -42,9 +44,12 @@ import Testing
 
   @MainActor @Test func `an actor imports and exports on a simulated follower`() async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
-    let tickets: RecordCollection<Ticket> = try #require(cluster.instances.first { !$0.isLeader }).collection(Ticket.self)
+    let tickets: RecordCollection<Ticket> = try #require(cluster.instances.first { !$0.isLeader }).collection(
+      Ticket.self)
     var numbers: [Int] = []
-    try await cluster.collection(Ticket.self).insertInBatches((5...6).lazy.map { Ticket(id: $0) }) { numbers.append($0.completed) }
+    try await cluster.collection(Ticket.self).insertInBatches((5...6).lazy.map { Ticket(id: $0) }) {
+      numbers.append($0.completed)
+    }
     for try await ticket in tickets.stream(.leader) { numbers.append(ticket.id) }
     #expect(numbers == [2, 5, 6])
   }

@@ -6,7 +6,9 @@ private struct Team: Record { var id: String }
 
 private struct Folder: Record {
   var id: Int, team: String, parent: Int?
-  static let indexes = [reference(\.team, to: Team.self, onDelete: .cascade), reference(\.parent, to: Folder.self, onDelete: .cascade)]
+  static let indexes = [
+    reference(\.team, to: Team.self, onDelete: .cascade), reference(\.parent, to: Folder.self, onDelete: .cascade),
+  ]
 }
 
 private struct Pin: Record {
@@ -18,7 +20,9 @@ private struct Pin: Record {
   @Test func `a removal cascades or is refused as a whole, also on a follower`() async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     let follower = try #require(cluster.instances.last { !$0.isLeader })
-    let (teams, folders, pins) = (follower.collection(Team.self), follower.collection(Folder.self), follower.collection(Pin.self))
+    let (teams, folders, pins) = (
+      follower.collection(Team.self), follower.collection(Folder.self), follower.collection(Pin.self)
+    )
     let orphan = await failure { try await folders.insert(Folder(id: 1, team: "a", parent: nil)) }
     #expect(orphan == "reference: REFERENCE 'folder:1' refers to 'team:a' by its team, but there is no such record")
     for id in ["a", "b"] { try await teams.insert(Team(id: id)) }
@@ -28,7 +32,9 @@ private struct Pin: Record {
     }
     try await pins.insert(Pin(id: 1, folder: 300, team: nil))
     #expect(await failure { try await pins.update(1) { $0.folder = 301 } }.hasPrefix("reference"))
-    #expect(await failure { try await teams.delete("a") }.hasSuffix("'folder:300' cannot be removed, because 'pin:1' refers to it"))
+    #expect(
+      await failure { try await teams.delete("a") }.hasSuffix(
+        "'folder:300' cannot be removed, because 'pin:1' refers to it"))
     try await follower.transaction { _ = try? $0.delete(Team.where(.all)) }
     #expect(try folders.count() == 300 && teams.count() == 2)
     // A record that is removed anyway restricts nothing.

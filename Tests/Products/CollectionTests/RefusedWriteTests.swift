@@ -23,7 +23,9 @@ extension Line {
     let fields = try decoder.container(keyedBy: CodingKeys.self)
     try self.init(id: fields.decode(Int.self, forKey: .id), quantity: fields.decode(Int.self, forKey: .quantity))
     if id == 7 { Self.decodingsOfSeven.add(1, ordering: .relaxed) }
-    guard quantity > 0 else { throw DecodingError.dataCorruptedError(forKey: .quantity, in: fields, debugDescription: "not\r\npositive") }
+    guard quantity > 0 else {
+      throw DecodingError.dataCorruptedError(forKey: .quantity, in: fields, debugDescription: "not\r\npositive")
+    }
   }
 }
 
@@ -33,7 +35,9 @@ extension TestClient {
     String(decoding: try ask(line.split(separator: " ").map { Array($0.utf8) }), as: UTF8.self)
   }
 
-  fileprivate func isRefused(_ line: String) throws -> Bool { try say(line).hasPrefix("-NOTCONVERTIBLE the write is refused") }
+  fileprivate func isRefused(_ line: String) throws -> Bool {
+    try say(line).hasPrefix("-NOTCONVERTIBLE the write is refused")
+  }
 }
 
 @Suite(.timeLimit(.minutes(3))) struct RefusedWriteTests {
@@ -53,7 +57,8 @@ extension TestClient {
       ] {
         #expect(text.hasPrefix("notEncodable: the record for 'line:1' cannot be read back as Line: quantity: not"))
       }
-      #expect(await failure { try await receipts.insert(Receipt(name: "tea")) }.contains("is read back with another id"))
+      #expect(
+        await failure { try await receipts.insert(Receipt(name: "tea")) }.contains("is read back with another id"))
       #expect(try await lines.all(.leader).map(\.quantity) == [1] && receipts.problems() == [])
     }
   }
@@ -74,21 +79,31 @@ extension TestClient {
     let lines = trio.all.map { $0.collection(Line.self) }
     for number in [leader, (leader + 1) % 3] {
       try Self.writeBadly(try TestClient(port: try #require(trio.all[number].port)))
-      for collection in lines { #expect(try await collection.where(\.quantity == 1).count(.leader) == 1 && collection.problems() == []) }
+      for collection in lines {
+        #expect(try await collection.where(\.quantity == 1).count(.leader) == 1 && collection.problems() == [])
+      }
     }
     await trio.stopAll()
   }
 
   private static func writeBadly(_ client: TestClient) throws {
-    for line in ["FLUSHALL", "SET line:1 \(good)", "SET spare \(bad)", "SADD set 1", "RPUSH list 1"] { _ = try client.say(line) }
+    for line in ["FLUSHALL", "SET line:1 \(good)", "SET spare \(bad)", "SADD set 1", "RPUSH list 1"] {
+      _ = try client.say(line)
+    }
     #expect(try client.say("SET line:2 \(bad)").contains("'line:2' cannot be read as Line: quantity"))
     for line in [
-      #"SET line:1 {"id":1,"quantity":0} GET"#, "SETEX line:2 100 \(good)", "SETNX line:2 \(bad)", "GETSET line:1 text", "APPEND line:1 x",
-      "SETRANGE line:1 5000 x", "SETBIT line:1 9 1", "BITFIELD line:1 OVERFLOW FAIL SET u2 800 9", "BITOP OR line:2 spare",
-      "MSET other 1 line:2 \(bad)", "MSETEX 2 line:2 \(bad) other 1 EX 100", "RENAME spare line:1", "RENAMENX line:1 line:2",
-      "COPY line:1 line:2", "INCR line:2", "HSET line:2 a b", "SUNIONSTORE line:1 set", "ZUNIONSTORE line:1 1 set", "SMOVE set line:2 1",
-      "SORT list STORE line:1", "LMOVE list line:2 LEFT LEFT", "BLMOVE none line:2 LEFT LEFT 0", "PFADD line:2 a", "BF.ADD line:2 a",
-      "XADD line:2 * a b", "GEOADD line:2 1 1 a", "BF.RESERVE line:2 0.1 10", "PFMERGE line:2", "HSETEX line:2 FIELDS 1 a b",
+      #"SET line:1 {"id":1,"quantity":0} GET"#, "SETEX line:2 100 \(good)", "SETNX line:2 \(bad)", "GETSET line:1 text",
+      "APPEND line:1 x",
+      "SETRANGE line:1 5000 x", "SETBIT line:1 9 1", "BITFIELD line:1 OVERFLOW FAIL SET u2 800 9",
+      "BITOP OR line:2 spare",
+      "MSET other 1 line:2 \(bad)", "MSETEX 2 line:2 \(bad) other 1 EX 100", "RENAME spare line:1",
+      "RENAMENX line:1 line:2",
+      "COPY line:1 line:2", "INCR line:2", "HSET line:2 a b", "SUNIONSTORE line:1 set", "ZUNIONSTORE line:1 1 set",
+      "SMOVE set line:2 1",
+      "SORT list STORE line:1", "LMOVE list line:2 LEFT LEFT", "BLMOVE none line:2 LEFT LEFT 0", "PFADD line:2 a",
+      "BF.ADD line:2 a",
+      "XADD line:2 * a b", "GEOADD line:2 1 1 a", "BF.RESERVE line:2 0.1 10", "PFMERGE line:2",
+      "HSETEX line:2 FIELDS 1 a b",
       "XGROUP CREATE line:2 group $ MKSTREAM", "EVAL redis.call('SET','other',1)redis.call('APPEND','line:1','x') 0",
       "EVAL pcall(redis.pcall,'RENAME','spare','line:1')redis.call('SET','other',1) 0",
       "EVAL coroutine.resume(coroutine.create(function()redis.pcall('APPEND','line:1','x')end)) 0",
@@ -96,10 +111,14 @@ extension TestClient {
       #expect(try client.isRefused(line), "\(line)")
     }
     let payload = try #require(try client.command("DUMP", "spare").bytes)
-    #expect(try client.ask(["RESTORE", "line:2", "0"].map { Array($0.utf8) } + [payload]).starts(with: "-NOTCONVERTIBLE".utf8))
+    #expect(
+      try client.ask(["RESTORE", "line:2", "0"].map { Array($0.utf8) } + [payload]).starts(with: "-NOTCONVERTIBLE".utf8)
+    )
     try client.expectOK("SELECT", "1")
     try client.expectOK("SET", "line:2", bad)
-    for line in ["MOVE line:2 0", "COPY line:2 line:2 DB 0", "SWAPDB 1 0"] { #expect(try client.isRefused(line), "\(line)") }
+    for line in ["MOVE line:2 0", "COPY line:2 line:2 DB 0", "SWAPDB 1 0"] {
+      #expect(try client.isRefused(line), "\(line)")
+    }
     for line in ["SELECT 0", "MULTI", "INCR count", "RENAME spare line:1", "INCR count"] { _ = try client.say(line) }
     let replies = try client.say("EXEC")
     #expect(replies.hasPrefix("*3\r\n:1\r\n-NOTCONVERTIBLE") && replies.hasSuffix(":2\r\n"))
@@ -135,7 +154,9 @@ extension TestClient {
     _ = (node.collection(Account.self), node.collection(Line.self))
     try node.set("account:total", 1)
     let client = try TestClient(port: try #require(node.port))
-    for line in ["INCR account:total", "HSET account:ada:cart pen 1", "INCR line:total"] { #expect(try client.say(line).hasPrefix(":")) }
+    for line in ["INCR account:total", "HSET account:ada:cart pen 1", "INCR line:total"] {
+      #expect(try client.say(line).hasPrefix(":"))
+    }
     #expect(try client.isRefused("SET account:total {}") && client.isRefused("SET account:ada:notes {}"))
     try node.write { db in for id in 10..<3000 { try db.set("line:\(id)", #"{"id":\#(id),"quantity":\#(id)}"#) } }
     try client.expectOK("SWAPDB", "0", "1")

@@ -7,14 +7,17 @@ import Testing
   private let ada = Patron2(id: 1, email: "a", name: "Ada King")
   private let oldAda = #"{"email":"a","id":1,"name":"Ada King","visits":0}"#
 
-  @Test func `a record that the old form cannot hold is refused until the version is final, and again after FLUSHALL`() async throws {
+  @Test func `a record that the old form cannot hold is refused until the version is final, and again after FLUSHALL`()
+    async throws
+  {
     let node = try runningNode()
     defer { node.stop() }
     let patrons = node.collection(Patron2.self)
     for _ in 0..<2 {
       try await patrons.insert(ada)
       for text in [
-        await failure { try await patrons.insert(.irreversible(2)) }, await failure { try await patrons.insert { .irreversible($0) } },
+        await failure { try await patrons.insert(.irreversible(2)) },
+        await failure { try await patrons.insert { .irreversible($0) } },
         await failure { try await patrons.update(1) { $0 = .irreversible(1) } },
         await failure { try node.write { try $0.upsert(Patron2.irreversible(1)) } },
       ] {
@@ -81,7 +84,8 @@ import Testing
       init(migrating old: Fourth) { length = old.size }
       func reverted() -> Fourth { Fourth(size: length) }
     }
-    #expect(try JSONValueCoder().encode(Fifth(migrating: Fourth(size: 1))) == Array(#"{"size":1,"tern:version":4}"#.utf8))
+    #expect(
+      try JSONValueCoder().encode(Fifth(migrating: Fourth(size: 1))) == Array(#"{"size":1,"tern:version":4}"#.utf8))
   }
 
   @Test func `the value of a key gets the oldest form that holds it, and never loses unknown fields`() async throws {
@@ -103,7 +107,9 @@ import Testing
     let loans = node.collection(Loan.self)
     try await loans.insert(Loan(id: 1, patron: ada))
     #expect(try node.get("loan:1") == #"{"id":1,"patron":\#(oldAda)}"#)
-    #expect(await failure { try await loans.update(1) { $0.patron = .irreversible(1) } }.contains("Remove Reversible from Patron2"))
+    #expect(
+      await failure { try await loans.update(1) { $0.patron = .irreversible(1) } }.contains(
+        "Remove Reversible from Patron2"))
     #expect(await failure { try await loans.rewriteOldRecords() }.hasPrefix("notFinal: the field 'patron'"))
     try node.set("loan:1", #"{"id":1,"patron":{"email":"a","id":1,"names":["Mary Ann"],"tern:version":2,"visits":0}}"#)
     try await loans.update(1) { $0.patron.visits += 1 }
@@ -116,7 +122,8 @@ import Testing
     _ = try server.call("CONFIG", "SET", "repl-diskless-sync-delay", "0")
     let node = try runningNode(.init(replicaOf: asReplica ? .init(host: "127.0.0.1", port: server.port) : nil))
     defer { node.stop() }
-    let store: any KeyspaceLeading = asReplica ? node.leader : try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"])
+    let store: any KeyspaceLeading =
+      asReplica ? node.leader : try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"])
     let patrons = store.collection(Patron2.self)
     try await patrons.insert(ada)
     #expect(try server.call("GET", "patron:1").text == oldAda)

@@ -37,9 +37,12 @@ import Testing
     switch draw(5) {
     case 0: try await collection.update(id) { $0.visits += 1 }
     case 1: _ = try await instance.transaction { db in try db.update(version, id: id) { $0.visits += 1 } }
-    case 2: #expect(try instance.leader().run(VisitPatron(patron: Version(id: id, email: "", name: "")))?.name == "Ada King")
+    case 2:
+      #expect(try instance.leader().run(VisitPatron(patron: Version(id: id, email: "", name: "")))?.name == "Ada King")
     case 3: return #expect(try await collection.where(Version.having(email: email)).all(.leader).map { $0.id } == [id])
-    default: return #expect(await failure { try await collection.upsert(Version(id: 0, email: email, name: "")) }.hasPrefix("duplicate"))
+    default:
+      return #expect(
+        await failure { try await collection.upsert(Version(id: 0, email: email, name: "")) }.hasPrefix("duplicate"))
     }
     visits += 1
   }
@@ -103,7 +106,9 @@ import Testing
 
 @Suite(.timeLimit(.minutes(10))) @MainActor struct RollbackTests {
   @Test(.long, arguments: testSeeds(1...1))
-  func `no request fails while a version is deployed, rolled back, deployed again and made final`(seed: UInt64) async throws {
+  func `no request fails while a version is deployed, rolled back, deployed again and made final`(seed: UInt64)
+    async throws
+  {
     try await MainQueue.task { try await Service(seed: seed).run() }.value
   }
 }

@@ -76,12 +76,16 @@ private struct Zones {
 
 extension SimulatedInstance {
   fileprivate var notes: RecordCollection<Note> { collection(Note.self) }
-  fileprivate var limiter: TernServices.RateLimiter { Services(self).rateLimiter("api", .slidingWindow(1000, per: .seconds(60))) }
+  fileprivate var limiter: TernServices.RateLimiter {
+    Services(self).rateLimiter("api", .slidingWindow(1000, per: .seconds(60)))
+  }
   fileprivate var sessions: Sessions<Int> { Services(self).sessions("web", of: Int.self) }
 }
 
 @Suite(.timeLimit(.minutes(5))) struct RoundTripTests {
-  @Test(arguments: [false, true]) func `reads take none, and a whole request only that of its limiter`(isLimited: Bool) async throws {
+  @Test(arguments: [false, true]) func `reads take none, and a whole request only that of its limiter`(isLimited: Bool)
+    async throws
+  {
     let zones = try await Zones()
     let id = try await zones.leader.sessions.begin(7)
     try await zones.leader.transaction { try $0.set("k", "v") }
@@ -90,7 +94,10 @@ extension SimulatedInstance {
       "get": { try await $0.notes.get(1, .leader) != nil },
       "page": { try await $0.notes.where(\.count == 0).page(2, .leader).first != nil },
       "closure": { try await $0.read(.leader) { try $0.get(Note.self, id: 2) != nil && $0.exists("k") } },
-      "GET": { try zones.cluster.running($0.name).ask(Array("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n".utf8), replies: 1)?.first?.text == "v" },
+      "GET": {
+        try zones.cluster.running($0.name).ask(Array("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n".utf8), replies: 1)?.first?.text
+          == "v"
+      },
       "session": { try await $0.sessions.use(id) == 7 },
     ]
     for (name, read) in reads {
@@ -109,7 +116,8 @@ extension SimulatedInstance {
     #expect(request == [0, 1])
   }
 
-  @Test(arguments: [false, true]) func `a write takes one on the leader and two on a follower, and a cache miss twice that`(isBusy: Bool)
+  @Test(arguments: [false, true])
+  func `a write takes one on the leader and two on a follower, and a cache miss twice that`(isBusy: Bool)
     async throws
   {
     let zones = try await Zones()
@@ -119,10 +127,14 @@ extension SimulatedInstance {
     #expect(inserts == [1, 2] && ids == Array(4...9), "\(inserts) \(ids)")
     let updates = try await zones.counts { try await $0.notes.update(1) { $0.count += 1 } }
     let deletes = try await zones.counts { try await $0.notes.delete(ids.removeLast()) }
-    let transactions = try await zones.counts { try await $0.transaction { try $0.update(Note.self, id: 2) { $0.count += 1 } } }
+    let transactions = try await zones.counts {
+      try await $0.transaction { try $0.update(Note.self, id: 2) { $0.count += 1 } }
+    }
     #expect([updates, deletes, transactions] == [[1, 2], [1, 2], [1, 2]])
     func cached(_ key: Int64, on instance: SimulatedInstance) async throws -> Int {
-      try await Services(instance).cache("c", of: Int.self, lifetime: .seconds(60)).value(for: "\(key)", tags: ["t"]) { 1 }
+      try await Services(instance).cache("c", of: Int.self, lifetime: .seconds(60)).value(for: "\(key)", tags: ["t"]) {
+        1
+      }
     }
     let misses = try await zones.counts { try await cached(zones.cluster.world.now, on: $0) }
     _ = try await cached(0, on: zones.third)
@@ -211,7 +223,9 @@ extension SimulatedInstance {
 
   @Test func `rate limits and renewals of sessions leave the leases on`() async throws {
     let zones = try await Zones()
-    let all = [zones.leader, zones.follower].map { ($0.limiter, Services($0).sessions("short", of: Int.self, lifetime: .seconds(1))) }
+    let all = [zones.leader, zones.follower].map {
+      ($0.limiter, Services($0).sessions("short", of: Int.self, lifetime: .seconds(1)))
+    }
     let id = try await all[0].1.begin(7)
     for (limiter, sessions) in (0..<8).map({ all[$0 % 2] }) {
       #expect(try await limiter.take("ada").isAllowed)
@@ -224,7 +238,8 @@ extension SimulatedInstance {
   @Test func `a holder reads each kind of write that has returned before its commit`() async throws {
     let zones = try await Zones()
     var writes: [() async throws -> Any?] = [
-      { try zones.leader.write { try $0.increment("level") } }, { try zones.leader.incr("level") }, { try zones.leader.run(Raise()) },
+      { try zones.leader.write { try $0.increment("level") } }, { try zones.leader.incr("level") },
+      { try zones.leader.run(Raise()) },
     ]
     for eager in [zones.leader, zones.third].map({ $0.leader(durability: .async) }) {
       writes.append { try await eager.increment("level") }
@@ -232,7 +247,9 @@ extension SimulatedInstance {
       writes.append { try await eager.transaction { try $0.increment("level") } }
       writes.append { try await eager.collection(Note.self).update(1) { $0.count += 1 } }
     }
-    func level(in db: borrowing Reader) throws -> Int { try (db.get("level", as: Int.self) ?? 0) + (db.get(Note.self, id: 1)?.count ?? 0) }
+    func level(in db: borrowing Reader) throws -> Int {
+      try (db.get("level", as: Int.self) ?? 0) + (db.get(Note.self, id: 1)?.count ?? 0)
+    }
     for (number, write) in writes.enumerated() {
       try zones.cluster.awaitReadLeases()
       // The write reaches it after an answer could reach the writer.

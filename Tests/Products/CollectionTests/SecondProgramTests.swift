@@ -27,7 +27,9 @@ import Testing
       _ = instance.collection(Kennel.self)
       instance.register(Feed.self)
     }
-    #expect(try diagnosis().hasPrefix("SAFE") && diagnosis().contains("lacks the collection 'kennel' and the command 'KENNEL.FEED'"))
+    #expect(
+      try diagnosis().hasPrefix("SAFE")
+        && diagnosis().contains("lacks the collection 'kennel' and the command 'KENNEL.FEED'"))
     for instance in cluster.instances.prefix(2) { _ = instance.collection(Hound.self) }
     #expect(try diagnosis().hasPrefix("AT RISK") && diagnosis().contains("ignores references"))
     _ = cluster.instances[2].collection(Hound.self)

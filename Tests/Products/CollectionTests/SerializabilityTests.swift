@@ -12,8 +12,8 @@ private struct Booking: Record {
 
 private struct Missing: Error {}
 
-/// Tasks on all instances keep rules that only hold if their transactions are serializable, while leaders crash and change. They share the
-/// main actor, but a seed does not decide the order in which they resume.
+/// Tasks on all instances keep rules that only hold if their transactions are serializable, while leaders crash and
+/// change. They share the main actor, but a seed does not decide the order in which they resume.
 @MainActor private final class Hotel {
   static let slots = 6
   let cluster: SimulatedCluster
@@ -59,11 +59,15 @@ private struct Missing: Error {}
       }
     } catch is Missing {
       violations.append("task \(task) missed its own step")
-    } catch let error as TernError where error.isOutcomeUnknown || error.code == .notRunning || error.serverCode == "OOM" {
+    } catch let error as TernError
+      where error.isOutcomeUnknown || error.code == .notRunning || error.serverCode == "OOM"
+    {
       if error.isOutcomeUnknown { unknown[task, default: 0] += 1 }
     }
     let bookings = try cluster.read { try $0.all(inRoom) }
-    if !(2...4).contains(bookings.count) || bookings.reduce(0, { $0 + $1.seats }) > 12 { violations.append("\(bookings)") }
+    if !(2...4).contains(bookings.count) || bookings.reduce(0, { $0 + $1.seats }) > 12 {
+      violations.append("\(bookings)")
+    }
   }
 
   /// A race that random steps seldom reach: a follower that lags misses a change within the range of its query.
@@ -80,7 +84,9 @@ private struct Missing: Error {}
         if try db.sum(\.seats, of: inRoom) == 2 { try db.update(Booking.self, id: id) { $0.seats = 11 } }
       }
     }
-    if try cluster.read({ try $0.sum(\.seats, of: inRoom) }) != 12 { violations.append("the free seats were booked twice") }
+    if try cluster.read({ try $0.sum(\.seats, of: inRoom) }) != 12 {
+      violations.append("the free seats were booked twice")
+    }
     try cluster.setLag(.zero, of: follower.name)
   }
 
@@ -109,8 +115,12 @@ private struct Missing: Error {}
     }
     for task in tasks { try await task.value }
     for task in 0..<6 {
-      let (stored, least) = (try cluster.read { try $0.get("steps:\(task)", as: Int.self) } ?? 0, acknowledged[task, default: 0])
-      if !(least...least + unknown[task, default: 0]).contains(stored) { violations.append("task \(task): \(stored) of \(least) steps") }
+      let (stored, least) = (
+        try cluster.read { try $0.get("steps:\(task)", as: Int.self) } ?? 0, acknowledged[task, default: 0]
+      )
+      if !(least...least + unknown[task, default: 0]).contains(stored) {
+        violations.append("task \(task): \(stored) of \(least) steps")
+      }
     }
     try writes.conclude()
     violations += writes.violations
@@ -119,12 +129,16 @@ private struct Missing: Error {}
 }
 
 @Suite(.long, .timeLimit(.minutes(10))) @MainActor struct SerializabilityTests {
-  @Test(arguments: testSeeds(1...2)) func `writes on all instances are serializable, and apply once`(seed: UInt64) async throws {
+  @Test(arguments: testSeeds(1...2)) func `writes on all instances are serializable, and apply once`(seed: UInt64)
+    async throws
+  {
     let hotel = try await Hotel(seed: seed)
     do { try await hotel.run(steps: 50, bookings: 40) } catch { hotel.violations.append("\(error)") }
     #expect(hotel.violations == [], "\(hotel.cluster.faultLog)")
     let done = hotel.acknowledged.values.reduce(0, +)
-    #expect(done > 60 && hotel.runs > done && hotel.receipts < 60 && hotel.writes.seen.count >= 17, "\(done) \(hotel.writes.seen)")
+    #expect(
+      done > 60 && hotel.runs > done && hotel.receipts < 60 && hotel.writes.seen.count >= 17,
+      "\(done) \(hotel.writes.seen)")
     #expect(hotel.cluster.verify() == [])
   }
 

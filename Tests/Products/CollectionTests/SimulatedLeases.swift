@@ -9,7 +9,9 @@ extension SimulatedInstance {
   /// Whether it follows, and would read without a question. Asking counts as a read.
   var holdsReadLease: Bool {
     guard let core = try? cluster.running(name).core, core.isReplica else { return false }
-    return if case .found = core.program.snapshots.board.find(.linearizable, at: core.steadyTime) { true } else { false }
+    return if case .found = core.program.snapshots.board.find(.linearizable, at: core.steadyTime) { true } else {
+      false
+    }
   }
 }
 

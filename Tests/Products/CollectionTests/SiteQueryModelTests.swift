@@ -12,7 +12,9 @@ import VirtualClock
 @Suite(.long, .timeLimit(.minutes(10))) struct SiteQueryModelTests {
   private typealias Post = Blog.Post
 
-  @Test(arguments: testSeeds(1...4)) func `queries agree with arrays, and decode only what they return`(seed: UInt64) async throws {
+  @Test(arguments: testSeeds(1...4)) func `queries agree with arrays, and decode only what they return`(seed: UInt64)
+    async throws
+  {
     let hasLongTexts = seed % 4 == 0
     let size = hasLongTexts ? 60 : 900
     let random = RandomPosts(seed: seed, size: size, hasLongTexts: hasLongTexts)
@@ -43,15 +45,19 @@ import VirtualClock
   }
 
   private func compare(
-    _ drawn: RandomPosts.Query, _ world: RandomPosts.World, _ random: RandomPosts, boundsDecodes: Bool, in db: borrowing Reader
+    _ drawn: RandomPosts.Query, _ world: RandomPosts.World, _ random: RandomPosts, boundsDecodes: Bool,
+    in db: borrowing Reader
   ) throws {
     let (query, all) = (drawn.query, drawn.result(in: world))
     func check<Value: Equatable>(
-      _ expected: Value, decoding returned: Int = 0, at place: SourceLocation = #_sourceLocation, _ read: () throws -> Value
+      _ expected: Value, decoding returned: Int = 0, at place: SourceLocation = #_sourceLocation,
+      _ read: () throws -> Value
     ) throws {
       let (value, decodes) = try DecodeCounter.count(in: read)
       #expect(value == expected, "\(drawn.text)", sourceLocation: place)
-      if boundsDecodes, let extra = drawn.extraDecodes { #expect(decodes <= returned + extra, "\(drawn.text)", sourceLocation: place) }
+      if boundsDecodes, let extra = drawn.extraDecodes {
+        #expect(decodes <= returned + extra, "\(drawn.text)", sourceLocation: place)
+      }
     }
     func counts<Key>(_ keys: [Key]) -> [Key: Int] { Dictionary(keys.map { ($0, 1) }, uniquingKeysWith: +) }
     let size = 1 + random.below(12)
@@ -84,7 +90,8 @@ import VirtualClock
     }
   }
 
-  @Test(arguments: testSeeds(1...2)) func `a result only changes if a write touches its footprint`(seed: UInt64) throws {
+  @Test(arguments: testSeeds(1...2)) func `a result only changes if a write touches its footprint`(seed: UInt64) throws
+  {
     let random = RandomPosts(seed: seed, size: 60)
     let node = try runningNode()
     defer { node.stop() }
@@ -120,7 +127,8 @@ import VirtualClock
 
 extension Node {
   /// The result of a read, with its ranges.
-  func footprint<Value>(of body: (borrowing Reader) throws -> Value) throws -> (value: Value, ranges: [RangeReads.Read]) {
+  func footprint<Value>(of body: (borrowing Reader) throws -> Value) throws -> (value: Value, ranges: [RangeReads.Read])
+  {
     let ranges = RangeReads()
     let value = try read { db in
       db.direct.watch?.ranges = ranges
@@ -134,7 +142,9 @@ extension Node {
     host.withCore { core in
       ranges.contains { read in
         let union = RangeUnion([(read.watchedTree, read.range)])
-        return key.withKeyspaceBytes { IndexView(core.engine) { $0 === read.set }?.mayHaveEntry(for: $0, in: union) == true }
+        return key.withKeyspaceBytes {
+          IndexView(core.engine) { $0 === read.set }?.mayHaveEntry(for: $0, in: union) == true
+        }
       }
     }
   }

@@ -15,7 +15,9 @@ import VirtualClock
   /// Post i is of day i and author i % 10. Reader 1 follows authors 2 and 3.
   private static func fill(_ db: borrowing Writer, posts count: Int) throws {
     for i in 1...count {
-      try db.insert(Post(id: i, author: i % 10, day: i, tags: ["t\(i % 3)"], editor: i <= 40 ? 1 : i > count / 2 ? 2 : nil, score: i))
+      try db.insert(
+        Post(
+          id: i, author: i % 10, day: i, tags: ["t\(i % 3)"], editor: i <= 40 ? 1 : i > count / 2 ? 2 : nil, score: i))
     }
     for author in 2...3 { try db.insert(Follow(id: "\(author)", reader: 1, author: author, favorite: 3)) }
   }
@@ -31,7 +33,9 @@ import VirtualClock
     let (node, posts) = try blog(posts: 6000)
     defer { node.stop() }
     // In units of 64 entries, so that a walk of the whole index takes over 90.
-    func work(_ condition: RecordCondition<Post>, finding count: Int, _ body: @Sendable (SearchRun<Post>) throws -> Int) throws -> Int {
+    func work(_ condition: RecordCondition<Post>, finding count: Int, _ body: @Sendable (SearchRun<Post>) throws -> Int)
+      throws -> Int
+    {
       let query = Post.where(condition).order(by: \.day, .descending)
       return try posts.run(try RecordSearch(query, .shared), as: .query, #fileID, #line) { search, view in
         let run = SearchRun(search, in: view)
@@ -40,7 +44,9 @@ import VirtualClock
         return .max - run.query.meter.budget
       }
     }
-    for condition in [\.editor == 1, \.editor == 2, .oneOf(\.id, 1...200), .oneOf(\.author, 0...8), followed && .contains(\.tags, "t1")] {
+    for condition in [
+      \.editor == 1, \.editor == 2, .oneOf(\.id, 1...200), .oneOf(\.author, 0...8), followed && .contains(\.tags, "t1"),
+    ] {
       #expect(try work(condition, finding: 5) { $0.matches(limit: 5).count } < 20, "\(condition.node.shape)")
     }
     #expect(try work(.all, finding: 3) { $0.matches(limit: 5, offset: 5997).count } < 2)
@@ -58,14 +64,20 @@ import VirtualClock
     defer { node.stop() }
     let feed = posts.where(followed).order(by: \.day)
     let related: RecordRelation<Post, (Post?, Int, Bool)> = .all(
-      .one(Post.self, by: \.author), .count { Follow.where(\.favorite == $0.id) }, .exists { Follow.where(\.author == $0.id) })
+      .one(Post.self, by: \.author), .count { Follow.where(\.favorite == $0.id) },
+      .exists { Follow.where(\.author == $0.id) })
     let (page, decodes) = try DecodeCounter.count { try feed.page(2, offset: 1, including: related) }
     #expect(decodes == 4)
     for page in [page, try await feed.page(2, offset: 1, including: related, .leader)] {
-      #expect(page.total == 6 && page.map { "\($0.id) \($1.0?.id ?? 0) \($1.1) \($1.2)" } == ["3 3 2 true", "12 2 0 false"])
+      #expect(
+        page.total == 6 && page.map { "\($0.id) \($1.0?.id ?? 0) \($1.1) \($1.2)" } == ["3 3 2 true", "12 2 0 false"])
     }
-    #expect(try feed.page(.max, offset: .max).isEmpty && feed.page(.max, offset: 4).count == 2 && feed.page(0, offset: 0).total == 6)
-    #expect(await failure { _ = try feed.page(5, offset: -1) } == "invalidQuery: a page of 'post' cannot have 5 records at the offset -1")
+    #expect(
+      try feed.page(.max, offset: .max).isEmpty && feed.page(.max, offset: 4).count == 2
+        && feed.page(0, offset: 0).total == 6)
+    #expect(
+      await failure { _ = try feed.page(5, offset: -1) }
+        == "invalidQuery: a page of 'post' cannot have 5 records at the offset -1")
   }
 
   @Test func `plans show intersections, alternatives and subqueries`() throws {
@@ -78,13 +90,18 @@ import VirtualClock
         subquery: searches (reader, author), 2 entries
         """)
     #expect(try posts.where(.all).explain(selecting: \.tags).description == "searches (tags, day), 300 entries")
-    #expect(try posts.where(\.author == 1).explain(selecting: \.words).description == "searches (author, day), 30 entries, then decodes")
+    #expect(
+      try posts.where(\.author == 1).explain(selecting: \.words).description
+        == "searches (author, day), 30 entries, then decodes")
   }
 
   @Test func `a footprint has the selected records, even if the page has come from a wider index`() throws {
     let (node, _) = try blog(posts: 300)
     defer { node.stop() }
-    for condition in [followed, .oneOf(\.id, stride(from: 3, to: 300, by: 10)), .oneOf(\.id, stride(from: 293, through: 90_000, by: 10))] {
+    for condition in [
+      followed, .oneOf(\.id, stride(from: 3, to: 300, by: 10)),
+      .oneOf(\.id, stride(from: 293, through: 90_000, by: 10)),
+    ] {
       let (_, ranges) = try node.footprint { try $0.page(Post.where(condition).order(by: \.day, .descending), size: 1) }
       #expect(node.hasEntry(for: "post:293", in: ranges) && ranges.count <= 4096)
       #expect(!node.hasEntry(for: ranges.count < 100 ? "post:300" : "post:290", in: ranges))
@@ -95,7 +112,9 @@ import VirtualClock
     let (node, _) = try blog(posts: 300)
     defer { node.stop() }
     let edited = Post.where(\.editor == 2).select(\.id)
-    let (count, ranges) = try node.footprint { try $0.count(of: Post.where(.within(\.day, 149...153) && !.oneOf(\.id, edited))) }
+    let (count, ranges) = try node.footprint {
+      try $0.count(of: Post.where(.within(\.day, 149...153) && !.oneOf(\.id, edited)))
+    }
     #expect(count == 2 && node.hasEntry(for: "post:153", in: ranges) && !node.hasEntry(for: "post:200", in: ranges))
   }
 
@@ -145,7 +164,8 @@ import VirtualClock
     }
     #expect(try used.count() == 1 && !used.explain().scans)
     try node.set("topic:cafe\u{301}", "{\"id\":\"cafe\u{301}\"}")
-    #expect(try used.count() == 2 && posts.where(.containsAny(\.tags, Topic.where(\.id < "d").select(\.id))).count() == 1)
+    #expect(
+      try used.count() == 2 && posts.where(.containsAny(\.tags, Topic.where(\.id < "d").select(\.id))).count() == 1)
   }
 
   @Test func `values come back from their index entries`() {
@@ -168,6 +188,8 @@ import VirtualClock
     check(UUID())
     check("Stra\u{DF}e".folded)
     check(Date(timeIntervalSince1970: 1_800_000_000.123), Date(timeIntervalSince1970: -5))
-    for text in ["0", "-0.005", "1200", "-19.99", "3.1415926535897932384626433832795", "1e100"] { check(Foundation.Decimal(string: text)) }
+    for text in ["0", "-0.005", "1200", "-19.99", "3.1415926535897932384626433832795", "1e100"] {
+      check(Foundation.Decimal(string: text))
+    }
   }
 }

@@ -8,11 +8,15 @@ import VirtualClock
 @testable import Tern
 
 @Suite(.timeLimit(.minutes(5))) struct SnapshotCommandTests {
-  private func request(_ line: String) -> KeyspaceRequest { KeyspaceRequest(words: line.split(separator: " ").map { Bytes(String($0)) }) }
+  private func request(_ line: String) -> KeyspaceRequest {
+    KeyspaceRequest(words: line.split(separator: " ").map { Bytes(String($0)) })
+  }
 
   /// nil unless a snapshot serves it.
   private func reply(to line: String, on node: Node) async -> Result<Reply, TernError>? {
-    guard request(line).withViews({ SnapshotViewer.isSameOnAllMembers($0, in: node.host.commandTable) }) else { return nil }
+    guard request(line).withViews({ SnapshotViewer.isSameOnAllMembers($0, in: node.host.commandTable) }) else {
+      return nil
+    }
     do { return try await node.leader.readHere { .success(try $0.execute(request(line))) } } catch {
       return (error as? TernError).map { .failure($0) }
     }
@@ -22,13 +26,16 @@ import VirtualClock
     let trio = try await VirtualTrio()
     let leader = try #require(trio[try await trio.leader()])
     let writes = [
-      "SET text abc EXAT 4000000000", "SET number 7", "HSET hash a 1 b 2", "RPUSH list a b c", "SADD set 1 2 3", "SADD other 3 4",
+      "SET text abc EXAT 4000000000", "SET number 7", "HSET hash a 1 b 2", "RPUSH list a b c", "SADD set 1 2 3",
+      "SADD other 3 4",
       "ZADD ranks 1 a 2 b", "GEOADD places 13.4 52.5 berlin", "XADD events 1-1 a b",
     ]
     for line in writes { _ = try await leader.leader.perform(ForwardedBatch([request(line)], leader)) }
     let reads = [
-      "GET text", "GET none", "GET list", "MGET text none number", "BITCOUNT text", "EXPIRETIME text", "EXISTS text none", "TYPE events",
-      "HGETALL hash", "LRANGE list 1 -1", "LRANGE list x y", "SINTER set other", "SUNION set other", "ZUNION 2 ranks set WITHSCORES",
+      "GET text", "GET none", "GET list", "MGET text none number", "BITCOUNT text", "EXPIRETIME text",
+      "EXISTS text none", "TYPE events",
+      "HGETALL hash", "LRANGE list 1 -1", "LRANGE list x y", "SINTER set other", "SUNION set other",
+      "ZUNION 2 ranks set WITHSCORES",
       "ZINTERCARD 9 ranks", "GEOSEARCH places FROMLONLAT 13 52 BYRADIUS 99 km", "XRANGE events - +",
     ]
     for node in trio.all {
@@ -54,7 +61,9 @@ import VirtualClock
 
     let data = try #require(leader.reads.settled(.local))
     for (time, isOver) in [(data.now, false), (4_000_000_000_001, true)] {
-      #expect(Array("text".utf8).withUnsafeBytes { SnapshotViewer.hasExpired($0, in: data.published.data, at: time) } == isOver)
+      #expect(
+        Array("text".utf8).withUnsafeBytes { SnapshotViewer.hasExpired($0, in: data.published.data, at: time) }
+          == isOver)
     }
     await trio.stopAll()
   }

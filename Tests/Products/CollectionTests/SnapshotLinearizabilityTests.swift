@@ -9,8 +9,9 @@ import Testing
 @testable import Tern
 @testable import TernTesting
 
-/// Leaders append numbers to one string, and all members read it, with many calls under way at once. The history is linearizable if each
-/// result is a prefix of the final string, and is not shorter than a result that was returned before its call began.
+/// Leaders append numbers to one string, and all members read it, with many calls under way at once. The history is
+/// linearizable if each result is a prefix of the final string, and is not shorter than a result that was returned
+/// before its call began.
 private final class Journal {
   let cluster: SimulatedCluster
   let plant: SnapshotPublisher.Plant?
@@ -36,7 +37,9 @@ private final class Journal {
   func draw(_ count: Int) -> Int { .random(in: 0..<count, using: &random) }
 
   func observe(_ text: String, atLeast least: Int = 0) {
-    if text.utf8.count < least { violations.append("stale at \(cluster.world.now): \(text.utf8.count) of \(least) bytes") }
+    if text.utf8.count < least {
+      violations.append("stale at \(cluster.world.now): \(text.utf8.count) of \(least) bytes")
+    }
     if text.hasPrefix(known) {
       known = text
     } else if !known.hasPrefix(text) {
@@ -110,7 +113,9 @@ private final class Journal {
     }
   }
 
-  func occupyLeader(for milliseconds: Int64) { if let leader = cluster.leadingNode { cluster.world.occupy(leader, for: milliseconds) } }
+  func occupyLeader(for milliseconds: Int64) {
+    if let leader = cluster.leadingNode { cluster.world.occupy(leader, for: milliseconds) }
+  }
 
   func run() throws {
     for fault in (0..<10).shuffled(using: &random) where violations.isEmpty {
@@ -133,7 +138,9 @@ private final class Journal {
         // It is replaced, and asks for a lease again before it can notice that.
         occupyLeader(for: 3500)
         work(milliseconds: 300)
-        if let busy = cluster.world.nodes.first(where: { cluster.world.isAsleep($0.host) }) { try cluster.isolate(busy.name) }
+        if let busy = cluster.world.nodes.first(where: { cluster.world.isAsleep($0.host) }) {
+          try cluster.isolate(busy.name)
+        }
         work(milliseconds: 2500)
         cluster.world.heal()
       default: _ = try cluster.crash(name)
@@ -151,11 +158,15 @@ private final class Journal {
     let journal = try Journal(seed: seed)
     try journal.run()
     #expect(journal.violations == [])
-    #expect(journal.counts.onLeader > 100 && journal.counts.onFollowers > 100 && journal.counts.besideWrites > 20, "\(journal.counts)")
+    #expect(
+      journal.counts.onLeader > 100 && journal.counts.onFollowers > 100 && journal.counts.besideWrites > 20,
+      "\(journal.counts)")
     #expect(journal.counts.onHolders > 100, "\(journal.counts)")
   }
 
-  @Test(arguments: [1, 3]) func `all members read while the leader's lock is held for longer than its lease`(seed: UInt64) throws {
+  @Test(arguments: [1, 3]) func `all members read while the leader's lock is held for longer than its lease`(
+    seed: UInt64
+  ) throws {
     let journal = try Journal(seed: seed)
     journal.work(milliseconds: 700)
     journal.cluster.world.run(for: 100)

@@ -18,7 +18,9 @@ private struct Loan: Record {
     let node = try #require(trio[try await trio.leader()])
     let loans = node.collection(Loan.self)
     for id in 1...3 { try await loans.insert(Loan(id: id, due: id)) }
-    for loans in all { #expect(try await loans.where(\.isLate == false).all(.leader).count == 3 && loans.problems().isEmpty) }
+    for loans in all {
+      #expect(try await loans.where(\.isLate == false).all(.leader).count == 3 && loans.problems().isEmpty)
+    }
 
     Loan.today.store(2, ordering: .relaxed)
     let punctual = loans.where(\.isLate == false)
@@ -26,7 +28,8 @@ private struct Loan: Record {
       await failure { _ = try punctual.all() }, await failure { _ = try await punctual.page(2, .leader) },
       await failure { _ = try punctual.count() }, await failure { _ = try punctual.sum(\.id) },
       await failure { _ = try loans.count(by: \.isLate) }, await failure { _ = try loans.order(by: \.isLate).all() },
-      await failure { _ = try punctual.where(.satisfies { _ in true }).all() }, await failure { for try await _ in punctual {} },
+      await failure { _ = try punctual.where(.satisfies { _ in true }).all() },
+      await failure { for try await _ in punctual {} },
       await failure { for try await _ in punctual.observe() { break } }, await failure { try await punctual.delete() },
       await failure { try await punctual.deleteInBatches() },
       await failure { _ = try node.read { try $0.exists(Loan.where(\.isLate == false)) } },

@@ -30,7 +30,9 @@ import VirtualClock
   ]
 
   /// Begins all calls, and runs `event` a second later. Returns the names of those that do not end as expected.
-  private func surprises(on node: Node, expecting expected: TernError.Code?, after event: () throws -> Void) async throws -> [String] {
+  private func surprises(on node: Node, expecting expected: TernError.Code?, after event: () throws -> Void)
+    async throws -> [String]
+  {
     defer { node.stop() }
     let tasks = Self.calls.mapValues { call in Task { try await call(node) } }
     try await clock.sleep(for: .seconds(1))
@@ -52,7 +54,8 @@ import VirtualClock
   @Test func `at their deadline, they say that nobody has started the node`() async throws {
     var configuration = Node.Configuration()
     configuration.leaderTimeout = .seconds(2)
-    #expect(try await surprises(on: Node(configuration: configuration, clock: clock.host), expecting: .notRunning) {} == [])
+    #expect(
+      try await surprises(on: Node(configuration: configuration, clock: clock.host), expecting: .notRunning) {} == [])
   }
 
   @Test(arguments: [false, true]) func `a failed start or a stop ends their wait`(isStopped: Bool) async throws {
@@ -60,7 +63,9 @@ import VirtualClock
     configuration.unixSocket = "/dev/null/socket"
     configuration.leaderTimeout = .seconds(1_000_000)
     let node = try Node(configuration: configuration, clock: clock.host)
-    #expect(try await surprises(on: node, expecting: .notRunning) { if isStopped { node.stop() } else { try? node.start() } } == [])
+    #expect(
+      try await surprises(on: node, expecting: .notRunning) { if isStopped { node.stop() } else { try? node.start() } }
+        == [])
   }
 
   @Test func `cancellation ends their wait`() async throws {

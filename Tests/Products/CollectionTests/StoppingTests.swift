@@ -42,7 +42,9 @@ import VirtualClock
     await trio.stopAll()
   }
 
-  @Test(arguments: [false, true]) func `a follower that stops waits for the answer of a slow leader`(programWrites: Bool) async throws {
+  @Test(arguments: [false, true]) func `a follower that stops waits for the answer of a slow leader`(
+    programWrites: Bool
+  ) async throws {
     let trio = try await VirtualTrio(forwardsWrites: true)
     let number = try await trio.leader()
     let leader = try #require(trio[number])

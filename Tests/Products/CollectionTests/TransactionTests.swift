@@ -18,12 +18,16 @@ private struct Desk {
     leader = try #require(cluster.instances.first { $0.isLeader })
     follower = try #require(cluster.instances.last { !$0.isLeader })
     for instance in cluster.instances { _ = instance.collection(Ticket.self) }
-    try await follower.transaction { db in for id in 1...30 { try db.insert(Ticket(id: id, owner: id % 10 == 0 ? "bob" : "ada")) } }
+    try await follower.transaction { db in
+      for id in 1...30 { try db.insert(Ticket(id: id, owner: id % 10 == 0 ? "bob" : "ada")) }
+    }
     try cluster.setLag(.milliseconds(100), of: follower.name)
   }
 
   /// How often a follower's closure runs after a write that the follower has not seen yet.
-  func runs(after write: (borrowing Writer) throws -> Void, _ body: (borrowing Writer) throws -> Void) async throws -> Int {
+  func runs(after write: (borrowing Writer) throws -> Void, _ body: (borrowing Writer) throws -> Void) async throws
+    -> Int
+  {
     var runs = 0
     try leader.write(write)
     try await follower.transaction { db in
@@ -43,8 +47,12 @@ private struct Desk {
     #expect(try await desk.runs(after: { try $0.insert(Ticket(id: 31)) }, { _ = try $0.all(bobs) }) == 1)
     #expect(try await desk.runs(after: { try $0.insert(Ticket(id: 32, owner: "bob")) }, { _ = try $0.all(bobs) }) == 2)
     #expect(try await desk.runs(after: { try $0.delete(Ticket.self, id: 32) }, { _ = try $0.count(of: bobs) }) == 2)
-    #expect(try await desk.runs(after: { try $0.update(Ticket.self, id: 25) { $0.cost = 1 } }, { _ = try $0.first(adas) }) == 1)
-    #expect(try await desk.runs(after: { try $0.update(Ticket.self, id: 1) { $0.cost = 1 } }, { _ = try $0.first(adas) }) == 2)
+    #expect(
+      try await desk.runs(after: { try $0.update(Ticket.self, id: 25) { $0.cost = 1 } }, { _ = try $0.first(adas) })
+        == 1)
+    #expect(
+      try await desk.runs(after: { try $0.update(Ticket.self, id: 1) { $0.cost = 1 } }, { _ = try $0.first(adas) }) == 2
+    )
     let last = adas.order(by: \.opened, .descending)
     #expect(try await desk.runs(after: { try $0.delete(Ticket.self, id: 1) }, { _ = try $0.first(last) }) == 1)
     #expect(try await desk.runs(after: { try $0.insert(Ticket(id: 33)) }, { _ = try $0.first(last) }) == 2)
@@ -56,7 +64,8 @@ private struct Desk {
     #expect(desk.cluster.verify() == [])
   }
 
-  @Test func `a follower's changes reach the leader as they were made, and none of a closure that throws`() async throws {
+  @Test func `a follower's changes reach the leader as they were made, and none of a closure that throws`() async throws
+  {
     let desk = try await Desk()
     let (member, id) = try await desk.follower.transaction { db in
       try db.sadd("set", members: Array(1...100))
@@ -91,13 +100,16 @@ private struct Desk {
       delay = Task { desk.cluster.advance(by: .milliseconds(50)) }
     }
     await delay?.value
-    #expect(try desk.leader.read { [try $0.get("gone", as: Int.self), try $0.get("kept", as: Int.self)] } == [nil, 10])
+    #expect(
+      try desk.leader.read { [try $0.get("gone", as: Int.self), try $0.get("kept", as: Int.self)] } == [nil, 10])
   }
 
   @available(*, deprecated)
   @Test func `an instance fails where a node would`() async throws {
     let desk = try await Desk()
-    let take = { (store: SimulatedInstance) in try store.write(durability: .configured) { try $0.increment("stock", by: -1) } }
+    let take = { (store: SimulatedInstance) in
+      try store.write(durability: .configured) { try $0.increment("stock", by: -1) }
+    }
     #expect(await failure { _ = try take(desk.follower) }.hasPrefix("readOnly"))
     #expect(await failure { try desk.follower.set("a", value: "1") }.hasPrefix("readOnly"))
     let (_, token) = try await ConsistencyToken.ofWrites { try take(desk.leader) }
@@ -106,18 +118,23 @@ private struct Desk {
     #expect(try desk.cluster.incr("stock") == 0)
     #expect(try await desk.follower.read(.leader) { try $0.get("stock", as: Int.self) } == 0)
     try desk.cluster.isolate(desk.follower.name)
-    #expect(await failure { try await desk.follower.transaction(within: .seconds(1)) { try $0.set("a", 1) } }.hasPrefix("outcomeUnknown"))
+    #expect(
+      await failure { try await desk.follower.transaction(within: .seconds(1)) { try $0.set("a", 1) } }.hasPrefix(
+        "outcomeUnknown"))
     #expect(await failure { try await desk.follower.read(.leader, within: .seconds(1)) { _ in } }.hasPrefix("stale"))
     try desk.cluster.crash(desk.follower.name)
     #expect(await failure { _ = try desk.follower.read { $0.count } }.hasPrefix("notRunning"))
   }
 
-  @Test @MainActor func `a leader that is cut off learns from its successor that its transaction was lost`() async throws {
+  @Test @MainActor func `a leader that is cut off learns from its successor that its transaction was lost`()
+    async throws
+  {
     let desk = try await Desk()
     try desk.cluster.isolate(desk.leader.name)
     #expect(
-      await failure { _ = try await desk.leader.transaction(within: .milliseconds(50)) { try $0.increment("n") } }.hasPrefix(
-        "outcomeUnknown"))
+      await failure { _ = try await desk.leader.transaction(within: .milliseconds(50)) { try $0.increment("n") } }
+        .hasPrefix(
+          "outcomeUnknown"))
     var runs = 0
     let lost = Task {
       try await desk.leader.transaction { db in
@@ -128,7 +145,9 @@ private struct Desk {
     let value = try await desk.follower.transaction { try $0.increment("m") }
     desk.cluster.heal()
     try await lost.value
-    #expect(try value == 1 && runs > 1 && desk.leader.read { [try $0.get("n", as: Int.self), try $0.get("m", as: Int.self)] } == [nil, 2])
+    #expect(
+      try value == 1 && runs > 1
+        && desk.leader.read { [try $0.get("n", as: Int.self), try $0.get("m", as: Int.self)] } == [nil, 2])
   }
 
   @Test(.long, arguments: [60, 400]) @MainActor
@@ -155,7 +174,9 @@ private struct Desk {
     func count(on nodes: [Node]) async throws {
       try await withThrowingDiscardingTaskGroup { group in
         for node in nodes + nodes {
-          group.addTask { for _ in 0..<10 { try await node.transaction(within: .seconds(600)) { try $0.increment("n") } } }
+          group.addTask {
+            for _ in 0..<10 { try await node.transaction(within: .seconds(600)) { try $0.increment("n") } }
+          }
         }
       }
     }
@@ -172,7 +193,9 @@ private struct Desk {
         try $0.set("copy", $1)
       }
     }
-    for node in followers { #expect(try await node.read(.after(#require(token))) { try $0.get("copy", as: Int.self) } == 100) }
+    for node in followers {
+      #expect(try await node.read(.after(#require(token))) { try $0.get("copy", as: Int.self) } == 100)
+    }
     await trio.stopAll()
   }
 
@@ -183,10 +206,12 @@ private struct Desk {
     defer { node.stop() }
     let client = try TestClient(port: try #require(node.port))
     func commit(_ rest: String) throws -> String? {
-      let reply = try client.command("TERN.COMMIT __tern:commit:a 1 1 1000 0 0 x 0 0 \(rest)".split(separator: " ").map(String.init))
+      let reply = try client.command(
+        "TERN.COMMIT __tern:commit:a 1 1 1000 0 0 x 0 0 \(rest)".split(separator: " ").map(String.init))
       return reply.text ?? reply.elements?.first?.text
     }
-    for rest in ["0 0 1 4 SET a 1", "0 0 1 -1 a", "9 a 1 0 0", "0 0 0 extra", "0 0 1 2 GET a", "0 0 1 3 EVAL return 0"] {
+    for rest in ["0 0 1 4 SET a 1", "0 0 1 -1 a", "9 a 1 0 0", "0 0 0 extra", "0 0 1 2 GET a", "0 0 1 3 EVAL return 0"]
+    {
       #expect(try commit(rest)?.hasPrefix("ERR") == true, "\(rest)")
     }
     #expect(try commit("0 0 2 3 SET a 1 3 LPUSH a 1")?.hasPrefix("WRONGTYPE") == true)

@@ -26,8 +26,10 @@ import Testing
       return Clerk(
         id: id, fullName: text(), boss: pick(nil, 1, 600), note: pick(nil, text()),
         hiredAt: pick(nil, .distantPast, Date(timeIntervalSinceReferenceDate: (number * 8).rounded() / 8)),
-        pay: .init(string: pick("1.234", "-12345678901234567890.5")), share: pick(nil, number, 1e-30, 2e40), grade: pick(nil, .senior),
-        photo: pick(nil, Data(text().utf8)), tags: pick(nil, [], [text(), nil]), desk: pick(nil, Clerk.Desk(room: text())),
+        pay: .init(string: pick("1.234", "-12345678901234567890.5")), share: pick(nil, number, 1e-30, 2e40),
+        grade: pick(nil, .senior),
+        photo: pick(nil, Data(text().utf8)), tags: pick(nil, [], [text(), nil]),
+        desk: pick(nil, Clerk.Desk(room: text())),
         raw: pick(nil, Bytes(text()), Bytes([255, 0])), rawList: pick(nil, [Bytes(text())]),
         isActive: pick(true, false))
     }
@@ -56,7 +58,8 @@ import Testing
   func `the output of PostgreSQL is read as it is`(file: String) async throws {
     let office = try await Office()
     let expected = Clerk(
-      id: 7, fullName: "Ada \"A\"", note: "", hiredAt: Date(timeIntervalSince1970: 1_772_366_400.25), pay: 1.5, photo: Data([1, 255]),
+      id: 7, fullName: "Ada \"A\"", note: "", hiredAt: Date(timeIntervalSince1970: 1_772_366_400.25), pay: 1.5,
+      photo: Data([1, 255]),
       tags: ["a", "b \"c", nil, "NULL"], desk: .init(room: "1"), isActive: false)
     #expect(try office.load(file) == "ok")
     #expect(try office.clerks.all() == [expected])
@@ -65,22 +68,28 @@ import Testing
   @Test func `a cell has one meaning, or is refused with its line and field`() async throws {
     let office = try await Office()
     let cases = [
-      ("hiredAt", "01/02/2026", "", "the day or the month"), ("hiredAt", "01/02/2026 12:30 AM", "--dates mdy", "2026-01-02T00:30:00Z"),
+      ("hiredAt", "01/02/2026", "", "the day or the month"),
+      ("hiredAt", "01/02/2026 12:30 AM", "--dates mdy", "2026-01-02T00:30:00Z"),
       ("hiredAt", "1.2.2026", "--zone +01:00", "2026-01-31T23:00:00Z"), ("hiredAt", "March 5, 2026", "", "2026-03-05T"),
-      ("hiredAt", "2026-02-30", "", "not a day"), ("hiredAt", "13/2/26", "", "four digits"), ("hiredAt", "45000", "", "its epoch"),
+      ("hiredAt", "2026-02-30", "", "not a day"), ("hiredAt", "13/2/26", "", "four digits"),
+      ("hiredAt", "45000", "", "its epoch"),
       ("hiredAt", "03/01/26", "--dates mdy", "2026-03-01T"), ("hiredAt", "1.3.69", "--dates dmy", "1969-03-01T"),
       ("hiredAt", "1.3.45", "--dates dmy --years-from 1930", "1945-03-01T"), ("isActive", "FALSCH", "", ":false"),
       ("pay", "12,50 €", "", ":12.5}"), ("pay", "($1,234.50)", "", ":-1234.5}"), ("pay", "CHF -5", "", ":-5}"),
       ("pay", "5 kg", "", "not a number"), ("pay", "--5", "", "not a number"), ("pay", "€", "", "not a number"),
       ("desk", #"{"room":"1","zip_code":"2"}"#, "", #""zipCode":"2""#),
-      ("hiredAt", "86400", "--dates unix", "1970-01-02T"), ("hiredAt", "2026-10-25 02:30", "--zone Europe/Berlin", "clocks were changed"),
-      ("pay", "1.234", "", "decimals or thousands"), ("pay", "1.234", "--decimal comma", ":1234}"), ("pay", "-1.234,5", "", ":-1234.5}"),
-      ("pay", "0,125", "", ":0.125}"), ("pay", "1,5", "--decimal point", "decimal mark"), ("share", "NaN", "", "not a number"),
+      ("hiredAt", "86400", "--dates unix", "1970-01-02T"),
+      ("hiredAt", "2026-10-25 02:30", "--zone Europe/Berlin", "clocks were changed"),
+      ("pay", "1.234", "", "decimals or thousands"), ("pay", "1.234", "--decimal comma", ":1234}"),
+      ("pay", "-1.234,5", "", ":-1234.5}"),
+      ("pay", "0,125", "", ":0.125}"), ("pay", "1,5", "--decimal point", "decimal mark"),
+      ("share", "NaN", "", "not a number"),
       ("boss", "1.2E+15", "", "rounded"), ("boss", "1,5", "", "not a valid Int"), ("isActive", "maybe", "", "neither"),
       ("grade", "chief", "", "'chief'"), ("tags", "{a", "", "not a list"), ("fullName", "b", "", "two columns"),
       ("Größe", "1", "", "--ignore 'Größe'"), ("grade", "Künstler\u{202E}\u{1B}", "", #"'Künstler\xe2\x80\xae\x1b'"#),
       ("desk", "null", "", "true}"), ("tags", "null", "", "true}"), ("note", "null", "", #""note":"null""#),
-      ("remark", "x", "", "no such field"), ("remark", "x", "--rename remark=note", #""note":"x""#), ("pay", "x", "--ignore pay", "true}"),
+      ("remark", "x", "", "no such field"), ("remark", "x", "--rename remark=note", #""note":"x""#),
+      ("pay", "x", "--ignore pay", "true}"),
     ]
     for (column, cell, options, expected) in cases {
       let outcome = try office.load("id;full_name;\(column)\n\n1;a;\(cell)", options: options + " --existing replace")
@@ -92,7 +101,9 @@ import Testing
 
   @Test func `a column that an option names, and the file lacks, is reported`() async throws {
     let office = try await Office()
-    #expect(try office.load("full_name,note\na,secret", options: "--ignore notes").contains("no column 'notes', only full_name, note"))
+    #expect(
+      try office.load("full_name,note\na,secret", options: "--ignore notes").contains(
+        "no column 'notes', only full_name, note"))
     #expect(try office.clerks.count() == 0)
     let lines = #"{"full_name":"a"}"# + "\n" + #"{"full_name":"b","x":1}"#
     #expect(try office.load(lines, options: "--ignore x --rename y=note") == "ok")
@@ -132,7 +143,9 @@ import Testing
     #expect(try office.clerks.all().map(\.fullName) == ["a", "b", "d"])
   }
 
-  @Test(arguments: ["skip", "replace"], [0, 600]) func `a generated id never displaces a later row`(mode: String, gap: Int) async throws {
+  @Test(arguments: ["skip", "replace"], [0, 600]) func `a generated id never displaces a later row`(
+    mode: String, gap: Int
+  ) async throws {
     let office = try await Office()
     let file = "id,full_name\n100,a\n,b\n" + String(repeating: ",x\n", count: gap) + "101,c"
     let outcome = try office.load(file, options: "--existing " + mode)
@@ -149,7 +162,9 @@ import Testing
     #expect(try office.load(#"{"id":2,"price":3}"#, into: "fare") == "ok" && office.fares.all().last?.price == 3)
     let stored = #"{"fullName":"a","id":1,"isActive":true,"later":[1]}"#
     try office.node.set("clerk:1", stored)
-    #expect(try office.load(office.export("clerk", "-"), options: "--existing replace") == "ok" && office.node.get("clerk:1") == stored)
+    #expect(
+      try office.load(office.export("clerk", "-"), options: "--existing replace") == "ok"
+        && office.node.get("clerk:1") == stored)
   }
 
   @Test func `a follower imports and exports lines in Swift`() async throws {
@@ -162,12 +177,16 @@ import Testing
         input.finish()
       }
     }
-    let error = await #expect(throws: TernError.self) { try await clerks.importJSONLines(lines(last: #"{"pay":"x"}"#), migration: "m") }
+    let error = await #expect(throws: TernError.self) {
+      try await clerks.importJSONLines(lines(last: #"{"pay":"x"}"#), migration: "m")
+    }
     #expect(error?.code == .notConvertible && error?.message.hasPrefix("line 302: pay") == true)
     #expect(try await clerks.importJSONLines(lines(last: #"{"id":5000,"fullName":"z"}"#), migration: "m") == 301)
     var file: [UInt8] = []
     let count = try await clerks.exportJSONLines { file += $0 }
-    #expect(count == 301 && String(decoding: file, as: UTF8.self).hasSuffix(#"{"fullName":"z","id":5000,"isActive":true}"# + "\n"))
+    #expect(
+      count == 301
+        && String(decoding: file, as: UTF8.self).hasSuffix(#"{"fullName":"z","id":5000,"isActive":true}"# + "\n"))
     #expect(try await clerks.insert { Clerk(id: $0, fullName: "") }.id > 5000)
   }
 }

@@ -33,7 +33,9 @@ private enum Later {
       await failure { _ = try node.read { try $0.get(Files.Purge.self, id: 1) } },
       await failure { try await node.collection(Files.Purge.self).delete(1) },
     ] {
-      try #require(text.hasPrefix("configuration") && text.contains("Files.Purge and ") && text.contains("Users.Purge would share"))
+      try #require(
+        text.hasPrefix("configuration") && text.contains("Files.Purge and ") && text.contains("Users.Purge would share")
+      )
     }
     #expect(await failure { try await second.worker { _, _ in }.run() }.hasPrefix("configuration"))
     #expect(try await Services(node).jobs(Users.Purge.self).counts().waiting == 1)

@@ -15,7 +15,8 @@ import Testing
       let name = try await guest.register("ADA", email: "new")
       #expect(name.status == 409 && name["errors.username"] == "has already been taken")
       #expect(try await guest.register("new", email: "Ada")["errors.email"] == "has already been taken")
-      #expect(try await ada(.put, "user", #"{"user":{"username":"bob"}}"#)["errors.username"] == "has already been taken")
+      #expect(
+        try await ada(.put, "user", #"{"user":{"username":"bob"}}"#)["errors.username"] == "has already been taken")
     }
   }
 
@@ -41,8 +42,10 @@ import Testing
       try await ada(.put, "user", #"{"user":{"image":null}}"#)
       let profile = try await guest(.get, "profiles/Ada%20L")
       #expect(profile["profile.bio"] == "counts" && profile["profile.image"] == "null")
-      let edited = try await ada(.put, ada.publish("Old", tags: ["z", "a", "z"]), #"{"article":{"title":"Café / new?"}}"#)
-      #expect(edited["article.slug"] == "cafe-new-1" && edited["article.tagList"] == "a,z" && edited["article.body"] == "b")
+      let edited = try await ada(
+        .put, ada.publish("Old", tags: ["z", "a", "z"]), #"{"article":{"title":"Café / new?"}}"#)
+      #expect(
+        edited["article.slug"] == "cafe-new-1" && edited["article.tagList"] == "a,z" && edited["article.body"] == "b")
       #expect(edited["article.updatedAt"] > edited["article.createdAt"])
       #expect(try await ada.publish("Café / new?") != "articles/cafe-new-1")
     }
@@ -51,10 +54,14 @@ import Testing
   @Test func `bad input is refused`() async throws {
     try await withSite { _, _, ada, _ in
       let (path, long) = (try await ada.publish("A"), String(repeating: "x", count: 5000))
-      for field in [#""email":"a@""#, #""username":null"#, #""password":"1234567""#, #""bio":7"#, #""bio":"\#(long)""#, "{"] {
+      for field in [
+        #""email":"a@""#, #""username":null"#, #""password":"1234567""#, #""bio":7"#, #""bio":"\#(long)""#, "{",
+      ] {
         #expect(try await ada(.put, "user", #"{"user":{\#(field)}}"#).status == 422)
       }
-      for field in [#""title":" ""#, #""tagList":null"#, #""tagList":["\#(long)"]"#, #""tagList":\#((0...20).map(String.init))"#] {
+      for field in [
+        #""title":" ""#, #""tagList":null"#, #""tagList":["\#(long)"]"#, #""tagList":\#((0...20).map(String.init))"#,
+      ] {
         #expect(try await ada(.put, path, #"{"article":{\#(field)}}"#).status == 422)
       }
       for query in ["limit=-1", "offset=x"] { #expect(try await ada(.get, "articles?" + query).status == 422) }
@@ -70,8 +77,10 @@ import Testing
       }
       try await ada(.post, "profiles/bob/follow")
       let lists = [
-        "": "C,B,A of 3", "?limit=1&offset=1": "B of 3", "?limit=0": " of 3", "?offset=\(Int.max)": " of 3", "?tag=x": "B,A of 2",
-        "?author=bob": "C,A of 2", "?author=nobody": " of 0", "?favorited=ada": "B,A of 2", "?favorited=ada&author=bob&tag=x": "A of 1",
+        "": "C,B,A of 3", "?limit=1&offset=1": "B of 3", "?limit=0": " of 3", "?offset=\(Int.max)": " of 3",
+        "?tag=x": "B,A of 2",
+        "?author=bob": "C,A of 2", "?author=nobody": " of 0", "?favorited=ada": "B,A of 2",
+        "?favorited=ada&author=bob&tag=x": "A of 1",
         "/feed": "C,A of 2", "/feed?tag=x": "A of 1",
       ]
       for (query, expected) in lists {
@@ -80,7 +89,9 @@ import Testing
       }
       let all = try await ada(.get, "articles")
       #expect(
-        ["favoritesCount", "favorited", "author.following", "body"].map { all["articles." + $0] } == ["0,1,2", "0,1,1", "1,0,1", ""])
+        ["favoritesCount", "favorited", "author.following", "body"].map { all["articles." + $0] } == [
+          "0,1,2", "0,1,1", "1,0,1", "",
+        ])
       #expect(try await guest(.get, "articles")["articles.favorited"] == "0,0,0")
       #expect(try await guest(.get, "tags")["tags"] == "x,y")
       for _ in 0..<2 {
@@ -95,7 +106,8 @@ import Testing
       let path = try await ada.publish("A")
       try await bob(.post, path + "/favorite")
       try await ada(.post, path + "/comments", #"{"comment":{"body":"stays"}}"#)
-      let comment = try await "/comments/" + bob(.post, path + "/comments", #"{"comment":{"body":"goes"}}"#)["comment.id"]
+      let comment =
+        try await "/comments/" + bob(.post, path + "/comments", #"{"comment":{"body":"goes"}}"#)["comment.id"]
       #expect(try await bob(.delete, bob.publish("B") + comment)["errors.comment"] == "not found")
       for (visitor, status) in [(guest, 401), (ada, 403), (bob, 204)] {
         #expect(try await visitor(.delete, path + comment).status == status)
@@ -141,7 +153,9 @@ import Testing
         }
       }
       let path = try await bob.publish("Earlier")
-      client.write(Array("GET /api/articles/feed/live HTTP/1.1\r\nHost: test\r\nAuthorization: Token \(ada.token ?? "")\r\n\r\n".utf8))
+      client.write(
+        Array(
+          "GET /api/articles/feed/live HTTP/1.1\r\nHost: test\r\nAuthorization: Token \(ada.token ?? "")\r\n\r\n".utf8))
       try await expect(#""articlesCount":0"#)
       try await ada(.post, "profiles/bob/follow")
       try await expect("Earlier")

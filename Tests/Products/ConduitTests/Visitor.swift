@@ -14,7 +14,8 @@ private struct FakeHasher: SecretHasher {
 
 /// Runs a site on a new node, with a guest and two users.
 func withSite(_ body: (Site, _ guest: Visitor, _ ada: Visitor, _ bob: Visitor) async throws -> Void) async throws {
-  let site = Site(node: try Node(), hasher: FakeHasher(), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+  let site = Site(
+    node: try Node(), hasher: FakeHasher(), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
   try site.node.start()
   defer { site.node.stop() }
   let guest = Visitor(client: RouterClient(site.router()))
@@ -48,7 +49,9 @@ struct Visitor {
   }
 
   func register(_ name: String, email: String? = nil) async throws -> Reply {
-    try await self(.post, "users", #"{"user":{"username":"\#(name)","email":"\#(email ?? name)@example.com","password":"open sesame"}}"#)
+    try await self(
+      .post, "users",
+      #"{"user":{"username":"\#(name)","email":"\#(email ?? name)@example.com","password":"open sesame"}}"#)
   }
 
   func logIn(_ name: String, _ password: String = "open sesame") async throws -> Reply {
@@ -58,7 +61,8 @@ struct Visitor {
   /// Returns the article's path.
   @discardableResult
   func publish(_ title: String, tags: [String] = []) async throws -> String {
-    let reply = try await self(.post, "articles", #"{"article":{"title":"\#(title)","description":"d","body":"b","tagList":\#(tags)}}"#)
+    let reply = try await self(
+      .post, "articles", #"{"article":{"title":"\#(title)","description":"d","body":"b","tagList":\#(tags)}}"#)
     try #require(reply.status == 201)
     return "articles/" + reply["article.slug"]
   }

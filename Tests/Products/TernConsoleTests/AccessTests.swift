@@ -15,7 +15,9 @@ import Testing
     return configuration
   }
 
-  private func cookie(_ answer: Answer) throws -> String { String(try #require(answer.headers["set-cookie"]).prefix { $0 != ";" }) }
+  private func cookie(_ answer: Answer) throws -> String {
+    String(try #require(answer.headers["set-cookie"]).prefix { $0 != ";" })
+  }
 
   @Test func `on this machine nobody logs in to a node without a password`() async throws {
     let site = try Site()
@@ -58,7 +60,8 @@ import Testing
 
     let ada = await site.post("api/login", ["user": "ada", "password": "secret"])
     let adas = ["cookie": try self.cookie(ada), "x-tern-csrf": try #require(try ada.json["csrf"]?.string)]
-    #expect(await site.post("api/command", ["args": ["ACL", "SETUSER", "bob", "resetpass", ">new"]], adas).status == 200)
+    #expect(
+      await site.post("api/command", ["args": ["ACL", "SETUSER", "bob", "resetpass", ">new"]], adas).status == 200)
     #expect(await site.post("api/command", batch, headers).status == 401)
     #expect(await site.post("api/logout", [:], adas).status == 200)
     #expect(await site.post("api/command", batch, adas).status == 401)
@@ -74,8 +77,12 @@ import Testing
   @Test func `a login works behind a proxy that drops the port of the host`() async throws {
     let site: Site = try Site(locked)
     let login: JSON = ["user": "ada", "password": "secret"]
-    #expect(await site.post("api/login", login, ["host": "tern.example", "origin": "https://tern.example:8443"]).status == 200)
-    #expect(await site.post("api/login", login, ["host": "tern.example", "origin": "https://other.example:8443"]).status == 403)
+    #expect(
+      await site.post("api/login", login, ["host": "tern.example", "origin": "https://tern.example:8443"]).status == 200
+    )
+    #expect(
+      await site.post("api/login", login, ["host": "tern.example", "origin": "https://other.example:8443"]).status
+        == 403)
   }
 
   @Test func `a user without a password cannot log in where others have one`() async throws {
@@ -87,7 +94,9 @@ import Testing
 
   @Test func `passwords cannot be guessed`() async throws {
     let site = try Site(locked)
-    for _ in 0..<Logins.failuresMax { #expect(await site.post("api/login", ["user": "ada", "password": "x"]).status == 401) }
+    for _ in 0..<Logins.failuresMax {
+      #expect(await site.post("api/login", ["user": "ada", "password": "x"]).status == 401)
+    }
     #expect(await site.post("api/login", ["user": "ada", "password": "secret"]).status == 429)
     // Other addresses, other users and Prometheus are not locked out.
     #expect(await site.post("api/login", ["user": "ada", "password": "secret"], peer: "203.0.113.5:7").status == 200)
@@ -97,7 +106,8 @@ import Testing
 
   @Test(
     arguments: [
-      ["origin": "http://evil.example"], ["origin": "null"], ["origin": "http://localhost:8081"], ["sec-fetch-site": "cross-site"],
+      ["origin": "http://evil.example"], ["origin": "null"], ["origin": "http://localhost:8081"],
+      ["sec-fetch-site": "cross-site"],
       ["sec-fetch-site": "same-site"], ["x-tern-csrf": "wrong"], ["x-tern-csrf": ""],
     ])
   func `requests of other sites are refused`(headers: [String: String]) async throws {
@@ -122,12 +132,14 @@ import Testing
     let answer = await site.get("metrics", ["authorization": "Basic \(String(decoding: name, as: UTF8.self))"])
     #expect(answer.status == 200 && answer.text.contains("\nredis_up 1\n"))
     // Browsers add these names by themselves, also to requests of other sites.
-    #expect(await site.post("api/command", ["args": ["PING"]], ["authorization": "Basic YWRhOnNlY3JldA=="]).status == 401)
+    #expect(
+      await site.post("api/command", ["args": ["PING"]], ["authorization": "Basic YWRhOnNlY3JldA=="]).status == 401)
   }
 
   @Test func `the host's name is found in addresses`() {
     let names = [
-      "a.example:80": "a.example", "a.example": "a.example", "[::1]:80": "::1", "[::1]": "::1", "::1": "::1", "127.0.0.1:1": "127.0.0.1",
+      "a.example:80": "a.example", "a.example": "a.example", "[::1]:80": "::1", "[::1]": "::1", "::1": "::1",
+      "127.0.0.1:1": "127.0.0.1",
     ]
     for (address, name) in names { #expect(ConsoleSite.hostName(address) == name) }
   }

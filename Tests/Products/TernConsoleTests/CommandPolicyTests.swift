@@ -13,18 +13,22 @@ import Testing
 
   @Test(
     arguments: [
-      "GET a", "hgetall a", "SCAN 0", "INFO", "CONFIG GET *", "CLIENT LIST", "SLOWLOG GET 10", "MEMORY USAGE a", "OBJECT ENCODING a",
+      "GET a", "hgetall a", "SCAN 0", "INFO", "CONFIG GET *", "CLIENT LIST", "SLOWLOG GET 10", "MEMORY USAGE a",
+      "OBJECT ENCODING a",
       "ACL LOG",
-      "ACL LOG 5", "COMMAND DOCS get", "XREAD COUNT 1 STREAMS a 0", "XINFO STREAM a", "LATENCY LATEST", "EVAL_RO x 0", "TYPE a", "DBSIZE",
+      "ACL LOG 5", "COMMAND DOCS get", "XREAD COUNT 1 STREAMS a 0", "XINFO STREAM a", "LATENCY LATEST", "EVAL_RO x 0",
+      "TYPE a", "DBSIZE",
       "NOSUCH x", "CONFIG NOSUCH",
     ])
   func `a console that only reads passes on what reads`(line: String) { #expect(reading.refusal(words(line)) == nil) }
 
   @Test(
     arguments: [
-      "SET a 1", "del a", "CONFIG SET maxmemory 1", "FLUSHALL", "SHUTDOWN", "DEBUG SLEEP 1", "ACL SETUSER x", "ACL LOG RESET",
+      "SET a 1", "del a", "CONFIG SET maxmemory 1", "FLUSHALL", "SHUTDOWN", "DEBUG SLEEP 1", "ACL SETUSER x",
+      "ACL LOG RESET",
       "CLIENT KILL a",
-      "EVAL x 0", "PUBLISH a b", "REPLICAOF a 1", "SLOWLOG RESET", "LATENCY RESET", "SAVE", "FAILOVER", "GETEX a PERSIST", "GETDEL a",
+      "EVAL x 0", "PUBLISH a b", "REPLICAOF a 1", "SLOWLOG RESET", "LATENCY RESET", "SAVE", "FAILOVER",
+      "GETEX a PERSIST", "GETDEL a",
       "SCRIPT FLUSH", "FUNCTION LOAD x", "TERN MEMBERS ADD a:1", "MEMORY PURGE", "CLIENT PAUSE 100", "SORT a STORE b",
     ])
   func `it refuses what changes something, which others pass on`(line: String) {
@@ -34,7 +38,8 @@ import Testing
 
   @Test(
     arguments: [
-      "BLPOP a 0", "XREAD BLOCK 0 STREAMS a $", "WAIT 1 0", "SUBSCRIBE a", "PSUBSCRIBE a", "MONITOR", "HELLO 3", "AUTH x",
+      "BLPOP a 0", "XREAD BLOCK 0 STREAMS a $", "WAIT 1 0", "SUBSCRIBE a", "PSUBSCRIBE a", "MONITOR", "HELLO 3",
+      "AUTH x",
       "CLIENT REPLY OFF",
       "QUIT", "RESET", "PSYNC ? -1",
     ])

@@ -52,14 +52,16 @@ import Testing
 
   @Test(
     arguments: [
-      "{}", "[]", "{\"args\":[]}", "{\"args\":[null]}", "{\"args\":\"GET\"}", "{\"args\":[{\"b64\":\"?\"}]}", "{\"batch\":[]}",
+      "{}", "[]", "{\"args\":[]}", "{\"args\":[null]}", "{\"args\":\"GET\"}", "{\"args\":[{\"b64\":\"?\"}]}",
+      "{\"batch\":[]}",
       "{\"batch\":[[]]}",
       "{\"args\":[\"GET\"", "", "{\"args\":[\"GET\"],\"to\":\"sentinel\"}",
     ])
   func `a malformed request is refused with a reason`(text: String) async throws {
     let site = try Site()
     let headers = ["host": "localhost", "content-type": "application/json", "x-tern-csrf": site.site.csrfToken]
-    let answer = await site.send(WebRequest(method: "POST", path: "api/command", headers: headers, body: Array(text.utf8)))
+    let answer = await site.send(
+      WebRequest(method: "POST", path: "api/command", headers: headers, body: Array(text.utf8)))
     #expect(answer.status == 400)
     #expect(try answer.json["error"]?.string?.isEmpty == false)
   }

@@ -6,7 +6,8 @@ import Testing
 @Suite struct JSONTests {
   @Test func `a value survives writing and reading`() throws {
     let value: JSON = [
-      "text": "\u{0} \u{1F} \" \\ / \n é 🐦 \u{2028}", "whole": .integer(.min), "part": .double(-1.5), "list": [nil, true, false, [], [:]],
+      "text": "\u{0} \u{1F} \" \\ / \n é 🐦 \u{2028}", "whole": .integer(.min), "part": .double(-1.5),
+      "list": [nil, true, false, [], [:]],
     ]
     #expect(try JSON(parsing: value.bytes) == value)
     // Foundation reads the same.
@@ -21,7 +22,8 @@ import Testing
 
   @Test(
     arguments: [
-      "", " ", "{", "[1,", "[1 2]", "{\"a\"}", "{\"a\":1,}", "{a:1}", "tru", "nullx", "01x", "+1", ".5", "1e999", "\"a", "\"\\x\"",
+      "", " ", "{", "[1,", "[1 2]", "{\"a\"}", "{\"a\":1,}", "{a:1}", "tru", "nullx", "01x", "+1", ".5", "1e999", "\"a",
+      "\"\\x\"",
       "\"\\ud800\"",
       "\"\\u12g4\"", "\"\n\"", "[1]]", "\u{FEFF}1",
     ])

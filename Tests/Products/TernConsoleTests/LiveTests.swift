@@ -64,8 +64,11 @@ import Testing
     try await queue.pause()
     let counts = try await queue.counts()
     let watched = services.queueNames.all.map { name, _ in WatchedQueue(name: name.array) { _ in nil } }
-    let figures = try #require(await JobsProbe.look(watched, now: 0) { await site.site.feed.sources.ask(site.site.host, $0) }.first)
-    #expect(JobCounts(waiting: figures.waiting, delayed: figures.delayed, running: figures.running, dead: figures.dead) == counts)
+    let figures = try #require(
+      await JobsProbe.look(watched, now: 0) { await site.site.feed.sources.ask(site.site.host, $0) }.first)
+    #expect(
+      JobCounts(waiting: figures.waiting, delayed: figures.delayed, running: figures.running, dead: figures.dead)
+        == counts)
     #expect(counts == JobCounts(waiting: 3, delayed: 1, running: 0, dead: 0) && figures.isPaused)
   }
 }
@@ -88,8 +91,12 @@ import Testing
     _ = watch.look(state("a:1"), now: 0)
     _ = watch.look(state("a:1", isConnected: false), now: 100)
     #expect(watch.look(state("b:2", isConnected: false), now: 300) == [.follows("b:2")])
-    #expect(watch.look(state("b:2"), now: 400) == [.connected("b:2"), .failover(from: "a:1", to: "b:2", milliseconds: 300)])
-    #expect(watch.look(state("a:1"), now: 500) == [.follows("a:1"), .connected("a:1"), .failover(from: "b:2", to: "a:1", milliseconds: 0)])
+    #expect(
+      watch.look(state("b:2"), now: 400) == [.connected("b:2"), .failover(from: "a:1", to: "b:2", milliseconds: 300)])
+    #expect(
+      watch.look(state("a:1"), now: 500) == [
+        .follows("a:1"), .connected("a:1"), .failover(from: "b:2", to: "a:1", milliseconds: 0),
+      ])
   }
 
   @Test func `an interruption and the first primary are no failovers`() {

@@ -14,7 +14,9 @@ import VirtualClock
 
     for step in 1...2 { await trio.stop((leader + step) % 3) }
     let answer = await sites[0].post("api/command", ["args": ["SET", "k", "lost"]])
-    #expect(answer.status != 400 && ["UNCERTAIN", "NOREPLICAS", "NOLEADER"].contains { answer.text.contains($0) }, "\(answer.text)")
+    #expect(
+      answer.status != 400 && ["UNCERTAIN", "NOREPLICAS", "NOLEADER"].contains { answer.text.contains($0) },
+      "\(answer.text)")
     await trio.stopAll()
   }
 }

@@ -31,8 +31,10 @@ import Testing
     for name in [
       "redis_uptime_in_seconds", "redis_start_time_seconds", "redis_connected_clients", "redis_blocked_clients",
       "redis_memory_used_bytes",
-      "redis_memory_max_bytes", "redis_commands_processed_total", "redis_commands_duration_seconds_total", "redis_keyspace_hits_total",
-      "redis_keyspace_misses_total", "redis_net_input_bytes_total", "redis_net_output_bytes_total", "redis_expired_keys_total",
+      "redis_memory_max_bytes", "redis_commands_processed_total", "redis_commands_duration_seconds_total",
+      "redis_keyspace_hits_total",
+      "redis_keyspace_misses_total", "redis_net_input_bytes_total", "redis_net_output_bytes_total",
+      "redis_expired_keys_total",
       "redis_evicted_keys_total", "redis_db_keys_expiring", "redis_instance_info", "redis_slowlog_length",
       "redis_rejected_connections_total",
       "redis_rdb_last_bgsave_status", "redis_mem_fragmentation_ratio", "redis_latency_percentiles_usec",

@@ -25,7 +25,8 @@ import Testing
 
   @Test func `a replica shows its primary, and why it waits`() {
     let text = """
-      # Replication\r\nrole:slave\r\nmaster_host:10.0.0.1\r\nmaster_port:6379\r\nmaster_link_status:down\r\nmaster_last_io_seconds_ago:-1\r
+      # Replication\r\nrole:slave\r\nmaster_host:10.0.0.1\r\nmaster_port:6379\r\nmaster_link_status:down\r\n\
+      master_last_io_seconds_ago:-1\r
       master_sync_in_progress:0\r\nslave_repl_offset:7\r\ntern_refusal:no leader has been elected\r\n
       """
     let cluster = Cluster(node: info(text), own: "10.0.0.2:6379", greetings: [], now: 0)
@@ -36,17 +37,28 @@ import Testing
 
   @Test func `a sentinel's view is refined by the node in its process`() {
     let master = [
-      "name": "main", "ip": "10.0.0.1", "port": "6379", "runid": "r1", "flags": "master", "config-epoch": "2", "tern-durability": "quorum",
+      "name": "main", "ip": "10.0.0.1", "port": "6379", "runid": "r1", "flags": "master", "config-epoch": "2",
+      "tern-durability": "quorum",
     ]
     let replicas = [
-      ["ip": "10.0.0.2", "port": "6379", "runid": "r2", "flags": "slave", "master-link-status": "ok", "slave-repl-offset": "50"],
-      ["ip": "10.0.0.3", "port": "6379", "runid": "r3", "flags": "s_down,slave,disconnected", "slave-repl-offset": "40"],
+      [
+        "ip": "10.0.0.2", "port": "6379", "runid": "r2", "flags": "slave", "master-link-status": "ok",
+        "slave-repl-offset": "50",
+      ],
+      [
+        "ip": "10.0.0.3", "port": "6379", "runid": "r3", "flags": "s_down,slave,disconnected",
+        "slave-repl-offset": "40",
+      ],
     ]
     let own = info(
-      "# Server\r\nrun_id:r1\r\n# Replication\r\nrole:master\r\nslave0:ip=10.0.0.2,port=6379,state=online,offset=95,lag=0\r\nmaster_repl_offset:100\r\n"
+      """
+      # Server\r\nrun_id:r1\r\n# Replication\r\nrole:master\r\n\
+      slave0:ip=10.0.0.2,port=6379,state=online,offset=95,lag=0\r\nmaster_repl_offset:100\r\n
+      """
     )
     let consoles = ["r2": ServerAddress(host: "0.0.0.0", port: 8080), "r3": ServerAddress.loopback(8080)]
-    let cluster = Cluster(master: master, replicas: replicas, sentinels: [], ownSentinel: "10.0.0.1:26379", info: own, consoles: consoles)
+    let cluster = Cluster(
+      master: master, replicas: replicas, sentinels: [], ownSentinel: "10.0.0.1:26379", info: own, consoles: consoles)
     #expect(cluster.durability == "quorum" && cluster.epoch == 2)
     #expect(cluster.nodes.map(\.isSelf) == [true, false, false])
     #expect(cluster.nodes.map(\.lag) == [nil, 5, nil])
@@ -56,8 +68,11 @@ import Testing
 
   @Test func `a replica may report any offset`() {
     let ends = [Int64.min, -1, 0, Int64.max]
-    let replicas = ends.map { end in ["ip": "10.0.0.2", "flags": "slave", "master-link-status": "ok", "slave-repl-offset": "\(end)"] }
-    let cluster = Cluster(master: ["name": "main"], replicas: replicas, sentinels: [], ownSentinel: "", info: nil, consoles: [:])
+    let replicas = ends.map { end in
+      ["ip": "10.0.0.2", "flags": "slave", "master-link-status": "ok", "slave-repl-offset": "\(end)"]
+    }
+    let cluster = Cluster(
+      master: ["name": "main"], replicas: replicas, sentinels: [], ownSentinel: "", info: nil, consoles: [:])
     #expect(cluster.nodes.dropFirst().map(\.lag) == [nil, nil, .max, 0])
     var history = History()
     for seconds in [0, 10] as [Int64] {

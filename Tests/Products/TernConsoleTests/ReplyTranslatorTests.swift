@@ -4,7 +4,8 @@ import Testing
 
 @Suite struct ReplyTranslatorTests {
   private func translate(
-    _ replies: String, _ elements: [ReplyTranslator.Element] = [.reply], _ limits: ReplyTranslator.Limits = .init(), pieces: Int = .max
+    _ replies: String, _ elements: [ReplyTranslator.Element] = [.reply], _ limits: ReplyTranslator.Limits = .init(),
+    pieces: Int = .max
   ) throws -> String {
     var translator = ReplyTranslator(elements, limits: limits)
     var bytes = Array(replies.utf8)[...]
@@ -19,7 +20,8 @@ import Testing
 
   private static let replies: [(resp: String, json: String)] = [
     ("+OK\r\n", #"{"status":"OK"}"#), ("-ERR no\r\n", #"{"error":"ERR no"}"#), (":42\r\n", "42"),
-    (":9007199254740993\r\n", #"{"int":"9007199254740993"}"#), ("(12345678901234567890\r\n", #"{"int":"12345678901234567890"}"#),
+    (":9007199254740993\r\n", #"{"int":"9007199254740993"}"#),
+    ("(12345678901234567890\r\n", #"{"int":"12345678901234567890"}"#),
     (",1.5\r\n", #"{"double":"1.5"}"#), ("#t\r\n", "true"), ("_\r\n", "null"), ("$-1\r\n", "null"), ("*-1\r\n", "null"),
     ("$0\r\n\r\n", #""""#), ("$4\r\na\r\nb\r\n", #""a\u000d\nb""#), ("=7\r\ntxt:abc\r\n", #""abc""#),
     ("!5\r\nERR x\r\n", #"{"error":"ERR x"}"#),
@@ -34,7 +36,8 @@ import Testing
     }
     let all = Self.replies.map(\.resp).joined()
     #expect(
-      try translate(all, Self.replies.map { _ in .reply }, pieces: 5) == "[" + Self.replies.map(\.json).joined(separator: ",") + "]")
+      try translate(all, Self.replies.map { _ in .reply }, pieces: 5) == "["
+        + Self.replies.map(\.json).joined(separator: ",") + "]")
   }
 
   @Test func `bytes that are not text are Base64`() throws {
@@ -48,13 +51,16 @@ import Testing
     limits.stringBytesMax = 3
     #expect(try translate("$6\r\nabcdef\r\n", limits: limits) == #"[{"cut":6,"b64":"YWJj"}]"#)
     limits.textBytesMax = 4
-    #expect(try translate("*5\r\n:1\r\n:2\r\n*2\r\n:3\r\n:4\r\n:5\r\n:6\r\n", limits: limits) == #"[[1,2,{"omitted":3}]]"#)
+    #expect(
+      try translate("*5\r\n:1\r\n:2\r\n*2\r\n:3\r\n:4\r\n:5\r\n:6\r\n", limits: limits) == #"[[1,2,{"omitted":3}]]"#)
     #expect(try translate("%2\r\n:1\r\n:2\r\n:3\r\n:4\r\n", limits: limits) == #"[{"map":[{"omitted":2}]}]"#)
     // Positions in a batch stay right.
     #expect(try translate(":1\r\n:22\r\n:3\r\n", [.reply, .reply, .reply], limits) == #"[1,22,{"omitted":1}]"#)
   }
 
-  private func translate(_ replies: String, limits: ReplyTranslator.Limits) throws -> String { try translate(replies, [.reply], limits) }
+  private func translate(_ replies: String, limits: ReplyTranslator.Limits) throws -> String {
+    try translate(replies, [.reply], limits)
+  }
 
   @Test func `refused commands keep their places, and preparations have none`() throws {
     let elements: [ReplyTranslator.Element] = [.preparation, .fixed("a"), .reply, .fixed("b"), .fixed("c")]

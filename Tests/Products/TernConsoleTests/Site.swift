@@ -16,7 +16,8 @@ final class Site: Sendable {
   var site: ConsoleSite { console.site }
 
   init(
-    _ configuration: Node.Configuration = .init(), writes: Bool = true, _ change: (inout Console.Configuration) -> Void = { _ in },
+    _ configuration: Node.Configuration = .init(), writes: Bool = true,
+    _ change: (inout Console.Configuration) -> Void = { _ in },
     services: ((Node) -> Services)? = nil
   ) throws {
     node = try Node(configuration: configuration)
@@ -39,11 +40,16 @@ final class Site: Sendable {
   }
 
   func get(_ path: String, _ headers: [String: String] = [:], peer: String = "127.0.0.1:50000") async -> Answer {
-    await send(WebRequest(method: "GET", path: path, headers: ["host": "localhost:8080"].merging(headers) { $1 }, peer: peer))
+    await send(
+      WebRequest(method: "GET", path: path, headers: ["host": "localhost:8080"].merging(headers) { $1 }, peer: peer))
   }
 
-  func post(_ path: String, _ body: JSON, _ headers: [String: String] = [:], peer: String = "127.0.0.1:50000") async -> Answer {
-    let all = ["host": "localhost:8080", "content-type": "application/json", "x-tern-csrf": site.csrfToken].merging(headers) { $1 }
+  func post(_ path: String, _ body: JSON, _ headers: [String: String] = [:], peer: String = "127.0.0.1:50000") async
+    -> Answer
+  {
+    let all = ["host": "localhost:8080", "content-type": "application/json", "x-tern-csrf": site.csrfToken].merging(
+      headers
+    ) { $1 }
     return await send(WebRequest(method: "POST", path: path, headers: all, body: body.bytes, peer: peer))
   }
 

@@ -24,9 +24,13 @@ private struct OpenPort {
 
   /// Sends text, and returns what comes back until the connection is closed.
   func exchange(_ text: String) async throws -> String {
-    let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connect(host: "127.0.0.1", port: port) {
+    let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connect(
+      host: "127.0.0.1", port: port
+    ) {
       channel in
-      channel.eventLoop.makeCompletedFuture { try NIOAsyncChannel<ByteBuffer, ByteBuffer>(wrappingChannelSynchronously: channel) }
+      channel.eventLoop.makeCompletedFuture {
+        try NIOAsyncChannel<ByteBuffer, ByteBuffer>(wrappingChannelSynchronously: channel)
+      }
     }
     return try await channel.executeThenClose { inbound, outbound in
       try await outbound.write(ByteBuffer(string: text))
@@ -40,13 +44,19 @@ private struct OpenPort {
 @Suite struct WebServerTests {
   @Test func `a connection serves one request after the other`() async throws {
     let port = try await OpenPort()
-    let requests = "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\nHEAD / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+    let requests =
+      """
+      GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\nHEAD / HTTP/1.1\r\nHost: localhost\r\nConnection: \
+      close\r\n\r\n
+      """
     let answers = try await port.exchange(requests)
     #expect(answers.hasPrefix("HTTP/1.1 200 OK\r\n") && answers.contains("\r\n\r\nlive\nHTTP/1.1 200 OK\r\n"))
     #expect(answers.hasSuffix("\r\n\r\n"))
   }
 
-  @Test(arguments: ["GARBAGE\r\n\r\n", "GET / HTTP/1.1\r\nHost localhost\r\n\r\n", "POST / HTTP/1.1\r\nContent-Length: -1\r\n\r\n"])
+  @Test(arguments: [
+    "GARBAGE\r\n\r\n", "GET / HTTP/1.1\r\nHost localhost\r\n\r\n", "POST / HTTP/1.1\r\nContent-Length: -1\r\n\r\n",
+  ])
   func `malformed requests are refused, and the next one is served`(text: String) async throws {
     let port = try await OpenPort()
     #expect(try await port.exchange(text).hasPrefix("HTTP/1.1 400"))
@@ -56,7 +66,10 @@ private struct OpenPort {
   @Test func `a request that is too long is refused`() async throws {
     let port = try await OpenPort()
     let head =
-      "POST /api/command HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: \(WebRequest.bodyBytesMax + 1)\r\n\r\n"
+      """
+      POST /api/command HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: \
+      \(WebRequest.bodyBytesMax + 1)\r\n\r\n
+      """
     let answer = try await port.exchange(head + String(repeating: "x", count: WebRequest.bodyBytesMax + 1))
     #expect(answer.hasPrefix("HTTP/1.1 413"))
   }
@@ -64,7 +77,9 @@ private struct OpenPort {
   @Test func `other machines are served only if a user has a password`() async throws {
     // The refusal comes before any port is opened.
     let site = try Site()
-    await #expect(throws: WebServer.StartError.self) { try await site.site.serve(at: ServerAddress(host: "0.0.0.0", port: 0)) }
+    await #expect(throws: WebServer.StartError.self) {
+      try await site.site.serve(at: ServerAddress(host: "0.0.0.0", port: 0))
+    }
     var configuration = Console.Configuration(port: 0)
     configuration.host = "0.0.0.0"
     let console = Console(site.node, configuration: configuration)

@@ -56,7 +56,9 @@ private func started() throws -> Node {
     router.get("ready") { _, _ -> HTTPResponse.Status in try node.health.isReady ? .ok : .serviceUnavailable }
     router.get("count") { _, _ in "\(try await node.leader(within: .milliseconds(20)).incr("n"))" }
     let client: RouterClient = RouterClient(router)
-    for uri in ["/ready", "/count"] { #expect(try await client.execute(uri: uri, method: .get).status == .serviceUnavailable) }
+    for uri in ["/ready", "/count"] {
+      #expect(try await client.execute(uri: uri, method: .get).status == .serviceUnavailable)
+    }
     try node.start()
     #expect(try await client.execute(uri: "/ready", method: .get).status == .ok)
   }
@@ -97,14 +99,17 @@ private func started() throws -> Node {
       #expect(response.headers[.setCookie] == nil)
       return response.text
     }
-    let cookie = try #require(try await clients[0].execute(uri: "/", method: .post).headers[.setCookie]?.prefix { $0 != ";" })
+    let cookie = try #require(
+      try await clients[0].execute(uri: "/", method: .post).headers[.setCookie]?.prefix { $0 != ";" })
     #expect(try await [seen("tern-token=nonsense"), seen(String(cookie))] == ["0", "1"])
     _ = try await clients[0].execute(uri: "/", method: .post)
     #expect(try await seen(cookie + "000") == "2")
     let header = try #require(HTTPField.Name("Tern-Token"))
     for (count, oldCookie) in [("3", "a=b"), ("4", String(cookie))] {
       let token = try #require(try await clients[0].execute(uri: "/", method: .post).headers[header])
-      #expect(try await clients[1].execute(uri: "/", method: .get, headers: [header: token, .cookie: oldCookie]).text == count)
+      #expect(
+        try await clients[1].execute(uri: "/", method: .get, headers: [header: token, .cookie: oldCookie]).text == count
+      )
     }
   }
 
@@ -144,7 +149,9 @@ private func started() throws -> Node {
       return "bye"
     }
     let client: RouterClient = RouterClient(router)
-    func ask(_ method: HTTPRequest.Method, _ uri: String, _ cookie: String?) async throws -> (text: String, cookie: String?) {
+    func ask(_ method: HTTPRequest.Method, _ uri: String, _ cookie: String?) async throws -> (
+      text: String, cookie: String?
+    ) {
       let headers: HTTPFields = cookie.map { [.cookie: "a=b; session=\($0)"] } ?? [:]
       let response = try await client.execute(uri: uri, method: method, headers: headers)
       let new = response.headers[.setCookie].map { String($0.dropFirst("session=".count).prefix { $0 != ";" }) }
@@ -175,7 +182,8 @@ private func started() throws -> Node {
       if renewsID { context.session.renewID() }
       return "done"
     }
-    let response = try await RouterClient(router).execute(uri: "/slow", method: .post, headers: [.cookie: "session=\(id)"])
+    let response = try await RouterClient(router).execute(
+      uri: "/slow", method: .post, headers: [.cookie: "session=\(id)"])
     #expect(response.status == .ok && response.headers[.setCookie] == nil)
     #expect(try node.keys(pattern: "*") == [])
   }
@@ -196,7 +204,8 @@ private func started() throws -> Node {
     /// The stored session that the client has afterwards.
     func after(_ action: String, _ session: [String: String]) async throws -> [String: String]? {
       let id: String = try await others.begin(session)
-      let response = try await RouterClient(router).execute(uri: "/\(action)", method: .get, headers: [.cookie: "session=\(id)"])
+      let response = try await RouterClient(router).execute(
+        uri: "/\(action)", method: .get, headers: [.cookie: "session=\(id)"])
       #expect(response.status == .ok)
       guard let cookie = response.headers[.setCookie] else { return try await others.use(id) }
       #expect(try await others.use(id) == nil)
@@ -223,7 +232,8 @@ private func started() throws -> Node {
     router.add(middleware: TernErrorMiddleware())  // 503: try again; 500: a retry is useless or unsafe
     router.add(middleware: RateLimitMiddleware(logins) { request, _ in request.headers[.authorization] })
     router.add(middleware: SessionMiddleware(sessions))
-    router.add(middleware: ReadYourWritesMiddleware(node))  // local reads include the client's writes on other instances
+    // local reads include the client's writes on other instances
+    router.add(middleware: ReadYourWritesMiddleware(node))
     router.get("ready") { _, _ -> HTTPResponse.Status in try node.health.isReady ? .ok : .serviceUnavailable }
     router.post("login") { request, context in
       context.session.value = User(name: "ada")
@@ -249,7 +259,9 @@ private func started() throws -> Node {
     let refused = try await client.execute(uri: "/refused", method: .get)
     let unknown = try await client.execute(uri: "/unknown", method: .get)
     let wrong = try await client.execute(uri: "/wrong", method: .get)
-    #expect(refused.status == .serviceUnavailable && unknown.status == .internalServerError && wrong.status == .internalServerError)
+    #expect(
+      refused.status == .serviceUnavailable && unknown.status == .internalServerError
+        && wrong.status == .internalServerError)
     #expect(!unknown.text.contains("quorum") && !wrong.text.contains("secret"))
   }
 }

@@ -24,7 +24,8 @@ import Testing
     let price = try await store.jsonGet("bike:1", path: "$.price", as: Int.self)
 
     let shape = FTCREATE.Field.vector("$.shape", as: "shape", dim: 2, distanceMetric: .cosine)
-    try await store.ftCreate(indexName: "bikes", on: .json, prefix: ["bike:"], schema: [.text("$.name", as: "name"), shape])
+    try await store.ftCreate(
+      indexName: "bikes", on: .json, prefix: ["bike:"], schema: [.text("$.name", as: "name"), shape])
     let found = try await store.ftSearch(index: "bikes", query: "@name:$word", params: ["word": typed])
     let bikes = try found.hits.map { try $0.document(as: Bike.self) }
     #expect(price == 850 && bikes == [Bike(name: "Trail bike", price: 850, shape: [1, 0])])
@@ -38,7 +39,9 @@ import Testing
   }
 }
 
-func runningNode(_ modules: [NodeModule] = [.json, .search], _ configuration: Node.Configuration = Node.Configuration()) throws -> Node {
+func runningNode(
+  _ modules: [NodeModule] = [.json, .search], _ configuration: Node.Configuration = Node.Configuration()
+) throws -> Node {
   var configuration: Node.Configuration = configuration
   configuration.modules = modules
   let node: Node = try Node(configuration: configuration)
@@ -48,5 +51,7 @@ func runningNode(_ modules: [NodeModule] = [.json, .search], _ configuration: No
 
 /// The code and the message of the error that `body` throws.
 func failure(of body: () throws -> Any) -> String {
-  do { return "no error: \(try body())" } catch { return (error as? TernError).map { "\($0.code.rawValue): \($0.message)" } ?? "\(error)" }
+  do { return "no error: \(try body())" } catch {
+    return (error as? TernError).map { "\($0.code.rawValue): \($0.message)" } ?? "\(error)"
+  }
 }

@@ -89,13 +89,19 @@ private struct Report: Summarized {
       try db.insert(Note(id: 2, title: "The tern", labels: ["running", "sea"]))
     }
     let cases: [(SearchSelection<Note>, [Int])] = [
-      (notes.search("TERN"), [2, 1]), (notes.search("tern", in: [\.body]), [1]), (notes.search("the far migrating über"), [1]),
-      (notes.search("-tern | (@sea:*"), [2]), (notes.search("*"), []), (notes.search("the"), []), (notes.search("run"), []),
-      (notes.search("sea nothing"), []), (notes.search("sea nothing", matching: .anyWord), [2]), (notes.search("tern m"), []),
+      (notes.search("TERN"), [2, 1]), (notes.search("tern", in: [\.body]), [1]),
+      (notes.search("the far migrating über"), [1]),
+      (notes.search("-tern | (@sea:*"), [2]), (notes.search("*"), []), (notes.search("the"), []),
+      (notes.search("run"), []),
+      (notes.search("sea nothing"), []), (notes.search("sea nothing", matching: .anyWord), [2]),
+      (notes.search("tern m"), []),
       (notes.search("tern m", completesLastWord: true), [1]), (notes.search("sea the", completesLastWord: true), [2]),
-      (notes.search("the", completesLastWord: true), [1]), (notes.search("artic", typos: 1), [1]), (notes.search("tea", typos: 3), []),
+      (notes.search("the", completesLastWord: true), [1]), (notes.search("artic", typos: 1), [1]),
+      (notes.search("tea", typos: 3), []),
     ]
-    for (number, (selection, expected)) in cases.enumerated() { #expect(try ids(selection) == expected, "case \(number)") }
+    for (number, (selection, expected)) in cases.enumerated() {
+      #expect(try ids(selection) == expected, "case \(number)")
+    }
     let second: SearchHits<Note> = try notes.search("tern").best(5, skipping: 1)
     #expect(second.total == 2 && second.records.map(\.id) == [1] && second[0].score > 0 && second[0].distance == nil)
   }
@@ -103,21 +109,31 @@ private struct Report: Summarized {
   @Test func `conditions give the results of a scan, with and without an index, also during the build`() async throws {
     defer { node.stop() }
     let all: [Note] = (0..<1500).map {
-      Note(id: $0, title: $0 % 300 == 0 ? "rare" : "common", group: $0 % 7, rank: $0 % 3, place: [Float($0 * 37 % 1500), 0])
+      Note(
+        id: $0, title: $0 % 300 == 0 ? "rare" : "common", group: $0 % 7, rank: $0 % 3,
+        place: [Float($0 * 37 % 1500), 0])
     }
     let late: Node = try runningNode([])
     defer { late.stop() }
     try late.write { db in for note in all { try db.insert(note) } }
     let notes: RecordCollection<Note> = late.collection(Note.self)
     let conditions: [(RecordCondition<Note>, (Note) -> Bool)] = [
-      (.all, { _ in true }), (\.group == 6, { $0.group == 6 }), (\.rank == 1, { $0.rank == 1 }), (\.group == 9, { _ in false }),
-      (\.group > 2 && \.rank == 0, { $0.group > 2 && $0.rank == 0 }), (\.group == 1 || \.id < 5, { $0.group == 1 || $0.id < 5 }),
+      (.all, { _ in true }), (\.group == 6, { $0.group == 6 }), (\.rank == 1, { $0.rank == 1 }),
+      (\.group == 9, { _ in false }),
+      (\.group > 2 && \.rank == 0, { $0.group > 2 && $0.rank == 0 }),
+      (\.group == 1 || \.id < 5, { $0.group == 1 || $0.id < 5 }),
     ]
     for (condition, holds) in conditions {
-      let nearest: [Int] = all.filter(holds).sorted { $0.id * 37 % 1500 < $1.id * 37 % 1500 }.prefix(6).dropFirst().map(\.id)
-      #expect(try await notes.nearest(\.place, to: [-1, 0]).where(condition).best(5, skipping: 1, .leader).map(\.record.id) == nearest)
-      #expect(try ids(notes.search("rare").where(condition)).sorted() == all.filter { holds($0) && $0.title == "rare" }.map(\.id))
-      #expect(try notes.search("common").where(condition).best(1).total == all.count { holds($0) && $0.title == "common" })
+      let nearest: [Int] = all.filter(holds).sorted { $0.id * 37 % 1500 < $1.id * 37 % 1500 }.prefix(6).dropFirst().map(
+        \.id)
+      #expect(
+        try await notes.nearest(\.place, to: [-1, 0]).where(condition).best(5, skipping: 1, .leader).map(\.record.id)
+          == nearest)
+      #expect(
+        try ids(notes.search("rare").where(condition)).sorted()
+          == all.filter { holds($0) && $0.title == "rare" }.map(\.id))
+      #expect(
+        try notes.search("common").where(condition).best(1).total == all.count { holds($0) && $0.title == "common" })
     }
     // Under the lock, a call of the node fails.
     let usesNode: RecordCondition<Note> = .satisfies { _ in
@@ -177,7 +193,9 @@ private struct Report: Summarized {
     let points: RecordCollection<Point> = node.collection(Point.self)
     #expect(try points.nearest(\.v, to: [0, 0]).best(.max, skipping: .max).isEmpty)
     try node.write { db in
-      for id in 0..<100 { try db.insert(Point(id: id, v: id == 50 ? [] : [Float(id), 0]), expiresIn: id == 51 ? .milliseconds(1) : nil) }
+      for id in 0..<100 {
+        try db.insert(Point(id: id, v: id == 50 ? [] : [Float(id), 0]), expiresIn: id == 51 ? .milliseconds(1) : nil)
+      }
     }
     while try node.exists("point:51") { usleep(500) }
     let hits: SearchHits<Point> = try points.nearest(\.v, to: [50.25, 0], efRuntime: .max).best(2)
@@ -200,11 +218,16 @@ private struct Report: Summarized {
         failure { try node.write { try $0.upsert(Note(id: 1, title: "", place: [1, .nan])) } },
         "notEncodable: the record for 'note:1' has NaN"
       ),
-      (failure { try notes.nearest(\.place, to: []).best(1) }, "invalidQuery: a search of 'note' has 0 numbers instead of 2"),
+      (
+        failure { try notes.nearest(\.place, to: []).best(1) },
+        "invalidQuery: a search of 'note' has 0 numbers instead of 2"
+      ),
       (failure { try notes.search("a", in: [\.rank]).best(1) }, "invalidQuery"),
       (failure { try notes.search("a").best(0) }, "invalidQuery"),
       (failure { try notes.search(String(repeating: "x", count: 5000)).best(1) }, "invalidQuery"),
-      (failure { try node.collection(Bad.self).nearest(\.v, to: []).best(1) }, "configuration: Bad has the dimension 0"),
+      (
+        failure { try node.collection(Bad.self).nearest(\.v, to: []).best(1) }, "configuration: Bad has the dimension 0"
+      ),
       (failure { try node.read { try $0.best(1, of: DocumentationSnippets.Article.search("a")) } }, "noIndex"),
     ]
     for (error, start) in cases { #expect(error.hasPrefix(start)) }

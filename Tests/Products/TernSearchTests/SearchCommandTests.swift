@@ -14,7 +14,10 @@ import Testing
   private static func fill(_ db: borrowing Writer, _ count: Int) throws {
     for n in 0..<count {
       try db.hset(
-        "h:\(n)", data: [.init(field: "title", value: "bike w\(n)"), .init(field: "kind", value: n % 2), .init(field: "n", value: n)])
+        "h:\(n)",
+        data: [
+          .init(field: "title", value: "bike w\(n)"), .init(field: "kind", value: n % 2), .init(field: "n", value: n),
+        ])
       if n < 6 { try db.hset("h:\(n)", field: "v", value: Bytes(vector: [Float(n), 0])) }
     }
   }
@@ -25,27 +28,37 @@ import Testing
     try node.ftCreate(indexName: "i", prefix: ["h:"], filter: "@n != 5", stopwords: [], schema: Self.schema)
     try node.write { try Self.fill($0, 6) }
     let page: SearchResults = try node.ftSearch(
-      index: "i", query: "bikes", limit: .init(offset: 1, count: 2), return: [.init(field: "n", alias: "number")], scorer: .bm25std,
+      index: "i", query: "bikes", limit: .init(offset: 1, count: 2), return: [.init(field: "n", alias: "number")],
+      scorer: .bm25std,
       sortby: .init(field: "n", direction: .desc), timeout: .seconds(60), withscores: true)
-    #expect(page.total == 5 && page.hits.map(\.key) == ["h:3", "h:2"] && page.hits[0].fields == ["number": .bytes("3")])
-    #expect(page.hits[0].score ?? 0 > 0 && failure { try page.hits[0].document(as: Int.self) }.hasPrefix("notConvertible"))
+    #expect(
+      page.total == 5 && page.hits.map(\.key) == ["h:3", "h:2"] && page.hits[0].fields == ["number": .bytes("3")])
+    #expect(
+      page.hits[0].score ?? 0 > 0 && failure { try page.hits[0].document(as: Int.self) }.hasPrefix("notConvertible"))
     #expect(try node.ftSearch(index: "i", query: "bikes", nocontent: true, verbatim: true).total == 0)
     let near: SearchResults = try node.ftSearch(
-      index: "i", query: "@k:{$kind}=>[KNN $k @v $v AS d]", params: ["kind": "0", "k": 2, "v": [3.5, 0] as [Float]], sortby: "d")
+      index: "i", query: "@k:{$kind}=>[KNN $k @v $v AS d]", params: ["kind": "0", "k": 2, "v": [3.5, 0] as [Float]],
+      sortby: "d")
     #expect(near.hits.map { $0.fields["d"]?.double } == [0.25, 2.25])
     let groups: AggregateRows = try node.ftAggregate(
       index: "i", query: "*", load: ["n"],
       steps: [
-        .filter("@n > 0"), .apply("@n * 10", as: "t"), .groupby(["k"], reduce: [.count(as: "count"), .sum("@t", as: "sum")]),
+        .filter("@n > 0"), .apply("@n * 10", as: "t"),
+        .groupby(["k"], reduce: [.count(as: "count"), .sum("@t", as: "sum")]),
         .sortby(["sum"]),
       ])
-    #expect(groups.rows.map { [$0["k"]?.integer, $0["count"]?.integer, $0["sum"]?.integer] } == [[1, 2, 40], [0, 2, 60]])
+    #expect(
+      groups.rows.map { [$0["k"]?.integer, $0["count"]?.integer, $0["sum"]?.integer] } == [[1, 2, 40], [0, 2, 60]])
     try node.ftAlter(indexName: "i", schema: [.geo("place")])
     try node.ftAliasadd(alias: "a", index: "i")
     try node.hset("h:0", field: "v", value: "short")
     let info: SearchIndexInfo = try node.ftInfo(indexName: "a")
-    #expect(info.name == "i" && info.on == .hash && info.prefixes == ["h:"] && info.documentCount == 4 && info.progress == nil)
-    #expect(info.attributes.map(\.name) == ["title", "k", "n", "v", "place"] && info.failureCount == 1 && info.lastFailure != nil)
+    #expect(
+      info.name == "i" && info.on == .hash && info.prefixes == ["h:"] && info.documentCount == 4 && info.progress == nil
+    )
+    #expect(
+      info.attributes.map(\.name) == ["title", "k", "n", "v", "place"] && info.failureCount == 1
+        && info.lastFailure != nil)
     #expect(try node.ftTagvals(index: "i", fieldName: "k") == ["0", "1"] && node.ftList() == ["i"])
     try node.ftDropindex(indexName: "i", dd: true)
     #expect(try node.ftList() == [] && !node.exists("h:1"))
@@ -56,7 +69,8 @@ import Testing
     let found: SearchResults = try Reply.array([.integer(7), .bytes("k"), .bytes("0.5"), fields]).asSearchResults(
       hasScores: true, hasContent: true)
     #expect(found == SearchResults(total: 7, hits: [.init(key: "k", score: 0.5, fields: ["n": .bytes("1")])]))
-    let rows: AggregateRows = try Reply.array([.array([.integer(1), fields]), .integer(9)]).asAggregateRows(hasCursor: true)
+    let rows: AggregateRows = try Reply.array([.array([.integer(1), fields]), .integer(9)]).asAggregateRows(
+      hasCursor: true)
     #expect(rows == AggregateRows(rows: [["n": .bytes("1")]], cursor: 9))
   }
 
@@ -90,13 +104,15 @@ import Testing
     for (n, leader) in [replica.leader, client as any KeyspaceLeading].enumerated() {
       try await leader.jsonSet("k\(n)", value: [n])
       #expect(try await leader.jsonNumincrby("k\(n)", path: "$[0]", number: 10) == [Double(n + 10)])
-      let found: SearchResults = try await leader.ftSearch(index: "i", query: "@n:[$n +inf]", params: ["n": n + 10], timeout: .seconds(300))
+      let found: SearchResults = try await leader.ftSearch(
+        index: "i", query: "@n:[$n +inf]", params: ["n": n + 10], timeout: .seconds(300))
       #expect(try found.hits.map { try $0.document(as: [Int].self) } == [[n + 10]])
     }
   }
 
   @Test func `indexes and records are searchable after a failover`() async throws {
-    let cluster: SimulatedCluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum, modules: [.json, .search])
+    let cluster: SimulatedCluster = SimulatedCluster(
+      seed: 1, clients: 0, durability: .quorum, modules: [.json, .search])
     let notes: RecordCollection<Note> = cluster.collection(Note.self)
     try await cluster.leader().ftCreate(indexName: "i", on: .json, schema: [.text("$.title", as: "title")])
     for id in 1...2 {
@@ -105,7 +121,8 @@ import Testing
       try await cluster.leader().jsonSet("doc:\(id)", value: note)
       if id == 1 { #expect(cluster.crashPrimary() && cluster.run(for: .seconds(60), untilSettled: true)) }
     }
-    #expect(try cluster.ftSearch(index: "i", query: "tern").hits.map { try $0.document(as: Note.self).id }.sorted() == [1, 2])
+    #expect(
+      try cluster.ftSearch(index: "i", query: "tern").hits.map { try $0.document(as: Note.self).id }.sorted() == [1, 2])
     cluster.restartAll()
     cluster.advance(by: .seconds(5))
     for name in cluster.nodeNames {

@@ -47,12 +47,15 @@ import Testing
     try await withNode { node in
       let document = Self.nested("{\"a\":", "\"\(String(repeating: "x", count: 50_000))\"", "}", 126)
       let filter = Self.nested("(", "@n > 0", ")", 60)
-      _ = try node.execute(["FT.CREATE", "i", "PREFIX", "1", "h", "FILTER", filter, "SCHEMA", "n", "NUMERIC", "t", "TEXT"])
+      _ = try node.execute([
+        "FT.CREATE", "i", "PREFIX", "1", "h", "FILTER", filter, "SCHEMA", "n", "NUMERIC", "t", "TEXT",
+      ])
       _ = try node.execute(["FT.CREATE", "k", "ON", "JSON", "SCHEMA", "$..t", "AS", "t", "TEXT"])
       for words in [
         ["JSON.SET", "j", "$", document], ["JSON.MERGE", "j", "$", document], ["JSON.GET", "j", "INDENT", " ", "$..a"],
         ["JSON.GET", "j", "$[?" + Self.nested("(", "@.a =~ '\(Self.nested("(", "x", ")", 30))'", ")", 28) + "]"],
-        ["COPY", "j", "c"], ["MEMORY", "USAGE", "j"], ["DUMP", "j"], ["DEL", "j", "c"], ["HSET", "h", "n", "1", "t", "word"],
+        ["COPY", "j", "c"], ["MEMORY", "USAGE", "j"], ["DUMP", "j"], ["DEL", "j", "c"],
+        ["HSET", "h", "n", "1", "t", "word"],
         ["FT.AGGREGATE", "i", "*", "LOAD", "1", "n", "FILTER", filter],
       ] {
         _ = try node.execute(words)

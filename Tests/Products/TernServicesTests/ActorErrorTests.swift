@@ -19,7 +19,8 @@ private struct Stay: Record {
   static let indexes = [reference(\.room, to: Room.self)]
 }
 
-/// Makes each public `nonisolated(nonsending)` call fail. The calls stand in place, since a helper would return to the actor by itself.
+/// Makes each public `nonisolated(nonsending)` call fail. The calls stand in place, since a helper would return to the
+/// actor by itself.
 @MainActor private final class Caller {
   private let mark = DispatchSpecificKey<Bool>()
   private let hash = Key<[Int]>("hash")
@@ -88,12 +89,16 @@ private struct Stay: Record {
     do { _ = try await rooms.update(1) { $0.number = 2 } } catch { failed() }
     do { _ = try await rooms.where(.all).update { $0.number = 2 } } catch { failed() }
     do { _ = try await rooms.where(.all).delete() } catch { failed() }
-    do { _ = try await rooms.updateInBatches(progress: { _ in try await refuseElsewhere() }) { _ in } } catch { failed() }
+    do { _ = try await rooms.updateInBatches(progress: { _ in try await refuseElsewhere() }) { _ in } } catch {
+      failed()
+    }
     do { _ = try await rooms.deleteInBatches() } catch { failed() }
     do { _ = try await rooms.insertInBatches([taken]) } catch { failed() }
     do { _ = try await rooms.insertInBatches([1]) { Room(id: $0, number: $1) } } catch { failed() }
     do { _ = try await rooms.insertInBatches(broken) } catch { failed() }
-    do { _ = try await rooms.insertInBatches(AsyncStream { 1 }.prefix(1)) { Room(id: $0, number: $1) } } catch { failed() }
+    do { _ = try await rooms.insertInBatches(AsyncStream { 1 }.prefix(1)) { Room(id: $0, number: $1) } } catch {
+      failed()
+    }
   }
 
   func deploy(_ cluster: SimulatedCluster) async {

@@ -25,7 +25,9 @@ private func withStuckPool(_ scene: @escaping @Sendable () async throws -> Void)
 }
 
 /// A test that stops the pool runs in a process of its own.
-@Suite(.timeLimit(.minutes(3)), .disabled(if: CommandLine.arguments[0].hasSuffix(".arm64"), "qemu cannot start that process"))
+@Suite(
+  .timeLimit(.minutes(3)), .disabled(if: CommandLine.arguments[0].hasSuffix(".arm64"), "qemu cannot start that process")
+)
 struct BusyPoolTests {
   @Test func `locks of a leader and a follower are renewed without the pool, also through a handover`() async {
     await #expect(processExitsWith: .success) { try await BusyPoolTests.holdThroughHandover() }
@@ -95,7 +97,10 @@ struct BusyPoolTests {
         }
       }
     }
-    #expect(await code { try await services.withLock("kept", lease: .seconds(1)) { _ in try await clock.sleep(for: .seconds(3)) } } == nil)
+    #expect(
+      await code {
+        try await services.withLock("kept", lease: .seconds(1)) { _ in try await clock.sleep(for: .seconds(3)) }
+      } == nil)
     #expect(blocked.value == 20)
     barrier.open()
     end.cancel()

@@ -9,7 +9,9 @@ import VirtualClock
   private let clock = VirtualClock()
 
   @Test(arguments: Change.allCases, [false, true])
-  func `a request shares a running computation only if nothing has invalidated it`(change: Change, fails: Bool) async throws {
+  func `a request shares a running computation only if nothing has invalidated it`(change: Change, fails: Bool)
+    async throws
+  {
     let node = try clock.startNode()
     defer { node.stop() }
     let cache = Services(node).cache("c", of: Int.self, lifetime: .seconds(60))
@@ -62,7 +64,9 @@ import VirtualClock
     let node = try clock.startNode(Node.Configuration(text: "maxmemory 4mb\nmaxmemory-policy volatile-ttl"))
     defer { node.stop() }
     try await Services(node).cache("c", of: Int.self, lifetime: .seconds(60)).invalidate(tag: "t")
-    for number in 0..<100 { try node.set("filler:\(number)", String(repeating: "x", count: 100_000), expiresIn: .seconds(3600)) }
+    for number in 0..<100 {
+      try node.set("filler:\(number)", String(repeating: "x", count: 100_000), expiresIn: .seconds(3600))
+    }
     #expect(try node.read { $0.count < 100 && $0.exists("{tern:cache}:tag:c:t") })
   }
 }

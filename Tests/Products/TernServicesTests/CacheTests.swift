@@ -39,7 +39,9 @@ import Testing
     let node = try started(Node.Configuration(text: "maxmemory 1"))
     defer { node.stop() }
     let cache = Services(node).cache("c", of: String.self, lifetime: .seconds(60))
-    let error = await #expect(throws: TernError.self) { try await cache.value(for: "k") { String(repeating: "x", count: 10_000) } }
+    let error = await #expect(throws: TernError.self) {
+      try await cache.value(for: "k") { String(repeating: "x", count: 10_000) }
+    }
     #expect(error?.serverCode == "OOM")
     #expect(try node.read { !$0.exists(LockKeys.held(CacheKeys("c").lock("k"))) })
   }
@@ -48,7 +50,9 @@ import Testing
     let node = try started()
     defer { node.stop() }
     let cache = Services(node).cache("c", of: Int.self, lifetime: .seconds(60))
-    func read(_ key: String, _ tags: [String], _ value: Int) async throws -> Int { try await cache.value(for: key, tags: tags) { value } }
+    func read(_ key: String, _ tags: [String], _ value: Int) async throws -> Int {
+      try await cache.value(for: key, tags: tags) { value }
+    }
     _ = try await (read("a", ["x y:%", "ü"], 1), read("b", ["ü"], 1), read("c", [], 1))
     try await cache.invalidate(tag: "x y:%")
     #expect(try await (read("a", ["x y:%", "ü"], 2), read("b", ["ü"], 2), read("c", [], 2)) == (2, 1, 1))
@@ -61,7 +65,8 @@ import Testing
     let tags: Set<Bytes> = ["{tern:cache}:tag:c:t", "{tern:cache}:tag:c:u"]
     #expect(tags.isSubset(of: ReadCache(cache: "c", key: "k", tags: ["t", "u"]).keys))
     let fence = Fence(lock: CacheKeys("c").lock("k"), token: 1)
-    let command = FillCache(cache: "c", key: "k", value: "v", lifetime: 1, early: 0, tags: ["t", "u"], versions: [0, 0], fence: fence)
+    let command = FillCache(
+      cache: "c", key: "k", value: "v", lifetime: 1, early: 0, tags: ["t", "u"], versions: [0, 0], fence: fence)
     #expect(tags.isSubset(of: command.keys))
   }
 

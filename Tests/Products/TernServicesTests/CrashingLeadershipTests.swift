@@ -19,7 +19,8 @@ import VirtualClock
   func `the sooner a task dies, the sooner it is stopped`(renewals: Int, deaths: Int?) {
     var suspicion = Suspicion()
     let stop = (1...30).first { _ in
-      suspicion = Suspicion(owner: suspicion.owner("a", isParked: false)).afterDeath(renewals: renewals, lease: .seconds(15))
+      suspicion = Suspicion(owner: suspicion.owner("a", isParked: false)).afterDeath(
+        renewals: renewals, lease: .seconds(15))
       return suspicion.isStopped
     }
     #expect(stop == deaths)

@@ -60,7 +60,8 @@ extension Idle { func run(_ db: borrowing Writer) -> Bool { true } }
     for command: any CustomCommand in [Without(), Number()] { #expect(command.keys == []) }
   }
 
-  /// `Job` and `CustomCommand` add only the constraints to these protocols. So a type that they infer here is a compiler error there.
+  /// `Job` and `CustomCommand` add only the constraints to these protocols. So a type that they infer here is a
+  /// compiler error there.
   @Test func `a setting of an unusable type is seen, and fails its constraint`() {
     struct WrongJob: _JobDeclarations {
       static let queue: String? = "mail"

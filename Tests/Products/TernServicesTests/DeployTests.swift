@@ -12,7 +12,9 @@ private enum V1 {
 
   struct Visit: CustomCommand {
     static let name = "TEST.VISIT"
-    func run(_ db: borrowing Writer) throws -> Int? { try db.update(Key<Account>("account")) { $0?.visits += 1 }?.visits }
+    func run(_ db: borrowing Writer) throws -> Int? {
+      try db.update(Key<Account>("account")) { $0?.visits += 1 }?.visits
+    }
   }
 }
 
@@ -30,7 +32,9 @@ private enum V2 {
 
   struct Visit: CustomCommand {
     static let name = "TEST.VISIT"
-    func run(_ db: borrowing Writer) throws -> Int? { try db.update(Key<Account>("account")) { $0?.visits += 1 }?.visits }
+    func run(_ db: borrowing Writer) throws -> Int? {
+      try db.update(Key<Account>("account")) { $0?.visits += 1 }?.visits
+    }
   }
 }
 
@@ -80,11 +84,15 @@ struct Lines: LogHandler {
     try await new.enqueue(V2.Mail(migrating: V1.Mail(to: "new")))
     try await cluster.deploy(SimulatedProgram()) { node in
       try await old.enqueue(V1.Mail(to: node))
-      let worker = old.worker(concurrency: 1, lease: .seconds(600)) { mail, job in sent.change { $0.append("\(mail.to) \(job.attempt)") } }
+      let worker = old.worker(concurrency: 1, lease: .seconds(600)) { mail, job in
+        sent.change { $0.append("\(mail.to) \(job.attempt)") }
+      }
       try await work(worker) { $0 == JobCounts(delayed: 1) }
     }
     try await old.enqueue(V1.Mail(to: "old"), delay: .seconds(1))
-    let worker = new.worker(lease: .seconds(600)) { mail, job in sent.change { $0.append("\(mail.recipients[0]) \(job.attempt)") } }
+    let worker = new.worker(lease: .seconds(600)) { mail, job in
+      sent.change { $0.append("\(mail.recipients[0]) \(job.attempt)") }
+    }
     try await work(worker) { counts in
       cluster.advance(by: .milliseconds(200))
       return counts == JobCounts()
@@ -97,7 +105,8 @@ struct Lines: LogHandler {
     let node: Node = try clock.startNode()
     defer { node.stop() }
     let lines: Shared<[String]> = Shared([])
-    let mails: JobQueue<V1.Mail> = Services(node, logger: Logger(label: "test") { _ in Lines(lines: lines) }).jobs(V1.Mail.self)
+    let mails: JobQueue<V1.Mail> = Services(node, logger: Logger(label: "test") { _ in Lines(lines: lines) }).jobs(
+      V1.Mail.self)
     let id: Int = try node.write { db in try AddJob(queue: "Mail", job: #"{"to":7}"#).run(db) }
     let task: Task<Void, any Error> = Task { try await mails.worker { _, _ in }.run() }
     defer { task.cancel() }
@@ -105,13 +114,15 @@ struct Lines: LogHandler {
     let reason: String = "this is not a valid Mail: to: expected String, found a number"
     #expect(lines.value == ["job 1 waits for an instance that can read it, for 24 hours at most: " + reason])
     // One request fetches the job, and one returns it.
-    let syncs: Substring? = try node.command("INFO", "commandstats").string?.split(separator: "jobs.sync:calls=").last?.prefix { $0 != "," }
+    let syncs: Substring? = try node.command("INFO", "commandstats").string?.split(separator: "jobs.sync:calls=").last?
+      .prefix { $0 != "," }
     #expect((4..<60).contains(syncs.flatMap { Int($0) } ?? 0))
     #expect(try await mails.counts().dead == 0)
     clock.moveWallClock(by: .seconds(24 * 3600))
     try await clock.wait(for: "the dead letter") { try await mails.counts().dead == 1 }
     let letter = try #require(try await mails.deadLetters().first)
-    #expect(letter.job == nil && letter.attempts == 0 && letter.error == "no instance could read it for 24 hours: " + reason)
+    #expect(
+      letter.job == nil && letter.attempts == 0 && letter.error == "no instance could read it for 24 hours: " + reason)
     #expect(try await mails.revive(id))
     try await clock.wait(for: "the next delay") { try await mails.state(of: id) == .delayed }
     task.cancel()
@@ -122,7 +133,9 @@ struct Lines: LogHandler {
     let node: Node = try Node()
     try node.start()
     defer { node.stop() }
-    let (old, new) = (Services(node).sessions("web", of: V1.Mail.self), Services(node).sessions("web", of: V2.Mail.self))
+    let (old, new) = (
+      Services(node).sessions("web", of: V1.Mail.self), Services(node).sessions("web", of: V2.Mail.self)
+    )
     let id: String = try await new.begin(V2.Mail(migrating: V1.Mail(to: "ada")))
     #expect(try await old.use(id) == nil)
     let error: TernError? = await #expect(throws: TernError.self) { try await old.set(id, V1.Mail(to: "eve")) }

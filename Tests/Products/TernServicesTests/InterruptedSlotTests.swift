@@ -4,10 +4,13 @@ import TernServices
 import Testing
 import VirtualClock
 
-/// One instance runs two recurring tasks, one with each guarantee. It is interrupted in their first slots, and another instance continues.
+/// One instance runs two recurring tasks, one with each guarantee. It is interrupted in their first slots, and another
+/// instance continues.
 @Suite struct InterruptedSlotTests {
   private final class Tasks: Sendable {
-    private static let guarantees: [String: JobRetries] = ["least": JobRetries(attempts: 3, first: .milliseconds(1)), "most": .atMostOnce]
+    private static let guarantees: [String: JobRetries] = [
+      "least": JobRetries(attempts: 3, first: .milliseconds(1)), "most": .atMostOnce,
+    ]
     private let starts: Shared<[String: [Date]]> = Shared([:])
     private let clock: VirtualClock
     private let firstRun: @Sendable () async throws -> Void
@@ -21,7 +24,9 @@ import VirtualClock
       Task {
         await withTaskGroup { group in
           for (name, retries) in Self.guarantees {
-            let task: RecurringTask = services.recurring(name, .every(.milliseconds(200)), retries: retries, lease: .seconds(1)) {
+            let task: RecurringTask = services.recurring(
+              name, .every(.milliseconds(200)), retries: retries, lease: .seconds(1)
+            ) {
               slot, _ in
               if self.noteStart(name, slot) == 1 { try await self.firstRun() }
             }
@@ -39,7 +44,9 @@ import VirtualClock
     }
 
     func waitForSlots(_ count: Int) async throws {
-      try await clock.wait(for: "slot \(count)") { Self.guarantees.keys.allSatisfy { Set(starts.value[$0] ?? []).count >= count } }
+      try await clock.wait(for: "slot \(count)") {
+        Self.guarantees.keys.allSatisfy { Set(starts.value[$0] ?? []).count >= count }
+      }
     }
 
     func expectGuarantees(continuingOn services: Services) async throws {

@@ -30,7 +30,8 @@ import VirtualClock
     try await parcels.enqueue(Parcel())
     let tasks = [
       Task { try await renders.worker { _, _ in }.run() }, Task { try await parcels.worker { _, _ in }.run() },
-      Task { try await often.run() }, Task { try await services.recurring("rare", .every(.seconds(1 << 32))) { _, _ in }.run() },
+      Task { try await often.run() },
+      Task { try await services.recurring("rare", .every(.seconds(1 << 32))) { _, _ in }.run() },
     ]
     try await trio.clock.sleep(for: .seconds(1))
     var changes = try leader.changes().makeAsyncIterator()
@@ -185,7 +186,9 @@ import VirtualClock
       guard let request = machine.request(at: .zero, mayHaveJobs: true) else { break }
       counts.append(try request.words().count)
       let text = #"{"isForgotten":false,"jobs":[],"workers":[]\#(rest)}"#
-      _ = machine.answered(try JSONValueCoder().decode(SyncJobs.Answer.self, from: Array(text.utf8)), to: request, sentAt: .zero, at: .zero)
+      _ = machine.answered(
+        try JSONValueCoder().decode(SyncJobs.Answer.self, from: Array(text.utf8)), to: request, sentAt: .zero, at: .zero
+      )
     }
     #expect(counts == [13, 13, 14])
   }

@@ -42,7 +42,9 @@ private struct Refusal: Error {}
     #expect(try await mails.counts() == JobCounts(waiting: 5, delayed: 1))
     #expect(try await mails.state(of: delayed) == .delayed)
     let log = Shared<[String]>([])
-    try await work(mails.worker(concurrency: 1) { mail, _ in log.change { $0.append(mail.to) } }) { log.value.count == 6 }
+    try await work(mails.worker(concurrency: 1) { mail, _ in log.change { $0.append(mail.to) } }) {
+      log.value.count == 6
+    }
     #expect(log.value == ["high", "a", "b", "c", "low", "delayed"])
     #expect(try await mails.state(of: delayed) == nil)
     // Only the counter stays.
@@ -207,7 +209,9 @@ private struct Refusal: Error {}
   @Test func `a worker that was given up and joins again does not look silent`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    var (ada, bob) = (SyncJobs(queue: "q", worker: "ada", lease: 1000), SyncJobs(queue: "q", worker: "bob", lease: 1000))
+    var (ada, bob) = (
+      SyncJobs(queue: "q", worker: "ada", lease: 1000), SyncJobs(queue: "q", worker: "bob", lease: 1000)
+    )
     (ada.joins, bob.joins, bob.asksForWorkers) = (true, true, true)
     func ask(_ request: SyncJobs) throws -> [OtherWorker] { try node.write { db in try request.run(db).workers } }
     _ = try ask(ada)
@@ -226,7 +230,9 @@ private struct Refusal: Error {}
     let node = try clock.startNode()
     defer { node.stop() }
     try node.write { db in
-      for number in 0..<100_000 { _ = try AddJob(queue: "q", job: Bytes(number), delay: number % 2 == 0 ? 1 << 40 : nil).run(db) }
+      for number in 0..<100_000 {
+        _ = try AddJob(queue: "q", job: Bytes(number), delay: number % 2 == 0 ? 1 << 40 : nil).run(db)
+      }
     }
     // The size of the changes in one exchange does not depend on the size of the queue: the log shows that.
     var request = SyncJobs(queue: "q", worker: "w", lease: 1000)

@@ -60,7 +60,9 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
     try await services.withLock("a", waiting: .zero) { _ in }
   }
 
-  @Test func `the task is cancelled when the lock is lost, and its later writes under the fence are refused`() async throws {
+  @Test func `the task is cancelled when the lock is lost, and its later writes under the fence are refused`()
+    async throws
+  {
     let node = try clock.startNode()
     defer { node.stop() }
     let services = Services(node)
@@ -79,7 +81,9 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
   @Test func `a body that ends before a renewal has noticed the loss does not succeed`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    #expect(await code { try await Services(node).withLock("a") { _ in _ = try node.delete(LockKeys.held("a")) } } == .lockLost)
+    #expect(
+      await code { try await Services(node).withLock("a") { _ in _ = try node.delete(LockKeys.held("a")) } }
+        == .lockLost)
   }
 
   @Test func `waiting for a lock or for leadership sends no write`() async throws {
@@ -96,7 +100,8 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
       try await candidate.value
     }
     let counts = try await trio[leader]?.leader.run(.command("INFO", "commandstats")).string ?? ""
-    #expect(counts.split(whereSeparator: \.isNewline).contains { $0.hasPrefix("cmdstat_lock.take:calls=1,") }, "\(counts)")
+    #expect(
+      counts.split(whereSeparator: \.isNewline).contains { $0.hasPrefix("cmdstat_lock.take:calls=1,") }, "\(counts)")
     await trio.stopAll()
   }
 
@@ -116,7 +121,9 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
     let node: Node = try clock.startNode()
     defer { node.stop() }
     try await Services(node).withLock("a", lease: .seconds(5)) { fence in
-      async let refusal: TernError.Code? = code { try await Services(node).withLock("a", waiting: .seconds(40)) { _ in } }
+      async let refusal: TernError.Code? = code {
+        try await Services(node).withLock("a", waiting: .seconds(40)) { _ in }
+      }
       try await clock.sleep(for: .seconds(3))
       clock.moveWallClock(by: jump)
       #expect(await refusal == .locked)

@@ -5,7 +5,8 @@ import TestSupport
 import Testing
 import VirtualClock
 
-/// The services continue with the keys that earlier versions left: Tests/Compatibility/DataFiles/services.swift wrote them.
+/// The services continue with the keys that earlier versions left: Tests/Compatibility/DataFiles/services.swift wrote
+/// them.
 @Suite struct OlderKeysTests {
   private struct Mail: Job {
     var to: String
@@ -33,7 +34,8 @@ import VirtualClock
     return (node, services)
   }
 
-  @Test(arguments: versions) func `waiting, running, delayed and dead jobs are all there`(version: String) async throws {
+  @Test(arguments: versions) func `waiting, running, delayed and dead jobs are all there`(version: String) async throws
+  {
     let (node, services) = try start(version)
     defer { node.stop() }
     let mails: JobQueue<Mail> = services.jobs(Mail.self)
@@ -95,7 +97,9 @@ import VirtualClock
     #expect(done.value == ["waiting"])
   }
 
-  @Test(arguments: versions) func `a lock is respected for its lease, and the next token is greater`(version: String) async throws {
+  @Test(arguments: versions) func `a lock is respected for its lease, and the next token is greater`(version: String)
+    async throws
+  {
     let (node, services) = try start(version)
     defer { node.stop() }
     #expect(await code { try await services.withLock("report", waiting: .seconds(15)) { _ in } } == .locked)
@@ -103,7 +107,9 @@ import VirtualClock
     #expect(try await services.withLock("report") { $0.token } > old)
   }
 
-  @Test(arguments: versions) func `a session goes on, and a cached value lasts until its tag is invalidated`(version: String) async throws {
+  @Test(arguments: versions) func `a session goes on, and a cached value lasts until its tag is invalidated`(
+    version: String
+  ) async throws {
     let (node, services) = try start(version)
     defer { node.stop() }
     let id: String = try #require(try node.get("session", as: String.self))

@@ -24,7 +24,8 @@ import VirtualClock
 
   private let clock = VirtualClock()
 
-  @Test func `a worker keeps to its concurrency, lets no partition starve, and leaves no key of its own`() async throws {
+  @Test func `a worker keeps to its concurrency, lets no partition starve, and leaves no key of its own`() async throws
+  {
     let node = try clock.startNode()
     defer { node.stop() }
     let queue = Services(node).jobs(Delivery.self)
@@ -67,6 +68,8 @@ import VirtualClock
     try await run.value
     #expect(try await queue.revive(id))
     #expect(try await queue.counts() == JobCounts(waiting: 1))
-    await #expect { try await services.jobs(Limited.self).enqueue(Limited()) } throws: { ($0 as? TernError)?.code == .configuration }
+    await #expect { try await services.jobs(Limited.self).enqueue(Limited()) } throws: {
+      ($0 as? TernError)?.code == .configuration
+    }
   }
 }

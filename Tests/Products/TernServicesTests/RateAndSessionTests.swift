@@ -35,11 +35,13 @@ import Testing
     let limiter = Services(node).rateLimiter("api:\u{0}", rule)
     for left in [2, 1, 0] {
       let decision = try await limiter.take("ada")
-      #expect(decision.isAllowed && decision.remaining == left && !decision.headers.contains { $0.name == "Retry-After" })
+      #expect(
+        decision.isAllowed && decision.remaining == left && !decision.headers.contains { $0.name == "Retry-After" })
     }
     let refused = try await limiter.take("ada")
     #expect(!refused.isAllowed && refused.remaining == 0 && refused.retryIn > .zero && refused.retryIn <= .seconds(67))
-    #expect(refused.headers.map(\.name) == ["RateLimit-Limit", "RateLimit-Remaining", "RateLimit-Reset", "Retry-After"])
+    #expect(
+      refused.headers.map(\.name) == ["RateLimit-Limit", "RateLimit-Remaining", "RateLimit-Reset", "Retry-After"])
     #expect(try await limiter.take("bob", cost: 3).isAllowed)
     #expect(try await !limiter.take("eve", cost: 4).isAllowed)
     #expect(try await limiter.take("eve", cost: 0).remaining == 3)

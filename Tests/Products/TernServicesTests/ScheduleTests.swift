@@ -26,21 +26,25 @@ import VirtualClock
     ("30 3 * * mon-fri", ["2026-12-23T03:30:00", "2026-12-24T03:30:00", "2026-12-25T03:30:00", "2026-12-28T03:30:00"]),
     ("15 10-12/2 1,15 jan,jul *", ["2027-01-01T10:15:00", "2027-01-01T12:15:00", "2027-01-15T10:15:00"]),
     ("0 0 13 * fri", ["2026-12-25T00:00:00", "2027-01-01T00:00:00", "2027-01-08T00:00:00", "2027-01-13T00:00:00"]),
-    ("0 12 29 2 *", ["2028-02-29T12:00:00", "2032-02-29T12:00:00"]), ("0 0 * * 7", ["2026-12-27T00:00:00", "2027-01-03T00:00:00"]),
+    ("0 12 29 2 *", ["2028-02-29T12:00:00", "2032-02-29T12:00:00"]),
+    ("0 0 * * 7", ["2026-12-27T00:00:00", "2027-01-03T00:00:00"]),
     ("*/25 59 23 * * *", ["2026-12-22T23:59:00", "2026-12-22T23:59:25", "2026-12-22T23:59:50", "2026-12-23T23:59:00"]),
     ("@hourly", ["2026-12-22T23:00:00", "2026-12-23T00:00:00"]), ("@yearly", ["2027-01-01T00:00:00"]),
     ("0 0 * * mon-sun", (23...29).map { "2026-12-\($0)T00:00:00" }),
     ("0 0 * * sat-sun", ["2026-12-26T00:00:00", "2026-12-27T00:00:00", "2027-01-02T00:00:00"]),
     ("0 0 * * sun-sun", ["2026-12-27T00:00:00", "2027-01-03T00:00:00"]),
-    ("*/60 * * * *", ["2026-12-22T23:00:00", "2026-12-23T00:00:00"]), ("0 */24 * * *", ["2026-12-23T00:00:00", "2026-12-24T00:00:00"]),
+    ("*/60 * * * *", ["2026-12-22T23:00:00", "2026-12-23T00:00:00"]),
+    ("0 */24 * * *", ["2026-12-23T00:00:00", "2026-12-24T00:00:00"]),
   ])
   func `an expression means what crontab says`(expression: String, expected: [String]) throws {
     #expect(try slots(expression, "GMT", after: "2026-12-22T22:00:00", expected.count) == expected)
   }
 
   @Test(arguments: [
-    "", "* * * *", "60 * * * *", "* 24 * * *", "* * 0 * *", "* * * 13 *", "* * * * 8", "5-1 * * * *", "*/0 * * * *", "a * * * *",
-    "1,,2 * * * *", "0 0 30 feb *", "@never", "-1 * * * *", "1- * * * *", "* * * * * * *", "+1 * * * *", "99999999999999999999 * * * *",
+    "", "* * * *", "60 * * * *", "* 24 * * *", "* * 0 * *", "* * * 13 *", "* * * * 8", "5-1 * * * *", "*/0 * * * *",
+    "a * * * *",
+    "1,,2 * * * *", "0 0 30 feb *", "@never", "-1 * * * *", "1- * * * *", "* * * * * * *", "+1 * * * *",
+    "99999999999999999999 * * * *",
     "*/61 * * * *", "0 */25 * * *", "0 0 * * */8", "0 0 * * fri-mon", "0 0 * dec-jan *", "0 23-0 * * *",
   ])
   func `an expression that is wrong is refused`(expression: String) {
@@ -70,10 +74,13 @@ import VirtualClock
   @Test func `where clocks are set back, a time that comes twice counts once, but every hour is every hour`() throws {
     // 03:00 becomes 02:00, which is 01:00 GMT.
     #expect(
-      try slots("30 2 * * *", "Europe/Berlin", after: "2026-10-24T12:00:00", 2) == ["2026-10-25T00:30:00", "2026-10-26T01:30:00"])
+      try slots("30 2 * * *", "Europe/Berlin", after: "2026-10-24T12:00:00", 2) == [
+        "2026-10-25T00:30:00", "2026-10-26T01:30:00",
+      ])
     #expect(
       try slots("*/30 * * * *", "Europe/Berlin", after: "2026-10-24T23:45:00", 6) == [
-        "2026-10-25T00:00:00", "2026-10-25T00:30:00", "2026-10-25T01:00:00", "2026-10-25T01:30:00", "2026-10-25T02:00:00",
+        "2026-10-25T00:00:00", "2026-10-25T00:30:00", "2026-10-25T01:00:00", "2026-10-25T01:30:00",
+        "2026-10-25T02:00:00",
         "2026-10-25T02:30:00",
       ])
     // Half an hour, in April.
@@ -93,7 +100,8 @@ import VirtualClock
   @Test(arguments: [Int.min, Int.max])
   func `a slot that a client has stored may be any number`(slot: Int) throws {
     for schedule in [Schedule.every(.seconds(1)), try .cron("0 0 1 1 *")] { #expect(schedule.next(after: slot) == nil) }
-    #expect(Schedule.every(.seconds(1)).next(after: Date(timeIntervalSince1970: slot < 0 ? -.infinity : .infinity)) == nil)
+    #expect(
+      Schedule.every(.seconds(1)).next(after: Date(timeIntervalSince1970: slot < 0 ? -.infinity : .infinity)) == nil)
     let cluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum)
     let answer = try cluster.write { db in
       try db.set("{tern:jobs}:slot:schedule:tick", slot)
@@ -121,7 +129,9 @@ import VirtualClock
     defer { node.stop() }
     let slots = Shared<[Date]>([])
     let tasks = (0..<3).map { _ in
-      Services(node).recurring("tick", .every(.milliseconds(100)), missed: .runAll) { slot, _ in slots.change { $0.append(slot) } }
+      Services(node).recurring("tick", .every(.milliseconds(100)), missed: .runAll) { slot, _ in
+        slots.change { $0.append(slot) }
+      }
     }
     let running = tasks.map { task in Task { try await task.run() } }
     try await clock.wait(for: "the task") { slots.value.count >= 5 }

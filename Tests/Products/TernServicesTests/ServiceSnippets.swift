@@ -5,7 +5,8 @@ import Tern
 import TernServices
 import Testing
 
-// Compiles and runs the Swift code of the page Services. Each of its blocks is here, line by line, with only the imports that it shows.
+// Compiles and runs the Swift code of the page Services. Each of its blocks is here, line by line, with only the
+// imports that it shows.
 
 private struct Mail: Job {
   var to: String

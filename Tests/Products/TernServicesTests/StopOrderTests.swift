@@ -11,7 +11,9 @@ import VirtualClock
   private let clock = VirtualClock()
 
   /// Three workers that are each busy with an endless job.
-  private func busyGroup(on node: Node) async throws -> (group: ServiceGroup, task: Task<Void, any Error>, queue: JobQueue<Chore>) {
+  private func busyGroup(on node: Node) async throws -> (
+    group: ServiceGroup, task: Task<Void, any Error>, queue: JobQueue<Chore>
+  ) {
     let (queue, begun) = (Services(node).jobs(Chore.self), Shared(0))
     for _ in 0..<3 { try await queue.enqueue(Chore()) }
     let worker = queue.worker(concurrency: 1) { _, _ in
@@ -30,7 +32,9 @@ import VirtualClock
     defer { node.stop() }
     let (group, task, queue) = try await busyGroup(on: node)
     await group.triggerGracefulShutdown()
-    try await clock.wait(for: "the jobs' return", within: .seconds(19)) { try await queue.counts() == JobCounts(waiting: 3) }
+    try await clock.wait(for: "the jobs' return", within: .seconds(19)) {
+      try await queue.counts() == JobCounts(waiting: 3)
+    }
     try await task.value
   }
 
@@ -39,7 +43,9 @@ import VirtualClock
     defer { node.stop() }
     let (group, task, queue) = try await busyGroup(on: node)
     node.prepareToStop()
-    try await clock.wait(for: "the jobs' return", within: .seconds(19)) { try await queue.counts() == JobCounts(waiting: 3) }
+    try await clock.wait(for: "the jobs' return", within: .seconds(19)) {
+      try await queue.counts() == JobCounts(waiting: 3)
+    }
     try await clock.sleep(for: .seconds(2))
     await group.triggerGracefulShutdown()
     try await task.value

@@ -39,7 +39,8 @@ extension Services {
       events.change { $0.append(0) }
     }
     let tasks = [
-      Task { try await mails.worker { try await run($1) }.run() }, Task { try await reports.worker { try await run($1) }.run() },
+      Task { try await mails.worker { try await run($1) }.run() },
+      Task { try await reports.worker { try await run($1) }.run() },
     ]
     try await trio.clock.sleep(for: .seconds(7))
     #expect(events.value == [1, 0])

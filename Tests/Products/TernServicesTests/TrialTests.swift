@@ -16,7 +16,8 @@ import Testing
   }
 
   @Test(
-    .enabled(if: ProcessInfo.processInfo.environment["TERN_SEEDS"] != nil, "run by Tests/long.sh seeds"), arguments: ServiceTrial.allCases)
+    .enabled(if: ProcessInfo.processInfo.environment["TERN_SEEDS"] != nil, "run by Tests/long.sh seeds"),
+    arguments: ServiceTrial.allCases)
   func `a trial finds the mistakes that are planted for it`(trial: ServiceTrial) throws {
     var seeds: Set<UInt64> = []
     for plant in trial.plants { seeds.insert(try #require(trial.find(plant, within: 12), "\(plant)").seed) }

@@ -278,7 +278,9 @@ extension Customer: Reversible {
     for name in cluster.nodeNames where name != cluster.leader { try cluster.deploy(next, to: name) }
     let (leader, many): (SimulatedLeader, V2.Restock) = (cluster.leader(), V2.Restock(item: "pen", count: 10))
     #expect(#expect(throws: TernError.self) { try leader.run(many) }?.code == .unknownCommand)
-    #expect(#expect(throws: TernError.self) { try leader.run(many, once: "a", rememberedFor: .seconds(600)) }?.code == .unknownCommand)
+    #expect(
+      #expect(throws: TernError.self) { try leader.run(many, once: "a", rememberedFor: .seconds(600)) }?.code
+        == .unknownCommand)
     #expect(#expect(throws: TernError.self) { try leader.run(Take(item: "pen", count: 0)) }?.code == .unknownCommand)
     // The old leader runs it, and a new one recognizes the repetition.
     cluster.crashBeforeNextAcknowledgement()

@@ -33,7 +33,10 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
 }
 
 @Suite struct SimulatedClosureTests {
-  @Test func `a closure is one transaction of the leader, which all nodes get, and of which nothing stays if it throws`() throws {
+  @Test
+  func `a closure is one transaction of the leader, which all nodes get, and of which nothing stays if it throws`()
+    throws
+  {
     let cluster = try settled(41)
     let visits = Namespace("visits")
     let key = visits.key("ada", holding: Visit.self)
@@ -64,7 +67,9 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
   @Test func `closures have their database, and virtual time`() throws {
     let cluster = try settled(42)
     try cluster.write(database: 3) { db in try db.set("n", 1, expiresIn: .seconds(60)) }
-    let (here, there) = (try cluster.read { db in db.exists("n") }, try cluster.read(database: 3) { db in db.exists("n") })
+    let (here, there) = (
+      try cluster.read { db in db.exists("n") }, try cluster.read(database: 3) { db in db.exists("n") }
+    )
     #expect(!here && there)
     cluster.advance(by: .seconds(59))
     #expect(try cluster.read(database: 3) { db in db.exists("n") })
@@ -280,7 +285,8 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     #expect(cluster.sentinelNames == ["sentinel-0", "sentinel-1", "sentinel-2"])
     let attempts: [() throws -> Void] = [
       { _ = try cluster.crash("node-9") }, { _ = try cluster.restart("node-9") }, { try cluster.isolate("node-9") },
-      { _ = try cluster.putToSleep("node-9") }, { _ = try cluster.wake("node-9") }, { try cluster.read(on: "sentinel-0") { _ in } },
+      { _ = try cluster.putToSleep("node-9") }, { _ = try cluster.wake("node-9") },
+      { try cluster.read(on: "sentinel-0") { _ in } },
     ]
     for attempt in attempts {
       #expect {

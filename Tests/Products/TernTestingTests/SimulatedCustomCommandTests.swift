@@ -102,7 +102,11 @@ private func settled(_ seed: UInt64) throws -> SimulatedCluster {
       let first = try #require(cluster.leader)
       cluster.crashBeforeNextAcknowledgement()
       #expect {
-        if isCommand { try cluster.incr("n") } else { try cluster.write(durability: .configured) { db in try db.increment("n") } }
+        if isCommand {
+          try cluster.incr("n")
+        } else {
+          try cluster.write(durability: .configured) { db in try db.increment("n") }
+        }
       } throws: { error in
         (error as? TernError)?.isOutcomeUnknown == true
       }

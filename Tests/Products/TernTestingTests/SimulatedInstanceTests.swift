@@ -27,7 +27,8 @@ import Testing
     #expect(try follower.read(.leader) { try $0.get("n", as: Int.self) } == 1)
     #expect(try follower.read(.atMost(behind: .seconds(10))) { try $0.get("n", as: Int.self) } == 1)
     let counts = try [
-      field("tern_forwarded_commands", on: follower), field("tern_follower_reads", on: follower), field("connected_clients", on: leader),
+      field("tern_forwarded_commands", on: follower), field("tern_follower_reads", on: follower),
+      field("connected_clients", on: leader),
     ]
     #expect(counts == ["1", "1", clients])
   }
@@ -35,7 +36,9 @@ import Testing
   @Test func `a leader runs nothing in a database that it lacks`() throws {
     let cluster = SimulatedCluster(seed: 2, instances: 3)
     let follower = try roles(cluster).follower
-    #expect { try follower.leader(database: 16).run(.incr("n")) } throws: { ($0 as? TernError)?.code == .noSuchDatabase }
+    #expect { try follower.leader(database: 16).run(.incr("n")) } throws: {
+      ($0 as? TernError)?.code == .noSuchDatabase
+    }
     #expect(try follower.leader(database: 3, durability: .disk).run(.incr("n")) == 1)
     #expect(try follower.leader().run(.incr("n")) == 1)
   }
@@ -107,7 +110,8 @@ import Testing
     #expect(try cluster.get("n") == "1")
   }
 
-  /// Counts on all instances under random faults. A linearizable read lies between the acknowledged increments and those that may have run.
+  /// Counts on all instances under random faults. A linearizable read lies between the acknowledged increments and
+  /// those that may have run.
   private func violations(seed: UInt64, plants: QuorumPlants = []) -> [String] {
     let cluster = SimulatedCluster(seed: seed, instances: 3)
     for node in cluster.world.nodes {
@@ -124,8 +128,11 @@ import Testing
       let writes = Bool.random(using: &random)
       do {
         if writes { most += 1 }
-        let seen = try writes ? instance.leader().run(.incr("n")) : instance.read(.leader) { try $0.get("n", as: Int.self) ?? 0 }
-        if !(least + (writes ? 1 : 0)...most ~= seen) { found.append("\(instance.name) saw \(seen), not \(least) to \(most)") }
+        let seen =
+          try writes ? instance.leader().run(.incr("n")) : instance.read(.leader) { try $0.get("n", as: Int.self) ?? 0 }
+        if !(least + (writes ? 1 : 0)...most ~= seen) {
+          found.append("\(instance.name) saw \(seen), not \(least) to \(most)")
+        }
         least = min(seen, most)
         if !writes { reads += 1 }
       } catch {

@@ -8,7 +8,8 @@ import Testing
   private func settled(seed: UInt64, nodes: Int = 3) -> SimulatedCluster {
     // A follower learns of commits in another way if its copy counts only on disk.
     let storage: SimulatedCluster.Storage = seed.isMultiple(of: 2) ? .everySecond : .always
-    let cluster: SimulatedCluster = SimulatedCluster(seed: seed, nodes: nodes, clients: 0, durability: .quorum, storage: storage)
+    let cluster: SimulatedCluster = SimulatedCluster(
+      seed: seed, nodes: nodes, clients: 0, durability: .quorum, storage: storage)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
     return cluster
   }
@@ -19,7 +20,8 @@ import Testing
   }
 
   /// Ends all processes, and returns what their subscriptions have got. Nil stands for a gap.
-  private func received(_ subscriptions: [String: MessageSubscription<Int>], in cluster: SimulatedCluster) async throws -> [String: [Int?]]
+  private func received(_ subscriptions: [String: MessageSubscription<Int>], in cluster: SimulatedCluster) async throws
+    -> [String: [Int?]]
   {
     var all: [String: [Int?]] = [:]
     for (name, subscription) in subscriptions {
@@ -62,21 +64,27 @@ import Testing
     }
   }
 
-  @Test(arguments: [true, false]) func `a follower delivers a message when the quorum has it, without waiting for a beat`(
+  @Test(arguments: [true, false])
+  func `a follower delivers a message when the quorum has it, without waiting for a beat`(
     hasQuorum: Bool
   ) async throws {
     let cluster: SimulatedCluster = settled(seed: 3, nodes: 5)
     let subscriptions = try subscriptions(in: cluster)
-    if !hasQuorum { for name in cluster.nodeNames.filter({ $0 != cluster.leader }).prefix(3) { try cluster.isolate(name) } }
+    if !hasQuorum {
+      for name in cluster.nodeNames.filter({ $0 != cluster.leader }).prefix(3) { try cluster.isolate(name) }
+    }
     for number in 0..<3 {
       try cluster.write { db in try db.publish(number, to: numbers) }
       cluster.advance(by: .milliseconds(hasQuorum ? 60 : 0))
     }
     if !hasQuorum { cluster.advance(by: .milliseconds(500)) }
-    for (name, values) in try await received(subscriptions, in: cluster) { #expect(values == (hasQuorum ? [0, 1, 2] : []), "\(name)") }
+    for (name, values) in try await received(subscriptions, in: cluster) {
+      #expect(values == (hasQuorum ? [0, 1, 2] : []), "\(name)")
+    }
   }
 
-  @Test(arguments: 1...2 as ClosedRange<UInt64>) func `under random faults a subscription has the committed messages, or a gap for them`(
+  @Test(arguments: 1...2 as ClosedRange<UInt64>)
+  func `under random faults a subscription has the committed messages, or a gap for them`(
     seed: UInt64
   ) async throws {
     let cluster: SimulatedCluster = settled(seed: seed)

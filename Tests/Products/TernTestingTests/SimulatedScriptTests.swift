@@ -21,7 +21,8 @@ import Testing
     #expect(cluster.crashPrimary())
     let answers = try cluster.call(function: "throw", keys: ["thrown"], as: [String].self)
     #expect(answers.count == 3)
-    let order = try cluster.eval("local t = {} for k in pairs({a = 1, b = 2, c = 3}) do t[#t + 1] = k end return t", as: [String].self)
+    let order = try cluster.eval(
+      "local t = {} for k in pairs({a = 1, b = 2, c = 3}) do t[#t + 1] = k end return t", as: [String].self)
     return (answers + order, cluster.transcript)
   }
 

@@ -29,7 +29,9 @@ private final class MemoryStore: BackupStore {
 }
 
 @Suite struct BackupTests {
-  private func started(_ directory: TemporaryDirectory? = nil, _ edit: (inout Node.Configuration) -> Void) throws -> Node {
+  private func started(_ directory: TemporaryDirectory? = nil, _ edit: (inout Node.Configuration) -> Void) throws
+    -> Node
+  {
     var configuration: Node.Configuration = Node.Configuration(directory: directory?.path)
     edit(&configuration)
     let node: Node = try Node(configuration: configuration)
@@ -50,7 +52,9 @@ private final class MemoryStore: BackupStore {
   }
 
   @Test func `a backup continues over restarts, and gives the state before a FLUSHALL`() async throws {
-    let (directory, backups): (TemporaryDirectory, TemporaryDirectory) = (try TemporaryDirectory(), try TemporaryDirectory())
+    let (directory, backups): (TemporaryDirectory, TemporaryDirectory) = (
+      try TemporaryDirectory(), try TemporaryDirectory()
+    )
     let location: BackupLocation = .folder(backups.file("new"))
     var moments: [Date] = []
     for round in 0..<3 {
@@ -82,7 +86,9 @@ private final class MemoryStore: BackupStore {
   }
 
   @Test(arguments: [Node.Configuration.Persistence.snapshots, .appendOnly(.always)])
-  func `a restored node keeps the data, continues the backup, and is never overwritten`(_ persistence: Node.Configuration.Persistence)
+  func `a restored node keeps the data, continues the backup, and is never overwritten`(
+    _ persistence: Node.Configuration.Persistence
+  )
     async throws
   {
     let store: MemoryStore = MemoryStore()
@@ -100,7 +106,9 @@ private final class MemoryStore: BackupStore {
     try second.set("key", "second")
     second.stop()
     #expect(try restored("key", from: .store(store)) == "second")
-    let third: Node = try started(directory) { ($0.persistence, $0.restore) = (persistence, .init(from: .folder("/nonexistent"))) }
+    let third: Node = try started(directory) {
+      ($0.persistence, $0.restore) = (persistence, .init(from: .folder("/nonexistent")))
+    }
     #expect(try third.get("key", as: String.self) == "second")
     third.stop()
   }
@@ -135,7 +143,8 @@ private final class MemoryStore: BackupStore {
     #expect(try await store.list() == before)
   }
 
-  @Test func `a staging copy with the same configuration never writes, also after production has stopped`() async throws {
+  @Test func `a staging copy with the same configuration never writes, also after production has stopped`() async throws
+  {
     let store: MemoryStore = MemoryStore()
     let production: Node = try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: true) }
     try production.set("key", "one")
@@ -149,20 +158,26 @@ private final class MemoryStore: BackupStore {
     let timeline: String = try #require(try await BackupLocation.store(store).periods().last).timeline
     #expect(try info(staging).contains("tern-backup-replaces \(timeline)"))
     staging.stop()
-    let successor: Node = try started { ($0.backup, $0.text) = (.init(to: .store(store)), "tern-backup-replaces \(timeline)") }
+    let successor: Node = try started {
+      ($0.backup, $0.text) = (.init(to: .store(store)), "tern-backup-replaces \(timeline)")
+    }
     try await waitUntil("the takeover") { try info(successor).contains("tern_backup_status:ok") }
     successor.stop()
     #expect(try restored("key", from: .store(store)) == nil)
   }
 
   @Test(arguments: [Node.Configuration.Persistence.snapshots, .appendOnly(.always)], [false, true])
-  func `a directory from an older copy is restored, or raises an alarm`(_ persistence: Node.Configuration.Persistence, restores: Bool)
+  func `a directory from an older copy is restored, or raises an alarm`(
+    _ persistence: Node.Configuration.Persistence, restores: Bool
+  )
     async throws
   {
     let (store, home): (MemoryStore, TemporaryDirectory) = (MemoryStore(), try TemporaryDirectory())
     func start(in name: String) throws -> Node {
       try started {
-        ($0.directory, $0.persistence, $0.backup) = (home.file(name), persistence, .init(to: .store(store), restoresWhenEmpty: restores))
+        ($0.directory, $0.persistence, $0.backup) = (
+          home.file(name), persistence, .init(to: .store(store), restoresWhenEmpty: restores)
+        )
       }
     }
     for value in ["old", "new"] {
@@ -173,7 +188,9 @@ private final class MemoryStore: BackupStore {
     }
     for _ in 0..<2 {
       let node: Node = try start(in: "copy")
-      try await waitUntil("a status") { try info(node).contains(restores ? "tern_backup_status:ok" : "tern_backup_status:err") }
+      try await waitUntil("a status") {
+        try info(node).contains(restores ? "tern_backup_status:ok" : "tern_backup_status:err")
+      }
       #expect(try node.get("key", as: String.self) == (restores ? "new" : "old"))
       node.stop()
     }
@@ -201,7 +218,9 @@ private final class MemoryStore: BackupStore {
     let moment: Date = Date()
     try await Task.sleep(for: .milliseconds(3))
     _ = try node.command("FLUSHALL")
-    try await waitUntil("the mistake") { try await BackupLocation.store(store).periods().last?.moments.upperBound ?? moment > moment }
+    try await waitUntil("the mistake") {
+      try await BackupLocation.store(store).periods().last?.moments.upperBound ?? moment > moment
+    }
     let past: Node = try started(directory) {
       ($0.backup, $0.restore) = (.init(to: .store(store)), .readOnly(from: .store(store), at: moment))
     }
@@ -223,12 +242,15 @@ private final class MemoryStore: BackupStore {
     #expect(try await BackupLocation.store(store).periods().count == 1)
     let again: Node = try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: true) }
     try await awaitBackup(again)
-    #expect(try again.get("key", as: String.self) == "after" && again.command("STRLEN", "large").as(Int.self) == 70 << 20)
+    #expect(
+      try again.get("key", as: String.self) == "after" && again.command("STRLEN", "large").as(Int.self) == 70 << 20)
     again.stop()
   }
 
   @Test func `a backup wins over a dump in its folder, and a remote is not taken for a folder`() async throws {
-    let (directory, place): (TemporaryDirectory, TemporaryDirectory) = (try TemporaryDirectory(), try TemporaryDirectory())
+    let (directory, place): (TemporaryDirectory, TemporaryDirectory) = (
+      try TemporaryDirectory(), try TemporaryDirectory()
+    )
     let stray: Node = try started(directory) { $0.persistence = .snapshots }
     try stray.set("key", "stray")
     stray.stop()
@@ -237,7 +259,9 @@ private final class MemoryStore: BackupStore {
     try node.set("key", "value")
     node.stop()
     #expect(try restored("key", from: .folder(place.path)) == "value")
-    let error: TernError? = #expect(throws: TernError.self) { try started { $0.backup = .init(to: .folder("s3://bucket")) } }
+    let error: TernError? = #expect(throws: TernError.self) {
+      try started { $0.backup = .init(to: .folder("s3://bucket")) }
+    }
     #expect(error?.description.contains("does not look like a folder") == true)
   }
 
@@ -250,7 +274,9 @@ private final class MemoryStore: BackupStore {
       $0 = $0.mapValues { Array($0.dropLast()) }
       return Array($0.keys)
     }
-    try await waitUntil("another snapshot") { try await store.list().keys.contains { $0.hasSuffix(".snapshot") && !damaged.contains($0) } }
+    try await waitUntil("another snapshot") {
+      try await store.list().keys.contains { $0.hasSuffix(".snapshot") && !damaged.contains($0) }
+    }
     node.stop()
     #expect(try restored("key", from: .store(store)) == "value")
   }
@@ -283,7 +309,8 @@ private final class MemoryStore: BackupStore {
   @Test func `a place without a backup is an error, and so is a recovery without a quorum`() async throws {
     let empty: TemporaryDirectory = try TemporaryDirectory()
     #expect(
-      #expect(throws: TernError.self) { try restored("key", from: .folder(empty.path)) }?.description.contains("no complete snapshot")
+      #expect(throws: TernError.self) { try restored("key", from: .folder(empty.path)) }?.description.contains(
+        "no complete snapshot")
         == true)
     let node: Node = try started { _ in }
     #expect(#expect(throws: TernError.self) { try node.recoveryReport() }?.code == .refused)

@@ -13,7 +13,9 @@ import VirtualClock
     for round in 1...4 {
       #expect(try await replica.leader(within: .seconds(60)).increment("n") == round)
       let next = try #require(members[(first + round) % 3].port)
-      try await trio.clock.wait(for: "the handover") { (try? await members[0].leader.handOver(to: "127.0.0.1:\(next)")) != nil }
+      try await trio.clock.wait(for: "the handover") {
+        (try? await members[0].leader.handOver(to: "127.0.0.1:\(next)")) != nil
+      }
     }
     #expect(try await replica.transaction { try $0.increment("n") } == 5)
     replica.stop()

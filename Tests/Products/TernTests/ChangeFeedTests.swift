@@ -114,8 +114,11 @@ import Testing
     }
     #expect(failure == .tooOld)
     await #expect { try await take(1000, changes) } throws: { ($0 as? TernError)?.code == .tooOld }
-    #expect(code { _ = try node.changes(from: ChangePosition("\(String(repeating: "a", count: 40)):0:0:0")) } == .tooOld)
-    #expect(code { _ = try node.changes(from: ChangePosition("\(String(repeating: "a", count: 40)):\(Int64.max):0:0")) } == .tooOld)
+    #expect(
+      code { _ = try node.changes(from: ChangePosition("\(String(repeating: "a", count: 40)):0:0:0")) } == .tooOld)
+    #expect(
+      code { _ = try node.changes(from: ChangePosition("\(String(repeating: "a", count: 40)):\(Int64.max):0:0")) }
+        == .tooOld)
     #expect(ChangePosition("a:b:c") == nil && ChangePosition("a:-1:0:0") == nil)
   }
 
@@ -199,7 +202,8 @@ import Testing
     await #expect { try await take(1, replica.changes(from: foreign)) } throws: { ($0 as? TernError)?.code == .tooOld }
   }
 
-  @Test func `a follower that was behind at a failover continues from the position of its former leader`() async throws {
+  @Test func `a follower that was behind at a failover continues from the position of its former leader`() async throws
+  {
     let primary = try makeNode { $0.text = "repl-diskless-sync-delay 0" }
     defer { primary.stop() }
     try primary.set("before", 1)
@@ -311,7 +315,9 @@ import Testing
     try node.set("b", 2)
     try node.write(database: 5) { try $0.set("b", "old") }
     let (_, changes) = try node.snapshotWithChanges(values: true)
-    for words in [["MOVE", "a", "5"], ["COPY", "b", "c", "DB", "5"], ["COPY", "b", "b", "DB", "5", "REPLACE"], ["COPY", "b", "d"]] {
+    for words in [
+      ["MOVE", "a", "5"], ["COPY", "b", "c", "DB", "5"], ["COPY", "b", "b", "DB", "5", "REPLACE"], ["COPY", "b", "d"],
+    ] {
       try client.send(RESPCommand.encode(words.map { Array($0.utf8) }))
       #expect(try client.receiveOrEnd() == .integer(1), "\(words)")
     }
@@ -324,7 +330,10 @@ import Testing
         "0 MOVE a", "5 MOVE a", "5 COPY c", "5 COPY b", "0 COPY d", "0 SWAPDB -", "0 INCRBY a", "5 INCRBY b",
       ])
     #expect(all.map(\.oldValue) == [.string("1"), nil, nil, .string("old"), nil, nil, .string("1"), .string("2")])
-    #expect(all.map(\.newValue) == [nil, .string("1"), .string("2"), .string("2"), .string("2"), nil, .string("2"), .string("3")])
+    #expect(
+      all.map(\.newValue) == [
+        nil, .string("1"), .string("2"), .string("2"), .string("2"), nil, .string("2"), .string("3"),
+      ])
     for i in 0..<6 {
       let rest = try await take(7 - i, node.changes(from: all[i].position))
       #expect(rest.map(\.database) == all[(i + 1)...].map(\.database))

@@ -19,17 +19,21 @@ import VirtualClock
     var all: [Node] { nodes.withLock { $0.sorted { $0.key < $1.key }.map(\.value) } }
 
     @discardableResult
-    func start(_ number: Int, size: Int = 3, password: String? = "secret", secondPassword: String? = nil, portOffset: Int = 0) async throws
+    func start(
+      _ number: Int, size: Int = 3, password: String? = "secret", secondPassword: String? = nil, portOffset: Int = 0
+    ) async throws
       -> Node
     {
       var cluster: Node.Configuration.Cluster = .discovering(
         by: .custom { [weak self] in self?.all.compactMap { $0.port.map { "127.0.0.1:\($0)" } } ?? [] }, size: size)
       cluster.sentinelPort = firstPort + 6 + number + portOffset
       var configuration: Node.Configuration = .init(
-        port: firstPort + number + portOffset, directory: folder.path + "/\(number)", password: password, cluster: cluster)
+        port: firstPort + number + portOffset, directory: folder.path + "/\(number)", password: password,
+        cluster: cluster)
       configuration.secondPassword = secondPassword
       if password == nil { configuration.text = "protected-mode no" }
-      let node: Node = try await Self.onThread { [clock, configuration] in Result { try clock.startNode(configuration) } }.get()
+      let node: Node = try await Self.onThread { [clock, configuration] in Result { try clock.startNode(configuration) }
+      }.get()
       nodes.withLock { $0[number] = node }
       return node
     }
@@ -57,7 +61,8 @@ import VirtualClock
       try await clock.wait(for: "\(voters) voters") {
         try all.allSatisfy { node in
           let seats: [Node.Member] = try node.members.filter(\.isVoter)
-          return try node.health.isReady && node.health.tolerance == voters / 2 && seats.count == voters && seats.allSatisfy(\.isUp)
+          return try node.health.isReady && node.health.tolerance == voters / 2 && seats.count == voters
+            && seats.allSatisfy(\.isUp)
         }
       }
     }
@@ -145,13 +150,17 @@ import VirtualClock
     let fleet: Fleet = try Fleet()
     for number in 0...2 { try await fleet.start(number) }
     try await fleet.settle()
-    func conflicts() throws -> Double { try fleet.all.reduce(0) { try $0 + ($1.figures["tern.transactions.conflicts"] ?? 0) } }
+    func conflicts() throws -> Double {
+      try fleet.all.reduce(0) { try $0 + ($1.figures["tern.transactions.conflicts"] ?? 0) }
+    }
     for node in fleet.all { _ = try await node.leader.incr("n") }
     #expect(try conflicts() == 0 && fleet.all[0].figures["tern.cluster.failure_tolerance"] == 1)
     for _ in 0..<200 where try conflicts() == 0 {
       try await withThrowingDiscardingTaskGroup { group in
         for node in fleet.all {
-          group.addTask { try await node.transaction { db in _ = try db.set("n", (db.get("n", as: Int.self) ?? 0) + 1) } }
+          group.addTask {
+            try await node.transaction { db in _ = try db.set("n", (db.get("n", as: Int.self) ?? 0) + 1) }
+          }
         }
       }
     }
@@ -184,7 +193,9 @@ import VirtualClock
   }
 
   /// The node returns at another address if `isMoved`, as a pod does.
-  @Test(arguments: [false, true]) func `empty instances that start beside a single node wait until it joins them`(isMoved: Bool)
+  @Test(arguments: [false, true]) func `empty instances that start beside a single node wait until it joins them`(
+    isMoved: Bool
+  )
     async throws
   {
     let fleet: Fleet = try Fleet()
@@ -192,7 +203,9 @@ import VirtualClock
       try await node.leader.set("a", 1)
       for number in 1...2 {
         let empty: Node = try await fleet.start(number)
-        try await fleet.clock.wait(for: "the reason") { try empty.health.lines.contains { $0.contains("start it with tern-join") } }
+        try await fleet.clock.wait(for: "the reason") {
+          try empty.health.lines.contains { $0.contains("start it with tern-join") }
+        }
         #expect(try !empty.health.isReady)
       }
     }
@@ -220,7 +233,8 @@ import VirtualClock
     _ = try sentinel.command("AUTH", "secret")
     try await fleet.clock.wait(for: "the sentinel") {
       let leader: Int? = try fleet.all[0].members.first(where: \.isLeader)?.endpoint?.port
-      return try sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster").elements?.last?.text == leader.map { "\($0)" }
+      return try sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster").elements?.last?.text
+        == leader.map { "\($0)" }
         && sentinel.command("SENTINEL", "REPLICAS", "mymaster").elements?.count == 2
         && sentinel.command("SENTINEL", "SENTINELS", "mymaster").elements?.count == 2
     }
@@ -254,7 +268,8 @@ import VirtualClock
 
   @Test func `the environment has the same settings`() throws {
     let variables: [String: String] = [
-      "TERN_CLUSTER_JOIN": "desk.internal", "TERN_CLUSTER_SIZE": "5", "TERN_CLUSTER_ZONE": "a", "TERN_CLUSTER_FORWARD": "yes",
+      "TERN_CLUSTER_JOIN": "desk.internal", "TERN_CLUSTER_SIZE": "5", "TERN_CLUSTER_ZONE": "a",
+      "TERN_CLUSTER_FORWARD": "yes",
       "TERN_CLUSTER_REPLACE_AFTER_MILLISECONDS": "3000", "TERN_CLUSTER_VOTES": "no",
     ]
     var cluster: Node.Configuration.Cluster = .discovering("desk.internal", size: 5)
@@ -264,7 +279,9 @@ import VirtualClock
   }
 
   @Test func `a member of a fixed list cannot do without its vote`() {
-    let variables = ["TERN_PORT": "7001", "TERN_CLUSTER_MEMBERS": "127.0.0.1:7001,127.0.0.1:7002", "TERN_CLUSTER_VOTES": "no"]
+    let variables = [
+      "TERN_PORT": "7001", "TERN_CLUSTER_MEMBERS": "127.0.0.1:7001,127.0.0.1:7002", "TERN_CLUSTER_VOTES": "no",
+    ]
     let error = #expect(throws: TernError.self) { try Node(configuration: .init(environment: variables)) }
     #expect(error?.message.contains("without a vote") == true)
   }

@@ -2,7 +2,8 @@ import Foundation
 import Tern
 import Testing
 
-// The Swift code of the pages in Sources/Tern/Tern.docc, compiled. Each block also stands here, line by line. Some of it is run.
+// The Swift code of the pages in Sources/Tern/Tern.docc, compiled. Each block also stands here, line by line. Some of
+// it is run.
 
 struct NotEnough: Error {}
 
@@ -102,7 +103,8 @@ enum DocumentationSnippets {
 
   static func member() throws -> Node {
     let node = try Node(
-      configuration: .init(port: 6379, directory: "data", password: "secret", cluster: .discovering("desk.internal", size: 3)))
+      configuration: .init(
+        port: 6379, directory: "data", password: "secret", cluster: .discovering("desk.internal", size: 3)))
     return node
   }
 
@@ -111,7 +113,8 @@ enum DocumentationSnippets {
     configuration.users = [
       Node.User("shop", password: secret, .keys("shop:*"), .channels("shop:*"), .allow(.all), .refuse(.dangerous))
     ]
-    configuration.tls = .init(certificate: "/etc/tern/server.crt", key: "/etc/tern/server.key", authority: "/etc/tern/ca.crt")
+    configuration.tls = .init(
+      certificate: "/etc/tern/server.crt", key: "/etc/tern/server.key", authority: "/etc/tern/ca.crt")
     return configuration
   }
 
@@ -199,7 +202,9 @@ enum DocumentationSnippets {
     return price
   }
 
-  static func reserve(_ node: Node, _ item: Int, _ id: Int, price: (Int, _ inStock: Int) async throws -> Double) async throws -> Double {
+  static func reserve(_ node: Node, _ item: Int, _ id: Int, price: (Int, _ inStock: Int) async throws -> Double)
+    async throws -> Double
+  {
     let order = try await node.optimistic(watching: ["stock:\(item)"]) { snapshot in
       try await price(item, snapshot.get("stock:\(item)", as: Int.self) ?? 0)
     } write: { db, price in
@@ -220,7 +225,8 @@ enum DocumentationSnippets {
   }
 
   static func follow(
-    _ store: TernKeyspace, load: (Snapshot) throws -> Void, apply: (Change) throws -> Void, save: (String) throws -> Void
+    _ store: TernKeyspace, load: (Snapshot) throws -> Void, apply: (Change) throws -> Void,
+    save: (String) throws -> Void
   ) async throws {
     let (snapshot, changes) = try await store.snapshotWithChanges(matching: "user:*")
     try load(snapshot)
@@ -286,7 +292,9 @@ enum DocumentationSnippets {
   }
 
   static func configure() throws -> Node.Configuration {
-    var configuration = try Node.Configuration(environment: ["TERN_PORT": "6380", "TERN_DIRECTORY": "data", "TERN_PERSISTENCE": "everysec"])
+    var configuration = try Node.Configuration(environment: [
+      "TERN_PORT": "6380", "TERN_DIRECTORY": "data", "TERN_PERSISTENCE": "everysec",
+    ])
     configuration.text = "maxmemory 256mb"
     return configuration
   }
@@ -294,7 +302,8 @@ enum DocumentationSnippets {
   // MARK: scripts
 
   static func evaluate(_ node: Node) throws -> Int {
-    let stock = try node.eval("return redis.call('DECRBY', KEYS[1], ARGV[1])", keys: ["stock:7"], args: [2], as: Int.self)
+    let stock = try node.eval(
+      "return redis.call('DECRBY', KEYS[1], ARGV[1])", keys: ["stock:7"], args: [2], as: Int.self)
     return stock
   }
 

@@ -18,26 +18,32 @@ import Testing
 
   /// The Swift of a page, or of a source file's documentation comments.
   private func blocks(_ text: String) -> [[String]] {
-    text.components(separatedBy: "```swift\n").dropFirst().compactMap { $0.components(separatedBy: "```").first }.map(lines)
+    text.components(separatedBy: "```swift\n").dropFirst().compactMap { $0.components(separatedBy: "```").first }.map(
+      lines)
   }
 
-  /// The pages of other products. Their tests contain the lines, but not always one after the other, and their types are private.
+  /// The pages of other products. Their tests contain the lines, but not always one after the other, and their types
+  /// are private.
   private static let otherPages = ["Services.md", "Console.md"]
 
   private func servicesLines() throws -> Set<String> {
     let files =
-      Self.files("Tests/Products/TernServicesTests", "Snippets.swift") + Self.files("Tests/Products/TernHummingbirdTests", ".swift")
+      Self.files("Tests/Products/TernServicesTests", "Snippets.swift")
+      + Self.files("Tests/Products/TernHummingbirdTests", ".swift")
       + Self.files("Tests/Products/TernConsoleTests", "Snippets.swift")
     let all = try files.flatMap { try lines(String(contentsOf: $0, encoding: .utf8)) }
     return Set(all.map { $0.hasPrefix("private ") ? String($0.dropFirst(8)) : $0 })
   }
 
   @Test func `the Swift of every article and documentation comment is compiled as it stands there`() throws {
-    let sources = Self.files("Tests", "DocumentationSnippets.swift") + Self.files("Tests/Products/TernTests/Recipes", ".swift")
+    let sources =
+      Self.files("Tests", "DocumentationSnippets.swift") + Self.files("Tests/Products/TernTests/Recipes", ".swift")
     let compiled = try sources.map { try lines(String(contentsOf: $0, encoding: .utf8)) }
     let services = try servicesLines()
     var count = 0
-    let code: [URL] = ["Tern", "TernTesting", "TernJSON", "TernSearch"].flatMap { Self.files("Sources/\($0)", ".swift") }
+    let code: [URL] = ["Tern", "TernTesting", "TernJSON", "TernSearch"].flatMap {
+      Self.files("Sources/\($0)", ".swift")
+    }
     // TutorialTests compare the tutorial with its sample.
     for file in Self.files("Sources/Tern", ".md") + code where file.lastPathComponent != "Tutorial.md" {
       for wanted in blocks(try String(contentsOf: file, encoding: .utf8)) {
@@ -54,7 +60,9 @@ import Testing
   @Test func `every article is listed on the first page, and there is nothing else there`() throws {
     let folder = Repository.root.appending(path: "Sources/Tern/Tern.docc")
     let page = try String(contentsOf: folder.appending(path: "Tern.md"), encoding: .utf8)
-    let articles = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter { $0.hasSuffix(".md") && $0 != "Tern.md" }
+    let articles = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter {
+      $0.hasSuffix(".md") && $0 != "Tern.md"
+    }
     for article in articles { #expect(page.contains("- [\(article.dropLast(3))]\n"), "\(article)") }
   }
 
@@ -70,8 +78,12 @@ import Testing
       }
       for link in text.matches(of: #/\n\[[^\]]*\]: (\w+\.md)(?:#(\S+))?/#) {
         count += 1
-        let headings = try Repository.text("Sources/Tern/Tern.docc/" + link.1).split(separator: "\n").filter { $0.hasPrefix("#") }
-        let anchors = headings.map { $0.lowercased().replacing(#/^#+ |[^a-z0-9 -]/#, with: "").replacing(" ", with: "-") }
+        let headings = try Repository.text("Sources/Tern/Tern.docc/" + link.1).split(separator: "\n").filter {
+          $0.hasPrefix("#")
+        }
+        let anchors = headings.map {
+          $0.lowercased().replacing(#/^#+ |[^a-z0-9 -]/#, with: "").replacing(" ", with: "-")
+        }
         #expect(link.2.map { anchors.contains(String($0)) } ?? true, "\(path): \(link.0)")
       }
     }

@@ -12,7 +12,9 @@ import Testing
 
   init() throws { bucket = try TemporaryDirectory() }
 
-  private func remote(_ key: String, _ rest: String = ":shop") -> String { ":crypt,remote='\(bucket.path)',password=\(key)\(rest)" }
+  private func remote(_ key: String, _ rest: String = ":shop") -> String {
+    ":crypt,remote='\(bucket.path)',password=\(key)\(rest)"
+  }
 
   private func node(_ remote: String, in directory: TemporaryDirectory? = nil) throws -> Node {
     var variables = ["TERN_BACKUP": "rclone:" + remote, "TERN_RESTORE": "rclone:" + remote, "TERN_PORT": "0"]
@@ -42,18 +44,22 @@ import Testing
     #expect(try restored.get("key", as: String.self) == "value")
   }
 
-  @Test(arguments: [true, false]) func `a replica notices a wrong key before it leads`(encryptsNames: Bool) async throws {
+  @Test(arguments: [true, false]) func `a replica notices a wrong key before it leads`(encryptsNames: Bool) async throws
+  {
     try Programs.require("rclone")
     let rest: String = encryptsNames ? ":shop" : ",filename_encryption=off:shop"
     let primary = try node(remote(Self.key, rest))
     defer { primary.stop() }
     let port = try #require(primary.port)
-    let variables = ["TERN_BACKUP": "rclone:" + remote(Self.otherKey, rest), "TERN_REPLICA_OF": "127.0.0.1:\(port)", "TERN_PORT": "0"]
+    let variables = [
+      "TERN_BACKUP": "rclone:" + remote(Self.otherKey, rest), "TERN_REPLICA_OF": "127.0.0.1:\(port)", "TERN_PORT": "0",
+    ]
     let replica = try started(try Node.Configuration(environment: variables))
     defer { replica.stop() }
     try await waitUntil("a finding") { try replica.health.lines.joined().contains("could not continue the backup") }
     let info = try replica.command("INFO", "persistence").as(String.self) ?? ""
-    #expect(info.contains("tern_backup_status:err") && info.contains(encryptsNames ? "cannot decrypt" : "check the key"))
+    #expect(
+      info.contains("tern_backup_status:err") && info.contains(encryptsNames ? "cannot decrypt" : "check the key"))
   }
 
   @Test(arguments: [":", ",directory_name_encryption=false:shop", ",filename_encryption=obfuscate:a/b"])
@@ -62,7 +68,9 @@ import Testing
     try source.write([1], to: "object")
     let rclone = URL(fileURLWithPath: try Programs.require("rclone"))
     try Process.run(rclone, arguments: ["copy", "-q", source.path, remote(Self.key, rest)]).waitUntilExit()
-    let error = await #expect(throws: TernError.self) { try await BackupLocation.rclone(remote(Self.otherKey, rest)).periods() }
+    let error = await #expect(throws: TernError.self) {
+      try await BackupLocation.rclone(remote(Self.otherKey, rest)).periods()
+    }
     #expect(error?.message.contains("decrypt") == true)
   }
 
@@ -77,7 +85,9 @@ import Testing
     }
   }
 
-  @Test(arguments: ["sesame", "'open: it''s, sesame'"]) func `an error of rclone does not repeat the key`(key: String) throws {
+  @Test(arguments: ["sesame", "'open: it''s, sesame'"]) func `an error of rclone does not repeat the key`(key: String)
+    throws
+  {
     try Programs.require("rclone")
     let message = try #require(#expect(throws: TernError.self) { try node(remote(key)) }).message
     #expect(message.contains("is it obscured") && !message.contains("sesame"))

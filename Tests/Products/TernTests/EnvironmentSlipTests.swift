@@ -23,14 +23,17 @@ import Testing
   }
 
   @Test(arguments: [
-    ("TERN_JOIN", "CLUSTER_JOIN"), ("TERN_CLUSTER_JION", "CLUSTER_JOIN"), ("TERN_JOIN_CLUSTER", "CLUSTER_JOIN"), ("TERN_DIR", "DIRECTORY"),
+    ("TERN_JOIN", "CLUSTER_JOIN"), ("TERN_CLUSTER_JION", "CLUSTER_JOIN"), ("TERN_JOIN_CLUSTER", "CLUSTER_JOIN"),
+    ("TERN_DIR", "DIRECTORY"),
     ("tern_directory", "DIRECTORY"), ("\u{feff}TERN_DIRECTORY ", "DIRECTORY"), ("TERN_DATA_FOLDER", "DIRECTORY"),
     ("TERN_TLS_CERT", "TLS_CERTIFICATE"), ("TERN_SSL_CERT_FILE", "TLS_CERTIFICATE"), ("TERN_PASWORD", "PASSWORD"),
     ("TERN_PASSWORD_FILE", "PASSWORD"), ("TERN_BACKUP_DIR", "BACKUP"), ("TERN_REPLICAOF", "REPLICA_OF"),
     ("TERN_PERSISTANCE", "PERSISTENCE"),
     ("TERN_CLUSTER_ZONE", "CLUSTER_JOIN"), ("TERN_TLS_KEY", "TLS_CERTIFICATE"),
   ])
-  func `a slip that puts the data at risk is refused with the right name, and without its value`(typed: String, meant: String) {
+  func `a slip that puts the data at risk is refused with the right name, and without its value`(
+    typed: String, meant: String
+  ) {
     let message: String = refusal([typed: "hidden"])
     #expect(message.contains(" TERN_" + meant) && !message.contains("hidden"))
   }
@@ -53,10 +56,14 @@ import Testing
 
   @Test func `variables of the program and of Kubernetes do not stop a start`() throws {
     var variables: [String: String] = [:]
-    for name in ["TERN", "TERM", "TERN_TEST", "TERN_VERSION", "TERN_HTTP_PORT", "TERN_LOG_FILE", "TERN_URL"] { variables[name] = "1" }
+    for name in ["TERN", "TERM", "TERN_TEST", "TERN_VERSION", "TERN_HTTP_PORT", "TERN_LOG_FILE", "TERN_URL"] {
+      variables[name] = "1"
+    }
     for service in ["TERN", "TERN_PEERS", "TERN_BACKUP", "TERN_CLUSTER", "TERN_CLUSTER_SENTINEL"] {
       for name in ["_PORT", "_PORT_6379_TCP"] { variables[service + name] = "tcp://127.0.0.1:6379" }
-      for name in ["_SERVICE_HOST", "_SERVICE_PORT", "_SERVICE_PORT_TLS", "_PORT_6379_TCP_ADDR"] { variables[service + name] = "1" }
+      for name in ["_SERVICE_HOST", "_SERVICE_PORT", "_SERVICE_PORT_TLS", "_PORT_6379_TCP_ADDR"] {
+        variables[service + name] = "1"
+      }
     }
     var configuration: Node.Configuration = try .init(environment: variables)
     #expect(try warnings(configuration).map { $0.contains("TERN_PORT is ignored") } == [true])
@@ -79,7 +86,9 @@ import Testing
 
   @Test(arguments: ["", "\r", "~/data", "$(VOLUME)", "a/${POD}", "data # the volume", "\"data"])
   func `a directory that is empty or needs a shell is refused`(typed: String) {
-    #expect { try Node.Configuration(environment: ["TERN_DIRECTORY": typed]) } throws: { "\($0)".contains("TERN_DIRECTORY") }
+    #expect { try Node.Configuration(environment: ["TERN_DIRECTORY": typed]) } throws: {
+      "\($0)".contains("TERN_DIRECTORY")
+    }
   }
 
   @Test func `contradictions are refused`() throws {
@@ -99,7 +108,8 @@ import Testing
     @Test func `a reader's common slips are named, and its flags are read`() throws {
       let reader: ConfigReader = ConfigReader(provider: InMemoryProvider(values: ["join": "peers"]))
       #expect(try warnings(.init(reader: reader)).map { $0.contains("cluster.join") } == [true])
-      let typed: ConfigReader = ConfigReader(provider: InMemoryProvider(values: ["cluster.join": "peers", "cluster.forward": true]))
+      let typed: ConfigReader = ConfigReader(
+        provider: InMemoryProvider(values: ["cluster.join": "peers", "cluster.forward": true]))
       #expect(try Node.Configuration(reader: typed).cluster?.forwardsWrites == true)
     }
   #endif

@@ -25,7 +25,9 @@ import Testing
       }
       switch Int.random(in: 0..<8, using: &random) {
       case 0, 1, 2:
-        if snapshots.count < 5 { snapshots.append((subject.engine.takeSnapshot(), subject.engine.snapshotContext, subject.content)) }
+        if snapshots.count < 5 {
+          snapshots.append((subject.engine.takeSnapshot(), subject.engine.snapshotContext, subject.content))
+        }
       case 3:
         guard let i = snapshots.indices.randomElement(using: &random) else { continue }
         let dropped = snapshots.remove(at: i)

@@ -35,7 +35,9 @@ import Testing
     #expect(type?.code == .wrongType && type?.serverCode == "WRONGTYPE")
     let number = await failure { try node.increment("text") }
     #expect(number?.code == .notAnInteger && number?.serverCode == "ERR")
-    let closure = await failure { try node.write { db in try db.xgroupCreate("jobs", group: "workers", idSelector: .newId) } }
+    let closure = await failure {
+      try node.write { db in try db.xgroupCreate("jobs", group: "workers", idSelector: .newId) }
+    }
     #expect(closure?.serverCode == "BUSYGROUP")
     // Tern's own.
     #expect(await failure { _ = try node.get("text", as: Int.self) }.map { $0.serverCode == nil } == true)
@@ -45,7 +47,9 @@ import Testing
   @Test func `a word is one that a server would use`() {
     #expect(TernError(line: "BUSYGROUP Consumer Group name already exists").serverCode == "BUSYGROUP")
     #expect(TernError(line: "NOSCRIPT").serverCode == "NOSCRIPT")
-    for line in ["", " ERR", "no code", "Err x", "-ERR x"] { #expect(TernError(line: line).serverCode == nil, "\(line)") }
+    for line in ["", " ERR", "no code", "Err x", "-ERR x"] {
+      #expect(TernError(line: line).serverCode == nil, "\(line)")
+    }
     #expect(TernError(.conflict, "").serverCode == nil)
     #expect(TernError(.other, "", serverCode: "BUSYKEY").serverCode == "BUSYKEY")
   }
@@ -79,7 +83,9 @@ import Testing
         #expect(text == .failure(refused))
         let all = try await node.leader.transaction([counting, counting])
         #expect(all.count == 2)
-        for result in all { if case .failure(let error) = result { #expect(error.isOutcomeUnknown) } else { Issue.record("\(result)") } }
+        for result in all {
+          if case .failure(let error) = result { #expect(error.isOutcomeUnknown) } else { Issue.record("\(result)") }
+        }
         // All were run.
         #expect(try primary.get("n") == (round + 1) * 5)
       }
@@ -114,10 +120,14 @@ import Testing
   @Test func `a leader whose EXEC answers something else may have run it`() throws {
     let node = try Node()
     let queued: [RESPValue] = [.simpleString(Array("OK".utf8)), .simpleString(Array("QUEUED".utf8))]
-    for (command, isUnknown) in [(KeyspaceCommand<Int>.incr("n").request, true), (KeyspaceCommand<Bytes?>.get("n").request, false)] {
+    for (command, isUnknown) in [
+      (KeyspaceCommand<Int>.incr("n").request, true), (KeyspaceCommand<Bytes?>.get("n").request, false),
+    ] {
       var batch = ForwardedBatch([command], node)
       batch.isTransaction = true
-      for answer in [[], queued + [.null], queued + [.array([])], queued + [.array([.integer(1), .integer(2)])]] as [[RESPValue]] {
+      for answer in [[], queued + [.null], queued + [.array([])], queued + [.array([.integer(1), .integer(2)])]]
+        as [[RESPValue]]
+      {
         #expect {
           _ = try batch.verdict(on: answer)
         } throws: { error in
@@ -127,7 +137,9 @@ import Testing
       }
       // Without MULTI, the command has run by itself.
       #expect {
-        _ = try batch.verdict(on: [.error(Array("NOPERM no MULTI".utf8)), .integer(1), .error(Array("ERR EXEC without MULTI".utf8))])
+        _ = try batch.verdict(on: [
+          .error(Array("NOPERM no MULTI".utf8)), .integer(1), .error(Array("ERR EXEC without MULTI".utf8)),
+        ])
       } throws: { error in
         (error as? TernError)?.isOutcomeUnknown == isUnknown
       }

@@ -90,7 +90,9 @@ import Testing
       func write() throws -> Node {
         var configuration = Node.Configuration(directory: path)
         if ["snapshots", "stopping"].contains(wish) { configuration.persistence = .snapshots }
-        if let sync = Node.Configuration.Persistence.Sync(rawValue: wish) { configuration.persistence = .appendOnly(sync) }
+        if let sync = Node.Configuration.Persistence.Sync(rawValue: wish) {
+          configuration.persistence = .appendOnly(sync)
+        }
         let node = try started(configuration)
         for _ in 0..<100 { try node.increment("n") }
         return node

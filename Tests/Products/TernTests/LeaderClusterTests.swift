@@ -18,7 +18,9 @@ private final class SharedTally: Sendable {
 
 @Suite struct LeaderClusterTests {
   @available(*, deprecated)
-  @Test func `clients keep counting on all members during a rolling restart, and no acknowledged write is lost`() async throws {
+  @Test func `clients keep counting on all members during a rolling restart, and no acknowledged write is lost`()
+    async throws
+  {
     let trio = try await VirtualTrio()
     _ = try await trio.leader()
     let tally = SharedTally()
@@ -43,7 +45,9 @@ private final class SharedTally: Sendable {
             } catch let error as TernError {
               tally.withLock { tally in
                 tally.refused += 1
-                if error.code != .notRunning, error.code != .unavailable { tally.surprises.append("\(error.code.rawValue): \(error)") }
+                if error.code != .notRunning, error.code != .unavailable {
+                  tally.surprises.append("\(error.code.rawValue): \(error)")
+                }
               }
             }
           }

@@ -14,7 +14,8 @@ import VirtualClock
     defer { primary.stop() }
     try primary.set("before", 1)
     let port = try #require(primary.port)
-    let replica = try clock.startNode(.init(port: 0, replicaOf: .init(host: "127.0.0.1", port: port), password: "secret"))
+    let replica = try clock.startNode(
+      .init(port: 0, replicaOf: .init(host: "127.0.0.1", port: port), password: "secret"))
     defer { replica.stop() }
     try await clock.wait(for: "the full sync") { try replica.exists("before") }
     try await body(primary, replica)
@@ -110,8 +111,12 @@ import VirtualClock
       for node in [replica, primary] {
         for number in [16, -1, .max] {
           #expect(await code { try await node.leader(database: number).incr("n") } == .noSuchDatabase, "\(number)")
-          #expect(await code { _ = try await node.leader(database: number, durability: .async).get("n", as: Int.self) } == .noSuchDatabase)
-          #expect(await code { _ = try await node.leader(database: number).transaction(.incr("n"), .incr("m")) } == .noSuchDatabase)
+          #expect(
+            await code { _ = try await node.leader(database: number, durability: .async).get("n", as: Int.self) }
+              == .noSuchDatabase)
+          #expect(
+            await code { _ = try await node.leader(database: number).transaction(.incr("n"), .incr("m")) }
+              == .noSuchDatabase)
         }
         let last = try await node.leader(database: 15).incr("last")
         #expect(last > 0)
@@ -275,7 +280,8 @@ import VirtualClock
       task.cancel()
       #expect(await code { _ = try await task.value } == .outcomeUnknown)
       // A cancelled read never has an unknown outcome.
-      #expect(await code { _ = try await replica.leader(within: .milliseconds(200)).get("n", as: Int.self) } == .unavailable)
+      #expect(
+        await code { _ = try await replica.leader(within: .milliseconds(200)).get("n", as: Int.self) } == .unavailable)
       #expect(try client.command("CLIENT", "UNPAUSE").text == "OK")
       try await clock.wait(for: "the paused commands") { try primary.get("n") == 3 }
       #expect(try await replica.leader.incr("n") == 4)
@@ -320,7 +326,9 @@ import VirtualClock
   }
 
   @available(*, deprecated)
-  @Test func `a node alone writes as durably as it is configured, and says what to ask for instead of a quorum`() async throws {
+  @Test func `a node alone writes as durably as it is configured, and says what to ask for instead of a quorum`()
+    async throws
+  {
     let node = try clock.startNode()
     defer { node.stop() }
     let sum = try await node.write(durability: .configured) { db in try db.increment("n") }

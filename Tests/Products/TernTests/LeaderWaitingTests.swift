@@ -33,16 +33,26 @@ import VirtualClock
   @Test func `each command waits on a replica, and other calls pass it`() async throws {
     try await withReplica { primary, node in
       let leader: Leader = node.leader
-      let (push, add): (KeyspaceCommand<Reply>, KeyspaceCommand<Reply>) = (.command("RPUSH", "l", "a"), .command("ZADD", "z", 1, "m"))
-      #expect(try await woken(on: node, { try await leader.blpop(keys: ["none", "l"], timeout: 0) }, by: push)?.value == "a")
-      #expect(try await woken(on: node, { try await leader.blmpop(timeout: 0, keys: ["n", "l"], where: .left) }, by: push)?.value == ["a"])
-      #expect(try await woken(on: node, { try await leader.brpoplpush(source: "l", destination: "d", timeout: 0) }, by: push) == "a")
+      let (push, add): (KeyspaceCommand<Reply>, KeyspaceCommand<Reply>) = (
+        .command("RPUSH", "l", "a"), .command("ZADD", "z", 1, "m")
+      )
+      #expect(
+        try await woken(on: node, { try await leader.blpop(keys: ["none", "l"], timeout: 0) }, by: push)?.value == "a")
+      #expect(
+        try await woken(on: node, { try await leader.blmpop(timeout: 0, keys: ["n", "l"], where: .left) }, by: push)?
+          .value == ["a"])
+      #expect(
+        try await woken(on: node, { try await leader.brpoplpush(source: "l", destination: "d", timeout: 0) }, by: push)
+          == "a")
       let move: @Sendable () async throws -> Bytes? = {
         try await leader.blmove(source: "l", destination: "d", wherefrom: .left, whereto: .left, timeout: 0)
       }
       #expect(try await woken(on: node, move, by: push) == "a")
-      #expect(try await woken(on: node, { try await leader.bzpopmin(keys: ["z"], timeout: 0) }, by: add)?.value.member == "m")
-      #expect(try await woken(on: node, { try await leader.bzmpop(timeout: 0, keys: ["z"], where: .max) }, by: add)?.key == "z")
+      #expect(
+        try await woken(on: node, { try await leader.bzpopmin(keys: ["z"], timeout: 0) }, by: add)?.value.member == "m")
+      #expect(
+        try await woken(on: node, { try await leader.bzmpop(timeout: 0, keys: ["z"], where: .max) }, by: add)?.key
+          == "z")
       #expect(try primary.llen("d") == 2 && !primary.exists("l") && !primary.exists("z"))
       try await node.leader(database: 2).run(push)
       #expect(try await leader.brpop(keys: ["l"], timeout: 0.001) == nil)
@@ -67,7 +77,8 @@ import VirtualClock
       #expect(newest.flatMap(\.entries).map(\.id) == ["2-0"])
       try await leader.run(.command("XGROUP", "CREATE", "x", "STREAMS", "$"))
       #expect(try await read("a", ">", wait: 1) == [])
-      #expect(try await woken(on: node, { try await read("a", ">") }, by: .command("XADD", "x", "3-0", "f", "v")) == ["3-0"])
+      #expect(
+        try await woken(on: node, { try await read("a", ">") }, by: .command("XADD", "x", "3-0", "f", "v")) == ["3-0"])
       #expect(try await read("a", "0") == ["3-0"])
       #expect(try await read("b", ">", idle: 0) == ["3-0"])
     }
@@ -96,8 +107,12 @@ import VirtualClock
     #expect(await code { try await node.leader.blpop(keys: ["text"], timeout: 0) } == .wrongType)
     #expect(await code { try await node.leader(database: 99).blpop(keys: ["l"], timeout: 0) } == .noSuchDatabase)
     #expect(await code { try await node.leader.blpop(keys: [String](), timeout: 0) } == .other)
-    #expect(await code { _ = try await node.leader.xread(milliseconds: 0, streams: .init(keys: ["x", "y"], ids: ["0"])) } == .other)
-    for timeout in [-1, .nan, .infinity] { #expect(await code { try await node.leader.blpop(keys: ["l"], timeout: timeout) } == .other) }
+    #expect(
+      await code { _ = try await node.leader.xread(milliseconds: 0, streams: .init(keys: ["x", "y"], ids: ["0"])) }
+        == .other)
+    for timeout in [-1, .nan, .infinity] {
+      #expect(await code { try await node.leader.blpop(keys: ["l"], timeout: timeout) } == .other)
+    }
     let cancelled = Task { try await node.leader.blpop(keys: ["l"], timeout: 1e300) }
     try await waitUntil("nobody waits") { try blocked(on: node) == 1 }
     let others = (0..<3).map { _ in Task { try await node.leader.blpop(keys: ["l"], timeout: 0) } }
@@ -112,7 +127,9 @@ import VirtualClock
     let trio: VirtualTrio = try await VirtualTrio()
     let leader: Int = try await trio.leader()
     let followers: [Node] = (0..<3).filter { $0 != leader }.compactMap { trio[$0] }
-    let consumers = (0..<8).map { number in Task { try await followers[number % 2].leader.blpop(keys: ["l"], timeout: 0)?.value } }
+    let consumers = (0..<8).map { number in
+      Task { try await followers[number % 2].leader.blpop(keys: ["l"], timeout: 0)?.value }
+    }
     try await trio.clock.wait(for: "waiting consumers") { try followers.allSatisfy { try blocked(on: $0) == 1 } }
     await trio.stop(leader)
     _ = try await trio.leader()

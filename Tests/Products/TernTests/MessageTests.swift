@@ -20,10 +20,14 @@ private struct Announce: CustomCommand {
 }
 
 extension MessageSubscription {
-  fileprivate func take(_ count: Int) async -> [MessageEvent<Value>] { await prefix(count).reduce(into: []) { $0.append($1) } }
+  fileprivate func take(_ count: Int) async -> [MessageEvent<Value>] {
+    await prefix(count).reduce(into: []) { $0.append($1) }
+  }
 }
 
-private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] { values.map { .message($0, channel: "numbers") } }
+private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] {
+  values.map { .message($0, channel: "numbers") }
+}
 
 @Suite(.timeLimit(.minutes(5))) struct MessageTests {
   private func replica(of primary: Node) throws -> Node {
@@ -37,9 +41,13 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] { value
   @Test func `Swift and Redis clients hear each other, and are counted together`() async throws {
     let node: Node = try primary()
     defer { node.stop() }
-    let (listener, client) = (try TestClient(port: try #require(node.port)), try TestClient(port: try #require(node.port)))
+    let (listener, client) = (
+      try TestClient(port: try #require(node.port)), try TestClient(port: try #require(node.port))
+    )
     let room: MessageChannel<String> = "room:1"
-    let (typed, rooms) = (try await node.subscribe(to: orders), try await node.subscribe(matching: "room:*", as: String.self))
+    let (typed, rooms) = (
+      try await node.subscribe(to: orders), try await node.subscribe(matching: "room:*", as: String.self)
+    )
     _ = try listener.command("SUBSCRIBE", "orders")
     _ = try listener.command("SUBSCRIBE", "room:1")
     try await node.publish(Order(id: 1), to: orders)
@@ -50,7 +58,8 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] { value
     // Sentinels send this in a failover.
     #expect(try client.command("CLIENT", "KILL", "TYPE", "pubsub") == .integer(1))
     #expect(try client.command("PUBLISH", "room:2", "hi") == .integer(1))
-    #expect(await typed.take(2) == [.message(Order(id: 1), channel: "orders"), .message(Order(id: 2), channel: "orders")])
+    #expect(
+      await typed.take(2) == [.message(Order(id: 1), channel: "orders"), .message(Order(id: 2), channel: "orders")])
     #expect(await rooms.take(2) == [.message("hello", channel: "room:1"), .message("hi", channel: "room:2")])
   }
 
@@ -68,10 +77,15 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] { value
     await #expect(throws: TernError.self) { try await node.leader.run(Announce(id: -2)) }
     try node.write { db in try db.publish(Order(id: 1), to: "others") }
     try await node.leader.run(Announce(id: 2))
-    #expect(await subscription.take(2) == [.message(Order(id: 1), channel: "others"), .message(Order(id: 2), channel: "orders")])
+    #expect(
+      await subscription.take(2) == [
+        .message(Order(id: 1), channel: "others"), .message(Order(id: 2), channel: "orders"),
+      ])
   }
 
-  @Test func `a consumer that never reads keeps the newest messages, learns of the others, and disturbs nobody`() async throws {
+  @Test func `a consumer that never reads keeps the newest messages, learns of the others, and disturbs nobody`()
+    async throws
+  {
     let node: Node = try started()
     defer { node.stop() }
     let few = try await node.subscribe(to: numbers, buffer: MessageBuffer(messages: 3))
@@ -88,20 +102,25 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] { value
     #expect(await few.take(1) == events([500]))
   }
 
-  @Test func `bad messages and arguments get errors that name the channel, and the subscription goes on`() async throws {
+  @Test func `bad messages and arguments get errors that name the channel, and the subscription goes on`() async throws
+  {
     let node: Node = try started()
     defer { node.stop() }
-    let (subscription, texts) = (try await node.subscribe(to: orders), try await node.subscribe(matching: "orders", as: String.self))
+    let (subscription, texts) = (
+      try await node.subscribe(to: orders), try await node.subscribe(matching: "orders", as: String.self)
+    )
     try node.publish(channel: "orders", message: [0xff] as [UInt8])
     try await node.publish(Order(id: 1), to: orders)
-    guard case .unreadable(let error)? = await subscription.take(1).first, case .unreadable? = await texts.take(1).first else {
+    guard case .unreadable(let error)? = await subscription.take(1).first, case .unreadable? = await texts.take(1).first
+    else {
       throw TestFailure("the message was decoded")
     }
     #expect(error.code == .notConvertible && error.message.contains("channel 'orders'"))
     #expect(await subscription.take(1) == [.message(Order(id: 1), channel: "orders")])
     let unsent: TernError? = await failure { try await node.publish(Double.nan, to: "scores") }
     #expect(unsent?.code == .notEncodable && unsent?.message.contains("'scores'") == true)
-    #expect(await code { _ = try await node.subscribe(to: orders, buffer: MessageBuffer(messages: 0)) } == .configuration)
+    #expect(
+      await code { _ = try await node.subscribe(to: orders, buffer: MessageBuffer(messages: 0)) } == .configuration)
     #expect(await code { _ = try await node.subscribe(to: MessageChannel<Int>("__tern:beat")) } == .configuration)
     #expect(await code { _ = try await node.subscribe(toAll: [MessageChannel<Int>]()) } == .configuration)
   }
@@ -147,7 +166,9 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] { value
 
   // MARK: a replica
 
-  @Test func `a replica misses nothing at its start or over a broken link, and reports a full sync and its promotion`() async throws {
+  @Test func `a replica misses nothing at its start or over a broken link, and reports a full sync and its promotion`()
+    async throws
+  {
     let (first, second): (Node, Node) = (try primary(), try primary())
     defer { for node in [first, second] { node.stop() } }
     let replica: Node = try replica(of: first)

@@ -60,10 +60,14 @@ struct CollectingHandler: LogHandler {
     }
     let lines = collected.all.filter { $0.contains("held the node") }
     #expect(lines.count == 4, "reads do not hold the node")
-    #expect(lines.allSatisfy { $0.hasPrefix("warning") && $0.contains("TernTests/MisuseTests.swift:") && $0.contains("tern.closure.site") })
+    #expect(
+      lines.allSatisfy {
+        $0.hasPrefix("warning") && $0.contains("TernTests/MisuseTests.swift:") && $0.contains("tern.closure.site")
+      })
     for line in [first, first + 1, first + 4] {
       #expect(
-        lines.count { $0.contains("MisuseTests.swift:\(line),") || $0.contains("MisuseTests.swift:\(line)]") } == 1, "\(line): \(lines)")
+        lines.count { $0.contains("MisuseTests.swift:\(line),") || $0.contains("MisuseTests.swift:\(line)]") } == 1,
+        "\(line): \(lines)")
     }
     #expect(lines.allSatisfy { line in (4...1000).contains { line.contains("for \($0) ms") } }, "\(lines)")
   }
@@ -100,8 +104,10 @@ struct CollectingHandler: LogHandler {
 
   private static let wholeCalls: [SynchronousCall] = [
     ("get", { _ = try $0.get("a", as: String.self) }), ("set", { try $0.set("a", 1) }), ("count", { _ = try $0.count }),
-    ("lifetime", { _ = try $0.lifetime(of: "a") }), ("strlen", { _ = try $0.strlen("a") }), ("command", { _ = try $0.command("INFO") }),
-    ("read", { try $0.read { _ in } }), ("write", { try $0.write { db in try db.set("a", 1) } }), ("write", { try $0.write { _ in } }),
+    ("lifetime", { _ = try $0.lifetime(of: "a") }), ("strlen", { _ = try $0.strlen("a") }),
+    ("command", { _ = try $0.command("INFO") }),
+    ("read", { try $0.read { _ in } }), ("write", { try $0.write { db in try db.set("a", 1) } }),
+    ("write", { try $0.write { _ in } }),
     ("update", { try $0.update("a" as Key<Int>) { $0 = 1 } }), ("content", { _ = try $0.content(of: "a") }),
     ("snapshot", { _ = try $0.snapshot() }), ("changes", { _ = try $0.changes() }),
     ("snapshotWithChanges", { _ = try $0.snapshotWithChanges() }), ("figures", { _ = try $0.figures }),
@@ -111,7 +117,8 @@ struct CollectingHandler: LogHandler {
   private static let singleOperations: [SynchronousCall] = [
     ("increment", { _ = try $0.increment("i") }),
     ("append", { _ = try $0.append("s", "x") }), ("hset", { _ = try $0.hset("h", field: "f", value: 1) }),
-    ("hget", { _ = try $0.hget("h", field: "f", as: Int.self) }), ("zadd", { _ = try $0.zadd("z", score: 1, member: "m") }),
+    ("hget", { _ = try $0.hget("h", field: "f", as: Int.self) }),
+    ("zadd", { _ = try $0.zadd("z", score: 1, member: "m") }),
     ("zscore", { _ = try $0.zscore("z", member: "m") }), ("sadd", { _ = try $0.sadd("m", members: ["x"]) }),
     ("contains", { _ = try $0.contains("m", member: "x") }), ("lpush", { _ = try $0.lpush("l", elements: ["x"]) }),
     ("rpush", { _ = try $0.rpush("l", elements: ["y"]) }), ("popFirst", { _ = try $0.popFirst("l", as: String.self) }),
@@ -249,7 +256,8 @@ struct CollectingHandler: LogHandler {
 
   @Test func `a directory that cannot be made, or that a node of any persistence holds, is a storage error`() throws {
     let folder = TemporaryFolder()
-    #expect(code { _ = try Node(configuration: .init(directory: "/dev/null/data", persistence: .snapshots)) } == .storage)
+    #expect(
+      code { _ = try Node(configuration: .init(directory: "/dev/null/data", persistence: .snapshots)) } == .storage)
     let first = try started(.init(directory: folder.path, persistence: .appendOnly(.everySecond)))
     for persistence in [Node.Configuration.Persistence.snapshots, .appendOnly(.always)] {
       let second = try Node(configuration: .init(directory: folder.path, persistence: persistence))
@@ -269,7 +277,8 @@ struct CollectingHandler: LogHandler {
     let first = try started(.init(port: 0))
     defer { first.stop() }
     let folder = TemporaryFolder()
-    var configuration = Node.Configuration(port: first.port, directory: folder.path, persistence: .appendOnly(.everySecond))
+    var configuration = Node.Configuration(
+      port: first.port, directory: folder.path, persistence: .appendOnly(.everySecond))
     let second = try Node(configuration: configuration)
     #expect(code { try second.start() } == .addressUnavailable)
     #expect(code { try second.set("a", 1) } == .notRunning)
@@ -290,7 +299,8 @@ struct CollectingHandler: LogHandler {
     defer { node.stop() }
     let client = try TestClient(port: try #require(node.port))
     let all: [[UInt8]] = [
-      [], [0], [13, 10], Array("$-1\r\n*1\r\n".utf8), [0xff, 0xfe, 0xc3], Array(0...255), Array(repeating: 0x2a, count: 300_000),
+      [], [0], [13, 10], Array("$-1\r\n*1\r\n".utf8), [0xff, 0xfe, 0xc3], Array(0...255),
+      Array(repeating: 0x2a, count: 300_000),
     ]
     let (before, changes) = try node.snapshotWithChanges(values: true)
     for bytes in all {

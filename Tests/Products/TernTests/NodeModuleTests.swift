@@ -24,8 +24,11 @@ import Testing
 
   // MARK: files
 
-  @Test(arguments: ["appendonly no\nsave 100 1", "aof-use-rdb-preamble yes", "aof-use-rdb-preamble no"], [true, false])
-  func `values and definitions are saved, and a node without the module refuses them`(settings: String, hasValue: Bool) throws {
+  @Test(
+    arguments: ["appendonly no\nsave 100 1", "aof-use-rdb-preamble yes", "aof-use-rdb-preamble no"], [true, false])
+  func `values and definitions are saved, and a node without the module refuses them`(settings: String, hasValue: Bool)
+    throws
+  {
     let directory: TemporaryDirectory = try TemporaryDirectory()
     var (node, client) = try start(in: directory, settings)
     try client.expectOK(hasValue ? "TALLY.ADD" : "SET", "t", "7")
@@ -58,7 +61,9 @@ import Testing
   @Test func `a line that loads a missing module says what to add`() throws {
     try start("loadmodule /opt/redis-stack/lib/redisbloom.so").node.stop()
     for line in ["loadmodule /usr/local/lib/redis/modules/redisearch.so MAXSEARCHRESULTS 10000", "search-timeout 100"] {
-      #expect(#expect(throws: TernError.self) { try start(line) }?.message.contains("add .search (product TernSearch)") == true)
+      #expect(
+        #expect(throws: TernError.self) { try start(line) }?.message.contains("add .search (product TernSearch)")
+          == true)
     }
   }
 
@@ -97,7 +102,8 @@ import Testing
     var (link, answer) = try sync("?", -2)
     let (id, before): (String, Int) = (String(answer[1]), try offset())
     try client.expectOK("TALLY.ADD", "t", "1")
-    #expect(try client.info()["connected_slaves"] == "0" && !link.readToEnd(orUntil: .max).contains(Array("TALLY".utf8)))
+    #expect(
+      try client.info()["connected_slaves"] == "0" && !link.readToEnd(orUntil: .max).contains(Array("TALLY".utf8)))
     (link, answer) = try sync(id, before)
     #expect(answer.first == "FULLRESYNC")
     let loaded: Int = try offset()
@@ -121,8 +127,12 @@ import Testing
     let others: [TestClient] = try (0..<20).map { _ in try TestClient(port: node.port ?? 0) }
     try others[0].send("TALLY.READ", "endless")
     // More than there are threads.
-    for other in others.dropFirst() { try other.send(RESPCommand.encode("TALLY.READ", "1") + RESPCommand.encode("PING")) }
-    #expect(try client.command("TALLY.READ", "0") == .integer(0) && client.command("TALLY.READ", "fail").text == "OOPS as asked")
+    for other in others.dropFirst() {
+      try other.send(RESPCommand.encode("TALLY.READ", "1") + RESPCommand.encode("PING"))
+    }
+    #expect(
+      try client.command("TALLY.READ", "0") == .integer(0)
+        && client.command("TALLY.READ", "fail").text == "OOPS as asked")
     #expect(try client.command("SLOWLOG", "GET", "1").elements?.first?.elements?[3].elements?.last?.text == "fail")
     try client.expectOK("SET", "k", "v")
     for other in others.dropFirst() { #expect(try other.receive() == .integer(1) && other.receive().text == "PONG") }

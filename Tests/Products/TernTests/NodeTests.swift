@@ -21,7 +21,9 @@ final class TemporaryFolder: Sendable {
     for folder in [path + "/appendonlydir", path] {
       if let stream = opendir(folder) {
         while let entry = readdir(stream) {
-          let name = withUnsafeBytes(of: entry.pointee.d_name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
+          let name = withUnsafeBytes(of: entry.pointee.d_name) {
+            String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
+          }
           if name != ".", name != ".." { unlink(folder + "/" + name) }
         }
         closedir(stream)
@@ -115,8 +117,12 @@ final class TemporaryFolder: Sendable {
     #expect { try node.read(database: 99) { $0.count } } throws: { ($0 as? TernError)?.code == .noSuchDatabase }
     #expect { try node.set("text", "abc", expiresIn: .zero) } throws: { ($0 as? TernError)?.code == .other }
     #expect { try node.start() } throws: { ($0 as? TernError)?.code == .notStartable }
-    #expect { try Node(configuration: .init(text: "maxclients none")) } throws: { ($0 as? TernError)?.code == .configuration }
-    #expect { try Node(configuration: .init(persistence: .snapshots)) } throws: { ($0 as? TernError)?.code == .configuration }
+    #expect { try Node(configuration: .init(text: "maxclients none")) } throws: {
+      ($0 as? TernError)?.code == .configuration
+    }
+    #expect { try Node(configuration: .init(persistence: .snapshots)) } throws: {
+      ($0 as? TernError)?.code == .configuration
+    }
     let second = try Node(configuration: .init(port: node.port))
     let refusal = #expect(throws: TernError.self) { try second.start() }
     #expect(refusal?.code == .addressUnavailable)

@@ -104,15 +104,20 @@ import Testing
       let replica = try started(.init(port: 0, replicaOf: .init(host: "127.0.0.1", port: port)))
       defer { replica.stop() }
       func span(_ name: String) -> FinishedInMemorySpan? {
-        tracer.finishedSpans.first { $0.operationName == name && $0.attributes.get("server.port") == .int64(Int64(port)) }
+        tracer.finishedSpans.first {
+          $0.operationName == name && $0.attributes.get("server.port") == .int64(Int64(port))
+        }
       }
       try await waitUntil("no span of the full sync") { span("tern.full_sync") != nil }
       #expect(try await replica.leader.increment("secret key", by: 987_654_321) == 987_654_321)
       try await waitUntil("no span of what was forwarded") { span("tern.forward") != nil }
       let forward = try #require(span("tern.forward"))
       #expect(
-        forward.attributes.get("db.system.name") == .string("redis") && forward.attributes.get("db.operation.name") == .string("INCRBY"))
-      #expect(forward.attributes.get("db.operation.batch.size") == .int64(1) && forward.attributes.get("tern.writes") == .bool(true))
+        forward.attributes.get("db.system.name") == .string("redis")
+          && forward.attributes.get("db.operation.name") == .string("INCRBY"))
+      #expect(
+        forward.attributes.get("db.operation.batch.size") == .int64(1)
+          && forward.attributes.get("tern.writes") == .bool(true))
       var said = ""
       forward.attributes.forEach { name, value in said += "\(name)=\(value) " }
       #expect(!said.contains("secret") && !said.contains("987654321"), "\(said)")

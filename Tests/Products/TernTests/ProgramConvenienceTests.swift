@@ -30,7 +30,9 @@ import Testing
     try await withThrowingTaskGroup(of: Void.self) { group in
       for (name, node) in [("a", primary), ("b", replica)] {
         group.addTask {
-          for _ in 0..<25 { try await node.leader.update(key) { $0 = ($0 ?? [:]).merging([name: 1], uniquingKeysWith: +) } }
+          for _ in 0..<25 {
+            try await node.leader.update(key) { $0 = ($0 ?? [:]).merging([name: 1], uniquingKeysWith: +) }
+          }
         }
       }
       try await group.waitForAll()

@@ -8,7 +8,9 @@ import VirtualClock
 
 @Suite struct ProgramLogTests {
   private func onThread(_ body: @escaping @Sendable () throws -> Void) async throws {
-    try await withCheckedThrowingContinuation { continuation in Thread { continuation.resume(with: Result { try body() }) }.start() }
+    try await withCheckedThrowingContinuation { continuation in
+      Thread { continuation.resume(with: Result { try body() }) }.start()
+    }
   }
 
   @Test func `a first start and a handover take a few lines, and none is a warning`() async throws {
@@ -44,7 +46,10 @@ import VirtualClock
       logger: Logger(label: "test") { _ in CollectingHandler(collected: log) }, clock: clock.host)
     try await onThread { try node.start() }
     try await clock.wait(for: "a warning") { log.all.contains { $0.hasPrefix("warning") } }
-    #expect(log.all.filter { $0.hasPrefix("warning") }.map { $0.contains("Waiting for the primary") && $0.contains("refused") } == [true])
+    #expect(
+      log.all.filter { $0.hasPrefix("warning") }.map {
+        $0.contains("Waiting for the primary") && $0.contains("refused")
+      } == [true])
     #expect(log.all.count { $0.contains("Connecting to MASTER") } == 3)
     try await onThread { node.stop() }
   }
@@ -72,8 +77,11 @@ import VirtualClock
 
   @Test func `the lines of a retry loop are logged once a minute, and at once after a pause`() {
     let repeats: RepeatedLines = RepeatedLines()
-    let lines: [String] = (Int64(0)..<70).flatMap { second in ["a", "b"].compactMap { repeats.admit($0, now: second * 1000) } }
-    #expect(lines == ["a", "b", "a", "b", "a", "b", "a (60 times in the last minute)", "b (60 times in the last minute)"])
+    let lines: [String] = (Int64(0)..<70).flatMap { second in
+      ["a", "b"].compactMap { repeats.admit($0, now: second * 1000) }
+    }
+    #expect(
+      lines == ["a", "b", "a", "b", "a", "b", "a (60 times in the last minute)", "b (60 times in the last minute)"])
     #expect(repeats.admit("a", now: 75_000) == "a")
   }
 

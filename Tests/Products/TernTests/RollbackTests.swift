@@ -31,7 +31,9 @@ import Testing
       }
       switch Int.random(in: 0..<8, using: &random) {
       case 0, 1:
-        if snapshots.count < 4 { snapshots.append((subject.engine.takeSnapshot(), subject.engine.snapshotContext, subject.content)) }
+        if snapshots.count < 4 {
+          snapshots.append((subject.engine.takeSnapshot(), subject.engine.snapshotContext, subject.content))
+        }
       case 2:
         if !snapshots.isEmpty {
           let dropped = snapshots.remove(at: Int.random(in: 0..<snapshots.count, using: &random))
@@ -43,7 +45,9 @@ import Testing
       default: break
       }
       if snapshots.count > 0, round % 10 == 9 {
-        for kept in snapshots { #expect(EngineUnderTest(viewing: kept.snapshot, kept.context).content == kept.content, "round \(round)") }
+        for kept in snapshots {
+          #expect(EngineUnderTest(viewing: kept.snapshot, kept.context).content == kept.content, "round \(round)")
+        }
       }
       if !subject.isEqualContent(twin) { break }
     }
@@ -114,7 +118,8 @@ final class EngineUnderTest {
 
   init(seed: UInt64) {
     engine = Engine(
-      databases: 2, commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: seed &* 0x9e37_79b9_7f4a_7c15),
+      databases: 2, commands: EngineCommands.all + Modules.commands,
+      random: SplitMix64(seed: seed &* 0x9e37_79b9_7f4a_7c15),
       now: 1_000_000_000_000, monotonicNanoseconds: { 0 })
     engine.log.isActive = true
   }
@@ -194,7 +199,8 @@ final class EngineUnderTest {
   }
 }
 
-/// Commands of every family that change data, on few keys; sometimes with so many elements that a value changes its form.
+/// Commands of every family that change data, on few keys; sometimes with so many elements that a value changes its
+/// form.
 enum CommandPicker {
   static func pick(_ random: inout SplitMix64) -> [String] {
     func key(_ prefix: String) -> String { prefix + "\(Int.random(in: 0..<6, using: &random))" }
@@ -215,28 +221,40 @@ enum CommandPicker {
     let other = any.prefix(1) + "\(Int.random(in: 0..<6, using: &random))"
     let long = String(repeating: word(), count: Int.random(in: 1...900, using: &random))
     let choices: [[String]] = [
-      ["SET", string, word()], ["SET", string, long], ["SET", string, number(), "EX", "1000"], ["APPEND", string, long],
+      ["SET", string, word()], ["SET", string, long], ["SET", string, number(), "EX", "1000"],
+      ["APPEND", string, long],
       ["INCRBY", key("n"), number()], ["INCRBYFLOAT", key("n"), "0.5"], ["SETRANGE", string, "20", word()],
-      ["SETBIT", string, number().replacing("-", with: ""), "1"], ["GETDEL", string], ["MSET", string, word(), key("s"), long],
-      ["BITOP", "XOR", string, key("s"), key("s")], with(["PFADD", key("p")]) { [word()] }, ["PFMERGE", key("p"), key("p")],
+      ["SETBIT", string, number().replacing("-", with: ""), "1"], ["GETDEL", string],
+      ["MSET", string, word(), key("s"), long],
+      ["BITOP", "XOR", string, key("s"), key("s")], with(["PFADD", key("p")]) { [word()] },
+      ["PFMERGE", key("p"), key("p")],
       with(["LPUSH", list]) { [word()] }, with(["RPUSH", list]) { [long] }, ["LPOP", list, "3"], ["RPOP", list],
-      ["LSET", list, "0", word()], ["LINSERT", list, "BEFORE", word(), word()], ["LREM", list, "0", word()], ["LTRIM", list, "1", "40"],
+      ["LSET", list, "0", word()], ["LINSERT", list, "BEFORE", word(), word()], ["LREM", list, "0", word()],
+      ["LTRIM", list, "1", "40"],
       ["LMOVE", list, key("l"), "LEFT", "RIGHT"], ["RPOPLPUSH", list, key("l")],
-      with(["HSET", hash]) { [word(), word()] }, with(["HDEL", hash]) { [word()] }, ["HINCRBY", hash, "count", number()],
-      ["HSETNX", hash, word(), long], ["HEXPIRE", hash, "5000", "FIELDS", "1", word()], ["HGETDEL", hash, "FIELDS", "1", word()],
+      with(["HSET", hash]) { [word(), word()] }, with(["HDEL", hash]) { [word()] },
+      ["HINCRBY", hash, "count", number()],
+      ["HSETNX", hash, word(), long], ["HEXPIRE", hash, "5000", "FIELDS", "1", word()],
+      ["HGETDEL", hash, "FIELDS", "1", word()],
       with(["SADD", set]) { [word()] }, with(["SADD", set]) { [number()] }, with(["SREM", set]) { [word()] },
-      ["SMOVE", set, key("e"), word()], ["SUNIONSTORE", set, key("e"), key("e")], ["SDIFFSTORE", set, key("e"), key("e")],
-      with(["ZADD", zset]) { [number(), word()] }, ["ZINCRBY", zset, number(), word()], with(["ZREM", zset]) { [word()] },
+      ["SMOVE", set, key("e"), word()], ["SUNIONSTORE", set, key("e"), key("e")],
+      ["SDIFFSTORE", set, key("e"), key("e")],
+      with(["ZADD", zset]) { [number(), word()] }, ["ZINCRBY", zset, number(), word()],
+      with(["ZREM", zset]) { [word()] },
       ["ZPOPMIN", zset, "2"], ["ZREMRANGEBYRANK", zset, "0", "3"], ["ZREMRANGEBYSCORE", zset, "10", "300"],
-      ["ZUNIONSTORE", zset, "2", key("z"), key("z")], ["ZRANGESTORE", zset, key("z"), "0", "20"], ["GEOADD", zset, "13.3", "38.1", word()],
+      ["ZUNIONSTORE", zset, "2", key("z"), key("z")], ["ZRANGESTORE", zset, key("z"), "0", "20"],
+      ["GEOADD", zset, "13.3", "38.1", word()],
       with(["XADD", stream, "\(Int.random(in: 1..<9000, using: &random))-1"]) { [word(), word()] },
       ["XTRIM", stream, "MAXLEN", "3"], ["XDEL", stream, number()], ["XGROUP", "CREATE", stream, word(), "0"],
       ["XREADGROUP", "GROUP", word(), "c", "STREAMS", stream, ">"],
-      ["DEL", any], ["UNLINK", any, list], ["EXPIRE", any, "500"], ["PERSIST", any], ["EXPIRE", any, "-1"], ["RENAME", any, String(other)],
+      ["DEL", any], ["UNLINK", any, list], ["EXPIRE", any, "500"], ["PERSIST", any], ["EXPIRE", any, "-1"],
+      ["RENAME", any, String(other)],
       ["COPY", any, String(other), "REPLACE"], ["COPY", any, any, "DB", "1", "REPLACE"], ["MOVE", any, "1"],
       ["SORT", list, "ALPHA", "STORE", key("l")], ["SWAPDB", "0", "1"],
     ]
-    if Int.random(in: 0..<60, using: &random) == 0 { return [["FLUSHDB"], ["FLUSHALL"]].randomElement(using: &random) ?? [] }
+    if Int.random(in: 0..<60, using: &random) == 0 {
+      return [["FLUSHDB"], ["FLUSHALL"]].randomElement(using: &random) ?? []
+    }
     return choices.randomElement(using: &random) ?? []
   }
 }

@@ -5,7 +5,10 @@ import Testing
 private struct Refusal: Error {}
 
 private func library(_ name: String = "counts", adding amount: Int) -> String {
-  "#!lua name=\(name)\nredis.register_function('\(name)_add', function(keys) return redis.call('INCRBY', keys[1], \(amount)) end)"
+  """
+  #!lua name=\(name)\nredis.register_function('\(name)_add', function(keys) return redis.call('INCRBY', keys[1], \
+  \(amount)) end)
+  """
 }
 
 @Suite struct ScriptTests {
@@ -18,7 +21,8 @@ private func library(_ name: String = "counts", adding amount: Int) -> String {
       #expect(try node.eval("return ARGV[1] == 'x'", args: ["y"], as: Bool.self) == false)
       #expect(try node.eval("return redis.call('GET', 'absent')", as: String?.self) == nil)
       try node.hset("h", data: [.init(field: "a", value: 1), .init(field: "b", value: 2)])
-      #expect(try node.eval("return redis.call('HGETALL', KEYS[1])", keys: ["h"], as: [String: Int].self) == ["a": 1, "b": 2])
+      #expect(
+        try node.eval("return redis.call('HGETALL', KEYS[1])", keys: ["h"], as: [String: Int].self) == ["a": 1, "b": 2])
       #expect(try node.eval("return {1, {'x'}}")[1][0].string == "x")
     }
   }
@@ -103,7 +107,8 @@ private func library(_ name: String = "counts", adding amount: Int) -> String {
       try node.functionLoad(
         functionCode: """
           #!lua name=reads
-          redis.register_function{function_name='read', callback=function(keys) return redis.call('GET', keys[1]) end, flags={'no-writes'}}
+          redis.register_function{function_name='read', callback=function(keys) return redis.call('GET', keys[1]) \
+          end, flags={'no-writes'}}
           """)
       let snapshot = try node.snapshot()
       try node.set("a", "after")
@@ -111,7 +116,8 @@ private func library(_ name: String = "counts", adding amount: Int) -> String {
       try node.scriptFlush()
       let answers = [
         try snapshot.eval("return redis.call('GET', KEYS[1])", keys: ["a"], as: String.self),
-        try snapshot.evalshaRo(sha1: sha1, keys: ["a"]).as(String.self), try snapshot.call(function: "read", keys: ["a"], as: String.self),
+        try snapshot.evalshaRo(sha1: sha1, keys: ["a"]).as(String.self),
+        try snapshot.call(function: "read", keys: ["a"], as: String.self),
         try snapshot.read { db in try db.call(function: "read", keys: ["a"], as: String.self) },
       ]
       #expect(answers == ["before", "before", "before", "before"])
@@ -145,7 +151,9 @@ private func library(_ name: String = "counts", adding amount: Int) -> String {
     let folder = TemporaryFolder()
     var configuration = Node.Configuration(directory: folder.path, persistence: .appendOnly(.always))
     func changes(_ node: Node) throws -> Substring? {
-      String(try node.info(sections: ["persistence"])).split(separator: "\r\n").first { $0.hasPrefix("rdb_changes_since_last_save:") }
+      String(try node.info(sections: ["persistence"])).split(separator: "\r\n").first {
+        $0.hasPrefix("rdb_changes_since_last_save:")
+      }
     }
     configuration.functionLibraries = [library(adding: 1), library("others", adding: 7)]
     try withNode(configuration) { node in
@@ -198,7 +206,9 @@ private func library(_ name: String = "counts", adding amount: Int) -> String {
     #expect(code == Bytes(library(adding: 1)))
     let client = try TestClient(port: try #require(replica.port))
     _ = try client.command("REPLICAOF", "NO", "ONE")
-    while try replica.functionList(withcode: true).first?.code != Bytes(library(adding: 2)) { try await Task.sleep(for: .milliseconds(5)) }
+    while try replica.functionList(withcode: true).first?.code != Bytes(library(adding: 2)) {
+      try await Task.sleep(for: .milliseconds(5))
+    }
     #expect(try replica.call(function: "counts_add", keys: ["n"], as: Int.self) == 3)
   }
 

@@ -62,14 +62,19 @@ private func use(_ db: borrowing some KeyspaceWriting & ~Copyable) throws -> [St
 }
 
 @Suite struct SharedOperationsTests {
-  @Test func `code that is written for a protocol behaves the same in a transaction, on a node, and on a simulated cluster`() throws {
+  @Test
+  func `code that is written for a protocol behaves the same in a transaction, on a node, and on a simulated cluster`()
+    throws
+  {
     let node = try started()
     defer { node.stop() }
     let alone = try use(node)
     #expect(
       alone == [
-        "ada", "true", "[Optional(\"\\\"a\\\"\"), Optional(\"a\")]", "7", "8", "8", "2", "true", "false", "2", "true", "false", "2.5", "2",
-        "true", "false", "true", "true", "false", "false", "true", "true", "true", "true", "false", "notConvertible", "notConvertible",
+        "ada", "true", "[Optional(\"\\\"a\\\"\"), Optional(\"a\")]", "7", "8", "8", "2", "true", "false", "2", "true",
+        "false", "2.5", "2",
+        "true", "false", "true", "true", "false", "false", "true", "true", "true", "true", "false", "notConvertible",
+        "notConvertible",
         "notAnInteger", "wrongType",
       ])
     try node.write { db in try db.flushall() }

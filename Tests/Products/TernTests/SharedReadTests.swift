@@ -48,9 +48,13 @@ import Testing
     #expect(try shared { try node.get("number", as: Int.self) } == 7)
     #expect(try shared { try node.withBytes(at: "number") { Array($0) } } == Array("7".utf8))
     #expect(try shared { try node.get("absent", as: Int.self) } == nil)
-    #expect(try shared { try [node.hget("hash", field: "f2", as: Int.self), node.hget("hash", field: "g", as: Int.self)] } == [2, nil])
-    #expect(try shared { try [node.zscore("scores", member: "m1"), node.zscore("scores", member: "n")] } == [0.5, nil])
-    #expect(try shared { try [node.contains("set", member: "m1"), node.contains("set", member: "n")] } == [true, false])
+    #expect(
+      try shared { try [node.hget("hash", field: "f2", as: Int.self), node.hget("hash", field: "g", as: Int.self)] }
+        == [2, nil])
+    #expect(
+      try shared { try [node.zscore("scores", member: "m1"), node.zscore("scores", member: "n")] } == [0.5, nil])
+    #expect(
+      try shared { try [node.contains("set", member: "m1"), node.contains("set", member: "n")] } == [true, false])
     #expect(try shared { try [node.exists("hash"), node.exists("absent")] } == [true, false])
     #expect(try shared { code { _ = try node.get("hash", as: Int.self) } } == .wrongType)
     #expect(try shared { code { _ = try node.zscore("set", member: "m1") } } == .wrongType)
@@ -103,7 +107,8 @@ import Testing
   @Test func `a call within a read is refused, and so is a read after the end`() throws {
     try node.set("key", 1)
     let calls: [() throws -> Void] = [
-      { _ = try node.get("key", as: Int.self) }, { try node.set("key", 2) }, { try node.read { _ in } }, { _ = try node.changes() },
+      { _ = try node.get("key", as: Int.self) }, { try node.set("key", 2) }, { try node.read { _ in } },
+      { _ = try node.changes() },
     ]
     for call in calls { #expect(try shared { try node.withBytes(at: "key") { _ in code(call) } } == .reentrant) }
     _ = try shared { try node.withBytes(at: "key") { _ in node.stop() } }

@@ -4,10 +4,12 @@ import Testing
 @Suite struct TLSConfigurationTests {
   @Test func `certificates are read from the environment`() throws {
     let configuration = try Node.Configuration(environment: [
-      "TERN_TLS_CERTIFICATE": "a.crt", "TERN_TLS_KEY": "a.key", "TERN_TLS_KEY_PASSWORD": "secret", "TERN_TLS_AUTHORITY": "ca.crt",
+      "TERN_TLS_CERTIFICATE": "a.crt", "TERN_TLS_KEY": "a.key", "TERN_TLS_KEY_PASSWORD": "secret",
+      "TERN_TLS_AUTHORITY": "ca.crt",
       "TERN_TLS_CLIENT_CERTIFICATES": "optional",
     ])
-    var tls = Node.Configuration.TLS(certificate: "a.crt", key: "a.key", authority: "ca.crt", clientCertificates: .optional)
+    var tls = Node.Configuration.TLS(
+      certificate: "a.crt", key: "a.key", authority: "ca.crt", clientCertificates: .optional)
     tls.keyPassword = "secret"
     #expect(configuration.tls == tls)
     #expect(!"\(tls)".contains("secret"))
@@ -27,6 +29,8 @@ import Testing
 
     configuration.replicaOf = .init(host: "127.0.0.1", port: 1)
     #expect { try Node(configuration: configuration) } throws: { "\($0)".contains("'tls.authority' is missing") }
-    #expect { try Node.Configuration(environment: ["TERN_TLS_CERTIFICATE": "a"]) } throws: { "\($0)".contains("TERN_TLS_KEY is missing") }
+    #expect { try Node.Configuration(environment: ["TERN_TLS_CERTIFICATE": "a"]) } throws: {
+      "\($0)".contains("TERN_TLS_KEY is missing")
+    }
   }
 }

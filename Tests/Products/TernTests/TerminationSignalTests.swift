@@ -7,7 +7,9 @@ import Testing
   func `SIGTERM is observed only if Dispatch has it already`(caught: String, read: String, expected: Bool) throws {
     let folder = TemporaryFolder()
     try FileManager.default.createDirectory(atPath: folder.path + "/fdinfo", withIntermediateDirectories: true)
-    for (name, text) in ["status": "Name:\tshop\nSigCgt:\t\(caught)\n", "fdinfo/0": "pos:\t0\n", "fdinfo/5": "sigmask:\t\(read)\n"] {
+    for (name, text) in [
+      "status": "Name:\tshop\nSigCgt:\t\(caught)\n", "fdinfo/0": "pos:\t0\n", "fdinfo/5": "sigmask:\t\(read)\n",
+    ] {
       try text.write(toFile: "\(folder.path)/\(name)", atomically: false, encoding: .utf8)
     }
     withExtendedLifetime(folder) { #expect(TerminationSignal.hasDispatchSource(in: folder.path) == expected) }

@@ -99,7 +99,9 @@ import Testing
       try node.update(key) { $0?.hits += 1 }
       #expect(try node.get(key) == Session(user: "ada", hits: 2))
       // A change neither removes nor extends the lifetime.
-      func lifetime() throws -> Duration? { if case .limited(let left)? = try node.lifetime(of: key) { left } else { nil } }
+      func lifetime() throws -> Duration? {
+        if case .limited(let left)? = try node.lifetime(of: key) { left } else { nil }
+      }
       #expect(try #require(try lifetime()) <= .seconds(60))
       #expect(try node.get(key, expiresIn: .seconds(600))?.hits == 2)
       #expect(try #require(try lifetime()) > .seconds(300))

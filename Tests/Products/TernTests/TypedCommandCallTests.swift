@@ -31,13 +31,18 @@ import Testing
       #expect(try node.sort("l", limit: .init(offset: 0, count: 2), order: .desc) == .found(["3", "2"]))
       try node.mset(data: [.init(key: "w1", value: 30), .init(key: "w2", value: 10), .init(key: "w3", value: 20)])
       #expect(try node.sortRo("l", byPattern: "w*", getPatterns: ["#", "w*"]) == ["2", "10", "3", "20", "1", "30"])
-      try node.zadd("z", data: [.init(score: 1, member: "a"), .init(score: 2, member: "b"), .init(score: 3, member: "c")])
-      #expect(try node.zrange("z", start: "-inf", stop: "+inf", sortby: .byscore, limit: .init(offset: 1, count: 1)).members == ["b"])
+      try node.zadd(
+        "z", data: [.init(score: 1, member: "a"), .init(score: 2, member: "b"), .init(score: 3, member: "c")])
+      #expect(
+        try node.zrange("z", start: "-inf", stop: "+inf", sortby: .byscore, limit: .init(offset: 1, count: 1)).members
+          == ["b"])
       #expect(try node.zrangebylex("z", min: "-", max: "+", limit: .init(offset: 0, count: 1)) == ["a"])
       #expect(try node.zrevrangebyscore("z", max: 3, min: 1, limit: .init(offset: 0, count: 1)).members == ["c"])
       try node.mset(data: [.init(key: "s", value: "ohmytext"), .init(key: "t", value: "mynewtext")])
       #expect(try node.lcs(key1: "s", key2: "t", len: true) == .length(6))
-      #expect(try node.lcs(key1: "s", key2: "t", idx: true, minMatchLen: 4) == .matches([.init(first: 4...7, second: 5...8)], length: 6))
+      #expect(
+        try node.lcs(key1: "s", key2: "t", idx: true, minMatchLen: 4)
+          == .matches([.init(first: 4...7, second: 5...8)], length: 6))
     }
   }
 
@@ -50,7 +55,8 @@ import Testing
           .init(longitude: 15.087269, latitude: 37.502669, member: "Catania"),
         ])
       let found = try node.geosearch(
-        "g", from: .fromlonlat(.init(longitude: 15, latitude: 37)), by: .circle(.init(radius: 200, unit: .km)), order: .asc,
+        "g", from: .fromlonlat(.init(longitude: 15, latitude: 37)), by: .circle(.init(radius: 200, unit: .km)),
+        order: .asc,
         countBlock: .init(count: 1))
       #expect(found == [GeoMatch(member: "Catania")])
       let kept = try node.georadius("g", longitude: 15, latitude: 37, radius: 200, unit: .km, store: .storekey("near"))
@@ -83,9 +89,12 @@ import Testing
       try node.xadd("x", idSelector: .id("1-1"), data: [.init(field: "f", value: "v")])
       try node.xgroupCreate("x", group: "g", idSelector: .newId)
       try node.xgroupSetid("x", group: "g", idSelector: .id("0"))
-      let read = try node.xreadgroup(groupBlock: .init(group: "g", consumer: "c"), streams: .init(keys: ["x"], ids: [">"]))
+      let read = try node.xreadgroup(
+        groupBlock: .init(group: "g", consumer: "c"), streams: .init(keys: ["x"], ids: [">"]))
       #expect(read.map(\.key) == ["x"] && read[0].entries.first?["f"] == "v")
-      #expect(try node.xclaim("x", group: "g", consumer: "d", minIdleTime: 0, ids: ["1-1"], justid: true, lastid: "1-1") == .ids(["1-1"]))
+      #expect(
+        try node.xclaim("x", group: "g", consumer: "d", minIdleTime: 0, ids: ["1-1"], justid: true, lastid: "1-1")
+          == .ids(["1-1"]))
       #expect(try node.xinfoStream("x", fullBlock: .init(count: 1)).length == 1)
       try node.xsetid("x", lastId: "5-1", entriesAdded: 3, maxDeletedId: "2-1")
     }

@@ -51,8 +51,11 @@ import Testing
 
   @Test func `members of sorted sets come with the scores that were asked for`() throws {
     try withEach { db in
-      try db.check(.zadd("z", data: [.init(score: 1, member: "a"), .init(score: 2, member: "b"), .init(score: 5, member: "c")]), .count(3))
-      try db.check(.zadd("z", change: true, data: [.init(score: 1, member: "a"), .init(score: 3.5, member: "c")]), .count(1))
+      try db.check(
+        .zadd("z", data: [.init(score: 1, member: "a"), .init(score: 2, member: "b"), .init(score: 5, member: "c")]),
+        .count(3))
+      try db.check(
+        .zadd("z", change: true, data: [.init(score: 1, member: "a"), .init(score: 3.5, member: "c")]), .count(1))
       try db.check(.zadd("z", increment: true, data: [.init(score: 1.5, member: "c")]), .score(5))
       try db.check(.zadd("z", condition: .nx, increment: true, data: [.init(score: 1, member: "a")]), .score(nil))
       let all = [Scored(member: "a", score: 1), Scored(member: "b", score: 2), Scored(member: "c", score: 5)]
@@ -97,7 +100,8 @@ import Testing
       try db.check(.zpopmin("z"), [scored(1)])
       try db.check(.zpopmax("z", count: 2), [scored(6), scored(5)])
       try db.check(.zmpop(keys: ["none", "z"], where: .min), Popped(key: "z", value: [scored(2)]))
-      try db.check(.zmpop(keys: ["none", "z"], where: .max, count: 9), Popped(key: "z", value: [scored(4), scored(3)]))
+      try db.check(
+        .zmpop(keys: ["none", "z"], where: .max, count: 9), Popped(key: "z", value: [scored(4), scored(3)]))
       try db.check(.zmpop(keys: ["none", "z"], where: .max, count: 9), nil)
       try db.check(.zpopmin("z"), [])
       try db.check(.zpopmin("z", count: 2), [])
@@ -180,12 +184,17 @@ import Testing
       try db.check(.delex("k", condition: .ifdeqDigest(digest)), 0)
       try db.check(.delifeq("k", value: "b"), 1)
       try db.check(.digest("k"), nil)
-      try db.check(.msetex(data: [.init(key: "a", value: 1), .init(key: "b", value: 2)], condition: .nx, expiration: .seconds(60)), 1)
+      try db.check(
+        .msetex(
+          data: [.init(key: "a", value: 1), .init(key: "b", value: 2)], condition: .nx, expiration: .seconds(60)), 1)
       try db.check(.msetex(data: [.init(key: "a", value: 5)], condition: .nx), 0)
-      try db.check(.increx("a", increment: .integer(9), upperbound: "5", saturate: true), BoundedIncrement(value: "5", applied: "4"))
+      try db.check(
+        .increx("a", increment: .integer(9), upperbound: "5", saturate: true),
+        BoundedIncrement(value: "5", applied: "4"))
       try db.check(.increx("a", upperbound: "5"), BoundedIncrement(value: "5", applied: "0"))
       try db.check(
-        .increx("f", increment: .float(2.5), expiration: .seconds(60), enx: true), BoundedIncrement(value: "2.5", applied: "2.5"))
+        .increx("f", increment: .float(2.5), expiration: .seconds(60), enx: true),
+        BoundedIncrement(value: "2.5", applied: "2.5"))
       try db.check(.ttl("f"), 60)
     }
   }
@@ -207,11 +216,16 @@ import Testing
       #expect(positions.count == 2 && positions[1] == nil)
       try db.check(.geopos("none", members: ["m"]), [nil])
       let (near, circle) = (
-        GEOSEARCH.From.fromlonlat(.init(longitude: 15, latitude: 37)), GEOSEARCH.By.circle(.init(radius: 200, unit: .km))
+        GEOSEARCH.From.fromlonlat(.init(longitude: 15, latitude: 37)),
+        GEOSEARCH.By.circle(.init(radius: 200, unit: .km))
       )
-      try db.check(.geosearch("g", from: near, by: circle, order: .asc), [GeoMatch(member: "Catania"), GeoMatch(member: "Palermo")])
       try db.check(
-        .geosearch("g", from: near, by: circle, order: .asc, countBlock: .init(count: 1), withcoord: true, withdist: true, withhash: true),
+        .geosearch("g", from: near, by: circle, order: .asc),
+        [GeoMatch(member: "Catania"), GeoMatch(member: "Palermo")])
+      try db.check(
+        .geosearch(
+          "g", from: near, by: circle, order: .asc, countBlock: .init(count: 1), withcoord: true, withdist: true,
+          withhash: true),
         [GeoMatch(member: "Catania", distance: 56.4413, hash: 3_479_447_370_796_909, coordinates: catania)])
       try db.check(
         .geosearch("g", from: near, by: circle, order: .desc, countBlock: .init(count: 1), withhash: true),
@@ -220,7 +234,8 @@ import Testing
       try db.check(
         .georadius("g", longitude: 15, latitude: 37, radius: 100, unit: .km, withdist: true),
         .found([GeoMatch(member: "Catania", distance: 56.4413)]))
-      try db.check(.georadius("g", longitude: 15, latitude: 37, radius: 200, unit: .km, store: .storekey("near")), .stored(2))
+      try db.check(
+        .georadius("g", longitude: 15, latitude: 37, radius: 200, unit: .km, store: .storekey("near")), .stored(2))
       try db.check(.georadiusbymemberRo("g", member: "Palermo", radius: 1, unit: .km), [GeoMatch(member: "Palermo")])
     }
   }
@@ -230,9 +245,12 @@ import Testing
       try db.run(.mset(data: [.init(key: "s", value: "ohmytext"), .init(key: "t", value: "mynewtext")]))
       try db.check(.lcs(key1: "s", key2: "t"), .text("mytext"))
       try db.check(.lcs(key1: "s", key2: "t", len: true), .length(6))
-      let matches: [LongestCommonSubsequence.Match] = [.init(first: 4...7, second: 5...8), .init(first: 2...3, second: 0...1)]
+      let matches: [LongestCommonSubsequence.Match] = [
+        .init(first: 4...7, second: 5...8), .init(first: 2...3, second: 0...1),
+      ]
       try db.check(.lcs(key1: "s", key2: "t", idx: true), .matches(matches, length: 6))
-      try db.check(.lcs(key1: "s", key2: "t", idx: true, minMatchLen: 3, withmatchlen: true), .matches([matches[0]], length: 6))
+      try db.check(
+        .lcs(key1: "s", key2: "t", idx: true, minMatchLen: 3, withmatchlen: true), .matches([matches[0]], length: 6))
       #expect(matches.map(\.length) == [4, 2])
       try db.check(.lcs(key1: "s", key2: "none"), .text(""))
       try db.check(.lcs(key1: "s", key2: "none", idx: true), .matches([], length: 0))
@@ -243,7 +261,10 @@ import Testing
 
   @Test func `stream entries and their consumers`() throws {
     try withEach { db in
-      let entries = [Entry(id: "1-1", fields: [Field(name: "f", value: "v")]), Entry(id: "2-1", fields: [Field(name: "f", value: "w")])]
+      let entries = [
+        Entry(id: "1-1", fields: [Field(name: "f", value: "v")]),
+        Entry(id: "2-1", fields: [Field(name: "f", value: "w")]),
+      ]
       try db.run(.xadd("x", idSelector: .id("1-1"), data: [.init(field: "f", value: "v")]))
       try db.run(.xadd("x", idSelector: .id("2-1"), data: [.init(field: "f", value: "w")]))
       #expect(entries[0]["f"] == "v" && entries[0]["none"] == nil)
@@ -251,16 +272,23 @@ import Testing
       try db.check(.xrange("x", start: "-", end: "+", count: 0), [])
       try db.check(.xrevrange("x", end: "+", start: "-", count: 1), [entries[1]])
       try db.check(.xrange("none", start: "-", end: "+"), [])
-      try db.check(.xread(streams: .init(keys: ["none", "x"], ids: ["0", "1-1"])), [StreamEntries(key: "x", entries: [entries[1]])])
+      try db.check(
+        .xread(streams: .init(keys: ["none", "x"], ids: ["0", "1-1"])), [StreamEntries(key: "x", entries: [entries[1]])]
+      )
       try db.check(.xread(streams: .init(keys: ["x"], ids: ["2-1"])), [])
       try db.run(.xgroupCreate("x", group: "g", idSelector: .id("0")))
-      try db.check(.xpending("x", group: "g"), .summary(.init(count: 0, firstID: nil, lastID: nil, countByConsumer: [:])))
+      try db.check(
+        .xpending("x", group: "g"), .summary(.init(count: 0, firstID: nil, lastID: nil, countByConsumer: [:])))
       try db.check(.xpending("x", group: "g", filters: .init(start: "-", end: "+", count: 9)), .entries([]))
       let new = XREADGROUP.Streams(keys: ["x"], ids: [">"])
-      try db.check(.xreadgroup(groupBlock: .init(group: "g", consumer: "c"), streams: new), [StreamEntries(key: "x", entries: entries)])
+      try db.check(
+        .xreadgroup(groupBlock: .init(group: "g", consumer: "c"), streams: new),
+        [StreamEntries(key: "x", entries: entries)])
       try db.check(.xreadgroup(groupBlock: .init(group: "g", consumer: "c"), streams: new), [])
-      try db.check(.xpending("x", group: "g"), .summary(.init(count: 2, firstID: "1-1", lastID: "2-1", countByConsumer: ["c": 2])))
-      let pending = try #require(try db.run(.xpending("x", group: "g", filters: .init(start: "-", end: "+", count: 1))).entries)
+      try db.check(
+        .xpending("x", group: "g"), .summary(.init(count: 2, firstID: "1-1", lastID: "2-1", countByConsumer: ["c": 2])))
+      let pending = try #require(
+        try db.run(.xpending("x", group: "g", filters: .init(start: "-", end: "+", count: 1))).entries)
       #expect(pending.map(\.id) == ["1-1"] && pending.map(\.consumer) == ["c"] && pending.map(\.deliveryCount) == [1])
       #expect(pending[0].idle >= .zero)
       try db.check(.xclaim("x", group: "g", consumer: "d", minIdleTime: 0, ids: ["1-1"]), .entries([entries[0]]))
@@ -276,7 +304,8 @@ import Testing
         [StreamEntries(key: "x", entries: [Entry(id: "1-1", fields: [])])])
       let claimed = try db.run(.xautoclaim("x", group: "g", consumer: "d", minIdleTime: 0, start: "0", justid: true))
       #expect(claimed == AutoClaimed(next: "0-0", claimed: .ids(["2-1"]), deleted: ["1-1"]))
-      let idle = try db.run(.xreadgroup(groupBlock: .init(group: "g", consumer: "e"), count: 1, minIdleTime: 0, streams: new))
+      let idle = try db.run(
+        .xreadgroup(groupBlock: .init(group: "g", consumer: "e"), count: 1, minIdleTime: 0, streams: new))
       #expect(idle.map(\.entries) == [[entries[1]]] && idle.first?.deliveries.map(\.count) == [1])
       try db.check(.xdelex("x", condition: .acked, ids: ["2-1", "9-9"]), [2, 2])
       try db.check(.xackdel("x", group: "g", ids: ["2-1", "9-9"]), [1, -1])
@@ -292,7 +321,9 @@ import Testing
       try db.run(.xgroupCreateconsumer("x", group: "g", consumer: "idle"))
       try db.run(.xreadgroup(groupBlock: .init(group: "g", consumer: "c"), streams: .init(keys: ["x"], ids: [">"])))
       let info = try db.run(.xinfoStream("x"))
-      #expect(info.length == 1 && info.entriesAdded == 1 && info.lastGeneratedID == "1-1" && info.recordedFirstEntryID == "1-1")
+      #expect(
+        info.length == 1 && info.entriesAdded == 1 && info.lastGeneratedID == "1-1"
+          && info.recordedFirstEntryID == "1-1")
       #expect(info.maxDeletedEntryID == "0-0" && info.radixTreeKeys == 1 && info.radixTreeNodes > 0)
       #expect(info.content == StreamInfo.Content.summary(groupCount: 1, firstEntry: entry, lastEntry: entry))
       guard case .full(let entries, let groups) = try db.run(.xinfoStream("x", fullBlock: .init())).content else {
@@ -301,8 +332,12 @@ import Testing
       }
       #expect(entries == [entry] && groups.count == 1)
       let group = try #require(groups.first)
-      #expect(group.name == "g" && group.lastDeliveredID == "1-1" && group.entriesRead == 1 && group.lag == 0 && group.pendingCount == 1)
-      #expect(group.pending.map(\.id) == ["1-1"] && group.pending.map(\.consumer) == ["c"] && group.pending.map(\.deliveryCount) == [1])
+      #expect(
+        group.name == "g" && group.lastDeliveredID == "1-1" && group.entriesRead == 1 && group.lag == 0
+          && group.pendingCount == 1)
+      #expect(
+        group.pending.map(\.id) == ["1-1"] && group.pending.map(\.consumer) == ["c"]
+          && group.pending.map(\.deliveryCount) == [1])
       let reader = try #require(group.consumers.first { $0.name == "c" })
       let idle = try #require(group.consumers.first { $0.name == "idle" })
       #expect(reader.pending == group.pending && reader.pendingCount == 1 && reader.activeAt != nil)
@@ -312,8 +347,11 @@ import Testing
         [StreamGroupInfo(name: "g", consumerCount: 2, pendingCount: 1, lastDeliveredID: "1-1", entriesRead: 1, lag: 0)])
       let consumers = try db.run(.xinfoConsumers("x", group: "g"))
       #expect(Set(consumers.map(\.name)) == ["c", "idle"])
-      #expect(consumers.first { $0.name == "c" }?.pendingCount == 1 && consumers.first { $0.name == "c" }?.inactive != nil)
-      #expect(consumers.first { $0.name == "idle" }?.pendingCount == 0 && consumers.first { $0.name == "idle" }?.inactive == nil)
+      #expect(
+        consumers.first { $0.name == "c" }?.pendingCount == 1 && consumers.first { $0.name == "c" }?.inactive != nil)
+      #expect(
+        consumers.first { $0.name == "idle" }?.pendingCount == 0
+          && consumers.first { $0.name == "idle" }?.inactive == nil)
       try db.run(.del(keys: ["x"]))
       #expect(throws: (any Error).self) { try db.run(.xinfoStream("x")) }
       try db.run(.xgroupCreate("x", group: "g", idSelector: .newId, mkstream: true))
@@ -346,13 +384,19 @@ import Testing
     let node = try started()
     defer { node.stop() }
     try node.rpush("l", elements: ["a", "b", "c", "d"])
-    try node.zadd("z", data: [.init(score: 1, member: "a"), .init(score: 2, member: "b"), .init(score: 3, member: "c")])
+    try node.zadd(
+      "z", data: [.init(score: 1, member: "a"), .init(score: 2, member: "b"), .init(score: 3, member: "c")])
     #expect(try await node.blpop(keys: ["none", "l"], timeout: 1) == Popped<Bytes>(key: "l", value: "a"))
     #expect(try await node.brpop(keys: ["none", "l"], timeout: 1) == Popped<Bytes>(key: "l", value: "d"))
     #expect(
-      try await node.blmpop(timeout: 1, keys: ["none", "l"], where: .left, count: 9) == Popped<[Bytes]>(key: "l", value: ["b", "c"]))
-    #expect(try await node.bzpopmin(keys: ["none", "z"], timeout: 1) == Popped<Scored>(key: "z", value: Scored(member: "a", score: 1)))
-    #expect(try await node.bzpopmax(keys: ["none", "z"], timeout: 1) == Popped<Scored>(key: "z", value: Scored(member: "c", score: 3)))
+      try await node.blmpop(timeout: 1, keys: ["none", "l"], where: .left, count: 9)
+        == Popped<[Bytes]>(key: "l", value: ["b", "c"]))
+    #expect(
+      try await node.bzpopmin(keys: ["none", "z"], timeout: 1)
+        == Popped<Scored>(key: "z", value: Scored(member: "a", score: 1)))
+    #expect(
+      try await node.bzpopmax(keys: ["none", "z"], timeout: 1)
+        == Popped<Scored>(key: "z", value: Scored(member: "c", score: 3)))
     let last = Popped<[Scored]>(key: "z", value: [Scored(member: "b", score: 2)])
     #expect(try await node.bzmpop(timeout: 1, keys: ["none", "z"], where: .min) == last)
     #expect(try await node.blpop(keys: ["l"], timeout: 0.01) == nil)
@@ -369,7 +413,8 @@ import Testing
   /// Replies of all sorts, up to two levels deep.
   private static func shapes() -> [Reply] {
     let leaves: [Reply] = [
-      .null, .integer(0), .integer(.min), .integer(.max), .double(.nan), .boolean(true), .bytes(""), .bytes("7"), .bytes("text"),
+      .null, .integer(0), .integer(.min), .integer(.max), .double(.nan), .boolean(true), .bytes(""), .bytes("7"),
+      .bytes("text"),
     ]
     func nested(_ parts: [Reply]) -> [Reply] {
       var all: [Reply] = [.array([]), .map([]), .set([])]
@@ -395,7 +440,9 @@ import Testing
           _ = try command.result(of: shape)
         } catch {
           refused += 1
-          #expect(error.code == .notConvertible && error.message.hasPrefix("\(name): the reply has "), "\(name) \(shape): \(error)")
+          #expect(
+            error.code == .notConvertible && error.message.hasPrefix("\(name): the reply has "),
+            "\(name) \(shape): \(error)")
         }
       }
       #expect(refused > shapes.count / 4 && refused < shapes.count, "\(name)")
@@ -444,15 +491,19 @@ import Testing
         == "zrange: the reply has an array of 1 where a member with its score belongs")
     let noScore = Reply.array([.array([.bytes("m"), .bytes("secret")])])
     #expect(refusal(.zpopmin("z"), of: noScore) == "zpopmin: the reply has a string of 6 bytes where a number belongs")
-    #expect(refusal(.xinfoStream("x"), of: .map([])) == "xinfoStream: the reply has a map of 0 where a map with 'groups' belongs")
+    #expect(
+      refusal(.xinfoStream("x"), of: .map([]))
+        == "xinfoStream: the reply has a map of 0 where a map with 'groups' belongs")
     // Backwards, and longer than can be counted.
     for (start, end) in [(2, 1), (-1, 1), (0, Int.max)] {
       let place = Reply.array([.integer(start), .integer(end)])
       let reply = Reply.map([
-        .init(key: .bytes("matches"), value: .array([.array([place, place])])), .init(key: .bytes("len"), value: .integer(1)),
+        .init(key: .bytes("matches"), value: .array([.array([place, place])])),
+        .init(key: .bytes("len"), value: .integer(1)),
       ])
       #expect(
-        refusal(.lcs(key1: "s", key2: "t", idx: true), of: reply) == "lcs: the reply has an array of 2 where a start and an end belongs")
+        refusal(.lcs(key1: "s", key2: "t", idx: true), of: reply)
+          == "lcs: the reply has an array of 2 where a start and an end belongs")
     }
   }
 }

@@ -56,7 +56,8 @@ struct UserTests {
     #expect(try client.command("ACL", "LOAD").text == "OK")
     #expect(try client.command("ACL", "USERS").elements?.compactMap(\.text) == ["bob", "default"])
     // A user who stays keeps the connection, with the new rights.
-    #expect(try bob.command("ACL", "WHOAMI").text == "bob" && bob.command("ACL", "USERS").text?.hasPrefix("NOPERM") == true)
+    #expect(
+      try bob.command("ACL", "WHOAMI").text == "bob" && bob.command("ACL", "USERS").text?.hasPrefix("NOPERM") == true)
     #expect(throws: (any Error).self) { try eve.command("ACL", "WHOAMI") }
   }
 

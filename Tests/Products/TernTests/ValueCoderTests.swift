@@ -27,7 +27,8 @@ private struct BackwardCoder: ValueCoder {
     return try started(configuration)
   }
 
-  @Test func `a coder of one's own is asked for every value of a type of one's own, and for nothing else`() async throws {
+  @Test func `a coder of one's own is asked for every value of a type of one's own, and for nothing else`() async throws
+  {
     let node = try makeNode(BackwardCoder())
     defer { node.stop() }
     let key: Key<Visit> = "visit"

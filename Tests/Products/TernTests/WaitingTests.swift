@@ -103,7 +103,9 @@ import Testing
 
   // MARK: order of service
 
-  @Test func `a command that takes is refused on a follower as any write, and one that only reads waits there`() async throws {
+  @Test func `a command that takes is refused on a follower as any write, and one that only reads waits there`()
+    async throws
+  {
     let primary = try node()
     defer { primary.stop() }
     let port = try #require(primary.port)
@@ -111,10 +113,12 @@ import Testing
     defer { replica.stop() }
     try await waitUntil("no replica") { try primary.topology.replicas.count == 1 }
     for call in [
-      { _ = try await replica.blpop(keys: ["jobs"], timeout: 0) }, { _ = try await replica.bzpopmin(keys: ["jobs"], timeout: 0) },
+      { _ = try await replica.blpop(keys: ["jobs"], timeout: 0) },
+      { _ = try await replica.bzpopmin(keys: ["jobs"], timeout: 0) },
     ] as [@Sendable () async throws -> Void] {
       let error = await failure(call)
-      #expect(error?.code == .readOnly && error?.message.contains("127.0.0.1:\(port)") == true, "\(error?.message ?? "")")
+      #expect(
+        error?.code == .readOnly && error?.message.contains("127.0.0.1:\(port)") == true, "\(error?.message ?? "")")
     }
     let reading = Task { try await replica.xread(milliseconds: 0, streams: .init(keys: ["events"], ids: ["$"])) }
     try await waitForWaiters(1, of: replica)
@@ -172,7 +176,8 @@ import Testing
   }
 
   @available(*, deprecated)
-  @Test func `elements that a waiting command returns are held by the quorum, or the outcome is unknown`() async throws {
+  @Test func `elements that a waiting command returns are held by the quorum, or the outcome is unknown`() async throws
+  {
     let folders = [TemporaryFolder(), TemporaryFolder()]
     defer { withExtendedLifetime(folders) {} }
     let leader = try member("a:1", folders[0])
@@ -196,7 +201,8 @@ import Testing
     #expect(try !follower.exists("jobs"))
     let port = try #require(leader.port)
     let refused = await failure { _ = try await follower.blpop(keys: ["jobs"], timeout: 0) }
-    #expect(refused?.code == .readOnly && refused?.message.contains("127.0.0.1:\(port)") == true, "\(refused?.message ?? "")")
+    #expect(
+      refused?.code == .readOnly && refused?.message.contains("127.0.0.1:\(port)") == true, "\(refused?.message ?? "")")
 
     follower.stop()
     #expect(try await leader.blpop(keys: ["none"], timeout: 0.05) == nil)
@@ -223,7 +229,10 @@ import Testing
 
   // MARK: a feed
 
-  @Test func `a second task that waits for the next change of the same feed gets an error, and the first gets all changes`() async throws {
+  @Test
+  func `a second task that waits for the next change of the same feed gets an error, and the first gets all changes`()
+    async throws
+  {
     let node = try node()
     defer { node.stop() }
     let changes = try node.changes()

@@ -90,7 +90,9 @@ import Testing
   }
 
   @Test(arguments: [AppendFsync.everysec, .always])
-  func `no-appendfsync-on-rewrite spares the disk during a rewrite, and breaks no promise of always`(fsync: AppendFsync) throws {
+  func `no-appendfsync-on-rewrite spares the disk during a rewrite, and breaks no promise of always`(fsync: AppendFsync)
+    throws
+  {
     let disk = try memoryDisk()
     let node = try Self.node(disk) {
       $0.appendfsync = fsync
@@ -194,7 +196,10 @@ import Testing
     let client = try SteppedNode.Client(second)
     client.send([["SET", "a", "1"], ["CONFIG", "SET", "appendonly", "yes"]])
     second.settle(turns: 2)
-    #expect(second.log.contains { $0.contains("/data/appendonlydir/appendonly.aof is in use by another node of this process (pid ") })
+    #expect(
+      second.log.contains {
+        $0.contains("/data/appendonlydir/appendonly.aof is in use by another node of this process (pid ")
+      })
     #expect(!second.core.aof.isOn)
     let manifest = try disk.bytes("/data/appendonlydir/appendonly.aof.manifest")
     #expect(String(decoding: manifest, as: UTF8.self).hasSuffix("file appendonly.aof.1.incr.aof seq 1 type i\n"))

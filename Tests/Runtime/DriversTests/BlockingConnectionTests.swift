@@ -59,7 +59,9 @@ import Testing
   }
 
   /// The end of the input comes after all that.
-  @Test(arguments: [false, true]) func `the end of a waiting client with a full input buffer is noticed`(usesPoll: Bool) throws {
+  @Test(arguments: [false, true]) func `the end of a waiting client with a full input buffer is noticed`(usesPoll: Bool)
+    throws
+  {
     let server = try TestHost(usesPoll: usesPoll)
     let control = try TestClient(port: server.port)
     do {

@@ -78,7 +78,8 @@ import Testing
     #expect(try client.receive().text == "OK")
     #expect(try client.command("SET", "over", "x", "PXAT", "1").text == "OK")
     try client.send(
-      RESPCommand.encode("KEYS", "*") + RESPCommand.encode("SET", "key:later", "x") + RESPCommand.encode("KEYS", "key:*7")
+      RESPCommand.encode("KEYS", "*") + RESPCommand.encode("SET", "key:later", "x")
+        + RESPCommand.encode("KEYS", "key:*7")
         + RESPCommand.encode("MULTI") + RESPCommand.encode("KEYS", "key:l*") + RESPCommand.encode("EXEC"))
     #expect(Set(try client.receive().elements?.compactMap(\.text) ?? []) == Set(names))
     #expect(try client.receive().text == "OK")

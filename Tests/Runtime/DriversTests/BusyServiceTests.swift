@@ -7,7 +7,8 @@ import Testing
 
 @Suite struct BusyServiceTests {
   /// Sends it until another answer than `other` comes.
-  private func repeated(_ client: TestClient, _ words: [String], until wanted: (RESPValue) -> Bool) throws -> RESPValue? {
+  private func repeated(_ client: TestClient, _ words: [String], until wanted: (RESPValue) -> Bool) throws -> RESPValue?
+  {
     for _ in 0..<10_000 {
       try client.send(RESPCommand.encode(words.map { Array($0.utf8) }))
       let reply = try client.receive()
@@ -54,7 +55,8 @@ import Testing
 
   /// The event loop is busy with the first script while the others are sent, so it reads them together.
   @Test func `requests that were read together with an endless script are answered`() throws {
-    // If the first script reached the threshold, the second would get BUSY instead of running. Under a sanitizer it takes half a second.
+    // If the first script reached the threshold, the second would get BUSY instead of running. Under a sanitizer it
+    // takes half a second.
     let server = try TestHost("busy-reply-threshold 3000")
     let (first, caller) = (try TestClient(port: server.port), try TestClient(port: server.port))
     let others = try (0..<8).map { _ in try TestClient(port: server.port) }
@@ -93,7 +95,9 @@ import Testing
     for client in clients { #expect(try client.command("PING").text == "PONG") }
     try clients[caller].send("EVAL", "redis.call('SET', 'k', 'half') while true do end", "0")
     _ = try #require(try busyClient(server))
-    for client in clients where client !== clients[caller] { #expect(try client.command("GET", "k").text?.hasPrefix("BUSY ") == true) }
+    for client in clients where client !== clients[caller] {
+      #expect(try client.command("GET", "k").text?.hasPrefix("BUSY ") == true)
+    }
     #expect(try clients[(caller + 1) % 3].command("SCRIPT", "KILL").text == "OK")
     #expect(try clients[caller].receive().text?.hasPrefix("ERR Script killed by user") == true)
     for client in clients { #expect(try client.command("EXISTS", "k") == .integer(0)) }

@@ -8,7 +8,8 @@ import Testing
 
 @testable import TernNode
 
-/// Damage to the files of a single node and of a member: the result is the right data, a refusal, or a repair that is known to have lost data.
+/// Damage to the files of a single node and of a member: the result is the right data, a refusal, or a repair that is
+/// known to have lost data.
 @Suite struct ChecksumTests {
   private static let now: Int64 = 1_700_000_000_000
   private static let increment: String = "/data/appendonlydir/appendonly.aof.2.incr.aof"
@@ -18,13 +19,17 @@ import Testing
     configuration.appendonly = true
     configuration.appendfsync = .always
     guard isMember,
-      let member = try? Configuration.parse("tern-durability quorum\ntern-members a:1 b:1 c:1\ntern-member a:1".utf8, environment: .init())
+      let member = try? Configuration.parse(
+        "tern-durability quorum\ntern-members a:1 b:1 c:1\ntern-member a:1".utf8, environment: .init())
     else { return }
-    (configuration.ternDurability, configuration.ternMembers, configuration.ternMember) = (.quorum, member.ternMembers, member.ternMember)
+    (configuration.ternDurability, configuration.ternMembers, configuration.ternMember) = (
+      .quorum, member.ternMembers, member.ternMember
+    )
   }
 
   /// Files with a base and several blocks, and the digest after each write since the base.
-  private func files(seed: UInt64 = 1, hasChecksums: Bool = true) throws -> (disk: MemoryFileSystem, digests: [String]) {
+  private func files(seed: UInt64 = 1, hasChecksums: Bool = true) throws -> (disk: MemoryFileSystem, digests: [String])
+  {
     let disk: MemoryFileSystem = MemoryFileSystem()
     try disk.createDirectory("/data")
     let node: SteppedNode = try SteppedNode(disk, now: Self.now, seed: seed) {
@@ -103,7 +108,8 @@ import Testing
         damaged[offset] ^= 1 << UInt8(offset % 8)
         try copy.write(damaged, to: path)
         let node: SteppedNode = try start(copy) { Self.configure(&$0, isMember: true) }
-        let digest: String = node.core.engine.datasetDigest().map { String(UInt16($0) | 0x100, radix: 16).dropFirst() }.joined()
+        let digest: String = node.core.engine.datasetDigest().map { String(UInt16($0) | 0x100, radix: 16).dropFirst() }
+          .joined()
         let stored: QuorumPromise = try QuorumState.decode(try copy.bytes("/data/tern-quorum.state"), member: "a:1")
         #expect((digests + [empty]).contains("+\(digest)\r\n"), "\(path) at \(offset)")
         guard "+\(digest)\r\n" != digests.last else { continue }
@@ -121,7 +127,9 @@ import Testing
     let intact: [UInt8] = try disk.bytes(Self.increment)
     try disk.write(intact + rest.utf8, to: Self.increment)
     let node: SteppedNode = try start(disk) { Self.configure(&$0, isMember: true) }
-    #expect(try disk.bytes(Self.increment).starts(with: intact + "#~".utf8) && node.log.contains { $0.contains("not a command") })
+    #expect(
+      try disk.bytes(Self.increment).starts(with: intact + "#~".utf8)
+        && node.log.contains { $0.contains("not a command") })
   }
 
   @Test(arguments: ["missing", "repeated", "swapped", "foreign"])
@@ -133,14 +141,16 @@ import Testing
     switch fault {
     case "missing": bytes.removeSubrange(places[1])
     case "repeated": bytes.insert(contentsOf: bytes[places[1]], at: places[1].upperBound)
-    case "swapped": bytes = Array(bytes[..<places[1].lowerBound] + bytes[places[2]] + bytes[places[1]] + bytes[places[3]])
+    case "swapped":
+      bytes = Array(bytes[..<places[1].lowerBound] + bytes[places[2]] + bytes[places[1]] + bytes[places[3]])
     default: bytes.replaceSubrange(places[1], with: try files(seed: 2).disk.bytes(Self.increment)[places[1]])
     }
     try disk.write(bytes, to: Self.increment)
     try disk.remove(Self.seal)
     let error: StartError? = #expect(throws: StartError.self) { try start(disk) { $0.backup.directory = "/backup" } }
     #expect(error?.offset == (fault == "repeated" ? places[1].upperBound : places[1].lowerBound))
-    #expect(error?.message.contains("--restore /backup") == true && error?.message.contains("--check-aof --fix") == true)
+    #expect(
+      error?.message.contains("--restore /backup") == true && error?.message.contains("--check-aof --fix") == true)
   }
 
   @Test func `the increment of another log is refused, even if it is shorter`() throws {
@@ -194,7 +204,8 @@ import Testing
     let damaged: [UInt8] = try disk.bytes(Self.increment).replacing("second".utf8, with: "sekond".utf8)
     try disk.write(damaged, to: Self.increment)
     func check(_ repair: AOFCheck.Repair) -> Bool {
-      AOFCheck(disk, repair: repair, now: 7, confirm: { _ in true }, { _ in }).check("/data/appendonlydir/appendonly.aof.manifest")
+      AOFCheck(disk, repair: repair, now: 7, confirm: { _ in true }, { _ in }).check(
+        "/data/appendonlydir/appendonly.aof.manifest")
     }
     #expect(!check(.none) && check(.fix) && check(.none))
     #expect(try start(disk).digest == digests[2])

@@ -22,7 +22,9 @@ import Testing
   @Test func `clients are divided evenly, and get their ids in the order of arrival`() throws {
     let server = try TestHost("io-threads 3")
     let clients: [TestClient] = try (0..<30).map { _ in try TestClient(port: server.port) }
-    let ids: [Int64] = try clients.compactMap { if case .integer(let id) = try $0.command("CLIENT", "ID") { id } else { nil } }
+    let ids: [Int64] = try clients.compactMap {
+      if case .integer(let id) = try $0.command("CLIENT", "ID") { id } else { nil }
+    }
     #expect(ids.count == 30 && ids == ids.sorted())
     #expect(server.host.loops.map(\.connectionCount) == [10, 10, 10])
     #expect(try field("io_threads_active", of: clients[0]) == 1)
@@ -30,12 +32,15 @@ import Testing
     #expect(try clients[1].command("CONFIG", "GET", "io-threads").elements?.last?.text == "3")
   }
 
-  @Test(arguments: [false, true]) func `pipelines on all loops are answered in order, and no write is lost`(usesPoll: Bool) throws {
+  @Test(arguments: [false, true]) func `pipelines on all loops are answered in order, and no write is lost`(
+    usesPoll: Bool
+  ) throws {
     let server = try TestHost("io-threads 4", usesPoll: usesPoll)
     let clients: [TestClient] = try connect(12, to: server)
     for round in 0..<30 {
       for (i, client) in clients.enumerated() {
-        try client.send((0..<20).flatMap { _ in RESPCommand.encode("INCR", "own\(i)") + RESPCommand.encode("INCR", "all") })
+        try client.send(
+          (0..<20).flatMap { _ in RESPCommand.encode("INCR", "own\(i)") + RESPCommand.encode("INCR", "all") })
       }
       for client in clients {
         for n in 1...20 {
@@ -72,7 +77,8 @@ import Testing
     // One token goes round: each client waits for it, and passes it to the next.
     for (i, client) in clients.enumerated() {
       let turn: [UInt8] =
-        RESPCommand.encode("BLMOVE", "at\(i)", "at\((i + 1) % 3)", "LEFT", "LEFT", "0") + RESPCommand.encode("INCR", "n\(i)")
+        RESPCommand.encode("BLMOVE", "at\(i)", "at\((i + 1) % 3)", "LEFT", "LEFT", "0")
+        + RESPCommand.encode("INCR", "n\(i)")
       try client.send((0..<200).flatMap { _ in turn })
     }
     let starter = try TestClient(port: server.port)

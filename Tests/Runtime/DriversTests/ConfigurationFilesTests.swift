@@ -18,20 +18,29 @@ import Testing
     try LaunchArguments(["tern-server", path], environment: ConfigurationFiles.environment(product: "Tern"))
   }
 
-  @Test(arguments: [("saved", ["--requirepass", "old"], ["requirepass"]), ("old", ["--requirepass", "old"], []), ("saved", [], [])])
-  func `an option that replaces the file's password is noticed`(saved: String, options: [String], noticed: [String]) throws {
+  @Test(arguments: [
+    ("saved", ["--requirepass", "old"], ["requirepass"]), ("old", ["--requirepass", "old"], []), ("saved", [], []),
+  ])
+  func `an option that replaces the file's password is noticed`(saved: String, options: [String], noticed: [String])
+    throws
+  {
     let directory = try TemporaryDirectory()
     try directory.write(Array("requirepass first\nrequirepass \(saved)".utf8), to: "server.conf")
     let arguments = ["tern-server", directory.file("server.conf")] + options + ["--masterauth", "new"]
-    #expect(try LaunchArguments(arguments, environment: ConfigurationFiles.environment(product: "Tern")).replacedPasswords == noticed)
+    #expect(
+      try LaunchArguments(arguments, environment: ConfigurationFiles.environment(product: "Tern")).replacedPasswords
+        == noticed)
   }
 
   @Test(arguments: encodings.keys.sorted())
-  func `a server has its password in whatever encoding its file is, also when that was rewritten`(encoding: String) throws {
+  func `a server has its password in whatever encoding its file is, also when that was rewritten`(encoding: String)
+    throws
+  {
     let encode = try #require(Self.encodings[encoding])
     let directory = try TemporaryDirectory()
     try directory.write(encode("# passwords\nrequirepass geheim-ü\n"), to: "more.conf")
-    try directory.write(encode("# a server\nport 7000\ndir \(directory.path)\ninclude more.conf\ntimeout 5\n"), to: "server.conf")
+    try directory.write(
+      encode("# a server\nport 7000\ndir \(directory.path)\ninclude more.conf\ntimeout 5\n"), to: "server.conf")
     let path = directory.path + "/server.conf"
     let launch = try launch(path)
     #expect(launch.configuration.port == 7000)
@@ -49,7 +58,8 @@ import Testing
 
   @Test func `a file that is not text is refused by name, with the cause`() throws {
     let directory = try TemporaryDirectory()
-    try directory.write(Array("# a comment".utf8) + "\nrequirepass x\n".utf16.flatMap { [UInt8($0), 0] }, to: "server.conf")
+    try directory.write(
+      Array("# a comment".utf8) + "\nrequirepass x\n".utf16.flatMap { [UInt8($0), 0] }, to: "server.conf")
     let path = directory.path + "/server.conf"
     let error = #expect(throws: ConfigurationError.self) { try launch(path) }
     #expect(error?.description.contains(path) == true && error?.description.contains("UTF-16") == true)

@@ -15,7 +15,9 @@ import Testing
 @Suite struct ConnectionLimitTests {
   private let payload = String(repeating: "x", count: 100_000)
 
-  @Test(arguments: [false, true]) func `a subscriber that does not read is closed at the hard limit`(endsSending: Bool) throws {
+  @Test(arguments: [false, true]) func `a subscriber that does not read is closed at the hard limit`(endsSending: Bool)
+    throws
+  {
     let server = try TestHost("client-output-buffer-limit pubsub 1mb 0 0")
     let publisher = try TestClient(port: server.port)
     let subscriber = try TestClient(port: server.port)
@@ -39,7 +41,9 @@ import Testing
     _ = try subscriber.command("SUBSCRIBE", "c")
     for _ in 0..<100 { _ = try publisher.command("PUBLISH", "c", payload) }
     #expect(try publisher.command("PUBSUB", "NUMSUB", "c") == .array([.bulkString(Array("c".utf8)), .integer(1)]))
-    try blockUntil("not closed") { try publisher.command("PUBSUB", "NUMSUB", "c") == .array([.bulkString(Array("c".utf8)), .integer(0)]) }
+    try blockUntil("not closed") {
+      try publisher.command("PUBSUB", "NUMSUB", "c") == .array([.bulkString(Array("c".utf8)), .integer(0)])
+    }
   }
 
   @Test func `maxmemory-clients closes the connection that takes most`() throws {
@@ -86,7 +90,8 @@ import Testing
     for i in 0..<60 { _ = try client.command("SETRANGE", "k\(i)", "100000", "x") }
     let others = try (0..<20).map { _ in try TestClient(port: server.port) }
     let half =
-      Array("*250\r\n".utf8) + Array(repeatElement(Array("$1000\r\n\(String(repeating: "x", count: 1000))\r\n".utf8), count: 249).joined())
+      Array("*250\r\n".utf8)
+      + Array(repeatElement(Array("$1000\r\n\(String(repeating: "x", count: 1000))\r\n".utf8), count: 249).joined())
     for other in others { try? other.send(half) }
     try blockUntil("no client was closed") { try info("evicted_clients", client) > 5 }
     #expect(try info("mem_clients_normal", client) <= 2 << 20)
@@ -150,10 +155,18 @@ import Testing
     let client = try TestClient(port: server.port)
     #expect(
       try client.command("CONFIG", "SET", "port", "\(other.port)", "hz", "33").text
-        == "ERR CONFIG SET failed (possibly related to argument 'port') - Unable to listen on this port. Check server logs.")
-    #expect(try client.command("CONFIG", "GET", "hz") == .array([.bulkString(Array("hz".utf8)), .bulkString(Array("10".utf8))]))
+        == """
+        ERR CONFIG SET failed (possibly related to argument 'port') - Unable to listen on this port. Check \
+        server logs.
+        """
+    )
+    #expect(
+      try client.command("CONFIG", "GET", "hz")
+        == .array([.bulkString(Array("hz".utf8)), .bulkString(Array("10".utf8))]))
     #expect(try TestClient(port: server.port).command("PING").text == "PONG")
-    #expect(try client.command("CONFIG", "SET", "bind", "1.2.3.4").text?.hasSuffix("Failed to bind to specified addresses.") == true)
+    #expect(
+      try client.command("CONFIG", "SET", "bind", "1.2.3.4").text?.hasSuffix("Failed to bind to specified addresses.")
+        == true)
     #expect(try TestClient(port: server.port).command("PING").text == "PONG")
   }
 

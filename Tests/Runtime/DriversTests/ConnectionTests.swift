@@ -19,7 +19,8 @@ final class TestHost {
 
   init(_ text: String = "", usesPoll: Bool = false) throws {
     let configuration = try TernNode.Configuration.parse(
-      Array("port 0\nbind 127.0.0.1\nsave \"\"\n\(text)\n".utf8), environment: ConfigurationFiles.environment(product: "Tern"))
+      Array("port 0\nbind 127.0.0.1\nsave \"\"\n\(text)\n".utf8),
+      environment: ConfigurationFiles.environment(product: "Tern"))
     var options = NodeHost.Options(identity: ProcessIdentity.make(configurationFile: ""))
     options.choosesPort = true
     options.hasFiles = false
@@ -59,7 +60,8 @@ final class TestHost {
     try await waitUntil("the purge") { server.host.withCore { $0.engine.usedBytes + $0.engine.sparedBytes } == 0 }
   }
 
-  /// Its period is a prime, so a misplaced buffer shows. Unoptimized code takes seconds to visit each byte, also in an array's `==`.
+  /// Its period is a prime, so a misplaced buffer shows. Unoptimized code takes seconds to visit each byte, also in an
+  /// array's `==`.
   private func pattern(count: Int) -> [UInt8] {
     var bytes = (0..<4099).map { UInt8(truncatingIfNeeded: $0 &* 31 &+ $0 >> 8 &+ count) }
     while bytes.count < count { bytes += bytes }
@@ -70,7 +72,8 @@ final class TestHost {
     let server = try TestHost()
     let client = try TestClient(port: server.port)
     let value = pattern(count: 9_000_000)
-    try client.send(RESPCommand.encode([Array("SET".utf8), Array("big".utf8), value]) + RESPCommand.encode("STRLEN", "big"))
+    try client.send(
+      RESPCommand.encode([Array("SET".utf8), Array("big".utf8), value]) + RESPCommand.encode("STRLEN", "big"))
     #expect(try client.receive().text == "OK")
     #expect(try client.receive() == .integer(9_000_000))
     try client.send("GET", "big")
@@ -83,7 +86,9 @@ final class TestHost {
     let client = try TestClient(port: server.port)
     let values = (0..<6).map { n in pattern(count: count + n) }
     var bytes: [UInt8] = []
-    for (n, value) in values.enumerated() { bytes += RESPCommand.encode([Array("SET".utf8), Array("v\(n)".utf8), value]) }
+    for (n, value) in values.enumerated() {
+      bytes += RESPCommand.encode([Array("SET".utf8), Array("v\(n)".utf8), value])
+    }
     var at = 0
     for piece in [5, 17_000, count, 40_000, bytes.count] {
       let end = min(at + piece, bytes.count)
@@ -101,8 +106,12 @@ final class TestHost {
     let server = try TestHost()
     let clients: [TestClient] = try (0..<4).map { _ in try TestClient(port: server.port) }
     for round in 0..<12 {
-      let values: [[UInt8]] = clients.indices.map { [UInt8](repeating: UInt8(round * 4 + $0), count: 40_000 + 9_000 * round + $0) }
-      let requests: [[UInt8]] = clients.indices.map { RESPCommand.encode([Array("SET".utf8), Array("v\($0)".utf8), values[$0]]) }
+      let values: [[UInt8]] = clients.indices.map {
+        [UInt8](repeating: UInt8(round * 4 + $0), count: 40_000 + 9_000 * round + $0)
+      }
+      let requests: [[UInt8]] = clients.indices.map {
+        RESPCommand.encode([Array("SET".utf8), Array("v\($0)".utf8), values[$0]])
+      }
       // The even ones hold a buffer while the odd ones use and return one.
       for i in [0, 2] { try clients[i].send(Array(requests[i].prefix(30_000))) }
       for i in [1, 3] { try clients[i].send(requests[i] + requests[i] + RESPCommand.encode("PING")) }
@@ -127,7 +136,8 @@ final class TestHost {
     let other = try TestClient(port: server.port)
     // The client does not read. Only a few values wait for it, and other clients are served.
     for i in 0..<50 { #expect(try other.command("INCR", "n") == .integer(Int64(i + 1))) }
-    let line = try other.command("CLIENT", "LIST").text?.split(separator: "\n").first { !$0.contains("cmd=client|list") } ?? ""
+    let line =
+      try other.command("CLIENT", "LIST").text?.split(separator: "\n").first { !$0.contains("cmd=client|list") } ?? ""
     let memory = line.split(separator: " ").first { $0.hasPrefix("tot-mem=") }.flatMap { Int($0.dropFirst(8)) } ?? 0
     #expect(memory > 0 && memory < 5 * value.count, "\(line)")
     #expect(try other.command("PUBLISH", "news", "early") == .integer(0), "not subscribed yet")
@@ -148,7 +158,9 @@ final class TestHost {
     let texts = (0..<1000).map { "\($0) " + String(repeating: "x", count: 60) }
     let requests = texts.flatMap { RESPCommand.encode("ECHO", $0) }
     for _ in 0..<rounds { try client.send(requests) }
-    for _ in 0..<rounds { for text in texts where try client.receive().text != text { Issue.record("not the reply to \(text)") } }
+    for _ in 0..<rounds {
+      for text in texts where try client.receive().text != text { Issue.record("not the reply to \(text)") }
+    }
   }
 
   @Test func `a client that ends its stream after a pipeline of long values gets all replies`() throws {
@@ -172,7 +184,9 @@ final class TestHost {
     let clients = try (0..<20).map { _ in try TestClient(port: server.port) }
     for round in 0..<50 {
       for client in clients { try client.send("INCR", "n") }
-      for (i, client) in clients.enumerated().reversed() { #expect(try client.receive() == .integer(Int64(round * 20 + i + 1))) }
+      for (i, client) in clients.enumerated().reversed() {
+        #expect(try client.receive() == .integer(Int64(round * 20 + i + 1)))
+      }
     }
     let value = String(repeating: "x", count: 5_000_000)
     #expect(try clients[0].command("SET", "long", value).text == "OK")
@@ -226,7 +240,8 @@ final class TestHost {
   @Test func `commands after a blocking command run when the wait is over`() throws {
     let server = try TestHost()
     let client = try TestClient(port: server.port)
-    try client.send(RESPCommand.encode("SET", "a", "1") + RESPCommand.encode("WAIT", "1", "50") + RESPCommand.encode("INCR", "a"))
+    try client.send(
+      RESPCommand.encode("SET", "a", "1") + RESPCommand.encode("WAIT", "1", "50") + RESPCommand.encode("INCR", "a"))
     #expect(try client.receive().text == "OK")
     #expect(try client.receive() == .integer(0))
     #expect(try client.receive() == .integer(2))
@@ -289,7 +304,8 @@ final class TestHost {
     for round in 0..<20 {
       for (i, client) in clients.enumerated() {
         try client.send(
-          RESPCommand.encode("SET", "k\(i)", "\(round)") + RESPCommand.encode("GET", "k\(i)") + RESPCommand.encode("ECHO", "\(i)"))
+          RESPCommand.encode("SET", "k\(i)", "\(round)") + RESPCommand.encode("GET", "k\(i)")
+            + RESPCommand.encode("ECHO", "\(i)"))
       }
       for (i, client) in clients.enumerated() {
         #expect(try client.receive().text == "OK")
@@ -308,7 +324,8 @@ final class TestHost {
     #expect(try victim.receiveOrEnd() == nil)
   }
 
-  @Test func `a subscriber that does not read is disconnected at its output limit, and the publisher continues`() throws {
+  @Test func `a subscriber that does not read is disconnected at its output limit, and the publisher continues`() throws
+  {
     let server = try TestHost("client-output-buffer-limit pubsub 1mb 0 0")
     let subscriber = try TestClient(port: server.port)
     _ = try subscriber.command("SUBSCRIBE", "news")
@@ -325,12 +342,14 @@ final class TestHost {
       var options = NodeHost.Options(identity: ProcessIdentity.make(configurationFile: ""))
       options.hasFiles = false
       let configuration = try TernNode.Configuration.parse(
-        Array("port \(server.port)\nbind 127.0.0.1\n".utf8), environment: ConfigurationFiles.environment(product: "Tern"))
+        Array("port \(server.port)\nbind 127.0.0.1\n".utf8),
+        environment: ConfigurationFiles.environment(product: "Tern"))
       let second = NodeHost(configuration: configuration, options: options)
       defer { second.stop() }
       try second.start()
     } throws: { error in
-      "\(error)" == "Could not create server TCP listening socket 127.0.0.1:\(server.port): bind: Address already in use"
+      "\(error)"
+        == "Could not create server TCP listening socket 127.0.0.1:\(server.port): bind: Address already in use"
     }
   }
 
@@ -351,7 +370,9 @@ final class TestHost {
 }
 
 @Suite struct ReplicationOverSocketsTests {
-  @Test(arguments: ["yes", "no"]) func `a replica gets the data, the stream, and the rest after a cut`(diskless: String) throws {
+  @Test(arguments: ["yes", "no"]) func `a replica gets the data, the stream, and the rest after a cut`(diskless: String)
+    throws
+  {
     let primary = try TestHost("repl-diskless-sync \(diskless)\nrepl-diskless-sync-delay 0")
     let writer = try TestClient(port: primary.port)
     for i in 0..<500 { _ = try writer.command("SET", "key\(i)", String(repeating: "v", count: 2000)) }
@@ -401,9 +422,12 @@ final class TestHost {
         let result = withUnsafeMutablePointer(to: &address) { pointer in
           pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { name(descriptor, $0, &length) }
         }
-        return result == 0 && address.sin_family == sa_family_t(AF_INET) ? Int(UInt16(bigEndian: address.sin_port)) : nil
+        return result == 0 && address.sin_family == sa_family_t(AF_INET)
+          ? Int(UInt16(bigEndian: address.sin_port)) : nil
       }
-      guard let local = port({ getsockname($0, $1, $2) }), let peer = port({ getpeername($0, $1, $2) }) else { return nil }
+      guard let local = port({ getsockname($0, $1, $2) }), let peer = port({ getpeername($0, $1, $2) }) else {
+        return nil
+      }
       func option(_ level: Int32, _ name: Int32) -> Bool {
         var value: Int32 = 0
         var length = socklen_t(MemoryLayout<Int32>.size)
@@ -415,7 +439,8 @@ final class TestHost {
     }
   }
 
-  @Test(arguments: [true, false]) func `repl-disable-tcp-nodelay is about the link of replication, on both ends, and nothing else`(
+  @Test(arguments: [true, false])
+  func `repl-disable-tcp-nodelay is about the link of replication, on both ends, and nothing else`(
     isDisabled: Bool
   ) throws {
     let line = "repl-diskless-sync-delay 0\nrepl-disable-tcp-nodelay \(isDisabled ? "yes" : "no")"

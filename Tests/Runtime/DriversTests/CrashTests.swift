@@ -9,8 +9,9 @@ import Testing
 
 /// The power goes after every single operation on the disk; and every single operation fails.
 ///
-/// The real node, writers and loaders with a disk in memory, without threads and clocks, so that each run is the same. Each time the node
-/// must start again with data that is one of the log's past states, and includes everything that was promised.
+/// The real node, writers and loaders with a disk in memory, without threads and clocks, so that each run is the same.
+/// Each time the node must start again with data that is one of the log's past states, and includes everything that was
+/// promised.
 @Suite struct CrashTests {
   enum Mode: String, CaseIterable, Sendable {
     case always, everysec, commandsAsBase, rdbOnly
@@ -96,7 +97,8 @@ import Testing
     func look(_ next: String) {
       moments.append(
         Moment(
-          disk: disk.copy(), next: next, promisedOffset: workload.promisedOffset, stateCount: workload.states.count, now: workload.node.now)
+          disk: disk.copy(), next: next, promisedOffset: workload.promisedOffset, stateCount: workload.states.count,
+          now: workload.node.now)
       )
     }
   }
@@ -126,13 +128,17 @@ import Testing
         let allowed = states[..<min(states.count, moment.stateCount + 1)].filter { $0.offset >= moment.promisedOffset }
         #expect(
           allowed.contains { $0.digest == digest } || (moment.promisedOffset == 0 && digest == states[0].digest),
-          "\(mode), before operation \(number), \(moment.next), \(loss): \(states.first { $0.digest == digest }?.offset ?? -1) is found, \(moment.promisedOffset) was promised"
+          """
+          \(mode), before operation \(number), \(moment.next), \(loss): \
+          \(states.first { $0.digest == digest }?.offset ?? -1) is found, \(moment.promisedOffset) was promised
+          """
         )
       }
     }
   }
 
-  @Test(arguments: [Mode.always, .everysec]) func `holes in unsynced data are found, and a repair keeps everything that was promised`(
+  @Test(arguments: [Mode.always, .everysec])
+  func `holes in unsynced data are found, and a repair keeps everything that was promised`(
     mode: Mode
   ) throws {
     // A hole within a string cannot be found, since the file has no checksums.
@@ -163,7 +169,8 @@ import Testing
       }
       let allowed = states[..<min(states.count, moment.stateCount + 1)].filter { $0.offset >= moment.promisedOffset }
       #expect(
-        allowed.contains { $0.digest == digests[contents] } || (moment.promisedOffset == 0 && digests[contents] == states[0].digest),
+        allowed.contains { $0.digest == digests[contents] }
+          || (moment.promisedOffset == 0 && digests[contents] == states[0].digest),
         "\(mode), before operation \(number), \(moment.next)")
     }
     #expect(refusals > 0)
@@ -200,7 +207,8 @@ import Testing
     let operationCount = clean.callCount
     #expect(operationCount - firstOperation > 60)
     // TERN_CRASH_STRIDE=1 (Tests/Scripts/crash.sh) tries every one.
-    let step = ProcessInfo.processInfo.environment["TERN_CRASH_STRIDE"].flatMap { Int($0) } ?? (failing == .forever ? 7 : 3)
+    let step =
+      ProcessInfo.processInfo.environment["TERN_CRASH_STRIDE"].flatMap { Int($0) } ?? (failing == .forever ? 7 : 3)
     for number in stride(from: firstOperation, to: operationCount, by: max(1, step)) {
       let disk = try memoryDisk()
       let node = try SteppedNode(disk, now: CrashWorkload.start, mode.edit)
@@ -234,7 +242,9 @@ import Testing
       }
       if failing != .forever {
         try workload.settle()
-        #expect(try workload.canWrite(), "\(place), \(watch.operation ?? ""): writes are refused for ever: \(node.log.suffix(5))")
+        #expect(
+          try workload.canWrite(),
+          "\(place), \(watch.operation ?? ""): writes are refused for ever: \(node.log.suffix(5))")
         workload.note()
       }
       #expect(watch.operation != nil, "\(place): it did not take place")
@@ -256,7 +266,10 @@ import Testing
         let digest = again.digest
         #expect(
           states.contains { $0.offset >= promised && $0.digest == digest },
-          "\(place), \(watch.operation ?? ""), \(loss): \(states.first { $0.digest == digest }?.offset ?? -1) is found, \(promised) was promised"
+          """
+          \(place), \(watch.operation ?? ""), \(loss): \(states.first { $0.digest == digest }?.offset ?? -1) is \
+          found, \(promised) was promised
+          """
         )
       }
     }

@@ -5,8 +5,8 @@ import Testing
 
 @testable import TernNode
 
-/// Writes of all kinds by several clients, with saves and rewrites in between, in an order that depends on a seed. Records what the clients
-/// were promised.
+/// Writes of all kinds by several clients, with saves and rewrites in between, in an order that depends on a seed.
+/// Records what the clients were promised.
 final class CrashWorkload {
   enum Turn {
     /// Commands of one client, which does not wait for the answers in between.
@@ -42,8 +42,8 @@ final class CrashWorkload {
     for _ in 0..<3 { clients.append(try SteppedNode.Client(node)) }
   }
 
-  /// The log's offset that must survive a crash at this moment, according to the replies to clients and to the node's reports. May be
-  /// called in the middle of a step.
+  /// The log's offset that must survive a crash at this moment, according to the replies to clients and to the node's
+  /// reports. May be called in the middle of a step.
   var promisedOffset: Int64 {
     var promised = max(acknowledgedOffset, savedOffset)
     if node.core.aof.isOn { promised = max(promised, node.core.aof.syncedOffset) }
@@ -155,31 +155,44 @@ extension CrashWorkload {
     let soon = expiring ? "900" : "90000000"
     let later = expiring ? "9300" : "90000000"
     let first: [[[String]]] = [
-      [["SET", "string", "value"]], [["INCR", "counter"]], [["APPEND", "string", " and more"]], [["SET", "brief", "1", "PX", soon]],
-      [["RPUSH", "list", "a", "b", "c"]], [["SADD", "set", "one", "two", "three", "4"]], [["HSET", "hash", "f", "v", "g", "w"]],
-      [["ZADD", "zset", "1", "a", "2.5", "b", "-inf", "c"]], [["XADD", "stream", "1-1", "f", "v"], ["XADD", "stream", "2-1", "f", "w"]],
+      [["SET", "string", "value"]], [["INCR", "counter"]], [["APPEND", "string", " and more"]],
+      [["SET", "brief", "1", "PX", soon]],
+      [["RPUSH", "list", "a", "b", "c"]], [["SADD", "set", "one", "two", "three", "4"]],
+      [["HSET", "hash", "f", "v", "g", "w"]],
+      [["ZADD", "zset", "1", "a", "2.5", "b", "-inf", "c"]],
+      [["XADD", "stream", "1-1", "f", "v"], ["XADD", "stream", "2-1", "f", "w"]],
       [["MULTI"], ["INCR", "counter"], ["RPUSH", "list", "d"], ["SET", "both", "1"], ["EXEC"]],
-      [["XGROUP", "CREATE", "stream", "group", "0"]], [["XREADGROUP", "GROUP", "group", "me", "COUNT", "1", "STREAMS", "stream", ">"]],
-      [["PFADD", "log", "a", "b", "c"]], [["GEOADD", "geo", "2.35", "48.85", "paris"]], [["SETBIT", "bits", "77", "1"]],
-      [["SELECT", "3"], ["SET", "elsewhere", "1"], ["SELECT", "0"]], [["SPOP", "set"]], [["INCRBYFLOAT", "float", "0.25"]],
+      [["XGROUP", "CREATE", "stream", "group", "0"]],
+      [["XREADGROUP", "GROUP", "group", "me", "COUNT", "1", "STREAMS", "stream", ">"]],
+      [["PFADD", "log", "a", "b", "c"]], [["GEOADD", "geo", "2.35", "48.85", "paris"]],
+      [["SETBIT", "bits", "77", "1"]],
+      [["SELECT", "3"], ["SET", "elsewhere", "1"], ["SELECT", "0"]], [["SPOP", "set"]],
+      [["INCRBYFLOAT", "float", "0.25"]],
     ]
     let second: [[[String]]] = [
-      [["LPOP", "list"]], [["LINSERT", "list", "BEFORE", "c", "x"]], [["HINCRBY", "hash", "n", "5"]], [["ZINCRBY", "zset", "3", "a"]],
-      [["ZPOPMIN", "zset"]], [["XACK", "stream", "group", "1-1"]], [["XADD", "stream", "MAXLEN", "2", "3-1", "f", "x"]],
-      [["MULTI"], ["RENAME", "string", "renamed"], ["DEL", "both"], ["EXEC"]], [["COPY", "hash", "hash2"]], [["PEXPIRE", "hash2", soon]],
+      [["LPOP", "list"]], [["LINSERT", "list", "BEFORE", "c", "x"]], [["HINCRBY", "hash", "n", "5"]],
+      [["ZINCRBY", "zset", "3", "a"]],
+      [["ZPOPMIN", "zset"]], [["XACK", "stream", "group", "1-1"]],
+      [["XADD", "stream", "MAXLEN", "2", "3-1", "f", "x"]],
+      [["MULTI"], ["RENAME", "string", "renamed"], ["DEL", "both"], ["EXEC"]], [["COPY", "hash", "hash2"]],
+      [["PEXPIRE", "hash2", soon]],
       [["MSET", "a", "1", "b", "2"]], [["SUNIONSTORE", "sum", "set", "nothing"]], [["MOVE", "a", "3"]],
-      [["SET", "large", String(repeating: "0123456789", count: 150)]], [["HDEL", "hash", "f"]], [["PEXPIRE", "list", later]],
+      [["SET", "large", String(repeating: "0123456789", count: 150)]], [["HDEL", "hash", "f"]],
+      [["PEXPIRE", "list", later]],
     ]
     let third: [[[String]]] = [
-      [["INCR", "counter"]], [["LPUSH", "other", "1", "2"]], [["SETRANGE", "large", "700", "range"]], [["DEL", "renamed"]],
+      [["INCR", "counter"]], [["LPUSH", "other", "1", "2"]], [["SETRANGE", "large", "700", "range"]],
+      [["DEL", "renamed"]],
       [["MULTI"], ["INCR", "counter"], ["INCR", "counter"], ["INCR", "counter"], ["EXEC"]], [["GETDEL", "b"]],
       [["XTRIM", "stream", "MAXLEN", "1"]],
       [["SELECT", "3"], ["FLUSHDB"], ["SELECT", "0"]], [["SET", "string", "again"]],
     ]
     func turns(_ commands: [[[String]]]) -> [Turn] { commands.map { .commands($0) } }
     let parts: [[Turn]] = [
-      turns(first), [.commands([["BGREWRITEAOF"]])], turns(Array(second[..<6])), [.commands([["SAVE"]])], turns(Array(second[6...])),
-      [.tick(1200), .commands([["BGSAVE"]])], turns(Array(third[..<4])), [.commands([["BGREWRITEAOF"]])], turns(Array(third[4...])),
+      turns(first), [.commands([["BGREWRITEAOF"]])], turns(Array(second[..<6])), [.commands([["SAVE"]])],
+      turns(Array(second[6...])),
+      [.tick(1200), .commands([["BGSAVE"]])], turns(Array(third[..<4])), [.commands([["BGREWRITEAOF"]])],
+      turns(Array(third[4...])),
       [.tick(1500)],
     ]
     return parts.flatMap { $0 }

@@ -7,8 +7,8 @@ import Testing
 
 @testable import TernNode
 
-/// Gives truncated append-only files, and files with a flipped bit, to redis-server and to a node: both must load the same data, or refuse
-/// the file with the same words. `TERN_DAMAGES` sets their number.
+/// Gives truncated append-only files, and files with a flipped bit, to redis-server and to a node: both must load the
+/// same data, or refuse the file with the same words. `TERN_DAMAGES` sets their number.
 @Suite struct DamagedLogTests {
   static let name = "appendonly.aof.1.incr.aof"
   static let baseName = "appendonly.aof.1.base.rdb"
@@ -49,9 +49,12 @@ import Testing
     var damages = [
       Damage(description: "whole", log: log), Damage(description: "empty", log: []),
       Damage(description: "zeros behind it", log: log + [0, 0, 0, 0]),
-      Damage(description: "cut, and aof-load-truncated no", log: log.dropLast(3), options: ["--aof-load-truncated", "no"]),
+      Damage(
+        description: "cut, and aof-load-truncated no", log: log.dropLast(3), options: ["--aof-load-truncated", "no"]),
       Damage(description: "cut, and not the last", log: log.dropLast(3), next: log),
-      Damage(description: "a failing command", log: log + RESPCommand.encode("INCR", "hash") + RESPCommand.encode("INCR", "counter")),
+      Damage(
+        description: "a failing command",
+        log: log + RESPCommand.encode("INCR", "hash") + RESPCommand.encode("INCR", "counter")),
       Damage(
         description: "a failing command that must not be", log: log + RESPCommand.encode("INCR", "hash"),
         options: ["--propagation-error-behavior", "panic"]),
@@ -83,7 +86,8 @@ import Testing
     let base = writer.takeChunk()
     damages.append(Damage(description: "with a base", log: log, base: base))
     damages.append(Damage(description: "with a base that is cut", log: log, base: base.dropLast(5)))
-    damages.append(Damage(description: "with a base of the future", log: log, base: Array("REDIS9999".utf8) + base.dropFirst(9)))
+    damages.append(
+      Damage(description: "with a base of the future", log: log, base: Array("REDIS9999".utf8) + base.dropFirst(9)))
     for _ in 0..<(count / 2) {
       var flipped = base
       let at = Int.random(in: 0..<base.count, using: &random)
@@ -149,10 +153,15 @@ import Testing
         }
         continue
       }
-      #expect(digest.map { "+\($0)\r\n" } == node.digest, "\(damage): loaded here; there: \(digest ?? "refused: \(log.suffix(5))")")
+      #expect(
+        digest.map { "+\($0)\r\n" } == node.digest,
+        "\(damage): loaded here; there: \(digest ?? "refused: \(log.suffix(5))")")
       // Redis also cuts off a timestamp before the cut part; a node keeps it.
-      func comparable(_ lines: [String]) -> [String] { lines.map { $0.replacing(#/at offset \d+ !!!/#, with: "at ? !!!") } }
-      for line in comparable(node.log) where line.hasPrefix("!!!") || line.hasPrefix("== CRIT") || line.hasPrefix("Revert") {
+      func comparable(_ lines: [String]) -> [String] {
+        lines.map { $0.replacing(#/at offset \d+ !!!/#, with: "at ? !!!") }
+      }
+      for line in comparable(node.log)
+      where line.hasPrefix("!!!") || line.hasPrefix("== CRIT") || line.hasPrefix("Revert") {
         #expect(comparable(log).contains(line), "\(damage): \(line)")
       }
       for line in comparable(log) where line.hasPrefix("!!!") || line.hasPrefix("Revert") {
@@ -162,7 +171,9 @@ import Testing
       let kept = try ours.read("appendonlydir/\(Self.name)")
       var left = try theirs.read("appendonlydir/\(Self.name)")
       // A torn line that begins with `#` is left as it is by Redis.
-      if let begin = left.lastIndex(of: UInt8(ascii: "#")), !left[begin...].contains(10) { left.removeSubrange(begin...) }
+      if let begin = left.lastIndex(of: UInt8(ascii: "#")), !left[begin...].contains(10) {
+        left.removeSubrange(begin...)
+      }
       #expect(kept.starts(with: left), "\(damage)")
       let more = String(decoding: kept[min(left.count, kept.count)...], as: UTF8.self)
       #expect(more.wholeMatch(of: #/(#TS:\d+\r\n)?(#~[^\n]*\r\n#TERN:[^\n]*\r\n)?/#) != nil, "\(damage): \(more)")

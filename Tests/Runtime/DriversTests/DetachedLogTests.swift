@@ -51,7 +51,9 @@ import Testing
       ])
     #expect(try disk.logFiles().count == 7)
     _ = try client.call("CONFIG", "SET", "aof-disable-auto-gc", "no")
-    try node.wait("the new manifest") { (try? Self.manifest(disk)) == ["3.base.rdb seq 3 type b", "3.incr.aof seq 3 type i"] }
+    try node.wait("the new manifest") {
+      (try? Self.manifest(disk)) == ["3.base.rdb seq 3 type b", "3.incr.aof seq 3 type i"]
+    }
     try node.wait("the removal") { (try? disk.logFiles().count) == 3 }
   }
 }

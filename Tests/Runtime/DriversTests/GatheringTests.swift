@@ -4,7 +4,8 @@ import Testing
 
 /// When a reactor waits for more requests, and how long.
 @Suite struct GatheringTests {
-  /// The wait after a pass that served one socket, after `sockets` sockets were served one by one, every `microseconds`.
+  /// The wait after a pass that served one socket, after `sockets` sockets were served one by one, every
+  /// `microseconds`.
   private func wait(sockets: Int32, each microseconds: Int64, behind served: Int = 1) -> Int {
     var gathering = Gathering()
     var now: Int64 = 1_000_000_000

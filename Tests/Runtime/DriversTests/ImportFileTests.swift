@@ -40,12 +40,17 @@ import Testing
       for _ in 0..<pick([1, 2, 6]) {
         let line = 1 + text.count(where: \.isNewline)
         let cells = (0..<pick([2, 3, 5])).map { _ in
-          let cell = (0..<pick([0, 1, 2, 7])).map { _ in pick(["a", "é", " ", "\"", ",", ";", "\t", "\n", "\r", "\\"]) }.joined()
+          let cell = (0..<pick([0, 1, 2, 7])).map { _ in pick(["a", "é", " ", "\"", ",", ";", "\t", "\n", "\r", "\\"]) }
+            .joined()
           return (
-            text: cell, isQuoted: pick([true, false]) || cell.first == "\"" || cell.contains { $0.isNewline || "\($0)" == delimiter }
+            text: cell,
+            isQuoted: pick([true, false]) || cell.first == "\""
+              || cell.contains { $0.isNewline || "\($0)" == delimiter }
           )
         }
-        text += cells.map { $0.isQuoted ? "\"\($0.text.replacing("\"", with: "\"\""))\"" : $0.text }.joined(separator: delimiter) + ending
+        text +=
+          cells.map { $0.isQuoted ? "\"\($0.text.replacing("\"", with: "\"\""))\"" : $0.text }.joined(
+            separator: delimiter) + ending
         expected.append((line, cells.map { RowScanner.Cell(text: Array($0.text.utf8), isQuoted: $0.isQuoted) }))
       }
       var rest = ArraySlice(text.dropLast(pick([0, 1])).utf8)
@@ -60,15 +65,20 @@ import Testing
 
   @Test func `the header of a spreadsheet is found below its title`() throws {
     let file = "\u{FEFF}Staff, by id;;\r\n;;\r\nID;Full Name;\r\n1;'=A1;\r\n;;\r\n\r\n2;;\r\n3;\"\"\r\n"
-    #expect(try rows(file) == [#"4 {"ID":"1","Full Name":"=A1"}"#, #"7 {"ID":"2","Full Name":null}"#, #"8 {"ID":"3","Full Name":""}"#])
+    #expect(
+      try rows(file) == [
+        #"4 {"ID":"1","Full Name":"=A1"}"#, #"7 {"ID":"2","Full Name":null}"#, #"8 {"ID":"3","Full Name":""}"#,
+      ])
     #expect(try rows("id, x\n1, a") + rows("id,x\n1, a") == [#"2 {"id":"1","x":"a"}"#, #"2 {"id":"1","x":" a"}"#])
     #expect(try rows("id\n'=A1") == [#"2 {"id":"'=A1"}"#])
   }
 
   @Test(arguments: [
     ("id,x\n1,\"a\n\n", "line 2: a quote is never closed"), ("id,x\n1,\"a\"b", "line 2: column 2 has text after"),
-    ("id,x\n1,a\n2", "line 3: the row has 1 columns"), ("id,x\n1,a,b", "line 2: column 3 has a value"), ("1,a", "the file has no header"),
-    (#"{"x":"a\\nb"}"#, "line 1: the doubled backslashes are ambiguous"), ("Product,Kind\nx,a\nid,b\nz,c", "the file has no header"),
+    ("id,x\n1,a\n2", "line 3: the row has 1 columns"), ("id,x\n1,a,b", "line 2: column 3 has a value"),
+    ("1,a", "the file has no header"),
+    (#"{"x":"a\\nb"}"#, "line 1: the doubled backslashes are ambiguous"),
+    ("Product,Kind\nx,a\nid,b\nz,c", "the file has no header"),
   ])
   func `a damaged file is refused with its line`(file: String, message: String) {
     #expect(#expect(throws: Malformed.self) { try rows(file) }?.description.hasPrefix(message) == true)
@@ -81,7 +91,9 @@ import Testing
   }
 
   @Test func `directives are not unknown options`() throws {
-    let words: [String] = ["--masteruser", "ada", "--tls-replication yes", "--include", "login.conf", "--restore-to", "10m ago"]
+    let words: [String] = [
+      "--masteruser", "ada", "--tls-replication yes", "--include", "login.conf", "--restore-to", "10m ago",
+    ]
     let options = try TransferOptions(["c", "-"] + words, isImport: false)
     #expect(options.directives == words)
   }

@@ -17,7 +17,9 @@ struct InputBufferTests {
       append((0..<step * 7).map { next &+ UInt8(truncatingIfNeeded: $0) }, to: &buffer)
       next &+= UInt8(truncatingIfNeeded: step * 7)
       let taken = min(buffer.count, step * 5)
-      let isInOrder = buffer.bytes.prefix(taken).enumerated().allSatisfy { $1 == expected &+ UInt8(truncatingIfNeeded: $0) }
+      let isInOrder = buffer.bytes.prefix(taken).enumerated().allSatisfy {
+        $1 == expected &+ UInt8(truncatingIfNeeded: $0)
+      }
       #expect(isInOrder)
       buffer.consume(taken)
       expected &+= UInt8(truncatingIfNeeded: taken)
@@ -27,7 +29,8 @@ struct InputBufferTests {
     #expect(capacity < 4 * count, "what has left takes no room for long")
   }
 
-  @Test func `an announced argument gets a buffer of its length, and a very long one at most twice the received bytes`() {
+  @Test func `an announced argument gets a buffer of its length, and a very long one at most twice the received bytes`()
+  {
     var short = InputBuffer()
     append(repeatElement(1, count: 100), to: &short)
     _ = short.append(atMost: 100_000, announced: 1_000_000) { _ in 1000 }

@@ -27,7 +27,9 @@ import Testing
 
   private func connectionsReceived() throws -> Int {
     let name: String = "total_connections_received:"
-    let line: Substring? = try target.call("INFO", "stats").text?.split(whereSeparator: \.isNewline).first { $0.hasPrefix(name) }
+    let line: Substring? = try target.call("INFO", "stats").text?.split(whereSeparator: \.isNewline).first {
+      $0.hasPrefix(name)
+    }
     return try #require(line.flatMap { Int($0.dropFirst(name.count)) })
   }
 
@@ -40,7 +42,8 @@ import Testing
     #expect(try connectionsReceived() == before + 1)
     #expect(try client.command("INFO", "stats").text?.contains("migrate_cached_sockets:1\r\n") == true)
     #expect(try client.command("DBSIZE") == .integer(0))
-    #expect(try target.call("MGET", "a", "long", "b", "c").elements?.map(\.text) == ["value of a", long, nil, "value of c"])
+    #expect(
+      try target.call("MGET", "a", "long", "b", "c").elements?.map(\.text) == ["value of a", long, nil, "value of c"])
     try target.call("SELECT", "3")
     #expect(try target.call("GET", "b").text == "value of b")
   }
@@ -60,7 +63,9 @@ import Testing
     #expect(try migrate("a", database: 2) == "OK")
     try target.call("CLIENT", "PAUSE", "60000", "WRITE")
     try client.send(RESPCommand.encode("MIGRATE", "127.0.0.1", "\(target.port)", "b", "2", "60000"))
-    while try target.call("INFO", "clients").text?.contains("blocked_clients:1") != true, !Task.isCancelled { usleep(1000) }
+    while try target.call("INFO", "clients").text?.contains("blocked_clients:1") != true, !Task.isCancelled {
+      usleep(1000)
+    }
     #expect(try target.call("CLIENT", "KILL", "TYPE", "normal") == .integer(1))
     try target.call("CLIENT", "UNPAUSE")
     #expect(try client.receive().text == "OK")

@@ -44,7 +44,8 @@ import Testing
     #expect(try disk.logFiles().count == 3)
   }
 
-  @Test(arguments: 0..<12) func `with always, every reply that was released survives a power loss`(seed: UInt64) throws {
+  @Test(arguments: 0..<12) func `with always, every reply that was released survives a power loss`(seed: UInt64) throws
+  {
     var random = SplitMix64(seed: seed)
     let disk = try memoryDisk()
     var acknowledged: [String: Int] = [:]
@@ -52,7 +53,9 @@ import Testing
       let node = PersistenceNode(disk, Self.aof(.always))
       try node.start()
       for (key, least) in acknowledged { #expect(Int(node.value(key) ?? "0") ?? 0 >= least) }
-      let clients = try (0..<5).map { (key: "c\($0)", client: try node.connect(), sent: Int(node.value("c\($0)") ?? "0") ?? 0) }
+      let clients = try (0..<5).map {
+        (key: "c\($0)", client: try node.connect(), sent: Int(node.value("c\($0)") ?? "0") ?? 0)
+      }
       var sent = clients.map(\.sent)
       var answered = sent
       sent[0] += 1
@@ -64,7 +67,9 @@ import Testing
         if Bool.random(using: &random) {
           sent[i] += 1
           clients[i].client.send("SET", clients[i].key, String(sent[i]))
-          if Int.random(in: 0..<100, using: &random) == 0 { node.withCore { if !$0.aof.isRewriting { $0.startAOFRewrite() } } }
+          if Int.random(in: 0..<100, using: &random) == 0 {
+            node.withCore { if !$0.aof.isRewriting { $0.startAOFRewrite() } }
+          }
         }
         let j = Int.random(in: 0..<clients.count, using: &random)
         if let reply = clients[j].client.reply() {

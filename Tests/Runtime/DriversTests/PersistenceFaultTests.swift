@@ -61,7 +61,8 @@ import Testing
   }
 
   /// A replica's stream continues while its disk is full.
-  @Test func `the log is kept in memory up to a limit while the disk is full, and rewritten when there is room`() throws {
+  @Test func `the log is kept in memory up to a limit while the disk is full, and rewritten when there is room`() throws
+  {
     let disk = try memoryDisk()
     let fault = Fault()
     var node = PersistenceNode(disk) {
@@ -82,7 +83,9 @@ import Testing
       node.tick()
       return node.get { $0.engine.log.endOffset - $0.engine.log.startOffset < 1 << 20 }
     }
-    #expect(node.hasLogged("The append only file cannot be continued: Error writing to the AOF file: No space left on device"))
+    #expect(
+      node.hasLogged("The append only file cannot be continued: Error writing to the AOF file: No space left on device")
+    )
     fault.clear()
     try node.wait("the new files") {
       node.get { $0.aof.isOn && $0.aof.files != .outdated && !$0.aof.isRewriting && $0.aof.lastWriteSucceeded }
@@ -96,7 +99,9 @@ import Testing
   }
 
   @Test(arguments: [FileSystemError.Operation.write, .sync])
-  func `with always, a write that the disk did not take is never acknowledged`(operation: FileSystemError.Operation) throws {
+  func `with always, a write that the disk did not take is never acknowledged`(operation: FileSystemError.Operation)
+    throws
+  {
     let disk = try memoryDisk()
     let fault = Fault()
     let node = PersistenceNode(disk, Self.aof(.always))

@@ -17,7 +17,8 @@ import Testing
 
   static func fill(_ client: PersistenceNode.Client, _ count: Int = 300) throws {
     for i in 0..<count {
-      _ = try client.call("SET", "key:\(i)", i % 3 == 0 ? String(i * 1_000_003) : String(repeating: "text \(i) ", count: i % 40))
+      _ = try client.call(
+        "SET", "key:\(i)", i % 3 == 0 ? String(i * 1_000_003) : String(repeating: "text \(i) ", count: i % 40))
     }
     for _ in 0..<5 { _ = try client.call("INCR", "counter") }
   }
@@ -34,10 +35,13 @@ import Testing
     return found
   }
 
-  static func plain(_ node: PersistenceNode) -> [Int: [[UInt8]: [UInt8]]] { node.contents.mapValues { $0.mapValues(\.bytes) } }
+  static func plain(_ node: PersistenceNode) -> [Int: [[UInt8]: [UInt8]]] {
+    node.contents.mapValues { $0.mapValues(\.bytes) }
+  }
 
-  @Test(arguments: [true, false]) func `Redis starts from the append-only files of a node, and the node from Redis's`(preamble: Bool) throws
-  {
+  @Test(arguments: [true, false]) func `Redis starts from the append-only files of a node, and the node from Redis's`(
+    preamble: Bool
+  ) throws {
     let directory = try TemporaryDirectory()
     var node = PersistenceNode(PosixFileSystem(), directory: directory.path, Self.edit(true, preamble))
     try node.start()
@@ -90,7 +94,9 @@ import Testing
     try node.start()
     #expect(node.contents[0]?[Array("by redis".utf8)] == .init("1", expiry: 4_102_444_800_123))
     #expect(node.contents[0]?.count == 302)
-    for line in ["Done loading RDB, keys loaded: 323, keys expired: 0.", "DB loaded from disk: "] { #expect(node.hasLogged(line)) }
+    for line in ["Done loading RDB, keys loaded: 323, keys expired: 0.", "DB loaded from disk: "] {
+      #expect(node.hasLogged(line))
+    }
   }
 
   @Test func `the lines of a start are Redis's`() throws {
@@ -105,10 +111,13 @@ import Testing
     try node.start()
     /// Without the figures that differ from run to run.
     func comparable(_ line: Substring) -> String {
-      String(line.drop { $0 != "*" }.dropFirst(2).replacing(#/RDB age \d+|\d+\.\d+ seconds|created \d+\.\d+/#, with: "?"))
+      String(
+        line.drop { $0 != "*" }.dropFirst(2).replacing(#/RDB age \d+|\d+\.\d+ seconds|created \d+\.\d+/#, with: "?"))
     }
     let theirs = server.log.split(separator: "\n").map(comparable).filter { !$0.isEmpty }
-    let loading = theirs.drop { !$0.hasPrefix("Reading RDB base file") }.prefix { !$0.hasPrefix("The server is now ready") }
+    let loading = theirs.drop { !$0.hasPrefix("Reading RDB base file") }.prefix {
+      !$0.hasPrefix("The server is now ready")
+    }
     #expect(loading.count >= 9)
     // The speed of the load is our own line.
     #expect(node.log.map { comparable("* \($0)"[...]) }.filter { !$0.hasPrefix("Loaded ") } == Array(loading))

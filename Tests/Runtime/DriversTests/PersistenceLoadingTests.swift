@@ -41,7 +41,9 @@ private final class GatedDisk: FileSystem {
       self.from = from
     }
     var path: String { file.path }
-    func write(_ bytes: UnsafeRawBufferPointer, at offset: Int?) throws(FileSystemError) -> Int { try file.write(bytes, at: offset) }
+    func write(_ bytes: UnsafeRawBufferPointer, at offset: Int?) throws(FileSystemError) -> Int {
+      try file.write(bytes, at: offset)
+    }
     func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(FileSystemError) -> Int {
       if offset >= from { gate.pass() }
       return try file.read(into: buffer, at: offset)
@@ -62,7 +64,9 @@ private final class GatedDisk: FileSystem {
   func rename(_ path: String, to target: String) throws(FileSystemError) { try disk.rename(path, to: target) }
   func remove(_ path: String) throws(FileSystemError) { try disk.remove(path) }
   func syncDirectory(_ path: String) throws(FileSystemError) { try disk.syncDirectory(path) }
-  func lock(_ path: String, owner: String) throws(FileSystemError) -> (any FileLock)? { try disk.lock(path, owner: owner) }
+  func lock(_ path: String, owner: String) throws(FileSystemError) -> (any FileLock)? {
+    try disk.lock(path, owner: owner)
+  }
 }
 
 /// Loading on two threads, and saving at a bounded speed.
@@ -222,7 +226,9 @@ private final class GatedDisk: FileSystem {
     #expect(try again.connect().call("DBSIZE") == ":20001\r\n")
   }
 
-  @Test(arguments: [true, false]) func `a rewrite keeps to the limit too, and ends with the server`(preamble: Bool) throws {
+  @Test(arguments: [true, false]) func `a rewrite keeps to the limit too, and ends with the server`(preamble: Bool)
+    throws
+  {
     let disk = try memoryDisk()
     let node = PersistenceNode(disk) {
       $0.appendonly = true
@@ -265,8 +271,10 @@ private final class GatedDisk: FileSystem {
       let head = (bytes.firstIndex(of: 10) ?? 0) + 1
       let payload = Array(bytes[head..<bytes.count - 2])
       session.reply.removeAll()
-      core.engine.execute(session, [Array("RESTORE".utf8), Array("often".utf8), [48], payload, Array("FREQ".utf8), Array("201".utf8)])
-      core.engine.execute(session, [Array("RESTORE".utf8), Array("idle".utf8), [48], payload, Array("IDLETIME".utf8), Array("99".utf8)])
+      core.engine.execute(
+        session, [Array("RESTORE".utf8), Array("often".utf8), [48], payload, Array("FREQ".utf8), Array("201".utf8)])
+      core.engine.execute(
+        session, [Array("RESTORE".utf8), Array("idle".utf8), [48], payload, Array("IDLETIME".utf8), Array("99".utf8)])
       session.reply.removeAll()
     }
     #expect(try client.call("OBJECT", "FREQ", "often") == ":201\r\n")

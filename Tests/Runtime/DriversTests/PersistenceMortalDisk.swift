@@ -1,8 +1,8 @@
 import NIOConcurrencyHelpers
 import TernFormats
 
-/// A process's view of a disk, which ends with the process: after `die` its threads no longer affect the disk, as if the machine had lost
-/// power. (`MemoryFileSystem` closes the earlier files, but does not model processes.)
+/// A process's view of a disk, which ends with the process: after `die` its threads no longer affect the disk, as if
+/// the machine had lost power. (`MemoryFileSystem` closes the earlier files, but does not model processes.)
 final class MortalDisk: FileSystem, @unchecked Sendable {
   private let disk: any FileSystem
   private let lock = NIOLock()

@@ -72,7 +72,8 @@ final class PersistenceNode: @unchecked Sendable {
     edit(&configuration)
     let clock = FollowingClock(start: PersistenceNode.clock())
     let core = NodeCore(
-      configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)), random: SystemRandomNumberGenerator(),
+      configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)),
+      random: SystemRandomNumberGenerator(),
       now: PersistenceNode.clock(), monotonicNanoseconds: clock.reader)
     clock.engine = core.engine
     let shared = Shared(core)

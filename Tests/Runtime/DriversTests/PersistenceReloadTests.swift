@@ -8,7 +8,9 @@ import Testing
 /// DEBUG RELOAD and DEBUG LOADAOF.
 @Suite struct PersistenceReloadTests {
   /// Orders it as DEBUG does, and waits for the reply.
-  static func reload(_ node: PersistenceNode, _ client: PersistenceNode.Client, _ kind: NodeEffect.DebugReload) throws -> String {
+  static func reload(_ node: PersistenceNode, _ client: PersistenceNode.Client, _ kind: NodeEffect.DebugReload) throws
+    -> String
+  {
     node.withCore { core in
       client.session.gates.insert(.blocked)
       client.session.blocked = .host("reload")
@@ -22,7 +24,8 @@ import Testing
     return reply ?? ""
   }
 
-  @Test(arguments: [true, false]) func `the data are restored unchanged, and the log continues`(appendonly: Bool) throws {
+  @Test(arguments: [true, false]) func `the data are restored unchanged, and the log continues`(appendonly: Bool) throws
+  {
     let disk = try memoryDisk()
     let node = PersistenceNode(disk) { $0.appendonly = appendonly }
     try node.start()

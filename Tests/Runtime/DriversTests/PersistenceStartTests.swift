@@ -22,7 +22,8 @@ import Testing
     return disk
   }
 
-  static let whole = RESPCommand.encode("SELECT", "0") + RESPCommand.encode("SET", "a", "1") + RESPCommand.encode("SET", "b", "2")
+  static let whole =
+    RESPCommand.encode("SELECT", "0") + RESPCommand.encode("SET", "a", "1") + RESPCommand.encode("SET", "b", "2")
 
   @Test func `a log that ends in the midst of a command loses that command, and no more`() throws {
     let disk = try Self.disk(Self.whole + RESPCommand.encode("SET", "c", "3").dropLast(5))
@@ -51,7 +52,8 @@ import Testing
     arguments: [
       ["EVAL", "return (", "0"], ["EVALSHA", String(repeating: "a", count: 40), "0"], ["FCALL", "f", "0"],
       ["SET", "a", "1", "FROM", "THE", "FUTURE"], ["JSON.SET", "a", "$", "1"], ["RESTORE", "new", "0", "\u{1c}\u{1}"],
-    ]) func `a log with a command that cannot be executed is refused, with its place and its name`(command: [String]) throws
+    ]) func `a log with a command that cannot be executed is refused, with its place and its name`(command: [String])
+    throws
   {
     let log = Self.whole + RESPCommand.encode(command.map { Array($0.utf8) }) + RESPCommand.encode("SET", "c", "3")
     let disk = try Self.disk(log)
@@ -72,7 +74,8 @@ import Testing
   }
 
   @Test func `a transaction without its EXEC is not applied`() throws {
-    let transaction = RESPCommand.encode("MULTI") + RESPCommand.encode("SET", "a", "9") + RESPCommand.encode("SET", "b", "9")
+    let transaction =
+      RESPCommand.encode("MULTI") + RESPCommand.encode("SET", "a", "9") + RESPCommand.encode("SET", "b", "9")
     let torn = PersistenceNode(try Self.disk(Self.whole + transaction), Self.on)
     try torn.start()
     #expect(torn.value("a") == "1" && torn.value("b") == "2")
@@ -97,9 +100,12 @@ import Testing
   @Test(arguments: [
     (Array("*x\r\n".utf8), "Bad file format reading the append only file"),
     (RESPCommand.encode("NOSUCHTHING", "1"), "Unknown command 'NOSUCHTHING'"),
-    (RESPCommand.encode("INCR", "text"), "not an integer"), (RESPCommand.encode("SELECT", "4711"), "selects database '4711'"),
+    (RESPCommand.encode("INCR", "text"), "not an integer"),
+    (RESPCommand.encode("SELECT", "4711"), "selects database '4711'"),
   ])
-  func `what cannot be applied refuses the start, names the place, and leaves the files as they are`(bad: [UInt8], text: String) throws {
+  func `what cannot be applied refuses the start, names the place, and leaves the files as they are`(
+    bad: [UInt8], text: String
+  ) throws {
     let good = Self.whole + RESPCommand.encode("SET", "text", "no number")
     // A torn end after it would be cut off if the start continued.
     let bytes = good + bad + RESPCommand.encode("SET", "x", "1").dropLast(3)
@@ -131,7 +137,9 @@ import Testing
   @Test func `two servers cannot write the same files`() throws {
     let disk = try memoryDisk()
     func saving(_ configuration: inout Configuration) { configuration.savePoints = Configuration().savePoints }
-    let cases: [((inout Configuration) -> Void, String)] = [(Self.on, "appendonlydir/appendonly.aof"), (saving, "dump.rdb")]
+    let cases: [((inout Configuration) -> Void, String)] = [
+      (Self.on, "appendonlydir/appendonly.aof"), (saving, "dump.rdb"),
+    ]
     for (edit, file) in cases {
       let first = PersistenceNode(disk, edit)
       try first.start()

@@ -6,14 +6,16 @@ import Testing
 
 @testable import TernDrivers
 
-/// ThreadSanitizer accepts each kind of lock, and reports the same accesses without it. Each case runs in a process of its own.
+/// ThreadSanitizer accepts each kind of lock, and reports the same accesses without it. Each case runs in a process of
+/// its own.
 @Suite(.enabled(if: tern_detects_races(), "needs --sanitize thread")) struct PlantedRaceTests {
   private final class Counter: @unchecked Sendable {
     let mutex = Mutex(())
     var value = 0
   }
 
-  /// Calls `first` and then `second` on two threads. A relaxed flag orders them in time, which does not count as synchronization.
+  /// Calls `first` and then `second` on two threads. A relaxed flag orders them in time, which does not count as
+  /// synchronization.
   private static func inTurn(_ first: @escaping @Sendable (_ done: () -> Void) -> Void, _ second: () -> Void) {
     let isDone = Atomic(false)
     let end = DispatchSemaphore(value: 0)
@@ -66,13 +68,17 @@ import Testing
 
   @Test func `a contended Mutex orders its holders`() async {
     await #expect(processExitsWith: .success) { Self.count(locking: true) }
-    let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) { Self.count(locking: false) }
+    let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
+      Self.count(locking: false)
+    }
     #expect(isRace(result, in: "PlantedRace"))
   }
 
   @Test func `a read of the keyspace without the node's lock is reported`() async {
     await #expect(processExitsWith: .success) { try Self.readKeyspace(locking: true) }
-    let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) { try Self.readKeyspace(locking: false) }
+    let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
+      try Self.readKeyspace(locking: false)
+    }
     #expect(isRace(result, in: "TernEngine"))
   }
 }

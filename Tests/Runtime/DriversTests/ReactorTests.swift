@@ -14,11 +14,15 @@ import Testing
 @Suite(.timeLimit(.minutes(1))) struct ReactorTests {
   private static func reactor(_ usesPoll: Bool) -> Reactor { Reactor(poller: usesPoll ? PollPoller() : nil) }
 
-  @Test(arguments: [false, true]) func `tasks of many threads are done on one, each thread's in its order`(usesPoll: Bool) {
+  @Test(arguments: [false, true]) func `tasks of many threads are done on one, each thread's in its order`(
+    usesPoll: Bool
+  ) {
     let reactor = Self.reactor(usesPoll)
     let seen = Seen()
     let threads = (0..<4).compactMap { thread in
-      BackgroundThread { for i in 0..<500 { reactor.execute { seen.note(thread * 1000 + i, isCurrent: reactor.isCurrent) } } }
+      BackgroundThread {
+        for i in 0..<500 { reactor.execute { seen.note(thread * 1000 + i, isCurrent: reactor.isCurrent) } }
+      }
     }
     for thread in threads { thread.join() }
     reactor.stop()
@@ -59,7 +63,9 @@ import Testing
   }
 
   /// A listener that echoes its input, and a link to it.
-  @Test(arguments: [false, true]) func `bytes go both ways between two sockets, however many they are`(usesPoll: Bool) throws {
+  @Test(arguments: [false, true]) func `bytes go both ways between two sockets, however many they are`(usesPoll: Bool)
+    throws
+  {
     let reactor = Self.reactor(usesPoll)
     let listener = try Echo.listen(reactor)
     let port = try #require(listener.port)
@@ -98,8 +104,8 @@ import Testing
     reactor.stop()
   }
 
-  /// Lowers the process's descriptor limit, so nothing else may run in this process during the test. Earlier tests may close descriptors late,
-  /// though; then a connection is accepted after all, and the test begins again.
+  /// Lowers the process's descriptor limit, so nothing else may run in this process during the test. Earlier tests may
+  /// close descriptors late, though; then a connection is accepted after all, and the test begins again.
   @Test func `without a descriptor for them, connections wait until there is one`() throws {
     var counts = (accepted: 1, refusals: [Int]())
     for _ in 0..<20 where counts.accepted > 0 { counts = try Self.acceptWithoutDescriptors() }
@@ -107,8 +113,8 @@ import Testing
     #expect(counts.refusals == [Int(EMFILE)], "once, however often it is tried")
   }
 
-  /// Returns how many of two connections were accepted while there was no free descriptor, and the errors. When there are descriptors again, both
-  /// must be accepted.
+  /// Returns how many of two connections were accepted while there was no free descriptor, and the errors. When there
+  /// are descriptors again, both must be accepted.
   private static func acceptWithoutDescriptors() throws -> (accepted: Int, refusals: [Int]) {
     let reactor = Self.reactor(false)
     defer { reactor.stop() }
@@ -164,7 +170,11 @@ import Testing
     reactor.execute {
       var isReturned = false
       Connector.connect(reactor, to: name, port: port, as: nil, withinMilliseconds: 20_000) {
-        if case .failure(let error) = $0 { outcome.set(isReturned ? error.description : "at once") } else { outcome.set(nil) }
+        if case .failure(let error) = $0 {
+          outcome.set(isReturned ? error.description : "at once")
+        } else {
+          outcome.set(nil)
+        }
       }
       isReturned = true
     }

@@ -26,7 +26,10 @@ import Testing
     let backup = RestoreCheck(databases: 16, modules: NodeModules(), keepsKeys: true)
     backup.begin()
     try backup.take(snapshot[...], of: object)
-    for line in [#"SET u:10 {"id":10} PXAT 3000"#, #"SET u:9 {"id":9}"#, "SET u:8 {} PXAT 1000", "SET u:7 {}", "DEL u:7", "SET v:1 {}"] {
+    for line in [
+      #"SET u:10 {"id":10} PXAT 3000"#, #"SET u:9 {"id":9}"#, "SET u:8 {} PXAT 1000", "SET u:7 {}", "DEL u:7",
+      "SET v:1 {}",
+    ] {
       try backup.take(RESPCommand.encode(words: line.split(separator: " ").map(String.init))[...], of: object)
     }
     try backup.finish()
@@ -36,15 +39,21 @@ import Testing
       _ = try export.run(write: { file += $0 }, progress: { _, _, _ in })
       return String(decoding: file, as: UTF8.self).split(separator: "\n")
     }
-    #expect(try export() == [#"{"id":9,"tern:version":1}"#, #"{"id":10,"tern:version":1,"tern:expires":"1970-01-01T00:00:03.000Z"}"#])
+    #expect(
+      try export() == [
+        #"{"id":9,"tern:version":1}"#, #"{"id":10,"tern:version":1,"tern:expires":"1970-01-01T00:00:03.000Z"}"#,
+      ])
     #expect(try export("--id", "9", "--format", "csv").dropFirst() == ["9,1"])
     #expect(throws: Malformed.self) { try export("--id", "7") }
   }
 
-  @Test(arguments: [1, 70]) func `a command that cannot be run is found after any amount of data`(megabytes: Int) throws {
+  @Test(arguments: [1, 70]) func `a command that cannot be run is found after any amount of data`(megabytes: Int) throws
+  {
     try check(megabytes: megabytes, then: RESPCommand.encode("LSET", "list", "0", "b"))
-    for command in [RESPCommand.encode("RPUSI", "list", "b"), RESPCommand.encode("SET", "a"), Array(RESPCommand.encode("PING").dropLast())]
-    {
+    for command in [
+      RESPCommand.encode("RPUSI", "list", "b"), RESPCommand.encode("SET", "a"),
+      Array(RESPCommand.encode("PING").dropLast()),
+    ] {
       #expect(throws: BackupError.self) { try check(megabytes: megabytes, then: command) }
     }
   }

@@ -53,7 +53,9 @@ import Testing
       configuration.port = 26379
       configuration.ternSentinelState = choice
       let file = SentinelStateFile(configuration, configurationFile: configurationFile, files: disk)
-      let lines = try (included + text(configurationFile)).split(separator: "\n").compactMap { QuotedArguments.split($0.utf8) }
+      let lines = try (included + text(configurationFile)).split(separator: "\n").compactMap {
+        QuotedArguments.split($0.utf8)
+      }
       var sentinel = try SentinelConfiguration(
         lines: lines.filter { $0.first == Array("sentinel".utf8) }.enumerated().map {
           SentinelConfigurationLine(number: $0.offset + 1, arguments: Array($0.element.dropFirst()))
@@ -91,7 +93,9 @@ import Testing
 
   /// EBUSY: the file is a mount point. EROFS: the disk has become read-only.
   @Test(arguments: [Int32(16), 30])
-  func `if a configuration file cannot be rewritten, the state moves to a separate file, with one warning`(code: Int32) throws {
+  func `if a configuration file cannot be rewritten, the state moves to a separate file, with one warning`(code: Int32)
+    throws
+  {
     let machine = try Machine(Self.text)
     try machine.start()
     machine.refuse("sentinel.conf", code: code)

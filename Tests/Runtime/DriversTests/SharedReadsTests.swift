@@ -22,7 +22,9 @@ import Testing
   private static let keys: [[UInt8]] = (0..<8).map { Array("key\($0)".utf8) }
 
   /// Equal bytes. Two versions in a row have the same length, so values are both overwritten in place and freed.
-  private static func value(_ version: Int) -> [UInt8] { [UInt8](repeating: UInt8(version), count: 40 + 100 * (version / 2 % 4)) }
+  private static func value(_ version: Int) -> [UInt8] {
+    [UInt8](repeating: UInt8(version), count: 40 + 100 * (version / 2 % 4))
+  }
 
   private static func write(_ version: Int, to host: NodeHost) throws {
     for key in keys {

@@ -15,7 +15,8 @@ import Testing
   private func listen(_ reactor: Reactor, _ path: String) throws -> ListeningSocket {
     let address = try SocketAddress(unixPath: path)
     return try SocketFile.replacingDead(path, address) { () throws(SystemError) in
-      try ListeningSocket(reactor, address, backlog: 1, accepted: { descriptor, _ in close(descriptor) }, refused: { _ in })
+      try ListeningSocket(
+        reactor, address, backlog: 1, accepted: { descriptor, _ in close(descriptor) }, refused: { _ in })
     }
   }
 

@@ -6,7 +6,8 @@ import Testing
 
 @testable import TernNode
 
-/// A node with files whose threads and clock the test controls: the same steps always cause the same file operations in the same order.
+/// A node with files whose threads and clock the test controls: the same steps always cause the same file operations in
+/// the same order.
 final class SteppedNode: @unchecked Sendable {
   private final class Shared: @unchecked Sendable {
     let core: NodeCore
@@ -47,13 +48,15 @@ final class SteppedNode: @unchecked Sendable {
     edit(&configuration)
     let clock = FollowingClock(start: now)
     let core = NodeCore(
-      configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)), random: SplitMix64(seed: seed),
+      configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)),
+      random: SplitMix64(seed: seed),
       now: now, monotonicNanoseconds: clock.reader)
     clock.engine = core.engine
     let shared = Shared(core, now: now)
     self.shared = shared
     driver = PersistenceDriver(
-      withCore: { shared.withCore($0) }, fileSystem: fileSystem, log: { _, line in shared.lines.append(line) }, now: { shared.now },
+      withCore: { shared.withCore($0) }, fileSystem: fileSystem, log: { _, line in shared.lines.append(line) },
+      now: { shared.now },
       isStepped: true)
     shared.driver = driver
     guard case .success(let observer) = core.openSession(address: "observer:1", localAddress: "", now: now) else {
@@ -111,7 +114,8 @@ final class SteppedNode: @unchecked Sendable {
 
     init(_ node: SteppedNode) throws {
       self.node = node
-      guard case .success(let session) = node.core.openSession(address: "test:1", localAddress: "", now: node.now) else {
+      guard case .success(let session) = node.core.openSession(address: "test:1", localAddress: "", now: node.now)
+      else {
         throw TestFailure("no session")
       }
       self.session = session

@@ -64,7 +64,9 @@ import Testing
       #expect(left.count == leftByRedis.count, "\(said); \(redis.output)")
       #expect((left.count < before.count) == (kept < 9))
       #expect(left == Array(before[..<left.count]))
-      for line in said where line.contains("timestamp") { #expect(redis.output.contains(line), "\(line): \(redis.output)") }
+      for line in said where line.contains("timestamp") {
+        #expect(redis.output.contains(line), "\(line): \(redis.output)")
+      }
 
       let node = try SteppedNode(PosixFileSystem(), now: CrashWorkload.start) {
         $0.dir.path = ours.path

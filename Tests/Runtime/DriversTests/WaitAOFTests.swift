@@ -46,7 +46,9 @@ import Testing
     #expect(node.core.aof.syncedOffset == node.core.engine.log.endOffset)
     // It is there still: no need to wait.
     #expect(try Self.answer(node, "WAITAOF", "1", "0", "0") == "*2\r\n:1\r\n:0\r\n")
-    #expect(try Self.answer(node, "INFO", "persistence")?.contains("tern_aof_fsynced_offset:\(node.core.engine.log.endOffset)\r\n") == true)
+    #expect(
+      try Self.answer(node, "INFO", "persistence")?.contains(
+        "tern_aof_fsynced_offset:\(node.core.engine.log.endOffset)\r\n") == true)
   }
 
   @Test func `with always the write is on disk when it is answered`() throws {
@@ -141,10 +143,15 @@ import Testing
     node.withCore { $0.replicate("127.0.0.1", 1, requestedBy: nil, now: node.now) }
     #expect(
       client.session.reply.count > 0
-        && String(decoding: client.session.reply.bytes, as: UTF8.self).hasPrefix("-UNBLOCKED force unblock from blocking operation"))
+        && String(decoding: client.session.reply.bytes, as: UTF8.self).hasPrefix(
+          "-UNBLOCKED force unblock from blocking operation")
+    )
     #expect(
       try Self.answer(node, "WAITAOF", "0", "0", "0")
-        == "-ERR WAITAOF cannot be used with replica instances. Please also note that writes to replicas are just local and are not propagated.\r\n"
+        == """
+        -ERR WAITAOF cannot be used with replica instances. Please also note that writes to replicas are just \
+        local and are not propagated.\r\n
+        """
     )
   }
 
@@ -162,7 +169,9 @@ import Testing
     node.step(.sync)
     node.step(.log)
     #expect(client.reply() == nil)
-    #expect(try Self.answer(node, "SET", "b", "1")?.hasPrefix("-MISCONF Errors writing to the AOF file: Input/output error") == true)
+    #expect(
+      try Self.answer(node, "SET", "b", "1")?.hasPrefix("-MISCONF Errors writing to the AOF file: Input/output error")
+        == true)
     node.step(.log)
     #expect(client.reply() == nil)
     #expect(node.step(.base))
@@ -205,5 +214,7 @@ import Testing
 }
 
 extension String {
-  fileprivate func components(_ word: String) -> Int { split(separator: word, omittingEmptySubsequences: false).count - 1 }
+  fileprivate func components(_ word: String) -> Int {
+    split(separator: word, omittingEmptySubsequences: false).count - 1
+  }
 }

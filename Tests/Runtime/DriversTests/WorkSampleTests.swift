@@ -44,7 +44,9 @@ import Testing
     while !host.loops[0].isWaitingForLock, !host.lock.sharedReads.awaitsReader { usleep(1000) }
   }
 
-  @Test(arguments: Occupant.allCases) func `code that blocks is a hang while another thread computes`(occupant: Occupant) throws {
+  @Test(arguments: Occupant.allCases) func `code that blocks is a hang while another thread computes`(
+    occupant: Occupant
+  ) throws {
     let server = try TestHost()
     defer { withExtendedLifetime(server) {} }
     let (host, entered, release, left) = (

@@ -9,7 +9,9 @@ import Testing
 struct AccessRoleTests {
   private static let lines: [String: String] = {
     let article = Repository.root.appending(path: "Sources/Tern/Tern.docc/Access.md")
-    let rows = ((try? String(contentsOf: article, encoding: .utf8)) ?? "").split(separator: "\n").filter { $0.contains("| `user ") }
+    let rows = ((try? String(contentsOf: article, encoding: .utf8)) ?? "").split(separator: "\n").filter {
+      $0.contains("| `user ")
+    }
     let pairs = rows.map { row in
       let line = row.components(separatedBy: "`").first { $0.hasPrefix("user ") }?.replacing("\\|", with: "|") ?? ""
       return (String(line.split(separator: " ")[1]), String(line))
@@ -22,13 +24,20 @@ struct AccessRoleTests {
       "app", ["GET app:1", "SET app:1 v", "MULTI", "SUBSCRIBE app:news", "PING"],
       ["GET other", "KEYS *", "FLUSHALL", "CONFIG GET x", "PUBLISH x y"]
     ),
-    ("dashboard", ["GET any", "SCAN 0", "INFO", "CLIENT ID"], ["SET any v", "KEYS *", "CLIENT KILL x", "CONFIG GET x"]),
     (
-      "exporter", ["INFO", "CONFIG GET x", "CLIENT LIST", "SLOWLOG GET", "LATENCY LATEST"], ["GET any", "CONFIG SET x y", "SLOWLOG RESET"]
+      "dashboard", ["GET any", "SCAN 0", "INFO", "CLIENT ID"], ["SET any v", "KEYS *", "CLIENT KILL x", "CONFIG GET x"]
+    ),
+    (
+      "exporter", ["INFO", "CONFIG GET x", "CLIENT LIST", "SLOWLOG GET", "LATENCY LATEST"],
+      ["GET any", "CONFIG SET x y", "SLOWLOG RESET"]
     ),
     ("replica", ["PING", "REPLCONF capa eof", "PSYNC ? -1"], ["GET any", "REPLICAOF no one"]),
     (
-      "sentinel", ["PING", "INFO", "PUBLISH __sentinel__:hello x", "SLAVEOF no one", "CONFIG REWRITE", "CLIENT KILL TYPE normal", "MULTI"],
+      "sentinel",
+      [
+        "PING", "INFO", "PUBLISH __sentinel__:hello x", "SLAVEOF no one", "CONFIG REWRITE", "CLIENT KILL TYPE normal",
+        "MULTI",
+      ],
       ["GET any", "CONFIG SET x y", "SHUTDOWN"]
     ),
     ("backup", ["SYNC", "REPLCONF capa eof"], ["GET any", "SAVE"]),
@@ -38,7 +47,8 @@ struct AccessRoleTests {
     let configuration = try Configuration.parse(Array(line.utf8), environment: ConfigurationEnvironment())
     #expect(configuration.unkeptPromise == nil)
     let node = NodeCore(
-      configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)), random: SplitMix64(seed: 1), now: 1,
+      configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)),
+      random: SplitMix64(seed: 1), now: 1,
       monotonicNanoseconds: { 0 })
     let session = try node.openSession(address: "127.0.0.1:1", localAddress: "127.0.0.1:2", now: 1).get()
     func answer(_ command: String) -> String {

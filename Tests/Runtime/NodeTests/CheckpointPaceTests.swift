@@ -8,7 +8,8 @@ import Testing
     var pace = CheckpointPace()
     pace.note(.init(time: 0), hasCheckpoint: false)
     pace.didTake()
-    let sample = CheckpointPace.Sample(time: 100, logEnd: logged << 20 + 1, usedBytes: allocated << 20, retiredBytes: retired << 20)
+    let sample = CheckpointPace.Sample(
+      time: 100, logEnd: logged << 20 + 1, usedBytes: allocated << 20, retiredBytes: retired << 20)
     pace.note(sample, hasCheckpoint: true)
     return (pace, sample)
   }
@@ -28,12 +29,17 @@ import Testing
   }
 
   @Test(arguments: [(5, 8, true), (5, 40, false), (41, 40, true)])
-  func `within a second, large copies need as much log before the next one is due`(logged: Int, copied: Int, isDue: Bool) {
+  func `within a second, large copies need as much log before the next one is due`(
+    logged: Int, copied: Int, isDue: Bool
+  ) {
     #expect(pace(logged: Int64(logged), allocated: logged + copied, retired: copied).0.isDue == isDue)
   }
 
-  @Test(arguments: [(200, 200, 70, false), (20, 0, 80, true), (0, 20, 80, true), (10, 10, 99, false), (1100, 0, 10, true)])
-  func `they may hold much memory only while there is room`(logged: Int64, retired: Int, percent: Int, isTooMuch: Bool) {
+  @Test(arguments: [
+    (200, 200, 70, false), (20, 0, 80, true), (0, 20, 80, true), (10, 10, 99, false), (1100, 0, 10, true),
+  ])
+  func `they may hold much memory only while there is room`(logged: Int64, retired: Int, percent: Int, isTooMuch: Bool)
+  {
     let (pace, _) = pace(logged: logged, allocated: 0, retired: retired)
     #expect(pace.holdsTooMuch(from: 0, isMemoryShort: percent > 75) == isTooMuch)
   }

@@ -18,12 +18,14 @@ import Testing
   }
 
   @Test(arguments: [
-    ("tern-size 4", "tern-size"), ("tern-copies 3", "tern-copies"), ("tern-elections sentinels", "tern-elections"), ("port 0", "port"),
+    ("tern-size 4", "tern-size"), ("tern-copies 3", "tern-copies"), ("tern-elections sentinels", "tern-elections"),
+    ("port 0", "port"),
     ("tern-member nowhere", "tern-member"),
   ])
   func `discovery refuses what it cannot keep`(line: String, directive: String) throws {
     let text: String = "tern-join desk\n" + line
-    #expect(try Configuration.parse(text.utf8, environment: ConfigurationEnvironment()).unkeptPromise?.name == directive)
+    #expect(
+      try Configuration.parse(text.utf8, environment: ConfigurationEnvironment()).unkeptPromise?.name == directive)
   }
 
   @Test func `tern-join takes names and addresses with or without a port, and implies a quorum`() throws {
@@ -47,8 +49,14 @@ import Testing
   @Test(arguments: [
     ("", 200, ""), ("tern-sentinel-down-after 400", 200, ""), ("tern-sentinel-down-after 399", 199, ""),
     ("tern-sentinel-down-after 300", 150, ""), ("tern-sentinel-down-after 300\ntern-lease 150", 150, ""),
-    ("tern-sentinel-down-after 300\ntern-lease 151", 151, "tern-lease is 151 ms, more than half of tern-sentinel-down-after (300 ms)"),
-    ("tern-sentinel-down-after 900\ntern-lease 500", 500, "tern-lease is 500 ms, more than half of tern-sentinel-down-after (900 ms)"),
+    (
+      "tern-sentinel-down-after 300\ntern-lease 151", 151,
+      "tern-lease is 151 ms, more than half of tern-sentinel-down-after (300 ms)"
+    ),
+    (
+      "tern-sentinel-down-after 900\ntern-lease 500", 500,
+      "tern-lease is 500 ms, more than half of tern-sentinel-down-after (900 ms)"
+    ),
     // No lease is shorter.
     ("tern-sentinel-down-after 5", 10, "tern-lease is 10 ms, more than half of tern-sentinel-down-after (5 ms)"),
   ])
@@ -58,18 +66,23 @@ import Testing
     let configuration = try announced(Self.cluster + "tern-durability quorum\n" + lines)
     #expect(configuration.ternLease == lease)
     #expect(configuration.quorumMachine?.leaseMilliseconds == Int64(lease))
-    #expect(warning.isEmpty ? configuration.leaseWarning == nil : configuration.leaseWarning?.hasPrefix(warning) == true)
+    #expect(
+      warning.isEmpty ? configuration.leaseWarning == nil : configuration.leaseWarning?.hasPrefix(warning) == true)
   }
 
-  @Test(arguments: [("", 300), ("tern-sentinel-down-after 800", 200), ("tern-sentinel-down-after 300", 0), ("tern-lease 200", 0)])
+  @Test(arguments: [
+    ("", 300), ("tern-sentinel-down-after 800", 200), ("tern-sentinel-down-after 300", 0), ("tern-lease 200", 0),
+  ])
   func `only the default lease has a grace, which ends at half of down-after`(lines: String, grace: Int64) throws {
     #expect(try announced(Self.cluster + "tern-durability quorum\n" + lines).quorumMachine?.graceMilliseconds == grace)
   }
 
   @Test func `a replicaof that sentinels wrote earlier is ignored, with a log line`() throws {
-    var configuration = try Configuration.parse(Array((Self.cluster + "replicaof b 7000").utf8), environment: ConfigurationEnvironment())
+    var configuration = try Configuration.parse(
+      Array((Self.cluster + "replicaof b 7000").utf8), environment: ConfigurationEnvironment())
     #expect(configuration.unkeptPromise == nil)
-    #expect(configuration.announceMember() == "replicaof b 7000 is ignored: the sentinels decide whom this node follows")
+    #expect(
+      configuration.announceMember() == "replicaof b 7000 is ignored: the sentinels decide whom this node follows")
     #expect(configuration.replicaof.address == nil)
   }
 

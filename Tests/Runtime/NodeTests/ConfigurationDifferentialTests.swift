@@ -42,14 +42,21 @@ import Testing
     let server = try RedisServer(arguments: reachable + ["--enable-protected-configs", "yes"], in: directory)
     var environment = ConfigurationEnvironment.onDisk(directory.path)
     environment.product = "Tern"
-    var ours = try LaunchArguments(["redis-server"] + reachable + ["--enable-protected-configs", "yes"], environment: environment)
-      .configuration
+    var ours = try LaunchArguments(
+      ["redis-server"] + reachable + ["--enable-protected-configs", "yes"], environment: environment
+    )
+    .configuration
     #expect(try server.control.command("CLIENT", "NO-EVICT", "ON").text == "OK")
-    // Their effect on a running server fails for reasons outside the value: addresses, certificates, descriptors, the system's jemalloc.
-    let withEffects: Set<String> = ["port", "bind", "maxclients", "activedefrag", "oom-score-adj-values", "oom-score-adj", "appendonly"]
+    // Their effect on a running server fails for reasons outside the value: addresses, certificates, descriptors, the
+    // system's jemalloc.
+    let withEffects: Set<String> = [
+      "port", "bind", "maxclients", "activedefrag", "oom-score-adj-values", "oom-score-adj", "appendonly",
+    ]
     var commands: [(name: String, value: String)] = []
     for directive in Directive.table where !withEffects.contains(directive.name) && !directive.name.hasPrefix("tls-") {
-      guard !directive.traits.contains(.newer), !Directive.isNewerThanRedis70(directive.name), directive.name != "watchdog-period" else {
+      guard !directive.traits.contains(.newer), !Directive.isNewerThanRedis70(directive.name),
+        directive.name != "watchdog-period"
+      else {
         continue
       }
       // More than yes and no, as in Valkey 9.2, and `nothing`, as in Redis 7.2: the error text lists them.
@@ -70,7 +77,11 @@ import Testing
       let value = ours.texts(command.name)[command.name]
       if answer != reply.text || value != state.elements?.last?.text {
         differences.append(
-          "\(command): '\(answer)' and '\(value ?? "")', not \(reply.text ?? "") and '\(state.elements?.last?.text ?? "")'")
+          """
+          \(command): '\(answer)' and '\(value ?? "")', not \(reply.text ?? "") and \
+          '\(state.elements?.last?.text ?? "")'
+          """
+        )
       }
       if reply.isError { refused += 1 }
     }
@@ -81,17 +92,20 @@ import Testing
     #expect(refused > 1000 && commands.count - refused > 1000)
   }
 
-  /// Values that are good for some kinds and bad for others. Not among them, since redis-server lets them wrap around and Tern refuses
-  /// them: sizes past 64 bits, and counts past 32 bits in `save` and `client-output-buffer-limit`.
+  /// Values that are good for some kinds and bad for others. Not among them, since redis-server lets them wrap around
+  /// and Tern refuses them: sizes past 64 bits, and counts past 32 bits in `save` and `client-output-buffer-limit`.
   private static func values(_ directive: Directive) -> [String] {
     var values = [
-      "", "0", "1", "-1", "5", "007", "+7", " 7", "7 ", "yes", "NO", "maybe", "1kb", "2K", "3Mb", "4gB", "1t", "kb", "50%", "101%", "-1%",
+      "", "0", "1", "-1", "5", "007", "+7", " 7", "7 ", "yes", "NO", "maybe", "1kb", "2K", "3Mb", "4gB", "1t", "kb",
+      "50%", "101%", "-1%",
     ]
     values += [
-      "2147483647", "2147483648", "-2147483648", "-2147483649", "9223372036854775807", "9223372036854775808", "18446744073709551615",
+      "2147483647", "2147483648", "-2147483648", "-2147483649", "9223372036854775807", "9223372036854775808",
+      "18446744073709551615",
     ]
     values += [
-      "abc", "a/b", "a\\b", "a b", "a.b-c", "a_b", "\"x\"", "ü", "default", "save now", "SAVE nosave", "now  force", "relative", "local",
+      "abc", "a/b", "a\\b", "a b", "a.b-c", "a_b", "\"x\"", "ü", "default", "save now", "SAVE nosave", "now  force",
+      "relative", "local",
     ]
     switch directive.kind {
     case .choice(let words): values += words + words.map { $0.uppercased() }
@@ -102,24 +116,31 @@ import Testing
     }
     switch directive.name {
     case "save":
-      values += ["10 1", "0 1", "1 0", "1 -1", "10  1", "10 1 20", "+5 07", "99999999999999999999 1", "a 1", "3600 1 300 100", "1 "]
+      values += [
+        "10 1", "0 1", "1 0", "1 -1", "10  1", "10 1 20", "+5 07", "99999999999999999999 1", "a 1", "3600 1 300 100",
+        "1 ",
+      ]
     case "notify-keyspace-events":
       values += ["A", "AKE", "KEA", "g$lsh", "g$lshzxetd", "g$lshzxetdn", "Km", "mE", "nAm", "KEn", "elszg$", "KQ"]
     case "client-output-buffer-limit":
       values += [
-        "normal 0 0 0", "NORMAL 1gb 2gb 3 slave 1 2 3", "replica 0 0 0", "normal 1 1 -1", "normal  1 1 1", "normal 1gb 1gb ",
+        "normal 0 0 0", "NORMAL 1gb 2gb 3 slave 1 2 3", "replica 0 0 0", "normal 1 1 -1", "normal  1 1 1",
+        "normal 1gb 1gb ",
         "pubsub 1gb 1 +7",
       ]
       values += ["master 1 1 1", "foo 1 1 1", "normal x 1 1", "normal 1 1 1 pubsub"]
     case "latency-tracking-info-percentiles":
       values += [
-        "50 99.99", "nan", "inf", "1e1", "100.0001", "99.9999999", "0x10", "-0", "1.", ".5", "50 50", "0 100", "12.345678", "12.3456785",
+        "50 99.99", "nan", "inf", "1e1", "100.0001", "99.9999999", "0x10", "-0", "1.", ".5", "50 50", "0 100",
+        "12.345678", "12.3456785",
       ]
     case "proc-title-template":
       values += [
-        "{title}", "{x}", "{title", "a}b", "{title} {listen-addr}", "}{title}", "{}", "{ title}", "{{a", "{server-mode}", "{port}",
+        "{title}", "{x}", "{title", "a}b", "{title} {listen-addr}", "}{title}", "{}", "{ title}", "{{a",
+        "{server-mode}", "{port}",
       ]
-    case "cluster-announce-hostname": values += [String(repeating: "a", count: 255), String(repeating: "a", count: 256)]
+    case "cluster-announce-hostname":
+      values += [String(repeating: "a", count: 255), String(repeating: "a", count: 256)]
     // Else the directory that relative files and the socket are in would be left.
     case "dir": values = [".", "/nonexistent", "/dev/null", ""]
     case "dbfilename": values += ["../x", "dump2.rdb"]
@@ -137,9 +158,12 @@ import Testing
     var ours = try LaunchArguments(["redis-server"] + RedisServer.reachable(in: directory), environment: environment)
       .configuration
     let commands = [
-      "MaxMemory 1mb maxmemory 2", "FOO 1", "maxmemory 1 foo 2 bar 3", "timeout 1 timeout 2", "daemonize yes foo 1", "foo 1 daemonize yes",
-      "daemonize yes timeout 1 timeout 1", "TIMEOUT abc", "slave-priority abc", "SLAVE-priority 1 replica-priority 2", "maxmemory 5 hz abc",
-      "hz abc maxmemory 5", "hz 0", "hz 1000", "timeout 5 tcp-keepalive 6 hz 7", "a b c", "dir /tmp", "dbfilename x.rdb", "replicaof a",
+      "MaxMemory 1mb maxmemory 2", "FOO 1", "maxmemory 1 foo 2 bar 3", "timeout 1 timeout 2", "daemonize yes foo 1",
+      "foo 1 daemonize yes",
+      "daemonize yes timeout 1 timeout 1", "TIMEOUT abc", "slave-priority abc", "SLAVE-priority 1 replica-priority 2",
+      "maxmemory 5 hz abc",
+      "hz abc maxmemory 5", "hz 0", "hz 1000", "timeout 5 tcp-keepalive 6 hz 7", "a b c", "dir /tmp",
+      "dbfilename x.rdb", "replicaof a",
       "SLAVEOF a", "Dir .", "timeout 3 dbfilename x", "Loglevel DEBUG", "maxmemory-policy ALLKEYS-lru timeout 9",
     ]
     for command in commands {
@@ -147,7 +171,8 @@ import Testing
       let reply = try server.control.command([Array("CONFIG".utf8), Array("SET".utf8)] + words)
       #expect(ours.set(words, environment: environment) == reply.text, "CONFIG SET \(command)")
       #expect(
-        ours.texts("*").filter { !Directive.isNewerThanRedis70($0.key) } == (try server.parameters("*")), "after CONFIG SET \(command)")
+        ours.texts("*").filter { !Directive.isNewerThanRedis70($0.key) } == (try server.parameters("*")),
+        "after CONFIG SET \(command)")
     }
   }
 
@@ -158,13 +183,17 @@ import Testing
       ["redis-server"] + RedisServer.reachable(in: directory), environment: .onDisk(directory.path)
     ).configuration
     for patterns in [
-      ["MaxMemory"], ["maxmemory", "MAXMEMORY"], ["MAXMEMORY*", "maxmemory"], ["MAXMEMORY", "maxmem*y"], ["key-load-delay", "*load-delay"],
-      ["slaveof", "replica?f"], ["[m]asterauth"], ["maxmemory\\*"], ["a", "maxmemory", "b"], ["*-[a-c]*"], ["[^a-y]*"], ["SAVE", "s*e"],
+      ["MaxMemory"], ["maxmemory", "MAXMEMORY"], ["MAXMEMORY*", "maxmemory"], ["MAXMEMORY", "maxmem*y"],
+      ["key-load-delay", "*load-delay"],
+      ["slaveof", "replica?f"], ["[m]asterauth"], ["maxmemory\\*"], ["a", "maxmemory", "b"], ["*-[a-c]*"], ["[^a-y]*"],
+      ["SAVE", "s*e"],
     ] {
       let words = try server.control.command((["CONFIG", "GET"] + patterns).map { Array($0.utf8) }).elements ?? []
       let names = stride(from: 0, to: words.count, by: 2).map { words[$0].text ?? "" }
-      let found = ours.parameters(matching: patterns.map { Array($0.utf8) }).map { String(decoding: $0.name, as: UTF8.self) }
-        .filter { !Directive.isNewerThanRedis70($0) }
+      let found = ours.parameters(matching: patterns.map { Array($0.utf8) }).map {
+        String(decoding: $0.name, as: UTF8.self)
+      }
+      .filter { !Directive.isNewerThanRedis70($0) }
       #expect(found.sorted() == names.sorted(), "\(patterns)")
     }
     let help = try server.control.command("CONFIG", "HELP").elements?.compactMap(\.text) ?? []

@@ -9,10 +9,13 @@ import Testing
   }
 
   @Test func `directives that were renamed have their effect under either name`() throws {
-    let configuration = try parsed("primaryauth secret\nprimaryuser bob\nserver-cpulist 0-1\ncommandlog-execution-slower-than 7")
+    let configuration = try parsed(
+      "primaryauth secret\nprimaryuser bob\nserver-cpulist 0-1\ncommandlog-execution-slower-than 7")
     #expect(configuration.masterauth == Array("secret".utf8) && configuration.masteruser == Array("bob".utf8))
     #expect(configuration.slowlogLogSlowerThan == 7)
-    for name in ["primaryauth", "masterauth", "primary*"] { #expect(configuration.texts(name).values.contains("secret")) }
+    for name in ["primaryauth", "masterauth", "primary*"] {
+      #expect(configuration.texts(name).values.contains("secret"))
+    }
     #expect(configuration.texts("server_cpulist") == ["server_cpulist": "0-1"])
     #expect(configuration.texts("server-cpulist") == ["server-cpulist": "0-1"])
     #expect(Directive.sensitiveNames.isSuperset(of: ["primaryauth", "masterauth", "primaryuser"]))
@@ -27,10 +30,13 @@ import Testing
   @Test func `a rewritten file keeps the names that it had`() throws {
     let old = "primaryauth x\n  server-cpulist 0\nslave-priority 5\nCommandLog-Slow-Execution-Max-Len 9\n"
     var configuration = try parsed(old)
-    #expect(configuration.set(["masterauth", "new"].map { Array($0.utf8) }, environment: ConfigurationEnvironment()) == "OK")
+    #expect(
+      configuration.set(["masterauth", "new"].map { Array($0.utf8) }, environment: ConfigurationEnvironment()) == "OK")
     let text = String(decoding: ConfigurationRewrite.text(of: configuration, old: old.utf8), as: UTF8.self)
     #expect(
-      text.hasPrefix("primaryauth \"new\"\nserver-cpulist \"0\"\nreplica-priority 5\nCommandLog-Slow-Execution-Max-Len 9\n"), "\(text)")
+      text.hasPrefix(
+        "primaryauth \"new\"\nserver-cpulist \"0\"\nreplica-priority 5\nCommandLog-Slow-Execution-Max-Len 9\n"),
+      "\(text)")
     #expect(try parsed(text).texts("*") == configuration.texts("*"))
   }
 
@@ -54,9 +60,14 @@ import Testing
     let environment = ConfigurationEnvironment()
     for directive in Directive.table where directive.name.hasPrefix("tern-") {
       #expect(
-        configuration.set([Array(directive.name.utf8), directive.defaultValue], environment: environment) == "OK", "\(directive.name)")
+        configuration.set([Array(directive.name.utf8), directive.defaultValue], environment: environment) == "OK",
+        "\(directive.name)")
     }
-    #expect(configuration.set(["tern-copies", "2"].map { Array($0.utf8) }, environment: environment).hasSuffix("immutable config"))
-    #expect(configuration.set(["databases", "16"].map { Array($0.utf8) }, environment: environment).hasSuffix("immutable config"))
+    #expect(
+      configuration.set(["tern-copies", "2"].map { Array($0.utf8) }, environment: environment).hasSuffix(
+        "immutable config"))
+    #expect(
+      configuration.set(["databases", "16"].map { Array($0.utf8) }, environment: environment).hasSuffix(
+        "immutable config"))
   }
 }

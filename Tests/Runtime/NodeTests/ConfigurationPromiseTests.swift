@@ -19,12 +19,18 @@ import Testing
   }
 
   @Test(arguments: [
-    ("user ada on +nosuch", "Error loading ACL rule '+nosuch' for the user named 'ada': Unknown command or category name in ACL"),
+    (
+      "user ada on +nosuch",
+      "Error loading ACL rule '+nosuch' for the user named 'ada': Unknown command or category name in ACL"
+    ),
     (
       "user ada on >secret #secret",
       "Error loading ACL rule '#secret' for the user named 'ada': The password hash must be exactly 64 characters"
     ),
-    ("user ada on <secret", "Error loading ACL rule '(a password)' for the user named 'ada': The password you are trying to remove"),
+    (
+      "user ada on <secret",
+      "Error loading ACL rule '(a password)' for the user named 'ada': The password you are trying to remove"
+    ),
     ("user ada on (+get", "Error in user declaration 'ada': Unmatched parenthesis"),
     (
       "aclfile users.acl\nuser ada on",
@@ -37,7 +43,8 @@ import Testing
   }
 
   @Test func `users and requirepass are written so that a start restores them, whichever has changed`() throws {
-    let text = "requirepass first\nuser default on >other ~a* +@all\nuser ada on >p \"~with'quote\" &news +get (+set ~b)\n"
+    let text =
+      "requirepass first\nuser default on >other ~a* +@all\nuser ada on >p \"~with'quote\" &news +get (+set ~b)\n"
     let (node, client) = Self.serve(try parsed(text))
     client("CONFIG", "SET", "requirepass", "second")
     client("ACL", "SETUSER", "eve", "on", "nopass", "+@read")
@@ -59,9 +66,11 @@ import Testing
 
   private static func serve(_ configuration: Configuration) -> (NodeCore, (String...) -> Void) {
     let node = NodeCore(
-      configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)), random: SplitMix64(seed: 1), now: 1,
+      configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)),
+      random: SplitMix64(seed: 1), now: 1,
       monotonicNanoseconds: { 0 })
-    guard case .success(let session) = node.openSession(address: "127.0.0.1:1", localAddress: "127.0.0.1:2", now: 1) else {
+    guard case .success(let session) = node.openSession(address: "127.0.0.1:1", localAddress: "127.0.0.1:2", now: 1)
+    else {
       preconditionFailure("a new node takes connections")
     }
     func send(_ words: [String]) {
@@ -74,7 +83,9 @@ import Testing
 
   @Test func `every directive without effect is in the article`() throws {
     let article = Repository.root.appending(path: "Sources/Tern/Tern.docc/Operating.md")
-    let rows = try String(contentsOf: article, encoding: .utf8).split(separator: "\n").drop { !$0.hasPrefix("| directives | why |") }
+    let rows = try String(contentsOf: article, encoding: .utf8).split(separator: "\n").drop {
+      !$0.hasPrefix("| directives | why |")
+    }
     // `cluster-…` stands for all directives with this prefix.
     let names = rows.joined(separator: "\n").split(separator: "`").enumerated().filter { $0.offset % 2 == 1 }.map {
       $0.element.split(separator: "…", omittingEmptySubsequences: false)
@@ -91,6 +102,8 @@ import Testing
 
   @Test func `everything else may start`() throws {
     #expect(Configuration().unkeptPromise == nil)
-    #expect(try parsed("tern-durability async\ntls-port 6390\ntls-cluster yes\ncluster-enabled no\nio-threads 4").unkeptPromise == nil)
+    #expect(
+      try parsed("tern-durability async\ntls-port 6390\ntls-cluster yes\ncluster-enabled no\nio-threads 4")
+        .unkeptPromise == nil)
   }
 }

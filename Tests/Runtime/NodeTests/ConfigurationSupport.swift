@@ -14,13 +14,17 @@ extension RedisServer {
   func parameters(_ patterns: String...) throws -> [String: String] {
     let words = try control.command(["CONFIG", "GET"] + patterns).elements ?? []
     return Dictionary(
-      uniqueKeysWithValues: stride(from: 0, to: words.count - 1, by: 2).map { (words[$0].text ?? "", words[$0 + 1].text ?? "") })
+      uniqueKeysWithValues: stride(from: 0, to: words.count - 1, by: 2).map {
+        (words[$0].text ?? "", words[$0 + 1].text ?? "")
+      })
   }
 }
 
 extension ConfigurationEnvironment {
   /// The real file system, as a driver serves it.
-  static func onDisk(_ directory: String, input: String = "", product: String = "Redis 7.0.15") -> ConfigurationEnvironment {
+  static func onDisk(_ directory: String, input: String = "", product: String = "Redis 7.0.15")
+    -> ConfigurationEnvironment
+  {
     var environment = ConfigurationEnvironment()
     environment.product = product
     environment.currentDirectory = directory
@@ -40,11 +44,15 @@ extension ConfigurationEnvironment {
       if isPattern {
         var matches = glob_t()
         defer { globfree(&matches) }
-        names = glob(path, 0, nil, &matches) == 0 ? (0..<Int(matches.gl_pathc)).map { String(cString: matches.gl_pathv[$0]!) } : []
+        names =
+          glob(path, 0, nil, &matches) == 0
+          ? (0..<Int(matches.gl_pathc)).map { String(cString: matches.gl_pathv[$0]!) } : []
       }
       var sources: [Source] = []
       for name in names {
-        guard let file = FileHandle(forReadingAtPath: name) else { throw .cannotOpen(name, String(cString: strerror(ENOENT))) }
+        guard let file = FileHandle(forReadingAtPath: name) else {
+          throw .cannotOpen(name, String(cString: strerror(ENOENT)))
+        }
         sources.append((name, Array((try? file.readToEnd()) ?? Data())))
       }
       return sources
@@ -70,11 +78,14 @@ extension Configuration {
   }
 
   /// CONFIG SET from a client on this machine; the reply's text.
-  mutating func set(_ arguments: [[UInt8]], isLocalClient: Bool = true, isLoading: Bool = false, environment: ConfigurationEnvironment)
+  mutating func set(
+    _ arguments: [[UInt8]], isLocalClient: Bool = true, isLoading: Bool = false, environment: ConfigurationEnvironment
+  )
     -> String
   {
     do throws(ConfigurationSetError) {
-      self = try applying(arguments, isLocalClient: isLocalClient, isLoading: isLoading, environment: environment).configuration
+      self = try applying(arguments, isLocalClient: isLocalClient, isLoading: isLoading, environment: environment)
+        .configuration
       return "OK"
     } catch {
       return error.description

@@ -44,19 +44,24 @@ import Testing
     #expect(configuration.maxmemoryPolicy == .allkeysLRU)
     #expect(configuration.unixsocketperm == 0o770)
     #expect(configuration.notifyKeyspaceEvents == [.keyspaceChannel, .expired])
-    #expect(configuration.clientOutputBufferLimits.replica == .init(hardBytes: 1 << 20, softBytes: 512 << 10, softSeconds: 9))
+    #expect(
+      configuration.clientOutputBufferLimits.replica == .init(hardBytes: 1 << 20, softBytes: 512 << 10, softSeconds: 9))
     #expect(configuration.ternDurability == .quorum)
     #expect(configuration.ternSentinelState == .own)
     #expect(configuration.shutdownOnSigint == [.nosave, .now])
     #expect(
-      configuration.enableDebugCommand.permits(isLocalClient: true) && !configuration.enableDebugCommand.permits(isLocalClient: false))
+      configuration.enableDebugCommand.permits(isLocalClient: true)
+        && !configuration.enableDebugCommand.permits(isLocalClient: false))
     #expect(configuration.pidfile == nil)
     #expect(configuration.ignoredDirectivesSet == [])
   }
 
   @Test func `directives without effect are listed by their main names`() throws {
     let text =
-      "dynamic-hz no\nlua-time-limit 3\nlua-enable-deprecated-api yes\ntimeout 3\ncluster-enabled no\nsocket-mark-id 1\ndynamic-hz no"
+      """
+      dynamic-hz no\nlua-time-limit 3\nlua-enable-deprecated-api yes\ntimeout 3\ncluster-enabled no\n\
+      socket-mark-id 1\ndynamic-hz no
+      """
     let configuration = try Configuration.parse(text.utf8, environment: ConfigurationEnvironment())
     let ignored = ["cluster-enabled", "dynamic-hz", "lua-enable-deprecated-api", "socket-mark-id"]
     #expect(configuration.ignoredDirectivesSet.sorted() == ignored)
@@ -75,7 +80,8 @@ import Testing
 
   @Test func `CONFIG SET reports changed settings, and setting the same value is not a change`() throws {
     let arguments = ["timeout", "5", "hz", "10", "save", "1 1"].map { Array($0.utf8) }
-    let change = try Configuration().applying(arguments, isLocalClient: true, isLoading: false, environment: ConfigurationEnvironment())
+    let change = try Configuration().applying(
+      arguments, isLocalClient: true, isLoading: false, environment: ConfigurationEnvironment())
     #expect(change.changed.map(\.name) == ["timeout", "save"])
     #expect(change.changes("timeout") && !change.changes("hz"))
     #expect(change.configuration.timeout == 5)
@@ -86,8 +92,11 @@ import Testing
     var configuration = try Configuration.parse("enable-protected-configs local".utf8, environment: environment)
     let appendonly = ["appendonly", "yes"].map { Array($0.utf8) }
     let name = ["dbfilename", "x"].map { Array($0.utf8) }
-    #expect(configuration.set(appendonly, isLoading: true, environment: environment) == "LOADING Redis is loading the dataset in memory")
-    #expect(configuration.set(name, isLocalClient: false, environment: environment).hasSuffix("- can't set protected config"))
+    #expect(
+      configuration.set(appendonly, isLoading: true, environment: environment)
+        == "LOADING Redis is loading the dataset in memory")
+    #expect(
+      configuration.set(name, isLocalClient: false, environment: environment).hasSuffix("- can't set protected config"))
     #expect(configuration.dbfilename == "dump.rdb" && !configuration.appendonly)
     #expect(configuration.set(name, environment: environment) == "OK")
     #expect(configuration.set(appendonly, environment: environment) == "OK")
@@ -98,11 +107,17 @@ import Testing
     var configuration = Configuration()
     let reply = configuration.set([Array("a\r\n+OK".utf8), []], environment: ConfigurationEnvironment())
     #expect(!reply.utf8.contains { $0 == 10 || $0 == 13 })
-    #expect(configuration.set([[0xff, 0xfe], [0xff]], environment: ConfigurationEnvironment()).hasPrefix("ERR Unknown option"))
-    #expect(configuration.set([Array("unixsocket".utf8), [0xff]], environment: ConfigurationEnvironment()).hasSuffix("immutable config"))
     #expect(
-      configuration.set([Array("bind-source-addr".utf8), [0xff]], environment: ConfigurationEnvironment()).hasSuffix("must be valid UTF-8"))
-    #expect(configuration.set([Array("requirepass".utf8), [0xff, 0, 1]], environment: ConfigurationEnvironment()) == "OK")
+      configuration.set([[0xff, 0xfe], [0xff]], environment: ConfigurationEnvironment()).hasPrefix("ERR Unknown option")
+    )
+    #expect(
+      configuration.set([Array("unixsocket".utf8), [0xff]], environment: ConfigurationEnvironment()).hasSuffix(
+        "immutable config"))
+    #expect(
+      configuration.set([Array("bind-source-addr".utf8), [0xff]], environment: ConfigurationEnvironment()).hasSuffix(
+        "must be valid UTF-8"))
+    #expect(
+      configuration.set([Array("requirepass".utf8), [0xff, 0, 1]], environment: ConfigurationEnvironment()) == "OK")
     #expect(configuration.requirepass == [0xff, 0, 1])
     #expect(configuration.set([], environment: ConfigurationEnvironment()) == "ERR syntax error")
   }
@@ -131,9 +146,11 @@ import Testing
 
   @Test(
     arguments: [
-      ("0", 0), ("1k", 1000), ("1kb", 1024), ("1KB", 1024), ("5GB", 5 << 30), ("1m", 1_000_000), ("2mB", 2 << 20), ("3g", 3_000_000_000),
+      ("0", 0), ("1k", 1000), ("1kb", 1024), ("1KB", 1024), ("5GB", 5 << 30), ("1m", 1_000_000), ("2mB", 2 << 20),
+      ("3g", 3_000_000_000),
       ("7b", 7),
-      ("kb", 0), ("", 0), ("18446744073709551615", UInt64.max), ("007", 7), ("18446744073709551616", nil), ("99999999999gb", nil),
+      ("kb", 0), ("", 0), ("18446744073709551615", UInt64.max), ("007", 7), ("18446744073709551616", nil),
+      ("99999999999gb", nil),
       ("1t", nil),
       ("-1", nil), ("+1", nil), (" 1", nil), ("1 kb", nil), ("1kbb", nil),
     ] as [(String, UInt64?)])
@@ -142,7 +159,9 @@ import Testing
   }
 
   @Test func `sizes are written in the largest unit that divides them`() {
-    let texts = [0, 1, 1023, 1024, 1 << 20, 3 << 30, (3 << 30) + 1024, 1_000_000].map { ConfigurationNumbers.memoryText($0) }
+    let texts = [0, 1, 1023, 1024, 1 << 20, 3 << 30, (3 << 30) + 1024, 1_000_000].map {
+      ConfigurationNumbers.memoryText($0)
+    }
     #expect(texts == ["0", "1", "1023", "1kb", "1mb", "3gb", "3145729kb", "1000000"])
   }
 
@@ -164,7 +183,8 @@ import Testing
       (1_795_373_007_240, 19_800, "23 Nov 2026 00:13:27.240"),
     ] as [(Int64, Int32, String)])
   func `log lines carry the local time`(milliseconds: Int64, offset: Int32, time: String) {
-    let line = LogLine.format(pid: 42, role: .primary, milliseconds: milliseconds, utcOffsetSeconds: offset, level: .notice, "Ready")
+    let line = LogLine.format(
+      pid: 42, role: .primary, milliseconds: milliseconds, utcOffsetSeconds: offset, level: .notice, "Ready")
     #expect(line == "42:M \(time) * Ready")
   }
 
@@ -176,7 +196,9 @@ import Testing
     #expect(line(.replica, .verbose, "x") == "1:S 01 Jan 1970 00:00:00.000 - x")
     #expect(line(.child, .debug, "") == "1:C 01 Jan 1970 00:00:00.000 . ")
     for milliseconds in [Int64.min, .max] {
-      #expect(!LogLine.format(pid: 1, role: .child, milliseconds: milliseconds, utcOffsetSeconds: 0, level: .debug, "").isEmpty)
+      #expect(
+        !LogLine.format(pid: 1, role: .child, milliseconds: milliseconds, utcOffsetSeconds: 0, level: .debug, "")
+          .isEmpty)
     }
     #expect(LogLevel.debug < .verbose && LogLevel.notice < .warning)
   }

@@ -12,19 +12,24 @@ struct DataStateTests {
 
   private static func states(_ files: State.Files = .matching) -> [State] {
     [
-      .complete(files), .loading(progress, files), .receiving(1, nil, files), .unloaded(1, progress), .unloaded(nil, progress),
-      .dropped(1, progress, files), .dropped(nil, progress, files), .rollingBack(files), .reloading(upTo: fork, progress),
+      .complete(files), .loading(progress, files), .receiving(1, nil, files), .unloaded(1, progress),
+      .unloaded(nil, progress),
+      .dropped(1, progress, files), .dropped(nil, progress, files), .rollingBack(files),
+      .reloading(upTo: fork, progress),
     ]
   }
 
   /// A plus marks a full sync.
-  private static func name(_ state: State) -> String { "\(state)".prefix { $0 != "(" } + (state.sync == nil ? "" : "+") }
+  private static func name(_ state: State) -> String {
+    "\(state)".prefix { $0 != "(" } + (state.sync == nil ? "" : "+")
+  }
 
   /// The result for each of `states`; a dash if it violates an invariant.
   private static func row(_ transition: DataTransition) -> (apply: (inout State) -> Void, results: String) {
     switch transition {
     case .beginLoad: ({ $0.beginLoad(progress) }, "loading loading receiving+ - - - - - reloading")
-    case .endLoad: ({ $0.endLoad() }, "complete complete receiving+ unloaded+ unloaded dropped+ dropped rollingBack reloading")
+    case .endLoad:
+      ({ $0.endLoad() }, "complete complete receiving+ unloaded+ unloaded dropped+ dropped rollingBack reloading")
     case .beginSync: ({ $0.beginSync(2, showing: nil) }, "receiving+ receiving+ - - - - dropped+ - -")
     case .abandonSync: ({ $0.abandonSync(plants: []) }, "- - complete unloaded - dropped - - -")
     case .installSync: ({ $0.installSync() }, "- - complete complete - complete - - -")
@@ -36,7 +41,8 @@ struct DataStateTests {
     case .endReplay: ({ $0.endReplay() }, "- - - - - - - complete complete")
     case .outdateFiles: ({ $0.outdateFiles() }, "complete loading receiving+ - - dropped+ dropped - -")
     case .requestTruncation: ({ $0.requestTruncation(truncation) }, "complete - - - - - - - -")
-    case .filesCaughtUp: ({ $0.filesCaughtUp() }, "complete loading receiving+ unloaded+ unloaded dropped+ dropped rollingBack reloading")
+    case .filesCaughtUp:
+      ({ $0.filesCaughtUp() }, "complete loading receiving+ unloaded+ unloaded dropped+ dropped rollingBack reloading")
     }
   }
 

@@ -25,14 +25,19 @@ struct DivergenceTests {
   }
 
   private func stream(_ link: Int, _ commands: [[String]]) {
-    for words in commands { host.receive(link: link, String(decoding: RESPCommand.encode(words.map { Array($0.utf8) }), as: UTF8.self)) }
+    for words in commands {
+      host.receive(link: link, String(decoding: RESPCommand.encode(words.map { Array($0.utf8) }), as: UTF8.self))
+    }
   }
 
   @Test(arguments: [
-    ("ARSET", [["ARSET", "a", "0", "x"]]), ("ARSET", [["MULTI"], ["SET", "k", "v"], ["ARSET", "a", "0", "x"], ["EXEC"]]),
+    ("ARSET", [["ARSET", "a", "0", "x"]]),
+    ("ARSET", [["MULTI"], ["SET", "k", "v"], ["ARSET", "a", "0", "x"], ["EXEC"]]),
     ("bitop", [["BITOP", "FUTURE", "a", "b"]]),
   ])
-  func `it names the command, cannot be promoted, and is repaired by a full sync`(name: String, commands: [[String]]) throws {
+  func `it names the command, cannot be promoted, and is repaired by a full sync`(name: String, commands: [[String]])
+    throws
+  {
     _ = host.send(host.connect(), "REPLICAOF", "10.0.0.1", "6379")
     let link: Int = try sync().link
     #expect(info.contains("master_link_status:up") && info.contains("slave_priority:100"))
@@ -53,7 +58,8 @@ struct DivergenceTests {
     #expect(info.contains("tern_diverged"))
     for _ in 0..<20 { host.tick() }
     #expect(try !sync().request.contains(Self.theirs))
-    #expect(!info.contains("tern_diverged") && info.contains("master_link_status:up") && info.contains("slave_priority:100"))
+    #expect(
+      !info.contains("tern_diverged") && info.contains("master_link_status:up") && info.contains("slave_priority:100"))
   }
 
   @Test func `the stream of Redis 8 8 is applied`() throws {

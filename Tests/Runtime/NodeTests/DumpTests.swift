@@ -12,7 +12,8 @@ import Testing
 
     init() throws {
       core = NodeCore(
-        configuration: Configuration(), identity: .init(runID: String(repeating: "a", count: 40)), random: SplitMix64(seed: 1),
+        configuration: Configuration(), identity: .init(runID: String(repeating: "a", count: 40)),
+        random: SplitMix64(seed: 1),
         now: 1_700_000_000_000, monotonicNanoseconds: { 0 })
       session = try core.openSession(address: "127.0.0.1:1", localAddress: "127.0.0.1:2", now: now).get()
       core.engine.log.isActive = true
@@ -45,7 +46,8 @@ import Testing
     }
   }
 
-  static func restore(_ node: TestNode, _ key: String, _ ttl: String, _ payload: [UInt8], _ words: String...) -> String? {
+  static func restore(_ node: TestNode, _ key: String, _ ttl: String, _ payload: [UInt8], _ words: String...) -> String?
+  {
     node.send(([Array("RESTORE".utf8), Array(key.utf8), Array(ttl.utf8), payload]) + words.map { Array($0.utf8) })?.text
   }
 

@@ -10,7 +10,9 @@ import Testing
   }
 
   /// No save point is reached, as nothing was written.
-  @Test(arguments: [true, false]) func `a failed save is retried while it makes the node refuse writes`(refuses: Bool) throws {
+  @Test(arguments: [true, false]) func `a failed save is retried while it makes the node refuse writes`(refuses: Bool)
+    throws
+  {
     let host = FailoverTests.Host { $0.stopWritesOnBgsaveError = refuses }
     let client: Session = host.connect()
     _ = host.send(client, "BGSAVE")

@@ -21,7 +21,8 @@ struct FailoverTests {
       change(&configuration)
       let clock = clock
       core = NodeCore(
-        configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)), random: SplitMix64(seed: 1),
+        configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)),
+        random: SplitMix64(seed: 1),
         now: 1_700_000_000_000 + clock.milliseconds, monotonicNanoseconds: { clock.milliseconds * 1_000_000 })
     }
 
@@ -53,7 +54,9 @@ struct FailoverTests {
       for _ in 0..<30 {
         tick()
         for effect in core.takeEffects() {
-          if case .transfer(let transfer) = effect { core.transferCompleted(transfer.session, group: transfer.group, now: now) }
+          if case .transfer(let transfer) = effect {
+            core.transferCompleted(transfer.session, group: transfer.group, now: now)
+          }
         }
       }
       acknowledge(replica)
@@ -64,7 +67,9 @@ struct FailoverTests {
     func acknowledge(_ replica: Session, upTo offset: Int64? = nil) {
       // The first acknowledgement opens the stream.
       _ = send(replica, "REPLCONF", "ACK", "0")
-      while let (_, end) = core.takeStream(for: replica, limit: 1 << 20) { core.streamSent(replica, upTo: end, now: now) }
+      while let (_, end) = core.takeStream(for: replica, limit: 1 << 20) {
+        core.streamSent(replica, upTo: end, now: now)
+      }
       _ = send(replica, "REPLCONF", "ACK", "\(offset ?? core.engine.log.endOffset)")
     }
 
@@ -320,7 +325,9 @@ struct FailoverTests {
     let host = Host { $0.savePoints = SavePoints([]) }
     _ = host.send(host.connect(), "SUBSCRIBE", "__sentinel__:hello")
     _ = host.attachReplica()
-    for _ in 0..<2 { host.core.beginShutdown(save: nil, now: false, force: false, insists: insists, session: nil, at: host.now) }
+    for _ in 0..<2 {
+      host.core.beginShutdown(save: nil, now: false, force: false, insists: insists, session: nil, at: host.now)
+    }
     #expect(host.core.takeEffects().contains { if case .shutdown = $0 { true } else { false } } == insists)
   }
 
@@ -337,7 +344,9 @@ struct FailoverTests {
     #expect(isEnded(host))
   }
 
-  @Test func `a program that waits for the end gets it, though a client's SHUTDOWN came first and its save fails`() throws {
+  @Test func `a program that waits for the end gets it, though a client's SHUTDOWN came first and its save fails`()
+    throws
+  {
     let host = Host()
     host.core.process.isDedicated = false
     let client = host.connect()
@@ -351,7 +360,9 @@ struct FailoverTests {
   }
 
   @Test(arguments: [true, false], [true, false])
-  func `SHUTDOWN ABORT keeps a server alive, but not a node whose program waits for its end`(isServer: Bool, hasSentinel: Bool) {
+  func `SHUTDOWN ABORT keeps a server alive, but not a node whose program waits for its end`(
+    isServer: Bool, hasSentinel: Bool
+  ) {
     let host = Host { $0.savePoints = SavePoints([]) }
     host.core.process.isDedicated = isServer
     if hasSentinel { _ = host.send(host.connect(), "SUBSCRIBE", "__sentinel__:hello") }

@@ -85,9 +85,13 @@ import Testing
     _ = host.attachReplica()
     _ = host.send(client, "BGSAVE")
     host.core.saveFinished(try #require(Self.saves(host).first), keys: 0, failure: nil, now: host.now)
-    #expect(host.core.persistence.snapshots.forkCount == 2 && host.core.persistence.saves == 1 && host.core.downstream.fullSyncs == 1)
+    #expect(
+      host.core.persistence.snapshots.forkCount == 2 && host.core.persistence.saves == 1
+        && host.core.downstream.fullSyncs == 1)
     #expect(host.send(client, "CONFIG", "RESETSTAT") == "+OK\r\n")
-    #expect(host.core.persistence.snapshots.forkCount == 0 && host.core.persistence.saves == 0 && host.core.downstream.fullSyncs == 0)
+    #expect(
+      host.core.persistence.snapshots.forkCount == 0 && host.core.persistence.saves == 0
+        && host.core.downstream.fullSyncs == 0)
     host.core.process.cpu.eventLoop.note(passes: 9, busyNanoseconds: 14000, now: host.now)
     let info = host.core.info(InfoSections(["stats"]))
     #expect(info.contains("eventloop_cycles:2\r\n") && info.contains("eventloop_duration_sum:5\r\n"))

@@ -10,7 +10,9 @@ struct FullSyncRoomTests {
   static let systemBytes = 1 << 30
 
   /// A node with one key that receives a full sync of `keys`, up to the middle of it. Returns the rest.
-  private static func begin(_ host: FailoverTests.Host, _ client: Session, keys: Int = 300) throws -> (link: Int, rest: ArraySlice<UInt8>) {
+  private static func begin(_ host: FailoverTests.Host, _ client: Session, keys: Int = 300) throws -> (
+    link: Int, rest: ArraySlice<UInt8>
+  ) {
     _ = host.send(client, "REPLICAOF", "10.0.0.1", "6379")
     let link = try #require(host.sentToPrimary().link)
     _ = host.shakeHands(link)
@@ -29,7 +31,11 @@ struct FullSyncRoomTests {
     bytes.withUnsafeBytes { host.core.primaryReceived(link: link, $0, now: host.now) }
   }
 
-  @Test func `the old data are kept while there is memory, whatever size the primary reports, and removed when there is none`() throws {
+  @Test
+  func
+    `the old data are kept while there is memory, whatever size the primary reports, and removed when there is none`()
+    throws
+  {
     let host = FailoverTests.Host()
     let client = host.connect()
     _ = host.send(client, "SET", "old", "1")
@@ -46,7 +52,9 @@ struct FullSyncRoomTests {
     #expect(host.core.info(InfoSections(["replication"])).contains("slave_priority:100\r\n"))
   }
 
-  @Test func `a sync that fails after that leaves an empty node that requests a full sync, and cannot be promoted`() throws {
+  @Test func `a sync that fails after that leaves an empty node that requests a full sync, and cannot be promoted`()
+    throws
+  {
     let host = FailoverTests.Host()
     let client = host.connect()
     _ = host.send(client, "SET", "old", "1")
@@ -67,7 +75,9 @@ struct FullSyncRoomTests {
     let host = FailoverTests.Host { $0.enableDebugCommand = .yes }
     let client = host.connect()
     _ = host.send(client, "SET", "old", "1")
-    #expect(host.send(client, "FUNCTION", "LOAD", "#!lua name=old\nredis.register_function('f', function() end)") == "$3\r\nold\r\n")
+    #expect(
+      host.send(client, "FUNCTION", "LOAD", "#!lua name=old\nredis.register_function('f', function() end)")
+        == "$3\r\nold\r\n")
     let feed = try #require(host.core.openFeed(from: nil, now: host.now)).id
     let (link, _) = try Self.begin(host, client)
     _ = host.send(client, "BGSAVE")
@@ -83,7 +93,9 @@ struct FullSyncRoomTests {
     host.core.primaryDisconnected(link: link, reason: nil, now: host.now)
     _ = host.send(client, "REPLICAOF", "NO", "ONE")
     #expect(host.send(client, "FUNCTION", "LIST") == "*0\r\n")
-    guard case .tooOld = host.core.readFeed(feed, limit: 99) else { throw CommandError("the feed has missed that all keys are gone") }
+    guard case .tooOld = host.core.readFeed(feed, limit: 99) else {
+      throw CommandError("the feed has missed that all keys are gone")
+    }
   }
 
   @Test func `a rewrite that was ordered before the data were removed waits for the new ones`() throws {
@@ -101,7 +113,9 @@ struct FullSyncRoomTests {
     host.core.engine.release(try #require(host.core.beginDetachedAOFRewrite(now: host.now)).snapshot)
   }
 
-  @Test func `a sync that does not fit without the old data either is given up before the process is ended for it`() throws {
+  @Test func `a sync that does not fit without the old data either is given up before the process is ended for it`()
+    throws
+  {
     let host = FailoverTests.Host()
     let client = host.connect()
     _ = try Self.begin(host, client)

@@ -24,7 +24,9 @@ struct FunctionLibraryTests {
     #expect(kept() == [other])
     _ = host.send(stream, "FUNCTION", "FLUSH")
     #expect(kept() == [])
-    #expect(host.core.takeEffects().allSatisfy { if case .log(_, let line) = $0 { !line.contains("CRITICAL") } else { true } })
+    #expect(
+      host.core.takeEffects().allSatisfy { if case .log(_, let line) = $0 { !line.contains("CRITICAL") } else { true } }
+    )
   }
 
   @Test func `a dump of redis-server is read, and ours is the same`() throws {
@@ -36,7 +38,9 @@ struct FunctionLibraryTests {
     #expect(try core.libraries(ofDump: dump) == [Array(source.utf8)])
     #expect(core.dump(libraries: [Array(source.utf8)]) == dump)
     #expect(try core.libraries(ofDump: core.dump(libraries: [])) == [])
-    #expect(throws: CommandError("ERR DUMP payload version or checksum are wrong")) { try core.libraries(ofDump: dump.dropLast() + [0]) }
+    #expect(throws: CommandError("ERR DUMP payload version or checksum are wrong")) {
+      try core.libraries(ofDump: dump.dropLast() + [0])
+    }
     #expect(throws: CommandError("ERR DUMP payload version or checksum are wrong")) { try core.libraries(ofDump: []) }
   }
 

@@ -22,11 +22,15 @@ import Testing
     let host: FailoverTests.Host = FailoverTests.Host { $0 = first }
     let session: Session = host.connect()
     for words in commands {
-      RESPCommand.encode(words.map { Array($0.utf8) }).withUnsafeBytes { _ = host.core.receive(session, $0, now: host.now) }
+      RESPCommand.encode(words.map { Array($0.utf8) }).withUnsafeBytes {
+        _ = host.core.receive(session, $0, now: host.now)
+      }
     }
     #expect(!session.reply.bytes.contains(UInt8(ascii: "-")))
     let text: [UInt8] = try file.text(of: host.core.rewritableConfiguration, old: Array(main.utf8))
-    #expect(try file.text(of: host.core.rewritableConfiguration, old: text).split(separator: 10).count == text.split(separator: 10).count)
+    #expect(
+      try file.text(of: host.core.rewritableConfiguration, old: text).split(separator: 10).count
+        == text.split(separator: 10).count)
     let next: Configuration = try Configuration.parse(text, environment: environment)
     #expect(file.access(of: next).allLines.starts(with: host.core.engine.access.allLines))
     return next
@@ -46,7 +50,8 @@ import Testing
   @Test(arguments: ["requirepass old\ninclude more.conf\n", "include more.conf\n"])
   func `an included file does not take a changed setting back`(main: String) throws {
     let next: Configuration = try nextStart(
-      main, included: "requirepass old\nmaxmemory 1gb\n", [["AUTH", "old"], ["CONFIG", "SET", "requirepass", "new", "maxmemory", "0"]])
+      main, included: "requirepass old\nmaxmemory 1gb\n",
+      [["AUTH", "old"], ["CONFIG", "SET", "requirepass", "new", "maxmemory", "0"]])
     #expect(next.texts("requirepass", "maxmemory") == ["requirepass": "new", "maxmemory": "0"])
   }
 
@@ -59,7 +64,10 @@ import Testing
 
   @Test func `files that newer servers have rewritten are accepted`() throws {
     let text: String =
-      "user default on nopass ~* &* alldbs +@all\narray-slice-size 4096\nstream-idmp-maxsize 7\nslowlog-entry-max-argc 32\ncluster-slot-migration-max-archived-tasks 32\n"
+      """
+      user default on nopass ~* &* alldbs +@all\narray-slice-size 4096\nstream-idmp-maxsize 7\n\
+      slowlog-entry-max-argc 32\ncluster-slot-migration-max-archived-tasks 32\n
+      """
     #expect(try Configuration.parse(text.utf8, environment: environment).unkeptPromise == nil)
   }
 }

@@ -14,7 +14,9 @@ struct LogNameTests {
     var encoder = RDBEncoder(job, version: "7.0.15")
     while !encoder.isFinished { encoder.next(atLeast: 1) { reader.append($0) } }
     while let event = try reader.next() {
-      if case .aux(let name, let value) = event, name == Array("repl-id".utf8) { return String(decoding: value, as: UTF8.self) }
+      if case .aux(let name, let value) = event, name == Array("repl-id".utf8) {
+        return String(decoding: value, as: UTF8.self)
+      }
     }
     return nil
   }
@@ -94,7 +96,8 @@ struct LogNameTests {
       $0.appendonly = true
     }
     let client = host.connect()
-    #expect(host.send(client, "CONFIG", "SET", "dir", "/tmp").contains("the append only file is open in the present one"))
+    #expect(
+      host.send(client, "CONFIG", "SET", "dir", "/tmp").contains("the append only file is open in the present one"))
     #expect(host.send(client, "CONFIG", "SET", "appendonly", "no") == "+OK\r\n")
     #expect(host.send(client, "CONFIG", "SET", "dir", "/tmp") == "+OK\r\n")
   }

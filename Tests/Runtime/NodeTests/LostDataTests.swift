@@ -17,7 +17,9 @@ import Testing
   }
 
   private func value(_ cluster: QuorumCluster, _ member: Int, _ key: String) -> String {
-    String(cluster.ask(member, cluster.connect(member), [["CLIENT", "DURABILITY", "async"], ["GET", key]]).dropFirst("+OK\r\n".count))
+    String(
+      cluster.ask(member, cluster.connect(member), [["CLIENT", "DURABILITY", "async"], ["GET", key]]).dropFirst(
+        "+OK\r\n".count))
   }
 
   /// Makes a member the leader without an election.
@@ -27,7 +29,9 @@ import Testing
     let position: QuorumPosition = cluster[member].position
     let boots: UInt64 = cluster[member].core.quorum?.machine?.promise.boots ?? 0
     #expect(
-      cluster.command(member, "TERN", "PROMOTE", "\(epoch)", "\(position.historyEpoch)", "\(position.offset)", "\(boots)") == "+OK\r\n")
+      cluster.command(
+        member, "TERN", "PROMOTE", "\(epoch)", "\(position.historyEpoch)", "\(position.offset)", "\(boots)")
+        == "+OK\r\n")
   }
 
   @Test(arguments: [false, true])
@@ -45,11 +49,13 @@ import Testing
     cluster.pass(3000)
     #expect(value(cluster, 1, "late") == "$1\r\n1\r\n" && !cluster[1].core.upstream.isConnected)
     #expect(
-      cluster[1].core.quorum?.alarm?.contains(isForeign ? "has the data of the cluster" : "committed writes that the leader lacks") == true)
+      cluster[1].core.quorum?.alarm?.contains(
+        isForeign ? "has the data of the cluster" : "committed writes that the leader lacks") == true)
     #expect(cluster[1].log.count { $0.hasPrefix("ALARM") } == 1)
     #expect(cluster.command(1, "TERN", "DISCARD") == "+OK\r\n")
     cluster.pass(3000)
-    #expect(value(cluster, 1, "late") == "$-1\r\n" && cluster[1].core.upstream.isConnected && cluster[1].setAsideCount == 1)
+    #expect(
+      value(cluster, 1, "late") == "$-1\r\n" && cluster[1].core.upstream.isConnected && cluster[1].setAsideCount == 1)
     #expect(cluster[1].core.quorum?.alarm == nil)
   }
 
@@ -90,14 +96,16 @@ import Testing
     for lost in [0, 2] { cluster.restart(lost) }
     cluster.isolated = [0, 2]
     #expect(
-      cluster.command(1, "TERN", "RECOVER").contains("Writes that only the other members have (10.0.0.1:6379 10.0.0.3:6379) will be lost"))
+      cluster.command(1, "TERN", "RECOVER").contains(
+        "Writes that only the other members have (10.0.0.1:6379 10.0.0.3:6379) will be lost"))
     #expect(cluster.command(1, "SET", "later", "1").hasPrefix("-READONLY"))
     let session: Session = cluster.connect(1)
     _ = cluster.ask(1, session, "TERN", "RECOVER", "FORCE")
     cluster.pass(1500)
     #expect(cluster.output(1, session) == "+OK\r\n")
     #expect(
-      cluster.command(1, "INCR", "balance") == ":101\r\n" && cluster.command(1, "TERN", "MEMBERS") == "*1\r\n$13\r\n10.0.0.2:6379\r\n")
+      cluster.command(1, "INCR", "balance") == ":101\r\n"
+        && cluster.command(1, "TERN", "MEMBERS") == "*1\r\n$13\r\n10.0.0.2:6379\r\n")
   }
 
   @Test func `the state file has version 3 only while the member owes data`() throws {

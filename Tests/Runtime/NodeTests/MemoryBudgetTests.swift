@@ -4,8 +4,9 @@ import Testing
 
 @Suite struct MemoryBudgetTests {
   /// Of 12 800 bytes, so 1/32 is 400.
-  private func budget(percent: Int, _ role: MemorySample.Role = .leader, _ change: (inout MemorySample) -> Void = { _ in }) -> MemoryBudget
-  {
+  private func budget(
+    percent: Int, _ role: MemorySample.Role = .leader, _ change: (inout MemorySample) -> Void = { _ in }
+  ) -> MemoryBudget {
     var sample = MemorySample(ProcessMemory())
     sample.process.systemBytes = 12_800
     sample.process.residentBytes = 128 * percent
@@ -30,7 +31,9 @@ import Testing
       }.wait
     }
     #expect(wait(percent + 1, bytes + 1) == reason)
-    for other in [wait(percent, bytes + 1), wait(120, bytes), wait(99, 999, .follower), wait(99, 999, .single)] { #expect(other == nil) }
+    for other in [wait(percent, bytes + 1), wait(120, bytes), wait(99, 999, .follower), wait(99, 999, .single)] {
+      #expect(other == nil)
+    }
   }
 
   @Test func `a leader with room waits for a full follower`() {
@@ -39,7 +42,9 @@ import Testing
 
   @Test(arguments: [(100, false, false), (101, false, true), (51, true, true), (50, true, false)])
   func `writers wait until a slow disk has written half`(bytes: Int, isWaiting: Bool, waits: Bool) {
-    let found = budget(percent: 1, .single) { ($0.unwrittenBytes, $0.unwrittenBytesMax, $0.areWritersWaiting) = (bytes, 100, isWaiting) }
+    let found = budget(percent: 1, .single) {
+      ($0.unwrittenBytes, $0.unwrittenBytesMax, $0.areWritersWaiting) = (bytes, 100, isWaiting)
+    }
     #expect((found.wait == .slowDisk) == waits)
   }
 
@@ -57,7 +62,9 @@ import Testing
     #expect(found.affordsSnapshots && found.affordsLargeCheckpoints && !found.lacksReserve)
   }
 
-  @Test(arguments: [true, false]) func `a full follower falls behind after a second, if it can be spared`(isSpared: Bool) {
+  @Test(arguments: [true, false]) func `a full follower falls behind after a second, if it can be spared`(
+    isSpared: Bool
+  ) {
     var pressure = SavePressure()
     let full = budget(percent: 90, .follower, save)
     for now: Int64 in [0, 999, 1000] {
@@ -66,14 +73,17 @@ import Testing
     }
     for hasHeldInput in [true, false] {
       #expect(pressure.isBehind == isSpared)
-      pressure.tick(budget(percent: 90, .follower), logEnd: 9, hasHeldInput: hasHeldInput, othersCanCommit: true, now: 2000)
+      pressure.tick(
+        budget(percent: 90, .follower), logEnd: 9, hasHeldInput: hasHeldInput, othersCanCommit: true, now: 2000)
     }
     #expect(!pressure.isBehind)
   }
 
   @Test func `waits are added up by reason, and the doctor forgets them`() {
     var waits = WriterWaits()
-    let steps: [(MemoryBudget.Reason?, Int64)] = [(.save, 0), (.writeRate, 300), (nil, 350), (.save, 900), (nil, 1000), (nil, 2000)]
+    let steps: [(MemoryBudget.Reason?, Int64)] = [
+      (.save, 0), (.writeRate, 300), (nil, 350), (.save, 900), (nil, 1000), (nil, 2000),
+    ]
     for (reason, now) in steps { waits.note(reason, now: now) }
     #expect(waits.milliseconds == [.save: 400, .writeRate: 50])
     #expect(waits.finding(now: 3000) == "makes writers wait, since a save fills its memory")

@@ -7,7 +7,8 @@ import Testing
   private func warning(_ text: String) throws -> String? {
     let configuration = try Configuration.parse(text.utf8, environment: ConfigurationEnvironment())
     return NodeCore(
-      configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)), random: SplitMix64(seed: 1), now: 1,
+      configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)),
+      random: SplitMix64(seed: 1), now: 1,
       monotonicNanoseconds: { 0 }
     ).status.openPortWarning
   }
@@ -15,7 +16,10 @@ import Testing
   @Test(arguments: [
     ("", "Clients on other machines are refused, because there is no password"),
     ("protected-mode no", "Port 6379 is open to other machines without a password"),
-    ("protected-mode no\nport 0\ntls-port 6380\ntls-auth-clients no", "Port 6380 is open to other machines without a password"),
+    (
+      "protected-mode no\nport 0\ntls-port 6380\ntls-auth-clients no",
+      "Port 6380 is open to other machines without a password"
+    ),
     ("requirepass secret", "Port 6379 is open to other machines without TLS"),
     ("bind 127.0.0.1 10.0.0.1\nuser default off\ntls-port 6380", "Port 6379 is open to other machines without TLS"),
   ])

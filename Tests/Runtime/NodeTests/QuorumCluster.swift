@@ -5,7 +5,8 @@ import TernReplication
 @testable import TernNode
 @testable import TernSimulation
 
-/// Members of a quorum in a simulated world without delays, which a test moves step by step. `settle` delivers all messages.
+/// Members of a quorum in a simulated world without delays, which a test moves step by step. `settle` delivers all
+/// messages.
 final class QuorumCluster {
   final class Member {
     let node: SimulatedNode
@@ -62,7 +63,8 @@ final class QuorumCluster {
     }
   }
 
-  init(_ count: Int = 3, _ lines: String = "", modules: @escaping (Int) -> NodeModules = { _ in NodeModules() }) throws {
+  init(_ count: Int = 3, _ lines: String = "", modules: @escaping (Int) -> NodeModules = { _ in NodeModules() }) throws
+  {
     world.faults.latency = 0...0
     world.faults.diskLatency = 0...0
     world.faults.connectTimeout = 0
@@ -115,7 +117,9 @@ final class QuorumCluster {
     return output(i, session)
   }
 
-  func output(_ i: Int, _ session: Session) -> String { String(decoding: members[i].core.takeOutput(of: session), as: UTF8.self) }
+  func output(_ i: Int, _ session: Session) -> String {
+    String(decoding: members[i].core.takeOutput(of: session), as: UTF8.self)
+  }
 
   /// Uses a new connection, and waits for everything that the group has to do.
   func command(_ i: Int, _ words: String...) -> String {
@@ -130,7 +134,8 @@ final class QuorumCluster {
 
   // MARK: elections by hand
 
-  /// Fences all reachable members, chooses by the rules, promotes the winner, and informs the others. Returns the winner.
+  /// Fences all reachable members, chooses by the rules, promotes the winner, and informs the others. Returns the
+  /// winner.
   @discardableResult
   func elect(_ epoch: UInt64, among candidates: [Int]? = nil) -> Int? {
     let asked = candidates ?? members.indices.filter { !isolated.contains($0) && !members[$0].sleeps }
@@ -151,7 +156,9 @@ final class QuorumCluster {
     let best = pool.max { ($0.values[0], $0.values[1], -$0.index) < ($1.values[0], $1.values[1], -$1.index) }
     guard let winner = best else { return nil }
     let v = winner.values
-    guard command(winner.index, "TERN", "PROMOTE", "\(epoch)", "\(v[0])", "\(v[1])", "\(v[3])") == "+OK\r\n" else { return nil }
+    guard command(winner.index, "TERN", "PROMOTE", "\(epoch)", "\(v[0])", "\(v[1])", "\(v[3])") == "+OK\r\n" else {
+      return nil
+    }
     for index in asked where index != winner.index { follow(index, epoch, winner.index) }
     settle()
     pass(300)

@@ -28,7 +28,8 @@ import Testing
     let cluster = try Self.led()
     cluster.isolated = [1, 2]
     let client = cluster.connect(0)
-    #expect(cluster.ask(0, client, [["SET", "a", "1"], ["INCR", "n"], ["MULTI"], ["SET", "a", "2"], ["EXEC"]]) == "")
+    #expect(
+      cluster.ask(0, client, [["SET", "a", "1"], ["INCR", "n"], ["MULTI"], ["SET", "a", "2"], ["EXEC"]]) == "")
     cluster.pass(4500)
     #expect(cluster.output(0, client) == "")
     cluster.pass(700)
@@ -155,7 +156,8 @@ import Testing
     while case .bytes = cluster[1].core.readFeed(feed, limit: 1 << 20) {}
     // It is committed; the follower has it, and learns that with the next beat.
     #expect(cluster.command(0, "SET", "a", "one") == "+OK\r\n")
-    #expect(cluster.ask(1, cluster.connect(1), [["CLIENT", "DURABILITY", "async"], ["GET", "a"]]) == "+OK\r\n$3\r\none\r\n")
+    #expect(
+      cluster.ask(1, cluster.connect(1), [["CLIENT", "DURABILITY", "async"], ["GET", "a"]]) == "+OK\r\n$3\r\none\r\n")
     guard case .nothing = cluster[1].core.readFeed(feed, limit: 1 << 20) else {
       Issue.record("told of what is not known to be committed")
       return
@@ -258,7 +260,10 @@ import Testing
     #expect(cluster.output(0, reader) == "$-1\r\n")
   }
 
-  @Test func `acknowledgements that a leader finds when it wakes up are older than a successor may be, and confirm no read`() throws {
+  @Test
+  func `acknowledgements that a leader finds when it wakes up are older than a successor may be, and confirm no read`()
+    throws
+  {
     let cluster = try Self.led()
     cluster.pass(500)
     cluster.isolated = [1, 2]
@@ -303,7 +308,10 @@ import Testing
     #expect(cluster[0].position == cluster[leader].position)
   }
 
-  @Test func `a follower whose leader names no positions answers no reads, except to those who asked for Redis's promises`() throws {
+  @Test
+  func `a follower whose leader names no positions answers no reads, except to those who asked for Redis's promises`()
+    throws
+  {
     let cluster = try Self.led()
     _ = cluster.command(0, "SET", "a", "1")
     cluster.settle()
@@ -318,12 +326,15 @@ import Testing
 
   @Test func `clients may not publish on the members' channels`() throws {
     let cluster = try Self.led()
-    #expect(cluster.command(0, "PUBLISH", "__tern:epoch", "99 x") == "-ERR channels that begin with __tern: are reserved\r\n")
+    #expect(
+      cluster.command(0, "PUBLISH", "__tern:epoch", "99 x") == "-ERR channels that begin with __tern: are reserved\r\n")
     #expect(cluster[1].position.historyEpoch == 1)
   }
 }
 
 extension String {
   /// As Foundation's, which is not here.
-  func components(separatedBy separator: String) -> [Substring] { split(separator: separator, omittingEmptySubsequences: false) }
+  func components(separatedBy separator: String) -> [Substring] {
+    split(separator: separator, omittingEmptySubsequences: false)
+  }
 }

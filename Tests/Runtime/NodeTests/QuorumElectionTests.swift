@@ -12,7 +12,8 @@ import Testing
     let cluster = try QuorumCluster(3, "replicaof n9 7009")
     let info = cluster.command(0, "INFO", "replication")
     #expect(info.contains("role:slave\r\nmaster_host:none\r\nmaster_port:0\r\nmaster_link_status:down"))
-    #expect(info.contains("tern_state:idle\r\n") && info.contains("tern_trusted:0\r\n") && info.contains("tern_boots:1\r\n"))
+    #expect(
+      info.contains("tern_state:idle\r\n") && info.contains("tern_trusted:0\r\n") && info.contains("tern_boots:1\r\n"))
     #expect(cluster.command(0, "GET", "a").hasPrefix("-NOLEADER "))
     #expect(cluster.command(0, "SET", "a", "1").hasPrefix("-READONLY "))
     #expect(cluster.command(0, "ROLE").contains("slave"))
@@ -21,16 +22,21 @@ import Testing
 
   @Test func `the first answers are those of nodes without a past`() throws {
     let cluster = try QuorumCluster()
-    #expect(cluster.command(0, "TERN", "FENCE", "1").hasPrefix("*14\r\n:0\r\n:0\r\n:0\r\n:1\r\n:3\r\n:2\r\n:0\r\n$3\r\n0.0\r\n$"))
+    #expect(
+      cluster.command(0, "TERN", "FENCE", "1").hasPrefix(
+        "*14\r\n:0\r\n:0\r\n:0\r\n:1\r\n:3\r\n:2\r\n:0\r\n$3\r\n0.0\r\n$"))
     #expect(cluster.command(0, "TERN", "FENCE", "1") == "-STALEEPOCH fence 1: promise is 1\r\n")
     #expect(cluster.command(0, "TERN", "FENCE", "0").hasPrefix("-ERR epoch"))
     #expect(cluster.command(0, "TERN", "PROMOTE", "2", "0", "0", "1") == "-STALEEPOCH promote 2: promise is 1\r\n")
     #expect(
-      cluster.command(0, "TERN", "PROMOTE", "1", "0", "5", "1") == "-ERR promote 1: the data have changed since they were reported\r\n")
+      cluster.command(0, "TERN", "PROMOTE", "1", "0", "5", "1")
+        == "-ERR promote 1: the data have changed since they were reported\r\n")
     #expect(cluster.command(0, "TERN", "PROMOTE", "1", "0", "0", "7").contains("has restarted since"))
     #expect(cluster.command(0, "TERN", "PROMOTE", "1", "0", "0", "1") == "+OK\r\n")
     #expect(cluster.command(0, "TERN", "PROMOTE", "1", "0", "0", "1") == "+OK\r\n")
-    #expect(cluster.command(0, "TERN", "FOLLOW", "1", "10.0.0.2", "6379") == "-ERR follow 1: this member leads that epoch\r\n")
+    #expect(
+      cluster.command(0, "TERN", "FOLLOW", "1", "10.0.0.2", "6379") == "-ERR follow 1: this member leads that epoch\r\n"
+    )
     #expect(cluster.command(1, "TERN", "FOLLOW", "1", "n0", "0") == "-ERR Invalid master port\r\n")
   }
 
@@ -49,7 +55,8 @@ import Testing
     #expect(cluster.output(0, session).hasPrefix("*14\r\n"))
     #expect(cluster[0].node.storedPromise?.epoch == 3)
     cluster.world.faults.diskFailureShare = 1
-    #expect(cluster.command(0, "TERN", "FENCE", "4") == "-ERR the promise cannot be stored: No space left on device\r\n")
+    #expect(
+      cluster.command(0, "TERN", "FENCE", "4") == "-ERR the promise cannot be stored: No space left on device\r\n")
     #expect(cluster.command(0, "TERN", "STATUS").contains("No space left on device"))
   }
 
@@ -80,7 +87,8 @@ import Testing
     cluster.settle()
     cluster.pass(300)
     #expect(cluster.members.allSatisfy { $0.position.historyEpoch == 2 })
-    #expect(cluster[leader].core.downstream.fullSyncs == before || cluster[leader].core.downstream.partialSyncsAccepted >= 1)
+    #expect(
+      cluster[leader].core.downstream.fullSyncs == before || cluster[leader].core.downstream.partialSyncsAccepted >= 1)
     #expect(cluster.command(leader, "SET", "more", "1") == "+OK\r\n")
     #expect(Set(cluster.members.map(\.position)).count == 1)
   }
@@ -90,13 +98,17 @@ import Testing
     let client = cluster.connect(0)
     // In one batch: the write must not count as acknowledged because the node no longer leads at the end of the batch.
     #expect(
-      cluster.ask(0, client, [["SET", "a", "1"], ["TERN", "FENCE", "2"]]).hasPrefix("-UNCERTAIN this node is no longer the leader"))
+      cluster.ask(0, client, [["SET", "a", "1"], ["TERN", "FENCE", "2"]]).hasPrefix(
+        "-UNCERTAIN this node is no longer the leader"))
     #expect(cluster[0].role == .idle)
     cluster.pass(700)
     #expect(cluster.output(0, client).hasPrefix("*14\r\n:1\r\n"))
   }
 
-  @Test func `INFO and the log say how many replies a fenced leader left unacknowledged, until it leads or follows again`() throws {
+  @Test
+  func `INFO and the log say how many replies a fenced leader left unacknowledged, until it leads or follows again`()
+    throws
+  {
     let cluster = try QuorumCommitTests.led()
     cluster.isolated = [0]
     let clients = (0..<3).map { _ in cluster.connect(0) }
@@ -142,7 +154,9 @@ import Testing
   @Test func `a lease that delays failovers is reported at the start, with both settings`() throws {
     func warnings(_ lines: String) throws -> Int {
       let cluster = try QuorumCluster(3, "tern-cluster mymaster\n" + lines)
-      return cluster[0].log.count { $0.hasPrefix("tern-lease is 400 ms") && $0.contains("tern-sentinel-down-after (700 ms)") }
+      return cluster[0].log.count {
+        $0.hasPrefix("tern-lease is 400 ms") && $0.contains("tern-sentinel-down-after (700 ms)")
+      }
     }
     #expect(try warnings("tern-lease 400\ntern-sentinel-down-after 700") == 1)
     #expect(try warnings("tern-lease 350\ntern-sentinel-down-after 700") == 0)
@@ -173,7 +187,8 @@ import Testing
     #expect(cluster[1].role == .idle)
   }
 
-  @Test func `reads wait as soon as the lease has ended, and the program's writes are refused after the grace`() throws {
+  @Test func `reads wait as soon as the lease has ended, and the program's writes are refused after the grace`() throws
+  {
     let cluster = try QuorumCommitTests.led()
     cluster.pass(600)
     let client = cluster.connect(0)
@@ -217,7 +232,10 @@ import Testing
     #expect(Set(cluster.members.map(\.position)).count == 1)
   }
 
-  @Test func `a restarted leader never continues to lead, and one that lost data is not trusted until it has caught up`() throws {
+  @Test
+  func `a restarted leader never continues to lead, and one that lost data is not trusted until it has caught up`()
+    throws
+  {
     let cluster = try QuorumCommitTests.led()
     _ = cluster.command(0, "SET", "a", "1")
     cluster.restart(0)
@@ -268,7 +286,8 @@ import Testing
     }
     // Acknowledgements meant "on disk" only if they did before, and if the disk was read.
     configuration.acknowledgesDisk = true
-    #expect(!QuorumMachine(configuration: configuration, stored: machine.promise, replid: id, position: position).isTrusted)
+    #expect(
+      !QuorumMachine(configuration: configuration, stored: machine.promise, replid: id, position: position).isTrusted)
     var always = machine.promise
     always.acknowledgesDisk = true
     #expect(QuorumMachine(configuration: configuration, stored: always, replid: id, position: position).isTrusted)
@@ -295,7 +314,9 @@ import Testing
     cluster.pass(2000)
     #expect(cluster[ending].position == position)
     #expect(!cluster[ending].core.upstream.isConnected)
-    #expect(cluster.command(ending, "TERN", "FOLLOW", "2", World.address(leader), "6379") == "-ERR this member is shutting down\r\n")
+    #expect(
+      cluster.command(ending, "TERN", "FOLLOW", "2", World.address(leader), "6379")
+        == "-ERR this member is shutting down\r\n")
     #expect(cluster.command(ending, "TERN", "FENCE", "3") == "-ERR this member is shutting down\r\n")
     #expect(cluster[third].core.upstream.isConnected)
     // If the save fails, the shutdown is cancelled, and the member can become a follower again.
@@ -317,11 +338,14 @@ import Testing
     #expect(cluster.output(1, session).hasPrefix("*14"))
   }
 
-  @Test func `REPLICAOF NO ONE makes a primary with Redis's guarantees, which is logged, until the next fence`() throws {
+  @Test func `REPLICAOF NO ONE makes a primary with Redis's guarantees, which is logged, until the next fence`() throws
+  {
     let cluster = try QuorumCommitTests.led()
     #expect(cluster.command(1, "REPLICAOF", "NO", "ONE") == "+OK\r\n")
     let info = cluster.command(1, "INFO", "replication")
-    #expect(info.contains("role:master") && info.contains("tern_state:async") && info.contains("tern_mixed_company:REPLICAOF NO ONE"))
+    #expect(
+      info.contains("role:master") && info.contains("tern_state:async")
+        && info.contains("tern_mixed_company:REPLICAOF NO ONE"))
     #expect(cluster.command(1, "SET", "own", "1") == "+OK\r\n")
     let answer = cluster.command(1, "TERN", "FENCE", "2")
     cluster.pass(600)
@@ -342,9 +366,12 @@ import Testing
     }
     #expect(transaction(["SLAVEOF", "NO", "ONE"]) == "*1\r\n+OK\r\n")
     let info = cluster.command(1, "INFO", "replication")
-    #expect(info.contains("role:master") && info.contains("tern_state:async") && info.contains("tern_mixed_company:REPLICAOF NO ONE"))
+    #expect(
+      info.contains("role:master") && info.contains("tern_state:async")
+        && info.contains("tern_mixed_company:REPLICAOF NO ONE"))
     #expect(transaction(["REPLICAOF", "10.0.0.3", "6379"]) == "*1\r\n+OK\r\n")
-    #expect(cluster.command(1, "INFO", "replication").contains("role:slave\r\nmaster_host:10.0.0.3\r\nmaster_port:6379"))
+    #expect(
+      cluster.command(1, "INFO", "replication").contains("role:slave\r\nmaster_host:10.0.0.3\r\nmaster_port:6379"))
   }
 
   @Test func `a primary that knows no epochs is followed only at an operator's word`() throws {
@@ -390,13 +417,16 @@ import Testing
     let error = #expect(throws: QuorumState.Malformed.self) { try QuorumState.decode(later, member: "a:1") }
     #expect(error?.description == "it is of another version: 'tern-quorum 4'")
     promise.epoch = UInt64(Int64.max) + 1
-    #expect(throws: QuorumState.Malformed.self) { try QuorumState.decode(QuorumState.encode(promise, member: "a:1"), member: "a:1") }
+    #expect(throws: QuorumState.Malformed.self) {
+      try QuorumState.decode(QuorumState.encode(promise, member: "a:1"), member: "a:1")
+    }
   }
 
   // MARK: configuration
 
   @Test(arguments: [
-    ("", "tern-members"), ("tern-members a:1 b:1 c:1\ntern-member d:1", "tern-member"), ("tern-members a:1 b:1 c:1", "tern-member"),
+    ("", "tern-members"), ("tern-members a:1 b:1 c:1\ntern-member d:1", "tern-member"),
+    ("tern-members a:1 b:1 c:1", "tern-member"),
     ("tern-members a:1 b:1 c:1\ntern-member a:1\ntern-copies 1", "tern-copies"),
     ("tern-members a:1 b:1 c:1\ntern-member a:1\ntern-copies 4", "tern-copies"),
     ("tern-members a:1 b:1 c:1\ntern-member nonsense", "tern-member"),
@@ -422,7 +452,8 @@ import Testing
 
   @Test func `an async node takes no part`() throws {
     let core = NodeCore(
-      configuration: Configuration(), identity: .init(runID: String(repeating: "a", count: 40)), random: SplitMix64(seed: 1), now: 1,
+      configuration: Configuration(), identity: .init(runID: String(repeating: "a", count: 40)),
+      random: SplitMix64(seed: 1), now: 1,
       monotonicNanoseconds: { 0 })
     let session: Session = try core.openSession(address: "127.0.0.1:1", localAddress: "", now: 1).get()
     func ask(_ words: String...) -> String {

@@ -7,12 +7,16 @@ import Testing
 
 /// Optional modules in a quorum.
 struct QuorumModuleTests {
-  private static func modules(_ isPresent: Bool) -> NodeModules { NodeModules(isPresent ? [{ TallyModule.commands() }] : []) }
+  private static func modules(_ isPresent: Bool) -> NodeModules {
+    NodeModules(isPresent ? [{ TallyModule.commands() }] : [])
+  }
 
   @Test func `a module is not used while a voter lacks it, and a voter without it stays outside`() throws {
     let cluster: QuorumCluster = try QuorumCluster { Self.modules($0 < 2) }
     try #require(cluster.elect(1) == 0)
-    #expect(cluster.command(0, "TALLY.DEFINE", "a").hasPrefix("-ERR the member at 10.0.0.3:6379 does not have the module 'tally'"))
+    #expect(
+      cluster.command(0, "TALLY.DEFINE", "a").hasPrefix(
+        "-ERR the member at 10.0.0.3:6379 does not have the module 'tally'"))
     cluster.restart(2)
     #expect(cluster.command(0, "TALLY.DEFINE", "a") == "+OK\r\n")
     cluster.follow(2, 1, 0)
@@ -26,7 +30,9 @@ struct QuorumModuleTests {
     #expect(cluster[2].core.engine.definitionCount == 1 && !cluster[2].core.holdsNothing)
   }
 
-  @Test(arguments: [false, true]) func `a read on a snapshot shows nothing that is not committed`(losesLead: Bool) throws {
+  @Test(arguments: [false, true]) func `a read on a snapshot shows nothing that is not committed`(losesLead: Bool)
+    throws
+  {
     let cluster: QuorumCluster = try QuorumCluster { _ in Self.modules(true) }
     try #require(cluster.elect(1) == 0)
     let (reader, node): (Session, NodeCore) = (cluster.connect(0), cluster[0].core)
@@ -40,7 +46,9 @@ struct QuorumModuleTests {
     read.run(isStopping: Flag()) { 0 }
     if losesLead { _ = cluster.command(0, "TERN", "FENCE", "2") }
     #expect(read.close(in: node, now: cluster.wall))
-    guard !losesLead else { return #expect(cluster.output(0, reader).hasPrefix("-NOLEADER another epoch began during TALLY.READ")) }
+    guard !losesLead else {
+      return #expect(cluster.output(0, reader).hasPrefix("-NOLEADER another epoch began during TALLY.READ"))
+    }
     #expect(cluster.output(0, reader) == "")
     cluster.isolated = []
     cluster.settle()

@@ -24,7 +24,8 @@ struct ReplicaLinkTests {
 
   /// Runs a full sync of three keys under `id`; returns the link, and the result of `midway` after half of it.
   private static func sync(
-    _ host: FailoverTests.Host, _ client: Session, to primary: String = "10.0.0.1", id: String = theirs, midway: () -> Void = {}
+    _ host: FailoverTests.Host, _ client: Session, to primary: String = "10.0.0.1", id: String = theirs,
+    midway: () -> Void = {}
   ) throws -> Int {
     _ = host.send(client, "REPLICAOF", primary, "6379")
     let link = try #require(host.sentToPrimary().link)
@@ -137,17 +138,23 @@ struct ReplicaLinkTests {
   }
 
   @Test(arguments: [
-    ["PING"], ["GET", "a"], ["SET", "a", "2"], ["FLUSHALL"], ["MULTI"], ["NOSUCH"], ["XINFO", "HELP"], ["REPLCONF", "listening-port", "1"],
+    ["PING"], ["GET", "a"], ["SET", "a", "2"], ["FLUSHALL"], ["MULTI"], ["NOSUCH"], ["XINFO", "HELP"],
+    ["REPLCONF", "listening-port", "1"],
   ])
   func `a replica that sends ordinary commands is disconnected, and nothing is executed`(words: [String]) {
     let host = FailoverTests.Host()
     _ = host.send(host.connect(), "SET", "a", "1")
     let replica = host.attachReplica()
     _ = host.core.takeEffects()
-    RESPCommand.encode(words.map { Array($0.utf8) }).withUnsafeBytes { _ = host.core.receive(replica, $0, now: host.now) }
+    RESPCommand.encode(words.map { Array($0.utf8) }).withUnsafeBytes {
+      _ = host.core.receive(replica, $0, now: host.now)
+    }
     let lines = host.core.takeEffects().compactMap { if case .log(_, let line) = $0 { line } else { nil } }
     let name = words == ["NOSUCH"] ? "<unknown>" : words == ["XINFO", "HELP"] ? "xinfo|help" : words[0].lowercased()
-    #expect(lines.contains { $0.hasPrefix("Replica generated a reply to command '\(name)', disconnecting it: 127.0.0.1:7000") }, "\(lines)")
+    #expect(
+      lines.contains {
+        $0.hasPrefix("Replica generated a reply to command '\(name)', disconnecting it: 127.0.0.1:7000")
+      }, "\(lines)")
     #expect(replica.gates.contains(.closing))
     #expect(field(host, "connected_slaves") == "0")
     #expect(host.send(host.connect(), "GET", "a") == "$1\r\n1\r\n")

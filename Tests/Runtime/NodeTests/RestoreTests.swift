@@ -4,13 +4,16 @@ import Testing
 
 @testable import TernNode
 
-/// RESTORE copies listpacks where it can, and otherwise inserts each element. Both must give what the commands would have built.
+/// RESTORE copies listpacks where it can, and otherwise inserts each element. Both must give what the commands would
+/// have built.
 @Suite struct RestoreTests {
   private typealias TestNode = DumpTests.TestNode
 
   private static func ask(_ node: TestNode, _ words: [String]) -> RESPValue? { node.send(words.map { Array($0.utf8) }) }
 
-  private static func texts(_ node: TestNode, _ words: String...) -> [String?]? { ask(node, words)?.elements?.map(\.text) }
+  private static func texts(_ node: TestNode, _ words: String...) -> [String?]? {
+    ask(node, words)?.elements?.map(\.text)
+  }
 
   /// A payload with this body.
   private static func sealed(_ body: [UInt8]) -> [UInt8] {
@@ -22,14 +25,19 @@ import Testing
   /// As a string of an RDB. The elements are short strings, even if they could be integers.
   private static func listpack(_ elements: [String]) -> [UInt8] {
     let body: [UInt8] = elements.flatMap { [0x80 | UInt8($0.utf8.count)] + $0.utf8 + [UInt8($0.utf8.count + 1)] }
-    let header: [UInt8] = withUnsafeBytes(of: (UInt32(body.count + 7).littleEndian, UInt16(elements.count).littleEndian)) {
+    let header: [UInt8] = withUnsafeBytes(
+      of: (UInt32(body.count + 7).littleEndian, UInt16(elements.count).littleEndian)
+    ) {
       $0.prefix(6) + []
     }
     return [0x80] + withUnsafeBytes(of: UInt32(body.count + 7).bigEndian) { Array($0) } + header + body + [0xff]
   }
 
-  @Test(arguments: [("-2", "-2"), ("-1", "-2"), ("-2", "-1"), ("-2", "100"), ("500", "500"), ("3", "-2")], [5, 300, 3000])
-  func `a list arrives whole, whatever the size of the chunks on both sides`(sizes: (source: String, target: String), count: Int) throws {
+  @Test(
+    arguments: [("-2", "-2"), ("-1", "-2"), ("-2", "-1"), ("-2", "100"), ("500", "500"), ("3", "-2")], [5, 300, 3000])
+  func `a list arrives whole, whatever the size of the chunks on both sides`(
+    sizes: (source: String, target: String), count: Int
+  ) throws {
     let (source, target): (TestNode, TestNode) = (try TestNode(), try TestNode())
     source.send("CONFIG", "SET", "list-max-listpack-size", sizes.source)
     target.send("CONFIG", "SET", "list-max-listpack-size", sizes.target)
@@ -39,7 +47,9 @@ import Testing
     #expect(DumpTests.restore(target, "list", "0", try #require(Self.ask(source, ["DUMP", "list"])?.bytes)) == "OK")
     #expect(target.send("OBJECT", "ENCODING", "list") == target.send("OBJECT", "ENCODING", "built"))
     #expect(target.send("LLEN", "list") == "\(count)")
-    for index in stride(from: 0, to: count, by: 97) { #expect(target.send("LINDEX", "list", "\(index)") == elements[index]) }
+    for index in stride(from: 0, to: count, by: 97) {
+      #expect(target.send("LINDEX", "list", "\(index)") == elements[index])
+    }
     target.send("LINSERT", "list", "BEFORE", elements[count / 2], "middle")
     target.send("RPUSH", "list", "last")
     elements.insert("middle", at: count / 2)
@@ -52,8 +62,11 @@ import Testing
     var damaged: [UInt8] = chunk
     damaged[damaged.count - 2] += 1
     let before: Int = node.core.engine.usedBytes
-    #expect(DumpTests.restore(node, "list", "0", Self.sealed([18, 4] + chunk + chunk + chunk + damaged)) == "ERR Bad data format")
-    #expect(DumpTests.restore(node, "list", "0", Self.sealed([18, 4] + chunk + chunk + chunk)) == "ERR Bad data format")
+    #expect(
+      DumpTests.restore(node, "list", "0", Self.sealed([18, 4] + chunk + chunk + chunk + damaged))
+        == "ERR Bad data format")
+    #expect(
+      DumpTests.restore(node, "list", "0", Self.sealed([18, 4] + chunk + chunk + chunk)) == "ERR Bad data format")
     node.core.engine.reclaim(steps: 10_000)
     #expect(node.core.engine.usedBytes == before)
     #expect(DumpTests.restore(node, "list", "0", Self.sealed([18, 3] + chunk + chunk + chunk)) == "OK")
@@ -67,7 +80,8 @@ import Testing
     }
     let (hash, sortedSet, set): (UInt8, UInt8, UInt8) = (16, 17, 20)
     for refused in [
-      restore(hash, "a", "x", "a", "y"), restore(hash, "a"), restore(sortedSet, "a", "1.5", "a", "2.5"), restore(set, "a", "a"),
+      restore(hash, "a", "x", "a", "y"), restore(hash, "a"), restore(sortedSet, "a", "1.5", "a", "2.5"),
+      restore(set, "a", "a"),
     ] {
       #expect(refused == "ERR Bad data format")
     }

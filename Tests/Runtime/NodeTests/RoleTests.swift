@@ -33,7 +33,9 @@ import Testing
   @Test func `a follower of an elected leader is not promoted by PSYNC FAILOVER`() throws {
     let cluster = try QuorumCommitTests.led()
     let replid = "\(cluster[1].core.history.replid)"
-    #expect(cluster.command(1, "PSYNC", replid, "-1", "FAILOVER").hasPrefix("-ERR PSYNC FAILOVER changes the primary without a vote"))
+    #expect(
+      cluster.command(1, "PSYNC", replid, "-1", "FAILOVER").hasPrefix(
+        "-ERR PSYNC FAILOVER changes the primary without a vote"))
     #expect(cluster[1].core.isConnectedToPrimary && cluster[1].role == .following(epoch: 1))
   }
 }

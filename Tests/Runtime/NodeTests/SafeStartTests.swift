@@ -5,7 +5,8 @@ import Testing
 @testable import TernNode
 @testable import TernReplication
 
-/// The design's rule 8 without a quorum: emptiness is not replicated, and a primary stops serving only where that helps.
+/// The design's rule 8 without a quorum: emptiness is not replicated, and a primary stops serving only where that
+/// helps.
 @Suite struct SafeStartTests {
   /// A primary at the same place at each start, unless it is another's.
   private final class Host {
@@ -15,17 +16,21 @@ import Testing
     init(start: Character = "b", isPersistent: Bool = false, machine: Character = "1") {
       var configuration = Configuration()
       if !isPersistent { configuration.savePoints.points = [] }
-      let identity = NodeCore.Identity(runID: String(repeating: start, count: 32) + String(repeating: machine, count: 8))
+      let identity = NodeCore.Identity(
+        runID: String(repeating: start, count: 32) + String(repeating: machine, count: 8))
       let clock = FollowingClock(start: now)
       core = NodeCore(
-        configuration: configuration, identity: identity, random: SplitMix64(seed: UInt64(start.asciiValue ?? 0)), now: now,
+        configuration: configuration, identity: identity, random: SplitMix64(seed: UInt64(start.asciiValue ?? 0)),
+        now: now,
         monotonicNanoseconds: clock.reader)
       clock.engine = core.engine
       core.beginLoading(totalBytes: 0, now: now)
       core.finishLoading(now: now)
     }
 
-    func connect() throws -> Session { try core.openSession(address: "127.0.0.1:1000", localAddress: "", now: now).get() }
+    func connect() throws -> Session {
+      try core.openSession(address: "127.0.0.1:1000", localAddress: "", now: now).get()
+    }
 
     func ask(_ session: Session, _ words: String...) -> String {
       RESPCommand.encode(words.map { Array($0.utf8) }).withUnsafeBytes { _ = core.receive(session, $0, now: now) }
@@ -54,7 +59,8 @@ import Testing
 
   /// The history that a replica of the node's earlier run asks to continue.
   private static let lost = Host(start: "a").historyID
-  private static let refusal = "-NOMASTERLINK this primary started empty, and the replica at 127.0.0.1 has data of the history "
+  private static let refusal =
+    "-NOMASTERLINK this primary started empty, and the replica at 127.0.0.1 has data of the history "
 
   @Test(arguments: [true, false])
   func `a primary with a new host name keeps only a replica waiting that returns to its address`(returns: Bool) throws {
@@ -73,7 +79,10 @@ import Testing
     /// Whether the replica gets this primary's data when no sentinel has come for some seconds.
     var endsByItself: Bool
     var testDescription: String {
-      "\(hasKeys ? "keys" : "no keys"), \(isWatched ? "a sentinel" : "no sentinel"), files \(hasLostFiles ? "lost" : "never kept")"
+      """
+      \(hasKeys ? "keys" : "no keys"), \(isWatched ? "a sentinel" : "no sentinel"), files \
+      \(hasLostFiles ? "lost" : "never kept")
+      """
     }
   }
 
@@ -87,7 +96,9 @@ import Testing
     Row(hasKeys: true, isWatched: false, hasLostFiles: true, serves: (true, true), endsByItself: false),
     Row(hasKeys: true, isWatched: false, hasLostFiles: false, serves: (true, true), endsByItself: true),
   ])
-  func `a replica that has the lost data waits, and clients are refused only if the data can be recovered`(row: Row) throws {
+  func `a replica that has the lost data waits, and clients are refused only if the data can be recovered`(row: Row)
+    throws
+  {
     let host = Host(isPersistent: row.hasLostFiles)
     if row.hasKeys { #expect(host.ask("SET", "early", "1") == "+OK\r\n") }
     let sentinel = try host.connect()
@@ -126,7 +137,8 @@ import Testing
   @Test func `a replica of another primary is synced at once, and no client is refused`() {
     let another = Host(start: "a", machine: "2").historyID
     for isPersistent in [true, false] {
-      for (id, offset) in [("?", "-1"), (another, "501"), (String(repeating: "c", count: 40), "501"), (Self.lost, "1")] {
+      for (id, offset) in [("?", "-1"), (another, "501"), (String(repeating: "c", count: 40), "501"), (Self.lost, "1")]
+      {
         let host = Host(isPersistent: isPersistent)
         #expect(!host.ask("PSYNC", id, offset).hasPrefix("-"), "\(id) \(offset)")
         #expect(host.ask("PING") == "+PONG\r\n")
@@ -134,7 +146,10 @@ import Testing
     }
   }
 
-  @Test func `a replica without keys, or with only keepalives after its position, does not stop clients from being served`() throws {
+  @Test
+  func `a replica without keys, or with only keepalives after its position, does not stop clients from being served`()
+    throws
+  {
     for isSaid in [true, false] {
       let host = Host(isPersistent: true)
       let replica = try host.connect()
@@ -176,7 +191,10 @@ import Testing
     #expect(questions > 3)
   }
 
-  @Test func `after the replica's promotion sentinels get their PING, and clients wait until this primary is a replica`() throws {
+  @Test
+  func `after the replica's promotion sentinels get their PING, and clients wait until this primary is a replica`()
+    throws
+  {
     let host = Host(isPersistent: true)
     _ = host.ask(try host.connect(), "SUBSCRIBE", "__sentinel__:hello")
     _ = host.ask("PSYNC", Self.lost, "501")

@@ -18,7 +18,9 @@ import Testing
     var lines: [String] = []
     for effect in host.core.takeEffects() { if case .log(_, let line) = effect { lines.append(line) } }
     #expect(behind > 0)
-    #expect(lines.contains("Lagging replica 127.0.0.1:7000 reported offset \(behind) behind master, lag=3, state=online."), "\(lines)")
+    #expect(
+      lines.contains("Lagging replica 127.0.0.1:7000 reported offset \(behind) behind master, lag=3, state=online."),
+      "\(lines)")
     #expect(lines.contains("0 of 1 replicas are in sync when shutting down."))
   }
 

@@ -9,7 +9,8 @@ import Testing
 
   @Test func `others get the TLS port if links are encrypted, or if it is the only one`() throws {
     for (text, port) in [
-      ("", 6379), ("tls-port 6380", 6379), ("tls-port 6380\ntls-replication yes", 6380), ("port 0\ntls-port 6380", 6380),
+      ("", 6379), ("tls-port 6380", 6379), ("tls-port 6380\ntls-replication yes", 6380),
+      ("port 0\ntls-port 6380", 6380),
       ("tls-replication yes", 6379), ("port 0", 0),
     ] {
       #expect(try parsed(text).linkPort == port, "\(text)")
@@ -29,7 +30,8 @@ import Testing
 
   @Test func `passwords of keys are secret, and everything is written back`() throws {
     let text = "tls-port 6380\ntls-key-file-pass \"a b\"\ntls-auth-clients optional\ntls-auth-clients-user cn\n"
-    let rewritten = String(decoding: ConfigurationRewrite.text(of: try parsed(text), old: Array(text.utf8)), as: UTF8.self)
+    let rewritten = String(
+      decoding: ConfigurationRewrite.text(of: try parsed(text), old: Array(text.utf8)), as: UTF8.self)
     #expect(rewritten.hasPrefix(text))
     #expect(Directive.sensitiveNames.isSuperset(of: ["tls-key-file-pass", "tls-client-key-file-pass"]))
   }

@@ -6,13 +6,18 @@ import Testing
 /// Replies that reveal a write wait for its quorum, even if their command is not a read.
 @Suite struct UncommittedStateTests {
   private static let library: String =
-    "#!lua name=new\nredis.register_function{function_name='f', callback=function() return redis.call('GET', 'a') end, flags={'no-writes'}}"
+    """
+    #!lua name=new\nredis.register_function{function_name='f', callback=function() return redis.call('GET', 'a') \
+    end, flags={'no-writes'}}
+    """
 
   @Test(arguments: [
     ["FUNCTION", "LIST"], ["FUNCTION", "DUMP"], ["FUNCTION", "STATS"], ["DEBUG", "OBJECT", "a"], ["FCALL", "f", "0"],
     ["EVAL_RO", "return redis.call('GET', 'a')", "0"],
   ])
-  func `a command that shows data is held like a read, and refused by a follower without a position`(words: [String]) throws {
+  func `a command that shows data is held like a read, and refused by a follower without a position`(words: [String])
+    throws
+  {
     let cluster: QuorumCluster = try QuorumCommitTests.led("enable-debug-command yes")
     #expect(cluster.ask(0, cluster.connect(0), [["SET", "a", "1"], ["FUNCTION", "LOAD", Self.library]]) == "")
     let reader: Session = cluster.connect(0)

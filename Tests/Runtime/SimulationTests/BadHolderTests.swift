@@ -35,8 +35,12 @@ import Testing
     #expect(cluster.holder.holdsReadLease)
   }
 
-  @Test(arguments: [(LeaseStanding.distant, "too far from the leader, or its processor is busy"), (.slow, "has delayed writes")])
-  func `a distant or throttled holder asks the leader instead, and the doctor says why`(standing: LeaseStanding, cause: String) throws {
+  @Test(arguments: [
+    (LeaseStanding.distant, "too far from the leader, or its processor is busy"), (.slow, "has delayed writes"),
+  ])
+  func `a distant or throttled holder asks the leader instead, and the doctor says why`(
+    standing: LeaseStanding, cause: String
+  ) throws {
     let cluster = try LeaseCluster()
     if standing == .slow { cluster.holder.throttle(for: 5000) } else { cluster.world.lags[cluster.holder.host] = 9 }
     #expect(cluster.stalls(within: 1500) != [])
@@ -82,7 +86,9 @@ import Testing
     #expect(stalls.count == 1 && cluster.holder.holdsReadLease, "\(stalls)")
   }
 
-  @Test(arguments: ["handover", "stop", "crash", "hang"]) func `leases do not delay a change of the leader`(event: String) throws {
+  @Test(arguments: ["handover", "stop", "crash", "hang"]) func `leases do not delay a change of the leader`(
+    event: String
+  ) throws {
     let durations = try [false, true].map { usesLeases in
       let cluster = try LeaseCluster(usesLeases: usesLeases)
       let (world, start) = (cluster.world, cluster.world.now)

@@ -48,7 +48,8 @@ import Testing
     let rest = world.processes.indices.filter { $0 != 0 && $0 != sentinel }
     world.partition([0, sentinel], from: rest)
     #expect(
-      world.run(for: 40_000) { world in world.nodes.dropFirst().contains { $0.core?.isReplica == false } }, describe(world))
+      world.run(for: 40_000) { world in world.nodes.dropFirst().contains { $0.core?.isReplica == false } },
+      describe(world))
     world.heal()
     #expect(world.run(for: 60_000) { $0.settledPrimary.map { $0.host != 0 } ?? false }, describe(world))
     for client in world.clients { client.isStopped = true }

@@ -71,7 +71,9 @@ import Testing
     for numbers in [600..<900, 900..<1200] { evaluate(numbers) }
     #expect(client("EVALSHA \(sha1(0)) 0") == "0")
     world.run(for: 200)
-    for node in cluster.members { #expect(cluster.connect(to: node)("INFO memory").contains("number_of_cached_scripts:501\r\n")) }
+    for node in cluster.members {
+      #expect(cluster.connect(to: node)("INFO memory").contains("number_of_cached_scripts:501\r\n"))
+    }
   }
 
   @Test func `WAIT confirms asynchronous writes after a handover`() {

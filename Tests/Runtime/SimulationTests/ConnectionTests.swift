@@ -21,7 +21,8 @@ import Testing
   }
 
   /// As with TCP, neither end waits forever: data for a missing peer is answered with a reset.
-  @Test func `an end that has not learned yet that the other closed learns it, though the connection breaks once more`() {
+  @Test func `an end that has not learned yet that the other closed learns it, though the connection breaks once more`()
+  {
     let world = World(seed: 1)
     let (client, server) = (Endpoint(), Endpoint())
     world.processes = [client, server]

@@ -6,7 +6,8 @@ import Testing
 
 @testable import TernSimulation
 
-/// Most voters get SIGTERM. `OperationsTrial` has the random orders, and voters that return while cut off from the leader.
+/// Most voters get SIGTERM. `OperationsTrial` has the random orders, and voters that return while cut off from the
+/// leader.
 @Suite(.long) struct DepartureTests {
   private func stop(_ nodes: [SimulatedNode], in world: World) {
     for node in nodes {
@@ -27,7 +28,8 @@ import Testing
     #expect(Terminal(world, to: rest.node)("TERN DOCTOR").contains("as soon as one more instance runs"))
     world.restart(6)
     #expect(world.run(for: 5000) { $0.workingLeader != nil })
-    #expect(Terminal(world, to: world.nodes[6]).pipeline("GET k", "SET k w") == ["v", "OK"] && world.ledger.violations == [])
+    #expect(
+      Terminal(world, to: world.nodes[6]).pipeline("GET k", "SET k w") == ["v", "OK"] && world.ledger.violations == [])
   }
 
   @Test(arguments: [400, 900] as [Int64])
@@ -84,7 +86,9 @@ import Testing
   }
 
   /// Stops all voters beside three stand-bys, on slow machines. Returns what was logged until they have ended.
-  private func replaceVoters(in world: World, shutdownTimeout: Int = 10, followersAfter delay: Int64 = 0) throws -> [String] {
+  private func replaceVoters(in world: World, shutdownTimeout: Int = 10, followersAfter delay: Int64 = 0) throws
+    -> [String]
+  {
     for node in world.nodes { node.configuration.shutdownTimeout = shutdownTimeout }
     for host in 0..<3 { world.restart(host) }
     let (leader, others) = try world.settle()
@@ -143,7 +147,8 @@ import Testing
     world.run(for: 3000)
     for host in [5, 6] { world.restart(host) }
     try world.settle()
-    #expect(Terminal(world, to: world.nodes[6]).pipeline("GET k", "SET k w") == ["v", "OK"] && world.ledger.violations == [])
+    #expect(
+      Terminal(world, to: world.nodes[6]).pipeline("GET k", "SET k w") == ["v", "OK"] && world.ledger.violations == [])
   }
 
   @Test func `voters that stop together, or have tern-keep-seat, keep their seats`() throws {
@@ -152,7 +157,9 @@ import Testing
     let members = world.presentLeader?.members
     for node in world.nodes[0...2] { world.stop(node) }
     #expect(world.run(for: 5000) { !$0.nodes.contains(where: \.isUp) })
-    #expect(world.nodes[0...2].allSatisfy { $0.storedPromise?.cleanEnd != nil }, "\(world.transcript.suffix(60).joined(separator: "\n"))")
+    #expect(
+      world.nodes[0...2].allSatisfy { $0.storedPromise?.cleanEnd != nil },
+      "\(world.transcript.suffix(60).joined(separator: "\n"))")
     for node in world.nodes { node.configuration.membership.keepsSeat = true }
     for host in 0...2 { world.restart(host) }
     let (leader, others) = try world.settle()

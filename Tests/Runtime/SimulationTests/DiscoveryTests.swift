@@ -23,7 +23,9 @@ import Testing
     #expect(transcripts[0] == transcripts[1] && transcripts[0].count > 50)
   }
 
-  @Test func `a service goes from 1 to 3 to 5 to 3 instances and to new machines, and never pauses for 2 seconds`() throws {
+  @Test func `a service goes from 1 to 3 to 5 to 3 instances and to new machines, and never pauses for 2 seconds`()
+    throws
+  {
     let world: World = .discovering(1) { ($0.size, $0.machines) = (1, 8) }
     try world.settle(voters: 1)
     var workload: Workload = Workload()
@@ -31,7 +33,9 @@ import Testing
     world.startWorkload(clients: 3, workload)
     var (writes, writtenAt, longest): (Int, Int64, Int64) = (0, world.now, 0)
     func watch(_ world: World) {
-      if world.history.acknowledgedWrites > writes { (writes, writtenAt) = (world.history.acknowledgedWrites, world.now) }
+      if world.history.acknowledgedWrites > writes {
+        (writes, writtenAt) = (world.history.acknowledgedWrites, world.now)
+      }
       longest = max(longest, world.now - writtenAt)
       world.after(50, watch)
     }
@@ -78,8 +82,11 @@ import Testing
   @Test func `too few instances wait and say why, and are ready, so that an ordered start goes on`() throws {
     let world: World = .discovering(2)
     world.run(for: 5000)
-    #expect(wait(of: world.nodes[0]) == "2 of 3 instances are running" && world.nodes[0].core?.status.unreadiness == nil)
-    #expect(Terminal(world, to: world.nodes[1])("TERN DOCTOR").hasPrefix("[DOWN: the cluster takes no writes: 2 of 3 instances"))
+    #expect(
+      wait(of: world.nodes[0]) == "2 of 3 instances are running" && world.nodes[0].core?.status.unreadiness == nil)
+    #expect(
+      Terminal(world, to: world.nodes[1])("TERN DOCTOR").hasPrefix(
+        "[DOWN: the cluster takes no writes: 2 of 3 instances"))
     world.restart(2)
     try world.settle()
   }
@@ -101,7 +108,9 @@ import Testing
     world.partition([0, 1, 2], from: [3, 4, 5])
     world.run(for: 8000)
     #expect(world.ledger.leaders.isEmpty)
-    #expect(wait(of: world.nodes[0]).hasPrefix("too few of the 6 addresses answer, and the others may have a cluster; 10.0.0.4:6379"))
+    #expect(
+      wait(of: world.nodes[0]).hasPrefix(
+        "too few of the 6 addresses answer, and the others may have a cluster; 10.0.0.4:6379"))
     world.heal()
     try world.settle()
   }
@@ -130,11 +139,15 @@ import Testing
     world.restart(2)
     world.run(for: 8000)
     for host in 0...1 { #expect(Terminal(world, to: world.nodes[host])("GET owner") == "\(host)") }
-    #expect(Terminal(world, to: world.nodes[0])("TERN DOCTOR").contains("10.0.0.2:6379 has the data of another cluster"))
+    #expect(
+      Terminal(world, to: world.nodes[0])("TERN DOCTOR").contains("10.0.0.2:6379 has the data of another cluster"))
     #expect(wait(of: world.nodes[2]).hasPrefix("discovery leads to 2 clusters with one name"))
   }
 
-  @Test func `beside another cluster, the doctor of a lone member suspects its directory and does not suggest a recovery`() throws {
+  @Test
+  func `beside another cluster, the doctor of a lone member suspects its directory and does not suggest a recovery`()
+    throws
+  {
     let world: World = .discovering(0)
     world.ledger.expectsAlarms = true
     world.discovery = { $0.host < 3 ? [0, 1, 2] : [3, 4, 5] }
@@ -146,7 +159,9 @@ import Testing
     world.restart(0)
     world.run(for: 8000)
     let advice = Terminal(world, to: world.nodes[0])("TERN DOCTOR")
-    #expect(advice.hasPrefix("[DOWN") && advice.contains("the wrong directory") && !advice.contains("TERN RECOVER"), "\(advice)")
+    #expect(
+      advice.hasPrefix("[DOWN") && advice.contains("the wrong directory") && !advice.contains("TERN RECOVER"),
+      "\(advice)")
 
     for host in 3...5 { world.crash(host) }
     world.run(for: 8000)
@@ -167,7 +182,9 @@ import Testing
     try world.settle()
     #expect(!world.voters.contains { $0 === gone } && world.ledger.leaders.count == 1)
     let diagnosis: String = Terminal(world, to: gone)("TERN DOCTOR")
-    #expect(diagnosis.hasPrefix("[SAFE: the cluster takes writes, and it can lose 1 of 3 voters now.") && diagnosis.contains("stand-by"))
+    #expect(
+      diagnosis.hasPrefix("[SAFE: the cluster takes writes, and it can lose 1 of 3 voters now.")
+        && diagnosis.contains("stand-by"))
   }
 
   @Test func `an instance that flaps gets no seat`() throws {
@@ -185,7 +202,9 @@ import Testing
   @Test func `voters are spread over the zones`() throws {
     let world: World = .discovering(0) { $0.zones = 3 }
     for host in [0, 3, 6] { world.restart(host) }
-    #expect(Terminal(world, to: try world.settle().leader)("TERN DOCTOR").contains("A failure of the zone zone-0 would stop writes"))
+    #expect(
+      Terminal(world, to: try world.settle().leader)("TERN DOCTOR").contains(
+        "A failure of the zone zone-0 would stop writes"))
     for host in 1...2 { world.restart(host) }
     world.run(for: 5000)
     try world.settle()
@@ -231,7 +250,9 @@ import Testing
     #expect(Terminal(world, to: standby)("TERN MEMBERS REMOVE 0123456789ab") == "-ERR 0123456789ab is not a member")
   }
 
-  @Test(arguments: [false, true]) func `empty instances do not make the survivor of a lost majority ready`(hasLed: Bool) throws {
+  @Test(arguments: [false, true]) func `empty instances do not make the survivor of a lost majority ready`(hasLed: Bool)
+    throws
+  {
     let (world, survivor, _) = try survivorBesideEmptyInstances(hasLed: hasLed)
     #expect(Terminal(world, to: survivor)("TERN READY").hasPrefix("-NOTREADY"))
   }
@@ -239,14 +260,17 @@ import Testing
   @Test func `an empty instance recovers only when it reaches none with data`() throws {
     let (world, survivor, empty) = try survivorBesideEmptyInstances(hasLed: false)
     for order in ["TERN RECOVER", "TERN RECOVER FORCE"] {
-      #expect(Terminal(world, to: empty)(order).hasPrefix("-ERR this member is empty, and \(survivor.address):6379 has data"))
+      #expect(
+        Terminal(world, to: empty)(order).hasPrefix("-ERR this member is empty, and \(survivor.address):6379 has data"))
     }
     world.crash(survivor.host)
     world.run(for: 3000)
     #expect(Terminal(world, to: empty)("TERN RECOVER").contains("the other members have will be lost"))
   }
 
-  private func survivorBesideEmptyInstances(hasLed: Bool) throws -> (world: World, survivor: SimulatedNode, empty: SimulatedNode) {
+  private func survivorBesideEmptyInstances(hasLed: Bool) throws -> (
+    world: World, survivor: SimulatedNode, empty: SimulatedNode
+  ) {
     let world: World = .discovering(3)
     let (leader, others) = try world.settle()
     #expect(Terminal(world, to: leader)("SET k v") == "OK")

@@ -79,7 +79,9 @@ import Testing
   }
 
   /// No command can make these mistakes.
-  @Test(arguments: [("default on >other ~* &* +@all", "NOAUTH"), ("default on nopass ~* &* +@all -psync", "may not run 'psync'")])
+  @Test(arguments: [
+    ("default on >other ~* &* +@all", "NOAUTH"), ("default on nopass ~* &* +@all -psync", "may not run 'psync'"),
+  ])
   func `a configured user that locks out the other members is a risk`(line: String, finding: String) {
     #expect(follower.core?.engine.access.adopt(lines: [line.split(separator: " ").map { Array($0.utf8) }]) == nil)
     expect("AT RISK", finding)

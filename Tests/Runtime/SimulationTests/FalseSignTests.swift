@@ -27,7 +27,8 @@ import Testing
   /// The virtual milliseconds until another node leads.
   private func replacement(of leader: SimulatedNode, in world: World) throws -> Int64 {
     let start: Int64 = world.now
-    try #require(world.run(for: 60_000) { $0.nodes.contains { $0 !== leader && $0.core?.quorum?.machine?.isLeading == true } })
+    try #require(
+      world.run(for: 60_000) { $0.nodes.contains { $0 !== leader && $0.core?.quorum?.machine?.isLeading == true } })
     return world.now - start
   }
 
@@ -50,7 +51,9 @@ import Testing
     expectWhole(world)
   }
 
-  @Test(arguments: [false, true]) func `a dead leader that does not look dead is replaced after down-after`(isSilent: Bool) throws {
+  @Test(arguments: [false, true]) func `a dead leader that does not look dead is replaced after down-after`(
+    isSilent: Bool
+  ) throws {
     let (world, leader) = try settled(seed: 1)
     world.faults.proxyShare = 1
     world.faults.silentEndShare = isSilent ? 1 : 0

@@ -25,14 +25,16 @@ import Testing
   func `a scan returns everything through all members and a change of the leader`(command: String) {
     direct.pipeline(
       "MSET " + names.map { $0 + " 1" }.joined(separator: " "), "SADD set " + names.joined(separator: " "),
-      "HSET hash " + names.map { $0 + " 1" }.joined(separator: " "), "ZADD sorted " + names.map { "1 " + $0 }.joined(separator: " "))
+      "HSET hash " + names.map { $0 + " 1" }.joined(separator: " "),
+      "ZADD sorted " + names.map { "1 " + $0 }.joined(separator: " "))
     let terminals = cluster.members.map(cluster.connect)
     for hasHandover in [false, true] {
       var (cursor, seen) = ("0", [String]())
       for turn in 0..<200 where turn == 0 || cursor != "0" {
         if hasHandover, turn == 4 { cluster.handOver(to: cluster.other) }
         let request = "\(command) \(cursor) COUNT 40"
-        let replies = turn % 4 == 3 ? terminals[turn % 3].pipeline("MULTI", request, "EXEC") : [terminals[turn % 3](request)]
+        let replies =
+          turn % 4 == 3 ? terminals[turn % 3].pipeline("MULTI", request, "EXEC") : [terminals[turn % 3](request)]
         let next = page(replies.last ?? "")
         (cursor, seen) = (next.cursor, seen + next.names)
       }
@@ -55,14 +57,19 @@ import Testing
 
   @Test(arguments: ["no", "yes"])
   func `a follower publishes the keyspace events of its leader`(isLazy: String) {
-    cluster.everywhere("CONFIG", "SET", "notify-keyspace-events", "EAn", "lazyfree-lazy-expire", isLazy, "lazyfree-lazy-eviction", isLazy)
+    cluster.everywhere(
+      "CONFIG", "SET", "notify-keyspace-events", "EAn", "lazyfree-lazy-expire", isLazy, "lazyfree-lazy-eviction", isLazy
+    )
     let listeners = [cluster.leader, cluster.follower].map(cluster.connect)
     for listener in listeners { listener("PSUBSCRIBE *") }
     client.pipeline(
-      "SET a 1 PX 50", "INCRBYFLOAT f 1.5", "HINCRBYFLOAT h x 1.5", "HPEXPIRE h 50 FIELDS 1 x", "HINCRBYFLOAT h x 1", "SADD s a b",
+      "SET a 1 PX 50", "INCRBYFLOAT f 1.5", "HINCRBYFLOAT h x 1.5", "HPEXPIRE h 50 FIELDS 1 x", "HINCRBYFLOAT h x 1",
+      "SADD s a b",
       "SPOP s",
-      "SPOP s", "ZINCRBY z 1 a", "ZADD z 2 b 3 c", "ZREMRANGEBYSCORE z 1 1", "ZREMRANGEBYLEX z [b [b", "RPUSH l 2 1", "SORT l STORE l",
-      "GEOADD g 1 1 a", "GEOSEARCHSTORE g g FROMMEMBER a BYRADIUS 1 km", "GEORADIUS g 1 1 1 km STORE d", "MULTI", "DEL d", "ZINCRBY z 1 c",
+      "SPOP s", "ZINCRBY z 1 a", "ZADD z 2 b 3 c", "ZREMRANGEBYSCORE z 1 1", "ZREMRANGEBYLEX z [b [b", "RPUSH l 2 1",
+      "SORT l STORE l",
+      "GEOADD g 1 1 a", "GEOSEARCHSTORE g g FROMMEMBER a BYRADIUS 1 km", "GEORADIUS g 1 1 1 km STORE d", "MULTI",
+      "DEL d", "ZINCRBY z 1 c",
       "EXEC")
     client.pipeline("XADD x IDMP producer message * f v", "XCFGSET x IDMP-MAXSIZE 10")
     world.run(for: 500)
@@ -85,7 +92,9 @@ import Testing
     }
     let pattern = cluster.connect(to: cluster.other)
     pattern.pipeline("PSUBSCRIBE n*", "SSUBSCRIBE shard")
-    func counts() -> [String] { client.pipeline("PUBSUB NUMSUB news", "PUBSUB NUMPAT", "PUBSUB SHARDCHANNELS", "SPUBLISH shard a") }
+    func counts() -> [String] {
+      client.pipeline("PUBSUB NUMSUB news", "PUBSUB NUMPAT", "PUBSUB SHARDCHANNELS", "SPUBLISH shard a")
+    }
     #expect(counts() == ["[news 3]", "1", "[shard]", "1"])
     listeners[1].close()
     world.run(for: 500)
@@ -120,7 +129,9 @@ import Testing
   func `NOLOOP leaves out a client's own forwarded writes, and no others`(mode: String) {
     client.pipeline("HELLO 3", "CLIENT TRACKING on NOLOOP" + mode)
     let script = "EVAL return(redis.call('SET','k',1)) 0"
-    for write in [["SET k 1"], ["MULTI", "SET k 1", "SET j 1", "EXEC"], [script], ["SELECT 1", "SET k 1"], ["PUBLISH c m"]] {
+    for write in [
+      ["SET k 1"], ["MULTI", "SET k 1", "SET j 1", "EXEC"], [script], ["SELECT 1", "SET k 1"], ["PUBLISH c m"],
+    ] {
       client.send(["GET k"] + write)
       #expect(!client.replies(.max, within: 300).contains { $0.contains("invalidate") }, "\(write)")
       client("GET k")
@@ -159,7 +170,9 @@ import Testing
     #expect(client("XPENDING s g IDLE 1000 - + 9") == "[]" && client("XPENDING s g - + 9").hasSuffix(" 2]]"))
     world.run(for: 5000)
     direct("XREADGROUP GROUP g c STREAMS s >")
-    #expect(client("XINFO CONSUMERS s g").split(separator: " ").drop { $0 != "idle" }.dropFirst().first.flatMap { Int($0) } ?? .max < 1000)
+    #expect(
+      client("XINFO CONSUMERS s g").split(separator: " ").drop { $0 != "idle" }.dropFirst().first.flatMap { Int($0) }
+        ?? .max < 1000)
   }
 
   @Test func `a follower does not evict by itself`() {

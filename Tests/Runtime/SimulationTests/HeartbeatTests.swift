@@ -24,7 +24,8 @@ import Testing
     let world: World = .discovering(3)
     let follower = try world.settle().others[0]
     world.discovery = { _ in [0, 1, 2] }
-    world.nodes[3].configuration = try .parse("dir /data\nreplicaof \(follower.address) 6379".utf8, environment: .init())
+    world.nodes[3].configuration = try .parse(
+      "dir /data\nreplicaof \(follower.address) 6379".utf8, environment: .init())
     world.restart(3)
     world.run(for: 70_000)
     #expect(world.nodes[3].core?.isConnectedToPrimary == true && world.nodes[3].core?.upstream.link == 1)

@@ -18,7 +18,9 @@ import Testing
     #expect(client("ACL SETUSER eve on nopass").hasPrefix("-NOQUORUM"))
     #expect(client("PING") == "PONG")
     #expect(client("CLIENT DURABILITY async") == "OK")
-    for write in ["SET k v", "EVAL return(redis.call('incr','k')) 0"] { #expect(client(write).contains("NOREPLICAS"), "\(write)") }
+    for write in ["SET k v", "EVAL return(redis.call('incr','k')) 0"] {
+      #expect(client(write).contains("NOREPLICAS"), "\(write)")
+    }
     #expect(cluster.leader.core?.engine.dirty == changes)
     for node in [cluster.follower, cluster.other] { world.restart(node.host) }
     #expect(Terminal(world, to: try world.settle().leader)("INCR k") == "1")

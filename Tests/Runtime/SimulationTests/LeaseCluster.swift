@@ -5,7 +5,8 @@ import Testing
 
 @testable import TernSimulation
 
-/// Three voters and any stand-bys, whose followers hold read leases. A message and a sync each take one virtual millisecond.
+/// Three voters and any stand-bys, whose followers hold read leases. A message and a sync each take one virtual
+/// millisecond.
 struct LeaseCluster {
   let world = World(seed: 1)
   let leader: SimulatedNode
@@ -52,7 +53,8 @@ struct LeaseCluster {
     return durations.filter { $0 > 8 }
   }
 
-  /// The leader sends the holder none of its log for a while, which is shorter than the rest of any lease. The relay goes on.
+  /// The leader sends the holder none of its log for a while, which is shorter than the rest of any lease. The relay
+  /// goes on.
   func delayStream() {
     leader.withholdStream(from: holder)
     world.after(40) { [leader] _ in leader.intercept = nil }

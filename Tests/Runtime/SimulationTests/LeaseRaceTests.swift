@@ -7,10 +7,13 @@ import Testing
 /// `OperationsTests` plays all races with the rules intact.
 @Suite(.long) struct LeaseRaceTests {
   static let races: [(Plant, LeaseRace)] = [
-    (.countsLeaseFromGrant, .lateGrant), (.outlivesLeadersLease, .electionWithoutLeader), (.grantOvertakesLog, .lateStream),
+    (.countsLeaseFromGrant, .lateGrant), (.outlivesLeadersLease, .electionWithoutLeader),
+    (.grantOvertakesLog, .lateStream),
     (.commitSkipsHolders, .cutOffHolder), (.forgetsStandBy, .cutOffHolder), (.tellsStoredOffset, .cutOffHolder),
-    (.holderIgnoresChanges, .pendingWrites), (.holderShowsUncommitted, .pendingWrites), (.overlooksRemovedKeys, .pendingWrites),
-    (.closedLinkEndsLease, .halfClosedLink), (.leaderVotesAtOnce, .electionWithLeader), (.restartVotesAtOnce, .electionAfterRestart),
+    (.holderIgnoresChanges, .pendingWrites), (.holderShowsUncommitted, .pendingWrites),
+    (.overlooksRemovedKeys, .pendingWrites),
+    (.closedLinkEndsLease, .halfClosedLink), (.leaderVotesAtOnce, .electionWithLeader),
+    (.restartVotesAtOnce, .electionAfterRestart),
     (.handsOverWithoutRecall, .handover),
   ]
 
@@ -24,7 +27,9 @@ import Testing
   @Test(.enabled(if: QuorumPlants.areCompiledIn), arguments: races)
   func `a race finds its planted bug`(plant: Plant, race: LeaseRace) {
     for seed: UInt64 in 1...60 {
-      guard let found = Invariants.watch({ _ in }, during: { violation(in: race, with: plant, seed: seed) }) else { continue }
+      guard let found = Invariants.watch({ _ in }, during: { violation(in: race, with: plant, seed: seed) }) else {
+        continue
+      }
       #expect(race == .pendingWrites ? found.kind == .history : found.text.contains("holds a read lease"), "\(found)")
       return
     }

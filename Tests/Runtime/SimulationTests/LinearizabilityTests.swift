@@ -17,8 +17,10 @@ import Testing
     var open: [Int: Int] = [:]
     for (time, step) in steps.enumerated() {
       switch step {
-      case .invoke(let client, let action): open[client] = history.invoke(action, on: "k", by: "c\(client)", at: Int64(time))
-      case .result(let client, let result): if let id = open.removeValue(forKey: client) { history.complete(id, result, at: Int64(time)) }
+      case .invoke(let client, let action):
+        open[client] = history.invoke(action, on: "k", by: "c\(client)", at: Int64(time))
+      case .result(let client, let result):
+        if let id = open.removeValue(forKey: client) { history.complete(id, result, at: Int64(time)) }
       case .refuse(let client): if let id = open.removeValue(forKey: client) { history.refuse(id, at: Int64(time)) }
       }
     }
@@ -30,13 +32,16 @@ import Testing
   @Test func `operations one after the other must add up`() {
     #expect(isLinearizable(.invoke(1, .set("a")), .result(1, .ok), .invoke(1, .get), .result(1, .text("a"))))
     #expect(!isLinearizable(.invoke(1, .set("a")), .result(1, .ok), .invoke(1, .get), .result(1, .text(nil))))
-    #expect(!isLinearizable(.invoke(1, .increment), .result(1, .number(1)), .invoke(2, .increment), .result(2, .number(1))))
+    #expect(
+      !isLinearizable(.invoke(1, .increment), .result(1, .number(1)), .invoke(2, .increment), .result(2, .number(1))))
     #expect(isLinearizable(.invoke(1, .push("a")), .result(1, .number(1)), .invoke(2, .pop), .result(2, .text("a"))))
     #expect(!isLinearizable(.invoke(1, .push("a")), .result(1, .number(1)), .invoke(2, .pop), .result(2, .text(nil))))
   }
 
   @Test func `operations at the same time may be in either order`() {
-    let both: [Step] = [.invoke(1, .set("a")), .invoke(2, .set("b")), .result(1, .ok), .result(2, .ok), .invoke(1, .get)]
+    let both: [Step] = [
+      .invoke(1, .set("a")), .invoke(2, .set("b")), .result(1, .ok), .result(2, .ok), .invoke(1, .get),
+    ]
     for last in ["a", "b"] { #expect(history(both + [.result(1, .text(last))]).violations().isEmpty) }
     #expect(!history(both + [.result(1, .text(nil))]).violations().isEmpty)
   }
@@ -63,9 +68,13 @@ import Testing
 
   @Test func `both halves of a transaction are seen or neither`() {
     #expect(
-      isLinearizable(.invoke(1, .incrementBoth), .result(1, .texts(["1", "1"])), .invoke(2, .getBoth), .result(2, .texts(["1", "1"]))))
+      isLinearizable(
+        .invoke(1, .incrementBoth), .result(1, .texts(["1", "1"])), .invoke(2, .getBoth),
+        .result(2, .texts(["1", "1"]))))
     #expect(
-      !isLinearizable(.invoke(1, .incrementBoth), .invoke(2, .getBoth), .result(2, .texts(["1", "0"])), .result(1, .texts(["1", "1"]))))
+      !isLinearizable(
+        .invoke(1, .incrementBoth), .invoke(2, .getBoth), .result(2, .texts(["1", "0"])),
+        .result(1, .texts(["1", "1"]))))
   }
 
   @Test func `many unknown increments do not make the search explode`() {

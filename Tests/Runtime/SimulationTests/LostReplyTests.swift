@@ -75,7 +75,9 @@ import Testing
     #expect(client.replies(1) == ["[jobs a]"])
     world.run(for: 50)
     world.crash(cluster.leader.host)
-    #expect(cluster.connect(to: cluster.other)("LLEN jobs") == "0" && cluster.connect(to: cluster.other)("RPUSH jobs b") == "1")
+    #expect(
+      cluster.connect(to: cluster.other)("LLEN jobs") == "0"
+        && cluster.connect(to: cluster.other)("RPUSH jobs b") == "1")
     #expect(client.replies(1) == ["[jobs b]"])
   }
 

@@ -43,7 +43,9 @@ import Testing
     others[0].configuration.membership.votes = false
     start(others[0].host)
     world.run(for: 2000)
-    #expect(others[0].core?.status.unreadiness?.contains("still has a seat") == true && leader.core?.clusterReport?.tolerance == 0)
+    #expect(
+      others[0].core?.status.unreadiness?.contains("still has a seat") == true
+        && leader.core?.clusterReport?.tolerance == 0)
     world.crash(others[1].host)
     #expect(Terminal(world, to: leader)("SET k v") == "OK")
     world.crash(leader.host)
@@ -80,7 +82,9 @@ import Testing
     }
   }
 
-  private func diagnosis(on host: Int) -> String { world.nodes[host].core?.status.diagnosis.joined(separator: "\n") ?? "" }
+  private func diagnosis(on host: Int) -> String {
+    world.nodes[host].core?.status.diagnosis.joined(separator: "\n") ?? ""
+  }
 
   @Test func `empty voters wait for the data of an unlisted non-voter, and get them by the doctor's advice`() throws {
     try loseVoters()

@@ -58,7 +58,9 @@ import Testing
     #expect(probe("TERN READY") == "OK")
   }
 
-  @Test func `a follower that is cut off says that it cannot know, and one that has outlived the others says DOWN`() throws {
+  @Test func `a follower that is cut off says that it cannot know, and one that has outlived the others says DOWN`()
+    throws
+  {
     let world: World = .discovering(3)
     let (leader, others) = try world.settle()
     world.discovery = { _ in [0, 1, 2] }
@@ -82,7 +84,9 @@ import Testing
     #expect(doctor("TERN DOCTOR").hasPrefix("[AT RISK") && doctor("TERN DOCTOR").contains("cannot reach"))
     #expect(doctor("CONFIG SET maxmemory 1") == "OK")
     world.run(for: 500)
-    #expect(Terminal(world, to: others[0])("TERN DOCTOR").hasPrefix("[DOWN: the cluster takes no writes: the leader is out of memory"))
+    #expect(
+      Terminal(world, to: others[0])("TERN DOCTOR").hasPrefix(
+        "[DOWN: the cluster takes no writes: the leader is out of memory"))
   }
 
   @Test func `a full leader refuses clients, also forwarded ones, and admits members and probes`() throws {

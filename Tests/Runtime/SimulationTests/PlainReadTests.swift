@@ -6,7 +6,8 @@ import Testing
 @testable import TernNode
 @testable import TernSimulation
 
-/// Clients' reads of named keys wait only for writes of those keys. These followers ask their leader; `ReadLeaseTests` has the others.
+/// Clients' reads of named keys wait only for writes of those keys. These followers ask their leader; `ReadLeaseTests`
+/// has the others.
 @Suite(.long) struct PlainReadTests {
   private static let roundTrip: Int64 = 20
 
@@ -29,7 +30,8 @@ import Testing
     world.run(for: 600)
   }
 
-  /// Sends the reads to the leader and to a follower while the disks delay the write. Returns how many of the two wait for it.
+  /// Sends the reads to the leader and to a follower while the disks delay the write. Returns how many of the two wait
+  /// for it.
   private func waiting(_ reads: String..., beside write: String) -> Int {
     writer.send([write])
     world.run(for: 1)
@@ -69,7 +71,10 @@ import Testing
     #expect(waiting("MULTI", "GET k", "EXEC", beside: "INCR n") == 0)
     #expect(waiting("MULTI", "GET k", "GET n", "EXEC", beside: "INCR n") == 2)
     #expect(waiting("MULTI", "DBSIZE", "EXEC", beside: "INCR n") == 2)
-    for read in ["MGET k n", "LCS k n", "DBSIZE", "KEYS k", "SCAN 0", "SORT_RO s BY *", "XREAD STREAMS s 0", "EVAL_RO return(1) 1 k"] {
+    for read in [
+      "MGET k n", "LCS k n", "DBSIZE", "KEYS k", "SCAN 0", "SORT_RO s BY *", "XREAD STREAMS s 0",
+      "EVAL_RO return(1) 1 k",
+    ] {
       #expect(waiting(read, beside: "INCR n") == 2, "\(read)")
     }
     for reader in readers { reader.pipeline("HELLO 3", "CLIENT TRACKING on") }
@@ -129,8 +134,10 @@ import Testing
 
   @Test func `a read waits for every kind of change of its key, and of users`() {
     let writes = [
-      "EXPIRE k 900", "PERSIST k", "RENAME k j", "COPY j k", "MOVE k 1", "SWAPDB 0 1", "FLUSHALL", "XGROUP CREATE k g 0 MKSTREAM",
-      "XADD k 1-1 a b", "XREADGROUP GROUP g c STREAMS k >", "XACK k g 1-1", "XSETID k 5-5", "DEL k", "EVAL redis.call('HSET','k','f',1) 0",
+      "EXPIRE k 900", "PERSIST k", "RENAME k j", "COPY j k", "MOVE k 1", "SWAPDB 0 1", "FLUSHALL",
+      "XGROUP CREATE k g 0 MKSTREAM",
+      "XADD k 1-1 a b", "XREADGROUP GROUP g c STREAMS k >", "XACK k g 1-1", "XSETID k 5-5", "DEL k",
+      "EVAL redis.call('HSET','k','f',1) 0",
       "HEXPIRE k 900 FIELDS 1 f", "ACL SETUSER ada on >secret",
     ]
     for write in writes { #expect(waiting("EXISTS k", beside: write) == 2, "\(write)") }
@@ -174,7 +181,11 @@ import Testing
     cluster.client.send(["GET k"])
     world.run(for: Self.roundTrip)
     world.perform(in: cluster.follower) { core, now in
-      let answer = "*5\r\n:\(Relay.Frame.committed.rawValue)\r\n:\(core.relay?.follower.followedEpoch ?? 0)\r\n:0\r\n:0\r\n:\(now)\r\n"
+      let answer =
+        """
+        *5\r\n:\(Relay.Frame.committed.rawValue)\r\n:\(core.relay?.follower.followedEpoch ?? 0)\r\n:0\r\n:0\r\n\
+        :\(now)\r\n
+        """
       Array(answer.utf8).withUnsafeBytes { core.relay?.follower.linkReceived(link.id, $0) }
       core.settleRelay()
     }

@@ -8,7 +8,8 @@ import Testing
 
 @testable import TernSimulation
 
-/// Whole nodes that acknowledge by quorum, whole sentinels, clients of every kind, and every fault that the protocol survives.
+/// Whole nodes that acknowledge by quorum, whole sentinels, clients of every kind, and every fault that the protocol
+/// survives.
 @Suite(.long) struct QuorumTrialTests {
   /// A few. `Tests/long.sh` runs many more.
   static let seeds = ProcessInfo.processInfo.environment["TERN_SEEDS"].flatMap(UInt64.init) ?? 6
@@ -31,11 +32,14 @@ import Testing
       faults.formUnion(report.injected.keys)
     }
     // A simulation in which nothing happens finds nothing.
-    #expect(writes > 40 * Int(Self.seeds) && leaderships > Int(Self.seeds), "\(writes) writes, \(leaderships) leaderships")
+    #expect(
+      writes > 40 * Int(Self.seeds) && leaderships > Int(Self.seeds), "\(writes) writes, \(leaderships) leaderships")
     #expect(faults.count >= 10, "\(faults)")
   }
 
-  @Test(arguments: [337_622_806, 337_622_610] as [UInt64]) func `a member stays trusted after a short write`(seed: UInt64) {
+  @Test(arguments: [337_622_806, 337_622_610] as [UInt64]) func `a member stays trusted after a short write`(
+    seed: UInt64
+  ) {
     let report = Trial(seed: seed).run()
     #expect(report.violations.isEmpty, describe(report))
   }
@@ -52,10 +56,14 @@ import Testing
   }
 
   /// The bugs that nearly every seed finds. `Tests/Scripts/planted-bugs.sh` looks for all of them.
-  @Test(.enabled(if: QuorumPlants.areCompiledIn), arguments: Plant.allCases.filter { $0.seedsToFind == 2 && !$0.needsDiscovery })
+  @Test(
+    .enabled(if: QuorumPlants.areCompiledIn),
+    arguments: Plant.allCases.filter { $0.seedsToFind == 2 && !$0.needsDiscovery })
   func `a planted bug is found`(_ plant: Plant) throws {
     let seed = try #require(
-      (1...20 as ClosedRange<UInt64>).first { Trial(seed: $0, plant: plant).run().violations.contains { $0.kind != .convergence } })
+      (1...20 as ClosedRange<UInt64>).first {
+        Trial(seed: $0, plant: plant).run().violations.contains { $0.kind != .convergence }
+      })
     let kept = Trial(seed: seed, plant: plant, isKept: true).run()
     #expect(kept.violations.isEmpty, "seed \(seed) with the rule kept: \(kept.violations)")
   }
@@ -78,7 +86,9 @@ import Testing
   }
 
   /// A member that vouches for its data again is trusted only once this is on its disk.
-  @Test func `a member that was trusted a moment ago, and loses its power before that is written, has forgotten`() throws {
+  @Test func `a member that was trusted a moment ago, and loses its power before that is written, has forgotten`()
+    throws
+  {
     let world = cluster(45) { $0.storage = .always }
     world.faults.diskLatency = 0...0
     #expect(world.run(for: 20_000) { $0.settledPrimary != nil }, describe(world))
@@ -108,7 +118,9 @@ import Testing
     #expect(!world.isWhole && world.absences == ["\(lost.name) is down"])
     lost.wipe()
     world.restart(lost.host)
-    #expect(world.absences == [] && world.divergences().contains("\(lost.name) does not follow \(world.nodes[0].name)"), describe(world))
+    #expect(
+      world.absences == [] && world.divergences().contains("\(lost.name) does not follow \(world.nodes[0].name)"),
+      describe(world))
     #expect(world.run(for: 20_000) { $0.isWhole }, describe(world))
   }
 

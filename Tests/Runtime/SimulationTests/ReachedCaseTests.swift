@@ -11,6 +11,7 @@ import Testing
     var cases = ReachedCases()
     for steps in [[Door.opens, .closes, .opens], [.opens]] { cases.count { for step in steps { reach(step) } } }
     #expect(
-      cases.lines(of: [Door.self, Lamp.self]) == ["Door.opens: 2", "Door.closes: 1", "Lamp.lights: 0"].map { "ReachedCaseTests." + $0 })
+      cases.lines(of: [Door.self, Lamp.self])
+        == ["Door.opens: 2", "Door.closes: 1", "Lamp.lights: 0"].map { "ReachedCaseTests." + $0 })
   }
 }

@@ -18,7 +18,9 @@ import Testing
   @Test func `a holder asks nothing, and waits only for a write of the same key`() {
     var questions = 0
     cluster.holder.intercept = { effect in
-      guard case .peer(.send(_, let bytes)) = effect, case let text = String(decoding: bytes, as: UTF8.self) else { return false }
+      guard case .peer(.send(_, let bytes)) = effect, case let text = String(decoding: bytes, as: UTF8.self) else {
+        return false
+      }
       if text.contains("TERN-READ") || text.contains("TERN-COMMITTED") { questions += 1 }
       return false
     }
@@ -60,7 +62,9 @@ import Testing
     #expect(reader.replies(1, within: 1000) == ["new"])
   }
 
-  @Test(arguments: [false, true]) func `a holder sees an asynchronous write, and only the first one waits for it`(isForwarded: Bool) {
+  @Test(arguments: [false, true]) func `a holder sees an asynchronous write, and only the first one waits for it`(
+    isForwarded: Bool
+  ) {
     let hasty = cluster.connect(to: isForwarded ? cluster.other : cluster.leader)
     hasty("CLIENT DURABILITY async")
     cluster.delayStream()
@@ -78,7 +82,9 @@ import Testing
     (["PUBLISH news 1"], true), (["PUBLISH news 1", "PING"], true), (["SET k new", "PUBLISH news 1"], false),
     (["EVAL redis.call('SET','k','new') 0"], false),
   ])
-  func `an asynchronous message leaves the leases alone, wherever it is in a pipeline`(commands: [String], keepsLease: Bool) {
+  func `an asynchronous message leaves the leases alone, wherever it is in a pipeline`(
+    commands: [String], keepsLease: Bool
+  ) {
     writer("CLIENT DURABILITY async")
     writer.send(commands)
     #expect(writer.replies(commands.count, within: 1000).count == commands.count)
@@ -87,7 +93,9 @@ import Testing
     #expect(cluster.holder.leaseStanding == (keepsLease ? .held : .unawaitedWrites))
   }
 
-  @Test(arguments: [false, true]) func `the leader counts and logs a silent holder only if a write has waited for it`(writes: Bool) {
+  @Test(arguments: [false, true]) func `the leader counts and logs a silent holder only if a write has waited for it`(
+    writes: Bool
+  ) {
     var messages: [String] = []
     cluster.leader.intercept = { effect in
       if case .log(.notice, let text) = effect, text.contains("read lease") { messages.append(text) }
@@ -96,7 +104,9 @@ import Testing
     world.putToSleep(cluster.holder.host)
     if writes { #expect(cluster.duration(of: "SET k new", by: writer) > 10) }
     world.run(for: 300)
-    #expect(InfoText(cluster.leader.core?.info(InfoSections(["tern"])) ?? "")["tern_read_lease_stalls"] == (writes ? "1" : "0"))
+    #expect(
+      InfoText(cluster.leader.core?.info(InfoSections(["tern"])) ?? "")["tern_read_lease_stalls"]
+        == (writes ? "1" : "0"))
     let name = cluster.holder.core?.quorum?.configuration.own ?? "missing"
     #expect(messages.map { $0.hasPrefix("\(name) was silent, so commits waited ") } == (writes ? [true] : []))
   }

@@ -21,14 +21,20 @@ import Testing
 
   private func expectAgreement(_ world: World, at place: SourceLocation = #_sourceLocation) throws {
     let (leader, others) = try world.settle(at: place)
-    #expect(others.allSatisfy { $0.digest == leader.digest }, "\(others.flatMap { $0.differences(from: leader) })", sourceLocation: place)
+    #expect(
+      others.allSatisfy { $0.digest == leader.digest }, "\(others.flatMap { $0.differences(from: leader) })",
+      sourceLocation: place)
     #expect(world.ledger.violations == [], sourceLocation: place)
   }
 
   private func count(_ text: String, in world: World) -> Int { world.transcript.count { $0.contains(text) } }
 
-  private static let data = ["SET s old EX 900", "RPUSH l a b", "HSET h f 1", "XADD x 1-1 f v", "SELECT 2", "ZADD z 1 a", "INCR n"]
-  private static let tail = ["SET s new", "LPOP l", "RENAME h g", "XADD x 2-1 f v", "SET fresh 1", "SELECT 2", "MOVE z 3", "INCR n"]
+  private static let data = [
+    "SET s old EX 900", "RPUSH l a b", "HSET h f 1", "XADD x 1-1 f v", "SELECT 2", "ZADD z 1 a", "INCR n",
+  ]
+  private static let tail = [
+    "SET s new", "LPOP l", "RENAME h g", "XADD x 2-1 f v", "SET fresh 1", "SELECT 2", "MOVE z 3", "INCR n",
+  ]
 
   @Test(arguments: [tail, ["FLUSHALL", "SET s new"], ["SWAPDB 0 2"]], [false, true])
   func `a deposed leader undoes its last writes in memory`(tail: [String], restarts: Bool) throws {
@@ -58,7 +64,9 @@ import Testing
     #expect(count("Full resync from", in: world) == fullSyncs)
   }
 
-  @Test(arguments: [false, true]) func `a change of a large value is undone from the files only if memory is short`(isShort: Bool) throws {
+  @Test(arguments: [false, true]) func `a change of a large value is undone from the files only if memory is short`(
+    isShort: Bool
+  ) throws {
     let world: World = .discovering(3)
     let old = try world.settle().leader
     #expect(Terminal(world, to: old)("SETRANGE large 17000000 x") == "17000001")
@@ -69,7 +77,8 @@ import Testing
     world.heal()
     _ = try world.settle()
     let client = Terminal(world, to: old)
-    #expect(client("INFO replication").contains("tern_reloads:\(isShort ? 1 : 0)") && client("GETRANGE large -1 -1") == "x")
+    #expect(
+      client("INFO replication").contains("tern_reloads:\(isShort ? 1 : 0)") && client("GETRANGE large -1 -1") == "x")
     #expect(count("Full resync from", in: world) == fullSyncs && world.ledger.violations == [])
   }
 
@@ -88,7 +97,8 @@ import Testing
     #expect(count("Full resync from", in: world) == fullSyncs && old.contents().count == 1)
   }
 
-  @Test(arguments: [true, false]) func `the RDB file is written again if it has an undone write`(hasSaved: Bool) throws {
+  @Test(arguments: [true, false]) func `the RDB file is written again if it has an undone write`(hasSaved: Bool) throws
+  {
     let world: World = .discovering(3)
     let core = try #require(try world.settle().leader.core)
     Terminal(world, to: try #require(world.workingLeader))("SAVE")
@@ -101,7 +111,9 @@ import Testing
     #expect(count("DB saved on disk", in: world) == saves + (hasSaved ? 1 : 0))
   }
 
-  @Test(arguments: ["3600 1", ""]) func `after a restart, a member with save points distrusts its RDB file`(points: String) throws {
+  @Test(arguments: ["3600 1", ""]) func `after a restart, a member with save points distrusts its RDB file`(
+    points: String
+  ) throws {
     let world: World = .discovering(3)
     let old = try world.settle().leader
     _ = try depose(world, after: ["SET k lost", "BGSAVE"])
@@ -145,7 +157,8 @@ import Testing
     #expect(count("Full resync from", in: world) == fullSyncs && successor.contents().isEmpty)
   }
 
-  @Test(arguments: testSeeds(1...2)) func `at three quarters of its memory, a cluster survives any fault without a full sync`(seed: UInt64)
+  @Test(arguments: testSeeds(1...2))
+  func `at three quarters of its memory, a cluster survives any fault without a full sync`(seed: UInt64)
     throws
   {
     let world: World = .discovering(3)
@@ -161,10 +174,16 @@ import Testing
       let client = Terminal(world, to: leader)
       let writes = (0...random.next() % 3).map { _ in write(Int(random.next() % 200)) }
       let fault = random.next() % 4
-      if fault > 0 { world.cut(from: [leader.host], to: ([first] + others).map(\.host).filter { _ in random.next() % 4 > 0 }) }
+      if fault > 0 {
+        world.cut(from: [leader.host], to: ([first] + others).map(\.host).filter { _ in random.next() % 4 > 0 })
+      }
       client.send(writes + (fault == 0 ? ["TERN HANDOVER"] : []))
       world.run(for: Int64(random.next() % 30))
-      if fault == 1 { world.putToSleep(leader.host) } else if fault > 1 { world.crash(leader.host, losesPower: fault == 3) }
+      if fault == 1 {
+        world.putToSleep(leader.host)
+      } else if fault > 1 {
+        world.crash(leader.host, losesPower: fault == 3)
+      }
       world.run(for: 4000)
       world.wakeAll()
       world.heal()
@@ -175,7 +194,8 @@ import Testing
     #expect(count("Full resync from", in: world) == fullSyncs && count("loads its own files", in: world) == 0)
   }
 
-  @Test(.enabled(if: QuorumPlants.areCompiledIn)) func `the simulator finds a member that takes its freed memory for its data`() {
+  @Test(.enabled(if: QuorumPlants.areCompiledIn))
+  func `the simulator finds a member that takes its freed memory for its data`() {
     let isFound = (1...5).contains { (seed: UInt64) in
       var trial = OperationsTrial(seed: seed)
       (trial.scenario, trial.plants) = (.failedSync, [.forgetsFreedData])
@@ -194,7 +214,9 @@ import Testing
     Terminal(world, to: successor)("SET k kept")
     world.heal()
     try expectAgreement(world)
-    guard case .bytes(let bytes, _, _) = core.readFeed(feed, limit: 9999), case .tooOld = core.readFeed(late, limit: 9999) else {
+    guard case .bytes(let bytes, _, _) = core.readFeed(feed, limit: 9999),
+      case .tooOld = core.readFeed(late, limit: 9999)
+    else {
       throw CommandError("only the feed that began after the fork must end")
     }
     let text = String(decoding: bytes, as: UTF8.self)
@@ -227,7 +249,8 @@ import Testing
     let away = try world.settle().others[0]
     world.crash(away.host)
     for _ in 0..<3 {
-      #expect(Terminal(world, to: try #require(world.workingLeader)).pipeline("SET k v", "TERN HANDOVER") == ["OK", "OK"])
+      #expect(
+        Terminal(world, to: try #require(world.workingLeader)).pipeline("SET k v", "TERN HANDOVER") == ["OK", "OK"])
       world.run(for: 1000)
     }
     world.restart(away.host)
@@ -235,8 +258,11 @@ import Testing
     #expect(away.core?.syncs.latest == nil)
   }
 
-  /// Fills three quarters of each member's memory, and cuts one off until it needs a full sync. Returns when its data are freed.
-  private func beginFullSyncWithoutRoom(_ world: World, appends: Bool) throws -> (leader: SimulatedNode, late: SimulatedNode) {
+  /// Fills three quarters of each member's memory, and cuts one off until it needs a full sync. Returns when its data
+  /// are freed.
+  private func beginFullSyncWithoutRoom(_ world: World, appends: Bool) throws -> (
+    leader: SimulatedNode, late: SimulatedNode
+  ) {
     for node in world.nodes { (node.configuration.appendonly, node.configuration.replBacklogSize) = (appends, 16384) }
     for host in 0...2 { world.restart(host) }
     let (leader, others) = try world.settle()

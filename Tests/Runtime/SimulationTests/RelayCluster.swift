@@ -37,7 +37,9 @@ struct RelayCluster {
 
   /// The follower's present connection for its clients.
   func relayConnection() throws -> Int {
-    let connections = follower.peerLinks.compactMap { link, connection in if case .relay = link { connection } else { nil } }
+    let connections = follower.peerLinks.compactMap { link, connection in
+      if case .relay = link { connection } else { nil }
+    }
     return try #require(connections.max())
   }
 }

@@ -5,7 +5,8 @@ import Testing
 
 @testable import TernSimulation
 
-/// Requests of a follower's clients that are cut, late or lost: each runs at most once, in its order, and a refusal is true.
+/// Requests of a follower's clients that are cut, late or lost: each runs at most once, in its order, and a refusal is
+/// true.
 @Suite(.long) struct RelayOrderTests {
   private let cluster: RelayCluster
   private var world: World { cluster.world }
@@ -150,6 +151,8 @@ import Testing
     world.run(for: 50)
     #expect(admin("ACL SETUSER default -blpop") == "OK")
     world.run(for: 50)
-    #expect(direct.pipeline("RPUSH jobs a", "LLEN jobs") == ["1", "1"] && client.replies(1).first?.hasPrefix("-NOPERM") == true)
+    #expect(
+      direct.pipeline("RPUSH jobs a", "LLEN jobs") == ["1", "1"]
+        && client.replies(1).first?.hasPrefix("-NOPERM") == true)
   }
 }

@@ -26,14 +26,20 @@ import Testing
     client.send(["GET k", "KEYS *", "EVAL return(redis.call('GET','k')) 0", "MULTI", "GET k", "EXEC", "SET k x"])
     #expect(client.replies(1, within: 300) == [])
     world.heal()
-    #expect(client.replies(7) == ["new", "[k]", "new", "OK", "QUEUED", "[new]", "-READONLY You can't write against a read only replica."])
+    #expect(
+      client.replies(7) == [
+        "new", "[k]", "new", "OK", "QUEUED", "[new]", "-READONLY You can't write against a read only replica.",
+      ])
   }
 
   @Test func `a follower without a leader says so`() {
     cluster.everywhere("CONFIG", "SET", "tern-forward", "no")
     for node in [leader, other] { world.crash(node.host) }
     #expect(client("GET k").hasPrefix("-NOLEADER"))
-    #expect(client.pipeline("CONFIG SET tern-forward yes", "SET k v", "PING").map { $0.prefix(9) } == ["OK", "-NOLEADER", "PONG"])
+    #expect(
+      client.pipeline("CONFIG SET tern-forward yes", "SET k v", "PING").map { $0.prefix(9) } == [
+        "OK", "-NOLEADER", "PONG",
+      ])
   }
 
   @Test func `a reply does not show a write that is not committed`() throws {
@@ -52,7 +58,8 @@ import Testing
 
   @Test func `a pipeline keeps its order, its database and its protocol`() {
     let replies: [String] = client.pipeline(
-      "GET n", "INCR n", "GET n", "PING", "SELECT 3", "HSET h a 1", "NOSUCH", "INCR h", "MULTI", "SELECT 4", "INCR n", "EXEC", "GET n")
+      "GET n", "INCR n", "GET n", "PING", "SELECT 3", "HSET h a 1", "NOSUCH", "INCR h", "MULTI", "SELECT 4", "INCR n",
+      "EXEC", "GET n")
     #expect(
       replies.map { $0.prefix(10) } == [
         "nil", "1", "1", "PONG", "OK", "1", "-ERR unkno", "-WRONGTYPE", "OK", "QUEUED", "QUEUED", "[OK 1]", "1",
@@ -60,7 +67,9 @@ import Testing
     #expect(direct.pipeline("SELECT 4", "GET n") == ["OK", "1"])
     // RESP3 has a map here, and RESP2 a string.
     #expect(
-      client.pipeline("EVAL return{double=1.5} 0", "HELLO 3", "EVAL return{double=1.5} 0").map { $0.prefix(3) } == ["1.5", "[se", "nil"])
+      client.pipeline("EVAL return{double=1.5} 0", "HELLO 3", "EVAL return{double=1.5} 0").map { $0.prefix(3) } == [
+        "1.5", "[se", "nil",
+      ])
     client.send(["CLIENT REPLY SKIP", "INCR n", "CLIENT REPLY SKIP", "GET n", "INCR n", "QUIT"])
     #expect(client.replies(2) == ["3", "OK"])
     #expect(world.run(for: 100) { _ in client.isClosed })
@@ -74,13 +83,16 @@ import Testing
     #expect(client.pipeline("MULTI", "INCR k", "EXEC", "WATCH k").suffix(2) == ["[4]", "OK"])
     #expect(direct("WATCH k") == "OK")
     cluster.handOver(to: other)
-    for terminal in [client, direct] { #expect(terminal.pipeline("MULTI", "INCR k", "EXEC", "GET k") == ["OK", "QUEUED", "nil", "4"]) }
+    for terminal in [client, direct] {
+      #expect(terminal.pipeline("MULTI", "INCR k", "EXEC", "GET k") == ["OK", "QUEUED", "nil", "4"])
+    }
     #expect(client.pipeline("MULTI", "INCR", "INCR k", "EXEC").last?.hasPrefix("-EXECABORT") == true)
   }
 
   @Test func `scripts, messages and WAIT go to the leader`() {
     let sha: String = client("SCRIPT LOAD return(redis.call('INCR','n'))")
-    #expect(client.pipeline("EVALSHA \(sha) 0", "WAIT 2 0", "WAITAOF 0 2 5000").map { $0.suffix(2) } == ["1", "2", "2]"])
+    #expect(
+      client.pipeline("EVALSHA \(sha) 0", "WAIT 2 0", "WAITAOF 0 2 5000").map { $0.suffix(2) } == ["1", "2", "2]"])
     let listener: Terminal = Terminal(world, to: other)
     listener("SUBSCRIBE news")
     client("PUBLISH news hello")
@@ -104,7 +116,8 @@ import Testing
   @Test func `a command runs with the rights of its user on both members`() {
     cluster.everywhere("ACL", "SETUSER", "shop", "on", ">secret", "~shop:*", "+@all")
     #expect(client("AUTH shop secret") == "OK")
-    #expect(client.pipeline("SET shop:a 1", "SET other 1", "SET shop:b 1").map { $0.prefix(7) } == ["OK", "-NOPERM", "OK"])
+    #expect(
+      client.pipeline("SET shop:a 1", "SET other 1", "SET shop:b 1").map { $0.prefix(7) } == ["OK", "-NOPERM", "OK"])
     #expect(client("EVAL return(redis.call('SET','other',1)) 0").contains("ACL failure in script"))
     #expect(client.pipeline("MULTI", "SET shop:a 2", "AUTH default any", "EXEC").last?.hasPrefix("-EXECABORT") == true)
     #expect(direct("ACL SETUSER shop -set") == "OK" && client("SET shop:a 2").hasPrefix("-NOPERM"))
@@ -115,7 +128,8 @@ import Testing
   }
 
   @Test(arguments: [
-    "TERN-RELAY", "TERN-READ", "TERN-COMMITTED", "TERN-RUN 1 0 2 default here FLUSHALL", "TERN-PEER run=1", "TERN-FROM run 1",
+    "TERN-RELAY", "TERN-READ", "TERN-COMMITTED", "TERN-RUN 1 0 2 default here FLUSHALL", "TERN-PEER run=1",
+    "TERN-FROM run 1",
     "TERN-LISTEN 1 0 news 1", "TERN-SCRIPTS 0", "TERN-SCRIPT 1 sha text",
   ])
   func `only a member may relay or take part`(option: String) {

@@ -27,7 +27,8 @@ import Testing
     #expect(primary.downstream.fullSyncs == 1 && primary.downstream.partialSyncsAccepted > 20)
   }
 
-  @Test(arguments: [true, false]) func `a replica that was away for long needs a full sync only without the log on disk`(hasFiles: Bool)
+  @Test(arguments: [true, false])
+  func `a replica that was away for long needs a full sync only without the log on disk`(hasFiles: Bool)
     throws
   {
     let (chain, primary) = try pair { $0.appendonly = hasFiles }

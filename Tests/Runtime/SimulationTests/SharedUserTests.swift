@@ -25,7 +25,9 @@ import Testing
     return terminal
   }
 
-  private func everywhere(_ command: String) -> Set<String> { Set(cluster.members.map { cluster.connect(to: $0)(command) }) }
+  private func everywhere(_ command: String) -> Set<String> {
+    Set(cluster.members.map { cluster.connect(to: $0)(command) })
+  }
 
   private func isolate(_ node: SimulatedNode) { world.partition([node.host], from: world.nodes.map(\.host)) }
 
@@ -77,7 +79,10 @@ import Testing
     world.run(for: 500)
     isolate(cluster.leader)
     cluster.connect(to: cluster.leader).send([write])
-    #expect(cluster.direct.pipeline("ACL DELUSER bob", "ACL SETUSER eve on nopass").map { $0.prefix(10) } == ["-UNCERTAIN", "-UNCERTAIN"])
+    #expect(
+      cluster.direct.pipeline("ACL DELUSER bob", "ACL SETUSER eve on nopass").map { $0.prefix(10) } == [
+        "-UNCERTAIN", "-UNCERTAIN",
+      ])
     world.heal()
     try world.settle()
     #expect(everywhere("ACL USERS") == ["[ada bob default]"] && open("PING") == "PONG")
@@ -109,7 +114,8 @@ import Testing
     world.crash(cluster.other.host)
     world.restart(cluster.other.host)
     try world.settle()
-    #expect(everywhere("AUTH ada secret") == ["OK"] && world.transcript.contains { $0.contains("own definition is ignored") })
+    #expect(
+      everywhere("AUTH ada secret") == ["OK"] && world.transcript.contains { $0.contains("own definition is ignored") })
     #expect(cluster.client.pipeline("ACL SETUSER ada tern-configured", "ACL USERS") == ["OK", "[default]"])
     #expect(cluster.connect(to: cluster.other)("AUTH ada filed") == "OK")
   }
@@ -127,7 +133,9 @@ import Testing
     let admins = cluster.members.map(cluster.connect)
     for admin in admins { #expect(admin("CONFIG SET requirepass old masterauth old") == "OK") }
     let mistakes = ["off", "reset", "<old", "nopass", "-psync", "-@admin"].map { "ACL SETUSER default " + $0 }
-    for mistake in mistakes + ["CONFIG SET requirepass new"] { #expect(admins[1](mistake).contains("members log in to each other")) }
+    for mistake in mistakes + ["CONFIG SET requirepass new"] {
+      #expect(admins[1](mistake).contains("members log in to each other"))
+    }
     for step in ["ACL SETUSER default >new", "CONFIG SET masterauth new", "CONFIG SET requirepass new"] {
       for admin in admins { #expect(admin(step) == "OK") }
     }
@@ -155,7 +163,9 @@ import Testing
     world.run(for: 2000)
     #expect(cluster.client("CONFIG SET masteruser bob") == "OK")
     world.run(for: 13_000)
-    #expect(cluster.direct("ACL DELUSER bob").contains("members log in to each other") && cluster.direct("ACL DELUSER ada") == "1")
+    #expect(
+      cluster.direct("ACL DELUSER bob").contains("members log in to each other")
+        && cluster.direct("ACL DELUSER ada") == "1")
     world.run(for: 2000)
     #expect(cluster.client("SET k v") == "OK")
   }
@@ -171,7 +181,9 @@ import Testing
     }
     #expect(try load("user bob on >pw", on: cluster.follower) == "OK" && everywhere("ACL USERS") == ["[bob default]"])
     #expect(try load("user cy on >pw", on: cluster.leader) == "OK" && everywhere("ACL USERS") == ["[cy default]"])
-    #expect(try load("user default off", on: cluster.other)?.hasPrefix("ERR members") == true && everywhere("AUTH cy pw") == ["OK"])
+    #expect(
+      try load("user default off", on: cluster.other)?.hasPrefix("ERR members") == true
+        && everywhere("AUTH cy pw") == ["OK"])
   }
 
   @Test func `no password is sent on, and neither monitors nor slow logs show a hash`() {
@@ -206,7 +218,9 @@ import Testing
         _ = request.withUnsafeBytes { core.receive(session, $0, now: node.now) }
         var stream: [UInt8] = []
         while let part = core.takeStream(for: session, limit: 50) { stream += part.bytes }
-        #expect(stream.count == log.count - skipped && !stream.contains(Self.hash.prefix(8)) && !stream.contains(Self.hash.suffix(8)))
+        #expect(
+          stream.count == log.count - skipped && !stream.contains(Self.hash.prefix(8))
+            && !stream.contains(Self.hash.suffix(8)))
         #expect(stream.count { $0 == UInt8(ascii: "x") } >= 40_000)
       }
     }
@@ -230,7 +244,9 @@ import Testing
   @Test func `under a leader of an earlier release, only users that are not shared can change`() {
     world.run(for: 50)
     cluster.follower.core?.users?.isLeaderSharing = false
-    for change in ["ACL DELUSER ada", "ACL SETUSER ada resetpass"] { #expect(cluster.client(change).contains("earlier release")) }
+    for change in ["ACL DELUSER ada", "ACL SETUSER ada resetpass"] {
+      #expect(cluster.client(change).contains("earlier release"))
+    }
     #expect(cluster.client.pipeline("ACL SETUSER bob on", "ACL USERS") == ["OK", "[ada bob default]"])
   }
 

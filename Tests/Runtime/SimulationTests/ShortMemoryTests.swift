@@ -16,7 +16,9 @@ import Testing
 
   /// Short parts arrive a few bytes at a time.
   private func trickle(_ commands: [String], to client: Terminal, _ random: inout SplitMix64) -> [String] {
-    for part in commands.flatMap({ RESPCommand.encode(words: $0.split(separator: " ").map(String.init)) }).split(separator: 10) {
+    for part in commands.flatMap({ RESPCommand.encode(words: $0.split(separator: " ").map(String.init)) }).split(
+      separator: 10)
+    {
       var rest = (part + [10])[...]
       while !rest.isEmpty {
         let count = Int.random(in: 1...(rest.count > 20 ? min(rest.count, 500_000) : rest.count), using: &random)
@@ -36,7 +38,9 @@ import Testing
     let client = Terminal(world, to: node)
     let large = String(repeating: "x", count: 1_100_000)
     for member in [leader] + others { limit(member, freeMegabytes: 8) }
-    let commands = ["INCR n", "MSET a 1 b \(large) c 2", "INCR n", "MULTI", "INCR n", "SET a \(large)", "EXEC", "DBSIZE", "GET n"]
+    let commands = [
+      "INCR n", "MSET a 1 b \(large) c 2", "INCR n", "MULTI", "INCR n", "SET a \(large)", "EXEC", "DBSIZE", "GET n",
+    ]
     #expect(trickle(commands, to: client, &random) == ["1", "-OOM", "2", "OK", "QUEU", "-OOM", "-EXE", "1", "2"])
 
     let half = large.prefix(600_000)
@@ -50,7 +54,8 @@ import Testing
   }
 
   @Test(arguments: [true, false], [true, false])
-  func `writers wait for a save that would overfill a member, unless its disk hangs`(isLeader: Bool, hangs: Bool) throws {
+  func `writers wait for a save that would overfill a member, unless its disk hangs`(isLeader: Bool, hangs: Bool) throws
+  {
     let (leader, others) = try world.settle()
     let node = isLeader ? leader : others[0]
     let core = try #require(node.core)

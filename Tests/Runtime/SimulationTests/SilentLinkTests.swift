@@ -7,14 +7,17 @@ import Testing
 
 /// One connection goes silent, at each of its steps in turn. All times are virtual.
 @Suite(.long) struct SilentLinkTests {
-  /// Runs `scene` once to learn its steps, and again for each of the first `depth` steps of each connection of that kind. The scene calls
-  /// its argument when the steps begin to count, and returns whether all went well.
+  /// Runs `scene` once to learn its steps, and again for each of the first `depth` steps of each connection of that
+  /// kind. The scene calls its argument when the steps begin to count, and returns whether all went well.
   private func silenceEachStep(of kind: LinkStep.Kind, depth: Int, scene: ((World) -> Void) throws -> Bool) throws {
     var steps: [LinkStep] = []
     let works = try scene { world in
       world.silencer.chooses = { [unowned world] step in
-        let isServed = world.connections[step.connection].map { $0.server != $0.client && world.processes[$0.server].isUp } == true
-        if step.kind == kind, isServed, steps.count(where: { $0.connection == step.connection }) < depth { steps.append(step) }
+        let isServed =
+          world.connections[step.connection].map { $0.server != $0.client && world.processes[$0.server].isUp } == true
+        if step.kind == kind, isServed, steps.count(where: { $0.connection == step.connection }) < depth {
+          steps.append(step)
+        }
         return false
       }
     }

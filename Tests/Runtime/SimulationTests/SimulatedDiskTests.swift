@@ -28,7 +28,9 @@ import Testing
     try #require(try disk.files.contents(of: "/data/file", byteCountMax: 1 << 20))
   }
 
-  @Test func `after a power loss, synced data are intact, and unsynced data are a prefix, with or without garbage`() throws {
+  @Test func `after a power loss, synced data are intact, and unsynced data are a prefix, with or without garbage`()
+    throws
+  {
     var damaged = 0
     for seed in 0..<60 as Range<UInt64> {
       var random = SplitMix64(seed: seed)
@@ -115,7 +117,9 @@ import Testing
   }
 
   @Test(arguments: [QuorumSetup.Storage.always, .snapshots], [61, 62, 63] as [UInt64])
-  func `a member with a damaged file repairs itself, and counts again`(storage: QuorumSetup.Storage, seed: UInt64) throws {
+  func `a member with a damaged file repairs itself, and counts again`(storage: QuorumSetup.Storage, seed: UInt64)
+    throws
+  {
     let world = cluster(seed, storage)
     #expect(world.run(for: 20_000) { $0.settledPrimary != nil }, describe(world))
     world.run(for: 5_000)
@@ -165,7 +169,9 @@ import Testing
     try expectNothingLost(world)
   }
 
-  @Test func `nothing is acknowledged while no disk accepts writes, and earlier acknowledged writes are on the disks`() throws {
+  @Test func `nothing is acknowledged while no disk accepts writes, and earlier acknowledged writes are on the disks`()
+    throws
+  {
     let world = cluster(62)
     #expect(world.run(for: 20_000) { $0.settledPrimary != nil }, describe(world))
     world.run(for: 3_000)
@@ -186,7 +192,9 @@ import Testing
   }
 
   @Test(arguments: QuorumSetup.Storage.allCases)
-  func `disks that fail for a while cost no acknowledged write, and are written again`(storage: QuorumSetup.Storage) throws {
+  func `disks that fail for a while cost no acknowledged write, and are written again`(storage: QuorumSetup.Storage)
+    throws
+  {
     let world = cluster(63, storage)
     #expect(world.run(for: 20_000) { $0.settledPrimary != nil }, describe(world))
     world.faults.failingDiskPeriod = 800
@@ -219,6 +227,9 @@ import Testing
     #expect((5...40).contains(trials.count { $0.faults.halfResetPeriod > 0 }))
     #expect((5...40).contains(trials.count { $0.faults.resendShare > 0 }))
     let planted = (1...60).map { Trial(seed: $0, plant: .skipsFence).faults }
-    #expect(planted.allSatisfy { $0.garbageShare + $0.rotShare + $0.resendShare == 0 && $0.failingDiskPeriod + $0.halfResetPeriod == 0 })
+    #expect(
+      planted.allSatisfy {
+        $0.garbageShare + $0.rotShare + $0.resendShare == 0 && $0.failingDiskPeriod + $0.halfResetPeriod == 0
+      })
   }
 }

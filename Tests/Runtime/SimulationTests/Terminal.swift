@@ -5,7 +5,8 @@ import Testing
 
 @testable import TernSimulation
 
-/// A client with one connection, which a test drives. Replies are texts: arrays in brackets, errors with a minus, null as `nil`.
+/// A client with one connection, which a test drives. Replies are texts: arrays in brackets, errors with a minus, null
+/// as `nil`.
 final class Terminal: SimulatedProcess {
   let name: String = "terminal"
   let port: Int = 0
@@ -27,7 +28,9 @@ final class Terminal: SimulatedProcess {
     send(bytes: commands.flatMap { RESPCommand.encode(words: $0.split(separator: " ").map { String($0) }) })
   }
 
-  func send(bytes: [UInt8]) { if let connection = link.connection { world.send(bytes, on: connection, fromClient: true) } }
+  func send(bytes: [UInt8]) {
+    if let connection = link.connection { world.send(bytes, on: connection, fromClient: true) }
+  }
 
   /// Fewer than `count` if they do not come in time.
   func replies(_ count: Int, within limit: Int64 = 8000) -> [String] {
@@ -67,7 +70,9 @@ final class Terminal: SimulatedProcess {
 /// Clusters with discovery and default timeouts.
 extension World {
   /// The first `instances` machines are started.
-  static func discovering(_ instances: Int, seed: UInt64 = 1, _ adjust: (inout DiscoverySetup) -> Void = { _ in }) -> World {
+  static func discovering(_ instances: Int, seed: UInt64 = 1, _ adjust: (inout DiscoverySetup) -> Void = { _ in })
+    -> World
+  {
     let world: World = World(seed: seed)
     var setup: DiscoverySetup = DiscoverySetup()
     adjust(&setup)
@@ -78,8 +83,9 @@ extension World {
 
   /// Waits until that many voters work and all instances are ready. Returns the leader, and the other instances.
   @discardableResult
-  func settle(voters count: Int = 3, at place: SourceLocation = #_sourceLocation) throws -> (leader: SimulatedNode, others: [SimulatedNode])
-  {
+  func settle(voters count: Int = 3, at place: SourceLocation = #_sourceLocation) throws -> (
+    leader: SimulatedNode, others: [SimulatedNode]
+  ) {
     let isSettled: Bool = run(for: 20_000) { world in
       world.workingLeader != nil && world.voters.count == count && world.voters.allSatisfy { $0?.remembers == true }
         && world.nodes.allSatisfy { !$0.isUp || $0.core?.status.unreadiness == nil }

@@ -15,7 +15,9 @@ import Testing
     let world: World = .discovering(3)
     try world.settle()
     for expected in [["1", "1", "0"], ["1", "0", "1"], ["0", "0", "1"]] {
-      for node in world.nodes where node.isUp { #expect(figures(node, "has_leader", "failure_tolerance", "leader_changes") == expected) }
+      for node in world.nodes where node.isUp {
+        #expect(figures(node, "has_leader", "failure_tolerance", "leader_changes") == expected)
+      }
       guard let leader = world.workingLeader else { continue }
       world.crash(leader.host)
       world.run(for: 3000)

@@ -25,7 +25,8 @@ import Testing
     #expect(world.history.lostWrites { end[$0] ?? .nothing } == 0)
   }
 
-  /// Redis's contract: a primary that is cut off continues to acknowledge writes that will be lost. The checkers must find that.
+  /// Redis's contract: a primary that is cut off continues to acknowledge writes that will be lost. The checkers must
+  /// find that.
   @Test func `both checkers find the losses of an asynchronous failover`() throws {
     var lost = 0
     var violated = 0

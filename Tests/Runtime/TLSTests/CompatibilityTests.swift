@@ -14,17 +14,21 @@ import Testing
   }
 
   /// Makes `name.key` and `name.crt`, which is self-signed without an issuer.
-  private func make(_ name: String, key: String = "ed25519", issuer: String? = "ca", extension: String = "basicConstraints=CA:FALSE") throws
-  {
+  private func make(
+    _ name: String, key: String = "ed25519", issuer: String? = "ca", extension: String = "basicConstraints=CA:FALSE"
+  ) throws {
     let signing: String = issuer.map { "-CA \($0).crt -CAkey \($0).key" } ?? ""
     let words: String =
-      "req -x509 -config /dev/null -days 2 -nodes -newkey \(key) -keyout \(name).key -out \(name).crt -subj /CN=\(name) "
-      + "-addext subjectAltName=DNS:localhost -addext \(`extension`) \(signing)"
+      "req -x509 -config /dev/null -days 2 -nodes -newkey \(key) -keyout \(name).key -out \(name).crt -subj "
+      + "/CN=\(name) -addext subjectAltName=DNS:localhost -addext \(`extension`) \(signing)"
     try certificates.run(words.split(separator: " ").map(String.init))
   }
 
-  private func expectAccepted(client: TLSSettings, server: TLSSettings, sourceLocation: SourceLocation = #_sourceLocation) throws {
-    let steps: (client: HandshakeStep, server: HandshakeStep) = try StreamPair(client: client, server: server).shakeHands()
+  private func expectAccepted(
+    client: TLSSettings, server: TLSSettings, sourceLocation: SourceLocation = #_sourceLocation
+  ) throws {
+    let steps: (client: HandshakeStep, server: HandshakeStep) = try StreamPair(client: client, server: server)
+      .shakeHands()
     #expect(steps.client == .finished && steps.server == .finished, sourceLocation: sourceLocation)
   }
 
@@ -46,7 +50,9 @@ import Testing
   @Test func `the authority's file completes a chain for peers that know only the root`() throws {
     try make("middle", extension: "basicConstraints=critical,CA:TRUE")
     try make("node", issuer: "middle")
-    let bundle: String = try ["ca", "middle"].map { try String(contentsOfFile: certificates.certificate($0), encoding: .utf8) }.joined()
+    let bundle: String = try ["ca", "middle"].map {
+      try String(contentsOfFile: certificates.certificate($0), encoding: .utf8)
+    }.joined()
     try bundle.write(toFile: certificates.certificate("bundle"), atomically: true, encoding: .utf8)
     var node: TLSSettings = StreamPair.settings(certificates, "node")
     node.caCertFile = certificates.certificate("bundle")
@@ -55,7 +61,9 @@ import Testing
   }
 
   @Test func `a key may be encrypted with scrypt`() throws {
-    try certificates.run(["pkcs8", "-topk8", "-scrypt", "-passout", "pass:secret", "-in", "server.key", "-out", "locked.key"])
+    try certificates.run([
+      "pkcs8", "-topk8", "-scrypt", "-passout", "pass:secret", "-in", "server.key", "-out", "locked.key",
+    ])
     var settings: TLSSettings = StreamPair.settings(certificates)
     (settings.keyFile, settings.keyFilePass) = (certificates.key("locked"), "secret")
     try expectAccepted(client: settings, server: settings)
@@ -68,16 +76,21 @@ import Testing
   }
 
   @Test func `a file with DH parameters is read, and one without is refused`() throws {
-    try certificates.run(["genpkey", "-genparam", "-algorithm", "DH", "-pkeyopt", "group:ffdhe3072", "-out", "group.pem"])
+    try certificates.run([
+      "genpkey", "-genparam", "-algorithm", "DH", "-pkeyopt", "group:ffdhe3072", "-out", "group.pem",
+    ])
     var settings: TLSSettings = StreamPair.settings(certificates)
     settings.dhParamsFile = certificates.folder + "/group.pem"
     try expectAccepted(client: settings, server: settings)
     settings.dhParamsFile = certificates.authority
-    #expect { try StreamPair(client: settings, server: settings) } throws: { "\($0)".hasPrefix("Failed to load DH params file") }
+    #expect { try StreamPair(client: settings, server: settings) } throws: {
+      "\($0)".hasPrefix("Failed to load DH params file")
+    }
   }
 
   @Test(arguments: [
-    ("TLSv1.2", "ECDHE-ECDSA-AES128-SHA256", "DEFAULT:!CBC"), ("TLSv1.3", "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"),
+    ("TLSv1.2", "ECDHE-ECDSA-AES128-SHA256", "DEFAULT:!CBC"),
+    ("TLSv1.3", "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"),
   ])
   func `a cipher that the server excludes is refused`(version: String, offered: String, allowed: String) throws {
     let list: WritableKeyPath<TLSSettings, String?> = version == "TLSv1.2" ? \.ciphers : \.ciphersuites

@@ -2,7 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Tern declares OpenSSL's functions and constants itself. The C compiler compares them with the real headers (Debian: libssl-dev).
+/// Tern declares OpenSSL's functions and constants itself. The C compiler compares them with the real headers (Debian:
+/// libssl-dev).
 @Suite struct DeclarationTests {
   private static let header: URL = Repository.root.appending(path: "Sources/Runtime/TLS/Loader/include/CTernOpenSSL.h")
 
@@ -25,7 +26,8 @@ import Testing
     let folder: TemporaryDirectory = try TemporaryDirectory()
     try folder.write(Array(declarations.utf8), to: "declarations.h")
     try folder.write(Array(Self.comparison.utf8), to: "compare.c")
-    let script: String = "clang -fsyntax-only -Werror $(pkg-config --cflags openssl) compare.c >errors 2>&1 || echo failed >>errors"
+    let script: String =
+      "clang -fsyntax-only -Werror $(pkg-config --cflags openssl) compare.c >errors 2>&1 || echo failed >>errors"
     let process: Process = Process()
     process.executableURL = URL(filePath: "/bin/sh")
     process.arguments = ["-c", script]
@@ -43,7 +45,8 @@ import Testing
 
   @Test func `a wrong type and a wrong value are noticed`() throws {
     let wrong: String = try String(contentsOf: Self.header, encoding: .utf8)
-      .replacing("F(uint64_t, SSL_CTX_set_options", with: "F(uint32_t, SSL_CTX_set_options").replacing("GEN_URI, 6", with: "GEN_URI, 7")
+      .replacing("F(uint64_t, SSL_CTX_set_options", with: "F(uint32_t, SSL_CTX_set_options").replacing(
+        "GEN_URI, 6", with: "GEN_URI, 7")
     let errors: String = try compare(wrong)
     #expect(errors.contains("SSL_CTX_set_options differs") && errors.contains("GEN_URI differs"), "\(errors)")
   }

@@ -72,7 +72,9 @@ final class LinkClient: @unchecked Sendable {
 
   /// - Parameter settings: nil: without TLS
   init(port: Int, _ settings: TLSSettings?) throws {
-    let identity = try settings.map { TLSClient(try OpenSSLLibrary().identity($0, serves: false, in: "/"), checksNames: true) }
+    let identity = try settings.map {
+      TLSClient(try OpenSSLLibrary().identity($0, serves: false, in: "/"), checksNames: true)
+    }
     let outcome = Outcome<String?>()
     reactor.execute { [self] in
       Connector.connect(reactor, to: "127.0.0.1", port: port, as: identity, withinMilliseconds: 10_000) { [self] in

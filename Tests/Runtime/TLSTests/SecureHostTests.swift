@@ -18,7 +18,9 @@ import Testing
   private func settings(_ name: String = "ada") -> TLSSettings { StreamPair.settings(certificates, name) }
 
   /// Runs redis-cli and returns its output.
-  private func redisCLI(_ port: Int, _ words: String..., certificate: String? = "ada", input: Data? = nil) throws -> String {
+  private func redisCLI(_ port: Int, _ words: String..., certificate: String? = "ada", input: Data? = nil) throws
+    -> String
+  {
     let arguments = ["-p", "\(port)"] + (certificate.map(certificates.clientArguments) ?? []) + words
     guard let input else { return try RedisProgram.commandLine.output(arguments) }
     let file = URL(fileURLWithPath: certificates.folder + "/input")
@@ -30,7 +32,9 @@ import Testing
     let server = try SecureHost(certificates)
     #expect(try redisCLI(server.port, "PING") == "PONG")
     var pipeline = Data()
-    for i in 0..<20_000 { pipeline += Data(RESPCommand.encode("SET", "key:\(i)", String(repeating: "x", count: i % 300))) }
+    for i in 0..<20_000 {
+      pipeline += Data(RESPCommand.encode("SET", "key:\(i)", String(repeating: "x", count: i % 300)))
+    }
     #expect(try redisCLI(server.port, "--pipe", input: pipeline).hasSuffix("errors: 0, replies: 20000"))
     #expect(try redisCLI(server.port, "DBSIZE") == "20000")
     let value = String(repeating: "0123456789", count: 300_000)
@@ -95,7 +99,8 @@ import Testing
     let users = "user ada on >other ~* +@all\nuser bob off >x ~* +@all\nrequirepass secret"
     for (directive, name) in [("cn", "ada"), ("uri", "urn:ada")] {
       try certificates.make("ada", uri: "urn:ada")
-      let server = try SecureHost(certificates, "\(users)\ntls-auth-clients-user \(directive)\nuser urn:ada on nopass +acl|whoami")
+      let server = try SecureHost(
+        certificates, "\(users)\ntls-auth-clients-user \(directive)\nuser urn:ada on nopass +acl|whoami")
       #expect(try redisCLI(server.port, "ACL", "WHOAMI") == name)
       try certificates.make("bob")
       #expect(try redisCLI(server.port, "ACL", "WHOAMI", certificate: "bob").hasPrefix("NOAUTH"))
@@ -140,7 +145,11 @@ import Testing
     let refused = try first.ask("CONFIG", "SET", "tls-cert-file", certificates.certificate("server"))
     #expect(
       refused.text
-        == "ERR CONFIG SET failed (possibly related to argument 'tls-cert-file') - Unable to update TLS configuration. Check server logs.")
+        == """
+        ERR CONFIG SET failed (possibly related to argument 'tls-cert-file') - Unable to update TLS \
+        configuration. Check server logs.
+        """
+    )
     try expectName("third")
     #expect(try first.ask("PING").text == "PONG")
   }
@@ -169,7 +178,9 @@ import Testing
   @Test func `a session is resumed, unless that is switched off`() throws {
     for (line, isResumed) in [("", true), ("tls-session-caching no", false)] {
       let server = try SecureHost(certificates, "tls-protocols TLSv1.2\n\(line)")
-      let arguments = ["s_client", "-connect", "127.0.0.1:\(server.port)", "-CAfile", "ca.crt", "-cert", "ada.crt", "-key", "ada.key"]
+      let arguments = [
+        "s_client", "-connect", "127.0.0.1:\(server.port)", "-CAfile", "ca.crt", "-cert", "ada.crt", "-key", "ada.key",
+      ]
       let session = certificates.folder + "/session"
       try? FileManager.default.removeItem(atPath: session)
       _ = try certificates.run(arguments + ["-sess_out", "session"], input: "QUIT\r\n")

@@ -14,7 +14,8 @@ import Testing
     try certificates.make("server")
   }
 
-  private func pair(_ change: (inout TLSSettings, inout TLSSettings) throws -> Void = { _, _ in }) throws -> StreamPair {
+  private func pair(_ change: (inout TLSSettings, inout TLSSettings) throws -> Void = { _, _ in }) throws -> StreamPair
+  {
     var client = StreamPair.settings(certificates)
     var server = client
     try change(&client, &server)
@@ -42,7 +43,8 @@ import Testing
     let pair = try pair()
     _ = pair.shakeHands()
     let bytes = (0..<50_000).map { UInt8(truncatingIfNeeded: $0 &* 7) }
-    let records = StreamPair.seal(Array(bytes[..<100]), pair.client) + StreamPair.seal(Array(bytes[100...]), pair.client)
+    let records =
+      StreamPair.seal(Array(bytes[..<100]), pair.client) + StreamPair.seal(Array(bytes[100...]), pair.client)
     #expect(pair.open(records, pair.server, roomBytes: 33).bytes == bytes)
     #expect(!pair.server.holdsInput)
   }
@@ -59,7 +61,9 @@ import Testing
       guard case .bytes(let count) = opened else { return nil }
       return Array(room[..<count])
     }
-    #expect(returned { room, buffer in records.withUnsafeBytes { pair.server.peek($0, into: room, records: buffer) } } == request)
+    #expect(
+      returned { room, buffer in records.withUnsafeBytes { pair.server.peek($0, into: room, records: buffer) } }
+        == request)
     #expect(returned { pair.server.peek(StreamPair.nothing, into: $0, records: $1) } == request)
     #expect(pair.server.holdsInput)
     #expect(returned { pair.server.open(StreamPair.nothing, into: $0, records: $1) } == request)
@@ -89,7 +93,9 @@ import Testing
     try certificates.make("old", isExpired: true)
     let foreign = try TestCertificates()
     try foreign.make("server")
-    let refused = [("old", certificates, "certificate has expired"), ("server", foreign, "unable to get local issuer certificate")]
+    let refused = [
+      ("old", certificates, "certificate has expired"), ("server", foreign, "unable to get local issuer certificate"),
+    ]
     for (file, from, reason) in refused {
       // The client's.
       let strange = try pair { client, _ in
@@ -131,7 +137,9 @@ import Testing
       client.clientKeyFile = certificates.key("ada")
     }
     #expect(pair.shakeHands().server == .finished)
-    #expect(pair.server.peerNames == CertificateNames(commonName: Array("Ada Lovelace".utf8), uris: [Array("urn:user:ada".utf8)]))
+    #expect(
+      pair.server.peerNames
+        == CertificateNames(commonName: Array("Ada Lovelace".utf8), uris: [Array("urn:user:ada".utf8)]))
   }
 
   // MARK: settings
@@ -156,12 +164,18 @@ import Testing
     #expect(complaint { $0.certFile = "/no/file" }.hasPrefix("Failed to load certificate: /no/file: "))
     #expect(complaint { $0.certFile = $0.keyFile }.contains("no start line"))
     #expect(complaint { $0.keyFile = certificates.key("other") }.contains("key values mismatch"))
-    #expect(complaint { $0.caCertFile = "/no/file" }.hasPrefix("Failed to configure ca certificate(s) file/directory: /no/file: "))
+    #expect(
+      complaint { $0.caCertFile = "/no/file" }.hasPrefix(
+        "Failed to configure ca certificate(s) file/directory: /no/file: "))
     #expect(complaint { $0.protocols = "TLSv9" }.hasPrefix("Invalid tls-protocols specified."))
     #expect(complaint { $0.ciphers = "NOSUCH" }.hasPrefix("Failed to configure ciphers: NOSUCH: "))
     #expect(complaint { $0.ciphersuites = "NOSUCH" }.hasPrefix("Failed to configure ciphersuites: NOSUCH: "))
-    #expect(complaint { $0.dhParamsFile = "/no/file" } == "Failed to load DH params file: /no/file: No such file or directory")
-    #expect(complaint { $0.keyFile = certificates.key("rsa") }.hasSuffix("it is not the key of \(certificates.certificate("server"))"))
+    #expect(
+      complaint { $0.dhParamsFile = "/no/file" } == "Failed to load DH params file: /no/file: No such file or directory"
+    )
+    #expect(
+      complaint { $0.keyFile = certificates.key("rsa") }.hasSuffix(
+        "it is not the key of \(certificates.certificate("server"))"))
     #expect(complaint { $0.ciphers = "DEFAULT:!MEDIUM" } == "none")
     for password in [nil, "wrong"] {
       #expect(

@@ -27,7 +27,9 @@ import Testing
       #expect(try step(to: host) == .finished, "\(host)")
     }
     for host in ["example.com", ".example.com", "a.b.nodes.example.com", "127.0.0.1", "server"] {
-      #expect(try step(to: host) == .failed("certificate verify failed: the certificate is not for \(host) (see 'tern-tls-check-names')"))
+      #expect(
+        try step(to: host)
+          == .failed("certificate verify failed: the certificate is not for \(host) (see 'tern-tls-check-names')"))
       #expect(try step(to: host, check: .no) == .finished, "\(host)")
     }
   }

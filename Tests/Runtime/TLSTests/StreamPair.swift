@@ -29,12 +29,15 @@ final class StreamPair {
   /// - Parameters:
   ///   - host: by which the client reaches the server, which is not a member
   ///   - aliases: see `TLSClient`
-  convenience init(client: TLSSettings, server: TLSSettings, host: String = "localhost", aliases: [String] = []) throws {
+  convenience init(client: TLSSettings, server: TLSSettings, host: String = "localhost", aliases: [String] = []) throws
+  {
     let library = OpenSSLLibrary()
     var dialler: TLSClient = TLSClient(
       try library.identity(client, serves: false, in: "/"), checksNames: client.checksName(ofMember: false))
     dialler.aliases = aliases
-    guard let client = dialler.stream(to: host), let server = try library.identity(server, serves: true, in: "/").accept() else {
+    guard let client = dialler.stream(to: host),
+      let server = try library.identity(server, serves: true, in: "/").accept()
+    else {
       throw TLSError("no memory")
     }
     self.init(client: client, server: server)
@@ -47,13 +50,17 @@ final class StreamPair {
     var toClient: [UInt8] = []
     while !toServer.isEmpty || !toClient.isEmpty {
       for piece in cut(toServer) where steps.server == .unfinished {
-        toClient += Self.records { records in piece.withUnsafeBytes { steps.server = server.shakeHands($0, records: records) } }
+        toClient += Self.records { records in
+          piece.withUnsafeBytes { steps.server = server.shakeHands($0, records: records) }
+        }
       }
       toServer = []
       // A session ticket follows the handshake.
       if steps.client == .finished, steps.server == .finished { _ = open(toClient, client) }
       for piece in cut(toClient) where steps.client == .unfinished {
-        toServer += Self.records { records in piece.withUnsafeBytes { steps.client = client.shakeHands($0, records: records) } }
+        toServer += Self.records { records in
+          piece.withUnsafeBytes { steps.client = client.shakeHands($0, records: records) }
+        }
       }
       toClient = []
     }
@@ -79,7 +86,9 @@ final class StreamPair {
   }
 
   /// Everything that `records` contain, and how the connection ended, if it did.
-  func open(_ records: [UInt8], _ stream: any SecureStream, roomBytes: Int = 16 << 10) -> (bytes: [UInt8], end: OpenedInput?) {
+  func open(_ records: [UInt8], _ stream: any SecureStream, roomBytes: Int = 16 << 10) -> (
+    bytes: [UInt8], end: OpenedInput?
+  ) {
     var room = [UInt8](repeating: 0, count: roomBytes)
     var bytes: [UInt8] = []
     for piece in cut(records) {

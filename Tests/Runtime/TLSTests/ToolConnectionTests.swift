@@ -14,8 +14,10 @@ import Testing
     let server = try SecureHost(certificates, serverSettings)
     defer { withExtendedLifetime((server, certificates)) {} }
     let lines: String = "tls-replication yes\ntls-ca-cert-file \(certificates.authority)\n"
-    let configuration = try TernNode.Configuration.parse(Array(lines.utf8), environment: ConfigurationFiles.environment(product: "Tern"))
-    let connection = try ToolConnection(to: ServerAddress(host: "127.0.0.1", port: server.port), configuration, tls: OpenSSLLibrary())
+    let configuration = try TernNode.Configuration.parse(
+      Array(lines.utf8), environment: ConfigurationFiles.environment(product: "Tern"))
+    let connection = try ToolConnection(
+      to: ServerAddress(host: "127.0.0.1", port: server.port), configuration, tls: OpenSSLLibrary())
     switch connection.send(RESPCommand.encode("PING"))() {
     case .success(let reply): return reply.text ?? ""
     case .failure(let failure): return failure.reason

@@ -49,7 +49,8 @@ final class DocumentEngine {
   static func items(in snapshot: Snapshot) -> [ValueItem] {
     var items: [ValueItem] = []
     snapshot.databases[0].forEach { entry in
-      guard var iterator: any IteratorProtocol<ValueItem> = entry.value(of: JSONDocument.self).map(JSONDocument.items) else { return }
+      guard var iterator: any IteratorProtocol<ValueItem> = entry.value(of: JSONDocument.self).map(JSONDocument.items)
+      else { return }
       while let item: ValueItem = iterator.next() { items.append(item) }
     }
     return items

@@ -14,7 +14,9 @@ private struct Model {
 
   func text(blank: String = "") -> String {
     guard isContainer else { return head }
-    let parts: [String] = children.map { (head == "{" ? "\"\($0.name)\"\(blank):" : "") + blank + $0.value.text(blank: blank) }
+    let parts: [String] = children.map {
+      (head == "{" ? "\"\($0.name)\"\(blank):" : "") + blank + $0.value.text(blank: blank)
+    }
     return head + parts.joined(separator: blank + ",") + (head == "{" ? "}" : "]")
   }
 
@@ -22,12 +24,14 @@ private struct Model {
   static func random(_ random: inout SplitMix64, size: Int) -> Model {
     guard size > 1 else {
       if random.upTo(60) == 0 { return Model(head: "\"" + repeated(#"é\"]"#, random.upTo(900)) + "\"") }
-      return Model(head: ["null", "true", "-12", "0.25", #""a,}\\""#, "\"\(repeated("x", 90))\"", "[", "{"][random.upTo(8)])
+      return Model(
+        head: ["null", "true", "-12", "0.25", #""a,}\\""#, "\"\(repeated("x", 90))\"", "[", "{"][random.upTo(8)])
     }
     var (model, left): (Model, Int) = (Model(head: random.upTo(2) == 0 ? "[" : "{"), size - 1)
     while left > 0 {
       let part: Int = random.upTo(40) == 0 ? 1 + random.upTo(left) / 2 : 1
-      model.children.append(("k\(left)" + (random.upTo(300) == 0 ? repeated("n", 3500) : ""), .random(&random, size: part)))
+      model.children.append(
+        ("k\(left)" + (random.upTo(300) == 0 ? repeated("n", 3500) : ""), .random(&random, size: part)))
       left -= part
     }
     return model
@@ -81,14 +85,19 @@ private struct Model {
     default:
       let range: Range<Int> = index..<min(children.count, index + 1 + random.upTo(12))
       defer { children.removeSubrange(range) }
-      return ["JSON.DEL", path + "[" + range.map { head == "[" ? "\($0)" : "'\(children[$0].name)'" }.joined(separator: ",") + "]"]
+      return [
+        "JSON.DEL",
+        path + "[" + range.map { head == "[" ? "\($0)" : "'\(children[$0].name)'" }.joined(separator: ",") + "]",
+      ]
     }
   }
 }
 
 struct EditModelTests {
   private func text(of items: [ValueItem]) -> String {
-    String(decoding: items.flatMap { item -> [UInt8] in if case .piece(let bytes) = item { bytes } else { [] } }, as: UTF8.self)
+    String(
+      decoding: items.flatMap { item -> [UInt8] in if case .piece(let bytes) = item { bytes } else { [] } },
+      as: UTF8.self)
   }
 
   /// A random path must find the same in the stored trees as in one long text.
@@ -124,7 +133,8 @@ struct EditModelTests {
         var command: [String] = model.change(&random, path: "$")
         command.insert("d", at: 1)
         if random.upTo(8) == 0 {
-          let script: String = "#!lua flags=tern-undo-on-error\nredis.call(unpack(ARGV)) redis.call('JSON.DEL', 'd') error('no')"
+          let script: String =
+            "#!lua flags=tern-undo-on-error\nredis.call(unpack(ARGV)) redis.call('JSON.DEL', 'd') error('no')"
           test.send(["EVAL", script, "0"] + command)
           model = before
         } else {
@@ -147,8 +157,12 @@ struct EditModelTests {
 
   @Test func `a tree of three levels shrinks and loads again`() throws {
     let test: DocumentEngine = DocumentEngine()
-    func object(_ numbers: some Sequence<Int>) -> String { "{" + numbers.map { "\"k\($0)\":\($0)" }.joined(separator: ",") + "}" }
-    test.expect(["JSON.SET d $ \(object(0..<4500))": "OK", "JSON.DEL d $[?@>9&&@<4490]": "4480", "JSON.GET d k4495": "4495"])
+    func object(_ numbers: some Sequence<Int>) -> String {
+      "{" + numbers.map { "\"k\($0)\":\($0)" }.joined(separator: ",") + "}"
+    }
+    test.expect([
+      "JSON.SET d $ \(object(0..<4500))": "OK", "JSON.DEL d $[?@>9&&@<4490]": "4480", "JSON.GET d k4495": "4495",
+    ])
     #expect(test.settledBytes < 12_000)
     let snapshot: Snapshot = test.engine.takeSnapshot()
     var loader: any ValueLoader = JSONDocument.loader(in: ValueHeap(test.engine.heap))

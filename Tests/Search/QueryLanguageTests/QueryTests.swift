@@ -5,11 +5,17 @@ import TestSupport
 import Testing
 
 @Suite struct QueryTests {
-  private static let parameters: [String: String] = ["v": "A|b} *", "q": "blob", "k": "3", "lo": "-inf", "low": "low", "the": "the"]
+  private static let parameters: [String: String] = [
+    "v": "A|b} *", "q": "blob", "k": "3", "lo": "-inf", "low": "low", "the": "the",
+  ]
 
-  private static func parse(_ text: [UInt8], _ dialect: Int = 2, _ parameters: [String: String] = parameters) throws -> Query {
+  private static func parse(_ text: [UInt8], _ dialect: Int = 2, _ parameters: [String: String] = parameters) throws
+    -> Query
+  {
     let parameters: [(name: [UInt8], value: [UInt8])] = parameters.map { (bytes($0.key), bytes($0.value)) }
-    return try text.withUnsafeBytes { try Query(parsing: $0, dialect: dialect, parameters: parameters, stopWords: .standard) }
+    return try text.withUnsafeBytes {
+      try Query(parsing: $0, dialect: dialect, parameters: parameters, stopWords: .standard)
+    }
   }
 
   private static func printed(_ text: String, _ dialect: Int = 2) -> String {
@@ -30,13 +36,17 @@ import Testing
     case .suffix(let text): "*" + escaped(text)
     case .infix(let text): "*" + escaped(text) + "*"
     case .wildcard(let text): "w'\(string(text))'"
-    case .fuzzy(let text, let distance): String(repeating: "%", count: distance) + escaped(text) + String(repeating: "%", count: distance)
+    case .fuzzy(let text, let distance):
+      String(repeating: "%", count: distance) + escaped(text) + String(repeating: "%", count: distance)
     }
   }
 
   private static func source(_ clause: VectorClause) -> String {
-    let options: [Any?] = [clause.distanceName.map(string), clause.candidates, clause.epsilon, clause.isExhaustive ? "exhaustive" : nil]
-    return "\(clause.limit) \(string(clause.field)) \(string(clause.vector))" + options.compactMap { $0.map { " \($0)" } }.joined()
+    let options: [Any?] = [
+      clause.distanceName.map(string), clause.candidates, clause.epsilon, clause.isExhaustive ? "exhaustive" : nil,
+    ]
+    return "\(clause.limit) \(string(clause.field)) \(string(clause.vector))"
+      + options.compactMap { $0.map { " \($0)" } }.joined()
   }
 
   /// In dialect 2, except for vectors and `nothing`.
@@ -49,7 +59,8 @@ import Testing
       case .phrase(let words): "\"" + words.map(escaped).joined(separator: " ") + "\""
       case .tags(let field, let tags): "@\(escaped(field)):{\(tags.map(source).joined(separator: "|"))}"
       case .range(let field, let range): "@\(escaped(field)):[\(range.lower) \(range.upper)]"
-      case .circle(let field, let longitude, let latitude, let meters): "@\(escaped(field)):[\(longitude) \(latitude) \(meters) m]"
+      case .circle(let field, let longitude, let latitude, let meters):
+        "@\(escaped(field)):[\(longitude) \(latitude) \(meters) m]"
       case .vectorRange(let clause): "<\(source(clause))>"
       case .missing(let field): "ismissing(@\(escaped(field)))"
       case .all(let nodes): "(" + nodes.map(source).joined(separator: " ") + ")"
@@ -77,9 +88,11 @@ import Testing
     @prefix:("A\.b") "x, the y" @w:""  ->  (@prefix:"a\.b" "x the y" @w:"")
     @w:'' 'x "y' @t:{'a-b'} ann's bo's 'tis  ->  (@w:"" "x y" @t:{a\-b} ann s bo s tis)
     *tic *ate* *\.old w'G?ll*' %%artik%% %$k% $k* $the  ->  (*tic *ate* *\.old w'g?ll*' %%artik%% %3% 3* the)
-    @t:{ Shore|north sea|42|-1.5|sh*|*rsh|w'?a'|"a@b\""|""}  ->  @t:{Shore|north\ sea|42|\-1\.5|sh*|*rsh|w'?a'|a\@b\"|""}
+    @t:{ Shore|north sea|42|-1.5|sh*|*rsh|w'?a'|"a@b\""|""}  ->  @t:{Shore|north\ \#
+    sea|42|\-1\.5|sh*|*rsh|w'?a'|a\@b\"|""}
     @t:{$v} $v  ->  (@t:{A\|b\}\ \*} a\|b\}\ \*)
-    @n:[(0 +inf] @n:[$lo 1.7e+12] @n:[10] @n:[-.5, -$k]  ->  (@n:[5e-324 inf] @n:[-inf 1700000000000.0] @n:[10.0 10.0] @n:[-0.5 -3.0])
+    @n:[(0 +inf] @n:[$lo 1.7e+12] @n:[10] @n:[-.5, -$k]  ->  (@n:[5e-324 inf] @n:[-inf 1700000000000.0] @n:[10.0 \#
+    10.0] @n:[-0.5 -3.0])
     @n:[(inf inf]  ->  @n:[inf -inf]
     @n==1 @n != $k @n>=-2 @n<0  ->  (@n:[1.0 1.0] (-@n:[3.0 3.0]) @n:[-2.0 inf] @n:[-inf -5e-324])
     -ismissing(@n) @at:[10.1 -54 $k KM]  ->  ((-ismissing(@n)) @at:[10.1 -54.0 3000.0 m])
@@ -129,16 +142,21 @@ import Testing
   @Test func `limits give errors, and the deepest query fits a small stack`() async {
     for (dialect, open) in [(1, "(y "), (2, "(y "), (1, "@f:"), (1, "-"), (2, "~")] {
       let nested: @Sendable (Int) -> String = { depth in
-        let text: String = String(repeating: open, count: depth) + "x" + String(repeating: open == "(y " ? ")" : "", count: depth)
+        let text: String =
+          String(repeating: open, count: depth) + "x" + String(repeating: open == "(y " ? ")" : "", count: depth)
         // As in a command. Without optimization, the levels need more than this stack.
         return outcome { try DeepStack.run { try Self.parse(bytes(text), dialect) }.nearest == nil ? "parsed" : "" }
       }
       #expect(await onSmallStack { nested(Query.depthMax) } == "parsed")
       #expect(await onSmallStack { nested(Query.depthMax + 1) } == "-The query has more than 40 levels of nesting")
     }
-    #expect(Self.printed("@t:{" + String(repeating: "x|", count: Query.termsMax) + "x}") == "-The query has more than 65536 terms")
+    #expect(
+      Self.printed("@t:{" + String(repeating: "x|", count: Query.termsMax) + "x}")
+        == "-The query has more than 65536 terms")
     #expect(Self.printed(String(repeating: "x", count: Query.bytesMax + 1)) == "-The query has more than 1048576 bytes")
-    #expect(Self.printed("*" + String(repeating: "x", count: 1025) + "*") == "-The query has more than 1024 bytes in a pattern")
+    #expect(
+      Self.printed("*" + String(repeating: "x", count: 1025) + "*")
+        == "-The query has more than 1024 bytes in a pattern")
     #expect(throws: CommandError("The query is not valid UTF-8")) { try Self.parse([97, 0xC3]) }
     #expect(throws: CommandError("The query has more than 16777216 bytes of parameters")) {
       try Self.parse(bytes(String(repeating: "@t:{$v}", count: 17)), 2, ["v": String(repeating: "x", count: 1 << 20)])
@@ -146,19 +164,24 @@ import Testing
   }
 
   private func tree(_ depth: Int, _ random: inout SplitMix64) -> QueryNode {
-    let text: [UInt8] = bytes("x" + (0..<random.next() % 4).map { _ in #"é7 |{}()@$*-"\%'"#.randomElement(using: &random)! })
+    let text: [UInt8] = bytes(
+      "x" + (0..<random.next() % 4).map { _ in #"é7 |{}()@$*-"\%'"#.randomElement(using: &random)! })
     let patterns: [TermPattern] = [.exact(text), .prefix(text), .suffix(text), .infix(text), .wildcard(bytes("x?*"))]
     let number: Double = Double.random(in: -80...80, using: &random)
     var kinds: [QueryNode.Kind] = [
-      .everything, .word(patterns.randomElement(using: &random)!), .word(.fuzzy(text, distance: 2)), .phrase([text, text]),
+      .everything, .word(patterns.randomElement(using: &random)!), .word(.fuzzy(text, distance: 2)),
+      .phrase([text, text]),
       .tags(field: text, patterns), .range(field: text, NumberRange(number * 1e30, .infinity)), .missing(field: text),
       .circle(field: text, longitude: number, latitude: -number, meters: 5),
     ]
     if depth > 0 {
-      let children: [QueryNode] = (0..<2 + random.next() % 2).map { _ in tree(Int.random(in: 0..<depth, using: &random), &random) }
+      let children: [QueryNode] = (0..<2 + random.next() % 2).map { _ in
+        tree(Int.random(in: 0..<depth, using: &random), &random)
+      }
       kinds = [.all(children), .any(children), .not(children[0]), .optional(children[0])]
     }
-    var node: QueryNode = QueryNode(kinds.randomElement(using: &random)!, fields: random.next() % 4 == 0 ? [text, [102]] : nil)
+    var node: QueryNode = QueryNode(
+      kinds.randomElement(using: &random)!, fields: random.next() % 4 == 0 ? [text, [102]] : nil)
     if random.next() % 4 == 0 { node.weight = abs(number) }
     return node
   }
@@ -171,7 +194,9 @@ import Testing
     }
   }
 
-  @Test(arguments: testSeeds(1...1)) func `damaged queries never trap, and parameters are only values`(seed: UInt64) throws {
+  @Test(arguments: testSeeds(1...1)) func `damaged queries never trap, and parameters are only values`(seed: UInt64)
+    throws
+  {
     var random: SplitMix64 = SplitMix64(seed: seed)
     let inputs: [String] = Self.second.map(\.input)
     let accepted: Int = (0..<4000).count { (try? Self.parse(mutated(inputs, &random), 1 + $0 % 2)) != nil }
@@ -179,8 +204,10 @@ import Testing
     for _ in 0..<200 {
       let value: [UInt8] = bytes(string(mutated(inputs, &random)))
       let word: QueryNode = QueryNode(.word(TermPattern.exact(value).map(CaseFolding.foldedWord)), fields: [[119]])
-      let expected: QueryNode = QueryNode(.all([QueryNode(.tags(field: [116], [.exact(value), .prefix(value)])), word]))
-      #expect(Self.source(try Self.parse(bytes("@t:{$v|$v*} @w:$v"), 2, ["v": string(value)]).root) == Self.source(expected))
+      let expected: QueryNode = QueryNode(
+        .all([QueryNode(.tags(field: [116], [.exact(value), .prefix(value)])), word]))
+      #expect(
+        Self.source(try Self.parse(bytes("@t:{$v|$v*} @w:$v"), 2, ["v": string(value)]).root) == Self.source(expected))
     }
   }
 

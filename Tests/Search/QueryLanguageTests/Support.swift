@@ -21,7 +21,8 @@ func mutated(_ examples: [String], _ random: inout some RandomNumberGenerator) -
   for _ in 0..<Int.random(in: 1...3, using: &random) {
     let other: [UInt8] = bytes(examples.randomElement(using: &random)!) + [UInt8.random(in: 0...255, using: &random)]
     let start: Int = Int.random(in: 0...text.count, using: &random)
-    let piece = other.dropFirst(Int.random(in: 0...other.count, using: &random)).prefix(Int.random(in: 0...6, using: &random))
+    let piece = other.dropFirst(Int.random(in: 0...other.count, using: &random)).prefix(
+      Int.random(in: 0...6, using: &random))
     text.replaceSubrange(start..<min(text.count, start + Int.random(in: 0...3, using: &random)), with: piece)
   }
   return text

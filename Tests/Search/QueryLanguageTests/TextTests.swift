@@ -13,7 +13,10 @@ import Testing
   }
 
   @Test func `punctuation ends a word unless it is escaped`() {
-    #expect(words(bytes("Well-known user_7 3.14")) == ["well 0..<4", "known 5..<10", "user_7 11..<17", "3 18..<19", "14 20..<22"])
+    #expect(
+      words(bytes("Well-known user_7 3.14")) == [
+        "well 0..<4", "known 5..<10", "user_7 11..<17", "3 18..<19", "14 20..<22",
+      ])
     #expect(words(bytes(#"well\-known a\\b.c\"#)) == ["well-known 0..<11", #"a\b 12..<16"#, "c 17..<19"])
     #expect(words(bytes("MÖWE\tline\nbreak")) == ["möwe 0..<5", "linebreak 6..<16"])
     #expect(words(Array(repeating: 65, count: 300)) == [String(repeating: "a", count: 300) + " 0..<300"])
@@ -22,7 +25,9 @@ import Testing
 
   @Test func `each ideograph is a word, and their punctuation separates`() {
     #expect(
-      words(bytes("iPhone手机，OK。か 한")) == ["iphone 0..<6", "手 6..<9", "机 9..<12", "ok 15..<17", "か 20..<23", "  23..<23", "한 24..<27"])
+      words(bytes("iPhone手机，OK。か 한")) == [
+        "iphone 0..<6", "手 6..<9", "机 9..<12", "ok 15..<17", "か 20..<23", "  23..<23", "한 24..<27",
+      ])
     #expect(words(bytes(#"a\-b\鳥Ü"#)) == ["a-b 0..<5", "鳥 5..<8", "ü 8..<10"])
     #expect(string(CaseFolding.folded(bytes("İzmir I\u{307}z"))) == "izmir iz")
   }
@@ -34,9 +39,12 @@ import Testing
 
   @Test(arguments: testSeeds(1...1)) func `UTF-8 is checked as the standard library does`(seed: UInt64) {
     var random: SplitMix64 = SplitMix64(seed: seed)
-    let alphabet: [UInt8] = [65, 92, 0x80, 0x8F, 0x90, 0x9F, 0xA0, 0xBF, 0xC0, 0xC2, 0xE0, 0xED, 0xF0, 0xF4, 0xF5, 0xFF]
+    let alphabet: [UInt8] = [
+      65, 92, 0x80, 0x8F, 0x90, 0x9F, 0xA0, 0xBF, 0xC0, 0xC2, 0xE0, 0xED, 0xF0, 0xF4, 0xF5, 0xFF,
+    ]
     for i in 0..<4000 {
-      let text: [UInt8] = Array(repeating: 97, count: i % 11) + (0...i % 4).map { _ in alphabet.randomElement(using: &random)! }
+      let text: [UInt8] =
+        Array(repeating: 97, count: i % 11) + (0...i % 4).map { _ in alphabet.randomElement(using: &random)! }
       #expect(text.withUnsafeBytes(isValidUTF8) == (String(validating: text, as: UTF8.self) != nil), "\(text)")
       // These bytes can form Hangul and rare ideographs.
       #expect(words(text).count <= (text.contains(0xED) || text.contains(0xF0) ? 3 : 1))
@@ -54,9 +62,12 @@ import Testing
 
   @Test func `words are stemmed by Porter2`() {
     let pairs: String = """
-      flying:fli flies:fli ties:tie gas:gas gaps:gap skies:sky news:news by:by say:say hoping:hope hopping:hop agreed:agre feed:feed \
-      generously:generous communication:communic conditional:condit geology:geolog hopefulness:hope electrical:electr formative:format \
-      adoption:adopt replacement:replac controlling:control succeeds:succeed caresses:caress dog's:dog cafés:café éies:éie yelling:yell
+      flying:fli flies:fli ties:tie gas:gas gaps:gap skies:sky news:news by:by say:say hoping:hope hopping:hop \
+      agreed:agre feed:feed \
+      generously:generous communication:communic conditional:condit geology:geolog hopefulness:hope electrical:electr \
+      formative:format \
+      adoption:adopt replacement:replac controlling:control succeeds:succeed caresses:caress dog's:dog cafés:café \
+      éies:éie yelling:yell
       """
     for pair in pairs.split(separator: " ").map({ $0.split(separator: ":") }) {
       #expect(string(Array(pair[0].utf8).withUnsafeBytes(EnglishStemmer.stem)) == pair[1])
@@ -65,7 +76,9 @@ import Testing
 
   @Test(arguments: testSeeds(1...1)) func `patterns match as their definitions say`(seed: UInt64) {
     var random: SplitMix64 = SplitMix64(seed: seed)
-    func word(_ letters: String) -> String { String((0..<random.next() % 6).map { _ in letters.randomElement(using: &random)! }) }
+    func word(_ letters: String) -> String {
+      String((0..<random.next() % 6).map { _ in letters.randomElement(using: &random)! })
+    }
     func glob(_ pattern: Substring, _ term: Substring) -> Bool {
       guard let first: Character = pattern.first else { return term.isEmpty }
       if first == "*" { return (0...term.count).contains { glob(pattern.dropFirst(), term.dropFirst($0)) } }
@@ -83,8 +96,10 @@ import Testing
     for i in 0..<1000 {
       let (term, text, wildcard): (String, String, String) = (word("aéè鳥"), word("aéè鳥"), word("aé*?"))
       let cases: [(TermPattern, Bool)] = [
-        (.exact(bytes(text)), term == text), (.prefix(bytes(text)), term.hasPrefix(text)), (.suffix(bytes(text)), term.hasSuffix(text)),
-        (.infix(bytes(text)), glob("*\(text)*", term[...])), (.wildcard(bytes(wildcard)), glob(wildcard[...], term[...])),
+        (.exact(bytes(text)), term == text), (.prefix(bytes(text)), term.hasPrefix(text)),
+        (.suffix(bytes(text)), term.hasSuffix(text)),
+        (.infix(bytes(text)), glob("*\(text)*", term[...])),
+        (.wildcard(bytes(wildcard)), glob(wildcard[...], term[...])),
         (.fuzzy(bytes(text), distance: i % 4), distance(term, text) <= i % 4),
       ]
       for (pattern, expected) in cases {

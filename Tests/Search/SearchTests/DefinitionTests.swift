@@ -10,10 +10,12 @@ struct DefinitionTests {
 
   private func define() {
     let all: [String] = [
-      "FT.CREATE i ON JSON PREFIX 2 a: b: SCORE 0.5 SCORE_FIELD $.s LANGUAGE chinese NOFREQS STOPWORDS 1 der SCHEMA $.w AS w TEXT WEIGHT 2 NOSTEM "
-        + "INDEXEMPTY SORTABLE UNF $.t[*] AS t TAG CASESENSITIVE INDEXMISSING $.n NUMERIC SORTABLE NOINDEX",
-      "FT.CREATE j FILTER @n>1 SCHEMA n NUMERIC at GEO t TAG SEPARATOR ; f VECTOR FLAT 6 TYPE FLOAT16 DIM 3 DISTANCE_METRIC IP "
-        + "g VECTOR HNSW 10 TYPE FLOAT64 DIM 2 DISTANCE_METRIC COSINE M 5 EF_RUNTIME 33", "FT.ALIASADD now j",
+      "FT.CREATE i ON JSON PREFIX 2 a: b: SCORE 0.5 SCORE_FIELD $.s LANGUAGE chinese NOFREQS STOPWORDS 1 der SCHEMA "
+        + "$.w AS w TEXT WEIGHT 2 NOSTEM INDEXEMPTY SORTABLE UNF $.t[*] AS t TAG CASESENSITIVE INDEXMISSING $.n "
+        + "NUMERIC SORTABLE NOINDEX",
+      "FT.CREATE j FILTER @n>1 SCHEMA n NUMERIC at GEO t TAG SEPARATOR ; f VECTOR FLAT 6 TYPE FLOAT16 DIM 3 "
+        + "DISTANCE_METRIC IP g VECTOR HNSW 10 TYPE FLOAT64 DIM 2 DISTANCE_METRIC COSINE M 5 EF_RUNTIME 33",
+      "FT.ALIASADD now j",
     ]
     for line in all { #expect(node.ask(line) == "OK") }
   }
@@ -23,7 +25,9 @@ struct DefinitionTests {
     let followers: [any KeyFollower] = node.engine.derived.followers
     let (loaded, replayed): (SearchEngine, SearchEngine) = (SearchEngine(), SearchEngine())
     loaded.engine.derived.restart(stored: try IndexFile.followers(of: IndexFile.items(of: followers)))
-    for command in IndexFile.commands(of: followers) + IndexFile.commands(of: followers) { #expect(replayed.send(command).plain == "OK") }
+    for command in IndexFile.commands(of: followers) + IndexFile.commands(of: followers) {
+      #expect(replayed.send(command).plain == "OK")
+    }
     for other in [loaded, replayed] {
       #expect(["i", "now"].map { other.ask("FT.INFO \($0)") } == ["i", "j"].map { node.ask("FT.INFO \($0)") })
       #expect(IndexFile.items(of: other.engine.derived.followers) == IndexFile.items(of: followers))
@@ -35,21 +39,28 @@ struct DefinitionTests {
     define()
     let items: [ValueItem] = IndexFile.items(of: node.engine.derived.followers)
     var random: SplitMix64 = SplitMix64(seed: seed)
-    for count in items.indices { #expect(throws: CommandError.self) { try IndexFile.followers(of: Array(items[..<count])) } }
+    for count in items.indices {
+      #expect(throws: CommandError.self) { try IndexFile.followers(of: Array(items[..<count])) }
+    }
     for i in items.indices {
       var damaged: [ValueItem] = items
-      damaged[i] = [.unsigned(.max), .unsigned(random.next() % 40), .double(.nan), .piece([255])][Int(random.next() % 4)]
+      damaged[i] =
+        [.unsigned(.max), .unsigned(random.next() % 40), .double(.nan), .piece([255])][Int(random.next() % 4)]
       guard let followers: [any KeyFollower] = try? IndexFile.followers(of: damaged) else { continue }
       #expect(IndexFile.commands(of: followers).count <= 3)
     }
   }
 
   @Test func `the log has commands that can be repeated`() {
-    for line in ["FT.CREATE i SCHEMA t TAG", "FT.ALTER i SCHEMA ADD n NUMERIC", "FT.ALIASADD a i", "HSET k t x", "FT.DROPINDEX a DD"] {
+    for line in [
+      "FT.CREATE i SCHEMA t TAG", "FT.ALTER i SCHEMA ADD n NUMERIC", "FT.ALIASADD a i", "HSET k t x",
+      "FT.DROPINDEX a DD",
+    ] {
       node.ask(line)
     }
     let expected: [String] = [
-      "SELECT 0", "FT._CREATEIFNX i SCHEMA t TAG", "FT._ALTERIFNX i SCHEMA ADD n NUMERIC", "FT._ALIASADDIFNX a i", "HSET k t x", "MULTI",
+      "SELECT 0", "FT._CREATEIFNX i SCHEMA t TAG", "FT._ALTERIFNX i SCHEMA ADD n NUMERIC", "FT._ALIASADDIFNX a i",
+      "HSET k t x", "MULTI",
       "DEL k",
       "FT._DROPINDEXIFX i _FORCEKEEPDOCS", "EXEC",
     ]
@@ -85,7 +96,9 @@ struct DefinitionTests {
   @Test func `a script that fails leaves no trace in an index`() {
     node.ask("FT.CREATE i SCHEMA t TAG")
     node.ask("HSET a t x")
-    node.undoing { node.ask(#"EVAL 'redis.call("HSET", "a", "t", "y") redis.call("FT.CREATE", "j", "SCHEMA", "t", "TAG")' 0"#) }
+    node.undoing {
+      node.ask(#"EVAL 'redis.call("HSET", "a", "t", "y") redis.call("FT.CREATE", "j", "SCHEMA", "t", "TAG")' 0"#)
+    }
     #expect(node.find("@t:{x}") == "a" && node.find("@t:{y}") == "" && node.ask("FT._LIST") == "[i]")
   }
 

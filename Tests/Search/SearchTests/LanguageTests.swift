@@ -8,13 +8,16 @@ struct LanguageTests {
   @Test(
     Stemmers.needed,
     arguments: [
-      ("german", "alte Fahrräder für Kinder", "Kind fahrrad"), ("french", "des journaux", "journal"), ("spanish", "canciones", "canción"),
-      ("russian", "Книгами", "книга"), ("turkish", "İzmir kitapları", "izmir kitap"), ("turkish", "Irmak Kızları", "ırmak KIZ"),
+      ("german", "alte Fahrräder für Kinder", "Kind fahrrad"), ("french", "des journaux", "journal"),
+      ("spanish", "canciones", "canción"),
+      ("russian", "Книгами", "книга"), ("turkish", "İzmir kitapları", "izmir kitap"),
+      ("turkish", "Irmak Kızları", "ırmak KIZ"),
     ])
   func `an index finds the forms of its language's words`(language: String, stored: String, asked: String) {
     #expect(node.ask("FT.CREATE i LANGUAGE \(language) SCHEMA t TEXT") == "OK")
     node.ask("HSET a t '\(stored)'")
-    #expect(node.find(asked) == "a" && node.find(asked, "LANGUAGE \(language)") == "a" && node.find(asked, "VERBATIM") == "")
+    #expect(
+      node.find(asked) == "a" && node.find(asked, "LANGUAGE \(language)") == "a" && node.find(asked, "VERBATIM") == "")
     node.ask("DEL a")
     #expect(node.info("num_terms") == "0")
   }
@@ -43,8 +46,10 @@ struct LanguageTests {
     node.ask("HSET ja t 東京タワーへ行きました。")
     node.ask("HSET ko t '서울에서 만나요'")
     let cases = [
-      ("天气", "zh"), ("天天", "zh"), ("气天", ""), ("天", "apart zh"), ("iphone", "zh"), ("iPhone手机", "zh"), ("的iph*", "zh"), ("*天气*", "zh"),
-      (#""天气很好""#, "zh"), ("手机 天气", "zh"), ("天 -天气", "apart"), ("タワー", "ja"), ("東京|서울", "ja ko"), ("%天气%", "zh"), ("w'*天气*'", "zh"),
+      ("天气", "zh"), ("天天", "zh"), ("气天", ""), ("天", "apart zh"), ("iphone", "zh"), ("iPhone手机", "zh"), ("的iph*", "zh"),
+      ("*天气*", "zh"),
+      (#""天气很好""#, "zh"), ("手机 天气", "zh"), ("天 -天气", "apart"), ("タワー", "ja"), ("東京|서울", "ja ko"), ("%天气%", "zh"),
+      ("w'*天气*'", "zh"),
     ]
     for (query, keys) in cases { #expect(node.find(query) == keys, "\(query)") }
     #expect(node.find("w'天?好'").hasPrefix("A wildcard with Chinese"))
@@ -57,7 +62,8 @@ struct LanguageTests {
       node.ask("HSET \(key) t '\(text)'")
     }
     let cases = [
-      ("维生素A", "a"), ("维生素", "a c"), ("apple", "q"), ("“公司”", "q"), ("很好\u{3000}他说", "s"), ("很好，他说", "s"), ("很好 ？", "s"),
+      ("维生素A", "a"), ("维生素", "a c"), ("apple", "q"), ("“公司”", "q"), ("很好\u{3000}他说", "s"), ("很好，他说", "s"),
+      ("很好 ？", "s"),
       ("很好，the", "s"), ("好人", ""), ("지가", ""), (#""很好 人们""#, "s"), (#""아버지 가방""#, "ko"), (#""가방 아버지""#, ""),
     ]
     for (query, keys) in cases { #expect(node.find(query) == keys, "\(query)") }

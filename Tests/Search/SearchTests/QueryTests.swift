@@ -14,7 +14,8 @@ struct QueryTests {
     node.ask("HSET d title lark body 'sky'")
     #expect(node.ask("FT.SEARCH i owl WITHSCORES NOCONTENT") == "[2, a, 1, b, 0.5]")
     #expect(node.ask("FT.SEARCH i 'owl rat' WITHSCORES NOCONTENT") == "[2, a, 2, b, 0.5]")
-    #expect(node.ask("FT.SEARCH i 'owl | (bush)=>{$weight:3}' WITHSCORES NOCONTENT DIALECT 2") == "[3, c, 3, a, 1, b, 0.5]")
+    #expect(
+      node.ask("FT.SEARCH i 'owl | (bush)=>{$weight:3}' WITHSCORES NOCONTENT DIALECT 2") == "[3, c, 3, a, 1, b, 0.5]")
     // ln 2 × 2 × 2.2 / (2 + 1.2 × (0.5 + 0.5 × 5 / 4))
     #expect(node.ask("FT.SEARCH i @title:owl WITHSCORES NOCONTENT SCORER BM25STD").hasPrefix("[1, a, 0.91040"))
     #expect(node.ask("FT.SEARCH i owl WITHSCORES NOCONTENT SCORER BM25STD.NORM").hasPrefix("[2, a, 1, b, 0.7"))
@@ -41,21 +42,25 @@ struct QueryTests {
   @Test func `pages of any size have the order of a full sort`() {
     node.ask("FT.CREATE i SCHEMA n NUMERIC t TAG SORTABLE")
     for i in 0..<150 {
-      node.ask("HSET k\(i) " + (i % 10 == 0 ? "other 1" : "n \(i * 37 % 50) t \(i % 2 == 0 ? "T" : "t")\(100 + i * 37 % 50)"))
+      node.ask(
+        "HSET k\(i) " + (i % 10 == 0 ? "other 1" : "n \(i * 37 % 50) t \(i % 2 == 0 ? "T" : "t")\(100 + i * 37 % 50)"))
     }
     let ascending: [Int] = (0..<150).filter { $0 % 10 != 0 }.sorted { ($0 * 37 % 50, $0) < ($1 * 37 % 50, $1) }
     let missing: [Int] = Array(stride(from: 0, to: 150, by: 10))
     for (direction, all) in [("ASC", ascending + missing), ("DESC", Array((missing + ascending).reversed()))] {
       for (field, offset, count) in [("n", 0, 7), ("n", 20, 30), ("t", 3, 10), ("t", 100, 99)] {
         let page: String = all.dropFirst(offset).prefix(count).map { ", k\($0)" }.joined()
-        #expect(node.ask("FT.SEARCH i * NOCONTENT SORTBY \(field) \(direction) LIMIT \(offset) \(count)") == "[150\(page)]")
+        #expect(
+          node.ask("FT.SEARCH i * NOCONTENT SORTBY \(field) \(direction) LIMIT \(offset) \(count)") == "[150\(page)]")
       }
     }
   }
 
   @Test func `places are found across the date line`() {
     node.ask("FT.CREATE i SCHEMA at GEO")
-    for (key, place) in [("east", "179.999,10"), ("west", "-179.999,10"), ("far", "170,10")] { node.ask("HSET \(key) at \(place)") }
+    for (key, place) in [("east", "179.999,10"), ("west", "-179.999,10"), ("far", "170,10")] {
+      node.ask("HSET \(key) at \(place)")
+    }
     #expect(node.find("@at:[179.999 10 1 km]") == "east west")
     #expect(node.find("@at:[179.999 10 1 m]") == "east")
   }
@@ -64,7 +69,9 @@ struct QueryTests {
   func `the nearest documents pass the filter, and have not expired`(algorithm: String) {
     node.ask("FT.CREATE i SCHEMA t TAG v VECTOR \(algorithm) 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2")
     for i in 0..<40 { node.ask("HSET k\(i) t \(i % 2 == 0 ? "even" : "odd") v", blob(Float(i), 0)) }
-    func nearest(_ query: String) -> String { node.ask("FT.SEARCH i '\(query)' SORTBY d RETURN 1 d DIALECT 2 PARAMS 2 q", blob(10, 0)) }
+    func nearest(_ query: String) -> String {
+      node.ask("FT.SEARCH i '\(query)' SORTBY d RETURN 1 d DIALECT 2 PARAMS 2 q", blob(10, 0))
+    }
     #expect(nearest("@t:{odd}=>[KNN 2 @v $q AS d]") == "[2, k9, [d, 1], k11, [d, 1]]")
     node.ask("PEXPIRE k10 1")
     node.ask("DEL k11")
@@ -74,7 +81,9 @@ struct QueryTests {
     #expect(nearest("@v:[VECTOR_RANGE 4 $q]=>{$YIELD_DISTANCE_AS: d} @t:{even}") == "[2, k8, [d, 4], k12, [d, 4]]")
     node.ask("HSET bad v", blob(.nan, 0))
     #expect(node.info("Index Errors").contains("Could not add vector with NaN"))
-    #expect(node.ask("FT.SEARCH i '*=>[KNN 1 @v $q]' DIALECT 2 PARAMS 2 q", blob(.infinity, 0)).contains("has NaN or an infinity"))
+    #expect(
+      node.ask("FT.SEARCH i '*=>[KNN 1 @v $q]' DIALECT 2 PARAMS 2 q", blob(.infinity, 0)).contains(
+        "has NaN or an infinity"))
   }
 
   @Test func `describing and listing indexes need the categories of Redis 8`() {
@@ -91,9 +100,13 @@ struct QueryTests {
   func `a long chain of filters is no deep nesting`(dialect: Int) {
     node.ask("FT.CREATE i SCHEMA n NUMERIC")
     for n in [1, 250, 900] { node.ask("HSET k\(n) n \(n)") }
-    func chain(_ join: (Int) -> String) -> String { (1...300).reduce("(@n:[0 0])") { "(\($0)\(join($1))(@n:[\($1) \($1)]))" } }
+    func chain(_ join: (Int) -> String) -> String {
+      (1...300).reduce("(@n:[0 0])") { "(\($0)\(join($1))(@n:[\($1) \($1)]))" }
+    }
     #expect(node.find(chain { _ in "|" }, "DIALECT \(dialect)") == "k1 k250")
-    #expect(node.find(chain { $0 % 2 == 0 ? "|" : " " }, "DIALECT \(dialect)") == "The query has more than 40 levels of nesting")
+    #expect(
+      node.find(chain { $0 % 2 == 0 ? "|" : " " }, "DIALECT \(dialect)")
+        == "The query has more than 40 levels of nesting")
   }
 
   @Test func `parameters are values`() {
@@ -116,7 +129,9 @@ struct QueryTests {
     node.ask("FT.CREATE i ON JSON SCHEMA $.n AS n NUMERIC")
     for i in 1...3 { node.ask(#"JSON.SET k\#(i) $ {"n":\#(i)}"#) }
     let first: [RESPValue] =
-      node.send("FT.AGGREGATE i * LOAD 1 @n APPLY @n*2 AS m WITHCURSOR COUNT 2".split(separator: " ").map { Array($0.utf8) }).elements ?? []
+      node.send(
+        "FT.AGGREGATE i * LOAD 1 @n APPLY @n*2 AS m WITHCURSOR COUNT 2".split(separator: " ").map { Array($0.utf8) }
+      ).elements ?? []
     let cursor: String = first.last?.plain ?? ""
     #expect(first.first?.plain.hasSuffix("[n, 1, m, 2], [n, 2, m, 4]]") == true)
     #expect(node.ask("FT.CURSOR READ i \(cursor)").hasSuffix("[n, 3, m, 6]], 0]"))

@@ -7,13 +7,17 @@ import Testing
 @Suite struct RestorePointTests {
   /// `#` is one of few numbers, `%` one of many, and `@` a text. Each runs often enough to make a large value.
   private static let writes = [
-    "SET s% @", "SET s% @ EX 900", "DEL s%", "APPEND long# @", "RPUSH list# @", "LPOP list#", "HSET hash# % @", "HDEL hash# %",
-    "HEXPIRE hash# 900 FIELDS 1 %", "SADD set# @", "ZADD zset# % @", "ZPOPMIN zset#", "XADD stream# * f @", "HSET doc:% t @ n %",
+    "SET s% @", "SET s% @ EX 900", "DEL s%", "APPEND long# @", "RPUSH list# @", "LPOP list#", "HSET hash# % @",
+    "HDEL hash# %",
+    "HEXPIRE hash# 900 FIELDS 1 %", "SADD set# @", "ZADD zset# % @", "ZPOPMIN zset#", "XADD stream# * f @",
+    "HSET doc:% t @ n %",
     "DEL doc:%", "JSON.MERGE json# $ {\"f%\":[\"@\"]}",
   ]
   private static let rareWrites = [
-    "UNLINK list# stream# json#", "UNLINK hash# set# zset# long#", "RENAME zset# list#", "COPY hash# hash# REPLACE", "MOVE stream# 1",
-    "FLUSHALL ASYNC", "SWAPDB 0 1", "FT.CREATE i PREFIX 1 doc: SCHEMA t TEXT n NUMERIC", "FT.ALTER i SCHEMA ADD g# TAG", "FT.DROPINDEX i",
+    "UNLINK list# stream# json#", "UNLINK hash# set# zset# long#", "RENAME zset# list#", "COPY hash# hash# REPLACE",
+    "MOVE stream# 1",
+    "FLUSHALL ASYNC", "SWAPDB 0 1", "FT.CREATE i PREFIX 1 doc: SCHEMA t TEXT n NUMERIC", "FT.ALTER i SCHEMA ADD g# TAG",
+    "FT.DROPINDEX i",
     "FUNCTION FLUSH",
   ]
 
@@ -43,10 +47,14 @@ import Testing
 
   private func expectNoLeak(_ server: SearchEngine, at place: SourceLocation = #_sourceLocation) {
     server.ask("FLUSHALL")
-    #expect(server.usedBytes == 0 && server.engine.retiredBytes == 0 && server.engine.heap.snapshotCount == 0, sourceLocation: place)
+    #expect(
+      server.usedBytes == 0 && server.engine.retiredBytes == 0 && server.engine.heap.snapshotCount == 0,
+      sourceLocation: place)
   }
 
-  @Test(arguments: testSeeds(1...3)) func `any changes are undone, other snapshots stay intact, and nothing leaks`(seed: UInt64) {
+  @Test(arguments: testSeeds(1...3)) func `any changes are undone, other snapshots stay intact, and nothing leaks`(
+    seed: UInt64
+  ) {
     let server = SearchEngine(seed: seed)
     let engine = server.engine
     var random = SplitMix64(seed: seed)
@@ -74,7 +82,9 @@ import Testing
     }
     func state() -> [String] {
       while engine.derived.build(steps: 100) {}
-      return ["\(engine.datasetDigest())", server.find("@n:[0 500]"), server.info("attributes"), server.ask("FUNCTION LIST")]
+      return [
+        "\(engine.datasetDigest())", server.find("@n:[0 500]"), server.info("attributes"), server.ask("FUNCTION LIST"),
+      ]
     }
     for round in 0..<6 {
       server.ask("FT.CREATE i PREFIX 1 doc: SCHEMA t TEXT n NUMERIC")
@@ -95,7 +105,9 @@ import Testing
   func `data that were half freed at the point are freed once`(command: String) {
     let server = SearchEngine()
     server.ask("JSON.SET j $ []")
-    for i in 0..<3000 { server.ask(command.replacing("#", with: "\(i)"), [34] + Array(repeating: 120, count: 5000) + [34]) }
+    for i in 0..<3000 {
+      server.ask(command.replacing("#", with: "\(i)"), [34] + Array(repeating: 120, count: 5000) + [34])
+    }
     server.ask("FLUSHALL ASYNC")
     server.engine.reclaim(steps: 100)
     #expect(server.engine.reclaimer.hasRemovedData)
@@ -106,7 +118,9 @@ import Testing
     expectNoLeak(server)
   }
 
-  @Test(arguments: [false, true]) func `an index is not built again, even if it had not begun at the point`(wasLoading: Bool) {
+  @Test(arguments: [false, true]) func `an index is not built again, even if it had not begun at the point`(
+    wasLoading: Bool
+  ) {
     let server = SearchEngine()
     let engine = server.engine
     for i in 0..<3000 { server.ask("HSET doc:\(i) n \(i)") }
@@ -119,7 +133,9 @@ import Testing
     }
     let point = RestorePoint(engine)
     while engine.derived.build(steps: 100) {}
-    for command in ["DEL doc:0", "HSET doc:1 n 9", "HSET doc:new n 1"] + (wasLoading ? [] : ["FLUSHALL"]) { server.ask(command) }
+    for command in ["DEL doc:0", "HSET doc:1 n 9", "HSET doc:new n 1"] + (wasLoading ? [] : ["FLUSHALL"]) {
+      server.ask(command)
+    }
     #expect(point.restore(in: engine) && !engine.derived.needsBuilding)
     engine.release(point.snapshot)
     #expect(server.find("@n:[0 2]") == "doc:0 doc:1 doc:2")

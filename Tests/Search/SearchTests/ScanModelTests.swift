@@ -37,7 +37,8 @@ struct ScanModelTests {
 
     mutating func document(numbersMax: Int) -> Document {
       Document(
-        tags: below(5) == 0 ? nil : [one(tags)] + some(tags, 2), numbers: (0..<below(numbersMax + 1)).map { _ in below(21) - 10 },
+        tags: below(5) == 0 ? nil : [one(tags)] + some(tags, 2),
+        numbers: (0..<below(numbersMax + 1)).map { _ in below(21) - 10 },
         title: some(words, 3), body: some(words, 6))
     }
 
@@ -45,7 +46,9 @@ struct ScanModelTests {
       switch below(depth == 0 ? 7 : 11) {
       case 0:
         let wanted: [String] = [one(tags)] + some(tags, 1)
-        return Condition(text: "@t:{\(wanted.joined(separator: "|"))}") { $0.tags?.contains(where: wanted.contains) == true }
+        return Condition(text: "@t:{\(wanted.joined(separator: "|"))}") {
+          $0.tags?.contains(where: wanted.contains) == true
+        }
       case 1:
         let (low, high): (Int, Int) = (below(24) - 12, below(24) - 8)
         return Condition(text: "@n:[(\(low) \(high)]") { $0.numbers.contains { $0 > low && $0 <= high } }
@@ -79,10 +82,14 @@ struct ScanModelTests {
   }
 
   static func store(_ document: Document, at key: String, asJSON: Bool, in node: SearchEngine) {
-    let (title, body): (String, String) = (document.title.joined(separator: " the "), document.body.joined(separator: ", ").uppercased())
+    let (title, body): (String, String) = (
+      document.title.joined(separator: " the "), document.body.joined(separator: ", ").uppercased()
+    )
     guard !asJSON else {
       let tags: String = document.tags.map { "\"t\":\($0)," } ?? ""
-      #expect(node.ask("JSON.SET \(key) $ '{\(tags)\"n\":\(document.numbers),\"title\":\"\(title)\",\"body\":\"\(body)\"}'") == "OK")
+      #expect(
+        node.ask("JSON.SET \(key) $ '{\(tags)\"n\":\(document.numbers),\"title\":\"\(title)\",\"body\":\"\(body)\"}'")
+          == "OK")
       return
     }
     node.ask("HSET \(key) title '\(title)' body '\(body)'")
@@ -100,10 +107,13 @@ struct ScanModelTests {
       fields.map { asJSON ? "$.\($0.prefix { $0 != " " }) AS \($0)" : $0 }.joined(separator: " ")
     }
     func change() {
-      let (key, other): (String, String) = ("d:\(chooser.below(200))", "\(chooser.one(["d", "d", "x"])):\(chooser.below(200))")
+      let (key, other): (String, String) = (
+        "d:\(chooser.below(200))", "\(chooser.one(["d", "d", "x"])):\(chooser.below(200))"
+      )
       switch chooser.below(12) {
       case 0: (model[key], _) = (nil, node.ask("DEL \(key)"))
-      case 1 where model[key] != nil && key != other: (model[other], model[key], _) = (model[key], nil, node.ask("RENAME \(key) \(other)"))
+      case 1 where model[key] != nil && key != other:
+        (model[other], model[key], _) = (model[key], nil, node.ask("RENAME \(key) \(other)"))
       case 2 where model[key] != nil:
         model[key]?.expiry = node.now + Int64(1 + chooser.below(40))
         node.ask("PEXPIREAT \(key) \(model[key]?.expiry ?? 0)")
@@ -114,14 +124,21 @@ struct ScanModelTests {
         Self.store(document, at: key, asJSON: asJSON, in: node)
       }
     }
-    func expected(_ condition: Condition) -> [String] { model.filter { $0.hasPrefix("d:") && condition.holds($1) }.keys.sorted() }
+    func expected(_ condition: Condition) -> [String] {
+      model.filter { $0.hasPrefix("d:") && condition.holds($1) }.keys.sorted()
+    }
     var held: (snapshot: Snapshot, condition: Condition, keys: [String])?
     for round in 0..<60 {
       if round % 30 == 0 {
         for _ in 0..<150 { change() }
         node.ask("FT.DROPINDEX i")
         try #require(
-          node.ask("FT.CREATE i ON \(asJSON ? "JSON" : "HASH") PREFIX 1 d: SCHEMA \(schema("t TAG INDEXMISSING", "title TEXT"))") == "OK")
+          node.ask(
+            """
+            FT.CREATE i ON \(asJSON ? "JSON" : "HASH") PREFIX 1 d: SCHEMA \
+            \(schema("t TAG INDEXMISSING", "title TEXT"))
+            """
+          ) == "OK")
         change()
         try #require(node.ask("FT.ALTER i SCHEMA ADD \(schema("n NUMERIC", "body TEXT NOSTEM"))") == "OK")
       }
@@ -129,13 +146,17 @@ struct ScanModelTests {
       let before: [String: Document] = model
       node.undoing {
         for _ in 0..<4 { change() }
-        node.ask(chooser.one(["FLUSHALL", "FT.DROPINDEX i DD", "FT.ALTER i SCHEMA ADD $.more TAG", "FT.CREATE j SCHEMA t TAG", "PING"]))
+        node.ask(
+          chooser.one([
+            "FLUSHALL", "FT.DROPINDEX i DD", "FT.ALTER i SCHEMA ADD $.more TAG", "FT.CREATE j SCHEMA t TAG", "PING",
+          ]))
       }
       node.now += 5
       model = before.filter { $1.expiry > node.now }
       for _ in 0..<6 {
         let condition: Condition = chooser.condition(depth: 2)
-        try #require(node.find(condition.text) == expected(condition).joined(separator: " "), "\(condition.text), round \(round)")
+        try #require(
+          node.find(condition.text) == expected(condition).joined(separator: " "), "\(condition.text), round \(round)")
       }
       if let (snapshot, condition, keys) = held {
         #expect(try Self.find(condition.text, in: snapshot) == keys, "\(condition.text) in a snapshot")
@@ -151,10 +172,15 @@ struct ScanModelTests {
 
   private static func find(_ text: String, in snapshot: Snapshot) throws -> [String] {
     let index: SearchIndex = try #require(snapshot.derived.followers.first as? SearchIndex)
-    let reader: IndexReader = try #require(IndexReader(index, root: snapshot.derived.roots[0], keys: snapshot.reader(of: 0)))
-    let query: Query = try Array(text.utf8).withUnsafeBytes { try Query(parsing: $0, dialect: 2, parameters: [], stopWords: .standard) }
-    return try Hits(query, in: reader, QueryOptions(), WorkLimit()).slots.compactMap { reader.entry($0).map { printable($0.keyBytes) } }
-      .sorted()
+    let reader: IndexReader = try #require(
+      IndexReader(index, root: snapshot.derived.roots[0], keys: snapshot.reader(of: 0)))
+    let query: Query = try Array(text.utf8).withUnsafeBytes {
+      try Query(parsing: $0, dialect: 2, parameters: [], stopWords: .standard)
+    }
+    return try Hits(query, in: reader, QueryOptions(), WorkLimit()).slots.compactMap {
+      reader.entry($0).map { printable($0.keyBytes) }
+    }
+    .sorted()
   }
 
   @Test(arguments: testSeeds(1...2))
@@ -163,7 +189,9 @@ struct ScanModelTests {
     var chooser: Chooser = Chooser(random: SplitMix64(seed: seed))
     var (set, model): (SlotSet, Set<UInt32>) = (unsafeBitCast(0, to: SlotSet.self), [])
     let empty: Int = node.usedBytes
-    for (width, steps, share) in [(70_000, 30, 9), (70_000, 400, 9), (2500, 5000, 10), (2500, 8000, 0), (1 << 22, 300, 7)] {
+    for (width, steps, share) in [
+      (70_000, 30, 9), (70_000, 400, 9), (2500, 5000, 10), (2500, 8000, 0), (1 << 22, 300, 7),
+    ] {
       let (snapshot, frozen, before): (Snapshot, SlotSet, [UInt32]) = (node.engine.takeSnapshot(), set, model.sorted())
       let heap: ValueHeap = ValueHeap(node.engine.heap)
       for _ in 0..<steps {

@@ -21,7 +21,8 @@ final class SearchEngine {
 
   init(seed: UInt64 = 1) {
     engine = Engine(
-      commands: EngineCommands.all + AdministrationCommands.all + JSONCommands.all + SearchCommands.make(), random: SplitMix64(seed: seed),
+      commands: EngineCommands.all + AdministrationCommands.all + JSONCommands.all + SearchCommands.make(),
+      random: SplitMix64(seed: seed),
       now: now
     ) { [clock] in clock.time.wrappingAdd(clock.step.load(ordering: .relaxed), ordering: .relaxed).newValue }
     engine.log.isActive = true
@@ -39,15 +40,18 @@ final class SearchEngine {
   @discardableResult
   func ask(_ line: String, _ extra: [UInt8]...) -> String {
     let parts: [Substring] = line.split(separator: "'", omittingEmptySubsequences: false)
-    return send(parts.enumerated().flatMap { $0 % 2 == 1 ? [$1] : $1.split(separator: " ") }.map { Array($0.utf8) } + extra).plain
+    return send(
+      parts.enumerated().flatMap { $0 % 2 == 1 ? [$1] : $1.split(separator: " ") }.map { Array($0.utf8) } + extra
+    ).plain
   }
 
   /// The keys that a query finds in the index `i`, sorted.
   func find(_ query: String, _ options: String = "") -> String {
     let reply: RESPValue = send(
-      (["FT.SEARCH", "i", query] + "NOCONTENT LIMIT 0 99999 DIALECT 2 \(options)".split(separator: " ").map(String.init)).map {
-        Array($0.utf8)
-      })
+      (["FT.SEARCH", "i", query] + "NOCONTENT LIMIT 0 99999 DIALECT 2 \(options)".split(separator: " ").map(String.init))
+        .map {
+          Array($0.utf8)
+        })
     guard let elements: [RESPValue] = reply.elements else { return reply.plain }
     #expect(elements.first == .integer(Int64(elements.count - 1)))
     return elements.dropFirst().map(\.plain).sorted().joined(separator: " ")
@@ -58,7 +62,9 @@ final class SearchEngine {
     return all.firstIndex(of: name).map { all[$0 + 1] } ?? "?"
   }
 
-  var log: [String] { Self.values(engine.log.bytes(from: 0) ?? []).map { $0.elements?.map(\.plain).joined(separator: " ") ?? "" } }
+  var log: [String] {
+    Self.values(engine.log.bytes(from: 0) ?? []).map { $0.elements?.map(\.plain).joined(separator: " ") ?? "" }
+  }
 
   /// Runs commands in a transaction that is rolled back.
   func undoing(_ body: () -> Void) {

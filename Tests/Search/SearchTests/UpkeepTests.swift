@@ -19,14 +19,19 @@ struct UpkeepTests {
 
   /// FT.INFO counts how often the index has written a document.
   @Test(arguments: [
-    ("HSET h views 1", false), ("HINCRBY h views 2", false), ("HDEL h other", false), ("EXPIRE h 100", false), ("HSET h views 1 t x", true),
-    ("HSET h rank 0.5", true), ("HSET h kind 2", true), ("HDEL h t", true), ("JSON.SET j $.views 1", false), ("JSON.DEL j $.a.b", false),
-    ("JSON.NUMINCRBY j .a.b 1", false), (#"JSON.STRAPPEND j $.a.t "x""#, true), ("JSON.SET j $.a {}", true), ("JSON.DEL j $..b", true),
+    ("HSET h views 1", false), ("HINCRBY h views 2", false), ("HDEL h other", false), ("EXPIRE h 100", false),
+    ("HSET h views 1 t x", true),
+    ("HSET h rank 0.5", true), ("HSET h kind 2", true), ("HDEL h t", true), ("JSON.SET j $.views 1", false),
+    ("JSON.DEL j $.a.b", false),
+    ("JSON.NUMINCRBY j .a.b 1", false), (#"JSON.STRAPPEND j $.a.t "x""#, true), ("JSON.SET j $.a {}", true),
+    ("JSON.DEL j $..b", true),
     (#"JSON.MERGE j $ {"a":null}"#, true),
   ])
   func `an index reads a document again only if a part that it uses may have changed`(command: String, isRead: Bool) {
     let key = String(command.split(separator: " ")[1])
-    node.ask(key == "h" ? "FT.CREATE i FILTER @kind>0 SCORE_FIELD rank SCHEMA t TEXT" : "FT.CREATE i ON JSON SCHEMA $.a.t AS t TEXT")
+    node.ask(
+      key == "h"
+        ? "FT.CREATE i FILTER @kind>0 SCORE_FIELD rank SCHEMA t TEXT" : "FT.CREATE i ON JSON SCHEMA $.a.t AS t TEXT")
     node.ask("HSET h t owl kind 1 other 1")
     node.ask(#"JSON.SET j $ {"a":{"t":"owl","b":1}}"#)
     node.ask(command)
@@ -43,7 +48,9 @@ struct UpkeepTests {
   }
 
   /// Spaces count as text, and are quick to index.
-  private static func text(megabytes: Double) -> [UInt8] { Array("owl".utf8) + Array(repeating: 32, count: Int(megabytes * 1_048_576)) }
+  private static func text(megabytes: Double) -> [UInt8] {
+    Array("owl".utf8) + Array(repeating: 32, count: Int(megabytes * 1_048_576))
+  }
 
   @Test func `a write that exceeds a limit is refused, and changes nothing`() {
     node.ask("FT.CREATE i SCHEMA a TEXT b TEXT")
@@ -52,13 +59,17 @@ struct UpkeepTests {
     #expect(node.ask("HSET h a", Self.text(megabytes: 7.99)) == "1")
     let logged = node.engine.log.endOffset
     #expect(node.ask("HSET h b", Self.text(megabytes: 0.02)) == refusal + "i'")
-    #expect(node.ask("JSON.SET d $", Array(#"{"a":""#.utf8) + Self.text(megabytes: 8) + Array(#""}"#.utf8)) == refusal + "j'")
-    #expect(node.ask("HLEN h") == "1" && node.ask("EXISTS d") == "0" && node.find("owl") == "h" && node.engine.log.endOffset == logged)
+    #expect(
+      node.ask("JSON.SET d $", Array(#"{"a":""#.utf8) + Self.text(megabytes: 8) + Array(#""}"#.utf8)) == refusal + "j'")
+    #expect(
+      node.ask("HLEN h") == "1" && node.ask("EXISTS d") == "0" && node.find("owl") == "h"
+        && node.engine.log.endOffset == logged)
     node.ask("MULTI")
     node.ask("SET before 1")
     node.ask("HSET h b", Self.text(megabytes: 0.02))
     node.ask("HSET h c 1")
-    #expect(node.ask("EXEC") == "[OK, \(refusal)i', 1]" && node.ask("GET before") == "1" && node.ask("HKEYS h").count == 6)
+    #expect(
+      node.ask("EXEC") == "[OK, \(refusal)i', 1]" && node.ask("GET before") == "1" && node.ask("HKEYS h").count == 6)
   }
 
   @Test func `queries fail while a stored document is beyond a limit`() {
@@ -71,7 +82,8 @@ struct UpkeepTests {
     #expect(node.ask("HSET big a owl") == "0" && node.find("owl") == "big small")
   }
 
-  @Test(arguments: testSeeds(1...2)) func `the first pages from an ordered index are those of a full sort`(seed: UInt64) {
+  @Test(arguments: testSeeds(1...2)) func `the first pages from an ordered index are those of a full sort`(seed: UInt64)
+  {
     node.ask("FT.CREATE i SCHEMA s TAG SORTABLE w TEXT SORTABLE UNF n NUMERIC SORTABLE m NUMERIC k TAG")
     var random = SplitMix64(seed: seed)
     func draw(_ count: Int) -> Int { Int.random(in: 0..<count, using: &random) }
@@ -91,21 +103,27 @@ struct UpkeepTests {
       if round >= 2 { for key in 0..<100 { node.ask("PEXPIRE k\(key) \(1 + draw(25))") } }
       node.now += 10
       for query in [
-        "*", "@k:{1}", "@n:[3 9]", "@m:[20 150] -@k:{2}", "@k:{0|1} -@s:{a}", "(@k:{1})|(@s:{ab})", "-@k:{1}", "a @k:{2}",
+        "*", "@k:{1}", "@n:[3 9]", "@m:[20 150] -@k:{2}", "@k:{0|1} -@s:{a}", "(@k:{1})|(@s:{ab})", "-@k:{1}",
+        "a @k:{2}",
         "@k:{1} @m:[9 180]",
       ] {
         for order in ["s", "s DESC", "w", "w DESC", "n", "n DESC", "m", "m DESC"] {
           func keys(_ count: Int, _ option: String = "") -> [String] {
             let words =
-              ["FT.SEARCH", "i", query] + "NOCONTENT LIMIT 0 \(count) SORTBY \(order) \(option)".split(separator: " ").map(String.init)
+              ["FT.SEARCH", "i", query]
+              + "NOCONTENT LIMIT 0 \(count) SORTBY \(order) \(option)".split(separator: " ").map(String.init)
             return node.send(words.map { Array($0.utf8) }).elements?.map(\.plain) ?? ["error"]
           }
           let count = draw(12)
           let page = Array(keys(9999).prefix(1 + count))
           #expect(keys(count) == page, "\(query) by \(order)")
-          #expect(keys(count, "WITHOUTCOUNT") == (count == 0 ? page : ["\(page.count - 1)"] + page.dropFirst()), "\(query) by \(order)")
+          #expect(
+            keys(count, "WITHOUTCOUNT") == (count == 0 ? page : ["\(page.count - 1)"] + page.dropFirst()),
+            "\(query) by \(order)")
           let sort = "@" + order + ["", "", " @k DESC", " @m"][draw(4)]
-          let load = ["LOAD 1 @__key", "LOAD 2 @__key @\(order.prefix(1))", "LOAD *", "LOAD 4 @__key @k AS \(order.prefix(1))"][draw(4)]
+          let load = [
+            "LOAD 1 @__key", "LOAD 2 @__key @\(order.prefix(1))", "LOAD *", "LOAD 4 @__key @k AS \(order.prefix(1))",
+          ][draw(4)]
           expectPageOfFullSort(query, load, sort, count)
         }
       }
@@ -116,7 +134,9 @@ struct UpkeepTests {
   private func expectPageOfFullSort(_ query: String, _ load: String, _ sort: String, _ count: Int) {
     let rest = "SORTBY \(sort.split(separator: " ").count) \(sort) LIMIT 1 \(count)"
     let page = node.ask("FT.AGGREGATE i '\(query)' \(load) \(rest)")
-    #expect(page.hasPrefix("[") && page == node.ask("FT.AGGREGATE i '\(query)' \(load) FILTER 1 \(rest)"), "\(query) \(load) \(rest)")
+    #expect(
+      page.hasPrefix("[") && page == node.ask("FT.AGGREGATE i '\(query)' \(load) FILTER 1 \(rest)"),
+      "\(query) \(load) \(rest)")
   }
 
   @Test(arguments: [#"{"s":null,"n":null}"#, #"{"s":true,"n":[7]}"#, #"{"s":["z","a"],"n":[]}"#, "{}"])
@@ -145,7 +165,9 @@ struct UpkeepTests {
   }
 
   /// The clock advances with each reading, and a query reads it in proportion to its work.
-  @Test(arguments: ["* SORTBY s", "@k:{1} SORTBY s DESC", "'@n:[100 inf]' SORTBY n", "* SORTBY m DESC", "'@k:{0|1} -@s:{3}' SORTBY m"])
+  @Test(arguments: [
+    "* SORTBY s", "@k:{1} SORTBY s DESC", "'@n:[100 inf]' SORTBY n", "* SORTBY m DESC", "'@k:{0|1} -@s:{3}' SORTBY m",
+  ])
   func `a first page does not look at all matches`(query: String) {
     node.ask("FT.CREATE i SCHEMA s TAG SORTABLE n NUMERIC SORTABLE m NUMERIC k TAG")
     for i in 0..<8000 { node.ask("HSET k\(i) s \(i % 7) n \(i % 300) m \(i) k \(i % 2)") }
@@ -163,9 +185,12 @@ struct UpkeepTests {
     node.now += 10
     let live = all.filter { $0 % 997 != 0 || $0 >= 10_000 }.map { (a: $0 % 2, b: $0 % 3 == 0 ? 0 : $0 % 50) }
     let counts = [
-      "@a:{1} @b:{0|7}": live.count { $0.a == 1 && [0, 7].contains($0.b) }, "@a:{0} -@b:{0}": live.count { $0.a == 0 && $0.b != 0 },
+      "@a:{1} @b:{0|7}": live.count { $0.a == 1 && [0, 7].contains($0.b) },
+      "@a:{0} -@b:{0}": live.count { $0.a == 0 && $0.b != 0 },
       "(@a:{1})|(@b:{4})": live.count { $0.a == 1 || $0.b == 4 }, "-@b:{0}": live.count { $0.b != 0 }, "*": live.count,
     ]
-    for (query, count) in counts { #expect(node.ask("FT.SEARCH i '\(query)' LIMIT 0 0 DIALECT 2") == "[\(count)]", "\(query)") }
+    for (query, count) in counts {
+      #expect(node.ask("FT.SEARCH i '\(query)' LIMIT 0 0 DIALECT 2") == "[\(count)]", "\(query)")
+    }
   }
 }

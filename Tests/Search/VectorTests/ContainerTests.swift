@@ -23,7 +23,9 @@ import Testing
       snapshots.append((heap.takeSnapshot(), array, model))
     }
     var (done, sum, steps): (Int, UInt64, Int) = (0, 0, 1)
-    while !array.discard(from: &done, steps: &steps, ValueHeap(heap), { page, _ in sum = page.reduce(sum, &+) }) { steps = 1 }
+    while !array.discard(from: &done, steps: &steps, ValueHeap(heap), { page, _ in sum = page.reduce(sum, &+) }) {
+      steps = 1
+    }
     #expect(sum == model.values.reduce(0, &+) && heap.liveBytes == 0)
     for snapshot in snapshots {
       #expect(model.keys.allSatisfy { snapshot.array.address($0)?.pointee ?? 0 == snapshot.model[$0] ?? 0 })

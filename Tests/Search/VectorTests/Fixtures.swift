@@ -14,7 +14,9 @@ final class Fixture {
 
   static let smallGraph: VectorLayout.Graph = VectorLayout.Graph(links: 6, constructionCandidates: 32)
 
-  init(_ metric: VectorLayout.Metric = .l2, dimension: Int = 6, graph: VectorLayout.Graph? = smallGraph, seed: UInt64 = 1) {
+  init(
+    _ metric: VectorLayout.Metric = .l2, dimension: Int = 6, graph: VectorLayout.Graph? = smallGraph, seed: UInt64 = 1
+  ) {
     layout = VectorLayout(element: .float32, dimension: dimension, metric: metric, graph: graph)
     random = SplitMix64(seed: seed)
   }
@@ -25,7 +27,8 @@ final class Fixture {
 
   /// Each element is one of `levels` values from -1 to 1. Few levels give ties and duplicates.
   func vector(levels: Int = 4097) throws -> Vector {
-    try layout.vector(numbers: (0..<layout.dimension).map { _ in Double(number(below: levels)) * 2 / Double(levels - 1) - 1 })
+    try layout.vector(
+      numbers: (0..<layout.dimension).map { _ in Double(number(below: levels)) * 2 / Double(levels - 1) - 1 })
   }
 
   /// - Parameter steps: of the graph, at most
@@ -41,7 +44,8 @@ final class Fixture {
   func walk(_ request: VectorSearch) -> [Neighbor]? {
     var search: IndexSearch = IndexSearch(index, request, layout)
     guard index.graph.levelCount > 0 else { return self.search(request) }
-    return search.wanted == 0 ? [] : search.walk(budget: .max) { _ in true }?.map { Neighbor(slot: $0.id, distance: $0.distance) }
+    return search.wanted == 0
+      ? [] : search.walk(budget: .max) { _ in true }?.map { Neighbor(slot: $0.id, distance: $0.distance) }
   }
 
   /// The result by the model.
@@ -81,7 +85,9 @@ final class Fixture {
       let members: Set<UInt32> = Set(nodes)
       var (node, ring, isSound): (UInt32, Set<UInt32>, Bool) = (graph.entry, [], true)
       while members.contains(node), ring.insert(node).inserted {
-        let (links, next): ([UInt32], UInt32) = (graph.links(node, level, degree: degree), graph.list(node, level, degree: degree).next)
+        let (links, next): ([UInt32], UInt32) = (
+          graph.links(node, level, degree: degree), graph.list(node, level, degree: degree).next
+        )
         isSound = isSound && members.intersection(links).count == links.count && !links.contains(node)
         isSound = isSound && graph.list(next, level, degree: degree).previous == node
         node = next

@@ -5,12 +5,16 @@ import Testing
 @testable import TernVectors
 
 @Suite struct KernelTests {
-  private func layout(_ element: VectorLayout.Element, _ dimension: Int, _ metric: VectorLayout.Metric = .l2) -> VectorLayout {
+  private func layout(_ element: VectorLayout.Element, _ dimension: Int, _ metric: VectorLayout.Metric = .l2)
+    -> VectorLayout
+  {
     VectorLayout(element: element, dimension: dimension, metric: metric, graph: nil)
   }
 
   /// By each instruction set that this processor has.
-  private func distances(_ a: [Double], _ b: [Double], _ element: VectorLayout.Element, _ metric: VectorLayout.Metric) throws -> [Double] {
+  private func distances(_ a: [Double], _ b: [Double], _ element: VectorLayout.Element, _ metric: VectorLayout.Metric)
+    throws -> [Double]
+  {
     let layout: VectorLayout = layout(element, a.count, metric)
     let (first, second): (Vector, Vector) = (try layout.vector(numbers: a), try layout.vector(numbers: b))
     return (0...tern_vector_instructions()).map { instructions in
@@ -26,13 +30,18 @@ import Testing
     for dimension in [1, 2, 15, 16, 17, 31, 32, 33, 47, 48, 49, 100, 385] {
       // Every type has these numbers exactly.
       let (least, unit): (Int, Double) = (element == .uint8 ? 1 : -128, element.byteCount == 1 ? 1 : 0x1p-6)
-      let numbers: [Double] = (0..<2 * dimension).map { _ in Double(Int.random(in: least..<least + 255, using: &random)) * unit }
+      let numbers: [Double] = (0..<2 * dimension).map { _ in
+        Double(Int.random(in: least..<least + 255, using: &random)) * unit
+      }
       let (a, b): ([Double], [Double]) = (Array(numbers[..<dimension]), Array(numbers[dimension...]))
       func dot(_ a: [Double], _ b: [Double]) -> Double { zip(a, b).reduce(0) { $0 + $1.0 * $1.1 } }
       let (ab, aa, bb): (Double, Double, Double) = (dot(a, b), dot(a, a), dot(b, b))
-      let expected: Double = metric == .l2 ? aa + bb - 2 * ab : metric == .cosine ? 1 - ab / (aa * bb).squareRoot() : 1 - ab
+      let expected: Double =
+        metric == .l2 ? aa + bb - 2 * ab : metric == .cosine ? 1 - ab / (aa * bb).squareRoot() : 1 - ab
       for distance in try distances(a, b, element, metric) {
-        #expect(abs(distance - expected) <= (element == .float64 ? 1e-14 : 1e-6) * max(1, abs(expected)), "dimension \(dimension)")
+        #expect(
+          abs(distance - expected) <= (element == .float64 ? 1e-14 : 1e-6) * max(1, abs(expected)),
+          "dimension \(dimension)")
       }
     }
   }
@@ -48,7 +57,9 @@ import Testing
     (VectorLayout.Element.float32, 0x1p127, 0x1p-149), (.float64, 0x1p1023, 0x1p-1074), (.bfloat16, 0x1p127, 0x1p-133),
     (.float16, 65504, 0x1p-24), (.int8, 127, 1),
   ])
-  func `zero, huge and tiny vectors have finite distances`(element: VectorLayout.Element, huge: Double, tiny: Double) throws {
+  func `zero, huge and tiny vectors have finite distances`(element: VectorLayout.Element, huge: Double, tiny: Double)
+    throws
+  {
     #expect(try distances([0, 0], [huge, tiny], element, .cosine).allSatisfy { $0 == 1 })
     #expect(try distances([huge, huge], [tiny, tiny], element, .cosine).allSatisfy { $0 >= 0 && $0 < 1e-6 })
     #expect(try distances([huge, huge], [huge, -huge], element, .innerProduct).allSatisfy { $0 == 1 })
@@ -57,13 +68,17 @@ import Testing
   }
 
   @Test func `blobs of 16 bits are kept exactly, and numbers are rounded to even`() throws {
-    for (element, exponent) in [(VectorLayout.Element.float16, 0x7C00), (.bfloat16, 0x7F80)] as [(VectorLayout.Element, UInt16)] {
+    for (element, exponent) in [(VectorLayout.Element.float16, 0x7C00), (.bfloat16, 0x7F80)]
+      as [(VectorLayout.Element, UInt16)]
+    {
       let finite: [UInt16] = stride(from: 0, to: UInt16.max, by: 7).filter { $0 & exponent != exponent }
       try finite.withUnsafeBytes { blob throws in
         #expect(try layout(element, finite.count).vector(blob: blob).bytes.starts(with: blob))
       }
       for bits in [exponent, exponent + 1, exponent | 0x8000] {
-        #expect(throws: VectorError.notFinite) { try [bits].withUnsafeBytes { try layout(element, 1).vector(blob: $0) } }
+        #expect(throws: VectorError.notFinite) {
+          try [bits].withUnsafeBytes { try layout(element, 1).vector(blob: $0) }
+        }
       }
     }
     let rounded: Vector = try layout(.float16, 4).vector(numbers: [1 + 0x1p-11, -1 - 0x3p-11, 0x3p-25, 65519])
@@ -74,7 +89,11 @@ import Testing
   func `wrong lengths and numbers out of range are refused`(element: VectorLayout.Element, outside: Double) {
     let layout: VectorLayout = layout(element, 2, .cosine)
     #expect(throws: VectorError.wrongLength) { try layout.vector(numbers: [1]) }
-    #expect(throws: VectorError.wrongLength) { try [UInt8](repeating: 0, count: 3).withUnsafeBytes { try layout.vector(blob: $0) } }
-    for number in [outside, .nan, .infinity] { #expect(throws: VectorError.notFinite) { try layout.vector(numbers: [1, number]) } }
+    #expect(throws: VectorError.wrongLength) {
+      try [UInt8](repeating: 0, count: 3).withUnsafeBytes { try layout.vector(blob: $0) }
+    }
+    for number in [outside, .nan, .infinity] {
+      #expect(throws: VectorError.notFinite) { try layout.vector(numbers: [1, number]) }
+    }
   }
 }

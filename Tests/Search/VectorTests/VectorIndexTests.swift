@@ -5,9 +5,13 @@ import Testing
 @testable import TernVectors
 
 @Suite struct VectorIndexTests {
-  /// With few distinct values, so that there are ties, duplicates and zero vectors. A beam as wide as the graph must be exact.
-  @Test(arguments: [nil, VectorLayout.Graph(links: 2, constructionCandidates: 4), Fixture.smallGraph], testSeeds(1...3))
-  func `searches agree with a model, snapshots stay as they were, and nothing leaks`(graph: VectorLayout.Graph?, seed: UInt64) throws {
+  /// With few distinct values, so that there are ties, duplicates and zero vectors. A beam as wide as the graph must be
+  /// exact.
+  @Test(
+    arguments: [nil, VectorLayout.Graph(links: 2, constructionCandidates: 4), Fixture.smallGraph], testSeeds(1...3))
+  func `searches agree with a model, snapshots stay as they were, and nothing leaks`(
+    graph: VectorLayout.Graph?, seed: UInt64
+  ) throws {
     let fixture: Fixture = Fixture(VectorLayout.Metric.allCases[Int(seed % 3)], dimension: 3, graph: graph, seed: seed)
     let heap: Heap = fixture.heap
     var snapshots: [(number: UInt64, index: VectorIndex, model: [UInt32: [Vector]])] = []
@@ -15,13 +19,17 @@ import Testing
       #expect(fixture.index.count == fixture.model.count)
       fixture.checkGraph()
       for number in 0..<4 {
-        var request: VectorSearch = VectorSearch(try fixture.vector(levels: 9), limit: .count([1, 7, 60, .max][fixture.number(below: 4)]))
+        var request: VectorSearch = VectorSearch(
+          try fixture.vector(levels: 9), limit: .count([1, 7, 60, .max][fixture.number(below: 4)]))
         if number % 2 == 1 { request.among = (0..<200).reversed().filter { _ in fixture.number(below: 3) == 0 } }
         if number >= 2 { request.limit = .radius(fixture.expected(request).last?.distance ?? 1) }
         request.candidates = .max
         let expected: [Neighbor] = fixture.expected(request)
         #expect(fixture.search(request) == expected)
-        #expect(expected.allSatisfy { fixture.index.distance(from: request.vector, to: $0.slot, fixture.layout) == $0.distance })
+        #expect(
+          expected.allSatisfy {
+            fixture.index.distance(from: request.vector, to: $0.slot, fixture.layout) == $0.distance
+          })
         guard graph != nil else { continue }
         #expect(fixture.walk(request) == expected)
         request.candidates = 1
@@ -35,7 +43,9 @@ import Testing
         // Round 5 removes everything.
         let slot: Int = round == 5 ? step : fixture.number(below: 150)
         let kept: [Vector] = (fixture.model[UInt32(slot)] ?? []).filter { _ in fixture.number(below: 3) == 0 }
-        let new: [Vector] = try (0..<[0, 1, 1, 3][fixture.number(below: 4)]).map { _ in try fixture.vector(levels: step % 2 * 14 + 3) }
+        let new: [Vector] = try (0..<[0, 1, 1, 3][fixture.number(below: 4)]).map { _ in
+          try fixture.vector(levels: step % 2 * 14 + 3)
+        }
         // The graph keeps up in some rounds, and falls behind in others.
         fixture.set(round == 5 ? [] : kept + new, of: slot, steps: [.max, 1, 0, 2][round % 4])
       }

@@ -58,7 +58,9 @@ final class BackupJudge {
     let bytes = restored.snapshot + restored.log
     let state = Self.numbers(in: bytes)
     let isPath = zip([0] + state, state).allSatisfy { writes.indices.contains($1) && writes[$1].parent == $0 }
-    if !isPath || bytes.last != UInt8(ascii: ";") { report("exact: a restore ends within a transaction, or mixes histories") }
+    if !isPath || bytes.last != UInt8(ascii: ";") {
+      report("exact: a restore ends within a transaction, or mixes histories")
+    }
     return isPath ? state : []
   }
 
@@ -91,13 +93,17 @@ final class BackupJudge {
     let restored = try? answer.get()
     if restored == nil, isExpected || !floor.isEmpty { return report("latest: \(answer.map { _ in })") }
     let latest = restored.map(state) ?? []
-    if !latest.starts(with: floor) { report("latest: it had write \(floor.last ?? 0), and now ends with \(latest.last ?? 0)") }
+    if !latest.starts(with: floor) {
+      report("latest: it had write \(floor.last ?? 0), and now ends with \(latest.last ?? 0)")
+    }
     if latest.contains(where: { writes[$0].isStrangers }) { report("latest: it has the writes of a stranger") }
     if !toleratesLoss { floor = latest }
     guard let owner, owner.isLeading, owner.record.status.word == "ok", !toleratesLoss else { return }
     let own = Self.numbers(in: owner.data.base + owner.data.log.prefix(Int(owner.committed)))
     let due = own.prefix { world.time - writes[$0].time > BackupMachine.lagMax + 1000 }
-    if restored == nil || !latest.starts(with: due) { report("status: ok, but write \(due.last ?? 0) is not in the backup") }
+    if restored == nil || !latest.starts(with: due) {
+      report("status: ok, but write \(due.last ?? 0) is not in the backup")
+    }
     checkPresent(store, owner, own)
     guard let restored, restored.log.contains(Restored.poison), let snapshot = restored.outcome?.plan.snapshot else {
       return poisoned = nil
@@ -110,16 +116,22 @@ final class BackupJudge {
 
   /// A resting backup gives the present state, or says that it may not.
   private func checkPresent(_ store: ModelStore, _ owner: ModelNode, _ own: [Int]) {
-    guard restedAt == world.time, let timeline = store.catalog().newest, timeline.times?.upperBound ?? .max < owner.now else { return }
-    guard let restored = try? store.restore(RestoreTarget(moment: owner.now, timeline: timeline.name, now: owner.now)).get() else {
+    guard restedAt == world.time, let timeline = store.catalog().newest, timeline.times?.upperBound ?? .max < owner.now
+    else { return }
+    guard
+      let restored = try? store.restore(RestoreTarget(moment: owner.now, timeline: timeline.name, now: owner.now)).get()
+    else {
       return report("rest: the present moment is refused")
     }
-    if state(of: restored) != own, restored.outcome?.plan.unconfirmedAfter == nil { report("rest: writes are missing without a warning") }
+    if state(of: restored) != own, restored.outcome?.plan.unconfirmedAfter == nil {
+      report("rest: writes are missing without a warning")
+    }
   }
 
   private func checkMoment(in period: ClosedRange<Int64>, of timeline: String, _ store: ModelStore) {
     func target(_ moment: Int64) -> RestoreTarget { RestoreTarget(moment: moment, timeline: timeline, now: .max) }
-    let moment = world.number(max(period.lowerBound, world.chance(50) ? period.upperBound - 10_000 : 0)...period.upperBound)
+    let moment = world.number(
+      max(period.lowerBound, world.chance(50) ? period.upperBound - 10_000 : 0)...period.upperBound)
     let time = moment - BackupWorld.beginning
     let isRightClock = (0...world.time).contains(time)
     // After a restart, a timeline of the right clock can continue with writes that were made under a wrong one.

@@ -16,7 +16,8 @@ extension BackupTrial {
   }
 
   private var isCalm: Bool {
-    world.weather == .fine && world.time > world.stalledUntil && world.store.capacity == .max && owner.record.status.word == "ok"
+    world.weather == .fine && world.time > world.stalledUntil && world.store.capacity == .max
+      && owner.record.status.word == "ok"
   }
 
   // MARK: the store
@@ -36,7 +37,9 @@ extension BackupTrial {
 
   /// A lifecycle rule or a person removes some or all objects.
   private func deleteObjects() {
-    guard isCalm, world.time > mountedAt, world.readers.isEmpty, others.isEmpty, !judge.toleratesLoss, !world.hasSpoiledPart else { return }
+    guard isCalm, world.time > mountedAt, world.readers.isEmpty, others.isEmpty, !judge.toleratesLoss,
+      !world.hasSpoiledPart
+    else { return }
     world.spoilsPart = false
     let share: Int64 = world.chance(30) ? 100 : 10
     world.note("\(share) % of the objects are deleted")
@@ -69,7 +72,9 @@ extension BackupTrial {
       world.readers.removeAll { $0 === calls }
       if case .failure(let error) = answer { return judge.report("reading: \(error)") }
       let state = judge.state(of: sink)
-      if world.hasQuorum, !state.starts(with: expected) { judge.report("reading: it ends with write \(state.last ?? 0)") }
+      if world.hasQuorum, !state.starts(with: expected) {
+        judge.report("reading: it ends with write \(state.last ?? 0)")
+      }
     }
   }
 
@@ -85,7 +90,9 @@ extension BackupTrial {
 
   private func changeLeader() {
     let old = owner
-    guard let heir = members.filter({ $0 !== old && $0.machine != nil }).randomElement(using: &world.random) else { return }
+    guard let heir = members.filter({ $0 !== old && $0.machine != nil }).randomElement(using: &world.random) else {
+      return
+    }
     let (isKilled, needsSync) = (world.chance(50), world.chance(30))
     world.note("\(heir.name) leads; \(old.name) is \(isKilled ? "killed" : "deposed"); full sync: \(needsSync)")
     if needsSync { heir.sync(from: old) }
@@ -142,7 +149,9 @@ extension BackupTrial {
   }
 
   func restore(_ node: ModelNode, from store: ModelStore) -> BackupClaims? {
-    guard let restored = try? store.restore(RestoreTarget(now: .max)).get(), let tip = restored.outcome?.tip else { return nil }
+    guard let restored = try? store.restore(RestoreTarget(now: .max)).get(), let tip = restored.outcome?.tip else {
+      return nil
+    }
     world.note("\(node.name) is restored up to \(tip.name)")
     node.data = ModelNode.Data(base: restored.snapshot + restored.log, replid: world.newName())
     (node.files, node.former) = (node.data, nil)
@@ -171,9 +180,12 @@ extension BackupTrial {
     }
   }
 
-  /// A staging system with production's arguments. It can only see that production is alive while that reaches the store.
+  /// A staging system with production's arguments. It can only see that production is alive while that reaches the
+  /// store.
   private func addStranger() {
-    guard isCalm, world.time > mountedAt, !judge.floor.isEmpty, world.store.copy.catalog().newest?.tip?.isRelease == false else { return }
+    guard isCalm, world.time > mountedAt, !judge.floor.isEmpty,
+      world.store.copy.catalog().newest?.tip?.isRelease == false
+    else { return }
     let node = ModelNode("stranger \(world.time)", in: world)
     let claims = world.chance(80) ? restore(node, from: world.store) : nil
     node.isLeading = true

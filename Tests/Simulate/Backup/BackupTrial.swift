@@ -1,6 +1,7 @@
 package import TernBackup
 
-/// One seed: a cluster with a quorum, or a single node, writes its backup while faults happen. Then they end, and the backup must recover.
+/// One seed: a cluster with a quorum, or a single node, writes its backup while faults happen. Then they end, and the
+/// backup must recover.
 package final class BackupTrial {
   package struct Report {
     package let violations: [String]
@@ -89,13 +90,15 @@ package final class BackupTrial {
 
   private func write(to node: ModelNode) {
     let isQuiet = isIdle || hasBursts && node === owner && world.time % 110_000 > 10_000
-    guard node.committed == node.logEnd, node.machine?.hasStopped == false, node.epoch > 0 && hasPings || !isQuiet else { return }
+    guard node.committed == node.logEnd, node.machine?.hasStopped == false, node.epoch > 0 && hasPings || !isQuiet
+    else { return }
     append(!isQuiet && world.chance(80) ? newTransaction(of: node) : Array(".;".utf8), to: node)
   }
 
   func newTransaction(of node: ModelNode) -> [UInt8] {
     let parent = BackupJudge.numbers(in: node.data.base + node.data.log).last ?? 0
-    let number = judge.add(.init(parent: parent, wall: node.now, time: world.time, isStrangers: node.name.hasPrefix("stranger")))
+    let number = judge.add(
+      .init(parent: parent, wall: node.now, time: world.time, isStrangers: node.name.hasPrefix("stranger")))
     let padding = [UInt8](repeating: 120, count: world.chance(3) ? Int(world.number(400...1500)) : 0)
     defer { poisonsNext = false }
     return Array("\(number)".utf8) + padding + (poisonsNext ? [Restored.poison] : []) + [UInt8(ascii: ";")]
@@ -129,7 +132,8 @@ package final class BackupTrial {
       world.note("the operator replaces \(name)")
       judge.toleratesLoss = true
       owner.replaces = String(name)
-    } else if judge.toleratesLoss, status.word == "ok", world.time > mountedAt, others.allSatisfy({ $0.name.hasPrefix("stranger") }),
+    } else if judge.toleratesLoss, status.word == "ok", world.time > mountedAt,
+      others.allSatisfy({ $0.name.hasPrefix("stranger") }),
       world.store.copy.catalog().newest?.run.timeline != owner.replaces
     {
       judge.toleratesLoss = false

@@ -17,8 +17,8 @@ final class BackupWorld {
   /// Until then, a machine may still wait for a call that hangs.
   private(set) var stalledUntil: Int64 = 0
   var listsLate = false
-  /// The next part of a later snapshot of its timeline is stored wrongly, without an error. Not during an alarm, when that snapshot may
-  /// become the only copy of some writes.
+  /// The next part of a later snapshot of its timeline is stored wrongly, without an error. Not during an alarm, when
+  /// that snapshot may become the only copy of some writes.
   var spoilsPart = false
   private var spoiledParts: [BackupObject] = []
   var hasSpoiledPart: Bool { !spoiledParts.isEmpty }
@@ -108,7 +108,8 @@ final class BackupWorld {
         default: false
         }
       if isProbe {
-        machine.calls.answer(id, weather == .failing ? .failure(BackupError("the store fails", .store)) : request.perform(on: store))
+        machine.calls.answer(
+          id, weather == .failing ? .failure(BackupError("the store fails", .store)) : request.perform(on: store))
         continue
       }
       let delay: Int64 =

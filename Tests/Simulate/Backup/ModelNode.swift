@@ -1,6 +1,7 @@
 import TernBackup
 
-/// A node whose data are simply all that has ever been written to it: transactions such as `17xxx;`, and heartbeats `.;`.
+/// A node whose data are simply all that has ever been written to it: transactions such as `17xxx;`, and heartbeats
+/// `.;`.
 final class ModelNode: BackupNode {
   /// What a node's files have.
   struct Data {
@@ -74,7 +75,9 @@ final class ModelNode: BackupNode {
     isLeading = leading
   }
 
-  func mark() { _ = record.mark(logEnd, now: now, isReplica: !isLeading, hasQuorum: world.hasQuorum && !name.hasPrefix("stranger")) }
+  func mark() {
+    _ = record.mark(logEnd, now: now, isReplica: !isLeading, hasQuorum: world.hasQuorum && !name.hasPrefix("stranger"))
+  }
 
   /// Replaces the data, as a full sync does.
   func sync(from leader: ModelNode) {
@@ -103,10 +106,13 @@ final class ModelNode: BackupNode {
   func journal<Value>(_ body: (inout BackupJournal) -> Value) -> Value? { body(&record) }
 
   func log(_ range: Range<Int64>) -> [UInt8]? {
-    range.lowerBound >= logStart && range.upperBound <= logEnd ? Array(data.log[Int(range.lowerBound)..<Int(range.upperBound)]) : nil
+    range.lowerBound >= logStart && range.upperBound <= logEnd
+      ? Array(data.log[Int(range.lowerBound)..<Int(range.upperBound)]) : nil
   }
 
-  func changesNothing(_ log: [UInt8]) -> Bool { log.first == UInt8(ascii: ".") && log.allSatisfy { ".;".utf8.contains($0) } }
+  func changesNothing(_ log: [UInt8]) -> Bool {
+    log.first == UInt8(ascii: ".") && log.allSatisfy { ".;".utf8.contains($0) }
+  }
 
   func relation(to tip: BackupObject, _ origin: BackupOrigin) -> BackupRelation {
     let isCurrent = epoch > 0 ? origin.cluster != "-" : origin.replid == data.replid

@@ -66,7 +66,9 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
   }
 
   /// Answers every request at once, until `body` has its result.
-  package func run<Value>(_ body: (BackupPlace, @escaping BackupCalls.Completion<Value>) -> Void) -> Result<Value, BackupError> {
+  package func run<Value>(_ body: (BackupPlace, @escaping BackupCalls.Completion<Value>) -> Void) -> Result<
+    Value, BackupError
+  > {
     let calls = BackupCalls(steady: 0)
     defer { calls.close() }
     var result: Result<Value, BackupError>?
@@ -79,7 +81,9 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
     }
   }
 
-  package func catalog() -> BackupCatalog { (try? run { $0.survey(listsPeriods: true, then: $1) }.get()) ?? BackupCatalog([:]) }
+  package func catalog() -> BackupCatalog {
+    (try? run { $0.survey(listsPeriods: true, then: $1) }.get()) ?? BackupCatalog([:])
+  }
 
   package func restore(_ target: RestoreTarget) -> Result<Restored, BackupError> {
     let sink = Restored()

@@ -17,7 +17,12 @@ if arguments.first == "--plants", BackupPlants.areCompiledIn, let first = UInt64
     }
     .first { _ in true }
     let isPlants = found.map { BackupTrial.run(seed: $0.0).violations.isEmpty } ?? false
-    print("\(plant): \(found.map { "seed \($0.0)\(isPlants ? "" : ", WHICH FAILS WITHOUT IT"): \($0.1.prefix(150))" } ?? "NOT FOUND")")
+    print(
+      """
+      \(plant): \
+      \(found.map { "seed \($0.0)\(isPlants ? "" : ", WHICH FAILS WITHOUT IT"): \($0.1.prefix(150))" } ?? "NOT FOUND")
+      """
+    )
     if !isPlants { failures += 1 }
   }
 } else if arguments.count == 2, let first = UInt64(arguments[0]), let last = UInt64(arguments[1]), first <= last {

@@ -9,13 +9,13 @@ package import TernSharding
 /// - After a switch, the target has the source's data, and the index entries of its records.
 /// - The source keeps the data of the switch until they are saved.
 /// - After a return, the source has exactly the target's data, and the target takes no more writes.
-/// - If the target has lost data, only a return that accepts the loss succeeds. If no server has crashed, evicted or been flushed, the
-///   mirror reports no loss.
+/// - If the target has lost data, only a return that accepts the loss succeeds. If no server has crashed, evicted or
+///   been flushed, the mirror reports no loss.
 /// - Each succeeds within a minute after the last fault.
 ///
-/// The audit before a switch repairs errors of the forwarding, and so hides them. One seed in four therefore compares both sides before
-/// its first switch. Until then it lacks the faults against which only the audit helps: evictions, restarts of the mirror, and a failover
-/// that hides a restart.
+/// The audit before a switch repairs errors of the forwarding, and so hides them. One seed in four therefore compares
+/// both sides before its first switch. Until then it lacks the faults against which only the audit helps: evictions,
+/// restarts of the mirror, and a failover that hides a restart.
 package final class MirrorTrial: @unchecked Sendable {
   package struct Report: Equatable, Sendable {
     package var violation: String?
@@ -143,10 +143,12 @@ package final class MirrorTrial: @unchecked Sendable {
     if !hasSwitched { source.call(workload.next(isAtSource: true), now: time.now) }
     guard hasSwitched || time.now < holdEnd else { return }
     let commands: [[[UInt8]]] = workload.next(isAtSource: false)
-    if let words: [[UInt8]] = commands.first, words.count > 1, ModelRecords.all.contains(where: { words[1].starts(with: $0.layout.prefix) })
+    if let words: [[UInt8]] = commands.first, words.count > 1,
+      ModelRecords.all.contains(where: { words[1].starts(with: $0.layout.prefix) })
     {
       guard hasSwitched else { return }
-      return cluster.writeRecord(words[1], words.dropFirst(2).first, milliseconds: words.dropFirst(4).first.flatMap { Decimal.parse($0) })
+      return cluster.writeRecord(
+        words[1], words.dropFirst(2).first, milliseconds: words.dropFirst(4).first.flatMap { Decimal.parse($0) })
     }
     guard let key = commands.joined().first(where: { $0.first == UInt8(ascii: "{") }) else { return }
     let shard: ModelShard = cluster.holder(of: key)
@@ -221,7 +223,8 @@ package final class MirrorTrial: @unchecked Sendable {
       if hasSwitched { stay = Stay() }
       moves += 1
     }
-    // A mirror that restarts in the last moment of a switch completes it, without knowing what has happened to the target.
+    // A mirror that restarts in the last moment of a switch completes it, without knowing what has happened to the
+    // target.
     if !hasSwitched, source.engine.relocation != nil {
       stay.began = 0
       return finish(.success(()))
@@ -246,7 +249,9 @@ package final class MirrorTrial: @unchecked Sendable {
     if stay.unsaved != nil, !acceptsLoss || !stay.hasSaveFailed { fail("the data of the switch were never saved") }
     releaseUnsaved()
     // A crash in the last moment loses nothing that the source needs.
-    if stay.hasLostData, !acceptsLoss, cluster.shards.allSatisfy({ $0.core != nil }) { fail("the return has concealed a loss") }
+    if stay.hasLostData, !acceptsLoss, cluster.shards.allSatisfy({ $0.core != nil }) {
+      fail("the return has concealed a loss")
+    }
   }
 
   private func compare(after move: String) {
@@ -264,9 +269,13 @@ package final class MirrorTrial: @unchecked Sendable {
       core.forEachValue(now: time.now) { key, database, value in
         guard cluster.holder(of: key) === shard, let name: [UInt8] = cluster.nodeName(of: key) else { return }
         // Only the audit finds a record in its former bucket if the reply that named the bucket was lost.
-        if move == "rest", name.starts(with: "owned:".utf8), here["\(printable(name)) in \(database)"] != value { return }
+        if move == "rest", name.starts(with: "owned:".utf8), here["\(printable(name)) in \(database)"] != value {
+          return
+        }
         // A record hides something else that the source had under its name.
-        if isReturn, cluster.isRedisCluster, key.starts(with: "plain:".utf8) { return _ = hidden.insert("\(printable(key)) in 0") }
+        if isReturn, cluster.isRedisCluster, key.starts(with: "plain:".utf8) {
+          return _ = hidden.insert("\(printable(key)) in 0")
+        }
         let place: String = "\(printable(name)) in \(database)"
         if let other: String = there[place], name.starts(with: "owned:".utf8) {
           // A loss can leave one id in two partitions. The node then keeps either record, and says so.
@@ -287,7 +296,12 @@ package final class MirrorTrial: @unchecked Sendable {
     let keys: Set<String> = Set(here.keys).subtracting(hidden).union(there.keys)
     if move == "switch" { for shard in cluster.shards { shard.forgetCrashes() } }
     guard let key = keys.sorted().first(where: { here[$0] != there[$0] }) else { return }
-    fail("after the \(move), \(key) is \(here[key] ?? "missing") in the source and \(there[key] ?? "missing") in the target")
+    fail(
+      """
+      after the \(move), \(key) is \(here[key] ?? "missing") in the source and \(there[key] ?? "missing") in the \
+      target
+      """
+    )
   }
 }
 
@@ -308,12 +322,14 @@ extension MirrorTrial: MirrorEnvironment, ServerNetwork {
   package func hasLed(until time: Int64) -> Bool { true }
   package func soon(_ body: @escaping @Sendable () -> Void) { time.after(0, body) }
   package func schedule(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void) { time.after(delay, body) }
-  package func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerChannel { ModelConnection(cluster, to: address) }
+  package func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerChannel {
+    ModelConnection(cluster, to: address)
+  }
   package func readLogFile(from offset: Int64, limit: Int) -> [UInt8]? { nil }
   package func log(_ level: LogLevel, _ text: String) { time.note(text) }
 
-  /// A save ends with its mirror, as if the process had ended or another member had taken over. Otherwise the source must still have the
-  /// data of the switch when the file is complete.
+  /// A save ends with its mirror, as if the process had ended or another member had taken over. Otherwise the source
+  /// must still have the data of the switch when the file is complete.
   package func saveSnapshot(_ completion: @escaping @Sendable (Result<String?, ServerFailure>) -> Void) {
     time.after(time.pick(1...time.pick(from: [10, 1000]))) { [self, saver = mirror] in
       guard saver === mirror else { return }

@@ -3,7 +3,8 @@ import TernFormats
 import TernNode
 import TernSharding
 
-/// A Redis Cluster, or a single server: shards behind the rules for slots (https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/).
+/// A Redis Cluster, or a single server: shards behind the rules for slots
+/// (https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/).
 ///
 /// All servers agree on the owners of the slots, and a key that `MIGRATE` has moved is on the replicas at once.
 final class ModelCluster {
@@ -45,7 +46,9 @@ final class ModelCluster {
       }
     }
     guard let slot = keys.first.map({ HashSlot.of($0) }) else { return nil }
-    guard keys.allSatisfy({ HashSlot.of($0) == slot }) else { return "CROSSSLOT Keys in request don't hash to the same slot" }
+    guard keys.allSatisfy({ HashSlot.of($0) == slot }) else {
+      return "CROSSSLOT Keys in request don't hash to the same slot"
+    }
     let missing: Int = migration?.slot == slot ? keys.count { !shard.has($0) } : 0
     if owner(of: slot) === shard {
       guard let migration, missing > 0 else { return nil }
@@ -79,7 +82,9 @@ final class ModelCluster {
 
   /// The part of the reply to `CLUSTER NODES` that shows a slot on its way.
   func nodes(at shard: ModelShard) -> String {
-    guard let migration, owner(of: migration.slot) === shard || shards[migration.to] === shard else { return "id myself,master\n" }
+    guard let migration, owner(of: migration.slot) === shard || shards[migration.to] === shard else {
+      return "id myself,master\n"
+    }
     return "id myself,master [\(migration.slot)->-id]\n"
   }
 
@@ -111,7 +116,10 @@ final class ModelCluster {
       }
       let found: [RESPValue] = from.call(["PEXPIRETIME", "DUMP", "DEL"].map { [Array($0.utf8), key] })
       if let payload = found[1].bytes {
-        to.call([words("RESTORE") + [key] + words("\(max(0, found[0].integerValue ?? 0))") + [payload] + words("REPLACE ABSTTL")])
+        to.call([
+          words("RESTORE") + [key] + words("\(max(0, found[0].integerValue ?? 0))") + [payload]
+            + words("REPLACE ABSTTL")
+        ])
       }
       for shard in [from, to] { shard.replicateAll() }
     }
@@ -121,7 +129,8 @@ final class ModelCluster {
   /// Returns the key.
   func evict(from shard: ModelShard) -> [UInt8]? {
     let keys: [[UInt8]] = shard.keys().filter { $0 != Array("__tern:mirror".utf8) }
-    guard !keys.isEmpty, case let key = time.pick(from: keys), shard.call([words("DEL") + [key]]).first == .integer(1) else { return nil }
+    guard !keys.isEmpty, case let key = time.pick(from: keys), shard.call([words("DEL") + [key]]).first == .integer(1)
+    else { return nil }
     time.note("\(shard.address) evicts \(printable(key))")
     shard.core?.engine.evictedKeys += 1
     return key

@@ -52,7 +52,9 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
     }
     let session: Session = core.engine.openSession(address: "mirror", localAddress: "")
     session.reply.isRESP3 = true
-    _ = RESPCommand.encode("CLIENT", "SETNAME", MirrorMachine.clientName).withUnsafeBytes { core.receive(session, $0, now: time.now) }
+    _ = RESPCommand.encode("CLIENT", "SETNAME", MirrorMachine.clientName).withUnsafeBytes {
+      core.receive(session, $0, now: time.now)
+    }
     _ = session.takeReplies()
     (server, clientID) = (ServerEnd(shard: shard, session: session), session.id)
     shard.connections.append(self)
@@ -82,7 +84,8 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
     guard !isOver else { return completion(.failure(.notSent("the connection to \(address) is closed"))) }
     time.record(bytes)
     openBytes += bytes.count
-    requests.append(Request(replyCount: count, byteCount: bytes.count, deadline: time.now + limit, completion: completion))
+    requests.append(
+      Request(replyCount: count, byteCount: bytes.count, deadline: time.now + limit, completion: completion))
     transmit(&arrivals.request) { [self] in
       let commands: [[[UInt8]]] = RESPValue.all(in: bytes).map { $0.elements?.compactMap(\.bytes) ?? [] }
       guard !isToReplica else { return answerAsReplica(commands) }
@@ -91,17 +94,24 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
     }
   }
 
-  /// A replica names the primaries and its eviction policy, which is all that a client needs of it. Any other command ends the connection.
+  /// A replica names the primaries and its eviction policy, which is all that a client needs of it. Any other command
+  /// ends the connection.
   private func answerAsReplica(_ commands: [[[UInt8]]]) {
-    if commands == [[Array("INFO".utf8), Array("memory".utf8)]], let shard = cluster.shards.first(where: { $0.replica == address }) {
+    if commands == [[Array("INFO".utf8), Array("memory".utf8)]],
+      let shard = cluster.shards.first(where: { $0.replica == address })
+    {
       return reply([.bulkString(Array("maxmemory_policy:\(shard.replicaPolicy)\r\n".utf8))])
     }
-    guard commands.allSatisfy({ $0 == [Self.clusterWord, Array("SLOTS".utf8)] }) else { return cut("\(address) is a replica") }
+    guard commands.allSatisfy({ $0 == [Self.clusterWord, Array("SLOTS".utf8)] }) else {
+      return cut("\(address) is a replica")
+    }
     reply(commands.map { _ in cluster.slots })
   }
 
   func checkTime(_ now: Int64) {
-    let late = requests.indices.filter { time.now >= requests[$0].deadline }.compactMap { requests[$0].completion.take() }
+    let late = requests.indices.filter { time.now >= requests[$0].deadline }.compactMap {
+      requests[$0].completion.take()
+    }
     for completion in late { completion(.failure(.lost("\(address) did not answer in time"))) }
   }
 
@@ -151,7 +161,9 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
 
   private func execute() {
     while let end = server, !end.isWaiting, let command = end.commands.first {
-      let name: String = command.prefix(command[0] == Self.clusterWord ? 2 : 1).map { String(decoding: $0, as: UTF8.self) }.joined(
+      let name: String = command.prefix(command[0] == Self.clusterWord ? 2 : 1).map {
+        String(decoding: $0, as: UTF8.self)
+      }.joined(
         separator: " ")
       if name == "WAIT" {
         let delay: Int64 = end.shard.replicaDelay ?? .max
@@ -181,7 +193,8 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
     case "ASKING": return .simpleString(Array("OK".utf8))
     case "CLUSTER SLOTS": return cluster.slots
     case "CLUSTER NODES": return .bulkString(Array(cluster.nodes(at: end.shard).utf8))
-    default: return cluster.redirection(of: [command], at: end.shard, isAsking: end.isAsking).map { .error(Array($0.utf8)) }
+    default:
+      return cluster.redirection(of: [command], at: end.shard, isAsking: end.isAsking).map { .error(Array($0.utf8)) }
     }
   }
 

@@ -3,18 +3,23 @@ import TernIndex
 import TernNode
 import TernSharding
 
-/// A collection without Swift types. A record is `{OWNER,MAIL}`, with an index on the first field and a unique one on the second.
+/// A collection without Swift types. A record is `{OWNER,MAIL}`, with an index on the first field and a unique one on
+/// the second.
 final class ModelRecords: PlacedSchema {
   /// One spread by its ids, and one by its owners.
-  static let all: [ModelRecords] = [ModelRecords("plain", partitionField: nil), ModelRecords("owned", partitionField: 0)]
+  static let all: [ModelRecords] = [
+    ModelRecords("plain", partitionField: nil), ModelRecords("owned", partitionField: 0),
+  ]
 
   let layout: DocumentLayout
   let clusterLayout: ClusterLayout
 
   private init(_ name: String, partitionField: Int?) {
     layout = DocumentLayout(
-      name, prefix: Array("\(name):".utf8), ids: .integer, fields: ["owner", "mail"].map { DocumentLayout.Field($0, isArray: false) },
-      indexes: [DocumentLayout.Index([0], isUnique: false), DocumentLayout.Index([1], isUnique: true)], isEvictable: false)
+      name, prefix: Array("\(name):".utf8), ids: .integer,
+      fields: ["owner", "mail"].map { DocumentLayout.Field($0, isArray: false) },
+      indexes: [DocumentLayout.Index([0], isUnique: false), DocumentLayout.Index([1], isUnique: true)],
+      isEvictable: false)
     let fields: [ClusterLayout.Field] = layout.fields.map {
       .init(name: $0.name, entries: "\($0.name): String", claims: "\($0.name): String")
     }
@@ -23,7 +28,9 @@ final class ModelRecords: PlacedSchema {
 
   func readFields(of value: RawBytes, id: RawBytes, into values: inout FieldValues) throws(DocumentError) {
     let parts: [[UInt8]] = value.dropFirst().dropLast().split(separator: UInt8(ascii: ",")).map(Array.init)
-    guard value.first == UInt8(ascii: "{"), parts.count == 2 else { throw DocumentError("is not a record", isForeign: true) }
+    guard value.first == UInt8(ascii: "{"), parts.count == 2 else {
+      throw DocumentError("is not a record", isForeign: true)
+    }
     for part in parts {
       part.withUnsafeBytes { values.append(text: $0) }
       values.endValue()
@@ -33,7 +40,9 @@ final class ModelRecords: PlacedSchema {
 }
 
 extension ModelCluster {
-  private var placements: [RecordPlacement] { ModelRecords.all.map { RecordPlacement($0, isRedisCluster: isRedisCluster) } }
+  private var placements: [RecordPlacement] {
+    ModelRecords.all.map { RecordPlacement($0, isRedisCluster: isRedisCluster) }
+  }
 
   /// The slots that the records of `MirrorWorkload` can be in, under either name.
   var recordSlots: [Int] {
@@ -60,22 +69,30 @@ extension ModelCluster {
 
   /// As a client's `upsert` or `delete`, without the check of unique values. An existing record keeps its owner.
   func writeRecord(_ key: [UInt8], _ value: [UInt8]?, milliseconds: Int64?) {
-    guard let placement: RecordPlacement = placements.first(where: { $0.id(of: key) != nil }), shards.allSatisfy({ $0.core != nil }) else {
+    guard let placement: RecordPlacement = placements.first(where: { $0.id(of: key) != nil }),
+      shards.allSatisfy({ $0.core != nil })
+    else {
       return
     }
     let bucket: Int? = placement.buckets.first { holder(of: placement.tag($0) + key).has(placement.tag($0) + key) }
     let record: PlacedRecord? = value?.withUnsafeBytes { placement.place(key, $0) }
     guard let record, record.error == nil, bucket ?? record.bucket == record.bucket else {
-      return _ = bucket.map { run(SlotCommit(records: [RecordWrite(PlacedRecord(key, in: $0, placement), .delete)]).call) }
+      return _ = bucket.map {
+        run(SlotCommit(records: [RecordWrite(PlacedRecord(key, in: $0, placement), .delete)]).call)
+      }
     }
     _ = run(
-      SlotCommit(records: [RecordWrite(record, .copy, value ?? [], expiry: milliseconds.map { .after(milliseconds: $0) } ?? .never)]).call)
+      SlotCommit(records: [
+        RecordWrite(record, .copy, value ?? [], expiry: milliseconds.map { .after(milliseconds: $0) } ?? .never)
+      ]).call)
   }
 
   /// What is wrong with the index entries and the claims of the node's records.
   func problem(withRecordsOf source: NodeCore) -> String? {
     func text(_ key: [UInt8], in core: NodeCore?) -> [UInt8]? {
-      guard let database = core?.engine.database(0), let entry = key.withUnsafeBytes({ database.peek(database.key($0)) }) else {
+      guard let database = core?.engine.database(0),
+        let entry = key.withUnsafeBytes({ database.peek(database.key($0)) })
+      else {
         return nil
       }
       return entry.type == .string && entry.expiry ?? .max > time.now + 1000 ? entry.withStringBytes { Array($0) } : nil

@@ -1,8 +1,8 @@
 import TernEngine
 import TernSharding
 
-/// The refusals that a script meets on a Redis Cluster halfway, and that the engine of a shard does not know. Missing rights and a full
-/// memory need no model, since the engine has them.
+/// The refusals that a script meets on a Redis Cluster halfway, and that the engine of a shard does not know. Missing
+/// rights and a full memory need no model, since the engine has them.
 struct ModelScripts {
   /// Commands that the servers do not have.
   var lacking: Set<String> = []
@@ -23,13 +23,17 @@ struct ModelScripts {
     let hasKeys: Bool = command[2] != Array("0".utf8)
     let isMoving: Bool = hasKeys && isLeaving(HashSlot.of(command[3]))
     // A script without keys runs on any server, where its arguments may name channels of other slots.
-    let foreign: [Int] = hasKeys ? [] : command.indices.dropFirst(3).filter { !isServed(HashSlot.of(command[$0])) }.map { $0 - 2 }
+    let foreign: [Int] =
+      hasKeys ? [] : command.indices.dropFirst(3).filter { !isServed(HashSlot.of(command[$0])) }.map { $0 - 2 }
     let publishes: Bool = !foreign.isEmpty && command.contains(Array("SPUBLISH".utf8))
-    guard isMoving || publishes || !lacking.isEmpty, let source: [UInt8] = name == "EVAL" ? command[1] : sources[command[1]] else {
+    guard isMoving || publishes || !lacking.isEmpty,
+      let source: [UInt8] = name == "EVAL" ? command[1] : sources[command[1]]
+    else {
       return command
     }
     let start: Int = source.starts(with: "#!".utf8) ? source.firstIndex(of: 10).map { $0 + 1 } ?? 0 : 0
-    let wrapped: [UInt8] = Array(source[..<start]) + Array(prelude(isMoving: isMoving, foreign: foreign).utf8) + source[start...]
+    let wrapped: [UInt8] =
+      Array(source[..<start]) + Array(prelude(isMoving: isMoving, foreign: foreign).utf8) + source[start...]
     return [Array("EVAL".utf8), wrapped] + command.dropFirst(2)
   }
 
@@ -54,7 +58,8 @@ struct ModelScripts {
         if problem then error(problem) end
         return real.call(...)
       end
-      function model.acl_check_cmd(name, ...) return real.acl_check_cmd(lacking[name] and 'no such command' or name, ...) end
+      function model.acl_check_cmd(name, ...) return real.acl_check_cmd(lacking[name] and 'no such command' or name, \
+    ...) end
       return model
     end)(redis)
 

@@ -1,8 +1,8 @@
 import TernEngine
 import TernNode
 
-/// A primary of the modelled cluster, which is a real `NodeCore`, and its replica, which is the part of the primary's log that it has received.
-/// A restart or a failover replays a part of that log into a new core.
+/// A primary of the modelled cluster, which is a real `NodeCore`, and its replica, which is the part of the primary's
+/// log that it has received. A restart or a failover replays a part of that log into a new core.
 final class ModelShard {
   private let time: Timeline
   private(set) var address: ServerAddress
@@ -47,7 +47,11 @@ final class ModelShard {
     let killed: [Session] = core.engine.sessions.killed
     (core.engine.sessions.killed, core.engine.sessions.resumed) = ([], [])
     for connection in connections {
-      if killed.contains(where: { $0 === connection.session }) { connection.endAtServer() } else { connection.sendOutput() }
+      if killed.contains(where: { $0 === connection.session }) {
+        connection.endAtServer()
+      } else {
+        connection.sendOutput()
+      }
     }
   }
 
@@ -68,12 +72,16 @@ final class ModelShard {
     defer { engine.release(snapshot) }
     var keys: [[UInt8]] = []
     var walk: TableWalk = TableWalk(snapshot.databases[0])
-    while let entry = walk.next() { if slot == nil || HashSlot.of(entry.keyBytes) == slot { keys.append(Array(entry.keyBytes)) } }
+    while let entry = walk.next() {
+      if slot == nil || HashSlot.of(entry.keyBytes) == slot { keys.append(Array(entry.keyBytes)) }
+    }
     return keys
   }
 
   /// The milliseconds until the replica has everything; nil without a replica.
-  var replicaDelay: Int64? { replica == nil ? nil : confirmed == log.count ? 0 : max(0, (log.last?.time ?? 0) + replicaLag - time.now) }
+  var replicaDelay: Int64? {
+    replica == nil ? nil : confirmed == log.count ? 0 : max(0, (log.last?.time ?? 0) + replicaLag - time.now)
+  }
 
   func replicateAll() { confirmed = log.count }
 

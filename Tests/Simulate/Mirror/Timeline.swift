@@ -85,7 +85,9 @@ extension Snapshot {
         guard entry.expiry ?? .max > now, !entry.keyBytes.starts(with: "__tern:".utf8) else { continue }
         var parts: [String] = entry.type == .hash ? [] : ["\(entry.type) \(entry.valueDigest.prefix(6))"]
         if entry.type == .hash {
-          entry.forEachField { if $2 ?? .max > now { parts.append("\(printable($0))=\(printable($1)) until \($2 ?? 0)") } }
+          entry.forEachField {
+            if $2 ?? .max > now { parts.append("\(printable($0))=\(printable($1)) until \($2 ?? 0)") }
+          }
         }
         if !parts.isEmpty { body(Array(entry.keyBytes), database, "\(parts.sorted()) until \(entry.expiry ?? 0)") }
       }

@@ -46,7 +46,10 @@ struct Totals {
     let rate = (Double(seeds) / max(seconds, 0.001) * 10).rounded() / 10
     let hours = (Double(virtualMilliseconds) / 36_000).rounded() / 100
     return "\(seeds) seeds in \(Int(seconds)) s (\(rate)/s), \(hours) virtual hours, \(operations) operations, "
-      + "\(acknowledgedWrites) acknowledged writes, \(unknown) unknown outcomes, \(leaderships) leaderships, \(disasters) disasters"
+      + """
+      \(acknowledgedWrites) acknowledged writes, \(unknown) unknown outcomes, \(leaderships) leaderships, \
+      \(disasters) disasters
+      """
   }
 
   var faultLines: [String] { Fault.allCases.map { "  \($0.rawValue): \(injected[$0] ?? 0)" } }
@@ -56,7 +59,9 @@ extension ReachedCases {
   /// Prints the counts, or appends them to a file that other processes may share.
   func report(to path: String?) {
     guard let path else {
-      if QuorumPlants.areCompiledIn { print((["seeds that have reached each case:"] + lines()).joined(separator: "\n  ")) }
+      if QuorumPlants.areCompiledIn {
+        print((["seeds that have reached each case:"] + lines()).joined(separator: "\n  "))
+      }
       return
     }
     let text: String = lines().map { $0 + "\n" }.joined()
@@ -71,10 +76,12 @@ extension ReachedCases {
 
 extension Trial.Report {
   var summary: String {
-    let more = (setup.spares > 0 ? " and \(setup.spares) spare" : "") + (setup.copies > 0 ? " with \(setup.copies) copies" : "")
+    let more =
+      (setup.spares > 0 ? " and \(setup.spares) spare" : "") + (setup.copies > 0 ? " with \(setup.copies) copies" : "")
     let what =
-      "seed \(seed): \(setup.members) members\(more), \(setup.storage.rawValue), \(operations) operations, \(acknowledgedWrites) acknowledged writes, "
-      + "\(leaderships) leaderships, \(virtualMilliseconds / 1000) virtual seconds, \(events) events"
+      "seed \(seed): \(setup.members) members\(more), \(setup.storage.rawValue), \(operations) operations, "
+      + "\(acknowledgedWrites) acknowledged writes, \(leaderships) leaderships, \(virtualMilliseconds / 1000) "
+      + "virtual seconds, \(events) events"
     return violations.isEmpty ? what : what + violations.map { "\n  VIOLATION \($0)" }.joined()
   }
 }

@@ -4,8 +4,8 @@
   import Darwin
 #endif
 
-/// Ends the program with a report if a seed takes too long. A node that loops inside one event never returns to the simulator, so only a
-/// signal can interrupt it. The limit is processor time, which a busy machine does not use up.
+/// Ends the program with a report if a seed takes too long. A node that loops inside one event never returns to the
+/// simulator, so only a signal can interrupt it. The limit is processor time, which a busy machine does not use up.
 enum Watchdog {
   /// Prepared in advance, since a signal handler must not allocate.
   private nonisolated(unsafe) static var report: UnsafeMutablePointer<CChar>?

@@ -11,12 +11,12 @@ import TernSimulation
 //   tern-simulate --replication [--seeds COUNT] [--from SEED] [--minutes COUNT]             replication without a quorum
 //   tern-simulate --mirror, with the same options or --seed                                 a mirror to a modelled Redis Cluster
 //
-// --membership runs clusters with discovery, whose instances come and go. The plants of those imply it.
-// --operations runs deploys, long commands, slow links, crashes and the doctor's verdicts on such clusters. Their plants imply it, too.
-// --ambush SHARE hits members shortly after their role has changed; no mixture does so by itself.
+// --membership runs clusters with discovery, whose instances come and go. The plants of those imply it. --operations
+// runs deploys, long commands, slow links, crashes and the doctor's verdicts on such clusters. Their plants imply it,
+// too. --ambush SHARE hits members shortly after their role has changed; no mixture does so by itself.
 // --without KIND,… omits kinds of untidiness of clients and sockets, to see a fault that another one masks.
-// --spin-seconds COUNT is the processor time after which a seed counts as a node that spins; 0 for no limit.
-// --reached FILE appends the number of seeds that have reached each transition and reason to a file, instead of printing it.
+// --spin-seconds COUNT is the processor time after which a seed counts as a node that spins; 0 for no limit. --reached
+// FILE appends the number of seeds that have reached each transition and reason to a file, instead of printing it.
 // --all continues after a seed that breaks a promise, and prints their number at the end.
 // --plant breaks a rule, with faults that make it matter; --kept runs the same faults with the rule intact.
 // --plants lists the rules; --recorded lists those that are found, with the number of seeds to try.
@@ -40,7 +40,12 @@ var reachedPath: String?
 let plantNames: [String] = Plant.allCases.map(\.name)
 
 func usage() -> Never {
-  print("usage: tern-simulate [--seeds COUNT] [--from SEED] [--minutes COUNT] [--seed SEED] [--plant NAME [--kept]] [--all] [--each]")
+  print(
+    """
+    usage: tern-simulate [--seeds COUNT] [--from SEED] [--minutes COUNT] [--seed SEED] [--plant NAME [--kept]] \
+    [--all] [--each]
+    """
+  )
   print("       tern-simulate --replication [--seeds COUNT] [--from SEED] [--minutes COUNT] [--all]")
   print("       tern-simulate --mirror, with the same options or --seed")
   print("       tern-simulate --membership or --operations, with the options of the first line")
@@ -145,7 +150,8 @@ func run(_ seed: UInt64, keepsTranscript: Bool = false) -> Trial.Report {
 
 func runMirror(_ seed: UInt64) -> MirrorTrial.Report {
   var violated: StaticString?
-  var report: MirrorTrial.Report = Invariants.watch({ violated = violated ?? $0 }, during: { MirrorTrial.run(seed: seed) })
+  var report: MirrorTrial.Report = Invariants.watch(
+    { violated = violated ?? $0 }, during: { MirrorTrial.run(seed: seed) })
   if let violated { report.violation = "\"\(violated)\" does not hold" }
   return report
 }
@@ -182,7 +188,10 @@ if isReplication || isMirror {
     run += 1
   }
   print(
-    "\(run) seeds of \(isMirror ? "the mirror" : "replication") in \((clock.now - begin).components.seconds) s, \(broken) with a broken promise"
+    """
+    \(run) seeds of \(isMirror ? "the mirror" : "replication") in \((clock.now - begin).components.seconds) s, \
+    \(broken) with a broken promise
+    """
   )
   if isReplication { reached.report(to: reachedPath) }
   exit(broken > 0 ? 1 : 0)

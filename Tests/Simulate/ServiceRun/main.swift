@@ -13,12 +13,18 @@ if arguments == ["--plants"] {
   for trial in ServiceTrial.allCases {
     for plant in trial.plants {
       let found = trial.find(plant, within: 100)
-      print("\(trial.rawValue), \(plant): \(found.map { "seed \($0.seed): \($0.violations[0].prefix(200))" } ?? "NOT FOUND")")
+      print(
+        """
+        \(trial.rawValue), \(plant): \
+        \(found.map { "seed \($0.seed): \($0.violations[0].prefix(200))" } ?? "NOT FOUND")
+        """
+      )
       if found == nil { failures += 1 }
     }
   }
 } else if arguments.count >= 2, let first = UInt64(arguments[0]), let last = UInt64(arguments[1]), first <= last {
-  let trials = arguments.count > 2 ? ServiceTrial.allCases.filter { $0.rawValue == arguments[2] } : ServiceTrial.allCases
+  let trials =
+    arguments.count > 2 ? ServiceTrial.allCases.filter { $0.rawValue == arguments[2] } : ServiceTrial.allCases
   for trial in trials {
     var count = 0
     for seed in first...last {

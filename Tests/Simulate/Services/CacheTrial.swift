@@ -2,7 +2,8 @@ import Tern
 import TernServices
 import TernTesting
 
-/// Caches values of a source that changes. After an invalidation has returned, the cache must not return a value of older data.
+/// Caches values of a source that changes. After an invalidation has returned, the cache must not return a value of
+/// older data.
 package struct CacheTrial {
   /// Mistakes that the trial must find.
   package enum Plant: String, CaseIterable, Sendable {
@@ -36,7 +37,8 @@ package struct CacheTrial {
           let isStored = trial.attempt { db in
             let current = try ReadCache(cache: "c", key: "k", tags: ["t"]).run(db).versions
             let command = FillCache(
-              cache: "c", key: "k", value: Bytes(computation.value), lifetime: 20_000, early: 0, tags: ["t"], versions: versions ?? current,
+              cache: "c", key: "k", value: Bytes(computation.value), lifetime: 20_000, early: 0, tags: ["t"],
+              versions: versions ?? current,
               fence: computation.fence)
             let isStored = try command.run(db)
             _ = try FreeLock(lock: computation.fence.lock, owner: computation.owner).run(db)

@@ -2,8 +2,8 @@ import Tern
 import TernServices
 import TernTesting
 
-/// Clients are limited, and use their sessions, while leaders come and go. A limit that waits for the quorum is exact, and a session that
-/// is in use never ends.
+/// Clients are limited, and use their sessions, while leaders come and go. A limit that waits for the quorum is exact,
+/// and a session that is in use never ends.
 package struct ClientTrial {
   /// Mistakes that the trial must find.
   package enum Plant: String, CaseIterable, Sendable {
@@ -41,11 +41,14 @@ package struct ClientTrial {
         if let began = used {
           let isShort = plant == .forgetsUse
           let value = trial.attempt { db in
-            isShort ? try db.get(key, as: Bytes.self) : try UseSession(key: key, lifetime: Int(lifetime / .milliseconds(1))).run(db)
+            isShort
+              ? try db.get(key, as: Bytes.self)
+              : try UseSession(key: key, lifetime: Int(lifetime / .milliseconds(1))).run(db)
           }
           let answered = trial.cluster.elapsed
           if let found = value.value {
-            trial.expect(found != nil || answered >= began + lifetime, "a session ended \(answered - began) after its last use")
+            trial.expect(
+              found != nil || answered >= began + lifetime, "a session ended \(answered - began) after its last use")
             used = found == nil ? nil : sent
           }
         } else if trial.send(WriteSession(key: key, value: "ada", lifetime: 8000, isNew: true), from: i).value != nil {

@@ -2,8 +2,9 @@ import Tern
 import TernServices
 import TernTesting
 
-/// Three instances work on two queues, in which some jobs kill the process together with its node. No two instances may be down at once, and
-/// no two suspects may run at once. In the end, those jobs are dead letters after two attempts, and all others are done.
+/// Three instances work on two queues, in which some jobs kill the process together with its node. No two instances may
+/// be down at once, and no two suspects may run at once. In the end, those jobs are dead letters after two attempts,
+/// and all others are done.
 package struct CrashTrial {
   /// Mistakes that the trial must find.
   package enum Plant: String, CaseIterable, Sendable {
@@ -53,7 +54,9 @@ package struct CrashTrial {
     trial = try Trial(seed, for: .zero)
     trial.heal()
     trial.cluster.commandLimit = .seconds(2)
-    for instance in 0..<3 { for queue in Self.queues { workers.append(Worker(instance: instance, queue: queue, at: now)) } }
+    for instance in 0..<3 {
+      for queue in Self.queues { workers.append(Worker(instance: instance, queue: queue, at: now)) }
+    }
   }
 
   private mutating func run() throws -> [String] {
@@ -66,11 +69,14 @@ package struct CrashTrial {
     try play(until: now + .seconds(3))
     try add(Self.poison, to: Self.queues[0])
     let end: Duration = now + .seconds(300)
-    while trial.violations.isEmpty, now < end, innocentsLeft > 0 || deadLetters().count < 3 { try play(until: now + .seconds(5)) }
+    while trial.violations.isEmpty, now < end, innocentsLeft > 0 || deadLetters().count < 3 {
+      try play(until: now + .seconds(5))
+    }
     guard trial.violations.isEmpty else { return trial.violations }
     let dead: [String] = deadLetters().map { "\($0.job) \($0.attempts)" }
     let left: Int = innocentsLeft
-    trial.expect(dead == Array(repeating: "poison 2", count: 3) && left == 0, "\(left) jobs are not done; dead letters: \(dead)")
+    trial.expect(
+      dead == Array(repeating: "poison 2", count: 3) && left == 0, "\(left) jobs are not done; dead letters: \(dead)")
     return trial.violations
   }
 
@@ -99,7 +105,9 @@ package struct CrashTrial {
   private mutating func work(_ i: Int) throws {
     let start: Duration = now
     let ended: [JobDelivery] = workers[i].tasks.filter { $0.end <= start }.map(\.job)
-    if let job: JobDelivery = ended.first(where: { $0.payload == Self.poison }) { return try crash(workers[i].instance, by: job) }
+    if let job: JobDelivery = ended.first(where: { $0.payload == Self.poison }) {
+      return try crash(workers[i].instance, by: job)
+    }
     workers[i].tasks.removeAll { $0.end <= start }
     let name: Bytes = workers[i].machine.worker
     for job in ended { workers[i].machine.ended(JobResult(id: job.id, attempt: job.attempt, ending: .done), as: name) }
@@ -107,9 +115,11 @@ package struct CrashTrial {
 
     let keys = JobKeys(workers[i].queue)
     let instance: SimulatedInstance = trial.cluster.instances[workers[i].instance]
-    guard let sight = try? instance.read({ try QueueSight(keys, withWorkers: plant != .ignoresSilentWorkers, in: $0) }) else { return }
+    guard let sight = try? instance.read({ try QueueSight(keys, withWorkers: plant != .ignoresSilentWorkers, in: $0) })
+    else { return }
     // The first crashes are over by then, so that this mistake shows with a suspect.
-    let expendability: Expendability = plant == .risksMajority && !deadLetters().isEmpty ? .expendable : instance.expendability
+    let expendability: Expendability =
+      plant == .risksMajority && !deadLetters().isEmpty ? .expendable : instance.expendability
     workers[i].machine.observe(sight, expendability)
     tendTurn(i, expendability)
 
@@ -141,7 +151,11 @@ package struct CrashTrial {
       request.abandoned = mark
       state = trial.send(request, from: worker.instance).value
     }
-    if state?.isYours == true { worker.machine.turn.lockTaken(expendability, at: now) } else { worker.machine.turn.lockEnded(at: now) }
+    if state?.isYours == true {
+      worker.machine.turn.lockTaken(expendability, at: now)
+    } else {
+      worker.machine.turn.lockEnded(at: now)
+    }
   }
 
   private mutating func crash(_ instance: Int, by job: JobDelivery) throws {

@@ -2,8 +2,8 @@ import Tern
 import TernServices
 import TernTesting
 
-/// Each order is written together with a job, and workers on three instances run the jobs. Instances die, answers are lost, jobs fail, and
-/// one job kills every process that runs it. In the end, every order was handled once.
+/// Each order is written together with a job, and workers on three instances run the jobs. Instances die, answers are
+/// lost, jobs fail, and one job kills every process that runs it. In the end, every order was handled once.
 package struct JobTrial {
   /// Mistakes that the trial must find.
   package enum Plant: String, CaseIterable, Sendable {
@@ -111,13 +111,17 @@ package struct JobTrial {
   private mutating func work(_ i: Int) {
     let now = instances[i].clock.time(trial.cluster)
     if instances[i].machine.isLost(at: now) { return die(i) }
-    for (id, task) in instances[i].tasks.sorted(by: { $0.key < $1.key }) where now >= task.end { end(i, id, task.ticket, task.order) }
+    for (id, task) in instances[i].tasks.sorted(by: { $0.key < $1.key }) where now >= task.end {
+      end(i, id, task.ticket, task.order)
+    }
     let sent = instances[i].clock.time(trial.cluster)
     // Only workers die here, and no nodes. `CrashTrial` has the lock of suspects.
     let turn: SuspectTurn = instances[i].machine.turn
     if !turn.isIdle, !turn.needsLock(at: sent) { instances[i].machine.turn.lockEnded(at: sent) }
     if instances[i].machine.seeksTurn(at: sent) { instances[i].machine.turn.lockTaken(.expendable, at: sent) }
-    guard !instances[i].machine.isLost(at: sent), let request = instances[i].machine.request(at: sent, mayHaveJobs: true) else { return }
+    guard !instances[i].machine.isLost(at: sent),
+      let request = instances[i].machine.request(at: sent, mayHaveJobs: true)
+    else { return }
     for other in request.abandoned { noteJobs(of: other.name) }
     var (answer, isUnknown) = trial.send(request, from: i)
     // The connection to the leader broke before the answer arrived.
@@ -127,7 +131,9 @@ package struct JobTrial {
       instances[i].machine.failed(isOutcomeUnknown: isUnknown && plant != .ignoresLostAnswers)
       return
     }
-    guard let jobs = instances[i].machine.answered(answer, to: request, sentAt: sent, at: answered) else { return die(i) }
+    guard let jobs = instances[i].machine.answered(answer, to: request, sentAt: sent, at: answered) else {
+      return die(i)
+    }
     for job in jobs {
       guard let order = job.payload.as(Int.self) else { continue }
       let ticket = JobTicket(queue: Self.queue, id: job.id, attempt: job.attempt, worker: instances[i].machine.worker)
@@ -139,7 +145,9 @@ package struct JobTrial {
   private mutating func noteJobs(of worker: Bytes) {
     let key: Bytes = JobKeys(Self.queue).running(worker)
     for instance in trial.cluster.instances {
-      for id in (try? instance.read { try $0.hkeys(key) }) ?? [] { deaths[id.as(Int.self) ?? 0, default: []].insert(worker) }
+      for id in (try? instance.read { try $0.hkeys(key) }) ?? [] {
+        deaths[id.as(Int.self) ?? 0, default: []].insert(worker)
+      }
     }
   }
 
@@ -164,7 +172,8 @@ package struct JobTrial {
       if outcome.value == nil { ending = .returned }
     }
     let pause = ending == .failed ? retries.pause(after: ticket.attempt, of: id) : 0
-    instances[i].machine.ended(JobResult(id: id, attempt: ticket.attempt, ending: ending, pause: pause), as: ticket.worker)
+    instances[i].machine.ended(
+      JobResult(id: id, attempt: ticket.attempt, ending: ending, pause: pause), as: ticket.worker)
   }
 
   /// No job may run on two instances at once.
@@ -190,7 +199,9 @@ package struct JobTrial {
     let (orders, handled, dead) = try trial.cluster.write { db in
       (
         Set(try db.smembers("orders").compactMap { $0.as(Int.self) }),
-        Dictionary(uniqueKeysWithValues: try db.hgetall("handled").map { ($0.key.as(Int.self) ?? 0, $0.value.as(Int.self) ?? 0) }),
+        Dictionary(
+          uniqueKeysWithValues: try db.hgetall("handled").map { ($0.key.as(Int.self) ?? 0, $0.value.as(Int.self) ?? 0) }
+        ),
         try ListDeadJobs(queue: queue, count: 1000).run(db)
       )
     }
@@ -199,11 +210,13 @@ package struct JobTrial {
     let excused = Set(unlucky + [Self.poison])
     let missing = orders.symmetricDifference(handled.keys).subtracting(excused)
     trial.expect(missing.isEmpty, "not handled, or never ordered: \(missing.sorted())")
-    trial.expect(handled.values.allSatisfy { $0 == 1 }, "handled more than once: \(handled.filter { $0.value > 1 }.keys.sorted())")
+    trial.expect(
+      handled.values.allSatisfy { $0 == 1 }, "handled more than once: \(handled.filter { $0.value > 1 }.keys.sorted())")
     let poisons = dead.filter { $0.job == Bytes(Self.poison) }
     let wronged = dead.filter { !excused.contains($0.job.as(Int.self) ?? 0) }
     trial.expect(wronged.isEmpty, "a job was given up that did nothing wrong: \(wronged)")
-    trial.expect(poisons.count == (orders.contains(Self.poison) ? 1 : 0), "the job that kills its process is not a dead letter")
+    trial.expect(
+      poisons.count == (orders.contains(Self.poison) ? 1 : 0), "the job that kills its process is not a dead letter")
     trial.expect(poisons.allSatisfy { $0.attempts == 2 }, "attempts of the job that kills its process: \(poisons)")
   }
 }

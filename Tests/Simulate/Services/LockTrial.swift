@@ -2,8 +2,8 @@ import Tern
 import TernServices
 import TernTesting
 
-/// Instances acquire, renew and release one lock, and write under its protection. Two of them must never believe that they hold it, and a
-/// former holder must not write after its successor.
+/// Instances acquire, renew and release one lock, and write under its protection. Two of them must never believe that
+/// they hold it, and a former holder must not write after its successor.
 package struct LockTrial {
   /// Mistakes that the trial must find.
   package enum Plant: String, CaseIterable, Sendable {
@@ -50,7 +50,8 @@ package struct LockTrial {
     self.plant = plant
     trial = try Trial(seed)
     for _ in 0..<3 {
-      instances.append(Instance(clock: OwnClock(&trial.dice), watch: LeaseWatch(expiryFactor: plant == .expiresEarly ? 0.2 : 1.25)))
+      instances.append(
+        Instance(clock: OwnClock(&trial.dice), watch: LeaseWatch(expiryFactor: plant == .expiresEarly ? 0.2 : 1.25)))
     }
   }
 
@@ -75,7 +76,8 @@ package struct LockTrial {
 
   private func isHeld(_ i: Int) -> Bool {
     let grace: Double = plant == .overstays || plant == .writesWithoutFence ? 4 : 1
-    return instances[i].fence != nil && instances[i].clock.time(trial.cluster) < instances[i].confirmed + Self.lease * grace
+    return instances[i].fence != nil
+      && instances[i].clock.time(trial.cluster) < instances[i].confirmed + Self.lease * grace
   }
 
   private mutating func check() {
@@ -122,7 +124,8 @@ package struct LockTrial {
     }
     let sent = instances[i].clock.time(trial.cluster)
     let command = TakeLock(
-      lock: "lock", owner: instances[i].owner, lease: Int(Self.lease / .milliseconds(1)), abandoned: instances[i].abandoned)
+      lock: "lock", owner: instances[i].owner, lease: Int(Self.lease / .milliseconds(1)),
+      abandoned: instances[i].abandoned)
     guard let state = trial.send(command, from: i).value else { return }
     let now = instances[i].clock.time(trial.cluster)
     if state.isYours {

@@ -2,7 +2,8 @@ import Tern
 import TernServices
 import TernTesting
 
-/// Three instances watch the leader's clock, and every slot gets into the task's queue once. Clocks jump, and answers are lost.
+/// Three instances watch the leader's clock, and every slot gets into the task's queue once. Clocks jump, and answers
+/// are lost.
 package struct ScheduleTrial {
   /// Mistakes that the trial must find.
   package enum Plant: String, CaseIterable, Sendable {
@@ -24,7 +25,9 @@ package struct ScheduleTrial {
       if trial.cluster.elapsed >= times[i] {
         let request = clocks[i].request
         let sent = trial.cluster.elapsed
-        let answer = (plant == nil ? trial.send(request, from: i) : trial.attempt { db in try Self.perform(request, plant, db) }).value
+        let answer =
+          (plant == nil ? trial.send(request, from: i) : trial.attempt { db in try Self.perform(request, plant, db) })
+          .value
         if plant == .enqueuesApart, answer?.last == request.next {
           for slot in request.slots { _ = trial.attempt { db in try Self.enqueue(slot, db) } }
         }
@@ -46,7 +49,9 @@ package struct ScheduleTrial {
     _ = try AddJob(queue: "schedule:tick", job: Bytes("{\"time\":\(slot)}")).run(db)
   }
 
-  private static func perform(_ request: TickSchedule, _ plant: Plant?, _ db: borrowing Writer) throws -> TickSchedule.Answer {
+  private static func perform(_ request: TickSchedule, _ plant: Plant?, _ db: borrowing Writer) throws
+    -> TickSchedule.Answer
+  {
     var request = request
     switch plant {
     case .ignoresOthers:

@@ -25,14 +25,17 @@ struct Trial {
   ///   - length: for how long there are faults.
   ///   - recovery: for how long `goesOn` continues without them.
   init(
-    _ seed: UInt64, for length: Duration = .seconds(20), recovery: Duration = .seconds(10), _ faults: SimulatedCluster.Faults = .mixed
+    _ seed: UInt64, for length: Duration = .seconds(20), recovery: Duration = .seconds(10),
+    _ faults: SimulatedCluster.Faults = .mixed
   ) throws {
     self.recovery = recovery
     cluster = SimulatedCluster(seed: seed, instances: 3)
     // Registers the commands.
     _ = Services(cluster)
     dice = Dice(seed)
-    guard cluster.run(for: .seconds(30), untilSettled: true) else { throw TernError(.other, "the cluster did not start") }
+    guard cluster.run(for: .seconds(30), untilSettled: true) else {
+      throw TernError(.other, "the cluster did not start")
+    }
     cluster.commandLimit = .seconds(2)
     cluster.sufferFaults(faults, for: length)
     end = cluster.elapsed + length
@@ -41,7 +44,8 @@ struct Trial {
   /// Whether the time of the faults is not over, and nothing has been violated yet.
   var continues: Bool { violations.isEmpty && cluster.elapsed < end }
 
-  /// Whether to go on: while there are faults, and then for a time without them, so that every seed shows whether the module recovers.
+  /// Whether to go on: while there are faults, and then for a time without them, so that every seed shows whether the
+  /// module recovers.
   mutating func goesOn() -> Bool {
     if !continues, !isHealed, violations.isEmpty {
       heal()
@@ -71,7 +75,8 @@ struct Trial {
   }
 
   /// Sends a command from an instance to its leader, as the services do. See `outcome`.
-  func send<Command: CustomCommand>(_ command: Command, from instance: Int) -> (value: Command.Output?, isUnknown: Bool) {
+  func send<Command: CustomCommand>(_ command: Command, from instance: Int) -> (value: Command.Output?, isUnknown: Bool)
+  {
     outcome { try cluster.instances[instance].leader().run(command) }
   }
 

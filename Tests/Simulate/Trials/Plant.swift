@@ -5,7 +5,8 @@ extension Plant {
   /// For the command line and the article: `skips-fence`.
   package var name: String { "\(self)".map { $0.isUppercase ? "-" + $0.lowercased() : String($0) }.joined() }
 
-  /// Whether it breaks a rule of discovery, elections, upkeep or the relay, which only a `MembershipTrial` or an `OperationsTrial` can find.
+  /// Whether it breaks a rule of discovery, elections, upkeep or the relay, which only a `MembershipTrial` or an
+  /// `OperationsTrial` can find.
   package var needsDiscovery: Bool { rawValue >= Plant.foundsInMinority.rawValue }
 
   /// The scenario of an `OperationsTrial` that finds it; nil for the bugs of other trials.
@@ -22,16 +23,18 @@ extension Plant {
     case .trustsStaleUsers: .removedUsers
     case .ignoresRivals: .foreignDirectory
     case .trustsRecovery: .recovery
-    case .countsLeaseFromGrant, .outlivesLeadersLease, .grantOvertakesLog, .commitSkipsHolders, .forgetsStandBy, .tellsStoredOffset,
-      .holderIgnoresChanges, .holderShowsUncommitted, .overlooksRemovedKeys, .closedLinkEndsLease, .leaderVotesAtOnce, .restartVotesAtOnce,
+    case .countsLeaseFromGrant, .outlivesLeadersLease, .grantOvertakesLog, .commitSkipsHolders, .forgetsStandBy,
+      .tellsStoredOffset,
+      .holderIgnoresChanges, .holderShowsUncommitted, .overlooksRemovedKeys, .closedLinkEndsLease, .leaderVotesAtOnce,
+      .restartVotesAtOnce,
       .handsOverWithoutRecall:
       .leaseRaces
     default: nil
     }
   }
 
-  /// The average number of seeds needed to find the bug, rounded up generously, since it changes with the protocol. Nil: whole clusters
-  /// find it less often, or never.
+  /// The average number of seeds needed to find the bug, rounded up generously, since it changes with the protocol.
+  /// Nil: whole clusters find it less often, or never.
   package var seedsToFind: UInt64? {
     switch self {
     case .forgetsPromise, .answersBeforeDisk, .isReadyWhileEmpty, .trustsStaleUsers: 2
@@ -41,14 +44,19 @@ extension Plant {
     case .ignoresRivals: 1
     case .choosesFromMinority, .servesWithoutLeading, .cutsCommitted: 12
     case .releasesAtTimeout, .answersReadsAtOnce, .forgetsDistrust, .trustsRepaired: 25
-    case .keepsHeldReplies, .choosesByOffset, .countsObservers, .countsByOldMembership, .countsLeaseFromAnswer, .trustsAmnesiac,
+    case .keepsHeldReplies, .choosesByOffset, .countsObservers, .countsByOldMembership, .countsLeaseFromAnswer,
+      .trustsAmnesiac,
       .trustsBlank, .choosesUntrusted, .raisesHistoryEarly, .regainsTrustEarly:
       nil
     case .followsLower, .commitsBeforeMarker, .keepsProgress, .followsUnfenced, .continuesForked: nil
-    case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: 30
+    case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted,
+      .repeatsForwarded:
+      30
     case .deposesBusyLeader, .ignoresDelays, .joinsUnnamed: 3
-    case .countsLeaseFromGrant, .outlivesLeadersLease, .grantOvertakesLog, .commitSkipsHolders, .forgetsStandBy, .tellsStoredOffset,
-      .holderIgnoresChanges, .holderShowsUncommitted, .overlooksRemovedKeys, .closedLinkEndsLease, .leaderVotesAtOnce, .restartVotesAtOnce,
+    case .countsLeaseFromGrant, .outlivesLeadersLease, .grantOvertakesLog, .commitSkipsHolders, .forgetsStandBy,
+      .tellsStoredOffset,
+      .holderIgnoresChanges, .holderShowsUncommitted, .overlooksRemovedKeys, .closedLinkEndsLease, .leaderVotesAtOnce,
+      .restartVotesAtOnce,
       .handsOverWithoutRecall:
       self == .outlivesLeadersLease ? 8 : 2
     case .settlesTail: 6
@@ -94,7 +102,8 @@ extension Trial {
 
   private mutating func lean(to plant: Plant) {
     switch plant {
-    case .trustsAmnesiac, .choosesUntrusted, .resumesLeadership, .regainsTrustEarly, .promotesRestarted, .forgetsPromise:
+    case .trustsAmnesiac, .choosesUntrusted, .resumesLeadership, .regainsTrustEarly, .promotesRestarted,
+      .forgetsPromise:
       setup.storage = .snapshots
       faults.crashPeriod = 500
       faults.restartDelay = 30...400
@@ -205,7 +214,8 @@ extension MembershipTrial {
     case .keepsSilentLeader: (setup.size, setup.machines, period, events) = (3, 3, 1000, [.cut, .suspend])
     case .keepsAbsentVoters: (setup.size, period) = (3, 400)
     case .readsBehindLeader: (setup.size, workload.period, workload.kinds) = (3, 2, [.register])
-    case .showsUncommitted: (setup.size, workload.period, workload.kinds, period, events) = (5, 2, [.counter], 200, [.split])
+    case .showsUncommitted:
+      (setup.size, workload.period, workload.kinds, period, events) = (5, 2, [.counter], 200, [.split])
     case .repeatsForwarded: (setup.forwards, workload.period, workload.kinds) = (true, 5, [.counter])
     default: break
     }

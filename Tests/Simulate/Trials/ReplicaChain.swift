@@ -40,13 +40,16 @@ package final class ReplicaChain {
       if let primary, !world.isAsleep(primary.host) {
         writes += 1
         let padding = String(repeating: "x", count: Int.random(in: 0...4_000, using: &random))
-        _ = primary.ask(RESPCommand.encode("HINCRBY", "counts", "\(writes % 7)", "1") + RESPCommand.encode("SET", "k", padding), replies: 0)
+        _ = primary.ask(
+          RESPCommand.encode("HINCRBY", "counts", "\(writes % 7)", "1") + RESPCommand.encode("SET", "k", padding),
+          replies: 0)
       }
       world.run(for: 20)
     }
   }
 
-  /// A replica drops its data for a full sync, and is promoted before that is complete. The others then follow it. Returns a violation.
+  /// A replica drops its data for a full sync, and is promoted before that is complete. The others then follow it.
+  /// Returns a violation.
   func promoteWithoutData() -> String? {
     guard let source: SimulatedNode = primary, let node: SimulatedNode = world.nodes.first(where: { $0 !== source }),
       let core: NodeCore = node.core
@@ -54,7 +57,9 @@ package final class ReplicaChain {
     (world.faults.latency, world.faults.fragmentShare) = (1...30, 1)
     // A sync that arrives all at once cannot be interrupted.
     for _ in 0..<3 where !core.isReceivingSync {
-      for order in [["REPLICAOF", "NO", "ONE"], ["SET", "own", "1"], ["REPLICAOF", source.address, "\(source.port)"]] { node.take(order) }
+      for order in [
+        ["REPLICAOF", "NO", "ONE"], ["SET", "own", "1"], ["REPLICAOF", source.address, "\(source.port)"],
+      ] { node.take(order) }
       for _ in 0..<10_000 where !core.isReceivingSync { world.run(for: 1) }
     }
     core.memoryLeft(0, of: 1 << 40, now: core.now)

@@ -4,7 +4,8 @@ import TernQuorum
 import TernReplication
 import TernSimulation
 
-/// One seed of replication under faults, without a quorum: `tern-simulate --replication` runs thousands, the tests a few.
+/// One seed of replication under faults, without a quorum: `tern-simulate --replication` runs thousands, the tests a
+/// few.
 package enum ReplicationTrial {
   /// Both trials, with the machines' invariants. Returns a violation.
   package static func run(_ seed: UInt64) -> String? {
@@ -13,8 +14,9 @@ package enum ReplicationTrial {
     return broken.map { "seed \(seed): \"\($0)\" does not hold" } ?? violation
   }
 
-  /// Tests chains of replicas: connections that are cut at any byte, stalls, partitions, rewritten files and changes of roles. Nodes at the
-  /// same offset of the same history must have the same data, and in the end all must. Returns a violation.
+  /// Tests chains of replicas: connections that are cut at any byte, stalls, partitions, rewritten files and changes of
+  /// roles. Nodes at the same offset of the same history must have the same data, and in the end all must. Returns a
+  /// violation.
   package static func chains(_ seed: UInt64) -> String? {
     let fullSyncsMax: Int = 1 + Int(seed % 3)
     let chain = ReplicaChain(seed: seed, nodes: 3 + Int(seed / 3 % 3)) {
@@ -36,18 +38,21 @@ package enum ReplicationTrial {
     world.sufferFaults(among: world.hosts, for: 20_000)
     for step in 1...200 {
       chain.write(for: 100)
-      if step.isMultiple(of: 45), let primary = chain.primary, !world.isAsleep(primary.host) { primary.take(["BGREWRITEAOF"]) }
+      if step.isMultiple(of: 45), let primary = chain.primary, !world.isAsleep(primary.host) {
+        primary.take(["BGREWRITEAOF"])
+      }
       if step.isMultiple(of: 70), seed.isMultiple(of: 2) { chain.rearrange() }
       if let problem = disagreement(world) { return report(problem) }
-      for node in world.nodes where node.core?.downstream.replicas.count(where: { $0.group != nil }) ?? 0 > fullSyncsMax {
+      for node in world.nodes where node.core?.downstream.replicas.count(where: { $0.group != nil }) ?? 0 > fullSyncsMax
+      {
         return report("\(node.name) runs more than \(fullSyncsMax) full syncs at once")
       }
     }
     return (chain.settle() ?? chain.promoteWithoutData()).map(report)
   }
 
-  /// Tests nodes with clients and sentinels: crashes, partitions and failovers. Nodes at the same offset of the same history must
-  /// have the same data, and in the end all must. Returns a violation with the end of the transcript.
+  /// Tests nodes with clients and sentinels: crashes, partitions and failovers. Nodes at the same offset of the same
+  /// history must have the same data, and in the end all must. Returns a violation with the end of the transcript.
   package static func nodes(_ seed: UInt64) -> String? {
     var faults = FaultModel()
     faults.crashPeriod = seed.isMultiple(of: 2) ? 5_000 : 0
@@ -65,7 +70,9 @@ package enum ReplicationTrial {
     }
     world.heal()
     for host in world.faultyHosts { world.restart(host) }
-    guard world.run(for: 180_000, until: { $0.settledPrimary != nil }) else { return report("no primary after the faults") }
+    guard world.run(for: 180_000, until: { $0.settledPrimary != nil }) else {
+      return report("no primary after the faults")
+    }
     for client in world.clients { client.isStopped = true }
     guard world.run(for: 10_000, until: { $0.divergences().isEmpty }) else { return report("\(world.divergences())") }
     return disagreement(world).map(report)
@@ -78,7 +85,9 @@ package enum ReplicationTrial {
         guard let a = one.core, let b = other.core, a.history.replid == b.history.replid,
           a.engine.log.endOffset == b.engine.log.endOffset, a.engine.log.isActive, b.engine.log.isActive
         else { continue }
-        if one.digest != other.digest { return "\(one.name) and \(other.name) differ at offset \(a.engine.log.endOffset)" }
+        if one.digest != other.digest {
+          return "\(one.name) and \(other.name) differ at offset \(a.engine.log.endOffset)"
+        }
       }
     }
     return nil

@@ -7,7 +7,8 @@ import Testing
 @Suite struct CommandDocumentTests {
   @Test func `the command table has every command of Redis 7.2, if only to refuse it`() throws {
     let real = try RealServer()
-    let theirs: [String] = try withExtendedLifetime(real) { try real.control.command("COMMAND", "LIST").elements ?? [] }.compactMap(\.text)
+    let theirs: [String] = try withExtendedLifetime(real) { try real.control.command("COMMAND", "LIST").elements ?? [] }
+      .compactMap(\.text)
     #expect(theirs.count > 300)
     let node = try NodeUnderTest(seed: 1)
     let ours: Set<String> = withExtendedLifetime(node) { Set(node.core.engine.table.records.map(\.fullName)) }

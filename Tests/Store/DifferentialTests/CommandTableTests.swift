@@ -4,8 +4,8 @@ import TernNode
 import TestSupport
 import Testing
 
-/// Compares COMMAND, COMMAND DOCS and COMMAND GETKEYSANDFLAGS with the real server's replies, for every command that both have.
-/// Tests/Store/CommandDifferences.md must list exactly the differences, with their reasons.
+/// Compares COMMAND, COMMAND DOCS and COMMAND GETKEYSANDFLAGS with the real server's replies, for every command that
+/// both have. Tests/Store/CommandDifferences.md must list exactly the differences, with their reasons.
 @Suite(.serialized)
 struct CommandTableTests {
   struct Difference: Hashable {
@@ -28,12 +28,15 @@ struct CommandTableTests {
     var rows: Set<Row> = []
     for line in text.split(separator: "\n") where line.hasPrefix("| `") {
       // A bar inside of a name is written `\\|`.
-      let cells = line.replacing("\\|", with: "\u{1}").split(separator: "|").map { $0.replacing("\u{1}", with: "|") }.map {
-        $0.trimmingCharacters(in: .whitespaces).replacing("`", with: "")
-      }
+      let cells = line.replacing("\\|", with: "\u{1}").split(separator: "|").map { $0.replacing("\u{1}", with: "|") }
+        .map {
+          $0.trimmingCharacters(in: .whitespaces).replacing("`", with: "")
+        }
       try #require(cells.count == 3, "\(line)")
       #expect(!cells[2].isEmpty, "\(line)")
-      for field in cells[1].split(separator: ",") { rows.insert(Row(command: cells[0], field: field.trimmingCharacters(in: .whitespaces))) }
+      for field in cells[1].split(separator: ",") {
+        rows.insert(Row(command: cells[0], field: field.trimmingCharacters(in: .whitespaces)))
+      }
     }
     return rows
   }
@@ -48,9 +51,11 @@ struct CommandTableTests {
       let info = ["COMMAND", "INFO", name].map { Array($0.utf8) }
       let docs = ["COMMAND", "DOCS", name].map { Array($0.utf8) }
       differences += compareInfo(
-        name, try real.control.command(info).elements?.first?.elements ?? [], node.value(info).elements?.first?.elements ?? [])
+        name, try real.control.command(info).elements?.first?.elements ?? [],
+        node.value(info).elements?.first?.elements ?? [])
       if !name.contains("|") {
-        differences += compareDocs(name, try real.control.command(docs).elements?.last ?? .null, node.value(docs).elements?.last ?? .null)
+        differences += compareDocs(
+          name, try real.control.command(docs).elements?.last ?? .null, node.value(docs).elements?.last ?? .null)
       }
     }
     differences += try compareKeys(real, node, names)
@@ -82,7 +87,10 @@ struct CommandTableTests {
     let fields = [
       ("name", plain(theirs[0]), plain(ours[0])), ("arity", plain(theirs[1]), plain(ours[1])),
       ("flags", sorted(theirs[2]), sorted(ours[2])),
-      ("first key, last key, step", theirs[3...5].map(plain).joined(separator: " "), ours[3...5].map(plain).joined(separator: " ")),
+      (
+        "first key, last key, step", theirs[3...5].map(plain).joined(separator: " "),
+        ours[3...5].map(plain).joined(separator: " ")
+      ),
       ("categories", sorted(theirs[6]), sorted(ours[6])), ("tips", sorted(theirs[7]), sorted(ours[7])),
       ("key specs", specs(theirs[8]), specs(ours[8])), ("notes of key specs", notes(theirs[8]), notes(ours[8])),
       ("subcommands", names(theirs[9]), names(ours[9])),
@@ -141,7 +149,9 @@ struct CommandTableTests {
     for field in Set(a.keys).union(b.keys).sorted() where field != "subcommands" && field != "history" {
       // `display_text` came with 7.2, which also has other names.
       var parts: [(name: String, ignored: Set<String>)] = [(field, [])]
-      if field == "arguments" { parts = [(field, ["display_text", "name"]), ("names of arguments", ["display_text"])] }
+      if field == "arguments" {
+        parts = [(field, ["display_text", "name"]), ("names of arguments", ["display_text"])]
+      }
       for part in parts {
         let texts = [a[field], b[field]].map { $0.map { plain(without(part.ignored, $0)) } ?? "(none)" }
         guard texts[0] != texts[1] else { continue }
@@ -155,7 +165,8 @@ struct CommandTableTests {
       differences.append(Difference(command: name, field: "history", theirs: versions[0], ours: versions[1]))
     }
     if histories[0] != histories[1] {
-      differences.append(Difference(command: name, field: "words of the history", theirs: "\(histories[0])", ours: "\(histories[1])"))
+      differences.append(
+        Difference(command: name, field: "words of the history", theirs: "\(histories[0])", ours: "\(histories[1])"))
     }
     let children = [a, b].map { pairs($0["subcommands"] ?? .null) }
     for child in Set(children[0].keys).intersection(children[1].keys).sorted() {
@@ -166,7 +177,8 @@ struct CommandTableTests {
 
   // MARK: GETKEYSANDFLAGS
 
-  /// Keys without flags: Redis guesses them if the number of keys is not a positive integer (`1.5`, `+1`), by reading the leading digits.
+  /// Keys without flags: Redis guesses them if the number of keys is not a positive integer (`1.5`, `+1`), by reading
+  /// the leading digits.
   private static func isGuess(_ real: RealServer, _ call: [[UInt8]]) throws -> Bool {
     let keys = try real.control.command([Array("COMMAND".utf8), Array("GETKEYSANDFLAGS".utf8)] + call).elements ?? []
     return keys.contains { $0.elements?.last?.elements?.isEmpty ?? false }
@@ -191,7 +203,8 @@ struct CommandTableTests {
           guard theirs != ours, found.insert(question).inserted else { continue }
           differences.append(
             Difference(
-              command: record.fullName, field: question, theirs: Step(1, call).line + " " + printable(theirs), ours: printable(ours)))
+              command: record.fullName, field: question, theirs: Step(1, call).line + " " + printable(theirs),
+              ours: printable(ours)))
         }
       }
     }

@@ -45,7 +45,8 @@ struct CommandWriter {
     switch chance(5) {
     case 0 where words.count > keep: words.removeLast()
     case 1: words.append(pick(Pool.word.border))
-    // An argument that is safe at the end of a call may not be safe in the middle: do not move counts in front of a random choice.
+    // An argument that is safe at the end of a call may not be safe in the middle: do not move counts in front of a
+    // random choice.
     case 2 where words.count > keep: words.remove(at: place)
     case 3 where words.count > keep && !isCounted: words[place] = pick(Pool.value.border)
     default: words.insert(anyCase(pick(["WITHSCORES", "LIMIT", "COUNT", "NX", "GET", "x", "STORE"])), at: place)
@@ -97,7 +98,9 @@ struct CommandWriter {
       parts.append(words)
     }
     // Options come in any order.
-    if optionals.count > 1, chance(3) == 0, optionals.last == parts.count - 1, optionals.last! - optionals[0] == optionals.count - 1 {
+    if optionals.count > 1, chance(3) == 0, optionals.last == parts.count - 1,
+      optionals.last! - optionals[0] == optionals.count - 1
+    {
       parts[optionals[0]...].shuffle(using: &random)
     }
     return parts.flatMap { $0 }
@@ -109,7 +112,9 @@ struct CommandWriter {
     case .oneOf where target?.name == "bitop": return [value(argument)]
     case .oneOf(let choices):
       var choices = choices.filter { !$0.isNewerThanRedis70 }
-      if "\(argument.name)" == "sortby" { choices = choices.filter { "\($0.name)" == (rangeMode == 1 ? "byscore" : "bylex") } }
+      if "\(argument.name)" == "sortby" {
+        choices = choices.filter { "\($0.name)" == (rangeMode == 1 ? "byscore" : "bylex") }
+      }
       guard !choices.isEmpty else { return [] }
       let choice = pick(choices)
       guard let token = choice.token, !choice.isPureToken else { return one(choice) }
@@ -157,9 +162,11 @@ struct CommandWriter {
   /// Commands whose arguments depend on more than their names.
   private func special(_ target: Target, _ name: String) -> Pool? {
     switch (target.name, name) {
-    case ("zrange", "start"), ("zrange", "stop"), ("zrange", "min"), ("zrange", "max"), ("zrangestore", "min"), ("zrangestore", "max"):
+    case ("zrange", "start"), ("zrange", "stop"), ("zrange", "min"), ("zrange", "max"), ("zrangestore", "min"),
+      ("zrangestore", "max"):
       return rangeMode == 0 ? .index : rangeMode == 1 ? .scoreBound : .lexBound
-    case ("xrange", "start"), ("xrange", "end"), ("xrevrange", "start"), ("xrevrange", "end"), ("xpending", "start"), ("xpending", "end"):
+    case ("xrange", "start"), ("xrange", "end"), ("xrevrange", "start"), ("xrevrange", "end"), ("xpending", "start"),
+      ("xpending", "end"):
       return .rangeID
     case ("xadd", "id"): return .newID
     case ("xread", "id"): return .readID
@@ -176,7 +183,8 @@ struct CommandWriter {
     case ("setrange", "offset"): return .byteOffset
     case ("srandmember", "count"), ("hrandfield", "count"), ("zrandmember", "count"): return .randomCount
     case ("pfdebug", "subcommand"): return .sketchCommand
-    case ("restore", "ttl"), ("restore-asking", "ttl"): return Pool(["0", "0", "100000000"], border: ["-1", "abc", ""])
+    case ("restore", "ttl"), ("restore-asking", "ttl"):
+      return Pool(["0", "0", "100000000"], border: ["-1", "abc", ""])
     case ("scan", "type"): return .typeName
     case ("hincrbyfloat", "increment"), ("incrbyfloat", "increment"): return .float
     case ("zincrby", "increment"): return .score
@@ -203,7 +211,8 @@ struct CommandWriter {
     case "index", "start", "stop", "end", "rank", "offset": .index
     case "db", "destination-db", "index1", "index2": .database
     case "weight": .score
-    case "cursor": Pool(["0", "0", "0"], border: ["abc", "+1", "", "18446744073709551615", "18446744073709551616", "7"])
+    case "cursor":
+      Pool(["0", "0", "0"], border: ["abc", "+1", "", "18446744073709551615", "18446744073709551616", "7"])
     case "min-idle-time": .minIdle
     case "increment", "decrement": .delta
     default: .index
@@ -228,7 +237,8 @@ struct CommandWriter {
   /// Far in the future and never the same twice, so that the order of expiry does not depend on when a command ran.
   private mutating func farAhead(_ argument: CommandArgument) -> [UInt8] {
     if quality != .valid, chance(2) == 0 {
-      return chance(3) == 0 ? pick(Pool.past.plain) : pick(Pool.count.border.filter { $0 != [49] && $0 != Array("1000000".utf8) })
+      return chance(3) == 0
+        ? pick(Pool.past.plain) : pick(Pool.count.border.filter { $0 != [49] && $0 != Array("1000000".utf8) })
     }
     let name = "\(argument.name)"
     let range: ClosedRange<Int64> =

@@ -2,8 +2,9 @@ import TernEngine
 import TernNode
 import TestSupport
 
-/// Compares the data of both servers after a script: keys, types, encodings, expiries, and values by their digests and dumps. Also checks
-/// that the log, which replicas and the append-only file get, reproduces the same data, here and in a real server.
+/// Compares the data of both servers after a script: keys, types, encodings, expiries, and values by their digests and
+/// dumps. Also checks that the log, which replicas and the append-only file get, reproduces the same data, here and in
+/// a real server.
 struct DatasetComparison {
   let node: NodeUnderTest
   let real: RealServer
@@ -28,7 +29,9 @@ struct DatasetComparison {
     }
     _ = try real.control.ask("SELECT", "0")
     _ = node.ask("SELECT", "0")
-    if let difference = try compare(["DEBUG", "DIGEST"].map { Array($0.utf8) }, "the whole dataset") { return difference }
+    if let difference = try compare(["DEBUG", "DIGEST"].map { Array($0.utf8) }, "the whole dataset") {
+      return difference
+    }
     return try replayLog()
   }
 
@@ -48,7 +51,9 @@ struct DatasetComparison {
   private func compareDatabase(_ database: Int) throws -> Difference? {
     let place = "in the end, database \(database)"
     if let difference = try compare(["KEYS", "*"].map { Array($0.utf8) }, place) { return difference }
-    let keys = (try real.control.command("KEYS", "*").elements ?? []).compactMap(\.bytes).sorted { $0.lexicographicallyPrecedes($1) }
+    let keys = (try real.control.command("KEYS", "*").elements ?? []).compactMap(\.bytes).sorted {
+      $0.lexicographicallyPrecedes($1)
+    }
     for key in keys {
       for question in [["TYPE"], ["PEXPIRETIME"], ["DEBUG", "DIGEST-VALUE"], ["OBJECT", "ENCODING"]] {
         guard var difference = try compare(question.map { Array($0.utf8) } + [key], place) else { continue }
@@ -70,33 +75,42 @@ struct DatasetComparison {
       "zset": ["ZRANGE", "0", "-1", "WITHSCORES"],
       "stream": ["XRANGE", "-", "+"],
     ]
-    guard let type = try real.control.command([Array("TYPE".utf8), key]).text, let command = commands[type] else { return nil }
+    guard let type = try real.control.command([Array("TYPE".utf8), key]).text, let command = commands[type] else {
+      return nil
+    }
     let words = [Array(command[0].utf8), key] + command.dropFirst().map { Array($0.utf8) }
     return (printable(try real.control.ask(words)), printable(node.ask(words)))
   }
 
-  /// Our dump restores there to the same value, and theirs here. The bytes may differ: hash tables come out in another order.
+  /// Our dump restores there to the same value, and theirs here. The bytes may differ: hash tables come out in another
+  /// order.
   private func compareDumps(_ key: [UInt8], _ place: String) throws -> Difference? {
     guard node.core.engine.table.find("DUMP") != nil else { return nil }
     func words(_ words: [String], _ last: [[UInt8]]) -> [[UInt8]] { words.map { Array($0.utf8) } + last }
     let digest = try real.control.ask(words(["DEBUG", "DIGEST-VALUE"], [key]))
     let hasExpiry = try real.control.command(words(["PTTL"], [key])).integerValue ?? -1 >= 0
     let ttl = Array((hasExpiry ? "100000000" : "0").utf8)
-    guard let ours = node.value(words(["DUMP"], [key])).bytes, let theirs = try real.control.command(words(["DUMP"], [key])).bytes else {
-      return Difference(what: "\(place): no dump of \(printable(key))", theirs: "", ours: printable(node.ask(words(["DUMP"], [key]))))
+    guard let ours = node.value(words(["DUMP"], [key])).bytes,
+      let theirs = try real.control.command(words(["DUMP"], [key])).bytes
+    else {
+      return Difference(
+        what: "\(place): no dump of \(printable(key))", theirs: "", ours: printable(node.ask(words(["DUMP"], [key]))))
     }
     let restored = try real.control.ask(words(["RESTORE"], [Self.scratch, ttl, ours]))
     let there = try real.control.ask(words(["DEBUG", "DIGEST-VALUE"], [Self.scratch]))
     _ = try real.control.ask(words(["DEL"], [Self.scratch]))
     guard restored == Array("+OK\r\n".utf8), there == digest else {
       return Difference(
-        what: "\(place): our dump of \(printable(key)) in redis-server", theirs: printable(restored), ours: printable(ours))
+        what: "\(place): our dump of \(printable(key)) in redis-server", theirs: printable(restored),
+        ours: printable(ours))
     }
     let taken = node.ask(words(["RESTORE"], [Self.scratch, ttl, theirs]))
     let here = node.ask(words(["DEBUG", "DIGEST-VALUE"], [Self.scratch]))
     _ = node.ask(words(["DEL"], [Self.scratch]))
     guard taken == Array("+OK\r\n".utf8), here == digest else {
-      return Difference(what: "\(place): redis-server's dump of \(printable(key)) here", theirs: printable(theirs), ours: printable(taken))
+      return Difference(
+        what: "\(place): redis-server's dump of \(printable(key)) here", theirs: printable(theirs),
+        ours: printable(taken))
     }
     return nil
   }
@@ -113,7 +127,9 @@ struct DatasetComparison {
     }
     let again = copy.ask("DEBUG", "DIGEST")
     guard again == digest else {
-      return Difference(what: "the dataset that our log makes here", theirs: printable(digest), ours: printable(again) + " " + effects(log))
+      return Difference(
+        what: "the dataset that our log makes here", theirs: printable(digest),
+        ours: printable(again) + " " + effects(log))
     }
     // Clients that are still waiting would be served.
     try real.disconnectClients()
@@ -123,13 +139,15 @@ struct DatasetComparison {
     for command in Frame.split(log) {
       guard let reply = try replica.next() else { break }
       if ReplyComparison.isError(reply) {
-        return Difference(what: "an effect in our log, for redis-server: \(printable(command))", theirs: printable(reply), ours: "")
+        return Difference(
+          what: "an effect in our log, for redis-server: \(printable(command))", theirs: printable(reply), ours: "")
       }
     }
     let there = try real.control.ask("DEBUG", "DIGEST")
     guard there == digest else {
       return Difference(
-        what: "the dataset that our log makes in redis-server", theirs: printable(there), ours: printable(digest) + " " + effects(log))
+        what: "the dataset that our log makes in redis-server", theirs: printable(there),
+        ours: printable(digest) + " " + effects(log))
     }
     return nil
   }

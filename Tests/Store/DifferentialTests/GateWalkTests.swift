@@ -8,8 +8,8 @@ import Testing
 
 /// Sends every command of the table through every route, behind every gate that keeps data from clients.
 ///
-/// Two nodes get the same calls. One has data and the other has none, so a reply that differs has shown data, whatever the flags of its
-/// command say. `FollowerWalk` takes the table through a forwarding follower.
+/// Two nodes get the same calls. One has data and the other has none, so a reply that differs has shown data, whatever
+/// the flags of its command say. `FollowerWalk` takes the table through a forwarding follower.
 struct GateWalkTests {
   enum Gate: CaseIterable, Sendable {
     case notLeader, emptyStart, stale, loading, moved
@@ -36,23 +36,30 @@ struct GateWalkTests {
     """
   /// The words before a command. One more route is MULTI around each of these.
   private static let routes: [[String]] = [
-    [], ["EVAL", body, "0"], ["EVAL", "#!lua flags=allow-stale,no-writes\n" + body, "0"], ["EVAL_RO", body, "0"], ["FCALL", "relay", "0"],
+    [], ["EVAL", body, "0"], ["EVAL", "#!lua flags=allow-stale,no-writes\n" + body, "0"], ["EVAL_RO", body, "0"],
+    ["FCALL", "relay", "0"],
     ["FCALL_RO", "read", "0"],
   ]
-  /// They report on the process, or change its role, users or settings. DEBUG has a test below, and INFO one in `UncommittedStateTests`.
+  /// They report on the process, or change its role, users or settings. DEBUG has a test below, and INFO one in
+  /// `UncommittedStateTests`.
   private static let leftOut: Set<String> = [
-    "acl", "bgrewriteaof", "bgsave", "client", "commandlog", "config", "debug", "failover", "hello", "info", "lastsave", "latency",
-    "memory|doctor", "memory|malloc-stats", "memory|stats", "monitor", "pfselftest", "psync", "replconf", "replicaof", "role", "save",
+    "acl", "bgrewriteaof", "bgsave", "client", "commandlog", "config", "debug", "failover", "hello", "info", "lastsave",
+    "latency",
+    "memory|doctor", "memory|malloc-stats", "memory|stats", "monitor", "pfselftest", "psync", "replconf", "replicaof",
+    "role", "save",
     "shutdown", "slaveof", "slowlog", "sync", "tern", "time", "command|docs", "lolwut",
   ]
 
   /// Calls that find the indexes and documents of `nodes`. Other commands of modules get random arguments.
   static let moduleCalls: [String: String] = [
-    "ft.search": "FT.SEARCH i @t:{x}", "ft.aggregate": "FT.AGGREGATE j * GROUPBY 1 @t", "ft.tagvals": "FT.TAGVALS alias t",
-    "ft.info": "FT.INFO j", "ft.explain": "FT.EXPLAIN i x", "ft.explaincli": "FT.EXPLAINCLI i x", "ft.create": "FT.CREATE k SCHEMA t TAG",
+    "ft.search": "FT.SEARCH i @t:{x}", "ft.aggregate": "FT.AGGREGATE j * GROUPBY 1 @t",
+    "ft.tagvals": "FT.TAGVALS alias t",
+    "ft.info": "FT.INFO j", "ft.explain": "FT.EXPLAIN i x", "ft.explaincli": "FT.EXPLAINCLI i x",
+    "ft.create": "FT.CREATE k SCHEMA t TAG",
     "ft.alter": "FT.ALTER i SCHEMA ADD n NUMERIC", "ft.dropindex": "FT.DROPINDEX i DD", "ft.drop": "FT.DROP j",
     "ft.aliasadd": "FT.ALIASADD more i", "ft.aliasupdate": "FT.ALIASUPDATE alias j", "ft.aliasdel": "FT.ALIASDEL alias",
-    "json.get": "JSON.GET json", "json.mget": "JSON.MGET json $", "json.arrlen": "JSON.ARRLEN json $.a", "json.del": "JSON.DEL json",
+    "json.get": "JSON.GET json", "json.mget": "JSON.MGET json $", "json.arrlen": "JSON.ARRLEN json $.a",
+    "json.del": "JSON.DEL json",
   ]
 
   private static func words(_ line: String) -> Words { words(line.split(separator: " ").map(String.init)) }
@@ -62,7 +69,8 @@ struct GateWalkTests {
     node.core.engine.table.records.compactMap { record in
       let parent: String = record.fullName.split(separator: "|").first.map(String.init) ?? ""
       guard !record.hasSubcommands, leftOut.isDisjoint(with: [parent, record.fullName]) else { return nil }
-      return CommandWriter.Target(spec: record.spec, name: record.fullName, group: parent.hasPrefix("x") ? .stream : record.spec.group)
+      return CommandWriter.Target(
+        spec: record.spec, name: record.fullName, group: parent.hasPrefix("x") ? .stream : record.spec.group)
     }
   }
 
@@ -101,7 +109,9 @@ struct GateWalkTests {
   }
 
   /// The names of the commands that have shown data.
-  private static func leaks(_ nodes: [NodeUnderTest], calls: Int = 2, of isWalked: (String) -> Bool = { _ in true }) -> Set<String> {
+  private static func leaks(_ nodes: [NodeUnderTest], calls: Int = 2, of isWalked: (String) -> Bool = { _ in true })
+    -> Set<String>
+  {
     var writer: CommandWriter = CommandWriter(random: SplitMix64(seed: 2), payloads: [])
     var found: Set<String> = []
     for target in targets(nodes[0]) where isWalked(target.name) {
@@ -139,11 +149,15 @@ struct GateWalkTests {
     #expect(nodes[0].core.engine.dirty == changes)
   }
 
-  @Test(arguments: [Gate.notLeader, .emptyStart, .moved]) func `DEBUG shows no key behind a closed gate`(gate: Gate) throws {
+  @Test(arguments: [Gate.notLeader, .emptyStart, .moved]) func `DEBUG shows no key behind a closed gate`(gate: Gate)
+    throws
+  {
     let nodes: [NodeUnderTest] = try Self.nodes()
     _ = nodes[0].ask("SET", "k", "v")
     for node in nodes { gate.close(node.core.engine) }
-    for call in [["OBJECT", "k"], ["DIGEST-VALUE", "k"], ["SDSLEN", "k"], ["LISTPACK", "k"], ["QUICKLIST", "k"], ["HTSTATS", "0"]] {
+    for call in [
+      ["OBJECT", "k"], ["DIGEST-VALUE", "k"], ["SDSLEN", "k"], ["LISTPACK", "k"], ["QUICKLIST", "k"], ["HTSTATS", "0"],
+    ] {
       let commands: [Words] = [Self.words(["DEBUG"] + call)]
       #expect(Self.replies(nodes[0], commands) == Self.replies(nodes[1], commands), "\(call)")
     }

@@ -2,10 +2,11 @@ import TernEngine
 import TernNode
 import Testing
 
-/// ACL rules, client tracking and the expiry of keys in other databases rely on the keys that are found in a command's arguments. A key that
-/// a command uses without being found would be open to every user.
+/// ACL rules, client tracking and the expiry of keys in other databases rely on the keys that are found in a command's
+/// arguments. A key that a command uses without being found would be open to every user.
 ///
-/// Two nodes get the same random commands. One has all keys, the other only those found in the command. Their replies must agree.
+/// Two nodes get the same random commands. One has all keys, the other only those found in the command. Their replies
+/// must agree.
 struct KeyReferenceTests {
   private static let client = 1
   /// Random results, or other databases.
@@ -16,11 +17,14 @@ struct KeyReferenceTests {
   private func targets(_ node: NodeUnderTest) -> [CommandWriter.Target] {
     node.core.engine.table.records.compactMap { record in
       let spec = record.spec
-      guard !record.hasSubcommands, !spec.keys.isEmpty, spec.group != .transactions, spec.group != .scripting else { return nil }
+      guard !record.hasSubcommands, !spec.keys.isEmpty, spec.group != .transactions, spec.group != .scripting else {
+        return nil
+      }
       let parent = record.fullName.split(separator: "|").first.map(String.init) ?? ""
       guard !Self.leftOut.contains(parent) else { return nil }
       if case .skip = ReplyRule.table[record.fullName] ?? ReplyRule.table[parent] ?? .exact { return nil }
-      return CommandWriter.Target(spec: spec, name: record.fullName, group: parent.hasPrefix("x") ? .stream : spec.group)
+      return CommandWriter.Target(
+        spec: spec, name: record.fullName, group: parent.hasPrefix("x") ? .stream : spec.group)
     }
   }
 
@@ -36,7 +40,8 @@ struct KeyReferenceTests {
   /// The keys that SORT reads by its patterns are checked by `mayAccessEveryKey`, and COPY may name another database.
   private func namesMore(_ step: Step) -> Bool {
     let options = (1..<step.words.count).map { step.word($0) }
-    return step.name.hasPrefix("sort") ? options.contains("by") || options.contains("get") : step.name == "copy" && options.contains("db")
+    return step.name.hasPrefix("sort")
+      ? options.contains("by") || options.contains("get") : step.name == "copy" && options.contains("db")
   }
 
   private func copy(_ names: Set<[UInt8]>, _ from: NodeUnderTest, _ to: NodeUnderTest) {
@@ -44,7 +49,9 @@ struct KeyReferenceTests {
     for name in names {
       guard let payload = from.value([Array("DUMP".utf8), name]).bytes else { continue }
       let deadline = from.value([Array("PEXPIRETIME".utf8), name]).integerValue ?? -1
-      let reply = to.ask([Array("RESTORE".utf8), name, Array("\(max(0, deadline))".utf8), payload, Array("ABSTTL".utf8)])
+      let reply = to.ask([
+        Array("RESTORE".utf8), name, Array("\(max(0, deadline))".utf8), payload, Array("ABSTTL".utf8),
+      ])
       #expect(reply == Array("+OK\r\n".utf8))
     }
   }
@@ -79,8 +86,12 @@ struct KeyReferenceTests {
       #expect(part.isBlocked(Self.client) == whole.isBlocked(Self.client), "\(step.line)")
       unblock([whole, part])
       let agree = ReplyComparison.agree(ReplyRule.of(step), step, theirs, ours)
-      #expect(agree, "\(step.line)\nwith all keys: \(printable(ours))\nwith \(names.map { printable($0) }): \(printable(theirs))")
-      #expect(keys(whole).symmetricDifference(before).isSubset(of: names), "\(step.line) made or removed a key that was not found")
+      #expect(
+        agree,
+        "\(step.line)\nwith all keys: \(printable(ours))\nwith \(names.map { printable($0) }): \(printable(theirs))")
+      #expect(
+        keys(whole).symmetricDifference(before).isSubset(of: names),
+        "\(step.line) made or removed a key that was not found")
       if !ReplyComparison.isError(ours) { answered += 1 }
     }
     #expect(answered > 200)

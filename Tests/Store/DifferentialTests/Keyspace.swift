@@ -21,8 +21,10 @@ enum Keyspace {
   /// The type that an argument's key should have, by its command's group.
   static func pool(_ command: String, _ group: CommandGroup, _ argument: String) -> [String] {
     switch (command, group) {
-    case ("sort", _), ("sort_ro", _): argument == "destination" ? names["list"]! : names["list"]! + names["set"]! + names["sorted-set"]!
-    case ("zunion", _), ("zinter", _), ("zdiff", _), ("zunionstore", _), ("zinterstore", _), ("zdiffstore", _), ("zintercard", _):
+    case ("sort", _), ("sort_ro", _):
+      argument == "destination" ? names["list"]! : names["list"]! + names["set"]! + names["sorted-set"]!
+    case ("zunion", _), ("zinter", _), ("zdiff", _), ("zunionstore", _), ("zinterstore", _), ("zdiffstore", _),
+      ("zintercard", _):
       names["sorted-set"]! + names["set"]!
     case ("lcs", _): names["string"]! + names["bitmap"]!
     case ("pfdebug", _), ("pfcount", _), ("pfadd", _), ("pfmerge", _): names["hyperloglog"]!

@@ -9,7 +9,9 @@ import Testing
     let node = try NodeUnderTest(seed: 1)
     // The table's memory is the node's.
     let targets = withExtendedLifetime(node) {
-      node.core.engine.table.records.map { CommandWriter.Target(spec: $0.spec, name: $0.fullName, group: $0.spec.group) }
+      node.core.engine.table.records.map {
+        CommandWriter.Target(spec: $0.spec, name: $0.fullName, group: $0.spec.group)
+      }
     }
     for seed: UInt64 in 1...20 {
       var writer = LuaWriter(seed: seed, targets: targets)

@@ -1,25 +1,32 @@
 import TernEngine
 
-/// Writes EVAL calls whose scripts run random commands and return random types. The commands' words are passed as arguments, so that they
-/// can contain any byte.
+/// Writes EVAL calls whose scripts run random commands and return random types. The commands' words are passed as
+/// arguments, so that they can contain any byte.
 struct LuaWriter {
   /// Commands whose replies do not depend on chance, time or a table's order.
   static let commands: Set<String> = [
-    "append", "decr", "decrby", "del", "exists", "get", "getrange", "getset", "incr", "incrby", "mget", "mset", "msetnx", "set", "setnx",
-    "setrange", "strlen", "type", "lindex", "linsert", "llen", "lpop", "lpush", "lpushx", "lrange", "lrem", "lset", "ltrim", "rpop",
+    "append", "decr", "decrby", "del", "exists", "get", "getrange", "getset", "incr", "incrby", "mget", "mset",
+    "msetnx", "set", "setnx",
+    "setrange", "strlen", "type", "lindex", "linsert", "llen", "lpop", "lpush", "lpushx", "lrange", "lrem", "lset",
+    "ltrim", "rpop",
     "rpoplpush",
-    "rpush", "rpushx", "hdel", "hexists", "hget", "hincrby", "hlen", "hmget", "hset", "hsetnx", "hstrlen", "sadd", "scard", "sismember",
+    "rpush", "rpushx", "hdel", "hexists", "hget", "hincrby", "hlen", "hmget", "hset", "hsetnx", "hstrlen", "sadd",
+    "scard", "sismember",
     "smismember", "smove", "srem", "zadd", "zcard", "zcount", "zincrby", "zrangebyscore", "zrank", "zrem", "zscore",
   ]
   private static let values = [
     "1.9", "-1.9", "'text'", "''", "true", "false", "nil", "{}", "{1, {2, {'three'}}}", "{1, nil, 3}", "{ok = 'FINE'}",
     "{err = 'ERR of a script'}",
-    "{double = 1.5}", "{map = {a = 1}}", "{set = {a = true}}", "redis.status_reply('FINE')", "redis.error_reply('MY error')",
-    "redis.error_reply('word')", "1e15", "print", "tostring(1e15)", "tostring(0.1)", "redis.sha1hex('a')", "#ARGV", "KEYS[1]", "ARGV[1]",
+    "{double = 1.5}", "{map = {a = 1}}", "{set = {a = true}}", "redis.status_reply('FINE')",
+    "redis.error_reply('MY error')",
+    "redis.error_reply('word')", "1e15", "print", "tostring(1e15)", "tostring(0.1)", "redis.sha1hex('a')", "#ARGV",
+    "KEYS[1]", "ARGV[1]",
   ]
   private static let failures = [
-    "error('text')", "error({err = 'MY error'})", "error(5)", "nothing()", "return redis.call()", "return redis.call('NOTHING')",
-    "return redis.call('GET')", "return redis.call('GET', {})", "return redis.call('MULTI')", "x = 1", "return x", "return 1 + {}",
+    "error('text')", "error({err = 'MY error'})", "error(5)", "nothing()", "return redis.call()",
+    "return redis.call('NOTHING')",
+    "return redis.call('GET')", "return redis.call('GET', {})", "return redis.call('MULTI')", "x = 1", "return x",
+    "return 1 + {}",
     "return (",
   ]
 

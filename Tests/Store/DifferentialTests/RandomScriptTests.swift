@@ -4,12 +4,12 @@ import TernNode
 import TestSupport
 import Testing
 
-/// The same random scripts for a node of ours and for the real redis-server 7.0: all replies, all keyspace events, and the data at the end
-/// agree. Every command that both have takes part as soon as it is in the command table.
+/// The same random scripts for a node of ours and for the real redis-server 7.0: all replies, all keyspace events, and
+/// the data at the end agree. Every command that both have takes part as soon as it is in the command table.
 ///
-/// `TERN_SEEDS=100-199` uses other seeds. `TERN_DIFFERENTIAL_MINUTES=60` continues with new seeds for that long (Tests/Scripts/differential.sh).
-/// `TERN_SCRIPT=file` runs a script that a failure printed. `TERN_COMMANDS=xadd,xread` uses only these commands. `TERN_FINDINGS=file`
-/// collects failures and continues.
+/// `TERN_SEEDS=100-199` uses other seeds. `TERN_DIFFERENTIAL_MINUTES=60` continues with new seeds for that long
+/// (Tests/Scripts/differential.sh). `TERN_SCRIPT=file` runs a script that a failure printed. `TERN_COMMANDS=xadd,xread`
+/// uses only these commands. `TERN_FINDINGS=file` collects failures and continues.
 @Suite(.serialized)
 struct RandomScriptTests {
   private static let environment = ProcessInfo.processInfo.environment
@@ -40,7 +40,9 @@ struct RandomScriptTests {
       #expect(mismatch == nil, "\(mismatch?.report(script, seed: nil) ?? "")")
       return
     }
-    let deadline = Self.environment["TERN_DIFFERENTIAL_MINUTES"].flatMap(Double.init).map { Date().addingTimeInterval($0 * 60) }
+    let deadline = Self.environment["TERN_DIFFERENTIAL_MINUTES"].flatMap(Double.init).map {
+      Date().addingTimeInterval($0 * 60)
+    }
     let range = (Self.environment["TERN_SEEDS"] ?? "").split(separator: "-").compactMap { UInt64($0) }
     let first = range.first ?? (deadline == nil ? 1 : UInt64(Date().timeIntervalSince1970) * 1000)
     let last = deadline == nil ? range.last ?? 15 : .max

@@ -6,9 +6,13 @@ import Testing
   @Test func `a variable of the environment chooses the server, and the sentinel with it`() throws {
     #expect(try RedisProgram.server.path(in: ["TERN_REDIS_SERVER": "/bin/sh", "PATH": "/nowhere"]) == "/bin/sh")
     #expect(try RedisProgram.sentinel.path(in: ["TERN_REDIS_SERVER": "/bin/sh"]) == "/bin/sh")
-    #expect(try RedisProgram.sentinel.path(in: ["TERN_REDIS_SERVER": "/bin/sh", "TERN_REDIS_SENTINEL": "/bin/cat"]) == "/bin/cat")
+    #expect(
+      try RedisProgram.sentinel.path(in: ["TERN_REDIS_SERVER": "/bin/sh", "TERN_REDIS_SENTINEL": "/bin/cat"])
+        == "/bin/cat")
     // Never the installed one instead: the run would prove nothing about the chosen one.
-    #expect(throws: RedisProgram.Missing.self) { try RedisProgram.server.path(in: ["TERN_REDIS_SERVER": "/no/such/server"]) }
+    #expect(throws: RedisProgram.Missing.self) {
+      try RedisProgram.server.path(in: ["TERN_REDIS_SERVER": "/no/such/server"])
+    }
   }
 
   @Test(arguments: [

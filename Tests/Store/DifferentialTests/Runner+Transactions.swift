@@ -1,8 +1,9 @@
 import TernEngine
 import TestSupport
 
-/// Transactions. Queued commands are sent to the real server only after Tern has executed them. At that point the random and time-dependent
-/// results (SPOP, `XADD *`) are known, and the real server can be made to produce the same ones.
+/// Transactions. Queued commands are sent to the real server only after Tern has executed them. At that point the
+/// random and time-dependent results (SPOP, `XADD *`) are known, and the real server can be made to produce the same
+/// ones.
 extension Runner {
   struct Held {
     var step: Step
@@ -20,7 +21,9 @@ extension Runner {
   func sendHeld(_ held: [Held], _ words: [Int: [[UInt8]]] = [:]) throws -> Mismatch? {
     for (i, item) in held.enumerated() {
       let theirs = try real.client(item.step.client).ask(words[i] ?? item.step.words)
-      if theirs != item.reply { return mismatch("client \(item.step.client) queues \(item.step.line)", theirs, item.reply) }
+      if theirs != item.reply {
+        return mismatch("client \(item.step.client) queues \(item.step.line)", theirs, item.reply)
+      }
     }
     return nil
   }

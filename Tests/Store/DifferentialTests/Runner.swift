@@ -3,7 +3,8 @@ import TernEngine
 import TernNode
 import TestSupport
 
-/// Sends a script to a fresh node of ours and to the real server, one step after the other, and finds the first difference.
+/// Sends a script to a fresh node of ours and to the real server, one step after the other, and finds the first
+/// difference.
 final class Runner {
   let real: RealServer
   let node: NodeUnderTest
@@ -29,7 +30,9 @@ final class Runner {
   /// The servers have rightly done different things, so the rest of the script cannot be compared.
   private var hasDiverged = false
 
-  static func run(_ script: Script, on real: RealServer, seed: UInt64 = 1, commands: [CommandSpec] = NodeCommands.all) throws -> Mismatch? {
+  static func run(_ script: Script, on real: RealServer, seed: UInt64 = 1, commands: [CommandSpec] = NodeCommands.all)
+    throws -> Mismatch?
+  {
     try real.reset()
     return try Runner(script, real, seed, commands).run()
   }
@@ -67,7 +70,8 @@ final class Runner {
     }
     index = script.steps.count
     if countersAgree, let mismatch = try compareCounters(before) { return mismatch }
-    return try DatasetComparison(node: node, real: real, settings: settings, sortsSortedSets: sortsSortedSets).run().map {
+    return try DatasetComparison(node: node, real: real, settings: settings, sortsSortedSets: sortsSortedSets).run().map
+    {
       mismatch($0.what, $0.theirs, $0.ours)
     }
   }
@@ -82,7 +86,8 @@ final class Runner {
     case "zlexcount", "zrangebylex", "zrevrangebylex", "zremrangebylex": (at, depends) = (1, dependsOnTowers)
     case "zrange" where isByLex: (at, depends) = (1, dependsOnTowers)
     case "zrangestore" where isByLex: (at, depends) = (2, dependsOnTowers)
-    case "georadius", "georadius_ro", "georadiusbymember", "georadiusbymember_ro", "geosearch": (at, depends) = (1, dependsOnSorting)
+    case "georadius", "georadius_ro", "georadiusbymember", "georadiusbymember_ro", "geosearch":
+      (at, depends) = (1, dependsOnSorting)
     case "geosearchstore": (at, depends) = (2, dependsOnSorting)
     // A command that is refused here may succeed there, which shows too late.
     case "xsetid": return node.isInTransaction(step.client)
@@ -95,7 +100,8 @@ final class Runner {
     return try depends(step.words[at])
   }
 
-  /// With different scores, Redis's result for a range of names in a skiplist depends on the heights of its towers, which are random.
+  /// With different scores, Redis's result for a range of names in a skiplist depends on the heights of its towers,
+  /// which are random.
   private func dependsOnTowers(_ key: [UInt8]) throws -> Bool {
     // Unlike OBJECT ENCODING, this command is neither counted nor reported.
     guard try about(key, ["DEBUG", "OBJECT"]).text?.contains("encoding:skiplist") == true else { return false }
@@ -143,20 +149,23 @@ final class Runner {
     }
   }
 
-  /// 7.0 serves a waiting client from the key that has become ready. Since 7.2, its command runs again, and fails on an earlier key that has
-  /// got another type meanwhile.
+  /// 7.0 serves a waiting client from the key that has become ready. Since 7.2, its command runs again, and fails on an
+  /// earlier key that has got another type meanwhile.
   private static func refusesAnotherKey(_ ours: [UInt8], _ theirs: [UInt8]?) -> Bool {
-    ours.starts(with: "-WRONGTYPE".utf8) && theirs?.first == UInt8(ascii: "*") && ServerRelease.current?.isAtLeast(redis: (7, 2)) == false
+    ours.starts(with: "-WRONGTYPE".utf8) && theirs?.first == UInt8(ascii: "*")
+      && ServerRelease.current?.isAtLeast(redis: (7, 2)) == false
   }
 
   /// 7.0 sets ids below those of deleted entries.
-  private static let refusedID = Array("-ERR The ID specified in XSETID is smaller than current max_deleted_entry_id\r\n".utf8)
+  private static let refusedID = Array(
+    "-ERR The ID specified in XSETID is smaller than current max_deleted_entry_id\r\n".utf8)
 
   private static func isBlockingRead(_ step: Step) -> Bool {
     step.name == "xread" && step.words.indices.contains { step.word($0) == "block" }
   }
 
-  /// If the last id is greater than the last entry's, 7.0 answers a waiting XREAD with an empty list, and 7.2 continues to wait.
+  /// If the last id is greater than the last entry's, 7.0 answers a waiting XREAD with an empty list, and 7.2 continues
+  /// to wait.
   private static func readsFromTheEnd(_ step: Step) -> Bool {
     guard let streams = step.words.indices.first(where: { step.word($0) == "streams" }) else { return true }
     let rest = step.words[(streams + 1)...]
@@ -179,9 +188,11 @@ final class Runner {
     return Self.counterNames.map { (theirs.integer($0) ?? -1, ours.integer($0) ?? -1) }
   }
 
-  /// RANDOMKEY removes the expired keys that it happens to draw. If either server has done so, the rest cannot be compared.
+  /// RANDOMKEY removes the expired keys that it happens to draw. If either server has done so, the rest cannot be
+  /// compared.
   private func drawsKey(_ step: Step) -> Bool {
-    step.name == "randomkey" || step.name == "exec" && held[step.client]?.contains { $0.step.name == "randomkey" } == true
+    step.name == "randomkey"
+      || step.name == "exec" && held[step.client]?.contains { $0.step.name == "randomkey" } == true
   }
 
   private func expiredKeys() throws -> [Int64] {
@@ -189,10 +200,11 @@ final class Runner {
   }
 
   private func compareCounters(_ before: [(theirs: Int64, ours: Int64)]) throws -> Mismatch? {
-    // Since 7.2, an element that is handed to a waiting client of a list counts as a change, and a consumer's reading of its own history
-    // does not.
+    // Since 7.2, an element that is handed to a waiting client of a list counts as a change, and a consumer's reading
+    // of its own history does not.
     let waits = script.steps.contains { ["blpop", "brpop", "blmove", "brpoplpush", "xreadgroup"].contains($0.name) }
-    for (name, (old, new)) in zip(Self.counterNames, zip(before, try counters())) where new.theirs - old.theirs != new.ours - old.ours {
+    for (name, (old, new)) in zip(Self.counterNames, zip(before, try counters()))
+    where new.theirs - old.theirs != new.ours - old.ours {
       if waits, name == "rdb_changes_since_last_save" { continue }
       return mismatch("\(name) of INFO grew", "\(new.theirs - old.theirs)", "\(new.ours - old.ours)")
     }
@@ -205,7 +217,8 @@ final class Runner {
 
   private func perform(_ step: Step) throws -> Mismatch? {
     let rule = ReplyRule.of(step)
-    let isQueued = node.isInTransaction(step.client) && !["exec", "discard", "multi", "reset", "quit", "watch"].contains(step.name)
+    let isQueued =
+      node.isInTransaction(step.client) && !["exec", "discard", "multi", "reset", "quit", "watch"].contains(step.name)
     switch rule {
     case .scan, .chosen, .popped, .entryID, .anyKey, .payload: countersAgree = false
     default: break
@@ -238,13 +251,16 @@ final class Runner {
   /// As many replies as came here must come from there, at every client.
   func compare(_ mine: [Int: [[UInt8]]], _ step: Step, rule: ReplyRule, transaction: [Step]?) throws -> Mismatch? {
     var last: (theirs: [UInt8], ours: [UInt8])?
-    for (client, replies) in mine.sorted(by: { $0.key < $1.key }) where client != Self.listener || step.client == Self.listener {
+    for (client, replies) in mine.sorted(by: { $0.key < $1.key })
+    where client != Self.listener || step.client == Self.listener {
       for ours in replies {
         let theirs = try real.client(client).next()
         let agrees =
           theirs.map { theirs in
             if client != step.client { return ScoreSpelling.agree(theirs, ours) }
-            if let transaction { return ReplyComparison.agree(transaction: transaction, theirs, ours, sortsSortedSets: sortsSortedSets) }
+            if let transaction {
+              return ReplyComparison.agree(transaction: transaction, theirs, ours, sortsSortedSets: sortsSortedSets)
+            }
             if case .skip = rule { return theirs.first == ours.first }
             return ReplyComparison.agree(rule, step, theirs, ours, sortsSortedSets: sortsSortedSets)
           } ?? false
@@ -258,9 +274,13 @@ final class Runner {
     }
     if mine[step.client] == nil, node.isBlocked(step.client), let mismatch = try wait(step) { return mismatch }
     if let mismatch = try compareEvents(mine[Self.listener] ?? [], step, transaction ?? []) { return mismatch }
-    if case .chosen(let all) = rule, let last, let mismatch = try choice(step, all, last.theirs, last.ours) { return mismatch }
+    if case .chosen(let all) = rule, let last, let mismatch = try choice(step, all, last.theirs, last.ours) {
+      return mismatch
+    }
     for (number, client) in real.connected where number != Self.listener {
-      if let extra = try client.next(milliseconds: 0) { return mismatch("client \(number) after \(step.line)", extra, nil) }
+      if let extra = try client.next(milliseconds: 0) {
+        return mismatch("client \(number) after \(step.line)", extra, nil)
+      }
     }
     return nil
   }
@@ -279,7 +299,9 @@ final class Runner {
       let late = node.tick()
       if !late.isEmpty { return try compare(late, step, rule: .exact, transaction: nil) }
     }
-    if theirs != node.blockedCount { return mismatch("waiting clients after \(step.line)", "\(theirs)", "\(node.blockedCount)") }
+    if theirs != node.blockedCount {
+      return mismatch("waiting clients after \(step.line)", "\(theirs)", "\(node.blockedCount)")
+    }
     guard Self.waitsBriefly(step) else { return nil }
     for _ in 0..<2000 {
       let late = node.tick()
@@ -307,12 +329,14 @@ final class Runner {
     if ([step] + transaction).contains(where: ReplyRule.takesByTableOrder) { return nil }
     if ([step] + transaction).contains(where: Self.tellsInTableOrder), sorted(theirs) == sorted(mine) { return nil }
     if ["flushall", "flushdb"].contains(step.name), theirs.count == mine.count { return nil }
-    let i = zip(theirs, mine).enumerated().first { $0.element.0 != $0.element.1 }?.offset ?? min(theirs.count, mine.count)
+    let i =
+      zip(theirs, mine).enumerated().first { $0.element.0 != $0.element.1 }?.offset ?? min(theirs.count, mine.count)
     return mismatch(
       "event \(i) of \(step.line)", i < theirs.count ? theirs[i] : nil, i < mine.count ? mine[i] : nil)
   }
 
-  /// The events follow the order of a hash table, which differs: the weights of a set are looked up (and missed) in that order.
+  /// The events follow the order of a hash table, which differs: the weights of a set are looked up (and missed) in
+  /// that order.
   private static func tellsInTableOrder(_ step: Step) -> Bool {
     if ["sort", "sort_ro"].contains(step.name) { return true }
     let rule = ReplyRule.of(step)
@@ -355,14 +379,18 @@ final class Runner {
         for i in stride(from: 0, to: elements.count, by: size) {
           var element = Array(elements[i..<min(i + size, elements.count)])
           // Scores as numbers: redis-server 7.0 spells them with more digits.
-          if step.name == "zscan", element.count == 2, let score = ReplyComparison.value(element[1]).text.flatMap(Double.init) {
+          if step.name == "zscan", element.count == 2,
+            let score = ReplyComparison.value(element[1]).text.flatMap(Double.init)
+          {
             element[1] = Array("\(score)".utf8)
           }
           all[side].insert(Array(element.joined()))
         }
         guard case .bulkString(let next) = ReplyComparison.value(page[0]), next != [48] else { break }
         step.words[cursor] = next
-        let reply = side == 0 ? try real.client(step.client).ask(step.words) : node.send(step.client, step.words)[step.client]?.last ?? []
+        let reply =
+          side == 0
+          ? try real.client(step.client).ask(step.words) : node.send(step.client, step.words)[step.client]?.last ?? []
         guard let more = Frame.elements(reply), more.count == 2 else { return mismatch(step.line, reply, reply) }
         page = more
       }
@@ -370,7 +398,8 @@ final class Runner {
     if node.session(Self.listener)?.subscriptions.count ?? 0 > 0 { _ = try drainEvents() }
     guard all[0] != all[1] else { return nil }
     return mismatch(
-      "the walk from \(script.steps[index].line)", Array(all[0].subtracting(all[1]).joined()), Array(all[1].subtracting(all[0]).joined()))
+      "the walk from \(script.steps[index].line)", Array(all[0].subtracting(all[1]).joined()),
+      Array(all[1].subtracting(all[0]).joined()))
   }
 
   /// Elements that the key holds, with their values; a count that is not negative gives each at most once.
@@ -413,7 +442,8 @@ final class Runner {
       return try compare(mine, step, rule: .exact, transaction: nil)
     }
     defer { if node.session(Self.listener)?.subscriptions.count ?? 0 > 0 { _ = try? drainEvents() } }
-    let held = ReplyComparison.value(try real.client(step.client).ask([Array("SCARD".utf8), step.words[1]])).integerValue ?? -1
+    let held =
+      ReplyComparison.value(try real.client(step.client).ask([Array("SCARD".utf8), step.words[1]])).integerValue ?? -1
     let wanted = step.words.count > 2 ? Int64(step.word(2)) ?? -1 : 1
     let removal = [Array("SREM".utf8), step.words[1]] + members.compactMap(\.bytes)
     let removed = try real.client(step.client).ask(removal)
@@ -442,7 +472,9 @@ final class Runner {
     let mine = node.send(step.client, step.words)
     var words = step.words
     let ours = mine[step.client]?.last ?? []
-    if let id = ReplyComparison.value(ours).bytes, !ReplyComparison.isError(ours), let star = Self.clockArgument(step) { words[star] = id }
+    if let id = ReplyComparison.value(ours).bytes, !ReplyComparison.isError(ours), let star = Self.clockArgument(step) {
+      words[star] = id
+    }
     try real.client(step.client).write(words)
     return try compare(mine, step, rule: .exact, transaction: nil)
   }

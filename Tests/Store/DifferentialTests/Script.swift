@@ -12,12 +12,15 @@ struct Step: Hashable, Sendable {
   init(_ client: Int, _ words: String...) { self.init(client, words.map { Array($0.utf8) }) }
 
   var name: String { words.first.map { String(decoding: $0, as: UTF8.self).lowercased() } ?? "" }
-  func word(_ index: Int) -> String { index < words.count ? String(decoding: words[index], as: UTF8.self).lowercased() : "" }
+  func word(_ index: Int) -> String {
+    index < words.count ? String(decoding: words[index], as: UTF8.self).lowercased() : ""
+  }
   /// As QuotedArguments reads it.
   var line: String { "\(client)> " + words.map { QuotedArguments.quote($0) }.joined(separator: " ") }
 }
 
-/// Everything that a run sends to both servers, including settings and protocol versions, so that its text is enough to repeat it.
+/// Everything that a run sends to both servers, including settings and protocol versions, so that its text is enough to
+/// repeat it.
 struct Script: Sendable {
   var steps: [Step]
 
@@ -28,7 +31,9 @@ struct Script: Sendable {
   /// Lines as `text` makes them; without `1>` in front it is client 1 that speaks.
   init(text: String) {
     steps = text.split(separator: "\n").compactMap { line in
-      guard !line.hasPrefix("//"), var words = QuotedArguments.split(line.utf8), let first = words.first else { return nil }
+      guard !line.hasPrefix("//"), var words = QuotedArguments.split(line.utf8), let first = words.first else {
+        return nil
+      }
       var client = 1
       if first.last == UInt8(ascii: ">"), let number = Int(String(decoding: first.dropLast(), as: UTF8.self)) {
         client = number

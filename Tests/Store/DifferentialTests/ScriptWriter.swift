@@ -1,7 +1,8 @@
 import TernEngine
 
-/// Random scripts over all commands that both servers have. Each has a few families that most of its commands come from, so that keys fill
-/// up; settings, so that compact and large layouts are met; several clients, transactions, and in some a listener to keyspace events.
+/// Random scripts over all commands that both servers have. Each has a few families that most of its commands come
+/// from, so that keys fill up; settings, so that compact and large layouts are met; several clients, transactions, and
+/// in some a listener to keyspace events.
 struct ScriptWriter {
   let targets: [CommandWriter.Target]
   private var writer: CommandWriter
@@ -15,7 +16,8 @@ struct ScriptWriter {
     ("hash-max-listpack-entries", ["0", "3", "8"]), ("hash-max-listpack-value", ["5", "10", "64"]),
     ("zset-max-listpack-entries", ["0", "3", "8"]), ("zset-max-listpack-value", ["5", "10", "64"]),
     ("set-max-intset-entries", ["0", "3", "8"]), ("list-max-listpack-size", ["1", "3", "-1", "-2", "8"]),
-    ("stream-node-max-entries", ["1", "3", "0"]), ("hll-sparse-max-bytes", ["0", "100", "3000"]), ("list-compress-depth", ["0", "1"]),
+    ("stream-node-max-entries", ["1", "3", "0"]), ("hll-sparse-max-bytes", ["0", "100", "3000"]),
+    ("list-compress-depth", ["0", "1"]),
     ("set-max-listpack-entries", ["0", "3", "8"]), ("set-max-listpack-value", ["5", "10"]),
   ]
 
@@ -30,7 +32,8 @@ struct ScriptWriter {
   /// Input for RESTORE: dumps of one value of each kind.
   static func payloads(_ ask: ([[UInt8]]) throws -> RESPValue) rethrows -> [[UInt8]] {
     let samples = [
-      ["SET", "k", "value"], ["SET", "k", "123"], ["RPUSH", "k", "a", "1", "c"], ["SADD", "k", "1", "2"], ["SADD", "k", "a", "b"],
+      ["SET", "k", "value"], ["SET", "k", "123"], ["RPUSH", "k", "a", "1", "c"], ["SADD", "k", "1", "2"],
+      ["SADD", "k", "a", "b"],
       ["HSET", "k", "f", "v", "g", "1"], ["ZADD", "k", "1", "a", "2.5", "b"], ["XADD", "k", "1-1", "f", "v"],
       ["PFADD", "k", "a", "b", "c"], ["GEOADD", "k", "13.361389", "38.115556", "Palermo"],
     ]
@@ -42,18 +45,24 @@ struct ScriptWriter {
   mutating func script(steps count: Int) -> Script {
     var steps: [Step] = []
     if writer.chance(2) == 0 { for client in 1...3 { steps.append(Step(client, "HELLO", "3")) } }
-    for (name, values) in Self.thresholds where writer.chance(3) == 0 { steps.append(Step(1, "CONFIG", "SET", name, writer.pick(values))) }
+    for (name, values) in Self.thresholds where writer.chance(3) == 0 {
+      steps.append(Step(1, "CONFIG", "SET", name, writer.pick(values)))
+    }
     if writer.chance(3) == 0 {
       steps.append(Step(1, "CONFIG", "SET", "notify-keyspace-events", "AKEnm"))
       steps.append(Step(9, "PSUBSCRIBE", "__key*__:*"))
     }
-    let data = groups.filter { ![.connection, .server, .pubsub, .transactions, .cluster, .scripting, .sentinel].contains($0) }
+    let data = groups.filter {
+      ![.connection, .server, .pubsub, .transactions, .cluster, .scripting, .sentinel].contains($0)
+    }
     let focus = Set((0..<2).map { _ in writer.pick(data) })
     let favourites = targets.filter { focus.contains($0.group) && !Self.rare.contains($0.name) }
     while steps.count < count {
       let client = writer.chance(5) == 0 ? 2 + writer.chance(2) : 1
       if writer.chance(40) == 0 {
-        if writer.chance(3) == 0 { steps.append(Step(client, [Array("WATCH".utf8), Array(writer.pick(Keyspace.all).utf8)])) }
+        if writer.chance(3) == 0 {
+          steps.append(Step(client, [Array("WATCH".utf8), Array(writer.pick(Keyspace.all).utf8)]))
+        }
         if writer.chance(3) == 0 { steps.append(Step(3, command(favourites))) }
         steps.append(Step(client, "MULTI"))
         for _ in 0..<1 + writer.chance(6) { steps.append(Step(client, command(favourites))) }

@@ -59,7 +59,9 @@ import Testing
     #expect(!agree(.unordered, "*2\r\n:1\r\n:1\r\n", "*2\r\n:2\r\n:1\r\n"))
     #expect(!agree(.unorderedPairs, "*4\r\n:1\r\n:2\r\n:3\r\n:4\r\n", "*4\r\n:3\r\n:2\r\n:1\r\n:4\r\n"))
     #expect(agree(.unorderedPairs, "%2\r\n:1\r\n:2\r\n:3\r\n:4\r\n", "%2\r\n:3\r\n:4\r\n:1\r\n:2\r\n"))
-    #expect(agree(.times, ":100\r\n", ":101\r\n") && !agree(.times, ":100\r\n", ":-1\r\n") && !agree(.times, ":100\r\n", ":200\r\n"))
+    #expect(
+      agree(.times, ":100\r\n", ":101\r\n") && !agree(.times, ":100\r\n", ":-1\r\n")
+        && !agree(.times, ":100\r\n", ":200\r\n"))
     #expect(!agree(.unordered, "-ERR a\r\n", "-ERR b\r\n") && !agree(.anyKey, "$-1\r\n", "$1\r\na\r\n"))
     #expect(agree(.timesBut(["n"]), "*2\r\n$1\r\nn\r\n:1\r\n", "*2\r\n$1\r\nn\r\n:90000\r\n"))
   }

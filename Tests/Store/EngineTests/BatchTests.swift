@@ -15,7 +15,9 @@ import Testing
     defer { for copy in bytes { copy.deallocate() } }
     for (i, part) in parts.enumerated() {
       inputs.append(
-        Engine.Input(part.0, UnsafeRawPointer(bytes[i].baseAddress ?? UnsafeMutableRawPointer(mutating: emptyBytes)), part.1.count))
+        Engine.Input(
+          part.0, UnsafeRawPointer(bytes[i].baseAddress ?? UnsafeMutableRawPointer(mutating: emptyBytes)), part.1.count)
+      )
     }
     inputs.withUnsafeMutableBufferPointer { test.engine.execute($0, now: test.now) }
     return zip(parts, inputs).map { part, input in Array(part.1[input.consumed...]) }
@@ -36,7 +38,9 @@ import Testing
       let keys = (0..<(i < 30 ? 300 : 1100)).map { Array("k\($0)".utf8) }
       requests.append(RESPCommand.encode([Array("MGET".utf8)] + keys))
       // Names that begin alike, in any case of letters: in a round the same one is not looked up again.
-      for name in ["get", "GET", "GETX", "GE", "Get", "GETDEL", "", "G\0T", "GETRANGEGETRANGE", "\0\0\0\0", "\0\0\0\0\0"] {
+      for name in [
+        "get", "GET", "GETX", "GE", "Get", "GETDEL", "", "G\0T", "GETRANGEGETRANGE", "\0\0\0\0", "\0\0\0\0\0",
+      ] {
         requests.append(RESPCommand.encode(name, "k\(i)"))
       }
       requests += ["PING", "ECHO", "MULTI", "EXEC"].map { RESPCommand.encode($0) }
@@ -54,8 +58,10 @@ import Testing
     for (i, key) in ["set", "hash", "sorted", "list", "none", "all", "small1", "small2"].enumerated() {
       let member = "m\(i * 7)"
       commands += [
-        ["SADD", key, member], ["SISMEMBER", key, member], ["SREM", key, member, "m1"], ["SMOVE", key, "small1", member], ["SADD", key],
-        ["HSET", key, member, "1"], ["HGET", key, member], ["HDEL", key, member], ["HINCRBY", key, member, "2"], ["HLEN", key],
+        ["SADD", key, member], ["SISMEMBER", key, member], ["SREM", key, member, "m1"],
+        ["SMOVE", key, "small1", member], ["SADD", key],
+        ["HSET", key, member, "1"], ["HGET", key, member], ["HDEL", key, member], ["HINCRBY", key, member, "2"],
+        ["HLEN", key],
         ["ZADD", key, "3", member], ["ZADD", key, "NX", "CH", "4", member], ["ZADD", key, "1"],
         ["ZSCORE", key, member], ["ZRANK", key, member],
         ["LPUSH", key, member], ["RPOP", key], ["LLEN", key], ["PEXPIRE", key, "1000"],
@@ -81,7 +87,8 @@ import Testing
     while streams.contains(where: { !$0.isEmpty }) {
       var parts: [(Session, [UInt8])] = []
       for i in 0..<count {
-        let piece = Array(streams[i].prefix(Int.random(in: 0...([3, 60, 3000].randomElement(using: &random) ?? 3), using: &random)))
+        let piece = Array(
+          streams[i].prefix(Int.random(in: 0...([3, 60, 3000].randomElement(using: &random) ?? 3), using: &random)))
         streams[i] = streams[i].dropFirst(piece.count)
         parts.append((sessions[i].0, rests[i] + piece))
         let replies = apart.feed(piece, on: sessions[i].1)
@@ -123,9 +130,15 @@ import Testing
     let stranger = test.open()
     let other = test.open()
     for name in ["\0", "\0\0\0\0", "PIN\0", "PONG", "ping", ""] {
-      _ = execute(test, [(stranger, RESPCommand.encode(name, "x")), (other, RESPCommand.encode("PING") + RESPCommand.encode("PING", "y"))])
+      _ = execute(
+        test,
+        [
+          (stranger, RESPCommand.encode(name, "x")),
+          (other, RESPCommand.encode("PING") + RESPCommand.encode("PING", "y")),
+        ])
       _ = test.takeReplies(of: stranger)
-      #expect(test.takeReplies(of: other) == Array("+PONG\r\n$1\r\ny\r\n".utf8), "behind \(printable(Array(name.utf8)))")
+      #expect(
+        test.takeReplies(of: other) == Array("+PONG\r\n$1\r\ny\r\n".utf8), "behind \(printable(Array(name.utf8)))")
     }
   }
 
@@ -137,7 +150,8 @@ import Testing
     let rests = execute(
       test,
       [
-        (good, RESPCommand.encode("SET", "a", "1")), (bad, RESPCommand.encode("INCR", "a") + Array("*1\r\n!4\r\n".utf8)),
+        (good, RESPCommand.encode("SET", "a", "1")),
+        (bad, RESPCommand.encode("INCR", "a") + Array("*1\r\n!4\r\n".utf8)),
         (late, RESPCommand.encode("INCR", "a")),
       ])
     #expect(rests == [[], [], []])

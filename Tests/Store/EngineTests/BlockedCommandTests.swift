@@ -20,7 +20,9 @@ import Testing
   }
 
   private func slow() -> [String] {
-    server.engine.commandLogs.slow.items.map { $0.arguments.map { String(decoding: $0, as: UTF8.self) }.joined(separator: " ") }
+    server.engine.commandLogs.slow.items.map {
+      $0.arguments.map { String(decoding: $0, as: UTF8.self) }.joined(separator: " ")
+    }
   }
 
   @Test func `a command that waits is counted, and is in the slowlog, once it has ended`() {
@@ -47,11 +49,18 @@ import Testing
   }
 
   @Test(arguments: [
-    ("BLPOP a b 0", ["RPUSH b 1", "RPUSH a 2"], "[a, 2]"), ("BLMPOP 0 2 a b LEFT", ["RPUSH b 1", "RPUSH a 2"], "[a, [2]]"),
+    ("BLPOP a b 0", ["RPUSH b 1", "RPUSH a 2"], "[a, 2]"),
+    ("BLMPOP 0 2 a b LEFT", ["RPUSH b 1", "RPUSH a 2"], "[a, [2]]"),
     ("BLPOP a b 0", ["SET a v", "RPUSH b 1"], "WRONGTYPE Operation against a key holding the wrong kind of value"),
     ("BZPOPMIN a b 0", ["ZADD b 1 x", "ZADD a 2 y"], "[a, y, 2]"),
-    ("XREAD BLOCK 0 STREAMS a b 0 0", ["XADD b 1-1 f v", "XADD a 1-1 f v"], "[[a, [[1-1, [f, v]]]], [b, [[1-1, [f, v]]]]]"),
-    ("XREAD BLOCK 0 STREAMS a b $ $", ["XADD b 1-1 f v", "XADD a 1-1 f v"], "[[a, [[1-1, [f, v]]]], [b, [[1-1, [f, v]]]]]"),
+    (
+      "XREAD BLOCK 0 STREAMS a b 0 0", ["XADD b 1-1 f v", "XADD a 1-1 f v"],
+      "[[a, [[1-1, [f, v]]]], [b, [[1-1, [f, v]]]]]"
+    ),
+    (
+      "XREAD BLOCK 0 STREAMS a b $ $", ["XADD b 1-1 f v", "XADD a 1-1 f v"],
+      "[[a, [[1-1, [f, v]]]], [b, [[1-1, [f, v]]]]]"
+    ),
   ])
   func `a transaction that serves several keys of a client serves the first that it named`(
     line: String, writes: [String], expected: String
@@ -65,7 +74,8 @@ import Testing
   @Test func `keys that expire before the end of a long transaction are not returned`() {
     server.engine.settings.sleepStandsStill = true
     server.engine.settings.debugCommand = .yes
-    server.engine.settings.debugSleep = { engine, _, microseconds in engine.standStill(nanoseconds: microseconds * 1000) }
+    server.engine.settings.debugSleep = { engine, _, microseconds in engine.standStill(nanoseconds: microseconds * 1000)
+    }
     let client = waiting("BLPOP l 0")
     let other = server.connect()
     for line in ["MULTI", "RPUSH l a", "PEXPIRE l 100", "DEBUG SLEEP 0.2"] { _ = other.sendAll(words(line)) }
@@ -79,10 +89,14 @@ import Testing
   @Test func `a transaction can sleep for ten seconds in all`() {
     server.engine.settings.sleepStandsStill = true
     server.engine.settings.debugCommand = .yes
-    server.engine.settings.debugSleep = { engine, _, microseconds in engine.standStill(nanoseconds: microseconds * 1000) }
+    server.engine.settings.debugSleep = { engine, _, microseconds in engine.standStill(nanoseconds: microseconds * 1000)
+    }
     let client = server.connect()
     for line in ["MULTI", "DEBUG SLEEP 6", "DEBUG SLEEP 6", "DEBUG SLEEP 4"] { _ = client.sendAll(words(line)) }
-    #expect(client.sendAll(words("EXEC")).map(\.plain) == ["[OK, ERR DEBUG SLEEP may take 10 seconds in all within MULTI, OK]"])
+    #expect(
+      client.sendAll(words("EXEC")).map(\.plain) == [
+        "[OK, ERR DEBUG SLEEP may take 10 seconds in all within MULTI, OK]"
+      ])
   }
 
   @Test func `clients that a pause holds back count as blocked`() {

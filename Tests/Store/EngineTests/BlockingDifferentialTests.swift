@@ -3,7 +3,8 @@ import Testing
 
 @testable import TernEngine
 
-/// Several clients, some of them blocked, on the engine and on a real redis-server: which are served, with what, and in which order.
+/// Several clients, some of them blocked, on the engine and on a real redis-server: which are served, with what, and in
+/// which order.
 @Suite struct BlockingDifferentialTests {
   /// A client of both.
   private final class Pair {
@@ -29,7 +30,8 @@ import Testing
     var generator = ListGenerator(seed: seed, blocks: true)
     var random = SplitMix64(seed: seed &* 77)
     var history: [String] = []
-    // Unlike 7.2 and Tern, 7.0 does not count an element that goes directly to a waiting client among the changes since the last save.
+    // Unlike 7.2 and Tern, 7.0 does not count an element that goes directly to a waiting client among the changes since
+    // the last save.
     var uncounted: Int64 = 0
     var served = 0
 
@@ -94,7 +96,9 @@ import Testing
         for _ in 0..<2000 where !state.contains("flags=b") {
           state = try control.command("CLIENT", "LIST", "ID", client.redisID).text ?? ""
         }
-        guard state.contains("flags=b"), mine.isEmpty else { return fail("client \(i) waits here, not in redis-server: \(state)") }
+        guard state.contains("flags=b"), mine.isEmpty else {
+          return fail("client \(i) waits here, not in redis-server: \(state)")
+        }
       } else {
         let theirs = try client.redis.reply()
         guard theirs == mine || ListDifferentialTests.isKnownDifference(mine) else {

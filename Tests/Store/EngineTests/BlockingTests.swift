@@ -10,7 +10,9 @@ import Testing
     return session
   }
 
-  private func text(_ engine: TestEngine, _ session: Session) -> String { String(decoding: engine.takeReplies(of: session), as: UTF8.self) }
+  private func text(_ engine: TestEngine, _ session: Session) -> String {
+    String(decoding: engine.takeReplies(of: session), as: UTF8.self)
+  }
 
   @Test func `a wait ends at its timeout, to the millisecond, and the earliest deadline is known`() {
     let test = TestEngine()
@@ -53,7 +55,9 @@ import Testing
     for session in hops + [back] { #expect(text(test, session) == "$1\r\nx\r\n") }
     #expect(test.ask("LRANGE l0 0 -1") == "[x]")
     let effects = test.effects()
-    #expect(effects.prefix(2) == ["SELECT 0", "RPUSH l0 x"] && effects.count == 53 && effects.last == "LMOVE l50 l0 LEFT RIGHT")
+    #expect(
+      effects.prefix(2) == ["SELECT 0", "RPUSH l0 x"] && effects.count == 53
+        && effects.last == "LMOVE l50 l0 LEFT RIGHT")
     #expect(!effects.contains("MULTI"))
   }
 
@@ -130,7 +134,8 @@ import Testing
     test.ask("CLIENT UNBLOCK \(session.id) ERROR")
     wait(deadline: nil)
     engine.closeSession(session)
-    #expect(result.outcomes == ["first", "served", "timed out", "UNBLOCKED client unblocked via CLIENT UNBLOCK", "closed"])
+    #expect(
+      result.outcomes == ["first", "served", "timed out", "UNBLOCKED client unblocked via CLIENT UNBLOCK", "closed"])
     #expect(session.reply.count == 0)
     #expect(test.ask("LRANGE q 0 -1") == "[second]")
   }
@@ -138,7 +143,8 @@ import Testing
   @Test func `CLIENT REPLY SKIP covers a command that waits, and ends with it`() {
     let test = TestEngine()
     let session = test.open()
-    let bytes = RESPCommand.encode("CLIENT", "REPLY", "SKIP") + RESPCommand.encode("BLPOP", "k", "0") + RESPCommand.encode("PING")
+    let bytes =
+      RESPCommand.encode("CLIENT", "REPLY", "SKIP") + RESPCommand.encode("BLPOP", "k", "0") + RESPCommand.encode("PING")
     #expect(test.feed(bytes, on: session).isEmpty)
     test.ask("RPUSH k x")
     #expect(test.ask("LLEN k") == "0" && text(test, session).isEmpty)
@@ -150,7 +156,8 @@ import Testing
     for gate in [Session.Gates.primaryLink, .loader] {
       let session = test.open()
       session.gates = [gate]
-      #expect(String(decoding: test.feed(RESPCommand.encode("BLPOP", "k", "0"), on: session), as: UTF8.self) == "*-1\r\n")
+      #expect(
+        String(decoding: test.feed(RESPCommand.encode("BLPOP", "k", "0"), on: session), as: UTF8.self) == "*-1\r\n")
     }
     test.ask("MULTI")
     test.ask("BLMOVE k d LEFT LEFT 0")

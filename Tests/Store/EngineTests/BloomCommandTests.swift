@@ -10,16 +10,20 @@ struct BloomCommandTests {
     for (line, reply) in script { #expect(test.ask(line) == reply, "\(line)", sourceLocation: sourceLocation) }
   }
 
-  private func add(_ range: Range<Int>, to key: String) { test.ask("BF.MADD \(key) " + range.map { "i\($0)" }.joined(separator: " ")) }
+  private func add(_ range: Range<Int>, to key: String) {
+    test.ask("BF.MADD \(key) " + range.map { "i\($0)" }.joined(separator: " "))
+  }
 
   @Test func `the first item creates a filter, which then grows or becomes full`() {
     expect([
-      "BF.ADD f tern": "1", "BF.ADD f tern": "0", "BF.MEXISTS f gull tern": "[0, 1]", "BF.EXISTS none a": "0", "BF.CARD none": "0",
+      "BF.ADD f tern": "1", "BF.ADD f tern": "0", "BF.MEXISTS f gull tern": "[0, 1]", "BF.EXISTS none a": "0",
+      "BF.CARD none": "0",
       "BF.INFO f": "[Capacity, 100, Size, 240, Number of filters, 1, Number of items inserted, 1, Expansion rate, 2]",
       "BF.RESERVE g 0.01 4 EXPANSION 3": "OK", "BF.MADD g a b c d e": "[1, 1, 1, 1, 1]", "BF.INFO g capacity": "[16]",
       "BF.DEBUG g": "[size:5, bytes:8 bits:64 hashes:8 hashwidth:64 capacity:4 size:4 ratio:0.005, "
         + "bytes:24 bits:192 hashes:9 hashwidth:64 capacity:12 size:1 ratio:0.0025]",
-      "BF.RESERVE n 0.01 3 NONSCALING": "OK", "BF.MADD n a b c d a": "[1, 1, 1, ERR non scaling filter is full]", "BF.CARD n": "3",
+      "BF.RESERVE n 0.01 3 NONSCALING": "OK", "BF.MADD n a b c d a": "[1, 1, 1, ERR non scaling filter is full]",
+      "BF.CARD n": "3",
       "TYPE f": "MBbloom--", "SET s v": "OK", "SCAN 0 TYPE mbbloom-- MATCH [fs]": "[0, [f]]", "BF.EXISTS s a": "0",
       "BF.ADD s a": CommandError.wrongType.line, "GET f": CommandError.wrongType.line,
     ])
@@ -34,7 +38,8 @@ struct BloomCommandTests {
 
   @Test func `bad arguments create nothing`() {
     expect([
-      "BF.RESERVE x 1 10": "ERR (0 < error rate range < 1) ", "BF.RESERVE x 0.01 0": "ERR (capacity should be larger than 0)",
+      "BF.RESERVE x 1 10": "ERR (0 < error rate range < 1) ",
+      "BF.RESERVE x 0.01 0": "ERR (capacity should be larger than 0)",
       "BF.RESERVE x 0.01 10 EXPANSION": "ERR no expansion", "BF.INSERT x ERROR 2 ITEMS a": "Bad argument received",
       "BF.INSERT x NOCREATE ITEMS a": "ERR not found", "BF.LOADCHUNK x 1 short": "ERR received bad data",
       // Tern's own limits.
@@ -83,10 +88,14 @@ struct BloomCommandTests {
       Array(key.utf8).withUnsafeBytes { test.engine.database(0).peek(test.engine.database(0).key($0))?.valueDigest }
     }
     #expect(digests[0] != nil && digests[0] == digests[1])
-    expect(["BF.LOADCHUNK g 999999999 x": "ERR invalid offset - no link found", "BF.LOADCHUNK g -1 x": "ERR received bad data"])
+    expect([
+      "BF.LOADCHUNK g 999999999 x": "ERR invalid offset - no link found",
+      "BF.LOADCHUNK g -1 x": "ERR received bad data",
+    ])
   }
 
-  @Test func `a snapshot of a large filter stays as it was, for a few pages a write, and all memory returns in steps`() {
+  @Test func `a snapshot of a large filter stays as it was, for a few pages a write, and all memory returns in steps`()
+  {
     let engine: Engine = test.engine
     test.ask("BF.RESERVE f 0.01 20000000")
     #expect(engine.usedBytes < 8 << 10)

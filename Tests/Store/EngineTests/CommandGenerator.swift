@@ -6,29 +6,41 @@ struct CommandGenerator {
   init(seed: UInt64) { random = SplitMix64(seed: seed) }
 
   enum Kind {
-    case key, value, integer, delta, float, offset, index, database, future, past, moment, pattern, setOption, copyOption, expireOption,
+    case key, value, integer, delta, float, offset, index, database, future, past, moment, pattern, setOption,
+      copyOption, expireOption,
       getexOption
     case flushMode, scanOption, partialScanOption, word(String), keys, pairs
   }
 
   /// Commands with their arguments and frequencies.
   static let commands: [(weight: Int, name: String, arguments: [Kind])] = [
-    (20, "SET", [.key, .value, .setOption]), (8, "SET", [.key, .value]), (14, "GET", [.key]), (6, "MGET", [.keys]), (6, "MSET", [.pairs]),
-    (3, "MSETNX", [.pairs]), (5, "SETNX", [.key, .value]), (5, "SETEX", [.key, .future, .value]), (5, "PSETEX", [.key, .future, .value]),
-    (5, "GETSET", [.key, .value]), (5, "GETDEL", [.key]), (10, "GETEX", [.key, .getexOption]), (8, "INCR", [.key]), (5, "DECR", [.key]),
-    (8, "INCRBY", [.key, .delta]), (8, "DECRBY", [.key, .delta]), (12, "INCRBYFLOAT", [.key, .float]), (9, "APPEND", [.key, .value]),
+    (20, "SET", [.key, .value, .setOption]), (8, "SET", [.key, .value]), (14, "GET", [.key]), (6, "MGET", [.keys]),
+    (6, "MSET", [.pairs]),
+    (3, "MSETNX", [.pairs]), (5, "SETNX", [.key, .value]), (5, "SETEX", [.key, .future, .value]),
+    (5, "PSETEX", [.key, .future, .value]),
+    (5, "GETSET", [.key, .value]), (5, "GETDEL", [.key]), (10, "GETEX", [.key, .getexOption]), (8, "INCR", [.key]),
+    (5, "DECR", [.key]),
+    (8, "INCRBY", [.key, .delta]), (8, "DECRBY", [.key, .delta]), (12, "INCRBYFLOAT", [.key, .float]),
+    (9, "APPEND", [.key, .value]),
     (6, "STRLEN", [.key]), (9, "GETRANGE", [.key, .index, .index]), (3, "SUBSTR", [.key, .index, .index]),
-    (9, "SETRANGE", [.key, .offset, .value]), (8, "DEL", [.keys]), (4, "UNLINK", [.keys]), (6, "EXISTS", [.keys]), (5, "TYPE", [.key]),
+    (9, "SETRANGE", [.key, .offset, .value]), (8, "DEL", [.keys]), (4, "UNLINK", [.keys]), (6, "EXISTS", [.keys]),
+    (5, "TYPE", [.key]),
     (6, "KEYS", [.pattern]), (6, "SCAN", [.word("0"), .word("COUNT"), .word("1000"), .scanOption]),
     (3, "SCAN", [.integer, .partialScanOption]),
-    (3, "RANDOMKEY", []), (8, "RENAME", [.key, .key]), (6, "RENAMENX", [.key, .key]), (10, "COPY", [.key, .key, .copyOption]),
-    (8, "MOVE", [.key, .database]), (8, "EXPIRE", [.key, .future, .expireOption]), (8, "PEXPIRE", [.key, .future, .expireOption]),
-    (8, "EXPIREAT", [.key, .moment, .expireOption]), (8, "PEXPIREAT", [.key, .moment, .expireOption]), (6, "TTL", [.key]),
+    (3, "RANDOMKEY", []), (8, "RENAME", [.key, .key]), (6, "RENAMENX", [.key, .key]),
+    (10, "COPY", [.key, .key, .copyOption]),
+    (8, "MOVE", [.key, .database]), (8, "EXPIRE", [.key, .future, .expireOption]),
+    (8, "PEXPIRE", [.key, .future, .expireOption]),
+    (8, "EXPIREAT", [.key, .moment, .expireOption]), (8, "PEXPIREAT", [.key, .moment, .expireOption]),
+    (6, "TTL", [.key]),
     (6, "PTTL", [.key]),
     (6, "EXPIRETIME", [.key]), (6, "PEXPIRETIME", [.key]), (6, "PERSIST", [.key]), (4, "TOUCH", [.keys]),
-    (10, "OBJECT", [.word("ENCODING"), .key]), (4, "OBJECT", [.word("REFCOUNT"), .key]), (2, "OBJECT", [.word("FREQ"), .key]),
-    (2, "OBJECT", [.word("IDLETIME"), .key]), (1, "OBJECT", [.word("NOTHING"), .key]), (5, "DBSIZE", []), (1, "FLUSHDB", [.flushMode]),
-    (1, "FLUSHALL", [.flushMode]), (2, "SWAPDB", [.database, .database]), (4, "SELECT", [.database]), (1, "NOSUCHCOMMAND", [.key, .value]),
+    (10, "OBJECT", [.word("ENCODING"), .key]), (4, "OBJECT", [.word("REFCOUNT"), .key]),
+    (2, "OBJECT", [.word("FREQ"), .key]),
+    (2, "OBJECT", [.word("IDLETIME"), .key]), (1, "OBJECT", [.word("NOTHING"), .key]), (5, "DBSIZE", []),
+    (1, "FLUSHDB", [.flushMode]),
+    (1, "FLUSHALL", [.flushMode]), (2, "SWAPDB", [.database, .database]), (4, "SELECT", [.database]),
+    (1, "NOSUCHCOMMAND", [.key, .value]),
   ]
   private static let total = commands.reduce(0) { $0 + $1.weight }
 
@@ -38,21 +50,29 @@ struct CommandGenerator {
     ]
   static let values: [[UInt8]] =
     [
-      "", "0", "1", "-1", "10", "9999", "10000", "9223372036854775807", "-9223372036854775808", "9223372036854775808", "3.14", "1e5", "inf",
+      "", "0", "1", "-1", "10", "9999", "10000", "9223372036854775807", "-9223372036854775808", "9223372036854775808",
+      "3.14", "1e5", "inf",
       "nan",
-      " 1", "1 ", "01", "+1", "-0", "1.5", "5e-324", "0x10", "foo", "bar", "12345678901234567890", "3.0e3", "1\n", "1\0",
-    ].map { Array($0.utf8) } + [43, 44, 45, 46, 1000, 1024, 1025, 5000].map { [UInt8](repeating: 118, count: $0) } + [[255, 0, 13, 10]]
+      " 1", "1 ", "01", "+1", "-0", "1.5", "5e-324", "0x10", "foo", "bar", "12345678901234567890", "3.0e3", "1\n",
+      "1\0",
+    ].map { Array($0.utf8) } + [43, 44, 45, 46, 1000, 1024, 1025, 5000].map { [UInt8](repeating: 118, count: $0) } + [
+      [255, 0, 13, 10]
+    ]
   static let integers = [
-    "0", "1", "-1", "2", "7", "10", "-10", "100", "9223372036854775807", "-9223372036854775808", "9223372036854775808", "abc", "", "1.5",
+    "0", "1", "-1", "2", "7", "10", "-10", "100", "9223372036854775807", "-9223372036854775808", "9223372036854775808",
+    "abc", "", "1.5",
     " 1", "007",
     "-0", "+1", "99999999999999999999", "18446744073709551615", "-", "9223372036854775", "9223372036854776",
   ]
   static let floats = [
-    "0.1", "-0.1", "1e20", "-1e-20", "1e4932", "1e5000", "1e-5000", "nan", "inf", "-inf", "abc", "", " 1", "1 ", "0x1p3", "3.0", "5", "-3",
-    "1.7976931348623157e308", "0.00000000000000001", "1e17", "123456789.123456789", "3.", ".5", "+2", "1e", "infinity", "0", "-0.0", "1_0",
+    "0.1", "-0.1", "1e20", "-1e-20", "1e4932", "1e5000", "1e-5000", "nan", "inf", "-inf", "abc", "", " 1", "1 ",
+    "0x1p3", "3.0", "5", "-3",
+    "1.7976931348623157e308", "0.00000000000000001", "1e17", "123456789.123456789", "3.", ".5", "+2", "1e", "infinity",
+    "0", "-0.0", "1_0",
   ]
   static let patterns = [
-    "*", "k*", "k?", "k[0-4]", "k[^0-4]", "k[4-0]", "?", "", "[", "k[", "k[]", "k[^]", "k[0", "k[\\0]", "\\k1", "\\", "k\\", "*1", "**",
+    "*", "k*", "k?", "k[0-4]", "k[^0-4]", "k[4-0]", "?", "", "[", "k[", "k[]", "k[^]", "k[0", "k[\\0]", "\\k1", "\\",
+    "k\\", "*1", "**",
     "*?*", "a key",
     "[a-", "k[0-", "*\\*", "{t}\\[a]*", "[^k]*", "x*x", "K1",
   ]
@@ -95,23 +115,31 @@ struct CommandGenerator {
   }
 
   /// Far in the future and never the same twice, so that the order of expiry does not depend on when a command ran.
-  private mutating func farAhead(_ range: ClosedRange<Int64>) -> String { String(Int64.random(in: range, using: &random)) }
+  private mutating func farAhead(_ range: ClosedRange<Int64>) -> String {
+    String(Int64.random(in: range, using: &random))
+  }
 
   private mutating func drawn(_ kind: Kind) -> [[UInt8]] {
     switch kind {
     case .key: return [pick(Self.keys)]
     case .value: return [pick(Self.values)]
     case .integer: return [text(pick(Self.integers))]
-    case .delta: return [text(chance(3) == 0 ? pick(Self.integers) : String(Int.random(in: -1000...1000, using: &random)))]
+    case .delta:
+      return [text(chance(3) == 0 ? pick(Self.integers) : String(Int.random(in: -1000...1000, using: &random)))]
     case .float: return [text(pick(Self.floats))]
     case .offset:
-      return [text(pick(["0", "1", "5", "44", "1020", "1024", "3000", "-1", "536870912", "9223372036854775807", "a", "", "01"]))]
+      return [
+        text(
+          pick(["0", "1", "5", "44", "1020", "1024", "3000", "-1", "536870912", "9223372036854775807", "a", "", "01"]))
+      ]
     case .index: return [text(chance(4) == 0 ? pick(Self.integers) : String(Int.random(in: -12...12, using: &random)))]
     case .database: return [text(pick(["0", "0", "1", "1", "2", "15", "16", "-1", "a", "99999999999", "01", ""]))]
     case .future:
       return [
         text(
-          chance(6) == 0 ? pick(Self.integers.filter { !["1", "2", "7", "10", "100"].contains($0) }) : farAhead(10_000_000...9_000_000_000))
+          chance(6) == 0
+            ? pick(Self.integers.filter { !["1", "2", "7", "10", "100"].contains($0) })
+            : farAhead(10_000_000...9_000_000_000))
       ]
     case .past: return [text(pick(["1", "1000", "1600000000"]))]
     case .moment:
@@ -122,20 +150,28 @@ struct CommandGenerator {
       }
     case .pattern: return [text(pick(Self.patterns))]
     case .keys: return (0..<1 + chance(chance(10) == 0 ? 80 : 4)).map { _ in pick(Self.keys) }
-    case .pairs: return (0..<1 + chance(chance(10) == 0 ? 60 : 3)).flatMap { _ in [pick(Self.keys), pick(Self.values)] }
+    case .pairs:
+      return (0..<1 + chance(chance(10) == 0 ? 60 : 3)).flatMap { _ in [pick(Self.keys), pick(Self.values)] }
     case .setOption:
       return options(
-        [["NX"], ["XX"], ["GET"], ["KEEPTTL"], ["EX", "f"], ["PX", "f"], ["EXAT", "m"], ["PXAT", "m"], ["PERSIST"], ["EX"]], 3)
+        [
+          ["NX"], ["XX"], ["GET"], ["KEEPTTL"], ["EX", "f"], ["PX", "f"], ["EXAT", "m"], ["PXAT", "m"], ["PERSIST"],
+          ["EX"],
+        ], 3)
     case .getexOption:
       return options(
-        [["EX", "f"], ["PX", "f"], ["EXAT", "m"], ["PXAT", "m"], ["PERSIST"], ["PERSIST"], ["PX"], ["NX"], ["KEEPTTL"]], 2)
-    case .copyOption: return options([["DB", "0"], ["DB", "1"], ["DB", "2"], ["REPLACE"], ["DB", "16"], ["DB", "x"], ["DB"]], 3)
+        [
+          ["EX", "f"], ["PX", "f"], ["EXAT", "m"], ["PXAT", "m"], ["PERSIST"], ["PERSIST"], ["PX"], ["NX"], ["KEEPTTL"],
+        ], 2)
+    case .copyOption:
+      return options([["DB", "0"], ["DB", "1"], ["DB", "2"], ["REPLACE"], ["DB", "16"], ["DB", "x"], ["DB"]], 3)
     case .expireOption: return options([["NX"], ["XX"], ["GT"], ["LT"], ["GT"], ["LT"], ["ZZ"]], 3)
     case .flushMode: return options([["ASYNC"], ["SYNC"], ["NOW"]], 2)
     case .scanOption:
       return options(
         [
-          ["MATCH", "k*"], ["MATCH", "*[3-5]"], ["TYPE", "string"], ["TYPE", "STRING"], ["TYPE", "list"], ["TYPE", "x"], ["COUNT", "0"],
+          ["MATCH", "k*"], ["MATCH", "*[3-5]"], ["TYPE", "string"], ["TYPE", "STRING"], ["TYPE", "list"],
+          ["TYPE", "x"], ["COUNT", "0"],
           ["COUNT", "a"], ["NX"],
         ], 2)
     // Servers differ in which keys a partial SCAN checks for their type, and so counts as hits.

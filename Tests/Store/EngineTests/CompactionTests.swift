@@ -26,7 +26,9 @@ import Testing
 
   private func digest(of snapshot: Snapshot, database: Int, keys: [String]) -> [UInt8] {
     var digest = DatasetDigest()
-    for key in keys { if let entry = Array(key.utf8).withUnsafeBytes(snapshot.reader(of: database).entry) { digest.mixValue(of: entry) } }
+    for key in keys {
+      if let entry = Array(key.utf8).withUnsafeBytes(snapshot.reader(of: database).entry) { digest.mixValue(of: entry) }
+    }
     return digest.bytes
   }
 
@@ -35,13 +37,16 @@ import Testing
     let words: [Substring] = command.split(separator: " ")
     let padding: String = String(repeating: "x", count: 400)
     for i in numbers {
-      let arguments: [[UInt8]] = words.map { Array(($0 == "#" ? "\(i)" : $0 == "@" ? "\(i)\(padding)" : String($0)).utf8) }
+      let arguments: [[UInt8]] = words.map {
+        Array(($0 == "#" ? "\(i)" : $0 == "@" ? "\(i)\(padding)" : String($0)).utf8)
+      }
       if (other ?? client).sendAll(arguments).first?.isError != false { Issue.record("\(command) fails for \(i)") }
     }
   }
 
   private static let changes = [
-    ("SET # @", "DEL #"), ("SET # @ EX 1000", "SET # short"), ("RPUSH # @", "DEL #"), ("HSET h # @", "HDEL h #"), ("SADD s @", "SREM s @"),
+    ("SET # @", "DEL #"), ("SET # @ EX 1000", "SET # short"), ("RPUSH # @", "DEL #"), ("HSET h # @", "HDEL h #"),
+    ("SADD s @", "SREM s @"),
     ("ZADD z # @", "ZREM z @"), ("ZADD z 0 @", "ZREM z @"),
   ]
 
@@ -122,7 +127,9 @@ import Testing
   @Test func `a pass closes scattered gaps while writes open new ones`() {
     var random = SplitMix64(seed: 1)
     let value = String(repeating: "x", count: 4000)
-    func overwrite(_ count: Int) { for _ in 0..<count { server.set("\(Int.random(in: 0..<16_000, using: &random))", value) } }
+    func overwrite(_ count: Int) {
+      for _ in 0..<count { server.set("\(Int.random(in: 0..<16_000, using: &random))", value) }
+    }
     for i in 0..<16_000 { server.set("\(i)", value) }
     var snapshot = engine.takeSnapshot()
     overwrite(6000)
@@ -154,7 +161,9 @@ import Testing
     var random: SplitMix64 = SplitMix64(seed: seed)
     let adds: [String] = ["SET # @", "HSET h # @", "SADD s @", "ZADD z # @", "XADD @ * f v"]
     let removals: [String] = ["DEL #", "HDEL h #", "SREM s @", "ZREM z @", "DEL @"]
-    func both(_ command: String, _ numbers: [Int]) { for each in [client, model] { run(command, for: numbers, on: each) } }
+    func both(_ command: String, _ numbers: [Int]) {
+      for each in [client, model] { run(command, for: numbers, on: each) }
+    }
     for _ in 0..<3 {
       for command in adds + removals { both(command, (0..<1500).map { _ in Int.random(in: 0..<2000, using: &random) }) }
       engine.compactor.start()

@@ -39,18 +39,24 @@ struct CountingTests {
     #expect(calls(test, "set") == 2)
     #expect(test.engine.table.find("set")?.pointee.calls == 2)
     // One batch, including commands that are timed individually.
-    _ = test.feed(["SET k 3", "KEYS *", "SET k 4", "PING"].flatMap { RESPCommand.encode($0.split(separator: " ").map { Array($0.utf8) }) })
+    _ = test.feed(
+      ["SET k 3", "KEYS *", "SET k 4", "PING"].flatMap {
+        RESPCommand.encode($0.split(separator: " ").map { Array($0.utf8) })
+      })
     #expect(calls(test, "set") == 4)
     #expect(calls(test, "keys") == 1)
   }
 
   @Test func `lazily freed objects are counted when they are gone`() {
     let test = TestEngine()
-    func counters() -> [String] { ["lazyfree_pending_objects", "lazyfreed_objects"].map { info(test.engine)[$0] ?? "" } }
+    func counters() -> [String] {
+      ["lazyfree_pending_objects", "lazyfreed_objects"].map { info(test.engine)[$0] ?? "" }
+    }
     test.ask("SADD small a b c")
     test.ask("UNLINK small")
     #expect(counters() == ["0", "0"])
-    _ = test.send(["ZADD", "z"].map { Array($0.utf8) } + (0..<200).flatMap { [Array("\($0)".utf8), Array("m\($0)".utf8)] })
+    _ = test.send(
+      ["ZADD", "z"].map { Array($0.utf8) } + (0..<200).flatMap { [Array("\($0)".utf8), Array("m\($0)".utf8)] })
     test.ask("UNLINK z")
     #expect(counters() == ["0", "1"], "more than 64 parts")
     _ = test.send(["SADD", "large"].map { Array($0.utf8) } + (0..<50_000).map { Array("member:\($0)".utf8) })
@@ -94,7 +100,8 @@ struct CountingTests {
     #expect(line().hasSuffix("subexpiry=2"))
     test.ask("RENAME other h")
     #expect(line().hasSuffix("subexpiry=1"))
-    _ = test.send(["HSET", "h"].map { Array($0.utf8) } + (0..<1_000).flatMap { [Array("f\($0)".utf8), Array("v".utf8)] })
+    _ = test.send(
+      ["HSET", "h"].map { Array($0.utf8) } + (0..<1_000).flatMap { [Array("f\($0)".utf8), Array("v".utf8)] })
     #expect(line().hasSuffix("subexpiry=1"))
     test.ask("EXPIRE h 100")
     #expect(line().hasSuffix("subexpiry=1"))
@@ -127,8 +134,10 @@ struct CountingTests {
     #expect(try field("multi-mem") == 0)
     #expect(try field("tot-mem") < empty + 20_000)
     // A request of which half has come.
-    _ = test.feed(Array("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000\r\n".utf8) + [UInt8](repeating: 118, count: 30_000), on: other)
-    // The driver retains all of it. Bytes that belong to complete arguments are reported as theirs; the lines before them are not reported.
+    _ = test.feed(
+      Array("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000\r\n".utf8) + [UInt8](repeating: 118, count: 30_000), on: other)
+    // The driver retains all of it. Bytes that belong to complete arguments are reported as theirs; the lines before
+    // them are not reported.
     other.inputBytes = 30_029
     other.inputCapacity = 65_536
     #expect(try field("qbuf") == 30_000)
@@ -216,7 +225,9 @@ struct CountingTests {
   @Test func `a client that waits for thousands of keys is served by the one that comes`() {
     let test = TestEngine()
     let other = test.open()
-    _ = test.feed(RESPCommand.encode([Array("BLPOP".utf8)] + (0..<5_000).map { Array("list:\($0)".utf8) } + [Array("0".utf8)]), on: other)
+    _ = test.feed(
+      RESPCommand.encode([Array("BLPOP".utf8)] + (0..<5_000).map { Array("list:\($0)".utf8) } + [Array("0".utf8)]),
+      on: other)
     #expect(other.gates.contains(.blocked))
     test.ask("RPUSH list:4321 x")
     let reply = test.takeReplies(of: other)

@@ -3,8 +3,8 @@ import Testing
 
 @testable import TernEngine
 
-/// Sends the same random commands to the engine and to a real redis-server. Every reply, every keyspace event, the statistics and the final
-/// data must agree.
+/// Sends the same random commands to the engine and to a real redis-server. Every reply, every keyspace event, the
+/// statistics and the final data must agree.
 @Suite struct DifferentialTests {
   /// How far two clocks readings may be apart before a difference is ours.
   private static let toleranceMilliseconds: Int64 = 10_000
@@ -17,8 +17,11 @@ import Testing
       var commands: [[[UInt8]]] = []
       for _ in 0..<60 {
         let command = generator.next()
-        // Which expired keys a partial SCAN or a RANDOMKEY removes depends on chance; a complete SCAN removes all of them first.
-        if ["scan", "randomkey"].contains(name(command)) { commands.append(["SCAN", "0", "COUNT", "1000"].map { Array($0.utf8) }) }
+        // Which expired keys a partial SCAN or a RANDOMKEY removes depends on chance; a complete SCAN removes all of
+        // them first.
+        if ["scan", "randomkey"].contains(name(command)) {
+          commands.append(["SCAN", "0", "COUNT", "1000"].map { Array($0.utf8) })
+        }
         commands.append(command)
       }
       try both.run(commands, agree: agree)
@@ -28,7 +31,9 @@ import Testing
     try both.compareChanges()
     #expect(try both.redis.info().integer("expired_keys") == both.ours.engine.expiredKeys, "seed \(seed)")
     for database in 0..<16 {
-      let reads = CommandGenerator.keys.flatMap { [words("GET") + [$0], words("PEXPIRETIME") + [$0], words("OBJECT", "ENCODING") + [$0]] }
+      let reads = CommandGenerator.keys.flatMap {
+        [words("GET") + [$0], words("PEXPIRETIME") + [$0], words("OBJECT", "ENCODING") + [$0]]
+      }
       try both.run([words("SELECT", "\(database)"), words("DBSIZE")] + reads, agree: agree)
     }
     // Expired keys that were not accessed since are in both.
@@ -45,7 +50,8 @@ import Testing
     case "scan":
       guard a.elements?.count == 2, b.elements?.count == 2 else { return false }
       guard command.count > 2, command[1] == [48], command[3] == Array("1000".utf8) else { return true }
-      return a.elements?[0] == b.elements?[0] && Set(a.elements?[1].elements ?? []) == Set(b.elements?[1].elements ?? [])
+      return a.elements?[0] == b.elements?[0]
+        && Set(a.elements?[1].elements ?? []) == Set(b.elements?[1].elements ?? [])
     case "randomkey": return a != .null && b != .null
     case "object" where command.count > 1 && String(decoding: command[1], as: UTF8.self).lowercased() == "refcount":
       // Redis does not share the small integers that COPY made; here nothing remembers how one came about.

@@ -4,7 +4,8 @@ import Testing
 
 @testable import TernEngine
 
-/// An engine and a real redis-server that get the same commands, and the comparisons between them. The first difference is thrown.
+/// An engine and a real redis-server that get the same commands, and the comparisons between them. The first difference
+/// is thrown.
 final class EngineAndRedis {
   typealias Command = [[UInt8]]
 
@@ -50,7 +51,8 @@ final class EngineAndRedis {
 
   private func difference(_ what: String, _ theirs: String, _ mine: String) -> TestFailure {
     let commands: String = history.suffix(60).map(Self.line).joined(separator: "\n")
-    return TestFailure("seed \(seed), \(what)\nredis-server: \(theirs)\nours:         \(mine)\nthe last commands:\n\(commands)")
+    return TestFailure(
+      "seed \(seed), \(what)\nredis-server: \(theirs)\nours:         \(mine)\nthe last commands:\n\(commands)")
   }
 
   /// Runs commands on both, and compares the replies.
@@ -65,13 +67,16 @@ final class EngineAndRedis {
     ours.now = Int64(Date().timeIntervalSince1970 * 1000)
     let replies: [[UInt8]] = Frame.split(ours.feed(commands.flatMap { RESPCommand.encode($0) }))
     try #require(replies.count == commands.count, "seed \(seed)")
-    let steps: [(command: Command, reply: [UInt8])] = zip(commands, replies).filter { refusal.map($1.starts(with:)) != true }
+    let steps: [(command: Command, reply: [UInt8])] = zip(commands, replies).filter {
+      refusal.map($1.starts(with:)) != true
+    }
     redis.write(steps.flatMap { RESPCommand.encode($0.command) })
     for (command, mine) in steps {
       let theirs: [UInt8] = try redis.reply()
       history.append(command)
       guard agree(command, theirs, mine) else {
-        throw difference("the reply to \(Self.line(command))", printable(theirs.prefix(2000)), printable(mine.prefix(2000)))
+        throw difference(
+          "the reply to \(Self.line(command))", printable(theirs.prefix(2000)), printable(mine.prefix(2000)))
       }
     }
   }
@@ -80,7 +85,9 @@ final class EngineAndRedis {
   func compareEvents(inOrder: Bool = true) throws {
     try listener.send("PING", "<end>")
     var (theirs, mine): ([[UInt8]], [[UInt8]]) = ([], Frame.split(ours.takeReplies(of: ourListener)))
-    while case let event = try listener.reply(), event.suffix(7) != Array("<end>\r\n".utf8)[...] { theirs.append(event) }
+    while case let event = try listener.reply(), event.suffix(7) != Array("<end>\r\n".utf8)[...] {
+      theirs.append(event)
+    }
     if !inOrder {
       theirs.sort { $0.lexicographicallyPrecedes($1) }
       mine.sort { $0.lexicographicallyPrecedes($1) }
@@ -120,12 +127,15 @@ final class EngineAndRedis {
   }
 
   func compareWithReplay() {
-    #expect(replayed().engine.datasetDigest() == ours.engine.datasetDigest(), "seed \(seed): the effects make other data")
+    #expect(
+      replayed().engine.datasetDigest() == ours.engine.datasetDigest(), "seed \(seed): the effects make other data")
   }
 
   /// Both replies as values; nil if one is an error, since errors must be equal to the byte.
   static func values(_ theirs: [UInt8], _ ours: [UInt8]) -> (RESPValue, RESPValue)? {
-    guard let a = try? RESPValue(frame: theirs), let b = try? RESPValue(frame: ours), !a.isError, !b.isError else { return nil }
+    guard let a = try? RESPValue(frame: theirs), let b = try? RESPValue(frame: ours), !a.isError, !b.isError else {
+      return nil
+    }
     return (a, b)
   }
 }

@@ -61,7 +61,8 @@ struct EvictionTests {
     #expect(engine.eviction.evictedKeys == 1)
   }
 
-  /// Half of n keys that were used in sequence are evicted; an exact order would take the oldest. redis-server 7.0 gets to 0.87-0.93 here.
+  /// Half of n keys that were used in sequence are evicted; an exact order would take the oldest. redis-server 7.0 gets
+  /// to 0.87-0.93 here.
   private func shareOfOlderHalf(_ policy: EvictionPolicy, use: (Int) -> Void) -> Double {
     let count = 4000
     for i in 0..<count {
@@ -98,7 +99,8 @@ struct EvictionTests {
     let client = server.connect()
     for i in 0..<1000 { server.set("k\(i)", value) }
     for _ in 0..<200 { for i in 0..<100 { _ = server.withKey("k\(i)") { $0.find($1) } } }
-    guard case .integer(let often) = client.send("OBJECT", "FREQ", "k5"), case .integer(let seldom) = client.send("OBJECT", "FREQ", "k500")
+    guard case .integer(let often) = client.send("OBJECT", "FREQ", "k5"),
+      case .integer(let seldom) = client.send("OBJECT", "FREQ", "k500")
     else { return #expect(Bool(false)) }
     #expect(often > 7 && often < 40)
     #expect(seldom == 5)
@@ -214,9 +216,12 @@ struct EvictionTests {
     let client = server.connect()
     client.send("SET", "a", "1")
     client.send("SET", "a", "1")
-    guard case .array(let reply) = client.send("LATENCY", "HISTOGRAM", "set", "nosuch") else { return #expect(Bool(false)) }
+    guard case .array(let reply) = client.send("LATENCY", "HISTOGRAM", "set", "nosuch") else {
+      return #expect(Bool(false))
+    }
     #expect(reply.first == bulk("set"))
-    guard reply.count == 2, case .array(let details) = reply[1], details.count == 4, case .array(let steps) = details[3] else {
+    guard reply.count == 2, case .array(let details) = reply[1], details.count == 4, case .array(let steps) = details[3]
+    else {
       return #expect(Bool(false))
     }
     #expect(details[1] == .integer(2))
@@ -242,13 +247,14 @@ struct MemoryUsageTests {
     server.withKey(key) { database, key in database.peek(key).map { database.memoryUsage(of: $0, samples: 5) } ?? 0 }
   }
 
-  /// For each type, a key that is a single flat block and one that is a large structure. The reported size must be close to what was
-  /// allocated.
+  /// For each type, a key that is a single flat block and one that is a large structure. The reported size must be
+  /// close to what was allocated.
   @Test(arguments: [5, 5000]) func `the size of a value is reported for every type`(count: Int) {
     let client = server.connect()
     let forms: [(String, (Int) -> [String])] = [
       ("list", { ["RPUSH", "list", "element:\($0)"] }), ("set", { ["SADD", "set", "member:\($0)"] }),
-      ("hash", { ["HSET", "hash", "field:\($0)", "value:\($0)"] }), ("zset", { ["ZADD", "zset", "\($0)", "member:\($0)"] }),
+      ("hash", { ["HSET", "hash", "field:\($0)", "value:\($0)"] }),
+      ("zset", { ["ZADD", "zset", "\($0)", "member:\($0)"] }),
       ("stream", { ["XADD", "stream", "\($0 + 1)-1", "field", "value:\($0)"] }),
     ]
     // The first key brings the table's first segment.

@@ -10,14 +10,19 @@ import Testing
   }
 
   @Test(arguments: [
-    ("10.5", "0.1", "10.6"), ("5.0e3", "2.0e2", "5200"), ("1", "-1", "0"), ("-0", "-1e-30", "0"), ("0x1.8p1", ".5", "3.5"),
-    ("1000", "1.8", "1001.79999999999999999"), ("18446744073709551615", "2", "18446744073709551616"), ("1e4932", "1e4932", "inf"),
+    ("10.5", "0.1", "10.6"), ("5.0e3", "2.0e2", "5200"), ("1", "-1", "0"), ("-0", "-1e-30", "0"),
+    ("0x1.8p1", ".5", "3.5"),
+    ("1000", "1.8", "1001.79999999999999999"), ("18446744073709551615", "2", "18446744073709551616"),
+    ("1e4932", "1e4932", "inf"),
     ("-Infinity", "inf", "inf"), ("0e99999999999999999999", "+5.", "5"),
   ])
-  func `sums have the digits of x86 on every machine`(a: String, b: String, expected: String) { #expect(sum(a, b) == expected) }
+  func `sums have the digits of x86 on every machine`(a: String, b: String, expected: String) {
+    #expect(sum(a, b) == expected)
+  }
 
   @Test(arguments: [
-    "", " 1", "1 ", "nan", "1e", "1e+", ".", "-", "+-1", "0x", "0x1p", "1.2.3", "1e4933", "1e-4952", "1\0", "infinit", "1f",
+    "", " 1", "1 ", "nan", "1e", "1e+", ".", "-", "+-1", "0x", "0x1p", "1.2.3", "1e4933", "1e-4952", "1\0", "infinit",
+    "1f",
   ])
   func `malformed and out-of-range numbers are refused`(text: String) { #expect(sum(text, "0") == nil) }
 
@@ -36,10 +41,13 @@ import Testing
       func number() -> String {
         let isHex = Int.random(in: 0..<5, using: &random) == 0
         let alphabet = Array(isHex ? pick(["0123456789abcdef", "08f"]) : pick(["0123456789", "05", "09"]))
-        func digits() -> String { String((0..<Int.random(in: 1...pick([3, 20, 60]), using: &random)).map { _ in pick(alphabet) }) }
+        func digits() -> String {
+          String((0..<Int.random(in: 1...pick([3, 20, 60]), using: &random)).map { _ in pick(alphabet) })
+        }
         let reach = pick([0, 0, 5, 40, 5000]) * (isHex ? 4 : 1)
         let exponent = Int.random(in: -reach...reach, using: &random)
-        return pick(["", "-"]) + (isHex ? "0x" : "") + digits() + pick(["", "." + digits()]) + (isHex ? "p" : "e") + String(exponent)
+        return pick(["", "-"]) + (isHex ? "0x" : "") + digits() + pick(["", "." + digits()]) + (isHex ? "p" : "e")
+          + String(exponent)
       }
       func native(_ text: String) -> Float80? {
         errno = 0
@@ -50,7 +58,9 @@ import Testing
         guard value.isFinite else { return "inf" }
         var room = [UInt8](repeating: 0, count: 5200)
         let count = room.withUnsafeMutableBytes { room in
-          withVaList([value]) { vsnprintf(room.baseAddress?.assumingMemoryBound(to: CChar.self), room.count, "%.17Lf", $0) }
+          withVaList([value]) {
+            vsnprintf(room.baseAddress?.assumingMemoryBound(to: CChar.self), room.count, "%.17Lf", $0)
+          }
         }
         var text = String(decoding: room.prefix(Int(count)), as: UTF8.self)
         while text.hasSuffix("0") { text.removeLast() }

@@ -3,8 +3,9 @@ import Testing
 
 @testable import TernEngine
 
-/// Sends the same random commands of one family to the engine and to a real redis-server. Every reply, every keyspace event, the digest of
-/// all databases and the number of changes must agree, and the logged effects must reproduce the data in an empty engine.
+/// Sends the same random commands of one family to the engine and to a real redis-server. Every reply, every keyspace
+/// event, the digest of all databases and the number of changes must agree, and the logged effects must reproduce the
+/// data in an empty engine.
 struct FamilyDifferential {
   /// Commands whose replies may have any order (of pairs if `pairs`).
   var unordered: Set<String> = []
@@ -17,7 +18,8 @@ struct FamilyDifferential {
 
   static let seeds: [UInt64] = testSeeds(1...2)
 
-  func run(seed: UInt64, batches: Int = 30, preamble: [[[UInt8]]] = [], _ next: (inout SplitMix64) -> [[UInt8]]) throws {
+  func run(seed: UInt64, batches: Int = 30, preamble: [[[UInt8]]] = [], _ next: (inout SplitMix64) -> [[UInt8]]) throws
+  {
     var random = SplitMix64(seed: seed)
     let both = try EngineAndRedis(seed: seed, options: options, limits: limits)
     for batch in 0..<batches {
@@ -35,7 +37,9 @@ struct FamilyDifferential {
 
   private func agree(_ name: String, _ theirs: [UInt8], _ ours: [UInt8]) -> Bool {
     if theirs == ours { return true }
-    guard unordered.contains(name) || unorderedPairs.contains(name), theirs.first == ours.first, theirs.first != UInt8(ascii: "-") else {
+    guard unordered.contains(name) || unorderedPairs.contains(name), theirs.first == ours.first,
+      theirs.first != UInt8(ascii: "-")
+    else {
       return false
     }
     return sorted(theirs, name) == sorted(ours, name)

@@ -32,9 +32,15 @@ import Testing
         ("HPEXPIREAT h \(t + 50) FIELDS 1 f0", "[1]"), ("HGET h f0", "again"),
       ])
     test.now = t + 50
-    check(test, [("HGET h f0", "(nil)"), ("HEXISTS h f0", "0"), ("HLEN h", isLarge ? "599" : "2"), ("HSTRLEN h f0", "0")])
+    check(
+      test, [("HGET h f0", "(nil)"), ("HEXISTS h f0", "0"), ("HLEN h", isLarge ? "599" : "2"), ("HSTRLEN h f0", "0")])
     test.now = t + 20_000
-    check(test, [("HMGET h f1 f2", "[(nil), \(isLarge ? "v2" : "7")]"), ("HLEN h", isLarge ? "598" : "1"), ("HSETNX h f1 new", "1")])
+    check(
+      test,
+      [
+        ("HMGET h f1 f2", "[(nil), \(isLarge ? "v2" : "7")]"), ("HLEN h", isLarge ? "598" : "1"),
+        ("HSETNX h f1 new", "1"),
+      ])
     #expect(test.ask("HPTTL h FIELDS 1 f1") == "[-1]")
   }
 
@@ -57,7 +63,8 @@ import Testing
         ("HEXPIRE h 100 BAD FIELDS 1 f", noFields), ("HTTL h X 1 f", noFields), ("HPERSIST h X 1 f", noFields),
         ("HEXPIRE h 100 FIELDS 0 f", "ERR Parameter `numFields` should be greater than 0"),
         ("HTTL h FIELDS x f", "ERR Number of fields must be a positive integer"), ("HEXPIRE h 100 FIELDS 2 f", number),
-        ("HTTL h FIELDS 1 f g", number), ("HEXPIRE none 100 FIELDS 2 f g", "[-2, -2]"), ("HTTL none FIELDS 1 f", "[-2]"),
+        ("HTTL h FIELDS 1 f g", number), ("HEXPIRE none 100 FIELDS 2 f g", "[-2, -2]"),
+        ("HTTL none FIELDS 1 f", "[-2]"),
         ("HPERSIST none FIELDS 1 f", "[-2]"), ("HEXPIRE h 100 NX FIELDS 1", number),
       ])
   }
@@ -87,13 +94,19 @@ import Testing
         "HSETEX h EX 10 FIELDS 2 a 1 b 2", "1",
         ["MULTI", "SELECT 0", "HSET h a 1 b 2", "HPEXPIREAT h \(t + 10_000) FIELDS 2 a b", "EXEC"]
       ),
-      ("HSETEX h FNX FIELDS 2 a 5 c 5", "0", []), ("HSETEX h FXX FIELDS 2 a 5 c 5", "0", []), ("HSETEX none FXX FIELDS 1 a 5", "0", []),
-      ("HSETEX h FXX KEEPTTL FIELDS 1 a 5", "1", ["MULTI", "HSET h a 5", "HPEXPIREAT h \(t + 10_000) FIELDS 1 a", "EXEC"]),
+      ("HSETEX h FNX FIELDS 2 a 5 c 5", "0", []), ("HSETEX h FXX FIELDS 2 a 5 c 5", "0", []),
+      ("HSETEX none FXX FIELDS 1 a 5", "0", []),
+      (
+        "HSETEX h FXX KEEPTTL FIELDS 1 a 5", "1",
+        ["MULTI", "HSET h a 5", "HPEXPIREAT h \(t + 10_000) FIELDS 1 a", "EXEC"]
+      ),
       ("HSETEX h FIELDS 1 a 6", "1", ["HSET h a 6"]), ("HPTTL h FIELDS 2 a b", "[-1, 10000]", []),
       ("HGETEX h FIELDS 3 a b none", "[6, 2, (nil)]", []),
       ("HGETEX h PX 7 FIELDS 2 a none", "[6, (nil)]", ["HPEXPIREAT h \(t + 7) FIELDS 1 a"]),
-      ("HGETEX h PERSIST FIELDS 2 a b", "[6, 2]", ["HPERSIST h FIELDS 2 a b"]), ("HGETEX h PXAT 1 FIELDS 1 b", "[2]", ["HDEL h b"]),
-      ("HGETDEL h FIELDS 2 a none", "[6, (nil)]", ["HDEL h a none"]), ("EXISTS h", "0", []), ("HGETDEL h FIELDS 1 a", "[(nil)]", []),
+      ("HGETEX h PERSIST FIELDS 2 a b", "[6, 2]", ["HPERSIST h FIELDS 2 a b"]),
+      ("HGETEX h PXAT 1 FIELDS 1 b", "[2]", ["HDEL h b"]),
+      ("HGETDEL h FIELDS 2 a none", "[6, (nil)]", ["HDEL h a none"]), ("EXISTS h", "0", []),
+      ("HGETDEL h FIELDS 1 a", "[(nil)]", []),
       ("HSETEX h PXAT 1 FIELDS 1 a 1", "1", ["MULTI", "HSET h a 1", "HDEL h a", "EXEC"]), ("EXISTS h", "0", []),
     ]
     for (line, reply, effects) in steps {
@@ -103,9 +116,13 @@ import Testing
     check(
       test,
       [
-        ("HSETEX h EX 1 KEEPTTL FIELDS 1 a 1", "ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified"),
+        (
+          "HSETEX h EX 1 KEEPTTL FIELDS 1 a 1",
+          "ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified"
+        ),
         ("HSETEX h FNX FXX FIELDS 1 a 1", "ERR Only one of FXX or FNX arguments can be specified"),
-        ("HSETEX h WHAT FIELDS 1 a 1", "ERR unknown argument: WHAT"), ("HSETEX h FIELDS 0 a 1", "ERR invalid number of fields"),
+        ("HSETEX h WHAT FIELDS 1 a 1", "ERR unknown argument: WHAT"),
+        ("HSETEX h FIELDS 0 a 1", "ERR invalid number of fields"),
         ("HGETEX h EX -1 FIELDS 1 a", "ERR invalid expire time, must be >= 0"),
         ("HSETEX h FIELDS 2 a 1 b 2 c 3", "ERR unknown argument: c"),
         ("HSETEX h FIELDS 1 a 1 b", "ERR unknown argument: b"),
@@ -141,7 +158,8 @@ import Testing
     let effects = test.effects().flatMap { $0.split(separator: " ").map(String.init) }
     #expect(Set(effects) == ["HDEL", "h", "f1", "f2", "f3"])
     #expect(
-      test.engine.database(0).peek(test.engine.database(0).key(UnsafeRawBufferPointer(start: ("h" as StaticString).utf8Start, count: 1)))?
+      test.engine.database(0).peek(
+        test.engine.database(0).key(UnsafeRawBufferPointer(start: ("h" as StaticString).utf8Start, count: 1)))?
         .fieldCount == count - 3)
     cycle(at: 400)
     #expect(test.effects() == ["SELECT 3", "HDEL only a"])
@@ -167,7 +185,8 @@ import Testing
     #expect(replica.engine.datasetDigest() == test.engine.datasetDigest())
   }
 
-  @Test func `on a replica, the earliest expiry of a large hash is recomputed when its primary removes expired fields`() {
+  @Test func `on a replica, the earliest expiry of a large hash is recomputed when its primary removes expired fields`()
+  {
     let test = TestEngine()
     large(test, "big")
     test.ask("HPEXPIRE big 100 FIELDS 2 f1 f2")
@@ -197,11 +216,13 @@ import Testing
     check(
       test,
       [
-        ("HGET h a", "(nil)"), ("HLEN h", "1"), ("HGETALL h", "[b, 2]"), ("HRANDFIELD h 5", "[b]"), ("HSCAN h 0", "[0, [b, 2]]"),
+        ("HGET h a", "(nil)"), ("HLEN h", "1"), ("HGETALL h", "[b, 2]"), ("HRANDFIELD h 5", "[b]"),
+        ("HSCAN h 0", "[0, [b, 2]]"),
         ("HTTL h FIELDS 1 a", "[-2]"),
       ])
     #expect(
-      test.engine.database(0).peek(test.engine.database(0).key(UnsafeRawBufferPointer(start: ("h" as StaticString).utf8Start, count: 1)))?
+      test.engine.database(0).peek(
+        test.engine.database(0).key(UnsafeRawBufferPointer(start: ("h" as StaticString).utf8Start, count: 1)))?
         .fieldCount == 2)
     let link = test.open()
     link.gates.insert(.primaryLink)
@@ -216,14 +237,20 @@ import Testing
     test.ask("HPEXPIRE h 100 FIELDS 1 a")
     large(test, "big")
     test.ask("HPEXPIRE big 100 FIELDS 1 f5")
-    check(test, [("COPY h copy", "1"), ("RENAME h new", "OK"), ("COPY big big2 DB 2", "1"), ("MOVE copy 4", "1"), ("HLEN new", "2")])
+    check(
+      test,
+      [
+        ("COPY h copy", "1"), ("RENAME h new", "OK"), ("COPY big big2 DB 2", "1"), ("MOVE copy 4", "1"),
+        ("HLEN new", "2"),
+      ])
     test.ask("SWAPDB 2 7")
     test.now += 100
     test.engine.setTime(test.now)
     for _ in 0..<100 { test.engine.expireCycle(segments: 100) }
     func fields(_ database: Int, _ key: StaticString) -> Int? {
       let database = test.engine.database(database)
-      return database.peek(database.key(UnsafeRawBufferPointer(start: key.utf8Start, count: key.utf8CodeUnitCount)))?.fieldCount
+      return database.peek(database.key(UnsafeRawBufferPointer(start: key.utf8Start, count: key.utf8CodeUnitCount)))?
+        .fieldCount
     }
     #expect(fields(0, "new") == 1 && fields(4, "copy") == 1 && fields(0, "big") == 599 && fields(7, "big2") == 599)
   }

@@ -29,7 +29,9 @@ private struct GeoGenerator {
   private mutating func chance(_ n: Int) -> Int { Int.random(in: 0..<n, using: &random) }
   private mutating func pick(_ pool: [String]) -> String { pool[chance(pool.count)] }
   private mutating func any(_ words: String...) -> [String] { chance(3) == 0 ? words : [] }
-  private mutating func coordinate(_ range: ClosedRange<Double>) -> String { "\(Double.random(in: range, using: &random))" }
+  private mutating func coordinate(_ range: ClosedRange<Double>) -> String {
+    "\(Double.random(in: range, using: &random))"
+  }
 
   private mutating func key() -> String { chance(30) == 0 ? pick(["s", "none", "plain"]) : "g\(chance(3))" }
   private mutating func member() -> String { chance(20) == 0 ? "none" : "p\(chance(max(1, places)))" }
@@ -42,14 +44,17 @@ private struct GeoGenerator {
       return chance(2) == 0
         ? [pick(["180", "-180", "179.999999", "0"]), coordinate(-85...85)]
         : [coordinate(-180...180), pick(["85.05112878", "-85.05112878", "85", "0"])]
-    case 1 where chance(3) == 0: return [pick(["181", "x", "-180.1", "", "nan", "inf"]), pick(["86", "1", "y", "-85.06"])]
+    case 1 where chance(3) == 0:
+      return [pick(["181", "x", "-180.1", "", "nan", "inf"]), pick(["86", "1", "y", "-85.06"])]
     case 2..<5: return [coordinate(-180...180), coordinate(-85...85)]
     case 5: return [coordinate(-180...180), coordinate(70...85)]
     default: return [coordinate(12...16), coordinate(36...39)]
     }
   }
 
-  private mutating func unit() -> String { chance(40) == 0 ? pick(["cm", "", "kms"]) : pick(["m", "km", "ft", "mi", "KM"]) }
+  private mutating func unit() -> String {
+    chance(40) == 0 ? pick(["cm", "", "kms"]) : pick(["m", "km", "ft", "mi", "KM"])
+  }
   private mutating func length() -> String {
     switch chance(16) {
     case 0: return pick(["0", "-1", "x", "1e10", "inf", "1e-5"])
@@ -90,21 +95,28 @@ private struct GeoGenerator {
       return words
     case 7: return ["GEOPOS", key()] + (0..<chance(4)).map { _ in member() }
     case 8: return ["GEOHASH", key()] + (0..<chance(4)).map { _ in member() }
-    case 9, 10: return ["GEODIST", key(), member(), member()] + (chance(2) == 0 ? [unit()] : []) + (chance(30) == 0 ? ["x"] : [])
+    case 9, 10:
+      return ["GEODIST", key(), member(), member()] + (chance(2) == 0 ? [unit()] : []) + (chance(30) == 0 ? ["x"] : [])
     case 11..<17: return [pick(["GEOSEARCH", "geosearch"]), key()] + area() + options()
     case 17:
       return ["GEOSEARCHSTORE"] + (chance(2) == 0 ? ["g0", key()] + area() : ["d", key()] + area() + ["STOREDIST"])
         + (chance(2) == 0 ? ["COUNT", "5"] : [])
     case 18: return [pick(["GEORADIUS", "GEORADIUS_RO"]), key()] + point() + [length(), unit()] + options()
-    case 19: return [pick(["GEORADIUSBYMEMBER", "GEORADIUSBYMEMBER_RO"]), key(), member(), length(), unit()] + options()
+    case 19:
+      return [pick(["GEORADIUSBYMEMBER", "GEORADIUSBYMEMBER_RO"]), key(), member(), length(), unit()] + options()
     case 20:
-      return ["GEORADIUS", key()] + point() + [length(), unit()] + (chance(2) == 0 ? ["STORE", "g1"] : ["STOREDIST", "d"])
+      return ["GEORADIUS", key()] + point() + [length(), unit()]
+        + (chance(2) == 0 ? ["STORE", "g1"] : ["STOREDIST", "d"])
         + any("COUNT", "3")
     case 21:
-      return ["GEORADIUSBYMEMBER", key(), member(), length(), unit(), pick(["STORE", "STOREDIST"]), "d"] + any("WITHDIST")
+      return ["GEORADIUSBYMEMBER", key(), member(), length(), unit(), pick(["STORE", "STOREDIST"]), "d"]
+        + any("WITHDIST")
     case 22:
       // Scores that no GEOADD made.
-      return ["ZADD", pick(["plain", "d"]), pick(["1", "-5", "1e300", "inf", "-inf", "3479099956230698", "0.5", "1e16"]), member()]
+      return [
+        "ZADD", pick(["plain", "d"]), pick(["1", "-5", "1e300", "inf", "-inf", "3479099956230698", "0.5", "1e16"]),
+        member(),
+      ]
     default: return chance(2) == 0 ? ["SET", "s", "text"] : ["DEL", pick(["d", "s", "none", "plain"])]
     }
   }

@@ -13,20 +13,25 @@ import Testing
   private static func next(_ random: inout SplitMix64) -> [[UInt8]] {
     var out: [String]
     switch random.number(0...16) {
-    case 0...4: out = ["PFADD", key(&random)] + random.some(0...(random.chance(4) ? 60 : 5)) { "e\($0.number(0...3000))" }
+    case 0...4:
+      out = ["PFADD", key(&random)] + random.some(0...(random.chance(4) ? 60 : 5)) { "e\($0.number(0...3000))" }
     case 5: out = ["PFADD", key(&random)] + random.some(300...400) { "\($0.number(0...1_000_000))" }
     case 6, 7: out = ["PFCOUNT"] + random.some(1...(random.chance(2) ? 1 : 4), key)
     case 8: out = ["PFMERGE"] + random.some(1...4, key)
     case 9: out = ["PFDEBUG", random.pick(["ENCODING", "DECODE", "GETREG", "TODENSE", "WHAT"]), key(&random)]
     case 10, 11: out = ["GET", key(&random)]
-    case 12: out = ["SETRANGE", key(&random), "\(random.number(0...40))", random.pick(["HYLL", "x", "HYL", "\u{7f}\u{7f}\u{7f}", "z"])]
+    case 12:
+      out = [
+        "SETRANGE", key(&random), "\(random.number(0...40))",
+        random.pick(["HYLL", "x", "HYL", "\u{7f}\u{7f}\u{7f}", "z"]),
+      ]
     case 13: out = ["SETBIT", key(&random), "\(random.number(0...300))", "1"]
     case 14: out = ["APPEND", key(&random), random.pick(["x", "\u{1}\u{7f}", "\u{41}"])]
     case 15: out = ["DEL", key(&random)]
     default: out = ["COPY", key(&random), key(&random), "REPLACE"]
     }
-    // When Redis finds a damaged value, it keeps the elements added before and does not replicate them. Here, such a command changes
-    // nothing.
+    // When Redis finds a damaged value, it keeps the elements added before and does not replicate them. Here, such a
+    // command changes nothing.
     if out[0] == "PFADD", out[1] == "broken" { out = Array(out.prefix(3)) }
     if ["SETRANGE", "SETBIT", "APPEND"].contains(out[0]) { out[1] = "broken" }
     if out[0] == "COPY", out[1] == "broken" || out[1] == "set" { out[2] = "broken" }

@@ -14,12 +14,17 @@ import Testing
     test.ask("MSET a 1 b 2 c 3 d 4 e 5")
     _ = test.effects()
     let steps: [(String, [String])] = [
-      ("DEL a none a", ["DEL a"]), ("UNLINK b none", ["UNLINK b"]), ("DEL none", []), ("EXPIRE c 10", ["PEXPIREAT c \(t + 10_000)"]),
-      ("PEXPIREAT c \(t + 5) GT", []), ("EXPIREAT c 1700000001 LT", ["PEXPIREAT c 1700000001000"]), ("PERSIST c", ["PERSIST c"]),
+      ("DEL a none a", ["DEL a"]), ("UNLINK b none", ["UNLINK b"]), ("DEL none", []),
+      ("EXPIRE c 10", ["PEXPIREAT c \(t + 10_000)"]),
+      ("PEXPIREAT c \(t + 5) GT", []), ("EXPIREAT c 1700000001 LT", ["PEXPIREAT c 1700000001000"]),
+      ("PERSIST c", ["PERSIST c"]),
       ("PERSIST c", []),
-      ("RENAME c c", []), ("RENAME c cc", ["RENAME c cc"]), ("RENAMENX cc d", []), ("RENAMENX cc c", ["RENAME cc c"]), ("COPY c d", []),
-      ("COPY c d REPLACE", ["COPY c d REPLACE"]), ("COPY c x DB 3", ["COPY c x DB 3"]), ("MOVE d 2", ["MOVE d 2"]), ("MOVE none 2", []),
-      ("EXPIRE c 0", ["DEL c"]), ("SWAPDB 0 3", ["SWAPDB 0 3"]), ("SELECT 2", []), ("FLUSHDB", ["SELECT 2", "FLUSHDB"]),
+      ("RENAME c c", []), ("RENAME c cc", ["RENAME c cc"]), ("RENAMENX cc d", []), ("RENAMENX cc c", ["RENAME cc c"]),
+      ("COPY c d", []),
+      ("COPY c d REPLACE", ["COPY c d REPLACE"]), ("COPY c x DB 3", ["COPY c x DB 3"]), ("MOVE d 2", ["MOVE d 2"]),
+      ("MOVE none 2", []),
+      ("EXPIRE c 0", ["DEL c"]), ("SWAPDB 0 3", ["SWAPDB 0 3"]), ("SELECT 2", []),
+      ("FLUSHDB", ["SELECT 2", "FLUSHDB"]),
       ("FLUSHALL ASYNC", ["FLUSHALL"]),
       ("TOUCH a", []), ("RANDOMKEY", []), ("OBJECT ENCODING a", []),
     ]
@@ -34,7 +39,8 @@ import Testing
     check(
       test,
       [
-        ("TTL a", "-2"), ("SET a 1", "OK"), ("PTTL a", "-1"), ("PEXPIRE a 1500", "1"), ("TTL a", "2"), ("PTTL a", "1500"),
+        ("TTL a", "-2"), ("SET a 1", "OK"), ("PTTL a", "-1"), ("PEXPIRE a 1500", "1"), ("TTL a", "2"),
+        ("PTTL a", "1500"),
         ("PEXPIRETIME a", "\(test.now + 1500)"), ("EXPIRETIME a", "\((test.now + 2000) / 1000)"),
       ])
     test.now += 1001
@@ -50,13 +56,16 @@ import Testing
     check(
       test,
       [
-        ("SET a 1", "OK"), ("EXPIRE a 10 XX", "0"), ("EXPIRE a 10 GT", "0"), ("EXPIRE a 10 NX", "1"), ("EXPIRE a 20 NX", "0"),
+        ("SET a 1", "OK"), ("EXPIRE a 10 XX", "0"), ("EXPIRE a 10 GT", "0"), ("EXPIRE a 10 NX", "1"),
+        ("EXPIRE a 20 NX", "0"),
         ("EXPIRE a 10 GT", "0"),
-        ("EXPIRE a 20 GT", "1"), ("EXPIRE a 20 LT", "0"), ("EXPIRE a 5 XX LT", "1"), ("PERSIST a", "1"), ("EXPIRE a 30 LT", "1"),
+        ("EXPIRE a 20 GT", "1"), ("EXPIRE a 20 LT", "0"), ("EXPIRE a 5 XX LT", "1"), ("PERSIST a", "1"),
+        ("EXPIRE a 30 LT", "1"),
         ("TTL a", "30"),
         ("EXPIRE a 9223372036854775807", "ERR invalid expire time in 'expire' command"),
         ("EXPIRE a -9223372036854775808", "ERR invalid expire time in 'expire' command"),
-        ("PEXPIRE a 9223372036854775807", "ERR invalid expire time in 'pexpire' command"), ("PEXPIREAT a 9223372036854775807", "1"),
+        ("PEXPIRE a 9223372036854775807", "ERR invalid expire time in 'pexpire' command"),
+        ("PEXPIREAT a 9223372036854775807", "1"),
         ("TTL a", "9223370336854776"),
       ])
   }
@@ -73,7 +82,8 @@ import Testing
     check(
       test,
       [
-        ("GET a", "(nil)"), ("EXISTS a", "0"), ("TTL a", "-2"), ("KEYS *", "[]"), ("SCAN 0", "[0, []]"), ("DBSIZE", "2"),
+        ("GET a", "(nil)"), ("EXISTS a", "0"), ("TTL a", "-2"), ("KEYS *", "[]"), ("SCAN 0", "[0, []]"),
+        ("DBSIZE", "2"),
         ("TYPE a", "none"),
       ])
     #expect(test.effects() == [])
@@ -131,7 +141,9 @@ import Testing
       clock.wrappingAdd(100, ordering: .relaxed).newValue
     }
     let session = engine.openSession(address: "", localAddress: "")
-    for i in 0..<5000 { engine.execute(session, ["SET", "key:\(i)", "x", "PX", "\(1 + i % 10)"].map { Array($0.utf8) }) }
+    for i in 0..<5000 {
+      engine.execute(session, ["SET", "key:\(i)", "x", "PX", "\(1 + i % 10)"].map { Array($0.utf8) })
+    }
     engine.setTime(2000)
     var cycles = 0
     while engine.expireCycle(segments: 6000, until: engine.monotonicNanoseconds() + 500) > 0 {
@@ -144,10 +156,13 @@ import Testing
 
   @Test func `a watched key is broken by whatever changes it, and only by that`() {
     let breaking = [
-      "SET w 2", "DEL w", "RENAME w x", "RENAME x w", "EXPIRE w 10", "FLUSHDB", "FLUSHALL", "SWAPDB 0 1", "MOVE w 1", "GETDEL w",
+      "SET w 2", "DEL w", "RENAME w x", "RENAME x w", "EXPIRE w 10", "FLUSHDB", "FLUSHALL", "SWAPDB 0 1", "MOVE w 1",
+      "GETDEL w",
       "APPEND w x",
     ]
-    let harmless = ["GET w", "SET v 1", "EXPIRE w 10 XX", "SWAPDB 2 3", "COPY w v REPLACE", "TOUCH w", "PERSIST w", "SETRANGE w 0"]
+    let harmless = [
+      "GET w", "SET v 1", "EXPIRE w 10 XX", "SWAPDB 2 3", "COPY w v REPLACE", "TOUCH w", "PERSIST w", "SETRANGE w 0",
+    ]
     for (lines, broken) in [(breaking, true), (harmless, false)] {
       for line in lines {
         let test = TestEngine()
@@ -175,7 +190,8 @@ import Testing
     check(
       test,
       [
-        ("OBJECT IDLETIME a", "7"), ("EXISTS a", "1"), ("TYPE a", "string"), ("TTL a", "-1"), ("OBJECT IDLETIME a", "7"), ("TOUCH a", "1"),
+        ("OBJECT IDLETIME a", "7"), ("EXISTS a", "1"), ("TYPE a", "string"), ("TTL a", "-1"),
+        ("OBJECT IDLETIME a", "7"), ("TOUCH a", "1"),
         ("OBJECT IDLETIME a", "0"),
       ])
     #expect(test.send("OBJECT", "HELP").elements?.first?.text?.hasPrefix("OBJECT <subcommand>") == true)

@@ -3,7 +3,8 @@ import Testing
 
 @testable import TernEngine
 
-/// List commands for the engine and for a real redis-server: replies, events, statistics, contents and effects must agree.
+/// List commands for the engine and for a real redis-server: replies, events, statistics, contents and effects must
+/// agree.
 @Suite struct ListDifferentialTests {
   static let seeds: [UInt64] = testSeeds(1...3)
 

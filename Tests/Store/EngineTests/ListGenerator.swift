@@ -14,14 +14,19 @@ struct ListGenerator {
 
   private mutating func chance(_ n: Int) -> Int { Int.random(in: 0..<n, using: &random) }
   private mutating func pick<T>(_ pool: [T]) -> T { pool[chance(pool.count)] }
-  private mutating func key() -> String { chance(40) == 0 ? pick(["none", "text", ""]) : pick(["l0", "l1", "l2", "l3"]) }
+  private mutating func key() -> String {
+    chance(40) == 0 ? pick(["none", "text", ""]) : pick(["l0", "l1", "l2", "l3"])
+  }
   private mutating func end() -> String { chance(40) == 0 ? "MIDDLE" : pick(["LEFT", "RIGHT", "left", "Right"]) }
 
   mutating func element() -> String {
     switch chance(12) {
     case 0: String(repeating: pick(["x", "y"]), count: pick([100, 1000, 2000, 4095, 4096, 9000]))
     case 1:
-      pick(["", "0", "-1", "127", "128", "4095", "-4096", "32767", "8388607", "2147483648", "9223372036854775807", "007", "1e3", " 1"])
+      pick([
+        "", "0", "-1", "127", "128", "4095", "-4096", "32767", "8388607", "2147483648", "9223372036854775807", "007",
+        "1e3", " 1",
+      ])
     case 2...6: String(chance(6))
     default: pick(["a", "b", "c", "foo", "bar", "a much longer element than the others, by some way"])
     }
@@ -33,7 +38,9 @@ struct ListGenerator {
       : String(Int.random(in: -12...12, using: &random))
   }
 
-  private mutating func index() -> String { chance(3) == 0 ? String(Int.random(in: -400...400, using: &random)) : number() }
+  private mutating func index() -> String {
+    chance(3) == 0 ? String(Int.random(in: -400...400, using: &random)) : number()
+  }
 
   private mutating func elements() -> [String] {
     // If clients wait, lists are short; otherwise no client would ever wait.
@@ -41,12 +48,15 @@ struct ListGenerator {
     return (0..<1 + chance(chance(8) == 0 ? 120 : 4)).map { _ in element() }
   }
 
-  private mutating func timeout() -> String { pick(["0", "0", "100", "1000.5", "99", "0x10", "-1", "abc", "", "1e3", "nan"]) }
+  private mutating func timeout() -> String {
+    pick(["0", "0", "100", "1000.5", "99", "0x10", "-1", "abc", "", "1e3", "nan"])
+  }
 
   private mutating func multiPop() -> [String] {
     let keys = (0..<1 + chance(3)).map { _ in key() }
     let count = chance(15) == 0 ? pick(["0", "-1", "9", "x"]) : String(keys.count)
-    return [count] + keys + [end()] + (chance(2) == 0 ? [] : ["COUNT", chance(10) == 0 ? number() : String(1 + chance(6))])
+    return [count] + keys + [end()]
+      + (chance(2) == 0 ? [] : ["COUNT", chance(10) == 0 ? number() : String(1 + chance(6))])
   }
 
   mutating func next() -> [String] {
@@ -71,7 +81,10 @@ struct ListGenerator {
     case 27: words = ["RPOPLPUSH", key(), key()]
     case 28: words = ["LMPOP"] + multiPop()
     case 29: words = ["LLEN", key()]
-    case 30: words = pick([["DEL", key()], ["RENAME", key(), key()], ["COPY", key(), key(), "REPLACE"], ["EXPIRE", key(), "100000"]])
+    case 30:
+      words = pick([
+        ["DEL", key()], ["RENAME", key(), key()], ["COPY", key(), key(), "REPLACE"], ["EXPIRE", key(), "100000"],
+      ])
     case 31: words = ["SET", "text", "x"]
     case 32: words = ["TYPE", key()]
     case 33: words = ["EXISTS", key()]

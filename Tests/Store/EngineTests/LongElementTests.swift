@@ -8,23 +8,30 @@ import Testing
   private let long = String(repeating: "x", count: 70)
 
   private func memory(_ key: String) -> Int {
-    key.withKeyView(test.engine.databases[0]) { database, key in database.find(key).map { database.memoryUsage(of: $0, samples: 99) } ?? 0 }
+    key.withKeyView(test.engine.databases[0]) { database, key in
+      database.find(key).map { database.memoryUsage(of: $0, samples: 99) } ?? 0
+    }
   }
 
   @Test(arguments: [
-    ("HSET k n 1 body LONG", "HDEL k body", "hashtable"), ("HSET k n 1 LONG 2", "HEXPIRE k 100 FIELDS 1 n", "hashtable"),
-    ("HSETEX k EX 100 FIELDS 2 n 1 body LONG", "HPERSIST k FIELDS 2 n body", "hashtable"), ("SADD k 1 2 LONG", "SREM k LONG", "hashtable"),
+    ("HSET k n 1 body LONG", "HDEL k body", "hashtable"),
+    ("HSET k n 1 LONG 2", "HEXPIRE k 100 FIELDS 1 n", "hashtable"),
+    ("HSETEX k EX 100 FIELDS 2 n 1 body LONG", "HPERSIST k FIELDS 2 n body", "hashtable"),
+    ("SADD k 1 2 LONG", "SREM k LONG", "hashtable"),
     ("SADD k LONG a", "SUNIONSTORE k k k", "hashtable"), ("ZADD k 1 a 2 LONG", "ZREM k LONG", "skiplist"),
     ("ZADD k 1 LONG", "ZUNIONSTORE k 1 k", "skiplist"),
   ])
-  func `one long element takes little memory, and the encoding stays large`(write: String, change: String, encoding: String) {
+  func `one long element takes little memory, and the encoding stays large`(
+    write: String, change: String, encoding: String
+  ) {
     for command in [write, change] {
       #expect(!test.ask(command.replacing("LONG", with: long)).hasPrefix("ERR"))
       #expect(test.ask("OBJECT ENCODING k") == encoding && (1..<220).contains(memory("k")), "\(command)")
     }
   }
 
-  @Test(arguments: [("HSET k NAME 1", "HLEN k"), ("SADD k NAME", "SCARD k"), ("ZADD k 1 NAME", "ZCARD k")], [70, 1000])
+  @Test(
+    arguments: [("HSET k NAME 1", "HLEN k"), ("SADD k NAME", "SCARD k"), ("ZADD k 1 NAME", "ZCARD k")], [70, 1000])
   func `many or very long elements move to a table`(commands: (add: String, count: String), size: Int) throws {
     for i in 0..<140 { test.ask(commands.add.replacing("NAME", with: String(repeating: "x", count: size) + "\(i)")) }
     #expect(test.ask(commands.count) == "140")

@@ -2,8 +2,8 @@ import Testing
 
 @testable import TernEngine
 
-/// Long-running scripts that only read. The engine's clock advances by a microsecond on every reading, and one in eight of a script's short
-/// commands is timed, so about ten thousand commands are enough.
+/// Long-running scripts that only read. The engine's clock advances by a microsecond on every reading, and one in eight
+/// of a script's short commands is timed, so about ten thousand commands are enough.
 struct LongReadTests {
   private final class Driver {}
   private final class Reads { var all: [LongRead] = [] }
@@ -22,7 +22,9 @@ struct LongReadTests {
   }
 
   private func run(_ read: LongRead) -> LongRead.Outcome {
-    read.run(CommandTable(Scripting.snapshotCommands(TestEngine.commands)), monotonicNanoseconds: server.engine.monotonicNanoseconds)
+    read.run(
+      CommandTable(Scripting.snapshotCommands(TestEngine.commands)),
+      monotonicNanoseconds: server.engine.monotonicNanoseconds)
   }
 
   @Test func `a restricted user's script stays where its keys are checked`() {
@@ -46,7 +48,11 @@ struct LongReadTests {
       if form[0].hasPrefix("FCALL") {
         client.send(
           "FUNCTION", "LOAD",
-          "#!lua name=l\nredis.register_function{function_name='f', callback=function() \(body) end, flags={'no-writes'}}")
+          """
+          #!lua name=l\nredis.register_function{function_name='f', callback=function() \(body) end, \
+          flags={'no-writes'}}
+          """
+        )
         script = "f"
       }
       return client.sendAll([form[0], script, "0", "argument"].map { Array($0.utf8) })
@@ -80,7 +86,8 @@ struct LongReadTests {
   }
 
   @Test func `one that asks for more than data runs in place after all`() throws {
-    #expect(client.sendAll(["EVAL_RO", wait + "return redis.call('COMMAND', 'COUNT')", "0"].map { Array($0.utf8) }) == [])
+    #expect(
+      client.sendAll(["EVAL_RO", wait + "return redis.call('COMMAND', 'COUNT')", "0"].map { Array($0.utf8) }) == [])
     let read = try #require(reads.all.first)
     let outcome = run(read)
     guard case .needsNode = outcome else {

@@ -2,8 +2,8 @@ import Testing
 
 @testable import TernEngine
 
-/// Long-running scripts: which clients get an error, who may end the script, and what state remains. The engine's clock advances by a
-/// microsecond on every reading.
+/// Long-running scripts: which clients get an error, who may end the script, and what state remains. The engine's clock
+/// advances by a microsecond on every reading.
 struct LongScriptTests {
   private let server = ServerTestEngine()
   /// Some milliseconds.
@@ -42,9 +42,14 @@ struct LongScriptTests {
     let busy = "-BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.\r\n"
     let witness = whileScriptRuns(
       other,
-      [["GET", "k"], ["MULTI"], ["SET", "k", "x"], ["DISCARD"], ["FUNCTION", "KILL"], ["FUNCTION", "STATS"], ["SCRIPT", "KILL"]])
+      [
+        ["GET", "k"], ["MULTI"], ["SET", "k", "x"], ["DISCARD"], ["FUNCTION", "KILL"], ["FUNCTION", "STATS"],
+        ["SCRIPT", "KILL"],
+      ])
     let reply = server.connect().text("EVAL", forever, "0")
-    #expect(reply.hasPrefix("ERR Script killed by user with SCRIPT KILL... script: ") && reply.hasSuffix(", on @user_script:1."))
+    #expect(
+      reply.hasPrefix("ERR Script killed by user with SCRIPT KILL... script: ")
+        && reply.hasSuffix(", on @user_script:1."))
     #expect(witness.replies == [busy, "+OK\r\n", busy, "+OK\r\n", busy, busy, "+OK\r\n"])
     #expect(witness.phases == ["Slow script detected", "ends"])
     #expect(other.send("GET", "k") == bulk("before"))
@@ -55,12 +60,18 @@ struct LongScriptTests {
     let other = server.connect()
     other.send(
       "FUNCTION", "LOAD",
-      "#!lua name=lib\nredis.register_function('f', function() \(wait) while true do pcall(function() while true do end end) end end)")
+      """
+      #!lua name=lib\nredis.register_function('f', function() \(wait) while true do pcall(function() while true do \
+      end end) end end)
+      """
+    )
     let witness = whileScriptRuns(other, [["SCRIPT", "KILL"], ["FUNCTION", "STATS"], ["FUNCTION", "KILL"]])
     #expect(
       server.connect().text("FCALL", "f", "0", "a")
         == "ERR Script killed by user with SCRIPT KILL... script: f, on @user_function:2.")
-    #expect(witness.replies.first == "-BUSY Redis is busy running a script. You can only call FUNCTION KILL or SHUTDOWN NOSAVE.\r\n")
+    #expect(
+      witness.replies.first
+        == "-BUSY Redis is busy running a script. You can only call FUNCTION KILL or SHUTDOWN NOSAVE.\r\n")
     #expect(witness.replies[1].contains("$4\r\nname\r\n$1\r\nf\r\n$7\r\ncommand\r\n*4\r\n$5\r\nFCALL\r\n"))
     #expect(witness.replies.last == "+OK\r\n")
     #expect(!String(describing: other.send("FUNCTION", "STATS")).contains("command"))
@@ -69,8 +80,12 @@ struct LongScriptTests {
   @Test func `a script ends by itself at tern-script-time-limit, also within slow commands`() {
     let client = server.connect()
     server.engine.scripting.settings.millisecondsMax = 1
-    #expect(client.text("EVAL", forever, "0").hasPrefix("ERR the script has taken longer than tern-script-time-limit allows script: "))
-    #expect(client.text("EVAL", "while true do pcall(redis.call, 'GET', 'k') end", "0").hasPrefix("ERR the script has taken longer"))
+    #expect(
+      client.text("EVAL", forever, "0").hasPrefix(
+        "ERR the script has taken longer than tern-script-time-limit allows script: "))
+    #expect(
+      client.text("EVAL", "while true do pcall(redis.call, 'GET', 'k') end", "0").hasPrefix(
+        "ERR the script has taken longer"))
     #expect(client.send("EXISTS", "k") == .integer(0))
     server.engine.scripting.settings.millisecondsMax = 0
     #expect(client.text("EVAL", "while true do end", "0").hasSuffix(", on @user_script:1."))

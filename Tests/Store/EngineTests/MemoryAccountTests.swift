@@ -87,7 +87,9 @@ struct MemoryAccountTests {
   @Test func `a key that SETRANGE or SETBIT makes takes its length once`() {
     let client = server.connect()
     client.send("SET", "first", "x")
-    for words in [["SETRANGE", "a", "100000", "x"], ["SETBIT", "b", "800000", "1"], ["BITFIELD", "c", "SET", "u8", "800000", "1"]] {
+    for words in [
+      ["SETRANGE", "a", "100000", "x"], ["SETBIT", "b", "800000", "1"], ["BITFIELD", "c", "SET", "u8", "800000", "1"],
+    ] {
       let before = engine.heap.liveBytes
       _ = client.sendAll(words.map { Array($0.utf8) })
       let taken = engine.heap.liveBytes - before

@@ -15,7 +15,9 @@ import Testing
     return copy
   }
 
-  @Test(arguments: [("DIFF", 0b1000_0000), ("DIFF1", 0b0000_1110), ("ANDOR", 0b0111_0000), ("ONE", 0b1000_1010)] as [(String, UInt8)])
+  @Test(
+    arguments: [("DIFF", 0b1000_0000), ("DIFF1", 0b0000_1110), ("ANDOR", 0b0111_0000), ("ONE", 0b1000_1010)]
+      as [(String, UInt8)])
   func `BITOP sets the first string against the others`(operation: String, result: UInt8) {
     for (key, byte) in [("a", 0b1111_0000), ("b", 0b0110_1100), ("c", 0b0011_0110)] as [(String, UInt8)] {
       _ = test.send([Array("SET".utf8), Array(key.utf8), [byte]])
@@ -89,7 +91,9 @@ import Testing
     #expect(test.ask("XINFO GROUPS s").hasSuffix("lag, 0]]"))
   }
 
-  @Test(arguments: 1...3 as ClosedRange<UInt64>) func `a lag that is shown is the number of undelivered entries`(seed: UInt64) {
+  @Test(arguments: 1...3 as ClosedRange<UInt64>) func `a lag that is shown is the number of undelivered entries`(
+    seed: UInt64
+  ) {
     var random: SplitMix64 = SplitMix64(seed: seed)
     var shown: Int = 0
     for _ in 0..<100 {
@@ -97,7 +101,9 @@ import Testing
       test.ask("XGROUP CREATE s g 0 MKSTREAM")
       for step in 1...20 {
         let number: Int = Int.random(in: 1...step, using: &random)
-        let commands: [String] = ["XREADGROUP GROUP g a COUNT 2 STREAMS s >", "XDEL s \(number)-0", "XTRIM s MAXLEN \(number % 4)"]
+        let commands: [String] = [
+          "XREADGROUP GROUP g a COUNT 2 STREAMS s >", "XDEL s \(number)-0", "XTRIM s MAXLEN \(number % 4)",
+        ]
         test.ask(Bool.random(using: &random) ? "XADD s \(step)-0 f v" : commands.randomElement(using: &random) ?? "")
         let group: [RESPValue] = test.send("XINFO", "GROUPS", "s").elements?.first?.elements ?? []
         guard let lag: Int64 = group.last?.integerValue else { continue }

@@ -70,7 +70,9 @@ extension ServerDifferentialTests {
     EXEC
     """
 
-  private func compareNotifications(_ flags: String, _ kinds: [KeyEventKind], keyspace: Bool = true, keyevent: Bool = true) throws {
+  private func compareNotifications(
+    _ flags: String, _ kinds: [KeyEventKind], keyspace: Bool = true, keyevent: Bool = true
+  ) throws {
     try compare("2> PSUBSCRIBE __key*\n" + Self.keyChanges, options: ["--notify-keyspace-events", flags]) { engine in
       var notifications = KeyspaceNotifications()
       notifications.keyspace = keyspace
@@ -88,7 +90,9 @@ extension ServerDifferentialTests {
     try compareNotifications("KEAmn", Self.allKinds + [.miss, .new])
   }
 
-  @Test func `A leaves out new keys and misses`() throws { try compareNotifications("EA", Self.allKinds, keyspace: false) }
+  @Test func `A leaves out new keys and misses`() throws {
+    try compareNotifications("EA", Self.allKinds, keyspace: false)
+  }
 
   @Test func `only requested events are published`() throws {
     try compareNotifications("K$", [.string], keyevent: false)
@@ -161,9 +165,12 @@ extension ServerDifferentialTests {
   @Test func `commands of the server are described as by a real one`() throws {
     var script = ""
     for name in [
-      "eval", "evalsha", "eval_ro", "evalsha_ro", "fcall", "fcall_ro", "script|load", "script|exists", "script|flush", "script|kill",
-      "function|load", "function|delete", "function|dump", "function|flush", "function|kill", "function|list", "function|restore",
-      "function|stats", "module|load", "module|loadex", "module|unload", "module|list", "latency|histogram", "readonly", "readwrite",
+      "eval", "evalsha", "eval_ro", "evalsha_ro", "fcall", "fcall_ro", "script|load", "script|exists", "script|flush",
+      "script|kill",
+      "function|load", "function|delete", "function|dump", "function|flush", "function|kill", "function|list",
+      "function|restore",
+      "function|stats", "module|load", "module|loadex", "module|unload", "module|list", "latency|histogram", "readonly",
+      "readwrite",
       "asking", "cluster|info", "cluster|setslot", "lolwut",
     ] { script += "COMMAND INFO \(name)\n" }
     script += "COMMAND GETKEYS EVAL x 2 a b c\nCOMMAND GETKEYSANDFLAGS EVAL_RO x 1 a b\nCOMMAND GETKEYS FCALL x 0\n"

@@ -19,7 +19,9 @@ import Testing
     #expect(execute(command("INCR", "c")).committed == 0)
     let end = command("EXEC") + command("SET", "d", "1")
     #expect(execute(end) == (end.count, end.count))
-    #expect(execute(before + command("MULTI") + command("EXEC")).committed == before.count + command("MULTI").count + command("EXEC").count)
+    #expect(
+      execute(before + command("MULTI") + command("EXEC")).committed == before.count + command("MULTI").count
+        + command("EXEC").count)
   }
 
   @Test func `an inline command in the stream ends the link`() {
@@ -41,7 +43,8 @@ import Testing
     defer { withExtendedLifetime(delegate) {} }
     func execute(_ bytes: [UInt8]) { _ = bytes.withUnsafeBytes { test.engine.execute(link, $0, now: test.now) } }
     execute(
-      command("SELECT", "2") + command("SET", "a", "1") + command("SELECT", "99") + command("SET", "a", "wrong") + command("DEL", "a"))
+      command("SELECT", "2") + command("SET", "a", "1") + command("SELECT", "99") + command("SET", "a", "wrong")
+        + command("DEL", "a"))
     #expect(link.missingDatabase == 99)
     let missing = "ERR DB index is out of range"
     #expect(delegate.lines == ["select: \(missing)", "set: \(missing)", "del: \(missing)"])
@@ -50,7 +53,8 @@ import Testing
     // A transaction, too, may go to and fro.
     delegate.lines = []
     execute(
-      command("MULTI") + command("SET", "b", "wrong") + command("SELECT", "3") + command("SET", "b", "1") + command("SELECT", "x")
+      command("MULTI") + command("SET", "b", "wrong") + command("SELECT", "3") + command("SET", "b", "1")
+        + command("SELECT", "x")
         + command("SET", "b", "wrong") + command("EXEC"))
     #expect(delegate.lines.count == 3)
     #expect(test.ask("EXISTS b") == "0")

@@ -15,7 +15,9 @@ import Testing
 
   private func words(_ text: String) -> [[UInt8]] { text.split(separator: " ").map { Array($0.utf8) } }
 
-  private func message(_ channel: String, _ text: String) -> RESPValue { .push([bulk("message"), bulk(channel), bulk(text)]) }
+  private func message(_ channel: String, _ text: String) -> RESPValue {
+    .push([bulk("message"), bulk(channel), bulk(text)])
+  }
 
   @Test func `a message to one's own channel follows the reply to PUBLISH`() {
     let client = subscriber("news")
@@ -27,7 +29,9 @@ import Testing
     for line in ["MULTI", "PUBLISH news first", "PING", "PUBLISH news second"] { _ = client.sendAll(words(line)) }
     let pong = RESPValue.simpleString(Array("PONG".utf8))
     #expect(
-      client.sendAll(words("EXEC")) == [.array([.integer(1), pong, .integer(1)]), message("news", "first"), message("news", "second")])
+      client.sendAll(words("EXEC")) == [
+        .array([.integer(1), pong, .integer(1)]), message("news", "first"), message("news", "second"),
+      ])
   }
 
   @Test func `a keyspace event of one's own change follows the reply, also of commands that go the short way`() {
@@ -86,7 +90,10 @@ import Testing
     for line in ["MULTI", "PING"] { _ = client.sendAll(words(line)) }
     let answer = client.sendAll(words("EXEC"))
     #expect(answer.first == .array([.simpleString(Array("PONG".utf8))]))
-    #expect(answer.dropFirst().compactMap(\.text).map { $0.hasSuffix("\"PING\"") || $0.hasSuffix("\"EXEC\"") } == [true, true])
+    #expect(
+      answer.dropFirst().compactMap(\.text).map { $0.hasSuffix("\"PING\"") || $0.hasSuffix("\"EXEC\"") } == [
+        true, true,
+      ])
   }
 }
 

@@ -35,15 +35,24 @@ import Testing
 
   private static let requests: [[UInt8]] =
     [
-      "*-1\r\nPING\r\n", "*0\r\nPING\r\n", "*1\r\n$-1\r\n", "*1\r\n:4\r\nPING\r\n", "*2147483648\r\n", "*abc\r\n", "*1\r\n$536870913\r\n",
-      "*1\r\n$abc\r\n", "*1\r\n$4x\r\n", "*\r\n", "*1\r\n$\r\n", "*01\r\n$4\r\nPING\r\n", "*1\r\n$04\r\nPING\r\n", "*+1\r\n$4\r\nPING\r\n",
-      "*1\r\n$4\r\nPINGxx*1\r\n$4\r\nPING\r\n", "\r\n\r\nPING\r\n", "PING\n", "PING \"a b\"\r\n", "PING 'a\\'b'\r\n", "PING \"a\r\n",
+      "*-1\r\nPING\r\n", "*0\r\nPING\r\n", "*1\r\n$-1\r\n", "*1\r\n:4\r\nPING\r\n", "*2147483648\r\n", "*abc\r\n",
+      "*1\r\n$536870913\r\n",
+      "*1\r\n$abc\r\n", "*1\r\n$4x\r\n", "*\r\n", "*1\r\n$\r\n", "*01\r\n$4\r\nPING\r\n", "*1\r\n$04\r\nPING\r\n",
+      "*+1\r\n$4\r\nPING\r\n",
+      "*1\r\n$4\r\nPINGxx*1\r\n$4\r\nPING\r\n", "\r\n\r\nPING\r\n", "PING\n", "PING \"a b\"\r\n", "PING 'a\\'b'\r\n",
+      "PING \"a\r\n",
       "PING \"a\"b\r\n",
-      "PING \"\\x41\\n\"\r\n", "*1\r\n$0\r\n\r\nPING\r\n", "$4\r\nPING\r\n", "*1 \r\n", "* 1\r\n", "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$-5\r\n",
-      "*1\rX$4\r\nPING\r\n", "*1\r\n\r\n$4\r\nPING\r\n", "PING\r\n*1\r\n!4\r\n", "*1\r\n$4\rXPING\r\n", "*2\r\n$3\r\nGET\r\n$0\r\n\r\n",
-      "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$3\r\nxyz\r\n*2\r\n$3\r\nGET\r\n$1\r\na\r\nGET a\r\n*2\r\n$6\r\nSTRLEN\r\n$1\r\na\r\n",
+      "PING \"\\x41\\n\"\r\n", "*1\r\n$0\r\n\r\nPING\r\n", "$4\r\nPING\r\n", "*1 \r\n", "* 1\r\n",
+      "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$-5\r\n",
+      "*1\rX$4\r\nPING\r\n", "*1\r\n\r\n$4\r\nPING\r\n", "PING\r\n*1\r\n!4\r\n", "*1\r\n$4\rXPING\r\n",
+      "*2\r\n$3\r\nGET\r\n$0\r\n\r\n",
+      """
+      *3\r\n$3\r\nSET\r\n$1\r\na\r\n$3\r\nxyz\r\n*2\r\n$3\r\nGET\r\n$1\r\na\r\nGET a\r\n*2\r\n$6\r\nSTRLEN\r\n\
+      $1\r\na\r\n
+      """,
       "*3\r\n$3\r\nSET\r\n",
-      "*9223372036854775808\r\n", "*1\r\n$9223372036854775807\r\n", "set a 1\r\nincr a\r\n", "*18446744073709551617\r\n$4\r\nPING\r\n",
+      "*9223372036854775808\r\n", "*1\r\n$9223372036854775807\r\n", "set a 1\r\nincr a\r\n",
+      "*18446744073709551617\r\n$4\r\nPING\r\n",
     ].map(bytes) + longRequests
 
   private static let longRequests: [[UInt8]] = [
@@ -64,19 +73,24 @@ import Testing
       let isWhole = !["*3\r\n$3\r\nSET\r\n"].map(Self.bytes).contains(request)
       let marker = whole.closes || !isWhole ? [] : Self.bytes("$5\r\n<end>\r\n")
       let theirs = try connection.readToEnd(orUntil: whole.closes ? .max : (whole.replies + marker).count)
-      #expect(theirs == whole.replies + marker, "\(printable(request)): ours \(printable(whole.replies)), theirs \(printable(theirs))")
+      #expect(
+        theirs == whole.replies + marker,
+        "\(printable(request)): ours \(printable(whole.replies)), theirs \(printable(theirs))")
       if request.count > 40_000 { continue }
       let cuts: [Cut] = [.bytes] + (1...10).map { .random($0) }
       for cut in cuts {
         let cutAnswer = answer(request, cut: cut)
-        #expect(cutAnswer.replies == whole.replies && cutAnswer.closes == whole.closes, "\(printable(request)), cut: \(cut)")
+        #expect(
+          cutAnswer.replies == whole.replies && cutAnswer.closes == whole.closes, "\(printable(request)), cut: \(cut)")
       }
     }
   }
 
   @Test func `a stranger may send little before AUTH`() throws {
     let redis = try RedisServer(["--requirepass", "secret"])
-    let requests = ["*11\r\n", "*1\r\n$16385\r\n", "*2\r\n$3\r\nGET\r\n$1\r\na\r\n", "*1\r\n$7\r\nNOTHING\r\n", "GET a\r\n"].map(Self.bytes)
+    let requests = [
+      "*11\r\n", "*1\r\n$16385\r\n", "*2\r\n$3\r\nGET\r\n$1\r\na\r\n", "*1\r\n$7\r\nNOTHING\r\n", "GET a\r\n",
+    ].map(Self.bytes)
     for request in requests {
       let connection = try redis.connect()
       for cut in [Cut.whole, .bytes] {
@@ -84,7 +98,9 @@ import Testing
         #expect(!ours.replies.isEmpty)
         if case .whole = cut {
           connection.write(request)
-          #expect(try connection.readToEnd(orUntil: ours.closes ? .max : ours.replies.count) == ours.replies, "\(printable(request))")
+          #expect(
+            try connection.readToEnd(orUntil: ours.closes ? .max : ours.replies.count) == ours.replies,
+            "\(printable(request))")
         }
       }
     }
@@ -113,16 +129,21 @@ import Testing
     }
   }
 
-  @Test func `commands with more arguments than a round holds, and rounds that run out of room, are executed in order`() {
+  @Test func `commands with more arguments than a round holds, and rounds that run out of room, are executed in order`()
+  {
     let test = TestEngine()
     let names = (0..<3000).map { "key:\($0)" }
     let mset = ["MSET"] + names.flatMap { [$0, "value of \($0)"] }
     #expect(test.send(mset.map { Array($0.utf8) }).plain == "OK")
-    #expect(test.send((["MGET"] + names).map { Array($0.utf8) }) == .array(names.map { .bulkString(Array("value of \($0)".utf8)) }))
+    #expect(
+      test.send((["MGET"] + names).map { Array($0.utf8) })
+        == .array(names.map { .bulkString(Array("value of \($0)".utf8)) }))
     #expect(test.effects().last?.hasPrefix("MSET key:0 value of key:0 key:1") == true)
     // 90 commands of 302 arguments: three fit a round.
     var pipeline: [UInt8] = []
-    for i in 0..<90 { pipeline += RESPCommand.encode((["EXISTS"] + names[i * 30..<i * 30 + 300] + ["none"]).map { Array($0.utf8) }) }
+    for i in 0..<90 {
+      pipeline += RESPCommand.encode((["EXISTS"] + names[i * 30..<i * 30 + 300] + ["none"]).map { Array($0.utf8) })
+    }
     #expect(Frame.split(test.feed(pipeline)) == [[UInt8]](repeating: Array(":300\r\n".utf8), count: 90))
     #expect(test.send((["DEL"] + names + ["none"]).map { Array($0.utf8) }).plain == "3000")
     #expect(test.ask("DBSIZE") == "0")

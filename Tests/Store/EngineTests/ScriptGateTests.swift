@@ -18,15 +18,19 @@ import Testing
     let sha1: String = test.send("SCRIPT", "LOAD", Self.read).plain
     let library: String = """
       #!lua name=locks
-      redis.register_function{function_name='holder', callback=function(keys) return redis.call('GET', keys[1]) end, flags={'no-writes'}}
+      redis.register_function{function_name='holder', callback=function(keys) return redis.call('GET', keys[1]) end, \
+      flags={'no-writes'}}
       """
     #expect(test.send("FUNCTION", "LOAD", library).plain == "locks")
     test.engine.gates.insert(code == "NOLEADER" ? .notLeader : .emptyStart)
     let routes: [(command: String, script: String)] = [
-      ("EVAL", Self.read), ("EVAL", "#!lua flags=no-writes\n" + Self.read), ("EVAL", "return redis.pcall('GET', KEYS[1])"),
+      ("EVAL", Self.read), ("EVAL", "#!lua flags=no-writes\n" + Self.read),
+      ("EVAL", "return redis.pcall('GET', KEYS[1])"),
       ("EVAL_RO", Self.read), ("EVALSHA", sha1), ("FCALL", "holder"), ("FCALL_RO", "holder"),
     ]
-    for route in routes { #expect(test.send(route.command, route.script, "1", "lock").plain.hasPrefix(code), "\(route)") }
+    for route in routes {
+      #expect(test.send(route.command, route.script, "1", "lock").plain.hasPrefix(code), "\(route)")
+    }
     test.ask("MULTI")
     test.send("EVAL", Self.read, "1", "lock")
     #expect(test.ask("EXEC").hasPrefix("[\(code)"))

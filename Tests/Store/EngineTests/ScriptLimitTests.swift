@@ -11,7 +11,10 @@ import Testing
   init() { client = server.connect() }
 
   private static func library(_ name: String) -> String {
-    "#!lua name=\(name)\nlocal text = '\(String(repeating: "x", count: 2000))' redis.register_function('\(name)', function() return #text end)"
+    """
+    #!lua name=\(name)\nlocal text = '\(String(repeating: "x", count: 2000))' redis.register_function('\(name)', \
+    function() return #text end)
+    """
   }
 
   @Test(.long, arguments: ["return t", "return cjson.encode(t)"])

@@ -16,7 +16,8 @@ struct ScriptReplyTests {
   }
 
   @Test(arguments: [
-    "local t = {} for i = 1, 1e6 do t = {t} end return t", "local t = {} for i = 1, 1e5 do t = {map = {a = t}} end return t",
+    "local t = {} for i = 1, 1e6 do t = {t} end return t",
+    "local t = {} for i = 1, 1e5 do t = {map = {a = t}} end return t",
     "local t = {} for i = 1, 1e5 do t = {set = {[t] = true}} end return t", "local t = {} t[1] = t return t",
   ]) func `a reply of any depth ends with an error where clients give up`(script: String) {
     #expect(reply(script, isRESP3: true).hasSuffix("-ERR reached lua stack limit\r\n"))
@@ -25,7 +26,9 @@ struct ScriptReplyTests {
 
   @Test func `an error of any text counts under a short code`() {
     let client = server.connect()
-    for error in ["('x'):rep(1e6)", "'a\\r\\nb c'", "'MINE text'"] { _ = client.text("EVAL", "return {err = \(error)}", "0") }
+    for error in ["('x'):rep(1e6)", "'a\\r\\nb c'", "'MINE text'"] {
+      _ = client.text("EVAL", "return {err = \(error)}", "0")
+    }
     let codes = server.engine.statistics.errors.map { "\($0.code)" }
     #expect(codes == ["ERR", "a", "MINE"])
   }

@@ -27,19 +27,23 @@ struct ScriptTests {
     #expect(
       client.text("EVAL", "redis.call('SET', 'before', 1)\nredis.call('INCR', 'list')", "0").hasPrefix(
         "WRONGTYPE Operation against a key holding the wrong kind of value script: "))
-    #expect(client.text("EVAL", "redis.call('SET', 'before', 1)\nredis.call('INCR', 'list')", "0").hasSuffix(", on @user_script:2."))
+    #expect(
+      client.text("EVAL", "redis.call('SET', 'before', 1)\nredis.call('INCR', 'list')", "0").hasSuffix(
+        ", on @user_script:2."))
     #expect(client.send("GET", "before") == bulk("1"))
     #expect(
       client.send("EVAL", "return redis.pcall('INCR', 'list').err", "0")
         == bulk("WRONGTYPE Operation against a key holding the wrong kind of value"))
     #expect(
-      client.text("EVAL", "return (", "0") == "ERR Error compiling script (new function): user_script:1: unexpected symbol near '<eof>'")
+      client.text("EVAL", "return (", "0")
+        == "ERR Error compiling script (new function): user_script:1: unexpected symbol near '<eof>'")
   }
 
   @Test(arguments: ["error('no')", "return redis.error_reply('NO')", "return redis.pcall('NOSUCH')"])
   func `with the flag, a script that returns an error is undone`(end: String) {
     let client = server.connect()
-    guard case .error = client.send("EVAL", "#!lua flags=tern-undo-on-error\nredis.call('SET', 'a', 1) \(end)", "0") else {
+    guard case .error = client.send("EVAL", "#!lua flags=tern-undo-on-error\nredis.call('SET', 'a', 1) \(end)", "0")
+    else {
       Issue.record("no error")
       return
     }
@@ -56,11 +60,14 @@ struct ScriptTests {
     let lines = monitor.received().compactMap(\.text).filter { !$0.contains("SCRIPT") }
     #expect(
       lines.map { $0.split(separator: "] ", maxSplits: 1).last.map(String.init) ?? "" } == [
-        #""EVAL" "return redis.call('SET', KEYS[1], 'v')" "1" "k""#, #""SET" "k" "v""#, #""EVALSHA" "\#(sha)" "1" "k""#, #""GET" "k""#,
+        #""EVAL" "return redis.call('SET', KEYS[1], 'v')" "1" "k""#, #""SET" "k" "v""#, #""EVALSHA" "\#(sha)" "1" "k""#,
+        #""GET" "k""#,
       ])
   }
 
-  @Test(arguments: ["error({'a'})", "error({})", "error()", "error(nil)", "error(function() end)", "return redis.error_reply('')"])
+  @Test(arguments: [
+    "error({'a'})", "error({})", "error()", "error(nil)", "error(function() end)", "return redis.error_reply('')",
+  ])
   func `an error of any kind is an error reply, and the next script runs`(script: String) {
     let client = server.connect()
     guard case .error = client.send("EVAL", script, "0") else {
@@ -84,7 +91,9 @@ struct ScriptTests {
   @Test func `of scripts that clients only evaluate the last used are kept, and all that were loaded`() {
     let client = server.connect()
     let loaded = client.text("SCRIPT", "LOAD", "return 'loaded'")
-    for i in 0..<ScriptCache.evaluatedMax + 50 { #expect(client.send("EVAL", "return \(i)", "0") == .integer(Int64(i))) }
+    for i in 0..<ScriptCache.evaluatedMax + 50 {
+      #expect(client.send("EVAL", "return \(i)", "0") == .integer(Int64(i)))
+    }
     #expect(client.send("EVALSHA", loaded, "0") == bulk("loaded"))
     #expect(server.engine.scripting.evictedScripts == 50)
     #expect(server.engine.scripting.scripts?.cache.count == ScriptCache.evaluatedMax + 1)
@@ -123,7 +132,8 @@ struct ScriptTests {
     let log = server.engine.log
     log.isActive = true
     let start = log.endOffset
-    let script = "#!lua flags=tern-undo-on-error\nredis.call('SET', 'k', 'after') redis.call('SET', 'new', 1) error('stop')"
+    let script =
+      "#!lua flags=tern-undo-on-error\nredis.call('SET', 'k', 'after') redis.call('SET', 'new', 1) error('stop')"
     #expect(client.text("EVAL", script, "0").hasPrefix("ERR user_script:2: stop"))
     #expect(client.send("GET", "k") == bulk("before") && client.send("EXISTS", "new") == .integer(0))
     #expect(log.endOffset == start)
@@ -136,7 +146,9 @@ struct ScriptTests {
     let client = server.connect()
     server.engine.scripting.settings.allowsAllCommands = true
     for command in ["'EVAL', 'return 1', 0", "'SCRIPT', 'LOAD', 'return 1'", "'FUNCTION', 'FLUSH'", "'FCALL', 'f', 0"] {
-      #expect(client.text("EVAL", "return redis.pcall(\(command))", "0") == "ERR This Redis command is not allowed from script")
+      #expect(
+        client.text("EVAL", "return redis.pcall(\(command))", "0")
+          == "ERR This Redis command is not allowed from script")
     }
   }
 
@@ -145,13 +157,17 @@ struct ScriptTests {
     let refusal = "ERR Write commands are not allowed from read-only scripts."
     #expect(client.text("EVAL_RO", "return redis.call('SET', 'k', 'v')", "0").hasPrefix(refusal))
     #expect(client.text("EVAL", "#!lua flags=no-writes\nreturn redis.pcall('SET', 'k', 'v')", "0") == refusal)
-    #expect(client.text("EVAL_RO", "#!lua\nreturn 1", "0") == "ERR Can not execute a script with write flag using *_ro command.")
+    #expect(
+      client.text("EVAL_RO", "#!lua\nreturn 1", "0")
+        == "ERR Can not execute a script with write flag using *_ro command.")
     #expect(client.send("EXISTS", "k") == .integer(0))
   }
 
   @Test func `a script selects databases and protocols for itself alone`() {
     let client = server.connect()
-    #expect(client.send("EVAL", "redis.setresp(3) redis.call('SELECT', 1) return redis.call('SET', 'k', 'one')", "0") == okReply)
+    #expect(
+      client.send("EVAL", "redis.setresp(3) redis.call('SELECT', 1) return redis.call('SET', 'k', 'one')", "0")
+        == okReply)
     #expect(client.send("GET", "k") == .null)
     client.send("HSET", "h", "f", "v")
     #expect(client.send("EVAL", "return redis.call('HGETALL', 'h')", "0") == .array([bulk("f"), bulk("v")]))
@@ -160,12 +176,17 @@ struct ScriptTests {
   @Test func `functions are called by name, share their library's variables, and are removed with it`() {
     let client = server.connect()
     let counter =
-      "#!lua name=counter\nlocal n = 0\nredis.register_function('up', function(keys, args) n = n + 1 return {n, keys[1], args[1]} end)"
+      """
+      #!lua name=counter\nlocal n = 0\nredis.register_function('up', function(keys, args) n = n + 1 return {n, \
+      keys[1], args[1]} end)
+      """
     #expect(client.send("FUNCTION", "LOAD", counter) == bulk("counter"))
     #expect(client.send("FCALL", "up", "1", "k", "a") == .array([.integer(1), bulk("k"), bulk("a")]))
     #expect(client.send("FCALL", "UP", "0") == .array([.integer(2)]))
     #expect(client.text("FUNCTION", "LOAD", counter) == "ERR Library 'counter' already exists")
-    #expect(client.text("FUNCTION", "LOAD", "#!lua name=x\nredis.call('SET', 'k', 'v')").hasPrefix("ERR Error registering functions: "))
+    #expect(
+      client.text("FUNCTION", "LOAD", "#!lua name=x\nredis.call('SET', 'k', 'v')").hasPrefix(
+        "ERR Error registering functions: "))
     #expect(client.send("FCALL", "up", "0") == .array([.integer(3)]))
     client.send("FUNCTION", "DELETE", "counter")
     #expect(client.text("FCALL", "up", "0") == "ERR Function not found")
@@ -183,12 +204,18 @@ struct ScriptTests {
 
   @Test func `a script sees one moment, and does not wait`() {
     let client = server.connect()
-    let script = "local a = redis.call('TIME') for i = 1, 1e5 do end local b = redis.call('TIME') return a[1] == b[1] and a[2] == b[2]"
+    let script =
+      """
+      local a = redis.call('TIME') for i = 1, 1e5 do end local b = redis.call('TIME') return a[1] == b[1] and a[2] \
+      == b[2]
+      """
     #expect(client.send("EVAL", script, "0") == .integer(1))
     #expect(client.send("EVAL", "return redis.call('BLPOP', 'none', 0)", "0") == .null)
     #expect(client.send("EVAL", "return redis.call('xread', 'BLOCK', 0, 'STREAMS', 's', '$')", "0") == .null)
     client.send("XGROUP", "CREATE", "s", "g", "$", "MKSTREAM")
-    #expect(client.send("EVAL", "return redis.call('xreadgroup', 'GROUP', 'g', 'c', 'BLOCK', 0, 'STREAMS', 's', '>')", "0") == .null)
+    #expect(
+      client.send("EVAL", "return redis.call('xreadgroup', 'GROUP', 'g', 'c', 'BLOCK', 0, 'STREAMS', 's', '>')", "0")
+        == .null)
   }
 
   @Test func `a script can measure its own time`() {
@@ -197,7 +224,9 @@ struct ScriptTests {
 
   @Test func `commands that a script may not call count as rejected`() throws {
     let client = server.connect()
-    client.send("EVAL", "redis.call('SET', 'k', 1) redis.pcall('SET', 'k') redis.pcall('LPUSH', 'k', 1) redis.pcall('MULTI')", "0")
+    client.send(
+      "EVAL", "redis.call('SET', 'k', 1) redis.pcall('SET', 'k') redis.pcall('LPUSH', 'k', 1) redis.pcall('MULTI')", "0"
+    )
     let records = Dictionary(uniqueKeysWithValues: server.engine.table.records.map { ($0.fullName, $0) })
     let set = try #require(records["set"])
     #expect(set.calls == 1 && set.rejected == 1 && set.failed == 0)
@@ -219,7 +248,8 @@ struct ScriptTests {
     let before = server.engine.usedMemory
     client.send("SCRIPT", "LOAD", "return 1 --" + String(repeating: "x", count: 10_000))
     client.send(
-      "FUNCTION", "LOAD", "#!lua name=x\nredis.register_function('f', function() end) redis.register_function('g', function() end)")
+      "FUNCTION", "LOAD",
+      "#!lua name=x\nredis.register_function('f', function() end) redis.register_function('g', function() end)")
     server.engine.measureMemory()
     let use = server.engine.memory.scripts
     #expect(use.scriptCount == 1 && use.libraryCount == 1 && use.functionCount == 2)

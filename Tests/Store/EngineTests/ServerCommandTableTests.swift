@@ -17,15 +17,19 @@ struct ServerCommandTableTests {
     let table = CommandTable(
       Self.families.flatMap { $0 },
       renames: [
-        (bytes("PING"), bytes("company-ping-suffix12")), (bytes("echo"), bytes("company-echo-suffix12")), (bytes("PUBLISH"), []),
+        (bytes("PING"), bytes("company-ping-suffix12")), (bytes("echo"), bytes("company-echo-suffix12")),
+        (bytes("PUBLISH"), []),
         (bytes("DEBUG"), bytes("echo")),
       ])
     let known: [String: String?] = [
-      "COMPANY-ping-suffix12": "ping", "company-echo-suffix12": "echo", "company-none-suffix12": nil, "echo": "debug", "ping": nil,
+      "COMPANY-ping-suffix12": "ping", "company-echo-suffix12": "echo", "company-none-suffix12": nil, "echo": "debug",
+      "ping": nil,
       "debug": nil, "publish": nil, "multi": "multi",
     ]
     for (name, expected) in known { #expect(table.find(name)?.pointee.fullName == expected, "\(name)") }
-    for name in ["ping", "echo", "debug", "publish", "multi"] { #expect(table.find(declared: name)?.pointee.fullName == name) }
+    for name in ["ping", "echo", "debug", "publish", "multi"] {
+      #expect(table.find(declared: name)?.pointee.fullName == name)
+    }
     let listed = table.topLevel.map { table.records[$0].fullName }
     #expect(listed.contains("ping") && !listed.contains("publish"))
   }
@@ -52,13 +56,17 @@ struct ServerCommandTableTests {
     let lines = [
       "COMMAND NOSUCH", "COMMAND COUNT x", "COMMAND INFO nosuch", "COMMAND INFO nosuch|x", "COMMAND INFO client|nosuch",
       "COMMAND INFO client|id CLIENT|ID", "COMMAND DOCS nosuch", "COMMAND LIST foo", "COMMAND LIST FILTERBY foo x",
-      "COMMAND LIST FILTERBY PATTERN", "COMMAND LIST FILTERBY ACLCAT nosuch", "COMMAND LIST FILTERBY ACLCAT @transaction",
+      "COMMAND LIST FILTERBY PATTERN", "COMMAND LIST FILTERBY ACLCAT nosuch",
+      "COMMAND LIST FILTERBY ACLCAT @transaction",
       "COMMAND LIST FILTERBY MODULE x", "COMMAND LIST FILTERBY PATTERN ech*", "COMMAND LIST FILTERBY PATTERN ECH*",
       "COMMAND GETKEYS nosuch x", "COMMAND GETKEYS get a", "COMMAND GETKEYS get a b", "COMMAND GETKEYS ping x",
-      "COMMAND GETKEYS watch a b c", "COMMAND GETKEYS publish a b", "COMMAND GETKEYS spublish a b", "COMMAND GETKEYS ssubscribe a b",
-      "COMMAND GETKEYS set a", "COMMAND GETKEYS client id", "COMMAND GETKEYS client|id x", "COMMAND GETKEYSANDFLAGS get a",
+      "COMMAND GETKEYS watch a b c", "COMMAND GETKEYS publish a b", "COMMAND GETKEYS spublish a b",
+      "COMMAND GETKEYS ssubscribe a b",
+      "COMMAND GETKEYS set a", "COMMAND GETKEYS client id", "COMMAND GETKEYS client|id x",
+      "COMMAND GETKEYSANDFLAGS get a",
       "COMMAND GETKEYSANDFLAGS set a b", "COMMAND GETKEYSANDFLAGS set a b GET", "COMMAND GETKEYSANDFLAGS watch a b",
-      "COMMAND GETKEYSANDFLAGS ping x", "HELLO 3", "COMMAND INFO nosuch", "COMMAND GETKEYSANDFLAGS set a b", "COMMAND DOCS nosuch",
+      "COMMAND GETKEYSANDFLAGS ping x", "HELLO 3", "COMMAND INFO nosuch", "COMMAND GETKEYSANDFLAGS set a b",
+      "COMMAND DOCS nosuch",
       "COMMAND LIST FILTERBY PATTERN ech*",
     ]
     for line in lines {

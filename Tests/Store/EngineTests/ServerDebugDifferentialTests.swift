@@ -48,7 +48,10 @@ extension ServerDifferentialTests {
       DEBUG QUICKLIST key:1
 
       """
-    let types = ["string", "integer", "double", "bignum", "null", "array", "set", "map", "attrib", "push", "verbatim", "true", "false"]
+    let types = [
+      "string", "integer", "double", "bignum", "null", "array", "set", "map", "attrib", "push", "verbatim", "true",
+      "false",
+    ]
     for version in ["2", "3"] {
       script += "HELLO \(version)\n"
       for type in types + ["nosuch"] { script += "DEBUG PROTOCOL \(type)\n" }

@@ -6,9 +6,11 @@ import Testing
 /// The same commands to this engine and to a real redis-server, and the same replies from both.
 @Suite(.serialized)
 struct ServerDifferentialTests {
-  /// `script`: a line is a command, words apart by blanks; `2>` in front names the client, 1 without. Lines are sent one by one.
+  /// `script`: a line is a command, words apart by blanks; `2>` in front names the client, 1 without. Lines are sent
+  /// one by one.
   func compare(
-    _ script: String, options: [String] = [], sourceLocation: SourceLocation = #_sourceLocation, configure: (Engine) -> Void = { _ in },
+    _ script: String, options: [String] = [], sourceLocation: SourceLocation = #_sourceLocation,
+    configure: (Engine) -> Void = { _ in },
     agree: (_ theirs: RESPValue, _ ours: RESPValue) -> Bool = { $0 == $1 }
   ) throws {
     let real = try RedisServer(options)
@@ -36,7 +38,9 @@ struct ServerDifferentialTests {
             return
           }
           let (theirs, mine) = (normal(actual), normal(expected))
-          #expect(agree(theirs, mine), "\(theirs) and \(mine), client \(i + 1) after: \(line)", sourceLocation: sourceLocation)
+          #expect(
+            agree(theirs, mine), "\(theirs) and \(mine), client \(i + 1) after: \(line)", sourceLocation: sourceLocation
+          )
         }
       }
     }
@@ -51,9 +55,13 @@ struct ServerDifferentialTests {
     switch value {
     case .map(let pairs):
       return .map(
-        pairs.map { $0.key == bulk("id") ? .init(key: $0.key, value: .null) : .init(key: normal($0.key), value: normal($0.value)) })
+        pairs.map {
+          $0.key == bulk("id") ? .init(key: $0.key, value: .null) : .init(key: normal($0.key), value: normal($0.value))
+        })
     case .array(var elements):
-      if elements.first == bulk("server"), let i = elements.firstIndex(of: bulk("id")), i + 1 < elements.count { elements[i + 1] = .null }
+      if elements.first == bulk("server"), let i = elements.firstIndex(of: bulk("id")), i + 1 < elements.count {
+        elements[i + 1] = .null
+      }
       return .array(elements.map(normal))
     default: return value
     }

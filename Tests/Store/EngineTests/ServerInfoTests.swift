@@ -12,7 +12,9 @@ struct ServerInfoTests {
     // By Python's hashlib.
     let messages: [[UInt8]] = (0..<200).map { Array(0..<$0) }
     #expect(Hex.text(SHA1.digest(messages.flatMap(SHA1.digest))) == "ab05664693b2d32b84dd4616c5284c285cc0684a")
-    #expect(Hex.text(SHA256.digest(messages.flatMap(SHA256.digest))) == "ba7b0fcea7d10c06b855b43d2b4dce1e3e842fff6be0acefb0faf4f2dd05bb47")
+    #expect(
+      Hex.text(SHA256.digest(messages.flatMap(SHA256.digest)))
+        == "ba7b0fcea7d10c06b855b43d2b4dce1e3e842fff6be0acefb0faf4f2dd05bb47")
   }
 
   @Test func `SHA-1 and SHA-256 give the standard's examples`() {
@@ -21,8 +23,10 @@ struct ServerInfoTests {
     #expect(Hex.text(SHA1.digest([])) == "da39a3ee5e6b4b0d3255bfef95601890afd80709")
     let long = Array("abcdbcdecdefdefgefghfghighijhijkijkljklmklmnlmnomnopnopq".utf8)
     #expect(Hex.text(SHA1.digest(long)) == "84983e441c3bd26ebaae4aa1f95129e5e54670f1")
-    #expect(Hex.text(SHA1.digest([UInt8](repeating: 97, count: 1_000_000))) == "34aa973cd4c4daa4f61eeb2bdbad27316534016f")
-    #expect(Hex.text(SHA256.digest(Array("abc".utf8))) == "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad")
+    #expect(
+      Hex.text(SHA1.digest([UInt8](repeating: 97, count: 1_000_000))) == "34aa973cd4c4daa4f61eeb2bdbad27316534016f")
+    #expect(
+      Hex.text(SHA256.digest(Array("abc".utf8))) == "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad")
     #expect(Hex.text(SHA256.digest(long)) == "248d6a61d20638b8e5c026930c3e6039a33ce45964ff2167f6ecedd419db06c1")
   }
 
@@ -34,16 +38,20 @@ struct ServerInfoTests {
     let engine = server.engine
     let process = EngineInfo.Process()
     let sections: [(String, (inout InfoBuilder) -> Void)] = [
-      ("clients", { EngineInfo.clients(engine, process, into: &$0) }), ("memory", { EngineInfo.memory(engine, process, into: &$0) }),
-      ("stats", { EngineInfo.stats(engine, process, into: &$0) }), ("modules", { EngineInfo.modules(engine, into: &$0) }),
+      ("clients", { EngineInfo.clients(engine, process, into: &$0) }),
+      ("memory", { EngineInfo.memory(engine, process, into: &$0) }),
+      ("stats", { EngineInfo.stats(engine, process, into: &$0) }),
+      ("modules", { EngineInfo.modules(engine, into: &$0) }),
       ("errorstats", { EngineInfo.errorstats(engine, into: &$0) }), ("cluster", { EngineInfo.cluster(into: &$0) }),
       ("keyspace", { EngineInfo.keyspace(engine, engine.keyCounts, into: &$0) }),
     ]
     // Fields of Redis 7.2 and 7.4.
     let newer: Set = [
-      "total_blocking_keys", "total_blocking_keys_on_nokey", "pubsub_clients", "watching_clients", "total_watched_keys", "expired_subkeys",
+      "total_blocking_keys", "total_blocking_keys_on_nokey", "pubsub_clients", "watching_clients", "total_watched_keys",
+      "expired_subkeys",
       "client_query_buffer_limit_disconnections", "client_output_buffer_limit_disconnections", "acl_access_denied_auth",
-      "acl_access_denied_cmd", "acl_access_denied_key", "acl_access_denied_channel", "evicted_scripts", "allocator_muzzy",
+      "acl_access_denied_cmd", "acl_access_denied_key", "acl_access_denied_channel", "evicted_scripts",
+      "allocator_muzzy",
       "mem_overhead_db_hashtable_rehashing",
     ]
     var whole = InfoBuilder()

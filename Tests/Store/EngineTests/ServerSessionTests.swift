@@ -20,7 +20,10 @@ struct ServerSessionTests {
     #expect(lines.count == 2)
     let keys = lines[0].split(separator: " ").map { $0.prefix { $0 != "=" } }
     let expected =
-      "id addr laddr fd name age idle flags db sub psub ssub multi watch qbuf qbuf-free argv-mem multi-mem rbs rbp obl oll omem tot-mem events cmd user redir resp lib-name lib-ver"
+      """
+      id addr laddr fd name age idle flags db sub psub ssub multi watch qbuf qbuf-free argv-mem multi-mem rbs rbp \
+      obl oll omem tot-mem events cmd user redir resp lib-name lib-ver
+      """
     #expect(keys.map(String.init) == expected.split(separator: " ").map(String.init))
     #expect(lines[0].contains(" name=one age=5 idle=5 flags=x db=0 sub=0 psub=0 ssub=0 multi=1 watch=1 "))
     #expect(lines[0].hasSuffix(" cmd=multi user=default redir=-1 resp=2 lib-name= lib-ver="))
@@ -152,7 +155,8 @@ struct ServerSessionTests {
     let lines = monitor.received().compactMap(\.text).map { $0.split(separator: "]").last.map(String.init) ?? "" }
     #expect(
       lines == [
-        #" "SET" "a" "x\n\"""#, #" "AUTH" "(redacted)" "(redacted)""#, #" "HELLO" "3" "AUTH" "(redacted)" "(redacted)" "SETNAME" "n""#,
+        #" "SET" "a" "x\n\"""#, #" "AUTH" "(redacted)" "(redacted)""#,
+        #" "HELLO" "3" "AUTH" "(redacted)" "(redacted)" "SETNAME" "n""#,
         #" "MULTI""#, #" "GET" "a""#, #" "EXEC""#,
       ])
     #expect(monitor.send("GET", "a") == errorReply("ERR Replica can't interact with the keyspace"))
@@ -256,7 +260,8 @@ struct ServerSessionTests {
     server.engine.settings.slowlogMicroseconds = 10_000
     server.engine.settings.slowlogLengthMax = 10
     server.engine.latency.thresholdMilliseconds = 400
-    server.engine.settings.debugSleep = { engine, _, microseconds in engine.standStill(nanoseconds: microseconds * 1000) }
+    server.engine.settings.debugSleep = { engine, _, microseconds in engine.standStill(nanoseconds: microseconds * 1000)
+    }
     client.send("CLIENT", "SETNAME", "n")
     #expect(client.send("DEBUG", "SLEEP", "0.5") == okReply)
     client.send("CLIENT", "LIST")

@@ -66,7 +66,9 @@ struct ServerTransactionTests {
     for states in [("expired", "missing"), ("missing", "expired"), ("expired", "expired"), ("missing", "missing")] {
       #expect(watchThenSwap(states.0, states.1) == done, "\(states)")
     }
-    for states in [("there", "missing"), ("missing", "there"), ("expired", "there"), ("there", "there"), ("there", "expired")] {
+    for states in [
+      ("there", "missing"), ("missing", "there"), ("expired", "there"), ("there", "there"), ("there", "expired"),
+    ] {
       #expect(watchThenSwap(states.0, states.1) == .null, "\(states)")
     }
   }
@@ -77,7 +79,9 @@ struct ServerTransactionTests {
   ])
   func `EXEC is refused if one of its commands would be`(gate: Engine.Gates, line: String, code: String) {
     let client = server.connect()
-    for line in ["MULTI", line] { _ = client.sendAll([line.split(separator: " ").map { Array($0.utf8) }].flatMap { $0 }) }
+    for line in ["MULTI", line] {
+      _ = client.sendAll([line.split(separator: " ").map { Array($0.utf8) }].flatMap { $0 })
+    }
     server.engine.gates.insert(gate)
     #expect(client.text("EXEC").hasPrefix("EXECABORT Transaction discarded because of: \(code)"))
     #expect(!client.session.gates.contains(.inMulti))
@@ -114,8 +118,10 @@ struct ServerTransactionTests {
     client.send("SET", "a", "1")
     client.send("PUBLISH", "c", "m")
     client.send("EXEC")
-    var expected = RESPCommand.encode("PUBLISH", "c", "first") + RESPCommand.encode("MULTI") + RESPCommand.encode("SELECT", "0")
-    expected += RESPCommand.encode("SET", "a", "1") + RESPCommand.encode("PUBLISH", "c", "m") + RESPCommand.encode("EXEC")
+    var expected =
+      RESPCommand.encode("PUBLISH", "c", "first") + RESPCommand.encode("MULTI") + RESPCommand.encode("SELECT", "0")
+    expected +=
+      RESPCommand.encode("SET", "a", "1") + RESPCommand.encode("PUBLISH", "c", "m") + RESPCommand.encode("EXEC")
     #expect(server.engine.log.bytes(from: 0) == expected)
   }
 

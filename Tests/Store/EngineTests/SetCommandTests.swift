@@ -34,9 +34,12 @@ import Testing
   @Test func `effects of set commands are canonical`() {
     let test = TestEngine(seed: 4)
     let steps: [(String, [String])] = [
-      ("SADD s a b c", ["SELECT 0", "SADD s a b c"]), ("SADD s a", []), ("SREM s none", []), ("SREM s a none", ["SREM s a none"]),
-      ("SMOVE s t b", ["SMOVE s t b"]), ("SMOVE s t none", []), ("SPOP s 9", ["DEL s"]), ("SUNIONSTORE u t t", ["SUNIONSTORE u t t"]),
-      ("SDIFFSTORE u t t", ["DEL u"]), ("SDIFFSTORE u t t", []), ("SINTERSTORE u t", ["SINTERSTORE u t"]), ("SPOP u", ["DEL u"]),
+      ("SADD s a b c", ["SELECT 0", "SADD s a b c"]), ("SADD s a", []), ("SREM s none", []),
+      ("SREM s a none", ["SREM s a none"]),
+      ("SMOVE s t b", ["SMOVE s t b"]), ("SMOVE s t none", []), ("SPOP s 9", ["DEL s"]),
+      ("SUNIONSTORE u t t", ["SUNIONSTORE u t t"]),
+      ("SDIFFSTORE u t t", ["DEL u"]), ("SDIFFSTORE u t t", []), ("SINTERSTORE u t", ["SINTERSTORE u t"]),
+      ("SPOP u", ["DEL u"]),
       ("SPOP none", []),
     ]
     for (line, effects) in steps {
@@ -55,7 +58,9 @@ import Testing
     #expect(test.ask("OBJECT ENCODING s") == encoding)
     _ = test.effects()
     let one = test.ask("SPOP s")
-    #expect(test.effects() == ["SREM s \(one)"] && test.ask("SISMEMBER s \(one)") == "0" && test.ask("SCARD s") == "\(count - 1)")
+    #expect(
+      test.effects() == ["SREM s \(one)"] && test.ask("SISMEMBER s \(one)") == "0"
+        && test.ask("SCARD s") == "\(count - 1)")
     let taken = count / 2
     let popped = test.send(words("SPOP", "s", "\(taken)")).elements?.compactMap(\.text) ?? []
     #expect(Set(popped).count == taken && !popped.contains(one))
@@ -70,7 +75,9 @@ import Testing
 
   /// As in Redis's own suite: a chi square below 73 over 20 bins, repeated until all members were returned.
   @Test(
-    arguments: ["SRANDMEMBER s", "SRANDMEMBER s -100", "SRANDMEMBER s 7", "HRANDFIELD h", "HRANDFIELD h -100", "HRANDFIELD h 7"],
+    arguments: [
+      "SRANDMEMBER s", "SRANDMEMBER s -100", "SRANDMEMBER s 7", "HRANDFIELD h", "HRANDFIELD h -100", "HRANDFIELD h 7",
+    ],
     [20, 200])
   func `each member is as likely as any other`(command: String, members: Int) {
     let test = TestEngine(seed: 11)
@@ -98,7 +105,9 @@ import Testing
 
   @Test func `members of a table of many segments are equally likely`() {
     let test = TestEngine(seed: 12)
-    for start in stride(from: 0, to: 5000, by: 500) { _ = test.send(words(["SADD", "s"] + (start..<start + 500).map { "m\($0)" })) }
+    for start in stride(from: 0, to: 5000, by: 500) {
+      _ = test.send(words(["SADD", "s"] + (start..<start + 500).map { "m\($0)" }))
+    }
     var seen = [Int](repeating: 0, count: 5000)
     for _ in 0..<100 {
       for member in test.send(words("SRANDMEMBER", "s", "-1000")).elements ?? [] {
@@ -128,7 +137,8 @@ import Testing
     for count in ["-4611686018427387903", "-30000000"] {
       for command in ["SRANDMEMBER s", "HRANDFIELD h", "ZRANDMEMBER z"] {
         let line = (command + " " + count).split(separator: " ").map { Array($0.utf8) }
-        let bytes = RESPCommand.encode("CLIENT", "REPLY", "SKIP") + RESPCommand.encode(line) + RESPCommand.encode("PING")
+        let bytes =
+          RESPCommand.encode("CLIENT", "REPLY", "SKIP") + RESPCommand.encode(line) + RESPCommand.encode("PING")
         #expect(test.feed(bytes) == Array("+PONG\r\n".utf8))
       }
     }
@@ -170,7 +180,11 @@ import Testing
     #expect(snapshot.databases[0].count == 2)
     var members = 0
     snapshot.databases[0].forEach { entry in
-      if entry.type == .set { entry.forEachMember { _ in members += 1 } } else { entry.forEachField { _, _, _ in members += 1 } }
+      if entry.type == .set {
+        entry.forEachMember { _ in members += 1 }
+      } else {
+        entry.forEachField { _, _, _ in members += 1 }
+      }
     }
     #expect(members == 40_000)
     test.engine.release(snapshot)

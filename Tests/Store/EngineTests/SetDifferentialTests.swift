@@ -8,7 +8,8 @@ import Testing
   private static func member(_ random: inout SplitMix64) -> String {
     switch random.number(0...11) {
     case 0: random.pick(["", "a", "b", "c", "d", "e", "01", "-0", "+1", " 1", "9223372036854775808", "3.0"])
-    case 1: random.pick(["9223372036854775807", "-9223372036854775808", "2147483648", "-32769", "32768", "-2147483649"])
+    case 1:
+      random.pick(["9223372036854775807", "-9223372036854775808", "2147483648", "-32769", "32768", "-2147483649"])
     case 2: String(repeating: random.pick(["x", "y"]), count: random.number(60...70))
     case 3: "m\(random.number(0...200))"
     default: "\(random.number(-20...300))"
@@ -35,9 +36,13 @@ import Testing
       if random.chance(2) { out += ["LIMIT", random.pick(["0", "1", "5", "-1", "x"])] }
     case 17: out = ["SPOP", key(&random), random.pick(["0", "-1", "x", "100000"])]
     case 18:
-      out = ["SRANDMEMBER", key(&random), random.pick(["0", "x", "100000", "-9223372036854775808", "9223372036854775808"])]
+      out = [
+        "SRANDMEMBER", key(&random), random.pick(["0", "x", "100000", "-9223372036854775808", "9223372036854775808"]),
+      ]
     case 19:
-      out = ["SSCAN", key(&random), random.pick(["0", "0", "0", "x"]), "COUNT", random.pick(["100000", "100000", "0", "x"])]
+      out = [
+        "SSCAN", key(&random), random.pick(["0", "0", "0", "x"]), "COUNT", random.pick(["100000", "100000", "0", "x"]),
+      ]
       if random.chance(2) { out += ["MATCH", random.pick(["*", "m*", "1?", "[0-4]*"])] }
       if random.chance(12) { out += ["TYPE", "string"] }
     case 20: out = [random.pick(["DEL", "TYPE", "EXISTS"]), key(&random)]

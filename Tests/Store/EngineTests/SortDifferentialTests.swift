@@ -6,7 +6,8 @@ import Testing
   private static let preamble: [[[UInt8]]] = {
     var commands: [[String]] = [
       ["SADD", "ints", "5", "1", "10", "-3", "7"], ["SADD", "words", "b", "a", "c", "10", "9"], ["SADD", "one", "x"],
-      ["RPUSH", "list", "3", "1", "2", "10", "1", "", "2.5", "-1e3"], ["RPUSH", "texts", "b", "B", "a", "aa", "", "10", "9"],
+      ["RPUSH", "list", "3", "1", "2", "10", "1", "", "2.5", "-1e3"],
+      ["RPUSH", "texts", "b", "B", "a", "aa", "", "10", "9"],
       ["RPUSH", "bad", "1", "x", "2"], ["ZADD", "z", "3", "1", "1", "2", "2", "3", "0", "10"], ["SET", "str", "v"],
       ["HSET", "hash", "1", "2"],
     ]
@@ -31,17 +32,22 @@ import Testing
       }
     }
     var out = [
-      random.chance(4) ? "SORT_RO" : "SORT", random.pick(["ints", "words", "list", "texts", "z", "bad", "one", "str", "hash", "none"]),
+      random.chance(4) ? "SORT_RO" : "SORT",
+      random.pick(["ints", "words", "list", "texts", "z", "bad", "one", "str", "hash", "none"]),
     ]
     // The words are few, so that every pair of options comes together.
     for _ in 0..<random.number(0...4) {
       switch random.number(0...12) {
       case 0, 1: out.append(random.pick(["ASC", "DESC", "desc"]))
       case 2, 3: out.append("ALPHA")
-      case 4, 5: out += ["LIMIT", random.pick(["0", "1", "-1", "3", "100"]), random.pick(["0", "1", "2", "-1", "-5", "100", "x"])]
+      case 4, 5:
+        out += [
+          "LIMIT", random.pick(["0", "1", "-1", "3", "100"]), random.pick(["0", "1", "2", "-1", "-5", "100", "x"]),
+        ]
       case 6: out += ["BY", random.pick(["nosort", "", "plain"])]
       case 7: out += ["BY", random.pick(["w_*", "h_*->f", "none_*", "*", "h_*->", "h_*->g"])]
-      case 8, 9, 10: out += ["GET", random.pick(["#", "w_*", "h_*->f", "h_*->g", "none_*", "plain", "w_*->f", "h_*", "h_*->"])]
+      case 8, 9, 10:
+        out += ["GET", random.pick(["#", "w_*", "h_*->f", "h_*->g", "none_*", "plain", "w_*->f", "h_*", "h_*->"])]
       case 11: out += ["STORE", random.pick(["dest", "dest2", "str2"])]
       default: out.append(random.pick(["NOPE", "BY", "LIMIT", "STORE"]))
       }

@@ -11,7 +11,8 @@ import Testing
     let staysSmall = seed % 4 < 2
     var limits = EncodingLimits()
     limits.sortedSetEntries = staysSmall ? 1000 : 6
-    let both = try EngineAndRedis(seed: seed, options: ["--zset-max-listpack-entries", "\(limits.sortedSetEntries)"], limits: limits)
+    let both = try EngineAndRedis(
+      seed: seed, options: ["--zset-max-listpack-entries", "\(limits.sortedSetEntries)"], limits: limits)
     var generator = SortedSetGenerator(seed: seed, staysSmall: staysSmall)
     for _ in 0..<60 {
       try both.run((0..<60).map { _ in generator.next() }, agree: agree)
@@ -87,7 +88,10 @@ private struct SortedSetGenerator {
 
   private mutating func score() -> String {
     switch chance(12) {
-    case 0: return pick(["inf", "-inf", "+inf", "1e20", "-1e300", "5e-324", "0.1", "1e17", "4503599627370497", "-0", "0x10", "3.0"])
+    case 0:
+      return pick([
+        "inf", "-inf", "+inf", "1e20", "-1e300", "5e-324", "0.1", "1e17", "4503599627370497", "-0", "0x10", "3.0",
+      ])
     case 1: return pick(["nan", "x", "", " 1", "1 ", "1e999", "1e-999"])
     case 2, 3: return "\(Double.random(in: -100..<100, using: &random))"
     case 4, 5: return "\(Double(chance(100)) / 8)"
@@ -139,7 +143,10 @@ private struct SortedSetGenerator {
     if !differs || chance(20) == 0 {
       if chance(3) == 0 {
         words +=
-          ["WEIGHTS"] + (1..<keys.count).map { _ in chance(30) == 0 ? "x" : pick(["1", "2", "-1", "0", "0.5", "inf", "-inf", "1.1"]) }
+          ["WEIGHTS"]
+          + (1..<keys.count).map { _ in
+            chance(30) == 0 ? "x" : pick(["1", "2", "-1", "0", "0.5", "inf", "-inf", "1.1"])
+          }
       }
       if chance(3) == 0 { words += ["AGGREGATE", pick(["SUM", "MIN", "MAX", "min", "AVG"])] }
     }
@@ -178,17 +185,23 @@ private struct SortedSetGenerator {
     case 23:
       let (key, words) = rangeArguments()
       return ["ZRANGESTORE", self.key(), key] + words + maybe("REV")
-    case 24: return [pick(["ZRANGEBYSCORE", "ZREVRANGEBYSCORE"]), key(), border(), border()] + maybe("WITHSCORES") + limit()
+    case 24:
+      return [pick(["ZRANGEBYSCORE", "ZREVRANGEBYSCORE"]), key(), border(), border()] + maybe("WITHSCORES") + limit()
     case 25: return [pick(["ZRANGEBYLEX", "ZREVRANGEBYLEX"]), lexKey(), lexBorder(), lexBorder()] + limit()
     case 26: return ["ZREVRANGE", key(), rank(), rank()] + maybe("withscores")
     case 27:
       return chance(2) == 0
         ? ["ZREMRANGEBYRANK", key(), rank(), rank()] : ["ZREMRANGEBYSCORE", key(), border(), border()]
     case 28: return ["ZREMRANGEBYLEX", lexKey(), lexBorder(), lexBorder()]
-    case 29: return [pick(["ZPOPMIN", "ZPOPMAX"]), key()] + (chance(2) == 0 ? ["\(chance(4) - (chance(5) == 0 ? 1 : 0))"] : [])
-    case 30: return ["ZMPOP"] + manyKeys() + [pick(["MIN", "MAX", "min", "MID"])] + (chance(2) == 0 ? ["COUNT", "\(chance(4))"] : [])
+    case 29:
+      return [pick(["ZPOPMIN", "ZPOPMAX"]), key()] + (chance(2) == 0 ? ["\(chance(4) - (chance(5) == 0 ? 1 : 0))"] : [])
+    case 30:
+      return ["ZMPOP"] + manyKeys() + [pick(["MIN", "MAX", "min", "MID"])]
+        + (chance(2) == 0 ? ["COUNT", "\(chance(4))"] : [])
     case 31: return ["ZRANDMEMBER", key()] + (chance(2) == 0 ? ["\(chance(20) - 8)"] + maybe("WITHSCORES") : [])
-    case 32: return ["ZSCAN", key(), "0", "COUNT", "1000"] + (chance(3) == 0 ? ["MATCH", pick(["m*", "*1*", "*", "m[1-3]"])] : [])
+    case 32:
+      return ["ZSCAN", key(), "0", "COUNT", "1000"]
+        + (chance(3) == 0 ? ["MATCH", pick(["m*", "*1*", "*", "m[1-3]"])] : [])
     case 33: return algebra(["ZUNION"] + manyKeys(), stores: false, differs: false)
     case 34: return algebra(["ZINTER"] + manyKeys(), stores: false, differs: false)
     case 35: return algebra(["ZDIFF"] + manyKeys(), stores: false, differs: true)
@@ -197,7 +210,8 @@ private struct SortedSetGenerator {
       var words = algebra(manyKeys(), stores: true, differs: name == "ZDIFFSTORE")
       words.insert(contentsOf: [name, key()], at: 0)
       return words
-    case 37: return ["ZINTERCARD"] + manyKeys() + (chance(2) == 0 ? ["LIMIT", "\(chance(4) - (chance(9) == 0 ? 1 : 0))"] : [])
+    case 37:
+      return ["ZINTERCARD"] + manyKeys() + (chance(2) == 0 ? ["LIMIT", "\(chance(4) - (chance(9) == 0 ? 1 : 0))"] : [])
     case 38: return chance(3) == 0 ? ["DEL", key()] : ["OBJECT", "ENCODING", key()]
     default:
       switch chance(6) {

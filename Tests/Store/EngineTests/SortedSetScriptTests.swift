@@ -128,7 +128,8 @@ import Testing
     ours.ask("ZMPOP 1 z MAX COUNT 9")
     #expect(
       ours.effects() == [
-        "SELECT 0", "ZADD z 1 a 2 b", "ZADD z 3 b", "ZADD z 1.5 a", "ZADD z 4 b", "ZADD z 5 c 6 d 7 e", "ZREMRANGEBYRANK z 2 3",
+        "SELECT 0", "ZADD z 1 a 2 b", "ZADD z 3 b", "ZADD z 1.5 a", "ZADD z 4 b", "ZADD z 5 c 6 d 7 e",
+        "ZREMRANGEBYRANK z 2 3",
         "ZRANGESTORE copy z 1 2", "ZPOPMAX z 3",
       ])
   }
@@ -177,7 +178,8 @@ import Testing
     var random = SplitMix64(seed: 4)
     for start in stride(from: 0, to: 30_000, by: 100) {
       let words =
-        ["ZADD", "z"] + (start..<start + 100).flatMap { ["\(Double.random(in: 0..<1e6, using: &random))", "member:\($0)"] }
+        ["ZADD", "z"]
+        + (start..<start + 100).flatMap { ["\(Double.random(in: 0..<1e6, using: &random))", "member:\($0)"] }
       try client.command(words)
       _ = ours.send(words.map { Array($0.utf8) })
     }

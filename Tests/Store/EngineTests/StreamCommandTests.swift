@@ -3,7 +3,9 @@ import Testing
 @testable import TernEngine
 
 @Suite struct StreamCommandTests {
-  private func bytes(_ line: String) -> [UInt8] { RESPCommand.encode(line.split(separator: " ").map { Array($0.utf8) }) }
+  private func bytes(_ line: String) -> [UInt8] {
+    RESPCommand.encode(line.split(separator: " ").map { Array($0.utf8) })
+  }
 
   /// Sends a command that waits: no reply must come.
   private func wait(_ engine: TestEngine, _ line: String, on session: Session) {
@@ -32,7 +34,8 @@ import Testing
     #expect(engine.ask("XADD s 5001-* a 1") == "5001-1")
     #expect(engine.ask("XADD s 5003-* a 1") == "5003-0")
     #expect(engine.ask("XADD s 5002-* a 1").hasPrefix("ERR The ID specified in XADD is equal or smaller"))
-    #expect(engine.ask("XADD s 18446744073709551615-18446744073709551614 a 1") == "18446744073709551615-18446744073709551614")
+    #expect(
+      engine.ask("XADD s 18446744073709551615-18446744073709551614 a 1") == "18446744073709551615-18446744073709551614")
     #expect(engine.ask("XADD s * a 1") == "18446744073709551615-18446744073709551615")
     #expect(engine.ask("XADD s * a 1") == "ERR The stream has exhausted the last possible ID, unable to add more items")
     #expect(engine.ask("XADD none NOMKSTREAM * a 1") == "(nil)")
@@ -57,7 +60,9 @@ import Testing
     #expect(engine.effects() == ["XTRIM s MAXLEN = 2", "XDEL s 9000-0", "XSETID s 10000-0"])
     engine.ask("XADD s MINID ~ 99999-0 10001-0 a 1")
     #expect(engine.ask("XLEN s") == "0")
-    #expect(engine.effects() == ["XADD s MINID = 18446744073709551615-18446744073709551615 10001-0 a 1"], "what is added may be trimmed")
+    #expect(
+      engine.effects() == ["XADD s MINID = 18446744073709551615-18446744073709551615 10001-0 a 1"],
+      "what is added may be trimmed")
   }
 
   @Test func `an approximate trim stops after a hundred nodes by default`() {
@@ -161,7 +166,8 @@ import Testing
     let gone = "NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option"
     let wrongType = "WRONGTYPE Operation against a key holding the wrong kind of value"
     for (command, error) in [
-      ("XGROUP DESTROY s g", gone), ("DEL s", gone), ("SET s text", wrongType), ("FLUSHALL", gone), ("RENAME s t", gone),
+      ("XGROUP DESTROY s g", gone), ("DEL s", gone), ("SET s text", wrongType), ("FLUSHALL", gone),
+      ("RENAME s t", gone),
     ] {
       engine.ask("DEL s t")
       engine.ask("XGROUP CREATE s g $ MKSTREAM")
@@ -235,8 +241,12 @@ import Testing
       engine.ask("XINFO CONSUMERS s g")
         == "[[name, busy, pending, 1, idle, 0, inactive, 70], [name, idle, pending, 0, idle, 570, inactive, -1]]")
     engine.session.reply.isRESP3 = true
-    #expect(engine.feed(bytes("XINFO CONSUMERS s nobody")) == Array("-NOGROUP No such consumer group 'nobody' for key name 's'\r\n".utf8))
-    #expect(engine.feed(bytes("XREAD STREAMS s 0")) == Array("%1\r\n$1\r\ns\r\n*1\r\n*2\r\n$3\r\n1-1\r\n*2\r\n$1\r\na\r\n$1\r\n1\r\n".utf8))
+    #expect(
+      engine.feed(bytes("XINFO CONSUMERS s nobody"))
+        == Array("-NOGROUP No such consumer group 'nobody' for key name 's'\r\n".utf8))
+    #expect(
+      engine.feed(bytes("XREAD STREAMS s 0"))
+        == Array("%1\r\n$1\r\ns\r\n*1\r\n*2\r\n$3\r\n1-1\r\n*2\r\n$1\r\na\r\n$1\r\n1\r\n".utf8))
   }
 
   @Test func `a consumer that asks is there to be seen, here and on replicas, even if there is nothing for it`() {

@@ -3,7 +3,8 @@ import Testing
 
 @testable import TernEngine
 
-/// Random commands on streams for the engine and for a real redis-server: replies, events, counters and the nodes' bytes must agree.
+/// Random commands on streams for the engine and for a real redis-server: replies, events, counters and the nodes'
+/// bytes must agree.
 @Suite struct StreamDifferentialTests {
   @Test(arguments: testSeeds(1...4))
   func `random stream commands get the replies and make the events of redis-server`(seed: UInt64) throws {
@@ -48,7 +49,8 @@ import Testing
     #expect(ours.engine.heap.usedBytes == 0, "nothing leaks")
   }
 
-  private static let refusedID = Array("-ERR The ID specified in XSETID is smaller than current max_deleted_entry_id".utf8)
+  private static let refusedID = Array(
+    "-ERR The ID specified in XSETID is smaller than current max_deleted_entry_id".utf8)
 
   /// How often a consumer reads its own past: a change for redis-server 7.0, and none since 7.2.
   private static func historyReads(in command: [[UInt8]]) -> Int64 {
@@ -74,7 +76,8 @@ import Testing
     let new = ["inactive", "active-time"]
     switch value {
     case .map(let pairs):
-      return .map(pairs.filter { !new.contains($0.key.text ?? "") }.map { .init(key: $0.key, value: withoutNewFields($0.value)) })
+      return .map(
+        pairs.filter { !new.contains($0.key.text ?? "") }.map { .init(key: $0.key, value: withoutNewFields($0.value)) })
     case .array(let elements):
       var kept: [RESPValue] = []
       var i = 0
@@ -103,7 +106,8 @@ import Testing
         && zip(x, y).allSatisfy {
           let name: String = $0.key.text ?? ""
           return $0.key == $1.key
-            && (Self.corrected.contains(name) || agree($0.value, $1.value, isTime: ["idle", "seen-time"].contains(name)))
+            && (Self.corrected.contains(name)
+              || agree($0.value, $1.value, isTime: ["idle", "seen-time"].contains(name)))
         }
     case (.array(let x), .array(let y)):
       guard x.count == y.count else { return false }
@@ -111,7 +115,8 @@ import Testing
         let before = i > 0 ? x[i - 1].text ?? "" : ""
         // A pending entry: id, consumer, time, count; or id, time, count.
         let isPending = x.count == 4 && i == 2 || x.count == 3 && i == 1
-        return Self.corrected.contains(before) || agree(x[i], y[i], isTime: isPending || ["idle", "seen-time"].contains(before))
+        return Self.corrected.contains(before)
+          || agree(x[i], y[i], isTime: isPending || ["idle", "seen-time"].contains(before))
       }
     default: return a == b
     }
@@ -130,12 +135,14 @@ import Testing
           return RDBStream.head(entry.streamView)
         }
       }
-      guard let newline = reply.firstIndex(of: 10), reply.first == UInt8(ascii: "$"), reply[1] != UInt8(ascii: "-") else {
+      guard let newline = reply.firstIndex(of: 10), reply.first == UInt8(ascii: "$"), reply[1] != UInt8(ascii: "-")
+      else {
         #expect(mine == nil, "\(place): \(name)")
         continue
       }
       let theirs = reply[(newline + 1)...]
-      #expect(theirs.starts(with: mine ?? [0]), "\(place): \(name)\n\(printable(Array(theirs)))\n\(printable(mine ?? []))")
+      #expect(
+        theirs.starts(with: mine ?? [0]), "\(place): \(name)\n\(printable(Array(theirs)))\n\(printable(mine ?? []))")
     }
   }
 
@@ -157,13 +164,16 @@ import Testing
     #expect(a == b, "groups, from the effects")
   }
 
-  /// The groups as far as the log describes them: without the times when consumers were seen, and without reads of their own history.
+  /// The groups as far as the log describes them: without the times when consumers were seen, and without reads of
+  /// their own history.
   private static func groups(of engine: TestEngine) -> [String] {
     var lines: [String] = []
     engine.engine.database(0).table.tree.forEach { entry in
       guard entry.type == .stream else { return }
       entry.streamView.forEachGroup { group in
-        var line = printable(Array(entry.keyBytes)) + " " + printable(Array(group.name)) + " \(group.lastID) \(group.entriesRead)"
+        var line =
+          printable(Array(entry.keyBytes)) + " " + printable(Array(group.name))
+          + " \(group.lastID) \(group.entriesRead)"
         group.forEachConsumer { consumer in
           line += " [" + printable(Array(consumer.name))
           consumer.forEachPendingID { line += " \($0)" }
@@ -206,11 +216,15 @@ enum RDBStream {
       bytes += length(UInt64(listpack.count)) + Array(listpack)
     }
     bytes += length(stream.count)
-    for id in [stream.lastID, stream.firstID, stream.maxDeletedID] { bytes += length(id.milliseconds) + length(id.sequence) }
+    for id in [stream.lastID, stream.firstID, stream.maxDeletedID] {
+      bytes += length(id.milliseconds) + length(id.sequence)
+    }
     return bytes + length(stream.entriesAdded) + length(UInt64(stream.groupCount))
   }
 
-  private static func bigEndian(_ value: UInt64) -> [UInt8] { (0..<8).map { UInt8(truncatingIfNeeded: value >> (56 - 8 * $0)) } }
+  private static func bigEndian(_ value: UInt64) -> [UInt8] {
+    (0..<8).map { UInt8(truncatingIfNeeded: value >> (56 - 8 * $0)) }
+  }
 
   private static func length(_ value: UInt64) -> [UInt8] {
     if value < 64 { return [UInt8(value)] }

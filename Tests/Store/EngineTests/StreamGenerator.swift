@@ -15,9 +15,13 @@ struct StreamGenerator {
   private mutating func consumer() -> String { pick(["alice", "alice", "bob", "bobby", "c", ""]) }
   private mutating func id() -> String {
     switch chance(30) {
-    case 0: pick(["a", "", "1-", "-1", "1-a", "1--5", " 3-1", "+4-+2", "05-01", "3-1 ", "*", "1-*-1", "99999999999999999999"])
+    case 0:
+      pick(["a", "", "1-", "-1", "1-a", "1--5", " 3-1", "+4-+2", "05-01", "3-1 ", "*", "1-*-1", "99999999999999999999"])
     case 1:
-      pick(["0", "0-0", "18446744073709551615-18446744073709551615", "18446744073709551615", "18446744073709551616-1", "-", "+", "$", ">"])
+      pick([
+        "0", "0-0", "18446744073709551615-18446744073709551615", "18446744073709551615", "18446744073709551616-1", "-",
+        "+", "$", ">",
+      ])
     case 2...5: "\(chance(40))"
     default: "\(chance(40))-\(chance(4))"
     }
@@ -28,7 +32,9 @@ struct StreamGenerator {
       let id = id()
       return id == "*" ? "7-*" : id
     }
-    return pick(["\(chance(300))-*", "\(100 + chance(200))-\(chance(5))", "\(chance(60))-\(chance(5))", "\(chance(60))"])
+    return pick([
+      "\(chance(300))-*", "\(100 + chance(200))-\(chance(5))", "\(chance(60))-\(chance(5))", "\(chance(60))",
+    ])
   }
   private mutating func border() -> String {
     switch chance(8) {
@@ -37,12 +43,15 @@ struct StreamGenerator {
     default: id()
     }
   }
-  private mutating func number() -> String { pick(["0", "1", "1", "2", "3", "5", "10", "100", "-1", "a", "9223372036854775807"]) }
+  private mutating func number() -> String {
+    pick(["0", "1", "1", "2", "3", "5", "10", "100", "-1", "a", "9223372036854775807"])
+  }
   private mutating func value() -> String {
     switch chance(12) {
     case 0:
       pick([
-        "", "-1", "127", "128", "-4096", "4095", "32767", "-32768", "8388607", "2147483648", "9223372036854775807", "-9223372036854775808",
+        "", "-1", "127", "128", "-4096", "4095", "32767", "-32768", "8388607", "2147483648", "9223372036854775807",
+        "-9223372036854775808",
       ])
     case 1: String(repeating: "x", count: [63, 64, 200, 1000, 4095, 4096][chance(6)])
     case 2: "\(Int.random(in: -100_000...100_000, using: &random))"
@@ -119,7 +128,9 @@ struct StreamGenerator {
       return words
     case 64..<66: return ["XGROUP", "CREATECONSUMER", key(), group(), consumer()]
     case 66..<67: return ["XGROUP", "DELCONSUMER", key(), group(), consumer()]
-    case 67: return chance(3) == 0 ? ["XGROUP", "DESTROY", key(), group()] : ["XGROUP", pick(["FOO", "setid", "create"]), key(), group()]
+    case 67:
+      return chance(3) == 0
+        ? ["XGROUP", "DESTROY", key(), group()] : ["XGROUP", pick(["FOO", "setid", "create"]), key(), group()]
     case 68..<70:
       var words = ["XGROUP", "SETID", key(), group(), pick(["$", "0", "-", "+", id()])]
       // Not the greatest count, which Redis lets overflow.
@@ -134,17 +145,22 @@ struct StreamGenerator {
       if chance(3) == 0 { words.append(consumer()) }
       return words
     case 80..<86:
-      var words = ["XCLAIM", key(), group(), consumer(), pick(["0", "0", "50000000", "-1", "x", "900000000"])] + ids(3)
+      var words =
+        ["XCLAIM", key(), group(), consumer(), pick(["0", "0", "50000000", "-1", "x", "900000000"])] + ids(3)
       if chance(3) == 0 { words.append("FORCE") }
       if chance(4) == 0 { words.append("JUSTID") }
-      if chance(3) == 0 { words += ["IDLE", pick(["0", "100000000", "-5", "1000000000", "e", "9223372036854775807"])] }
+      if chance(3) == 0 {
+        words += ["IDLE", pick(["0", "100000000", "-5", "1000000000", "e", "9223372036854775807"])]
+      }
       if chance(6) == 0 { words += ["TIME", pick(["1", "1600000000000", "-1", "9000000000000", "q"])] }
       if chance(5) == 0 { words += ["RETRYCOUNT", number()] }
       if chance(6) == 0 { words += ["LASTID", id()] }
       if chance(40) == 0 { words.append("bogus") }
       return words
     case 86..<90:
-      var words = ["XAUTOCLAIM", key(), group(), consumer(), pick(["0", "0", "50000000", "x"]), pick(["-", "0", border()])]
+      var words = [
+        "XAUTOCLAIM", key(), group(), consumer(), pick(["0", "0", "50000000", "x"]), pick(["-", "0", border()]),
+      ]
       if chance(3) == 0 { words += ["COUNT", number()] }
       if chance(3) == 0 { words.append("justid") }
       return words

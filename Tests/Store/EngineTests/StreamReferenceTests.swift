@@ -2,7 +2,8 @@ import Testing
 
 @testable import TernEngine
 
-/// Removing entries with regard to consumer groups (Redis 8.2), and entries that XREADGROUP claims from other consumers (8.4).
+/// Removing entries with regard to consumer groups (Redis 8.2), and entries that XREADGROUP claims from other consumers
+/// (8.4).
 @Suite struct StreamReferenceTests {
   private func check(_ test: TestEngine, _ steps: [(String, String)], _ location: SourceLocation = #_sourceLocation) {
     for (line, reply) in steps { #expect(test.ask(line) == reply, "\(line)", sourceLocation: location) }
@@ -31,13 +32,20 @@ import Testing
     let test = stream(5, given: (g: 4, h: 3))
     check(test, [("XDELEX s IDS 3 1-0 1-0 9-0", "[1, -1, -1]")])
     #expect(pending(test, "g") == ["1-0", "2-0", "3-0", "4-0"])
-    check(test, [("XDELEX s DELREF IDS 1 2-0", "[1]"), ("XDELEX s ACKED IDS 3 3-0 5-0 9-0", "[2, 2, 2]"), ("XACK s g 3-0 4-0", "2")])
+    check(
+      test,
+      [
+        ("XDELEX s DELREF IDS 1 2-0", "[1]"), ("XDELEX s ACKED IDS 3 3-0 5-0 9-0", "[2, 2, 2]"),
+        ("XACK s g 3-0 4-0", "2"),
+      ])
     #expect(pending(test, "g") == ["1-0"] && pending(test, "h") == ["1-0", "3-0"])
-    check(test, [("XDELEX s ACKED IDS 1 3-0", "[2]"), ("XACK s h 3-0", "1"), ("XDELEX s IDS 2 3-0 2-1 ACKED", "[1, -1]")])
+    check(
+      test, [("XDELEX s ACKED IDS 1 3-0", "[2]"), ("XACK s h 3-0", "1"), ("XDELEX s IDS 2 3-0 2-1 ACKED", "[1, -1]")])
     #expect(ids(test) == ["4-0", "5-0"])
     #expect(
       test.effects() == [
-        "XDEL s 1-0", "MULTI", "XACK s g 2-0", "XACK s h 2-0", "XDEL s 2-0", "EXEC", "XACK s g 3-0 4-0", "XACK s h 3-0", "XDEL s 3-0",
+        "XDEL s 1-0", "MULTI", "XACK s g 2-0", "XACK s h 2-0", "XDEL s 2-0", "EXEC", "XACK s g 3-0 4-0", "XACK s h 3-0",
+        "XDEL s 3-0",
       ])
   }
 
@@ -47,7 +55,8 @@ import Testing
       test,
       [
         ("XACKDEL s g IDS 4 1-0 1-0 4-0 9-0", "[1, -1, -1, -1]"), ("XACKDEL s g ACKED IDS 1 2-0", "[2]"),
-        ("XACKDEL s h ACKED IDS 1 2-0", "[1]"), ("XACKDEL s g DELREF IDS 1 3-0", "[1]"), ("XACKDEL s h IDS 1 1-0", "[1]"),
+        ("XACKDEL s h ACKED IDS 1 2-0", "[1]"), ("XACKDEL s g DELREF IDS 1 3-0", "[1]"),
+        ("XACKDEL s h IDS 1 1-0", "[1]"),
         ("XACKDEL s none IDS 2 1-0 2-0", "[-1, -1]"), ("XACKDEL none g IDS 1 1-0", "[-1]"),
       ])
     #expect(ids(test) == ["4-0"] && pending(test, "g") == [] && pending(test, "h") == ["4-0"])
@@ -67,7 +76,8 @@ import Testing
         ("XDELEX s IDS x 1-0", "ERR Number of IDs must be a positive integer"),
         ("XDELEX s IDS 9223372036854775807 1-0", mismatch),
         ("XDELEX s IDS 1 x", "ERR Invalid stream ID specified as stream command argument"),
-        ("XDELEX none IDS 1 x", "[-1]"), ("XDELEX text IDS 1 1-0", "WRONGTYPE Operation against a key holding the wrong kind of value"),
+        ("XDELEX none IDS 1 x", "[-1]"),
+        ("XDELEX text IDS 1 1-0", "WRONGTYPE Operation against a key holding the wrong kind of value"),
       ])
   }
 
@@ -80,7 +90,12 @@ import Testing
     let sparing = stream(5, given: (g: 4, h: 4))
     check(sparing, [("XACK s g 2-0 3-0 4-0", "3"), ("XACK s h 1-0 2-0 3-0 4-0", "4"), ("XTRIM s ACKED MAXLEN 3", "2")])
     #expect(ids(sparing) == ["1-0", "4-0", "5-0"])
-    check(sparing, [("XADD s ACKED MAXLEN 1 6-0 f v", "6-0"), ("XTRIM s MINID 9 ACKED", "0"), ("XADD s DELREF MAXLEN = 1 7-0 f v", "7-0")])
+    check(
+      sparing,
+      [
+        ("XADD s ACKED MAXLEN 1 6-0 f v", "6-0"), ("XTRIM s MINID 9 ACKED", "0"),
+        ("XADD s DELREF MAXLEN = 1 7-0 f v", "7-0"),
+      ])
     #expect(ids(sparing) == ["7-0"] && pending(sparing, "g") == [])
     check(
       sparing,
@@ -107,14 +122,16 @@ import Testing
       test,
       [
         (
-          "XREADGROUP GROUP g b CLAIM 100 STREAMS s >", "[[s, [[3-0, [f, 3], 550, 1], [1-0, [f, 1], 150, 1], [4-0, [f, 4], 0, 0]]]]"
+          "XREADGROUP GROUP g b CLAIM 100 STREAMS s >",
+          "[[s, [[3-0, [f, 3], 550, 1], [1-0, [f, 1], 150, 1], [4-0, [f, 4], 0, 0]]]]"
         ),
         ("XREADGROUP GROUP g b CLAIM 100 STREAMS s >", "(nil)"), ("XPENDING s g", "[4, 1-0, 4-0, [[a, 1], [b, 3]]]"),
         ("XREADGROUP GROUP g c COUNT 1 CLAIM 0 STREAMS s >", "[[s, [[2-0, [f, 2], 50, 1]]]]"),
         ("XREADGROUP GROUP g b CLAIM 0 STREAMS s 0", "[[s, [[1-0, [f, 1]], [3-0, [f, 3]], [4-0, [f, 4]]]]]"),
         ("XDEL s 1-0", "1"), ("XADD s 5-0 f 5", "5-0"),
         (
-          "XREADGROUP GROUP g d NOACK COUNT 3 CLAIM 0 STREAMS s >", "[[s, [[2-0, [f, 2], 0, 2], [3-0, [f, 3], 0, 3], [4-0, [f, 4], 0, 2]]]]"
+          "XREADGROUP GROUP g d NOACK COUNT 3 CLAIM 0 STREAMS s >",
+          "[[s, [[2-0, [f, 2], 0, 2], [3-0, [f, 3], 0, 3], [4-0, [f, 4], 0, 2]]]]"
         ),
         ("XREADGROUP GROUP g d NOACK COUNT 4 CLAIM 1 STREAMS s >", "[[s, [[5-0, [f, 5], 0, 0]]]]"),
         ("XPENDING s g", "[4, 1-0, 4-0, [[b, 1], [d, 3]]]"),
@@ -129,17 +146,24 @@ import Testing
     test.ask("XGROUP CREATE s g 0 MKSTREAM")
     for i in 1...2_000 { test.ask("XADD s \(i)-0 f v") }
     test.ask("XREADGROUP GROUP g a STREAMS s >")
-    for i in 1...2_000 where i % 100 == 0 { test.ask("XCLAIM s g a 0 \(i)-0 TIME \(test.now - 10_000 + Int64(i)) JUSTID") }
+    for i in 1...2_000 where i % 100 == 0 {
+      test.ask("XCLAIM s g a 0 \(i)-0 TIME \(test.now - 10_000 + Int64(i)) JUSTID")
+    }
     let taken = test.send("XREADGROUP", "GROUP", "g", "b", "COUNT", "20", "CLAIM", "0", "STREAMS", "s", ">")
     let entries = taken.elements?.first?.elements?.last?.elements ?? []
     #expect(entries.compactMap { $0.elements?[0].text } == (1...20).map { "\($0 * 100)-0" })
   }
 
-  @Test func `a waiting reader with CLAIM gets new entries at once, and those of others when they have been idle for long enough`() {
+  @Test
+  func
+    `a waiting reader with CLAIM gets new entries at once, and those of others when they have been idle for long enough`()
+  {
     let test = stream(1, given: (g: 1, h: 0))
     let waiting = [test.open(), test.open()]
     for (i, session) in waiting.enumerated() {
-      let words = "XREADGROUP GROUP g w\(i) BLOCK 5000 CLAIM 1000 STREAMS s >".split(separator: " ").map { Array($0.utf8) }
+      let words = "XREADGROUP GROUP g w\(i) BLOCK 5000 CLAIM 1000 STREAMS s >".split(separator: " ").map {
+        Array($0.utf8)
+      }
       #expect(test.feed(RESPCommand.encode(words), on: session).isEmpty)
     }
     func reply(_ index: Int) -> String? {
@@ -169,8 +193,11 @@ import Testing
     #expect(reply(1) == "[[s, [[1-0, [f, 1], 1000, 1]]]]")
     #expect(test.effects() == ["XCLAIM s g w1 0 1-0 TIME \(test.now) RETRYCOUNT 2 FORCE JUSTID LASTID 2-0"])
     #expect(
-      test.feed(RESPCommand.encode("XREADGROUP", "GROUP", "g", "w", "BLOCK", "50", "CLAIM", "1000", "STREAMS", "s", ">"), on: waiting[1])
-        .isEmpty)
+      test.feed(
+        RESPCommand.encode("XREADGROUP", "GROUP", "g", "w", "BLOCK", "50", "CLAIM", "1000", "STREAMS", "s", ">"),
+        on: waiting[1]
+      )
+      .isEmpty)
     pass(50)
     #expect(reply(1) == "(nil)")
   }
@@ -178,14 +205,18 @@ import Testing
   @Test func `CLAIM takes a whole number, and is for groups`() {
     let test = stream(1, given: (g: 1, h: 0))
     for time in ["test", "5.5", "-0", "+10", "-5.5", "GROUP"] {
-      #expect(test.ask("XREADGROUP GROUP g c CLAIM \(time) STREAMS s >") == "ERR min-idle-time is not an integer", "\(time)")
+      #expect(
+        test.ask("XREADGROUP GROUP g c CLAIM \(time) STREAMS s >") == "ERR min-idle-time is not an integer", "\(time)")
     }
     check(
       test,
       [
         ("XREADGROUP GROUP g c CLAIM -10 STREAMS s >", "ERR min-idle-time must be a positive integer"),
         ("XREADGROUP GROUP g c CLAIM 9223372036854775807 STREAMS s >", "(nil)"),
-        ("XREAD COUNT 2 CLAIM 10 STREAMS s 0-0", "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead."),
+        (
+          "XREAD COUNT 2 CLAIM 10 STREAMS s 0-0",
+          "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead."
+        ),
       ])
   }
 }

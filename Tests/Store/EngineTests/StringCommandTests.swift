@@ -12,18 +12,22 @@ import Testing
     let test = TestEngine()
     let t = test.now
     let steps: [(String, [String])] = [
-      ("SET a 1", ["SELECT 0", "SET a 1"]), ("SET a 2 EX 10", ["SET a 2 PXAT \(t + 10_000)"]), ("SET a 3 KEEPTTL", ["SET a 3 KEEPTTL"]),
+      ("SET a 1", ["SELECT 0", "SET a 1"]), ("SET a 2 EX 10", ["SET a 2 PXAT \(t + 10_000)"]),
+      ("SET a 3 KEEPTTL", ["SET a 3 KEEPTTL"]),
       ("SET a 4 GET", ["SET a 4"]), ("SET a 5 KEEPTTL", ["SET a 5"]), ("SET a 6 NX", []), ("SET b 1 XX", []),
       ("SET a 7 PXAT 99999999999999 XX", ["SET a 7 PXAT 99999999999999"]),
       ("SETEX a 5 v", ["SET a v PXAT \(t + 5000)"]), ("PSETEX a 5 v", ["SET a v PXAT \(t + 5)"]), ("SETNX a 1", []),
       ("SETNX n 1", ["SET n 1"]),
-      ("GETSET n 2", ["SET n 2"]), ("GETEX n", []), ("GETEX n PX 70", ["PEXPIREAT n \(t + 70)"]), ("GETEX n PERSIST", ["PERSIST n"]),
+      ("GETSET n 2", ["SET n 2"]), ("GETEX n", []), ("GETEX n PX 70", ["PEXPIREAT n \(t + 70)"]),
+      ("GETEX n PERSIST", ["PERSIST n"]),
       ("GETEX n PERSIST", []),
-      ("GETEX n EXAT 1", ["DEL n"]), ("MSET x 1 y 2", ["MSET x 1 y 2"]), ("MSETNX z 1 y 2", []), ("MSETNX z 1 w 2", ["MSET z 1 w 2"]),
+      ("GETEX n EXAT 1", ["DEL n"]), ("MSET x 1 y 2", ["MSET x 1 y 2"]), ("MSETNX z 1 y 2", []),
+      ("MSETNX z 1 w 2", ["MSET z 1 w 2"]),
       ("GETDEL z", ["DEL z"]),
       ("INCR x", ["INCRBY x 1"]), ("DECR x", ["INCRBY x -1"]), ("DECRBY x 5", ["INCRBY x -5"]),
       ("INCRBYFLOAT x 0.5", ["SET x -3.5 KEEPTTL"]),
-      ("PEXPIRE x 1000", ["PEXPIREAT x \(t + 1000)"]), ("INCRBYFLOAT x 0.5", ["SET x -3 KEEPTTL"]), ("APPEND x ab", ["APPEND x ab"]),
+      ("PEXPIRE x 1000", ["PEXPIREAT x \(t + 1000)"]), ("INCRBYFLOAT x 0.5", ["SET x -3 KEEPTTL"]),
+      ("APPEND x ab", ["APPEND x ab"]),
       ("SETRANGE x 1 zz", ["SETRANGE x 1 zz"]), ("GET x", []), ("INCR x", []), ("GETDEL none", []),
     ]
     for (line, effects) in steps {
@@ -49,13 +53,20 @@ import Testing
     test.now += 10
     check(
       test,
-      [("SET a new NX", "OK"), ("SET b new XX", "(nil)"), ("SET c new GET", "(nil)"), ("MGET a b c", "[new, (nil), new]"), ("DBSIZE", "2")])
+      [
+        ("SET a new NX", "OK"), ("SET b new XX", "(nil)"), ("SET c new GET", "(nil)"),
+        ("MGET a b c", "[new, (nil), new]"), ("DBSIZE", "2"),
+      ])
   }
 
   @Test func `a transaction's effects come between MULTI and EXEC, and its errors do not stop it`() {
     let test = TestEngine()
     check(
-      test, [("MULTI", "OK"), ("SET a 1 EX 1", "QUEUED"), ("INCRBYFLOAT a x", "QUEUED"), ("APPEND a 0", "QUEUED"), ("GETDEL a", "QUEUED")])
+      test,
+      [
+        ("MULTI", "OK"), ("SET a 1 EX 1", "QUEUED"), ("INCRBYFLOAT a x", "QUEUED"), ("APPEND a 0", "QUEUED"),
+        ("GETDEL a", "QUEUED"),
+      ])
     #expect(test.ask("EXEC") == "[OK, ERR value is not a valid float, 2, 10]")
     #expect(test.effects() == ["MULTI", "SELECT 0", "SET a 1 PXAT \(test.now + 1000)", "APPEND a 0", "DEL a", "EXEC"])
     test.ask("MULTI")
@@ -71,9 +82,11 @@ import Testing
     check(
       test,
       [
-        ("SET a \(long)", "OK"), ("APPEND a \(long)", tooLong), ("SETRANGE a 41 \(long)", tooLong), ("SETRANGE a 40 \(long)", "100"),
+        ("SET a \(long)", "OK"), ("APPEND a \(long)", tooLong), ("SETRANGE a 41 \(long)", tooLong),
+        ("SETRANGE a 40 \(long)", "100"),
         ("APPEND a x", tooLong),
-        ("SETRANGE none 9223372036854775807 x", tooLong), ("SETRANGE none 100 x", tooLong), ("EXISTS none", "0"), ("STRLEN a", "100"),
+        ("SETRANGE none 9223372036854775807 x", tooLong), ("SETRANGE none 100 x", tooLong), ("EXISTS none", "0"),
+        ("STRLEN a", "100"),
       ])
   }
 

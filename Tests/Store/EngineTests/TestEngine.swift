@@ -74,7 +74,9 @@ final class TestEngine {
     var parser = RESPReplyParser()
     parser.append(bytes)
     var effects: [String] = []
-    while let value = try? parser.next() { effects.append((value.elements ?? []).compactMap(\.text).joined(separator: " ")) }
+    while let value = try? parser.next() {
+      effects.append((value.elements ?? []).compactMap(\.text).joined(separator: " "))
+    }
     return effects
   }
 
@@ -96,7 +98,8 @@ extension RESPValue {
     switch self {
     case .integer(let value): "\(value)"
     case .null: "(nil)"
-    case .array(let elements), .set(let elements), .push(let elements): "[" + elements.map(\.plain).joined(separator: ", ") + "]"
+    case .array(let elements), .set(let elements), .push(let elements):
+      "[" + elements.map(\.plain).joined(separator: ", ") + "]"
     default: text ?? "?"
     }
   }

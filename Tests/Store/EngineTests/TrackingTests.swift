@@ -209,7 +209,8 @@ extension ServerDifferentialTests {
 struct TrackingTests {
   private let server = ServerTestEngine()
 
-  @Test func `a RESP3 client is told once that the target of its redirection is gone, and CLIENT TRACKINGINFO shows it`() {
+  @Test
+  func `a RESP3 client is told once that the target of its redirection is gone, and CLIENT TRACKINGINFO shows it`() {
     let tracker = server.connect()
     let target = server.connect()
     let writer = server.connect()

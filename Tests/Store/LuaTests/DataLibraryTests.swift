@@ -16,7 +16,10 @@ struct DataLibraryTests {
         "show(cjson.encode('text'), cjson.encode(5), cjson.encode(true), cjson.encode(nil), cjson.encode(cjson.null))",
         "\"text\"\t5\ttrue\tnull\tnull"
       ),
-      ("show(cjson.encode({0.1, 1/3, 1e15, 1e100, -0.5, 100, 2^53}))", "[0.1,0.33333333333333,1e+15,1e+100,-0.5,100,9.007199254741e+15]"),
+      (
+        "show(cjson.encode({0.1, 1/3, 1e15, 1e100, -0.5, 100, 2^53}))",
+        "[0.1,0.33333333333333,1e+15,1e+100,-0.5,100,9.007199254741e+15]"
+      ),
       (
         "show(cjson.encode({}), cjson.encode({{}, {}}), cjson.encode({1, nil, 3}), cjson.encode({[5] = 'five'}))",
         "{}\t[{},{}]\t[1,null,3]\t[null,null,null,null,\"five\"]"
@@ -29,12 +32,21 @@ struct DataLibraryTests {
       ("cjson.encode(1/0)", "stdin:1: Cannot serialise number: must not be NaN or Inf"),
       ("cjson.encode()", "stdin:1: bad argument #1 to 'encode' (expected 1 argument)"),
       ("local t = {} t.self = t cjson.encode(t)", "stdin:1: Cannot serialise, excessive nesting (1001)"),
-      ("cjson.encode_invalid_numbers('null') show(cjson.encode({1/0, 0/0})) cjson.encode_invalid_numbers(false)", "[null,null]"),
       (
-        "show(cjson.encode_sparse_array()) show(cjson.encode_number_precision(3), cjson.encode(1/3), cjson.encode_number_precision(14))",
+        "cjson.encode_invalid_numbers('null') show(cjson.encode({1/0, 0/0})) cjson.encode_invalid_numbers(false)",
+        "[null,null]"
+      ),
+      (
+        """
+        show(cjson.encode_sparse_array()) show(cjson.encode_number_precision(3), cjson.encode(1/3), \
+        cjson.encode_number_precision(14))
+        """,
         "false\t2\t10\n3\t0.333\t14"
       ),
-      ("cjson.encode_number_precision(99)", "stdin:1: bad argument #1 to 'encode_number_precision' (expected integer between 1 and 14)"),
+      (
+        "cjson.encode_number_precision(99)",
+        "stdin:1: bad argument #1 to 'encode_number_precision' (expected integer between 1 and 14)"
+      ),
     ])
   }
 
@@ -47,7 +59,10 @@ struct DataLibraryTests {
         """, "0.333\t[0.33333333333333,null]\t0.33333333333333\tfalse\tCannot serialise number: must not be NaN or Inf"
       ),
       (
-        "local a = cjson.new() show(a.encode_max_depth(5), a.encode_max_depth(), cjson.encode_max_depth(), a.null == cjson.null)",
+        """
+        local a = cjson.new() show(a.encode_max_depth(5), a.encode_max_depth(), cjson.encode_max_depth(), a.null \
+        == cjson.null)
+        """,
         "5\t5\t1000\ttrue"
       ),
     ])
@@ -56,12 +71,18 @@ struct DataLibraryTests {
   @Test func `cjson reads as the C library does`() throws {
     try check([
       (
-        "local t = cjson.decode('{\"a\": {\"b\": [10, 20.5, \"x\", true, null]}}').a.b show(#t, t[1], t[2], t[3], t[4], t[5] == cjson.null)",
+        """
+        local t = cjson.decode('{\"a\": {\"b\": [10, 20.5, \"x\", true, null]}}').a.b show(#t, t[1], t[2], t[3], \
+        t[4], t[5] == cjson.null)
+        """,
         "5\t10\t20.5\tx\ttrue\ttrue"
       ),
       (#"show(cjson.decode('"\\u00e9\\n\\"\\/\\\\ \\ud83d\\ude00"'))"#, "é\n\"/\\ 😀"),
       (
-        "show(cjson.decode('01'), cjson.decode('+1'), cjson.decode('0x10'), cjson.decode('Infinity'), cjson.decode('-1.5e3 '), #cjson.decode('[]'))",
+        """
+        show(cjson.decode('01'), cjson.decode('+1'), cjson.decode('0x10'), cjson.decode('Infinity'), \
+        cjson.decode('-1.5e3 '), #cjson.decode('[]'))
+        """,
         "1\t1\t16\tinf\t-1500\t0"
       ),
       ("cjson.decode('')", "stdin:1: Expected value but found T_END at character 1"),
@@ -80,19 +101,32 @@ struct DataLibraryTests {
   @Test func `cmsgpack packs by the smallest form, and reads it back`() throws {
     try check([
       (
-        "local function hex(s) return (s:gsub('.', function(c) return ('%02x'):format(c:byte()) end)) end show(hex(cmsgpack.pack(127, 128, 256, 65536, 2^32, -1, -33, -129, -32769, -2^31 - 1, 0.5, 0.1, true, nil, 'a')))",
+        """
+        local function hex(s) return (s:gsub('.', function(c) return ('%02x'):format(c:byte()) end)) end \
+        show(hex(cmsgpack.pack(127, 128, 256, 65536, 2^32, -1, -33, -129, -32769, -2^31 - 1, 0.5, 0.1, true, nil, \
+        'a')))
+        """,
         "7fcc80cd0100ce00010000cf0000000100000000ffd0dfd1ff7fd2ffff7fffd3ffffffff7fffffffca3f000000cb3fb999999999999ac3c0a161"
       ),
       (
-        "show(cmsgpack.pack({}) == '\\144', cmsgpack.pack({1, nil, 3}) == '\\130\\1\\1\\3\\3', cmsgpack.pack({a = 1}) == '\\129\\161a\\1')",
+        """
+        show(cmsgpack.pack({}) == '\\144', cmsgpack.pack({1, nil, 3}) == '\\130\\1\\1\\3\\3', cmsgpack.pack({a = \
+        1}) == '\\129\\161a\\1')
+        """,
         "true\ttrue\ttrue"
       ),
       (
-        "local t = cmsgpack.unpack(cmsgpack.pack({1, 'two', {three = 3}, -4.5, {-1, -200, -40000, 1e10}})) show(#t, t[2], t[3].three, t[4], unpack(t[5]))",
+        """
+        local t = cmsgpack.unpack(cmsgpack.pack({1, 'two', {three = 3}, -4.5, {-1, -200, -40000, 1e10}})) show(#t, \
+        t[2], t[3].three, t[4], unpack(t[5]))
+        """,
         "5\ttwo\t3\t-4.5\t-1\t-200\t-40000\t10000000000"
       ),
       (
-        "show(cmsgpack.unpack_one('\\1\\2\\3')) show(cmsgpack.unpack_one('\\1\\2\\3', 2)) show(cmsgpack.unpack_limit('\\1\\2\\3', 2))",
+        """
+        show(cmsgpack.unpack_one('\\1\\2\\3')) show(cmsgpack.unpack_one('\\1\\2\\3', 2)) \
+        show(cmsgpack.unpack_limit('\\1\\2\\3', 2))
+        """,
         "1\t1\n-1\t3\n2\t1\t2"
       ),
       ("cmsgpack.unpack('\\147\\1')", "stdin:1: Missing bytes in input."),
@@ -106,12 +140,21 @@ struct DataLibraryTests {
   @Test func `struct packs and unpacks C's structures`() throws {
     try check([
       (
-        "show(struct.pack('>HIL', 1, 2, 3) == '\\0\\1\\0\\0\\0\\2\\0\\0\\0\\0\\0\\0\\0\\3', struct.pack('<i3', -3) == '\\253\\255\\255', struct.pack('>!4BI', 1, 2) == '\\1\\0\\0\\0\\0\\0\\0\\2')",
+        """
+        show(struct.pack('>HIL', 1, 2, 3) == '\\0\\1\\0\\0\\0\\2\\0\\0\\0\\0\\0\\0\\0\\3', struct.pack('<i3', -3) \
+        == '\\253\\255\\255', struct.pack('>!4BI', 1, 2) == '\\1\\0\\0\\0\\0\\0\\0\\2')
+        """,
         "true\ttrue\ttrue"
       ),
-      ("show(struct.unpack('>HbBc0sd', struct.pack('>HbBc0sd', 258, -1, 3, 'abc', 'text', 0.1)))", "258\t-1\tabc\ttext\t0.1\t21"),
       (
-        "show(struct.size('b'), struct.size('H'), struct.size('L'), struct.size('i3'), struct.size('!BI'), struct.unpack('>i12', struct.pack('>i12', -5)))",
+        "show(struct.unpack('>HbBc0sd', struct.pack('>HbBc0sd', 258, -1, 3, 'abc', 'text', 0.1)))",
+        "258\t-1\tabc\ttext\t0.1\t21"
+      ),
+      (
+        """
+        show(struct.size('b'), struct.size('H'), struct.size('L'), struct.size('i3'), struct.size('!BI'), \
+        struct.unpack('>i12', struct.pack('>i12', -5)))
+        """,
         "1\t2\t8\t3\t8\t-5\t13"
       ),
       ("struct.pack('y', 1)", "stdin:1: bad argument #1 to 'pack' (invalid format option 'y')"),
@@ -127,11 +170,17 @@ struct DataLibraryTests {
   @Test func `bit works on 32 bits`() throws {
     try check([
       (
-        "show(bit.band(12, 10), bit.bor(1, 2, 4, 8), bit.bxor(12, 10), bit.bnot(0), bit.lshift(1, 31), bit.lshift(1, 32), bit.rshift(-1, 28), bit.arshift(-16, 2))",
+        """
+        show(bit.band(12, 10), bit.bor(1, 2, 4, 8), bit.bxor(12, 10), bit.bnot(0), bit.lshift(1, 31), \
+        bit.lshift(1, 32), bit.rshift(-1, 28), bit.arshift(-16, 2))
+        """,
         "8\t15\t6\t-1\t-2147483648\t1\t15\t-4"
       ),
       (
-        "show(bit.rol(0x12345678, 12), bit.ror(0x12345678, 12), bit.bswap(0x12345678), bit.tobit(2^32 + 5), bit.tobit(1.5), bit.rol(5, 0))",
+        """
+        show(bit.rol(0x12345678, 12), bit.ror(0x12345678, 12), bit.bswap(0x12345678), bit.tobit(2^32 + 5), \
+        bit.tobit(1.5), bit.rol(5, 0))
+        """,
         "1164411171\t1736516421\t2018915346\t5\t2\t5"
       ),
       ("show(bit.tohex(255), bit.tohex(255, 4), bit.tohex(-1, -8), bit.tohex(255, 0))", "000000ff\t00ff\tFFFFFFFF\t"),

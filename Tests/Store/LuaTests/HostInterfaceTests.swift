@@ -13,8 +13,10 @@ struct HostInterfaceTests {
     ("x = 1", "user_script:1: Attempt to modify a readonly table"),
     ("return x", "user_script:1: Script attempted to access nonexistent global variable 'x'"),
     ("return _G.x", "user_script:1: Script attempted to access nonexistent global variable 'x'"),
-    ("string.len = nil", "user_script:1: Attempt to modify a readonly table"), ("rawset(_G, 'x', 1)", "Attempt to modify a readonly table"),
-    ("table.insert(string, 1)", "Attempt to modify a readonly table"), ("setmetatable(_G, {})", "Attempt to modify a readonly table"),
+    ("string.len = nil", "user_script:1: Attempt to modify a readonly table"),
+    ("rawset(_G, 'x', 1)", "Attempt to modify a readonly table"),
+    ("table.insert(string, 1)", "Attempt to modify a readonly table"),
+    ("setmetatable(_G, {})", "Attempt to modify a readonly table"),
     ("getmetatable('').__index = 1", "user_script:1: Attempt to modify a readonly table"), ("rawget(_G, 'x')", ""),
   ]) func `globals and libraries are protected as in Redis`(script: String, output: String) throws {
     var machine = try Machine(protected: true)
@@ -54,7 +56,8 @@ struct HostInterfaceTests {
     #expect(lua.errorPlace?.source == "@user_script" && lua.errorPlace?.line == 3)
     lua.finishRun()
     for (text, shown) in [
-      ("error()", "nil"), ("error(true)", "true"), ("error(5)", "user_script:1: 5"), ("error(5, 0)", "5"), ("error('x', 0)", "x"),
+      ("error()", "nil"), ("error(true)", "true"), ("error(5)", "user_script:1: 5"), ("error(5, 0)", "5"),
+      ("error('x', 0)", "x"),
     ] {
       let script = try compile(&lua, text)
       #expect(throws: LuaError.raised) { try lua.run(script) }
@@ -65,13 +68,16 @@ struct HostInterfaceTests {
 
   @Test func `pcall answers the text of an error table, as in Redis`() throws {
     var machine = try Machine()
-    #expect(machine.run("print(pcall(error, {err = 'text'})) print(type(select(2, pcall(error, {5}))))") == "false\ttext\ntable\n")
+    #expect(
+      machine.run("print(pcall(error, {err = 'text'})) print(type(select(2, pcall(error, {5}))))")
+        == "false\ttext\ntable\n")
   }
 
   @Test func `only objects that a function keeps outlive the run`() throws {
     var lua = try LuaInterpreter.make()
     try lua.finishSetup()
-    let library = try compile(&lua, "local n, log = 0, {} return function(x) n = n + 1 log[#log + 1] = x .. n return log[#log], #log end")
+    let library = try compile(
+      &lua, "local n, log = 0, {} return function(x) n = n + 1 log[#log + 1] = x .. n return log[#log], #log end")
     let counter = lua.keep(try lua.run(library).first)
     lua.finishRun()
     for i in 1...500 {
@@ -97,7 +103,8 @@ struct HostInterfaceTests {
       &lua,
       """
       local last
-      local next = coroutine.wrap(function(x) local n, log = 0, {} while true do n = n + 1 log[n] = x .. n last = {x, n} x = coroutine.yield(log[n]) end end)
+      local next = coroutine.wrap(function(x) local n, log = 0, {} while true do n = n + 1 log[n] = x .. n last = {x, \
+      n} x = coroutine.yield(log[n]) end end)
       return function(x) return next(x) .. last[1] end
       """)
     let function = lua.keep(try lua.run(library).first)
@@ -148,7 +155,8 @@ struct HostInterfaceTests {
       &lua,
       """
       local sum = 0
-      local co = coroutine.wrap(function() for i = 1, 1e5 do sum = sum + 1 if i % 1000 == 0 then coroutine.yield() end end end)
+      local co = coroutine.wrap(function() for i = 1, 1e5 do sum = sum + 1 if i % 1000 == 0 then coroutine.yield() \
+      end end end)
       for i = 1, 100 do co() end
       local ok, text = pcall(function() for i = 1, 3e5 do sum = sum + 1 end error('x', 0) end)
       local t = {} for i = 1, 2e4 do t[i] = -i end table.sort(t, function(a, b) return a < b end)

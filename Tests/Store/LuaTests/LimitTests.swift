@@ -8,12 +8,18 @@ struct LimitTests {
     ("while true do end", "stopped"), ("while true do pcall(function() while true do end end) end", "stopped"),
     ("local function f() return f() end return f()", "stopped"),
     ("local function f() return 1 + f() end return f()", "stdin:1: stack overflow"),
-    ("local t = setmetatable({}, {__index = function(t, k) return t[k + 1] end}) return t[1]", "stdin:1: C stack overflow"),
+    (
+      "local t = setmetatable({}, {__index = function(t, k) return t[k + 1] end}) return t[1]",
+      "stdin:1: C stack overflow"
+    ),
     ("local t = setmetatable({}, {}) getmetatable(t).__tostring = tostring tostring(t)", "C stack overflow"),
     ("local s = 'x' while true do s = s .. s end", "outOfMemory"),
     ("return #string.rep('x', 1e8)", "stdin:1: memory allocation error: block too big"),
     ("local t = {} for i = 1, 1e9 do t[i] = {i} end", "outOfMemory"),
-    ("return string.find(string.rep('a', 60), string.rep('a?', 30) .. string.rep('a', 61))", "stdin:1: pattern takes too long"),
+    (
+      "return string.find(string.rep('a', 60), string.rep('a?', 30) .. string.rep('a', 61))",
+      "stdin:1: pattern takes too long"
+    ),
     ("return string.find(string.rep('a', 3000), '.-.-.-.-b')", "stdin:1: pattern takes too long"),
     ("local t = {} for i = 1, 1e6 do t[i] = i end while true do table.insert(t, 1, 0) end", "stopped"),
     ("local s, p = ('a'):rep(1e6), ('a'):rep(5e5) .. 'b' for i = 1, 1e6 do s:find(p, 1, true) end", "stopped"),
@@ -29,12 +35,21 @@ struct LimitTests {
     ("local a, b = ('x'):rep(1e7), ('x'):rep(1e7) local t = {[a] = 1} while t[b] do end", "stopped"),
     ("local f = ('x'):rep(1e6) while true do struct.size(f) end", "stopped"),
     ("local t = {} for i = 1, 2e5 do t[i] = {} end while true do collectgarbage() end", "stopped"),
-    ("local t = {} for i = 1, 1e5 do t['k' .. i] = i end for k in pairs(t) do t[k] = nil end while true do cjson.encode(t) end", "stopped"),
+    (
+      """
+      local t = {} for i = 1, 1e5 do t['k' .. i] = i end for k in pairs(t) do t[k] = nil end while true do \
+      cjson.encode(t) end
+      """,
+      "stopped"
+    ),
     ("local t = {1} for i = 1, 40 do t = {t, t} end cjson.encode(t)", "stopped"),
     ("local t = {} for i = 1, 14 do t = {t, t, t, t, t, t, t, t} end cmsgpack.pack(t)", "stopped"),
     ("local s = ('['):rep(900) .. ('1,'):rep(1e5) while true do pcall(cjson.decode, s) end", "stopped"),
     ("local t = {} for i = 1, 1e5 do t[i] = 'x' end t[1e5] = {} while true do pcall(table.concat, t) end", "stopped"),
-    ("local co co = coroutine.wrap(function() return co() end) co()", "stdin:1: stdin:1: cannot resume running coroutine"),
+    (
+      "local co co = coroutine.wrap(function() return co() end) co()",
+      "stdin:1: stdin:1: cannot resume running coroutine"
+    ),
   ]
 
   @Test(.long, arguments: 0..<ending.count) func `a script that would not end is ended`(number: Int) throws {
@@ -58,7 +73,9 @@ struct LimitTests {
     settings.memoryLimit = 32 << 20
     var machine = try Machine(settings)
     #expect(
-      machine.run("for i = 1, 3e5 do local t = {i, i + 1} end local s for i = 1, 300 do s = ('x'):rep(1e6) end print(#s)") == "1000000\n")
+      machine.run(
+        "for i = 1, 3e5 do local t = {i, i + 1} end local s for i = 1, 300 do s = ('x'):rep(1e6) end print(#s)")
+        == "1000000\n")
     #expect(machine.lua.collections > 0)
   }
 
@@ -69,7 +86,8 @@ struct LimitTests {
     var machine = try Machine(settings)
     let fill = "local t for i = 1, 1e9 do t = {t, ('x'):rep(100) .. i} last = t[2] end"
     // It keeps a quarter of the limit, and makes several times the limit in garbage.
-    let work = "local t = {} for i = 1, 1e6 do t[i % 6e4 + 1] = ('y'):rep(100) .. i end print(#t, last:sub(1, 3), kept[1])"
+    let work =
+      "local t = {} for i = 1, 1e6 do t[i % 6e4 + 1] = ('y'):rep(100) .. i end print(#t, last:sub(1, 3), kept[1])"
     #expect(machine.run("kept = {'old'}") == "")
     for _ in 0..<3 {
       #expect(machine.run(fill) == "outOfMemory")
@@ -82,7 +100,8 @@ struct LimitTests {
     }
   }
 
-  @Test func `with little address space scripts have less memory, and with too little there is no interpreter`() throws {
+  @Test func `with little address space scripts have less memory, and with too little there is no interpreter`() throws
+  {
     var settings = LuaSettings()
     settings.addressSpace = 32 << 20
     var machine = try Machine(settings)
@@ -104,7 +123,8 @@ struct LimitTests {
       for _, library in ipairs({string, table, math, cjson, cmsgpack, struct, bit, coroutine, _G}) do
         for name, f in pairs(library) do
           if type(f) == 'function' and name ~= 'print' then
-            for _, a in pairs(odd) do for _, b in pairs(odd) do pcall(f, a, b) pcall(f, 'abc', a, b) pcall(f, {1, 2, 3}, a, b) end end
+            for _, a in pairs(odd) do for _, b in pairs(odd) do pcall(f, a, b) pcall(f, 'abc', a, b) pcall(f, {1, 2, \
+      3}, a, b) end end
           end
         end
       end
@@ -117,7 +137,8 @@ struct LimitTests {
   @Test func `deep nesting in a text is an error`() throws {
     var machine = try Machine()
     for (open, close) in [
-      ("(", ")"), ("{", "}"), ("- ", ""), ("function() return ", " end"), ("not ", ""), ("a[", "]"), ("f(", ")"), ("2^", ""),
+      ("(", ")"), ("{", "}"), ("- ", ""), ("function() return ", " end"), ("not ", ""), ("a[", "]"), ("f(", ")"),
+      ("2^", ""),
     ] {
       let text = "return " + String(repeating: open, count: 100_000) + "1" + String(repeating: close, count: 100_000)
       #expect(machine.run(text).contains("chunk has too many syntax levels"), "\(open)")
@@ -137,7 +158,9 @@ struct LimitTests {
   @Test func `bytecode is refused`() throws {
     var machine = try Machine()
     #expect(machine.run([27] + Array("LuaQ\0".utf8)) == "stdin:1: unexpected symbol near 'char(27)'")
-    #expect(machine.run("print(loadstring('\\27Lua'))") == "nil\t[string \"\u{1b}Lua\"]:1: unexpected symbol near 'char(27)'\n")
+    #expect(
+      machine.run("print(loadstring('\\27Lua'))")
+        == "nil\t[string \"\u{1b}Lua\"]:1: unexpected symbol near 'char(27)'\n")
     #expect(machine.run("string.dump(function() end)") == "stdin:1: unable to dump given function")
   }
 }

@@ -51,7 +51,9 @@ struct Machine: ~Copyable {
   }
 
   mutating func compile(_ program: [UInt8], name: String = "=stdin") throws(LuaError) -> LuaReference {
-    try program.withUnsafeBufferPointer { (bytes) throws(LuaError) in try lua.compile(UnsafeRawBufferPointer(bytes), name: name) }
+    try program.withUnsafeBufferPointer { (bytes) throws(LuaError) in
+      try lua.compile(UnsafeRawBufferPointer(bytes), name: name)
+    }
   }
 }
 

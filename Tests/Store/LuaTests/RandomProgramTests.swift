@@ -13,7 +13,9 @@ struct RandomProgramTests {
     for seed in Self.firstSeed..<Self.firstSeed + UInt64(Self.rounds) {
       var programs = RandomPrograms(seed: seed)
       var text = RandomPrograms.prelude
-      for i in 0..<300 { text += "print('program \(i)', pcall(loadstring([==[\(programs.program())]==], '=program')))\n" }
+      for i in 0..<300 {
+        text += "print('program \(i)', pcall(loadstring([==[\(programs.program())]==], '=program')))\n"
+      }
       let expected = try ReferenceLua.run(Array(text.utf8)).split(separator: "\n", omittingEmptySubsequences: false)
       #expect(expected.count > 300)
       let actual = machine.run(text).split(separator: "\n", omittingEmptySubsequences: false)
@@ -23,7 +25,11 @@ struct RandomProgramTests {
       }
       let program = expected[..<line].filter { $0.hasPrefix("program ") }.count
       Issue.record(
-        "seed \(seed), program \(program), printed \(actual[line]), not \(expected[line]):\n\(text.split(separator: "\n")[program + 3])")
+        """
+        seed \(seed), program \(program), printed \(actual[line]), not \(expected[line]):\n\
+        \(text.split(separator: "\n")[program + 3])
+        """
+      )
       return
     }
   }
@@ -54,9 +60,11 @@ struct RandomProgramTests {
 
   private static func changed(_ sources: [[UInt8]], _ random: inout RandomPrograms) -> [UInt8] {
     let values = [
-      "0", "-1", "1e308", "-1e308", "0/0", "1/0", "-1/0", "2147483648", "4294967296", "9007199254740993", "-0", "0.5", "255", "256", "nil",
+      "0", "-1", "1e308", "-1e308", "0/0", "1/0", "-1/0", "2147483648", "4294967296", "9007199254740993", "-0", "0.5",
+      "255", "256", "nil",
       "{}",
-      "''", "...", "print", "function() end", "#t", "1e-300", "coroutine.yield", "pcall", "setmetatable({}, {__index = print})",
+      "''", "...", "print", "function() end", "#t", "1e-300", "coroutine.yield", "pcall",
+      "setmetatable({}, {__index = print})",
     ]
     // Lines of all programs, or one whole program with only its numbers changed: that gets further.
     let isWhole = random.next(3) == 0
@@ -75,7 +83,9 @@ struct RandomProgramTests {
         if let digit = program[at...].firstIndex(where: { $0 >= 48 && $0 < 58 }) {
           program.replaceSubrange(digit...digit, with: Array(random.pick(values).utf8))
         }
-      default: program.insert(contentsOf: program[at..<min(program.count, at + random.next(20))], at: random.next(program.count))
+      default:
+        program.insert(
+          contentsOf: program[at..<min(program.count, at + random.next(20))], at: random.next(program.count))
       }
     }
     return program

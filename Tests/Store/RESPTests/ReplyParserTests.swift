@@ -78,7 +78,8 @@ import Testing
   }
 
   @Test(arguments: [
-    "?\r\n", ":1x\r\n", "$-2\r\n", "$99999999999\r\n", "$3\r\nabcde", "*-7\r\n", "*999999999\r\n", "=2\r\nab\r\n", ",x\r\n",
+    "?\r\n", ":1x\r\n", "$-2\r\n", "$99999999999\r\n", "$3\r\nabcde", "*-7\r\n", "*999999999\r\n", "=2\r\nab\r\n",
+    ",x\r\n",
   ])
   func `invalid replies are refused with a reason`(text: String) {
     var parser = RESPReplyParser()
@@ -115,7 +116,9 @@ import Testing
 
 @Suite struct QuotedArgumentsTests {
   @Test func `words, quotes and escapes are split as Redis splits them`() {
-    func split(_ text: String) -> [String]? { QuotedArguments.split(Array(text.utf8))?.map { String(decoding: $0, as: UTF8.self) } }
+    func split(_ text: String) -> [String]? {
+      QuotedArguments.split(Array(text.utf8))?.map { String(decoding: $0, as: UTF8.self) }
+    }
     #expect(split("  set a  1 ") == ["set", "a", "1"])
     #expect(split(#"set "a b" 'c d'"#) == ["set", "a b", "c d"])
     #expect(split(#"x "\x41\n\"" 'it\'s'"#) == ["x", "A\n\"", "it's"])
@@ -143,7 +146,8 @@ import Testing
   }
 
   @Test(arguments: [
-    "", "-", "+1", "01", "-0", " 1", "1 ", "1.0", "9223372036854775808", "-9223372036854775809", "99999999999999999999", "a",
+    "", "-", "+1", "01", "-0", " 1", "1 ", "1.0", "9223372036854775808", "-9223372036854775809", "99999999999999999999",
+    "a",
   ])
   func `only canonical integers are accepted`(text: String) { #expect(Decimal.parse(Array(text.utf8)) == nil) }
 }

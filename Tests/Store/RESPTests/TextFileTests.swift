@@ -21,12 +21,14 @@ import Testing
   }
 
   @Test(arguments: ["\r", "\r\n"]) func `a carriage return ends a line`(end: String) throws {
-    let text = String(decoding: plain, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false).joined(separator: end)
+    let text = String(decoding: plain, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false).joined(
+      separator: end)
     #expect(try TextFile.normalized(Array(text.utf8)) == plain)
   }
 
   @Test func `a line that was added to a file with other line ends is a line`() throws {
-    #expect(try TextFile.normalized(Array("# old\rport 1\rtimeout 5\n".utf8)) == Array("# old\nport 1\ntimeout 5\n".utf8))
+    #expect(
+      try TextFile.normalized(Array("# old\rport 1\rtimeout 5\n".utf8)) == Array("# old\nport 1\ntimeout 5\n".utf8))
   }
 
   @Test func `text that cannot be read is refused with the cause`() {
@@ -43,7 +45,8 @@ import Testing
     #expect(reason([0xFF, 0xFE] + utf16(plain, isBigEndian: false).dropLast())?.contains("UTF-16") == true)
     #expect(reason([0xFF, 0xFE, 0, 0xD8])?.contains("UTF-16") == true)
     // PowerShell appends text in another encoding.
-    #expect(reason(plain + utf16(Array("port 2".utf8), isBigEndian: false))?.hasPrefix("line 4 contains a zero byte") == true)
+    #expect(
+      reason(plain + utf16(Array("port 2".utf8), isBigEndian: false))?.hasPrefix("line 4 contains a zero byte") == true)
     #expect(reason([]) == nil)
   }
 }

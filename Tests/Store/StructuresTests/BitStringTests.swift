@@ -8,7 +8,9 @@ import Testing
     for position in stride(from: 0, to: 8 * 300, by: 37) {
       var bytes = [UInt8](repeating: bit ? 0 : 0xff, count: 300)
       bytes.withUnsafeMutableBytes { BitString.setBit($0, position, bit) }
-      for (start, end) in [(0, 2400), (3, 2400), (64, 1100), (position, position + 1), (0, position), (position + 1, 2400)] {
+      for (start, end) in [
+        (0, 2400), (3, 2400), (64, 1100), (position, position + 1), (0, position), (position + 1, 2400),
+      ] {
         let found: Int? = bytes.withUnsafeBytes { BitString.firstPosition(of: bit, in: $0, from: start, to: end) }
         #expect(found == (start <= position && position < end ? position : nil), "bit \(position) in \(start)..<\(end)")
       }
@@ -22,7 +24,9 @@ import Testing
     let operations: [(BitString.Combination, (UInt8, UInt8) -> UInt8)] = [(.and, &), (.or, |), (.xor, ^)]
     for (combination, operation) in operations {
       var result: [UInt8] = first
-      result.withUnsafeMutableBytes { result in second.withUnsafeBytes { BitString.combine(combination, $0, into: result) } }
+      result.withUnsafeMutableBytes { result in
+        second.withUnsafeBytes { BitString.combine(combination, $0, into: result) }
+      }
       #expect(result == zip(first, second + repeatElement(0, count: 200 - count)).map(operation), "\(combination)")
     }
   }

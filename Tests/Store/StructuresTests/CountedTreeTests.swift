@@ -181,7 +181,8 @@ private func items(_ view: CountedTreeView<TestItem>) -> [TestItem] {
     var snapshots: [(epoch: UInt64, view: CountedTreeView<TestItem>, model: [TestItem])] = []
     for step in 0..<6_000 {
       switch pair.number(0..<100) {
-      case 0..<48: pair.insert(TestItem(key: pair.number(0..<3_000), ranks: Int32(pair.number(1..<4)), mark: Int32(step)))
+      case 0..<48:
+        pair.insert(TestItem(key: pair.number(0..<3_000), ranks: Int32(pair.number(1..<4)), mark: Int32(step)))
       case 48..<90: if !pair.model.isEmpty { pair.remove(pair.number(0..<pair.model.count)) }
       case 90..<96: if !pair.model.isEmpty { pair.replace(pair.number(0..<pair.model.count)) }
       default:
@@ -264,7 +265,8 @@ private func items(_ view: CountedTreeView<TestItem>) -> [TestItem] {
       let position = pair.place(place)
       func collect(_ piece: CountedTree<TestItem>) {
         var piece = piece
-        #expect(piece.weight == items(piece.view).reduce(0) { $0 + $1.weight } && piece.count == items(piece.view).count)
+        #expect(
+          piece.weight == items(piece.view).reduce(0) { $0 + $1.weight } && piece.count == items(piece.view).count)
         piece.removeAll { pieces.append($0) }
       }
       if atFront { pair.tree.cutFront(before: position, collect) } else { pair.tree.cutBack(behind: position, collect) }

@@ -27,7 +27,9 @@ import Testing
     add(2000..<5000)
     for n in 0..<1000 {
       fields = fields.writable(heap)
-      key(n) { if let position = fields.table.locate($0.hash, $0.bytes, $0.count) { fields.table.removeKey(position, $0.hash) } }
+      key(n) {
+        if let position = fields.table.locate($0.hash, $0.bytes, $0.count) { fields.table.removeKey(position, $0.hash) }
+      }
     }
     #expect(held.table.count == 2000 && held.root != fields.root)
     #expect(fields.table.count == 4000)

@@ -44,10 +44,14 @@
       expectReport(result)
     }
 
-    @Test(arguments: [12, 20, 24, 516, 4096, 4100]) func `blocks between free ones, and reused ones, are not reported`(size: Int) {
+    @Test(arguments: [12, 20, 24, 516, 4096, 4100]) func `blocks between free ones, and reused ones, are not reported`(
+      size: Int
+    ) {
       let heap = Heap()
       defer { heap.destroy() }
-      func allocate() -> Block { Block(heap.allocate(size).initializeMemory(as: UInt8.self, repeating: 1, count: size)) }
+      func allocate() -> Block {
+        Block(heap.allocate(size).initializeMemory(as: UInt8.self, repeating: 1, count: size))
+      }
       var blocks = (0..<100).map { _ in allocate() }
       for round in 0..<4 {
         if round >= 2 { heap.openSavepoint() }

@@ -28,7 +28,9 @@ private final class Pair {
 
   func set(_ key: [UInt8], _ value: [UInt8], expiry: Int64? = nil) {
     withKey(key) { view in
-      value.withUnsafeBytes { table.setString(view, at: table.locate(view.hash, view.bytes, view.count), $0, expiry: expiry, access: 0) }
+      value.withUnsafeBytes {
+        table.setString(view, at: table.locate(view.hash, view.bytes, view.count), $0, expiry: expiry, access: 0)
+      }
     }
     model[key] = value
   }
@@ -61,7 +63,9 @@ private func contents(_ tree: KeyTree) -> [[UInt8]: [UInt8]] {
 @Suite struct KeyTableTests {
   @Test func `keys and values keep their lengths at the limits of an entry's header`() {
     let pair: Pair = Pair(seed: 1)
-    let keys: [[UInt8]] = (Array(0...17) + [4080, 65_534, 65_535, 65_536, 200_000]).map { Array(repeating: 7, count: $0) }
+    let keys: [[UInt8]] = (Array(0...17) + [4080, 65_534, 65_535, 65_536, 200_000]).map {
+      Array(repeating: 7, count: $0)
+    }
     for length in [0, 1, 2, 5, 1023, 1024, 1025, 2048, 3] {
       for key in keys { pair.set(key, Array(repeating: 120, count: length), expiry: length == 5 ? 99 : nil) }
       #expect(contents(pair.table.tree) == pair.model && keys.allSatisfy { pair.value($0)?.count == length })
@@ -170,7 +174,9 @@ private func contents(_ tree: KeyTree) -> [[UInt8]: [UInt8]] {
     #expect(pair.table.expiryCount == 4_000)
     var found = 0
     var position: UInt64 = 0
-    repeat { position = pair.table.visitExpired(from: position, now: 100, segments: 3) { _ in found += 1 } } while position != 0
+    repeat {
+      position = pair.table.visitExpired(from: position, now: 100, segments: 3) { _ in found += 1 }
+    } while position != 0
     #expect(found == 2_000)
   }
 
@@ -179,7 +185,9 @@ private func contents(_ tree: KeyTree) -> [[UInt8]: [UInt8]] {
     #expect(pair.table.randomEntry(using: &pair.random) == nil)
     for i in 0..<500 { pair.set(Array("\(i)".utf8), [1]) }
     var seen: Set<[UInt8]> = []
-    for _ in 0..<20_000 { if let entry = pair.table.randomEntry(using: &pair.random) { seen.insert(Array(entry.keyBytes)) } }
+    for _ in 0..<20_000 {
+      if let entry = pair.table.randomEntry(using: &pair.random) { seen.insert(Array(entry.keyBytes)) }
+    }
     #expect(seen.count == 500)
   }
 
@@ -191,7 +199,9 @@ private func contents(_ tree: KeyTree) -> [[UInt8]: [UInt8]] {
     for i in 0..<count { pair.remove(Array("\(i)".utf8)) }
     var seen: [[UInt8]: Int] = [:]
     let draws = count * 40
-    for _ in 0..<draws { if let entry = pair.table.randomEntry(using: &pair.random) { seen[Array(entry.keyBytes), default: 0] += 1 } }
+    for _ in 0..<draws {
+      if let entry = pair.table.randomEntry(using: &pair.random) { seen[Array(entry.keyBytes), default: 0] += 1 }
+    }
     #expect(seen.values.reduce(0, +) == draws)
     // Pearson's test: the sum has about `count` degrees of freedom.
     let expected = Double(draws) / Double(count)

@@ -49,7 +49,9 @@ import Testing
   }
 
   @Test(arguments: [(-2, 1), (-1, 2), (-5, 3), (1, 4), (5, 5), (128, 6), (0, 7), (-2, 8)])
-  func `a list behaves like an array, whatever the size of its chunks, and a snapshot does not change`(size: Int, seed: UInt64) {
+  func `a list behaves like an array, whatever the size of its chunks, and a snapshot does not change`(
+    size: Int, seed: UInt64
+  ) {
     var random = SplitMix64(seed: seed)
     let heap = Heap()
     defer { heap.destroy() }
@@ -115,7 +117,9 @@ import Testing
         guard count > 0 else { break }
         // If nothing is found, nothing is copied: the caller does not store unchanged values.
         let block = list.value.block
-        let absent = Array("absent".utf8).withUnsafeBytes { list.value.removeEqual($0, limit: .max, fromTail: step % 2 == 0) }
+        let absent = Array("absent".utf8).withUnsafeBytes {
+          list.value.removeEqual($0, limit: .max, fromTail: step % 2 == 0)
+        }
         #expect(absent == 0 && list.value.block == block)
         let at = Int.random(in: 0..<count, using: &random)
         #expect(list.value.reader.element(at: at)?.copy == list.model[at])
@@ -144,7 +148,9 @@ import Testing
     #expect(heap.usedBytes == 0, "blocks leak: seed \(seed)")
   }
 
-  @Test func `a list of a million elements is reached by index, trimmed to little, copied and let go of in steps`() throws {
+  @Test func `a list of a million elements is reached by index, trimmed to little, copied and let go of in steps`()
+    throws
+  {
     let heap = Heap()
     defer { heap.destroy() }
     var list = Pair(heap, size: -2)

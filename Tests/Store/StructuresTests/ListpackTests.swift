@@ -7,7 +7,8 @@ import Testing
   static let values: [[UInt8]] = {
     var values: [[UInt8]] = []
     for n: Int64 in [
-      0, 1, 127, 128, -1, 4095, 4096, -4096, -4097, 32767, 32768, -32768, -32769, 8_388_607, 8_388_608, -8_388_608, -8_388_609,
+      0, 1, 127, 128, -1, 4095, 4096, -4096, -4097, 32767, 32768, -32768, -32769, 8_388_607, 8_388_608, -8_388_608,
+      -8_388_609,
       2_147_483_647, 2_147_483_648, -2_147_483_648, -2_147_483_649, .max, .min,
     ] { values.append(Array(String(n).utf8)) }
     for count in [0, 1, 62, 63, 64, 65, 125, 126, 127, 128, 4095, 4096, 16_377, 16_384] {
@@ -51,7 +52,9 @@ import Testing
     #expect(pack.seek(Self.values.count) == nil)
   }
 
-  @Test(arguments: 1...4 as ClosedRange<UInt64>) func `random edits agree with an array, and snapshots do not change`(seed: UInt64) {
+  @Test(arguments: 1...4 as ClosedRange<UInt64>) func `random edits agree with an array, and snapshots do not change`(
+    seed: UInt64
+  ) {
     var random = SplitMix64(seed: seed)
     let heap = Heap()
     defer { heap.destroy() }
@@ -70,7 +73,9 @@ import Testing
         block = value.withUnsafeBytes { block.replacing(heap, at: offset, ListpackValue($0)) }
         model[index] = value
       case 4:
-        block = value.withUnsafeBytes { v in value.withUnsafeBytes { block.appending(heap, ListpackValue(v), ListpackValue($0)) } }
+        block = value.withUnsafeBytes { v in
+          value.withUnsafeBytes { block.appending(heap, ListpackValue(v), ListpackValue($0)) }
+        }
         model += [value, value]
       default:
         guard let offset = block.listpack.seek(index) else { break }
@@ -128,7 +133,9 @@ import Testing
 }
 
 @Suite struct IntsetTests {
-  @Test(arguments: 1...3 as ClosedRange<UInt64>) func `random edits agree with a set, and snapshots do not change`(seed: UInt64) {
+  @Test(arguments: 1...3 as ClosedRange<UInt64>) func `random edits agree with a set, and snapshots do not change`(
+    seed: UInt64
+  ) {
     var random = SplitMix64(seed: seed)
     let heap = Heap()
     defer { heap.destroy() }

@@ -2,8 +2,8 @@ import Testing
 
 @testable import TernEngine
 
-/// Sets and hashes compared with Swift's, while snapshots are held and dropped: the content of a snapshot must not change, and no memory
-/// may leak.
+/// Sets and hashes compared with Swift's, while snapshots are held and dropped: the content of a snapshot must not
+/// change, and no memory may leak.
 @Suite struct SetAndHashTests {
   private func limits(_ random: inout SplitMix64) -> EncodingLimits {
     var limits = EncodingLimits()
@@ -89,7 +89,9 @@ import Testing
   }
 
   @Test(arguments: 1...12 as ClosedRange<UInt64>)
-  func `random changes of a hash and of its fields' times agree with a dictionary, and snapshots keep theirs`(seed: UInt64) {
+  func `random changes of a hash and of its fields' times agree with a dictionary, and snapshots keep theirs`(
+    seed: UInt64
+  ) {
     var random = SplitMix64(seed: seed)
     let heap = Heap()
     let hash = ByteHash(using: &random)
@@ -104,7 +106,8 @@ import Testing
       let grows = (step / 1500) % 2 == 0
       switch Int.random(in: 0..<24, using: &random) {
       case 0..<(grows ? 12 : 4):
-        let expiry: HashEditor.Expiry = seed % 3 == 0 ? .clear : [.clear, .keep, .at(time)][Int.random(in: 0..<3, using: &random)]
+        let expiry: HashEditor.Expiry =
+          seed % 3 == 0 ? .clear : [.clear, .keep, .at(time)][Int.random(in: 0..<3, using: &random)]
         let isNew = field.withUnsafeBytes { field in value.withUnsafeBytes { editor.set(field, $0, expiry) } }
         #expect(isNew == (model[field] == nil))
         let kept: Int64? =

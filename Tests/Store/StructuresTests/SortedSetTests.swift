@@ -261,7 +261,8 @@ private final class SortedSetPair {
     var random = SplitMix64(seed: 17)
     for _ in 0..<20_000 {
       let whole = String(UInt64.random(in: 0..<1 << 53, using: &random)).suffix(Int.random(in: 0...16, using: &random))
-      let fraction = String(UInt64.random(in: 0..<1 << 60, using: &random)).suffix(Int.random(in: 0...18, using: &random))
+      let fraction = String(UInt64.random(in: 0..<1 << 60, using: &random)).suffix(
+        Int.random(in: 0...18, using: &random))
       let text = (Bool.random(using: &random) ? "-" : "") + whole + (fraction.isEmpty ? "" : "." + fraction)
       guard !whole.isEmpty else { continue }
       #expect(parse(text) == Double(text), "\(text)")
@@ -272,15 +273,18 @@ private final class SortedSetPair {
     for text in ["", "-", ".", "-.", "1.2.3", "1-", "--1", " 1", "1 ", "nan", "x", "1x", "0x", "1e", "1e999"] {
       #expect(parse(text) == nil, "\(text)")
     }
-    #expect(parse("5.") == 5 && parse(".5") == 0.5 && parse("-.25") == -0.25 && parse("+1") == 1 && parse("1e3") == 1000)
+    #expect(
+      parse("5.") == 5 && parse(".5") == 0.5 && parse("-.25") == -0.25 && parse("+1") == 1 && parse("1e3") == 1000)
     #expect(parse("inf") == .infinity && parse("-inf") == -.infinity && parse("0x10") == 16)
     #expect(parse("-0")?.sign == .minus)
   }
 
   @Test func `scores have no more digits than they need, in the form that Redis gives them`() {
     for text in [
-      "1.1", "0.1", "-87.99", "0.30000000000000004", "17", "-0", "inf", "-inf", "1e-7", "1.5e-10", "0.000012", "5e-324", "5e+300",
-      "1.7976931348623157e+308", "100000000000000000", "123456789012345680", "4611686018427387904", "9223372036854775000000", "1e+22",
+      "1.1", "0.1", "-87.99", "0.30000000000000004", "17", "-0", "inf", "-inf", "1e-7", "1.5e-10", "0.000012", "5e-324",
+      "5e+300",
+      "1.7976931348623157e+308", "100000000000000000", "123456789012345680", "4611686018427387904",
+      "9223372036854775000000", "1e+22",
       "0.0001", "2500000000000000.5", "123456789.123", "-1.25e-9",
     ] {
       #expect(Double(text).map { ScoreText.with($0) { String(decoding: $0, as: UTF8.self) } } == text)

@@ -135,7 +135,9 @@ private final class StreamPair {
       found[String(decoding: group.name, as: UTF8.self)] = pending
     }
     #expect(found == groups)
-    if let (a, b) = (entries.randomElement(using: &random)?.id).flatMap({ a in entries.randomElement(using: &random).map { (a, $0.id) } }) {
+    if let (a, b) = (entries.randomElement(using: &random)?.id).flatMap({ a in
+      entries.randomElement(using: &random).map { (a, $0.id) }
+    }) {
       let expected = StreamPair.entries(entries.filter { $0.id >= a && $0.id <= b })
       #expect(StreamPair.entries(stream.view.cursor(from: a, to: b)) == expected)
       #expect(StreamPair.entries(stream.view.cursor(from: a, to: b, isReverse: true)) == expected.reversed())
@@ -235,7 +237,9 @@ extension Heap {
   private static func count(_ cursor: StreamCursor) -> Int {
     var cursor = cursor
     var count = 0
-    while let entry = cursor.next() { entry.forEachField { count += $0.withBytes { $0.count } + $1.withBytes { $0.count } } }
+    while let entry = cursor.next() {
+      entry.forEachField { count += $0.withBytes { $0.count } + $1.withBytes { $0.count } }
+    }
     return count
   }
 
@@ -251,13 +255,15 @@ extension Heap {
     view.forEachNode { master, bytes in isWhole = builder.appendNode(master, bytes) && isWhole }
     isWhole =
       builder.setCounters(
-        count: view.count, lastID: view.lastID, firstID: view.firstID, maxDeletedID: view.maxDeletedID, entriesAdded: view.entriesAdded)
+        count: view.count, lastID: view.lastID, firstID: view.firstID, maxDeletedID: view.maxDeletedID,
+        entriesAdded: view.entriesAdded)
       && isWhole
     view.forEachGroup { group in
       isWhole = builder.beginGroup(group.name, lastID: group.lastID, entriesRead: group.entriesRead) && isWhole
       group.forEachPending { isWhole = builder.appendPending($0, deliveryTime: $1, deliveryCount: $2) && isWhole }
       group.forEachConsumer { consumer in
-        isWhole = builder.beginConsumer(consumer.name, seenTime: consumer.seenTime, activeTime: consumer.activeTime) && isWhole
+        isWhole =
+          builder.beginConsumer(consumer.name, seenTime: consumer.seenTime, activeTime: consumer.activeTime) && isWhole
         consumer.forEachPendingID { isWhole = builder.appendConsumerPending($0) && isWhole }
       }
     }
@@ -280,7 +286,9 @@ extension Heap {
     var builder = Self.builder(pair.heap)
     var node: [UInt8] = []
     pair.stream.view.forEachNode { _, bytes in node = Array(bytes) }
-    for length in 0..<node.count { #expect(!node[..<length].withUnsafeBytes { builder.appendNode(StreamID(1, 1), $0) }) }
+    for length in 0..<node.count {
+      #expect(!node[..<length].withUnsafeBytes { builder.appendNode(StreamID(1, 1), $0) })
+    }
     #expect(node.withUnsafeBytes { builder.appendNode(StreamID(1, 1), $0) })
     #expect(!node.withUnsafeBytes { builder.appendNode(StreamID(1, 1), $0) }, "master ids ascend")
     // Entries are counted.
@@ -377,7 +385,9 @@ extension Heap {
 
   @Test func `ids are read as strtoull reads them`() {
     func parse(_ text: String, _ form: StreamID.Form = .plain) -> String? {
-      Array(text.utf8).withUnsafeBytes { StreamID.parse($0, form, sequence: 9) }.map { "\($0.id)\($0.isSequenceOpen ? "*" : "")" }
+      Array(text.utf8).withUnsafeBytes { StreamID.parse($0, form, sequence: 9) }.map {
+        "\($0.id)\($0.isSequenceOpen ? "*" : "")"
+      }
     }
     #expect(parse("5") == "5-9")
     #expect(parse("5-3") == "5-3")
@@ -386,7 +396,9 @@ extension Heap {
     #expect(parse("5--03") == "5-18446744073709551613")
     #expect(parse("5\u{0}junk-3") == "5-9")
     #expect(parse("18446744073709551615-18446744073709551615") == "\(StreamID.max)")
-    for text in ["", "-", "+", "5-", "-5", "5-*", "5-a", "5 ", "18446744073709551616", "5--3", String(repeating: "0", count: 128)] {
+    for text in [
+      "", "-", "+", "5-", "-5", "5-*", "5-a", "5 ", "18446744073709551616", "5--3", String(repeating: "0", count: 128),
+    ] {
       #expect(parse(text) == nil, "\(text)")
     }
     #expect(parse("-", .border) == "0-0")

@@ -3,7 +3,9 @@ import TestSupport
 import Testing
 
 @Suite struct ArchitectureTests {
-  private static let parsed = Result { try Repository.files(in: "Sources").map { SourceText(path: $0, text: try Repository.text($0)) } }
+  private static let parsed = Result {
+    try Repository.files(in: "Sources").map { SourceText(path: $0, text: try Repository.text($0)) }
+  }
 
   private func sources() throws -> [SourceText] {
     let sources = try Self.parsed.get()
@@ -48,9 +50,11 @@ import Testing
     for path in FileRules.exceptions.keys { #expect(try !Repository.text(path).isEmpty) }
   }
 
-  @Test func `files and types are small`() throws {
+  @Test func `lines are short, and types are small`() throws {
     let samples = Repository.files(in: "Samples").filter { !$0.contains("/.build") }
-    let others = try (Repository.files(in: "Tests") + samples).map { SourceText(path: $0, text: try Repository.text($0)) }
+    let others = try (Repository.files(in: "Tests") + samples).map {
+      SourceText(path: $0, text: try Repository.text($0))
+    }
     let sources = try sources()
     let violations = (sources + others).flatMap(SizeRules.violations)
     #expect(violations.isEmpty, "\(violations.map(\.description).joined(separator: "\n"))")
@@ -123,19 +127,29 @@ import Testing
 /// Each rule is checked with a text that breaks it and one that does not.
 @Suite struct RuleTests {
   @Test func `a covered enum that the simulator lacks is found`() {
-    let text = "struct A {\n  enum Step: CoveredCase { case a }\n}\nenum Step: Int, CoveredCase {\n}\nextension B.Step: CoveredCase {}"
+    let text =
+      """
+      struct A {\n  enum Step: CoveredCase { case a }\n}\nenum Step: Int, CoveredCase {\n}\nextension B.Step: \
+      CoveredCase {}
+      """
     let list = SourceText(path: "List.swift", text: "let covered = [A.Step.self]  // B.Step.self")
-    #expect(CoverageRules.unlisted(TypeText.all(in: SourceText(path: "A.swift", text: text)), in: list) == ["Step", "B.Step"])
+    #expect(
+      CoverageRules.unlisted(TypeText.all(in: SourceText(path: "A.swift", text: text)), in: list) == ["Step", "B.Step"])
   }
 
   @Test(
     arguments: [
-      ("RESP", "import Foundation"), ("RESP", "import TernEngine"), ("Structures", "import Glibc"), ("Engine", "  import NIOCore"),
-      ("Engine", "internal import Dispatch"), ("Formats", "@preconcurrency import Logging"), ("Formats", "import CTern"),
-      ("Replication", "import struct Foundation.Date"), ("Replication", "import TernNode"), ("Sentinel", "import TernReplication"),
-      ("Sentinel", "let a = 1; import FoundationEssentials"), ("Node", "package import TernSentinel"), ("Node", "import Darwin"),
+      ("RESP", "import Foundation"), ("RESP", "import TernEngine"), ("Structures", "import Glibc"),
+      ("Engine", "  import NIOCore"),
+      ("Engine", "internal import Dispatch"), ("Formats", "@preconcurrency import Logging"),
+      ("Formats", "import CTern"),
+      ("Replication", "import struct Foundation.Date"), ("Replication", "import TernNode"),
+      ("Sentinel", "import TernReplication"),
+      ("Sentinel", "let a = 1; import FoundationEssentials"), ("Node", "package import TernSentinel"),
+      ("Node", "import Darwin"),
       ("Simulation", "import NIOConcurrencyHelpers"), ("Drivers", "import Tern"), ("Drivers", "import TernSimulation"),
-      ("Tern", "public import TernTesting"), ("TernTesting", "import SampleSupport"), ("TernServices", "import TernEngine"),
+      ("Tern", "public import TernTesting"), ("TernTesting", "import SampleSupport"),
+      ("TernServices", "import TernEngine"),
       ("TernHummingbird", "import TernTesting"), ("Elsewhere", "import Synchronization"),
       ("CTernLZ4", "let a = 1"),
     ])
@@ -147,7 +161,8 @@ import Testing
   @Test(
     arguments: [
       ("RESP", "// import Foundation"), ("RESP", "let text = \"import Foundation\""), ("Structures", "import CTern"),
-      ("Engine", "internal import Synchronization"), ("Files", "import CTernLZ4"), ("Node", "package import TernReplication"),
+      ("Engine", "internal import Synchronization"), ("Files", "import CTernLZ4"),
+      ("Node", "package import TernReplication"),
       ("Drivers", "import NIOCore"), ("Drivers", "package import TernNode"), ("Tern", "public import Logging"),
       ("TernTesting", "import TernSimulation"), ("Engine", "func important(import value: Int) {}"),
     ])
@@ -167,7 +182,8 @@ import Testing
   }
 
   @Test(arguments: [
-    "import Glibc", "  internal import Darwin", "import CTernSystem", "#if os(Linux)", "#elseif canImport(Musl)", "#if A && arch(arm64)",
+    "import Glibc", "  internal import Darwin", "import CTernSystem", "#if os(Linux)", "#elseif canImport(Musl)",
+    "#if A && arch(arm64)",
     "let path = root + \"/proc/meminfo\"",
   ])
   func `knowledge of the system is found`(text: String) {
@@ -191,7 +207,8 @@ import Testing
     "let text = \"open(2)\"", "stream.unlink()",
   ])
   func `calls of the file layer are allowed`(text: String) {
-    #expect(FileRules.violations(in: SourceText(path: "Sources/Runtime/Drivers/Persistence/File.swift", text: text)).isEmpty)
+    #expect(
+      FileRules.violations(in: SourceText(path: "Sources/Runtime/Drivers/Persistence/File.swift", text: text)).isEmpty)
   }
 
   @Test(
@@ -200,7 +217,8 @@ import Testing
       "@inline(__always) public init?()",
       "public private(set) var a = 1", "public class func a()", "/// It is said here.\n\npublic let a = 1",
       "// Not for readers.\npublic let a = 1",
-      "/// A.\npublic enum A {\n  case a\n}", "/// A.\npublic protocol A {\n  func a()\n}", "public extension A {\n  func a() {}\n}",
+      "/// A.\npublic enum A {\n  case a\n}", "/// A.\npublic protocol A {\n  func a()\n}",
+      "public extension A {\n  func a() {}\n}",
       "extension A {\n  public subscript(i: Int) -> Int { i }\n}",
       "/// A.\npublic struct A {\n  /// B.\n  public var b: Int {\n    1\n  }\n  public init() {}\n}",
       "/// A.\npublic func a(\n  b: Int\n) {\n  let c = 1\n}\npublic func d() {}", "public typealias A = Int",
@@ -209,14 +227,16 @@ import Testing
     ])
   func `a public symbol without documentation is found`(text: String) {
     for folder in ["Tern", "TernServices", "TernHummingbird", "TernTesting"] {
-      #expect(DocumentationRules.violations(in: SourceText(path: "Sources/\(folder)/File.swift", text: text)).count == 1)
+      #expect(
+        DocumentationRules.violations(in: SourceText(path: "Sources/\(folder)/File.swift", text: text)).count == 1)
     }
     #expect(DocumentationRules.violations(in: SourceText(path: "Sources/Store/Engine/File.swift", text: text)).isEmpty)
   }
 
   @Test(
     arguments: [
-      "/// A.\npublic struct A {}", "struct A {\n  var a = 1\n}", "/// A.\n@discardableResult\npublic func a() {}", "public import Logging",
+      "/// A.\npublic struct A {}", "struct A {\n  var a = 1\n}", "/// A.\n@discardableResult\npublic func a() {}",
+      "public import Logging",
       "/// A.\n#if A\npublic let a = 1\n#endif", "package func a() {}", "extension A: B {\n  func a() {}\n}",
       "/// A.\npublic struct A {\n  let a = 1\n  private enum B {\n    case c\n  }\n}",
       "/// A.\npublic enum A {\n  /// B.\n  case b\n  func c() {\n    switch self {\n    case .b: break\n    }\n  }\n}",
@@ -229,8 +249,10 @@ import Testing
 
   @Test(
     arguments: [
-      ("Tern", "// never fatalError() here"), ("Drivers", "let clock = ContinuousClock()"), ("Tern", "log(\"try! again\")"),
-      ("Engine", "let n = Int.random(in: 0..<3, using: &generator)"), ("Engine", "let url = \"https://redis.io\"; let a = try f()"),
+      ("Tern", "// never fatalError() here"), ("Drivers", "let clock = ContinuousClock()"),
+      ("Tern", "log(\"try! again\")"),
+      ("Engine", "let n = Int.random(in: 0..<3, using: &generator)"),
+      ("Engine", "let url = \"https://redis.io\"; let a = try f()"),
     ])
   func `what only looks like one is not`(folder: String, text: String) {
     #expect(HouseRules.violations(in: SourceText(path: "Sources/\(folder)/File.swift", text: text)).isEmpty)
@@ -242,7 +264,9 @@ import Testing
     func sources(_ files: Int, members: Int) -> [SourceText] {
       let member = "  var a = 1\n  /// A method.\n  func b() {\n    let c = 1\n  }\n  var d: Int { 1 }\n"
       let body = String(repeating: member, count: members / 2)
-      return (0..<files).map { SourceText(path: "Sources/A/\($0).swift", text: "extension A: B {\n\(body)}\nfunc f() {\n\(body)}\n") }
+      return (0..<files).map {
+        SourceText(path: "Sources/A/\($0).swift", text: "extension A: B {\n\(body)}\nfunc f() {\n\(body)}\n")
+      }
     }
     #expect(TypeExtent.violations(sources(25, members: 4), ceilings: [:]).isEmpty)
     #expect(TypeExtent.violations(sources(22, members: 6), ceilings: [:]).count == 1)
@@ -251,8 +275,8 @@ import Testing
     }
   }
 
-  @Test func `a long file is found`() {
-    let long = SourceText(path: "Sources/A/A.swift", text: String(repeating: "\n", count: 501))
+  @Test func `a long line is found`() {
+    let long = SourceText(path: "Sources/A/A.swift", text: String(repeating: "a", count: 121))
     #expect(SizeRules.violations(long).count == 1)
   }
 }
@@ -278,7 +302,9 @@ import Testing
 @Suite struct RepositoryPageTests {
   @Test func `the map of the source names every folder, and only files that exist`() throws {
     let map = try Repository.text("Sources/README.md")
-    for folder in Set(ImportRules.onlyThese.keys).union(ImportRules.notThese.keys).union(ImportRules.foldersWithoutSwift) {
+    for folder in Set(ImportRules.onlyThese.keys).union(ImportRules.notThese.keys).union(
+      ImportRules.foldersWithoutSwift)
+    {
       #expect(map.contains("`\(folder)`"), "\(folder)")
     }
     let files = map.split(separator: "`").filter { $0.hasSuffix(".swift") && $0.contains("/") }.map(String.init)
@@ -288,7 +314,8 @@ import Testing
   }
 
   @Test(arguments: [
-    "README.md", "Sources/README.md", "Tests/README.md", "Tests/Simulation.md", "Benchmarks/README.md", "Benchmarks/Measurements.md",
+    "README.md", "Sources/README.md", "Tests/README.md", "Tests/Simulation.md", "Benchmarks/README.md",
+    "Benchmarks/Measurements.md",
     "Samples/README.md", "Samples/Conduit/README.md", "Sources/Cluster/QuorumRules.md", ".github/CONTRIBUTING.md",
   ])
   func `links between the repository's pages lead to files`(page: String) throws {

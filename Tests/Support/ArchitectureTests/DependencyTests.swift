@@ -8,7 +8,8 @@ import Testing
     for target in targets {
       for path in Repository.files(in: String(target.folder.dropLast())) {
         unread.remove(path)
-        #expect(DependencyRules.violations(in: SourceText(path: path, text: try Repository.text(path)), of: target) == [])
+        #expect(
+          DependencyRules.violations(in: SourceText(path: path, text: try Repository.text(path)), of: target) == [])
       }
     }
     // A target that the rule cannot read would go unchecked. Only earlier commits compile the programs in DataFiles.
@@ -45,7 +46,8 @@ import Testing
       """
     let targets = DependencyRules.targets(inManifest: manifest)
     try #require(targets.map(\.folder) == ["Sources/TernA/", "Samples/B/"])
-    let source = SourceText(path: "main.swift", text: "import Foundation\nimport Logging\n@testable import TernA\nimport CTernSystem\n")
+    let source = SourceText(
+      path: "main.swift", text: "import Foundation\nimport Logging\n@testable import TernA\nimport CTernSystem\n")
     #expect(targets.map { DependencyRules.violations(in: source, of: $0).map(\.line) } == [[2, 3], [4]])
   }
 }

@@ -1,14 +1,18 @@
 /// Every public symbol must have a documentation comment.
 enum DocumentationRules {
   /// The modules with the package's public symbols.
-  static let folders: Set<String> = ["Tern", "TernServices", "TernHummingbird", "TernConsole", "TernJSON", "TernSearch", "TernTesting"]
+  static let folders: Set<String> = [
+    "Tern", "TernServices", "TernHummingbird", "TernConsole", "TernJSON", "TernSearch", "TernTesting",
+  ]
 
   private static let declarations: Set<String> = [
-    "struct", "class", "enum", "protocol", "actor", "func", "var", "let", "init", "init?", "subscript", "typealias", "case",
+    "struct", "class", "enum", "protocol", "actor", "func", "var", "let", "init", "init?", "subscript", "typealias",
+    "case",
     "associatedtype",
   ]
   private static let modifiers: Set<String> = [
-    "static", "class", "final", "mutating", "nonmutating", "borrowing", "consuming", "override", "required", "convenience", "indirect",
+    "static", "class", "final", "mutating", "nonmutating", "borrowing", "consuming", "override", "required",
+    "convenience", "indirect",
     "isolated", "lazy", "weak", "unowned", "optional", "dynamic",
   ]
 

@@ -1,10 +1,13 @@
-/// Data files are touched through `FileSystem` only, or a test that cuts the power after every operation would miss some.
+/// Data files are touched through `FileSystem` only, or a test that cuts the power after every operation would miss
+/// some.
 enum FileRules {
-  /// Calls that open a file, or change a file or directory. `write` is missing, since too many methods have that name, and a file has to be
-  /// opened first.
+  /// Calls that open a file, or change a file or directory. `write` is missing, since too many methods have that name,
+  /// and a file has to be opened first.
   static let calls = [
-    "open", "fopen", "rename", "unlink", "remove", "fsync", "FileManager", "FileHandle", "SystemFile.open", "SystemFile.rename",
-    "SystemFile.link", "SystemFile.remove", "SystemFile.createDirectory", "SystemFile.syncDirectory", "Descriptor.truncate",
+    "open", "fopen", "rename", "unlink", "remove", "fsync", "FileManager", "FileHandle", "SystemFile.open",
+    "SystemFile.rename",
+    "SystemFile.link", "SystemFile.remove", "SystemFile.createDirectory", "SystemFile.syncDirectory",
+    "Descriptor.truncate",
     "Descriptor.sync",
   ]
 
@@ -23,7 +26,9 @@ enum FileRules {
 
   static func violations(in source: SourceText) -> [Violation] {
     // Below Drivers nothing can be called: no C library is imported. Structures maps memory, by CTern.
-    guard source.folder == "Drivers" || source.folder == "Tern" || source.folder == "TernTesting", !source.path.hasPrefix(home) else {
+    guard source.folder == "Drivers" || source.folder == "Tern" || source.folder == "TernTesting",
+      !source.path.hasPrefix(home)
+    else {
       return []
     }
     let allowed = exceptions[source.path] ?? []
@@ -31,7 +36,9 @@ enum FileRules {
     for line in source.lines {
       for call in called(in: line.code) where calls.contains(call) && !allowed.contains(call) {
         found.append(
-          Violation(path: source.path, line: line.number, reason: "\(call) is for \(home) alone; use the FileSystem that was handed in"))
+          Violation(
+            path: source.path, line: line.number,
+            reason: "\(call) is for \(home) alone; use the FileSystem that was handed in"))
       }
     }
     return found

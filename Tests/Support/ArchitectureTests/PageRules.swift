@@ -7,7 +7,9 @@ import Testing
   private static let folder = "Sources/Runtime/Web/Page/assets"
 
   private func files() throws -> [(path: String, text: String)] {
-    try Repository.files(in: Self.folder, ending: "").filter { !$0.hasPrefix(Self.folder + "/.") }.map { ($0, try Repository.text($0)) }
+    try Repository.files(in: Self.folder, ending: "").filter { !$0.hasPrefix(Self.folder + "/.") }.map {
+      ($0, try Repository.text($0))
+    }
   }
 
   @Test func `the page is small, and all its files are in the program`() throws {
@@ -24,7 +26,8 @@ import Testing
   /// Stored data could contain markup or scripts; the browser would also refuse to run or load these.
   @Test func `the page inserts no markup, and loads nothing from elsewhere`() throws {
     let forbidden = [
-      "innerHTML", "outerHTML", "insertAdjacentHTML", "document.write", "eval(", "new Function", " style=\"", " onclick=\"", "url(",
+      "innerHTML", "outerHTML", "insertAdjacentHTML", "document.write", "eval(", "new Function", " style=\"",
+      " onclick=\"", "url(",
     ]
     for file in try files() {
       for word in forbidden { #expect(!file.text.contains(word), "\(word) in \(file.path)") }

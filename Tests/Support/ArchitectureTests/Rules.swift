@@ -27,7 +27,8 @@ enum ImportRules {
     "Vectors": ["CTern", "CTernVectors", "TernEngine", "TernIndex"],
     "QueryLanguage": ["CTern", "TernEngine", "Synchronization"],
     "QueryEngine": [
-      "CTern", "TernEngine", "TernDataTypes", "TernIndex", "TernDocuments", "TernVectors", "TernQueryLanguage", "Synchronization",
+      "CTern", "TernEngine", "TernDataTypes", "TernIndex", "TernDocuments", "TernVectors", "TernQueryLanguage",
+      "Synchronization",
     ],
     "ServerCommands": ["TernEngine"],
     "Files": ["TernWire", "CTernLZ4", "Synchronization"],
@@ -39,7 +40,8 @@ enum ImportRules {
     "Sharding": ["TernEngine", "TernIndex", "TernFormats", "Synchronization"],
     "Settings": ["TernWire", "TernQuorum", "TernReplication"],
     "Node": [
-      "TernEngine", "TernDataTypes", "TernServerCommands", "TernSettings", "TernFormats", "TernQuorum", "TernReplication",
+      "TernEngine", "TernDataTypes", "TernServerCommands", "TernSettings", "TernFormats", "TernQuorum",
+      "TernReplication",
       "TernBackup", "Synchronization",
     ],
     "Mirror": ["TernEngine", "TernIndex", "TernFormats", "TernNode", "TernSharding"],
@@ -53,14 +55,19 @@ enum ImportRules {
     "Drivers": ["Tern", "TernTLS", "TernServices", "TernTesting", "TernSimulation", "SampleSupport"],
     "TLS": ["Tern", "TernServices", "TernTesting", "TernSimulation", "SampleSupport"],
     "Tern": [
-      "TernServices", "TernTesting", "TernSimulation", "SampleSupport", "TernDocuments", "TernVectors", "TernQueryLanguage",
+      "TernServices", "TernTesting", "TernSimulation", "SampleSupport", "TernDocuments", "TernVectors",
+      "TernQueryLanguage",
       "TernQueryEngine",
     ],
-    "TernServices": ["TernDrivers", "TernNode", "TernEngine", "TernTesting", "TernSimulation", "TernHummingbird", "SampleSupport"],
+    "TernServices": [
+      "TernDrivers", "TernNode", "TernEngine", "TernTesting", "TernSimulation", "TernHummingbird", "SampleSupport",
+    ],
     "TernHummingbird": ["TernDrivers", "TernNode", "TernEngine", "TernTesting", "TernSimulation", "SampleSupport"],
     "Web": ["Tern", "TernTLS", "TernServices", "TernTesting", "TernSimulation", "SampleSupport"],
     "TernConsole": ["TernHummingbird", "TernTesting", "TernSimulation", "SampleSupport"],
-    "TernJSON": ["TernQueryEngine", "TernSearch", "TernDrivers", "TernNode", "TernTesting", "TernSimulation", "SampleSupport"],
+    "TernJSON": [
+      "TernQueryEngine", "TernSearch", "TernDrivers", "TernNode", "TernTesting", "TernSimulation", "SampleSupport",
+    ],
     "TernSearch": ["TernJSON", "TernDrivers", "TernNode", "TernTesting", "TernSimulation", "SampleSupport"],
     "TernTesting": ["TernServices", "SampleSupport"],
     "Generator": ["Tern", "TernDrivers", "TernSimulation", "SampleSupport"],
@@ -81,7 +88,8 @@ enum ImportRules {
       } else if let forbidden = notThese[folder] {
         if !forbidden.contains(module) { return nil }
       } else {
-        return Violation(path: source.path, line: line, reason: "there is no rule for the folder \(folder); add it to the table")
+        return Violation(
+          path: source.path, line: line, reason: "there is no rule for the folder \(folder); add it to the table")
       }
       return Violation(path: source.path, line: line, reason: "\(folder) may not import \(module)")
     }
@@ -104,7 +112,9 @@ enum SystemRules {
   static func violations(in source: SourceText) -> [Violation] {
     var lines = branches(in: source)
     if source.folder != "System" {
-      lines += source.imports.filter { $1 == "CTernSystem" }.map(\.0) + source.lines.filter { $0.text.contains("\"/proc") }.map(\.number)
+      lines +=
+        source.imports.filter { $1 == "CTernSystem" }.map(\.0)
+        + source.lines.filter { $0.text.contains("\"/proc") }.map(\.number)
     }
     return lines.map { Violation(path: source.path, line: $0, reason: "only CTern and System know the system") }
   }
@@ -118,7 +128,8 @@ enum HouseRules {
   static let leftovers = ["TODO", "FIXME"]
   /// Below Drivers, time and chance are arguments, or the simulator could not decide them.
   static let hiddenInputs = [
-    "ContinuousClock", "SuspendingClock", "Task.sleep", "SystemRandomNumberGenerator", ".randomElement()", ".shuffled()", ".shuffle()",
+    "ContinuousClock", "SuspendingClock", "Task.sleep", "SystemRandomNumberGenerator", ".randomElement()",
+    ".shuffled()", ".shuffle()",
   ]
   /// Services must follow virtual time in tests.
   static let systemTime: [String] = ["ContinuousClock", "SuspendingClock", "Task.sleep"]
@@ -130,17 +141,24 @@ enum HouseRules {
       for word in traps where line.code.contains(word) { report("\(word) is not allowed in Sources") }
       for word in leftovers where line.text.contains(word) { report("\(word) is not allowed in Sources") }
       if source.folder == "TernServices" {
-        for word in systemTime where line.code.contains(word) { report("\(word) ignores the node's clock; use Services.clock") }
+        for word in systemTime where line.code.contains(word) {
+          report("\(word) ignores the node's clock; use Services.clock")
+        }
       }
       guard ImportRules.onlyThese[source.folder] != nil else { continue }
-      for word in hiddenInputs where line.code.contains(word) { report("\(word) is a hidden input below Drivers; pass it in") }
-      if line.code.contains(".random(in:"), !line.code.contains("using:") { report("randomness below Drivers must be passed in (using:)") }
+      for word in hiddenInputs where line.code.contains(word) {
+        report("\(word) is a hidden input below Drivers; pass it in")
+      }
+      if line.code.contains(".random(in:"), !line.code.contains("using:") {
+        report("randomness below Drivers must be passed in (using:)")
+      }
     }
     return found
   }
 }
 
-/// A target declares each module that it imports. SwiftPM also finds the others, but does not rebuild the target when they change.
+/// A target declares each module that it imports. SwiftPM also finds the others, but does not rebuild the target when
+/// they change.
 enum DependencyRules {
   struct Target: Equatable {
     var name: String
@@ -150,7 +168,8 @@ enum DependencyRules {
   }
 
   static let toolchain = SystemRules.libraries.union([
-    "Dispatch", "Foundation", "FoundationEssentials", "FoundationNetworking", "Observation", "Synchronization", "Testing",
+    "Dispatch", "Foundation", "FoundationEssentials", "FoundationNetworking", "Observation", "Synchronization",
+    "Testing",
   ])
   /// Modules whose target has another name.
   static let owners = ["CTernSystem": "CTern"]

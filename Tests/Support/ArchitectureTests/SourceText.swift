@@ -30,7 +30,9 @@ struct SourceText {
   private static func folder(of path: String) -> String {
     var folders = path.split(separator: "/").dropFirst().dropLast().map(String.init)[...]
     if ImportRules.groups.contains(folders.first ?? "") { folders.removeFirst() }
-    if folders.starts(with: ["Engine", "RESP"]) || folders.starts(with: ["Engine", "Structures"]) { folders.removeFirst() }
+    if folders.starts(with: ["Engine", "RESP"]) || folders.starts(with: ["Engine", "Structures"]) {
+      folders.removeFirst()
+    }
     return folders.first ?? ""
   }
 

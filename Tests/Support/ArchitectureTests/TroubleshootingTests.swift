@@ -13,7 +13,9 @@ import Testing
 
   @Test func `every error code has a row on the page about troubleshooting`() throws {
     let lines: [Substring] = try Repository.text("Sources/Tern/Tern.docc/Troubleshooting.md").split(separator: "\n")
-    let firstCells: [String] = lines.filter { $0.hasPrefix("| ") }.map { String($0.dropFirst().prefix(while: { $0 != "|" })) }
+    let firstCells: [String] = lines.filter { $0.hasPrefix("| ") }.map {
+      String($0.dropFirst().prefix(while: { $0 != "|" }))
+    }
     let codes: [String] = try errorCodes()
     let missing: [String] = codes.filter { code in
       !firstCells.contains { $0.contains("``TernError/Code/\(code)``") || $0.contains(" `\(code)`") }

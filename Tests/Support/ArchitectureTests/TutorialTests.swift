@@ -29,7 +29,8 @@ import Testing
   @Test func `each file of the tutorial equals the sample's`() throws {
     for block in try fileBlocks() {
       // The sample is inside Tern's folder, and the reader's package is beside it.
-      let file: String = try Repository.text(sample + block.path).replacingOccurrences(of: #"path: "../..""#, with: #"path: "../tern""#)
+      let file: String = try Repository.text(sample + block.path).replacingOccurrences(
+        of: #"path: "../..""#, with: #"path: "../tern""#)
       #expect(block.text == file, "\(block.path)")
     }
   }
@@ -40,7 +41,9 @@ import Testing
     let counter: String = try Repository.text("Tests/Processes/CounterService/main.swift")
     let paths: [String] = manifest.matches(of: #/httpGet: \{path: /(\w+),/#).map { String($0.1) }
     #expect(paths.count == 3)
-    for path in paths { #expect(theater.contains("get(\"\(path)\")") && counter.contains("get(\"/\(path)\")"), "\(path)") }
+    for path in paths {
+      #expect(theater.contains("get(\"\(path)\")") && counter.contains("get(\"/\(path)\")"), "\(path)")
+    }
   }
 
   /// Kubernetes counts the pause towards the grace period.

@@ -1,11 +1,12 @@
 /// The size of a type together with its extensions. Short files alone do not keep a type from doing everything.
 ///
-/// It counts methods and stored properties, so that neither comments nor one statement for each line make a type look larger.
+/// It counts methods and stored properties, so that neither comments nor one statement for each line make a type look
+/// larger.
 struct TypeExtent {
   static let membersMax: Int = 130
 
-  /// Types with more members, and how many each may have. A number may only fall, and no entry is added: `violations` reports one that has
-  /// more than ten to spare.
+  /// Types with more members, and how many each may have. A number may only fall, and no entry is added: `violations`
+  /// reports one that has more than ten to spare.
   static let ceilings: [String: Int] = [
     "LuaInterpreter": 305, "Database": 214, "Engine": 214, "MonitoredGroup": 192, "Configuration": 175,
   ]
@@ -46,7 +47,8 @@ struct TypeExtent {
     // A limit on NodeCore would only move its methods into wrappers, so `NodeHolderRules` applies instead.
     for (name, extent) in extents where name != "NodeCore" {
       if extent.members > ceilings[name] ?? membersMax {
-        found.append("\(name) has \(extent.members) methods and stored properties: give a part of it to a type of its own")
+        found.append(
+          "\(name) has \(extent.members) methods and stored properties: give a part of it to a type of its own")
       }
     }
     for (name, ceiling) in ceilings {

@@ -1,4 +1,5 @@
-/// The lines of one declaration or extension of a type, without those of its nested types. It relies on the indentation of swift-format.
+/// The lines of one declaration or extension of a type, without those of its nested types. It relies on the indentation
+/// of swift-format.
 struct TypeText {
   private static let keywords = ["struct ", "class ", "enum ", "actor ", "extension ", "protocol "]
 
@@ -9,18 +10,25 @@ struct TypeText {
   var lines: [SourceText.Line] = []
 
   /// The lines that may declare a member.
-  var memberLines: [SourceText.Line] { lines.filter { $0.number == lines[0].number || Self.indentation(of: $0) == indentation + 2 } }
+  var memberLines: [SourceText.Line] {
+    lines.filter { $0.number == lines[0].number || Self.indentation(of: $0) == indentation + 2 }
+  }
 
   static func all(in source: SourceText) -> [TypeText] {
     var open: [TypeText] = []
     var complete: [TypeText] = []
     for line in source.lines {
       if let name = declaredName(in: line.code) {
-        open.append(TypeText(name: (open.last.map { $0.name + "." } ?? "") + name, path: source.path, indentation: indentation(of: line)))
+        open.append(
+          TypeText(
+            name: (open.last.map { $0.name + "." } ?? "") + name, path: source.path, indentation: indentation(of: line))
+        )
       }
       guard !open.isEmpty else { continue }
       open[open.count - 1].lines.append(line)
-      if line.code.hasSuffix("}"), indentation(of: line) == open.last?.indentation { complete.append(open.removeLast()) }
+      if line.code.hasSuffix("}"), indentation(of: line) == open.last?.indentation {
+        complete.append(open.removeLast())
+      }
     }
     return complete + open
   }

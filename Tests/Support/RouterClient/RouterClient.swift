@@ -17,14 +17,19 @@ package struct RouterClient<Context: RequestContext>: Sendable where Context.Sou
 
   package init(_ router: Router<Context>) { responder = router.buildResponder() }
 
-  package func execute(uri: String, method: HTTPRequest.Method, headers: HTTPFields = [:], body text: String = "") async throws -> Answer {
-    let head: HTTPRequest = HTTPRequest(method: method, scheme: "http", authority: "localhost", path: uri, headerFields: headers)
+  package func execute(uri: String, method: HTTPRequest.Method, headers: HTTPFields = [:], body text: String = "")
+    async throws -> Answer
+  {
+    let head: HTTPRequest = HTTPRequest(
+      method: method, scheme: "http", authority: "localhost", path: uri, headerFields: headers)
     let context: Context = Context(source: .init(channel: NIOAsyncTestingChannel(), logger: Logger(label: "test")))
     let request = Request(head: head, body: .init(buffer: ByteBuffer(string: text)))
     let response: Response = try await responder.respond(to: request, context: context)
     let body: CollectedBody = CollectedBody()
     try await response.body.write(body)
-    return Answer(status: response.status, headers: response.headers, text: body.bytes.withLock { String(decoding: $0, as: UTF8.self) })
+    return Answer(
+      status: response.status, headers: response.headers,
+      text: body.bytes.withLock { String(decoding: $0, as: UTF8.self) })
   }
 }
 

@@ -41,7 +41,8 @@ package enum Frame {
     return frames
   }
 
-  private static func header(_ bytes: [UInt8], _ start: Int) -> (number: Int, parts: Int, end: Int, isAggregate: Bool)? {
+  private static func header(_ bytes: [UInt8], _ start: Int) -> (number: Int, parts: Int, end: Int, isAggregate: Bool)?
+  {
     guard start < bytes.count, let newline = bytes[start...].firstIndex(of: 10), newline > start + 1 else { return nil }
     let number = Int(String(decoding: bytes[(start + 1)..<(newline - 1)], as: UTF8.self)) ?? 0
     switch bytes[start] {

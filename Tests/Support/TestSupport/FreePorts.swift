@@ -2,8 +2,9 @@ import Synchronization
 
 /// Ports for servers that a test starts.
 ///
-/// They are below the range that the kernel uses for outgoing connections. A test process claims a block of them by keeping the block's
-/// first port bound, and uses each port once. So nothing else in the tests can take a port before its server has started, or while it restarts.
+/// They are below the range that the kernel uses for outgoing connections. A test process claims a block of them by
+/// keeping the block's first port bound, and uses each port once. So nothing else in the tests can take a port before
+/// its server has started, or while it restarts.
 package enum FreePorts {
   private static let blockSize: Int = 200
   private static let unused: Mutex<Range<Int>> = Mutex(0..<0)
@@ -19,7 +20,9 @@ package enum FreePorts {
         if unused.count < count { unused = try claimBlock() }
         let ports: Range<Int> = unused.prefix(count)
         unused = unused.dropFirst(count)
-        if ports.allSatisfy({ (try? LoopbackSocket(boundTo: $0, isExclusive: false)) != nil }) { return ports.lowerBound }
+        if ports.allSatisfy({ (try? LoopbackSocket(boundTo: $0, isExclusive: false)) != nil }) {
+          return ports.lowerBound
+        }
       }
     }
   }

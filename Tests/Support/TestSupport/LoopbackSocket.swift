@@ -24,12 +24,15 @@ package final class LoopbackSocket {
     try self.init(family: AF_UNIX)
     var address = sockaddr_un()
     address.sun_family = sa_family_t(AF_UNIX)
-    guard path.utf8.count < MemoryLayout.size(ofValue: address.sun_path) else { throw TestFailure("the path is too long: \(path)") }
+    guard path.utf8.count < MemoryLayout.size(ofValue: address.sun_path) else {
+      throw TestFailure("the path is too long: \(path)")
+    }
     withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: path.utf8) }
     guard call(connect, address) else { throw Self.failure("connect to \(path)") }
   }
 
-  /// A socket that does not listen. Unless it is exclusive, a copy in a process that is just being started keeps no server from the port.
+  /// A socket that does not listen. Unless it is exclusive, a copy in a process that is just being started keeps no
+  /// server from the port.
   convenience init(boundTo port: Int, isExclusive: Bool) throws {
     try self.init(family: AF_INET)
     var isShared: Int32 = isExclusive ? 0 : 1
@@ -49,8 +52,12 @@ package final class LoopbackSocket {
     return address
   }
 
-  private func call<Address>(_ function: (Int32, UnsafePointer<sockaddr>?, socklen_t) -> Int32, _ address: Address) -> Bool {
-    withUnsafeBytes(of: address) { function(descriptor, $0.baseAddress?.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count)) } == 0
+  private func call<Address>(_ function: (Int32, UnsafePointer<sockaddr>?, socklen_t) -> Int32, _ address: Address)
+    -> Bool
+  {
+    withUnsafeBytes(of: address) {
+      function(descriptor, $0.baseAddress?.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count))
+    } == 0
   }
 
   /// Listens on a free port.
@@ -75,7 +82,9 @@ package final class LoopbackSocket {
   /// nil when the peer has closed; empty when nothing came.
   package func read(waitMilliseconds: Int32) -> [UInt8]? {
     guard isReadable(waitMilliseconds: waitMilliseconds) else { return [] }
-    let bytes = [UInt8](unsafeUninitializedCapacity: 64 << 10) { $1 = max(0, recv(descriptor, $0.baseAddress, $0.count, 0)) }
+    let bytes = [UInt8](unsafeUninitializedCapacity: 64 << 10) {
+      $1 = max(0, recv(descriptor, $0.baseAddress, $0.count, 0))
+    }
     return bytes.isEmpty ? nil : bytes
   }
 

@@ -1,14 +1,16 @@
 import Foundation
 import Testing
 
-/// Other programs that tests need. `swift test` skips a test whose program is missing. Under `Tests/run.sh`, which installs them, it fails.
+/// Other programs that tests need. `swift test` skips a test whose program is missing. Under `Tests/run.sh`, which
+/// installs them, it fails.
 package enum Programs {
   package static var areRequired: Bool { ProcessInfo.processInfo.environment["TERN_REQUIRE_PROGRAMS"] == "1" }
 
   /// - Parameter name: a name in `PATH`, or an absolute path
   package static func find(_ name: String) -> String? {
     let folders = (ProcessInfo.processInfo.environment["PATH"] ?? "/usr/local/bin:/usr/bin:/bin").split(separator: ":")
-    return (name.hasPrefix("/") ? [name] : folders.map { "\($0)/\(name)" }).first(where: FileManager.default.isExecutableFile)
+    return (name.hasPrefix("/") ? [name] : folders.map { "\($0)/\(name)" }).first(
+      where: FileManager.default.isExecutableFile)
   }
 
   /// Returns the program's path, or ends the current test.

@@ -1,7 +1,8 @@
 import Foundation
 package import TernEngine
 
-/// A cluster of real redis-servers on loopback: primaries that share the slots evenly, each with a replica. It ends with this object.
+/// A cluster of real redis-servers on loopback: primaries that share the slots evenly, each with a replica. It ends
+/// with this object.
 package final class RedisCluster {
   package private(set) var primaries: [RedisServer] = []
   package private(set) var replicas: [RedisServer] = []
@@ -13,7 +14,8 @@ package final class RedisCluster {
   /// - Parameters:
   ///   - timeout: how long a server is silent before the others take it for dead, in milliseconds
   ///   - options: for each server
-  package init(primaries count: Int = 3, hasReplicas: Bool = true, timeout: Int = 1000, _ options: [String] = []) throws {
+  package init(primaries count: Int = 3, hasReplicas: Bool = true, timeout: Int = 1000, _ options: [String] = []) throws
+  {
     let total = hasReplicas ? 2 * count : count
     let ports = try FreePorts.find(2 * total)
     for i in 0..<total {
@@ -47,7 +49,9 @@ package final class RedisCluster {
   }
 
   /// The numbers of parts of each range: the last is a replica.
-  private func slots() throws -> [Int] { try primaries[0].call("CLUSTER", "SLOTS").elements?.map { $0.elements?.count ?? 0 } ?? [] }
+  private func slots() throws -> [Int] {
+    try primaries[0].call("CLUSTER", "SLOTS").elements?.map { $0.elements?.count ?? 0 } ?? []
+  }
 
   package func id(of server: RedisServer) throws -> String { try server.call("CLUSTER", "MYID").text ?? "" }
 
@@ -62,13 +66,15 @@ package final class RedisCluster {
     primaries[index].stop()
     let replica = replicas[index]
     try wait("the replica takes over") {
-      try (replica.call("INFO", "replication").text ?? "").contains("role:master") && info(replica)["cluster_state"] == "ok"
+      try (replica.call("INFO", "replication").text ?? "").contains("role:master")
+        && info(replica)["cluster_state"] == "ok"
     }
     primaries[index] = replica
     replicas.remove(at: index)
   }
 
-  /// Moves the slot of a key to another primary, as an operator's tools do. `whileMoving` runs when new keys of the slot already belong there.
+  /// Moves the slot of a key to another primary, as an operator's tools do. `whileMoving` runs when new keys of the
+  /// slot already belong there.
   package func move(slotOf key: String, to index: Int, whileMoving: () async throws -> Void = {}) async throws {
     let slot = "\(HashSlot.of(Array(key.utf8)))"
     guard let source = try server(of: key) else { throw TestFailure("no server has the slot \(slot)") }
@@ -77,17 +83,21 @@ package final class RedisCluster {
     try target.call("CLUSTER", "SETSLOT", slot, "IMPORTING", id(of: source))
     try source.call("CLUSTER", "SETSLOT", slot, "MIGRATING", id(of: target))
     try await whileMoving()
-    while let keys = try source.call("CLUSTER", "GETKEYSINSLOT", slot, "100").elements?.compactMap(\.bytes), !keys.isEmpty {
+    while let keys = try source.call("CLUSTER", "GETKEYSINSLOT", slot, "100").elements?.compactMap(\.bytes),
+      !keys.isEmpty
+    {
       let words = ["MIGRATE", "127.0.0.1", "\(target.port)", "", "0", "5000", "KEYS"]
       try source.call(bytes: words.map { Array($0.utf8) } + keys)
     }
     for server in [target, source] + primaries { try server.call("CLUSTER", "SETSLOT", slot, "NODE", id(of: target)) }
   }
 
-  /// Moves slots with all their keys, as an operator does. Blocks until that is done: a thousand slots take some seconds.
+  /// Moves slots with all their keys, as an operator does. Blocks until that is done: a thousand slots take some
+  /// seconds.
   package func reshard(_ count: Int, from: Int, to: Int) throws {
     let output = try RedisProgram.commandLine.output([
-      "--cluster", "reshard", "127.0.0.1:\(primaries[from].port)", "--cluster-from", id(of: primaries[from]), "--cluster-to",
+      "--cluster", "reshard", "127.0.0.1:\(primaries[from].port)", "--cluster-from", id(of: primaries[from]),
+      "--cluster-to",
       id(of: primaries[to]), "--cluster-slots", "\(count)", "--cluster-yes", "--cluster-pipeline", "100",
     ])
     guard !output.contains("[ERR]"), !output.contains("Node 127.0.0.1") || output.contains("Moving slot") else {

@@ -1,10 +1,11 @@
 package import Foundation
 
-/// The programs of Redis or Valkey that the tests compare Tern with. They come from `PATH`, or from an environment variable:
-/// `TERN_REDIS_SERVER=/opt/redis-8/bin/redis-server Tests/run.sh --filter DifferentialTests`.
+/// The programs of Redis or Valkey that the tests compare Tern with. They come from `PATH`, or from an environment
+/// variable: `TERN_REDIS_SERVER=/opt/redis-8/bin/redis-server Tests/run.sh --filter DifferentialTests`.
 package enum RedisProgram: String, CaseIterable, Sendable {
   case server = "redis-server"
-  /// Started with `--sentinel`, so that any server binary can serve as one. It is the server's unless a variable names another.
+  /// Started with `--sentinel`, so that any server binary can serve as one. It is the server's unless a variable names
+  /// another.
   case sentinel = "redis-sentinel"
   case commandLine = "redis-cli"
   case checkAOF = "redis-check-aof"

@@ -11,14 +11,18 @@ package final class RedisServer {
   private let process: Process
 
   /// The arguments with which a server can be reached without a port.
-  package static func reachable(in directory: TemporaryDirectory) -> [String] { ["--port", "0", "--unixsocket", directory.file("s")] }
+  package static func reachable(in directory: TemporaryDirectory) -> [String] {
+    ["--port", "0", "--unixsocket", directory.file("s")]
+  }
 
   /// Starts a server that saves nothing by itself, and waits until it accepts commands.
   package convenience init(_ options: [String] = [], in directory: TemporaryDirectory? = nil, port: Int = 0) throws {
     let directory = try directory ?? TemporaryDirectory()
     var arguments = Self.reachable(in: directory)
     if port != 0 { arguments += ["--port", "\(port)", "--bind", "127.0.0.1"] }
-    arguments += ["--dir", directory.path, "--save", "", "--enable-debug-command", "yes", "--logfile", directory.file("redis.log")]
+    arguments += [
+      "--dir", directory.path, "--save", "", "--enable-debug-command", "yes", "--logfile", directory.file("redis.log"),
+    ]
     try self.init(arguments: arguments + options, in: directory, port: port)
   }
 
@@ -55,7 +59,9 @@ package final class RedisServer {
     process.waitUntilExit()
   }
 
-  private static func run(_ arguments: [String], in directory: TemporaryDirectory, output: FileHandle, input: String?) throws -> Process {
+  private static func run(_ arguments: [String], in directory: TemporaryDirectory, output: FileHandle, input: String?)
+    throws -> Process
+  {
     let process = try RedisProgram.server.process(arguments)
     process.currentDirectoryURL = URL(fileURLWithPath: directory.path)
     process.standardOutput = output
@@ -75,7 +81,9 @@ package final class RedisServer {
   }
 
   /// The output of redis-server when it refuses to start.
-  package static func refusal(_ arguments: [String], in directory: TemporaryDirectory, input: String? = nil) throws -> String {
+  package static func refusal(_ arguments: [String], in directory: TemporaryDirectory, input: String? = nil) throws
+    -> String
+  {
     let output = Pipe()
     let process = try run(arguments, in: directory, output: output.fileHandleForWriting, input: input)
     try? output.fileHandleForWriting.close()

@@ -8,7 +8,9 @@ package enum Repository {
 
   package static func exists(_ relative: String) -> Bool { FileManager.default.fileExists(atPath: path(relative)) }
 
-  package static func text(_ relative: String) throws -> String { try String(contentsOfFile: path(relative), encoding: .utf8) }
+  package static func text(_ relative: String) throws -> String {
+    try String(contentsOfFile: path(relative), encoding: .utf8)
+  }
 
   /// The files at any depth below `folder`, sorted.
   package static func files(in folder: String, ending: String = ".swift") -> [String] {

@@ -1,7 +1,7 @@
 package import TernEngine
 
-/// redis-server 7.0 writes doubles with 17 digits. Redis 7.2 and Tern write as few digits as possible. Both texts must mean the same number,
-/// and each must have the digits of its version.
+/// redis-server 7.0 writes doubles with 17 digits. Redis 7.2 and Tern write as few digits as possible. Both texts must
+/// mean the same number, and each must have the digits of its version.
 package enum ScoreSpelling {
   package static func agree(_ theirs: RESPValue, _ ours: RESPValue) -> Bool {
     switch (theirs, ours) {
@@ -22,6 +22,7 @@ package enum ScoreSpelling {
 
   private static func isSameScore(_ theirs: [UInt8], _ ours: [UInt8]) -> Bool {
     guard let value = Double(String(decoding: theirs, as: UTF8.self)) else { return false }
-    return DoubleText.withSeventeenDigits(value) { $0.elementsEqual(theirs) } && DoubleText.with(value) { $0.elementsEqual(ours) }
+    return DoubleText.withSeventeenDigits(value) { $0.elementsEqual(theirs) }
+      && DoubleText.with(value) { $0.elementsEqual(ours) }
   }
 }

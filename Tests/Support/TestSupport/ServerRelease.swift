@@ -1,6 +1,7 @@
 import Foundation
 
-/// The server that the tests compare Tern with. Tests check it where servers differ; Tests/README.md lists the differences.
+/// The server that the tests compare Tern with. Tests check it where servers differ; Tests/README.md lists the
+/// differences.
 package struct ServerRelease: Sendable, CustomStringConvertible {
   package enum Family: String, Sendable { case redis, valkey }
 
@@ -33,7 +34,9 @@ package struct ServerRelease: Sendable, CustomStringConvertible {
 
   /// The release of `RedisProgram.server`; nil if that is missing, which its tests report.
   package static let current: ServerRelease? = {
-    guard (try? RedisProgram.server.find()) != nil, let process = try? RedisProgram.server.process(["--version"]) else { return nil }
+    guard (try? RedisProgram.server.find()) != nil, let process = try? RedisProgram.server.process(["--version"]) else {
+      return nil
+    }
     let output = Pipe()
     process.standardOutput = output
     guard (try? process.run()) != nil else { return nil }

@@ -5,12 +5,16 @@ package import TernEngine
 package enum TallyModule {
   /// `TALLY.ADD key amount`, `TALLY.GET key`, `TALLY.DEFINE name`, `TALLY.LIST`, and `TALLY.READ how`: see `read`.
   package static func commands() -> [CommandSpec] {
-    func spec(_ name: StaticString, _ arity: Int, _ flags: CommandFlags, hasKey: Bool = false, _ handler: @escaping CommandSpec.Handler)
+    func spec(
+      _ name: StaticString, _ arity: Int, _ flags: CommandFlags, hasKey: Bool = false,
+      _ handler: @escaping CommandSpec.Handler
+    )
       -> CommandSpec
     {
       CommandSpec(
         name, arity: arity, flags: flags, keys: hasKey ? [.one(flags == .write ? .readWrite : .readOnly)] : [],
-        group: .module(Module("tally", version: 1, types: [Tally.self], definitions: Definition.self)), since: "", summary: "",
+        group: .module(Module("tally", version: 1, types: [Tally.self], definitions: Definition.self)), since: "",
+        summary: "",
         complexity: "", handler: handler)
     }
     return [
@@ -28,7 +32,9 @@ package enum TallyModule {
         call.reply.integer(try call.value(of: Tally.self).map { Tally.number($0).pointee } ?? 0)
       },
       spec("TALLY.DEFINE", 2, .write) { call in
-        if !Definition.names(call.engine.derived.followers).contains(call.bytes(1)) { call.engine.derived.add(Definition(call.bytes(1))) }
+        if !Definition.names(call.engine.derived.followers).contains(call.bytes(1)) {
+          call.engine.derived.add(Definition(call.bytes(1)))
+        }
         if call.engine.effects.isRecording { call.engine.effects.verbatim(call, database: 0) }
         call.engine.dirty += 1
         call.reply.ok()
@@ -79,7 +85,9 @@ private enum Tally: DataType {
 
   static func copy(_ root: ValueBlock, in heap: ValueHeap) -> ValueBlock { heap.copy(root) }
   static func byteCount(_ root: ValueBlock) -> Int { ValueHeap.byteCount(root) }
-  static func items(_ root: ValueBlock) -> any IteratorProtocol<ValueItem> { [.signed(number(root).pointee)].makeIterator() }
+  static func items(_ root: ValueBlock) -> any IteratorProtocol<ValueItem> {
+    [.signed(number(root).pointee)].makeIterator()
+  }
   static func loader(in heap: ValueHeap) -> any ValueLoader { TallyLoader(heap: heap) }
 
   static func commands(_ root: ValueBlock, _ body: (StaticString, [[UInt8]]) -> Void) {
@@ -113,8 +121,12 @@ private final class Definition: KeyFollower, DefinitionFormat {
 
   static var id: UInt64 { ModuleID.of("TallyDefs", version: 1) }
   static func names(_ followers: [any KeyFollower]) -> [[UInt8]] { followers.compactMap { ($0 as? Definition)?.name } }
-  static func items(of followers: [any KeyFollower]) -> [ValueItem] { names(followers).flatMap { [.string(count: $0.count), .piece($0)] } }
-  static func commands(of followers: [any KeyFollower]) -> [[[UInt8]]] { names(followers).map { [Array("TALLY.DEFINE".utf8), $0] } }
+  static func items(of followers: [any KeyFollower]) -> [ValueItem] {
+    names(followers).flatMap { [.string(count: $0.count), .piece($0)] }
+  }
+  static func commands(of followers: [any KeyFollower]) -> [[[UInt8]]] {
+    names(followers).map { [Array("TALLY.DEFINE".utf8), $0] }
+  }
 
   static func followers(of items: [ValueItem]) -> [any KeyFollower] {
     items.compactMap { if case .piece(let name) = $0 { Definition(name) } else { nil } }

@@ -1,6 +1,7 @@
 import Foundation
 
-/// A directory that is removed with the last reference to it. Its path is short, since a Unix socket's is limited to about 100 bytes.
+/// A directory that is removed with the last reference to it. Its path is short, since a Unix socket's is limited to
+/// about 100 bytes.
 package final class TemporaryDirectory: Sendable {
   package let path: String
 
@@ -31,7 +32,9 @@ package final class TemporaryDirectory: Sendable {
     try Data(bytes).write(to: url)
   }
 
-  package func read(_ name: String) throws -> [UInt8] { [UInt8](try Data(contentsOf: URL(fileURLWithPath: file(name)))) }
+  package func read(_ name: String) throws -> [UInt8] {
+    [UInt8](try Data(contentsOf: URL(fileURLWithPath: file(name))))
+  }
 
   package func names(_ name: String = "") throws -> [String] {
     try FileManager.default.contentsOfDirectory(atPath: file(name)).sorted()

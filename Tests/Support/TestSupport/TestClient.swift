@@ -1,8 +1,8 @@
 import Foundation
 package import TernEngine
 
-/// A blocking connection to Tern or to a real server. Replies are available as the bytes that were sent, or as values; errors are values,
-/// too. Every wait has a limit, so no test hangs.
+/// A blocking connection to Tern or to a real server. Replies are available as the bytes that were sent, or as values;
+/// errors are values, too. Every wait has a limit, so no test hangs.
 package final class TestClient {
   /// Enough for a reply that must arrive, on a busy machine.
   private static let limitMilliseconds: Int32 = 20_000
@@ -22,7 +22,9 @@ package final class TestClient {
   }
 
   package convenience init(port: Int) throws { self.init(try LoopbackSocket(port: port), nil) }
-  package convenience init(path: String, server: RedisServer? = nil) throws { self.init(try LoopbackSocket(path: path), server) }
+  package convenience init(path: String, server: RedisServer? = nil) throws {
+    self.init(try LoopbackSocket(path: path), server)
+  }
 
   // MARK: requests
 
@@ -80,7 +82,9 @@ package final class TestClient {
 
   package func expectOK(_ words: String...) throws {
     let reply = try ask(words.map { Array($0.utf8) })
-    guard reply == Array("+OK\r\n".utf8) else { throw TestFailure("the server replies to \(words) with \(printable(reply))") }
+    guard reply == Array("+OK\r\n".utf8) else {
+      throw TestFailure("the server replies to \(words) with \(printable(reply))")
+    }
   }
 
   // MARK: replies as values
@@ -124,7 +128,9 @@ extension RESPValue {
   package init(frame: [UInt8]) throws {
     var parser = RESPReplyParser(limits: .trusted)
     parser.append(frame)
-    guard let value = try parser.next() else { throw TestFailure("an incomplete reply: \(printable(frame.prefix(100)))") }
+    guard let value = try parser.next() else {
+      throw TestFailure("an incomplete reply: \(printable(frame.prefix(100)))")
+    }
     self = value
   }
 }

@@ -39,8 +39,9 @@ final class Timekeeper: Sendable {
   #if os(Linux)
     private static let traffic: Mutex<Traffic> = Mutex(Traffic())
 
-    /// Whether all other threads sleep, and only virtual time can wake them. A thread that waits for a processor or the disk does not
-    /// sleep. The kernel marks a thread as runnable in the call that wakes it, so work that passes from thread to thread leaves no gap.
+    /// Whether all other threads sleep, and only virtual time can wake them. A thread that waits for a processor or the
+    /// disk does not sleep. The kernel marks a thread as runnable in the call that wakes it, so work that passes from
+    /// thread to thread leaves no gap.
     private static func isProcessIdle() -> Bool {
       let switches: Int = contextSwitches()
       guard awakeThreads() == 1, !HostThread.isAnyPausing, !traffic.withLock({ $0.isUnderWay() }) else { return false }
@@ -48,7 +49,8 @@ final class Timekeeper: Sendable {
       return awakeThreads() == 1 && contextSwitches() == switches
     }
 
-    /// Leaves out preemptions. A preempted thread stays awake, and on a busy machine this thread's own would stop the time.
+    /// Leaves out preemptions. A preempted thread stays awake, and on a busy machine this thread's own would stop the
+    /// time.
     private static func contextSwitches() -> Int {
       var usage: rusage = rusage()
       getrusage(RUSAGE_SELF.rawValue, &usage)

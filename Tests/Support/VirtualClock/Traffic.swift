@@ -1,8 +1,8 @@
 #if os(Linux)
   internal import Foundation
 
-  /// Tells whether the kernel still has something to deliver on this process's TCP connections. No thread is awake while a busy kernel
-  /// defers a packet, or waits to send it again.
+  /// Tells whether the kernel still has something to deliver on this process's TCP connections. No thread is awake
+  /// while a busy kernel defers a packet, or waits to send it again.
   struct Traffic {
     private struct Ends: Hashable {
       let own: UInt16
@@ -23,7 +23,8 @@
       paired = Set(connections.keys.filter { paired.contains($0) || connections[$0.reversed] != nil })
       var waiting: [Ends: ContinuousClock.Instant] = [:]
       for (ends, info) in connections {
-        let awaitsClose: Bool = info.tcpi_state == TCP_ESTABLISHED && paired.contains(ends) && connections[ends.reversed] == nil
+        let awaitsClose: Bool =
+          info.tcpi_state == TCP_ESTABLISHED && paired.contains(ends) && connections[ends.reversed] == nil
         if info.tcpi_unacked > 0 || awaitsClose { waiting[ends] = waitingSince[ends] ?? now }
       }
       waitingSince = waiting
@@ -58,7 +59,9 @@
     }
 
     /// IPv4 and IPv6 addresses have their port in the same place.
-    private static func port(_ name: (Int32, UnsafeMutablePointer<sockaddr>?, UnsafeMutablePointer<socklen_t>?) -> Int32, _ socket: Int32)
+    private static func port(
+      _ name: (Int32, UnsafeMutablePointer<sockaddr>?, UnsafeMutablePointer<socklen_t>?) -> Int32, _ socket: Int32
+    )
       -> UInt16
     {
       var address: sockaddr = sockaddr()

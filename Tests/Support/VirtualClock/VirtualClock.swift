@@ -3,11 +3,12 @@ package import TernDrivers
 
 /// Virtual time for real nodes, with their threads, sockets and files.
 ///
-/// Time stands still while any thread of the process has work or a packet is under way, and then jumps to the next timer. A slow or busy
-/// machine therefore never makes a lease or a timeout run out, and a test waits minutes in seconds.
+/// Time stands still while any thread of the process has work or a packet is under way, and then jumps to the next
+/// timer. A slow or busy machine therefore never makes a lease or a timeout run out, and a test waits minutes in
+/// seconds.
 ///
-/// Use `sleep` and `wait` instead of `Task.sleep`, and do not wait for other processes: both look like idleness. A loop that never sleeps
-/// stops the time.
+/// Use `sleep` and `wait` instead of `Task.sleep`, and do not wait for other processes: both look like idleness. A loop
+/// that never sleeps stops the time.
 package struct VirtualClock: Sendable {
   /// A condition did not come true in time.
   package struct Timeout: Error, CustomStringConvertible { package let description: String }
@@ -32,10 +33,13 @@ package struct VirtualClock: Sendable {
 
   package func sleep(for duration: Duration) async throws { try await tasks.sleep(for: duration) }
 
-  /// Checks the condition every 10 ms, and after two seconds at 0.5 % of the time waited, since each step of the clock is costly.
+  /// Checks the condition every 10 ms, and after two seconds at 0.5 % of the time waited, since each step of the clock
+  /// is costly.
   ///
   /// - Throws: `Timeout`, and errors of the condition
-  package func wait(for what: String, within limit: Duration = .seconds(120), until condition: () async throws -> Bool) async throws {
+  package func wait(for what: String, within limit: Duration = .seconds(120), until condition: () async throws -> Bool)
+    async throws
+  {
     let began: Duration = now
     while try await !condition() {
       guard now < began + limit else { throw Timeout(description: "waited \(limit) of virtual time for \(what)") }
@@ -44,5 +48,7 @@ package struct VirtualClock: Sendable {
   }
 
   /// Changes the time of day, but not the steady time.
-  package func moveWallClock(by offset: Duration) { time.moveWallClock(byMilliseconds: Int64(offset / .milliseconds(1))) }
+  package func moveWallClock(by offset: Duration) {
+    time.moveWallClock(byMilliseconds: Int64(offset / .milliseconds(1)))
+  }
 }

@@ -29,7 +29,8 @@ package final class VirtualTrio: Sendable {
   /// Starts a member from its files.
   package func start(_ number: Int) async throws {
     let members: [String] = (0..<3).map { "127.0.0.1:\(firstPort + $0)" }
-    var cluster: Node.Configuration.Cluster = discovers ? .discovering(by: .custom { members }) : .init(name: "trio", members: members)
+    var cluster: Node.Configuration.Cluster =
+      discovers ? .discovering(by: .custom { members }) : .init(name: "trio", members: members)
     cluster.sentinelPort = firstPort + 3 + number
     cluster.forwardsWrites = forwardsWrites
     let configuration: Node.Configuration = Node.Configuration(

@@ -7,8 +7,12 @@ struct CheckedStore<Store: TicketStore>: Sendable {
 
   func get(_ id: Int) async throws {
     let least: Int = isLinearizable ? tally[.latestEdit, id] : 0
-    guard let ticket: Store.Item = try await store.get(id), ticket.id == id else { throw Failure(reason: "ticket \(id) is missing") }
-    guard ticket.edits >= least else { throw Failure(reason: "stale read: ticket \(id) has \(ticket.edits) of \(least) edits") }
+    guard let ticket: Store.Item = try await store.get(id), ticket.id == id else {
+      throw Failure(reason: "ticket \(id) is missing")
+    }
+    guard ticket.edits >= least else {
+      throw Failure(reason: "stale read: ticket \(id) has \(ticket.edits) of \(least) edits")
+    }
   }
 
   func page(forOwnerOf id: Int, size: Int) async throws {
@@ -26,7 +30,9 @@ struct CheckedStore<Store: TicketStore>: Sendable {
 
   func edit(_ id: Int) async throws {
     let before: Int = tally[.latestEdit, id]
-    guard let edits: Int = try await store.edit(id), edits > before else { throw Failure(reason: "ticket \(id) has lost an update") }
+    guard let edits: Int = try await store.edit(id), edits > before else {
+      throw Failure(reason: "ticket \(id) has lost an update")
+    }
     tally.raise(.latestEdit, id, to: edits)
     tally.add(1, to: .edits, id)
   }
@@ -41,8 +47,11 @@ struct CheckedStore<Store: TicketStore>: Sendable {
   /// Checks that each write was applied once. No instance may write meanwhile.
   func audit() async throws {
     let found: Inventory = try await store.inventory()
-    for (id, edits) in zip(1..., found.edits) { try expect(edits, toBe: tally[.edits, id], "the edit count of ticket \(id)") }
-    try expect(found.balances.compactMap { $0 }.reduce(0, +), toBe: Wallet.count * Wallet.openingBalance, "the sum of the money")
+    for (id, edits) in zip(1..., found.edits) {
+      try expect(edits, toBe: tally[.edits, id], "the edit count of ticket \(id)")
+    }
+    try expect(
+      found.balances.compactMap { $0 }.reduce(0, +), toBe: Wallet.count * Wallet.openingBalance, "the sum of the money")
     for (id, balance) in zip(1..., found.balances) {
       try expect(balance, toBe: Wallet.openingBalance + tally[.balanceChange, id], "the balance of wallet \(id)")
     }
@@ -52,6 +61,8 @@ struct CheckedStore<Store: TicketStore>: Sendable {
   }
 
   private func expect(_ found: Int?, toBe expected: Int, _ subject: @autoclosure () -> String) throws {
-    guard found == expected else { throw Failure(reason: "\(subject()) is \(found?.description ?? "missing") instead of \(expected)") }
+    guard found == expected else {
+      throw Failure(reason: "\(subject()) is \(found?.description ?? "missing") instead of \(expected)")
+    }
   }
 }

@@ -39,7 +39,9 @@ func batches(upTo count: Int) -> [Range<Int>] {
 
 func load<Store: TicketStore>(_ store: Store) async throws {
   try await store.beginLoading()
-  for ids in batches(upTo: Mix.recordCount) { try await store.load(ids.map { Store.Item(id: $0, owner: Mix.owner(of: $0)) }) }
+  for ids in batches(upTo: Mix.recordCount) {
+    try await store.load(ids.map { Store.Item(id: $0, owner: Mix.owner(of: $0)) })
+  }
   for ids in batches(upTo: Wallet.count) { try await store.load(ids.map { Wallet(id: $0) }) }
   try await store.finishLoading()
 }
@@ -47,7 +49,8 @@ func load<Store: TicketStore>(_ store: Store) async throws {
 /// Returns the store for one task. The tasks of each order are numbered from 0.
 typealias StoreProvider<Store> = @Sendable (_ task: UInt, CallStyle) -> Store
 
-func answer<Store: TicketStore>(_ order: [Substring], tally: Tally, store: StoreProvider<Store>) async throws -> Answer {
+func answer<Store: TicketStore>(_ order: [Substring], tally: Tally, store: StoreProvider<Store>) async throws -> Answer
+{
   func checked(task: UInt, style: CallStyle) -> CheckedStore<Store> {
     CheckedStore(store: store(task, style), tally: tally, isLinearizable: style.isLinearizable)
   }
@@ -69,11 +72,13 @@ func answer<Store: TicketStore>(_ order: [Substring], tally: Tally, store: Store
 
 /// Answers the orders on standard input. Send an order only after the previous answer.
 ///
-/// It is synchronous, so that an idle instance blocks no thread of the pool. Besides, valgrind crashes in an asynchronous main.
+/// It is synchronous, so that an idle instance blocks no thread of the pool. Besides, valgrind crashes in an
+/// asynchronous main.
 ///
 /// - Parameter ownOrders: answers the orders that only this store knows, and returns nil for the others
 func serve<Store: TicketStore>(
-  store: @escaping StoreProvider<Store>, ownOrders: @escaping @Sendable ([Substring], Tally) async throws -> Answer? = { _, _ in nil }
+  store: @escaping StoreProvider<Store>,
+  ownOrders: @escaping @Sendable ([Substring], Tally) async throws -> Answer? = { _, _ in nil }
 ) throws {
   guard let path: String = readLine() else { return }
   let tally: Tally = try Tally(path: path)
@@ -81,7 +86,10 @@ func serve<Store: TicketStore>(
     Task {
       let reply: Answer
       do {
-        reply = if let own: Answer = try await ownOrders(order, tally) { own } else { try await answer(order, tally: tally, store: store) }
+        reply =
+          if let own: Answer = try await ownOrders(order, tally) { own } else {
+            try await answer(order, tally: tally, store: store)
+          }
       } catch {
         reply = Answer(error: (error as? Failure)?.reason ?? "\(error)")
       }

@@ -9,7 +9,8 @@ enum Pace: Sendable {
   case equal(EqualShare)
   /// `offered RATE`: so many calls a second, however long they take.
   case offered(Arrivals)
-  /// `paused MILLISECONDS`: a random pause up to this length precedes each call, so that calls do not fall into step with the commits.
+  /// `paused MILLISECONDS`: a random pause up to this length precedes each call, so that calls do not fall into step
+  /// with the commits.
   case paused(Duration)
 
   init?(_ words: ArraySlice<Substring>, tally: Tally) {
@@ -25,14 +26,19 @@ enum Pace: Sendable {
     }
   }
 
-  /// Waits for a task's next call, and returns the instant from which it is timed. From `end` on, there are no more calls.
-  func nextStart(after previous: ContinuousClock.Instant, end: ContinuousClock.Instant) async throws -> ContinuousClock.Instant {
+  /// Waits for a task's next call, and returns the instant from which it is timed. From `end` on, there are no more
+  /// calls.
+  func nextStart(after previous: ContinuousClock.Instant, end: ContinuousClock.Instant) async throws
+    -> ContinuousClock.Instant
+  {
     switch self {
     case .free: return previous
     case .equal(let share): return try await share.admit(until: end) ?? previous
     case .offered(let arrivals):
       let due: ContinuousClock.Instant = await arrivals.next(before: end)
-      guard previous < due + .seconds(20) else { throw Failure(reason: "the offered rate is too high: calls wait for more than 20 s") }
+      guard previous < due + .seconds(20) else {
+        throw Failure(reason: "the offered rate is too high: calls wait for more than 20 s")
+      }
       return due
     case .paused(let longest):
       try await Task.sleep(for: longest * Double.random(in: 0...1))

@@ -39,7 +39,8 @@ extension RichTicket {
     self.init(
       id: id, owner: owner, opened: 1_800_000_000 + id, title: "Papierstau im Büro, schon wieder, № \(id)",
       text: "Er zieht das erste Blatt ein, macht ein Geräusch und hält an. 再起動すると十分ほど動きます。 Désolé 🙁",
-      created: Date(), due: Date(timeIntervalSince1970: 1_900_000_000), status: .assigned, labels: ["hardware", "Zürich", "second floor"])
+      created: Date(), due: Date(timeIntervalSince1970: 1_900_000_000), status: .assigned,
+      labels: ["hardware", "Zürich", "second floor"])
   }
 }
 

@@ -40,7 +40,9 @@ struct SiteContext: RequestContext {
 struct Authenticator: RouterMiddleware {
   let logins: TernRecords<Login>, hasher: any SecretHasher
 
-  func handle(_ request: Request, context: SiteContext, next: (Request, SiteContext) async throws -> Response) async throws -> Response {
+  func handle(_ request: Request, context: SiteContext, next: (Request, SiteContext) async throws -> Response)
+    async throws -> Response
+  {
     var context: SiteContext = context
     if let header: String = request.headers[.authorization], !header.isEmpty {
       context.token = String(header.trimmingPrefix("Token "))

@@ -30,7 +30,9 @@ struct Form {
 
   init(_ name: String, in request: Request) async throws {
     let json = Data(try await request.body.collect(upTo: 256 * 1024).readableBytesView)
-    guard let values = try? JSONDecoder().decode([String: [String: Value]].self, from: json)[name] else { throw Refusal.invalid(name) }
+    guard let values = try? JSONDecoder().decode([String: [String: Value]].self, from: json)[name] else {
+      throw Refusal.invalid(name)
+    }
     self.values = values
   }
 
@@ -64,7 +66,9 @@ struct Form {
   /// In the given order, without repetitions.
   func tags() throws -> [String] {
     guard let value: Value = values["tagList"] else { return [] }
-    guard let tags: [String] = value.list, tags.count <= 20, tags.allSatisfy({ $0.utf8.count <= Field.tagList.bytesMax }) else {
+    guard let tags: [String] = value.list, tags.count <= 20,
+      tags.allSatisfy({ $0.utf8.count <= Field.tagList.bytesMax })
+    else {
       throw Refusal.invalid("tagList")
     }
     var seen: Set<String> = []

@@ -18,10 +18,12 @@ struct Login: Record {
 
 struct Article: Record {
   static let indexes = [
-    unique(\.slug), index(\.created), index(\.author, \.created), index(\.tags, \.created), index(\.tags, \.author, \.created),
+    unique(\.slug), index(\.created), index(\.author, \.created), index(\.tags, \.created),
+    index(\.tags, \.author, \.created),
     reference(\.author, to: User.self, onDelete: .cascade),
   ]
-  var id: Int, slug: String, author: Int, title: String, description: String, body: String, tags: [String], created: Date, updated: Date
+  var id: Int, slug: String, author: Int, title: String, description: String, body: String, tags: [String],
+    created: Date, updated: Date
 
   /// Ends with the id, since titles may repeat.
   static func slug(_ title: String, id: Int) -> String {
@@ -31,7 +33,9 @@ struct Article: Record {
 }
 
 struct Comment: Record {
-  static let indexes = [reference(\.article, to: Article.self, onDelete: .cascade), reference(\.author, to: User.self, onDelete: .cascade)]
+  static let indexes = [
+    reference(\.article, to: Article.self, onDelete: .cascade), reference(\.author, to: User.self, onDelete: .cascade),
+  ]
   var id: Int, article: Int, author: Int, body: String, created: Date
 }
 

@@ -1,7 +1,8 @@
 import Foundation
 import Tern
 
-// Each page is a function of a Reader, so the same code serves reads, transactions and the live feed. `me` is the id of the viewer.
+// Each page is a function of a Reader, so the same code serves reads, transactions and the live feed. `me` is the id of
+// the viewer.
 
 /// Selects the articles of a list.
 struct Listing {
@@ -12,7 +13,9 @@ struct Listing {
     var articles: RecordQuery<Article> = Article.where(.all).order(by: \.created, .descending)
     if let tag { articles = articles.where(.contains(\.tags, tag)) }
     if let author { articles = articles.where(.oneOf(\.author, User.named(author).select(\.id))) }
-    if let followedBy { articles = articles.where(.oneOf(\.author, Follow.where(\.follower == followedBy).select(\.author))) }
+    if let followedBy {
+      articles = articles.where(.oneOf(\.author, Follow.where(\.follower == followedBy).select(\.author)))
+    }
     if let favoritedBy {
       let favorites: RecordQuery<Favorite> = Favorite.where(.oneOf(\.user, User.named(favoritedBy).select(\.id)))
       articles = articles.where(.oneOf(\.id, favorites.select(\.article)))
@@ -28,7 +31,8 @@ extension User {
 extension Reader {
   func list(_ listing: Listing, for me: Int) throws -> ArticleList {
     let rows = try page(listing.query, size: listing.limit, offset: listing.offset, including: Self.details(for: me))
-    return ArticleList(articles: try rows.map { try ArticleView($0.record, $0.related, body: nil) }, articlesCount: rows.total)
+    return ArticleList(
+      articles: try rows.map { try ArticleView($0.record, $0.related, body: nil) }, articlesCount: rows.total)
   }
 
   func article(_ slug: String, for me: Int) throws -> ArticleView {

@@ -29,7 +29,8 @@ struct Profile: Encodable, Equatable {
 
 struct ArticleView: Encodable, Equatable {
   typealias Details = (User?, Bool, Bool, Int)
-  var slug: String, title: String, description: String, body: String?, tagList: [String], createdAt: String, updatedAt: String
+  var slug: String, title: String, description: String, body: String?, tagList: [String], createdAt: String,
+    updatedAt: String
   var favorited: Bool, favoritesCount: Int, author: Profile
 
   init(_ article: Article, _ details: Details, body: String?) throws {
@@ -75,15 +76,22 @@ struct Nullable: Encodable, Equatable {
 struct Refusal: HTTPResponseError {
   var status: HTTPResponse.Status, subject: String, reason: String
 
-  static func notFound(_ subject: String) -> Refusal { Refusal(status: .notFound, subject: subject, reason: "not found") }
-  static func forbidden(_ subject: String) -> Refusal { Refusal(status: .forbidden, subject: subject, reason: "forbidden") }
-  static func taken(_ field: String) -> Refusal { Refusal(status: .conflict, subject: field, reason: "has already been taken") }
+  static func notFound(_ subject: String) -> Refusal {
+    Refusal(status: .notFound, subject: subject, reason: "not found")
+  }
+  static func forbidden(_ subject: String) -> Refusal {
+    Refusal(status: .forbidden, subject: subject, reason: "forbidden")
+  }
+  static func taken(_ field: String) -> Refusal {
+    Refusal(status: .conflict, subject: field, reason: "has already been taken")
+  }
   static func invalid(_ field: String, _ reason: String = "is invalid") -> Refusal {
     Refusal(status: .unprocessableContent, subject: field, reason: reason)
   }
 
   func response(from request: Request, context: some RequestContext) throws -> Response {
-    try EditedResponse(status: status, response: ["errors": [subject: [reason]]]).response(from: request, context: context)
+    try EditedResponse(status: status, response: ["errors": [subject: [reason]]]).response(
+      from: request, context: context)
   }
 }
 

@@ -35,12 +35,15 @@ extension Site {
 
     api.post("articles") { request, context in
       let (me, form) = try await (context.member(), Form("article", in: request))
-      let (title, description, body, tags) = try (form.text(.title), form.text(.description), form.text(.body), form.tags())
+      let (title, description, body, tags) = try (
+        form.text(.title), form.text(.description), form.text(.body), form.tags()
+      )
       return try await store.transaction { db in
         let now: Date = db.now
         let article: Article = try db.insert(Article.self) { id in
           Article(
-            id: id, slug: Article.slug(title, id: id), author: me, title: title, description: description, body: body, tags: tags,
+            id: id, slug: Article.slug(title, id: id), author: me, title: title, description: description, body: body,
+            tags: tags,
             created: now, updated: now)
         }
         return EditedResponse(status: .created, response: ["article": try db.reader.article(article.slug, for: me)])
@@ -98,7 +101,9 @@ extension Site {
       guard body.utf8.count <= 4000 else { throw Refusal.invalid("body", "is too long") }
       return try await store.transaction { db in
         let (article, now) = (try db.reader.article(context.parameter("slug")), db.now)
-        let comment: Comment = try db.insert(Comment.self) { Comment(id: $0, article: article.id, author: me, body: body, created: now) }
+        let comment: Comment = try db.insert(Comment.self) {
+          Comment(id: $0, article: article.id, author: me, body: body, created: now)
+        }
         // The job exists if and only if the comment was stored.
         if article.author != me { try db.enqueue(CommentMail(recipient: article.author, slug: article.slug)) }
         let author: Profile = try db.reader.profile(db.reader.user(me), for: me)

@@ -61,7 +61,9 @@ extension Site {
 
   func addProfiles(to api: RouterGroup<SiteContext>) {
     api.get("profiles/:name") { _, context in
-      try await store.read { db in ["profile": try db.profile(db.user(named: context.parameter("name")), for: context.viewer)] }
+      try await store.read { db in
+        ["profile": try db.profile(db.user(named: context.parameter("name")), for: context.viewer)]
+      }
     }
 
     for method: HTTPRequest.Method in [.post, .delete] {

@@ -36,7 +36,8 @@ struct Site {
     let node = try Node(configuration: configuration, logger: logger)
     let site = Site(node: node, hasher: hasher, logger: logger)
     let address: BindAddress = .hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: port)
-    let app = Application(router: site.router(), configuration: .init(address: address), services: [node, site.mailer()], logger: logger)
+    let app = Application(
+      router: site.router(), configuration: .init(address: address), services: [node, site.mailer()], logger: logger)
     try await app.runService()
   }
 
@@ -47,7 +48,8 @@ struct Site {
     router.get("ready") { _, _ -> HTTPResponse.Status in try node.health.isReady ? .ok : .serviceUnavailable }
     // An expired token must not prevent a new login.
     addLogin(to: router.group("api"))
-    let api: RouterGroup<SiteContext> = router.group("api").add(middleware: Authenticator(logins: logins, hasher: hasher))
+    let api: RouterGroup<SiteContext> = router.group("api").add(
+      middleware: Authenticator(logins: logins, hasher: hasher))
     addAccount(to: api)
     addProfiles(to: api)
     addLists(to: api)

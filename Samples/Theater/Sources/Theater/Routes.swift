@@ -16,7 +16,9 @@ func routes(on node: Node) -> Router<BasicRequestContext> {
 
   router.post("shows") { request, context in
     let form = try await request.decode(as: ShowForm.self, context: context)
-    guard !form.title.isEmpty, form.seats > 0 else { throw HTTPError(.badRequest, message: "a show needs a title and seats") }
+    guard !form.title.isEmpty, form.seats > 0 else {
+      throw HTTPError(.badRequest, message: "a show needs a title and seats")
+    }
     return EditedResponse(status: .created, response: try await office.addShow(form.title, seats: form.seats))
   }
 

@@ -18,7 +18,8 @@ do {
   let node = try Node(configuration: configuration, logger: logger)
 
   // The application starts the node, and stops it after the last request.
-  let app = Application(router: routes(on: node), configuration: .init(address: address), services: [node], logger: logger)
+  let app = Application(
+    router: routes(on: node), configuration: .init(address: address), services: [node], logger: logger)
   try await app.runService()
 } catch {
   // An error that leaves main.swift would crash the program.

@@ -3,9 +3,10 @@ internal import TernSharding
 
 /// An effect as the mirror sends it.
 ///
-/// The target removes expired keys by its own clock. An effect that arrives late may find its key gone, although the key was alive here,
-/// and most commands take that for no error. If the key then expires here, its deletion follows and repairs the target. So the harm lasts
-/// only if the key's life is extended, or if its value goes into another key. The first is checked, and the second is never forwarded.
+/// The target removes expired keys by its own clock. An effect that arrives late may find its key gone, although the
+/// key was alive here, and most commands take that for no error. If the key then expires here, its deletion follows and
+/// repairs the target. So the harm lasts only if the key's life is extended, or if its value goes into another key. The
+/// first is checked, and the second is never forwarded.
 struct ForwardedEffect: Sendable {
   /// A condition for the reply.
   enum Check: Sendable {
@@ -14,7 +15,8 @@ struct ForwardedEffect: Sendable {
     case found
     /// No -2 among the results: all fields were there.
     case fieldsFound
-    /// As `found`, for an element that moves to another key. It is another one if an earlier write to its list has failed.
+    /// As `found`, for an element that moves to another key. It is another one if an earlier write to its list has
+    /// failed.
     case moved
     /// `BucketScript` has completed.
     case done
@@ -40,7 +42,8 @@ struct ForwardedEffect: Sendable {
     words = effect.words
     switch String(decoding: words.first ?? [], as: UTF8.self).uppercased() {
     case "PEXPIREAT":
-      // Without an expiry there, the key has either just got its first one, or was removed and made anew by a later write.
+      // Without an expiry there, the key has either just got its first one, or was removed and made anew by a later
+      // write.
       words = Array(words.prefix(3)) + [Array("XX".utf8)]
       check = .found
     case "PERSIST": check = .found

@@ -11,7 +11,9 @@ struct LogCursor {
   /// An earlier mirror may or may not have sent the effects before this offset.
   let certainFrom: Int64
 
-  var generation: MirrorLedger.Generation { MirrorLedger.Generation(offset: reader.boundary, database: reader.database) }
+  var generation: MirrorLedger.Generation {
+    MirrorLedger.Generation(offset: reader.boundary, database: reader.database)
+  }
 
   /// Opens a feed after `position`, or at the end of the log. Returns nil if the log does not reach back.
   init?(_ core: NodeCore, from position: LogPosition?, now: Int64) {
@@ -24,7 +26,8 @@ struct LogCursor {
   }
 }
 
-/// Keeps the target equal to the node: copies all keys, reads the log, and forwards its effects. `MirrorLedger` has the rules.
+/// Keeps the target equal to the node: copies all keys, reads the log, and forwards its effects. `MirrorLedger` has the
+/// rules.
 final class Forwarder: @unchecked Sendable {
   /// After this time, replies are read and timers run.
   private static let turnNanoseconds: Int64 = 5_000_000
@@ -187,7 +190,9 @@ final class Forwarder: @unchecked Sendable {
       }
     } else if !hasRoom {
       // The log holds the changes for a while. With a greater lag, several changes of a key are merged into one.
-      guard context.withCore({ $0.engine.log.endOffset - offset > $0.program.feeds.retainedBytes / 2 }) else { return false }
+      guard context.withCore({ $0.engine.log.endOffset - offset > $0.program.feeds.retainedBytes / 2 }) else {
+        return false
+      }
     }
     ledger.isLate = !hasRoom
     // A feed goes on after a cut. The successor's mirror sends that log, and this one only ends at the next tick.
@@ -197,7 +202,9 @@ final class Forwarder: @unchecked Sendable {
     case .nothing: isAtEnd = true
     case .disk(let offset, let limit):
       guard let bytes = context.environment.readLogFile(from: offset, limit: limit) else { fallthrough }
-      guard !bytes.isEmpty, let replid = context.withCore({ $0.feedTookFromDisk(feed, from: offset, count: bytes.count) }) else {
+      guard !bytes.isEmpty,
+        let replid = context.withCore({ $0.feedTookFromDisk(feed, from: offset, count: bytes.count) })
+      else {
         return false
       }
       take(bytes, replid: replid)
@@ -220,20 +227,29 @@ final class Forwarder: @unchecked Sendable {
 
   private func take(_ effect: LoggedEffect) {
     if effect.changesFunctions || effect.changesDefinitions { return servers.functionsChanged() }
-    if effect.isWhole { return copyAgain("\(String(decoding: effect.words[0], as: UTF8.self)) has changed whole databases") }
+    if effect.isWhole {
+      return copyAgain("\(String(decoding: effect.words[0], as: UTF8.self)) has changed whole databases")
+    }
     guard let first = effect.keys.first, first.name != NodeCore.relocationKey else { return }
     if effect.changed.contains(where: { $0.database != 0 }), context.isRedisCluster {
       return report("database \(effect.database) was written to, and a cluster has only database 0")
     }
     for key in effect.changed { audit?.noteWrite(of: key) }
     // Records are always copied, as their index entries need the whole value.
-    let arePlain: Bool = effect.keys.allSatisfy { if case .plain = context.targetKeys.role(of: $0) { true } else { false } }
+    let arePlain: Bool = effect.keys.allSatisfy {
+      if case .plain = context.targetKeys.role(of: $0) { true } else { false }
+    }
     let pipeline: Pipeline? = arePlain ? servers.readyPipeline(for: first.slot) : nil
-    let forwarded: ForwardedEffect? = ForwardedEffect(effect) { key in context.withCore { key.entry(in: $0)?.expiry != nil } }
-    guard ledger.takesEffect(effect, isReady: pipeline != nil && forwarded != nil), let pipeline, let forwarded else { return }
+    let forwarded: ForwardedEffect? = ForwardedEffect(effect) { key in
+      context.withCore { key.entry(in: $0)?.expiry != nil }
+    }
+    guard ledger.takesEffect(effect, isReady: pipeline != nil && forwarded != nil), let pipeline, let forwarded else {
+      return
+    }
     var commands: KeyCopier.Commands = KeyCopier.Commands()
     commands.add(forwarded.words)
-    let write: PendingWrite = PendingWrite(keys: effect.changed, generation: ledger.generation, isCopy: false, check: forwarded.check)
+    let write: PendingWrite = PendingWrite(
+      keys: effect.changed, generation: ledger.generation, isCopy: false, check: forwarded.check)
     pipeline.add(commands, write, database: effect.database)
   }
 }

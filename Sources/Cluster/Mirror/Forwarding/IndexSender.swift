@@ -4,8 +4,9 @@ internal import TernSharding
 
 /// Gives each server of the target the node's search indexes.
 ///
-/// Their commands have no keys, so a lost one could not be repaired by a copy. Instead, the present definitions are sent after each change,
-/// and over each new connection. An index is only dropped there if it is not known to be the same, as the server must then build it again.
+/// Their commands have no keys, so a lost one could not be repaired by a copy. Instead, the present definitions are
+/// sent after each change, and over each new connection. An index is only dropped there if it is not known to be the
+/// same, as the server must then build it again.
 final class IndexSender: @unchecked Sendable {
   private typealias Commands = [[[UInt8]]]
 
@@ -21,7 +22,9 @@ final class IndexSender: @unchecked Sendable {
     pipeline.ask([Array("FT._LIST".utf8)], in: 0) { [self] reply in
       guard let reply else { return }
       let wanted: [(name: [UInt8], commands: Commands)] = context.withCore { $0.modules.indexes(in: $0.engine) }
-      guard let listed = reply.elements?.compactMap(\.bytes) else { return wanted.isEmpty ? () : refused(by: pipeline, reply) }
+      guard let listed = reply.elements?.compactMap(\.bytes) else {
+        return wanted.isEmpty ? () : refused(by: pipeline, reply)
+      }
       let known: [[UInt8]: Commands] = sent[pipeline.address] ?? [:]
       let present: [[UInt8]: Commands] = Dictionary(wanted.map { ($0.name, $0.commands) }) { first, _ in first }
       sent[pipeline.address] = present

@@ -58,13 +58,19 @@ final class KeySender {
   func cancel() {
     let taken: [MirrorKey: MirrorLedger.Generation] = ledger.send()
     for (key, _) in copies?.items ?? [] { if let generation = taken[key] { ledger.fail([key], generation) } }
-    for case let snapshot? in [walk.take()?.snapshot, copies.take()?.snapshot] { context.withCore { $0.engine.release(snapshot) } }
+    for case let snapshot? in [walk.take()?.snapshot, copies.take()?.snapshot] {
+      context.withCore { $0.engine.release(snapshot) }
+    }
   }
 
   /// - Parameter entry: that of `TargetKeys.entry`
-  private func send(_ key: MirrorKey, _ entry: Entry?, _ generation: MirrorLedger.Generation, isOfSnapshot: Bool = false) {
+  private func send(
+    _ key: MirrorKey, _ entry: Entry?, _ generation: MirrorLedger.Generation, isOfSnapshot: Bool = false
+  ) {
     let role: TargetKeys.Role = context.targetKeys.role(of: key)
-    guard let wanted: TargetKeys.Wanted = context.targetKeys.wanted(at: key, role, entry) else { return ledger.settle(generation) }
+    guard let wanted: TargetKeys.Wanted = context.targetKeys.wanted(at: key, role, entry) else {
+      return ledger.settle(generation)
+    }
     if case .source(let placement) = role {
       if entry != nil, !placement.isIndexed(key.name), !placement.layout.indexes.isEmpty {
         context.note("the id in \(key) has a hash tag, so queries of '\(placement.layout.name)' will fail there")
@@ -72,7 +78,8 @@ final class KeySender {
       for derived in TargetKeys.derived(from: key, entry, placement) { ledger.doubt(derived, generation) }
       if isOfSnapshot, !wanted.exists { return ledger.settle(generation) }
     }
-    guard !isOfSnapshot || servers.readyPipeline(for: key.slot) != nil, let (pipeline, isAsking) = servers.route(key) else {
+    guard !isOfSnapshot || servers.readyPipeline(for: key.slot) != nil, let (pipeline, isAsking) = servers.route(key)
+    else {
       return ledger.fail([key], generation)
     }
     var commands: KeyCopier.Commands = KeyCopier.Commands(isAsking: isAsking)
@@ -94,7 +101,9 @@ final class KeySender {
         let name: String = write.tellsKeys ? (text == nil ? "GETDEL" : "GETSET") : text == nil ? "DEL" : "SET"
         commands.add([Array(name.utf8), key.name] + (text.map { [$0] } ?? []))
       case .record(let record, let entry):
-        if let error = record.error, record.placement.isPartitioned { throw Malformed("it \(error.reason), so its partition is unknown") }
+        if let error = record.error, record.placement.isPartitioned {
+          throw Malformed("it \(error.reason), so its partition is unknown")
+        }
         let value: [UInt8] = entry?.withStringBytes { Array($0) } ?? []
         run(RecordWrite(record, entry == nil ? .delete : .copy, value, expiry: entry?.expiry.map { .at($0) } ?? .never))
         write.check = .done
@@ -121,7 +130,9 @@ final class KeySender {
     guard !keys.isEmpty else { return }
     let roles: [TargetKeys.Role] = keys.map { targetKeys.role(of: $0) }
     copies = context.withCore { core in
-      let items: [(key: MirrorKey, entry: Entry?)] = zip(keys, roles).map { ($0, targetKeys.entry(for: $0, $1, in: core)) }
+      let items: [(key: MirrorKey, entry: Entry?)] = zip(keys, roles).map {
+        ($0, targetKeys.entry(for: $0, $1, in: core))
+      }
       return Copies(snapshot: core.engine.takeSnapshot(), end: core.engine.log.endOffset, items: items)
     }
   }

@@ -2,8 +2,9 @@ internal import TernEngine
 internal import TernNode
 internal import TernSharding
 
-/// Holds the commands for a new connection until the node is known to have led after the server accepted it. The `Fence` of any successor
-/// then ends that connection. Otherwise a deposed leader could reconnect, and overwrite its successor's values.
+/// Holds the commands for a new connection until the node is known to have led after the server accepted it. The
+/// `Fence` of any successor then ends that connection. Otherwise a deposed leader could reconnect, and overwrite its
+/// successor's values.
 final class LeaderGate: @unchecked Sendable {
   typealias Completion = @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
 

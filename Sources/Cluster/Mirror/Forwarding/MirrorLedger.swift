@@ -3,15 +3,16 @@ internal import TernSharding
 
 /// The writes that the target may not have yet.
 ///
-/// An effect of the log is forwarded as it is, as long as the target certainly has the same values for all keys that it touches. Otherwise
-/// its keys become *uncertain*, and the mirror copies their whole present values, which can be repeated without harm. So every doubt (an
-/// error, a lost connection, a slot on its way, several slots in one command) has the same remedy.
+/// An effect of the log is forwarded as it is, as long as the target certainly has the same values for all keys that it
+/// touches. Otherwise its keys become *uncertain*, and the mirror copies their whole present values, which can be
+/// repeated without harm. So every doubt (an error, a lost connection, a slot on its way, several slots in one command)
+/// has the same remedy.
 ///
-/// A copy is taken under the node's lock, where the log has an end, and is sent when the log has been read up to that end: `take`, then the
-/// effects before it, then `send`. Those of keys that were taken are in the copy already.
+/// A copy is taken under the node's lock, where the log has an end, and is sent when the log has been read up to that
+/// end: `take`, then the effects before it, then `send`. Those of keys that were taken are in the copy already.
 ///
-/// Everything that was sent or is uncertain is a *pending write* of the generation in which it arose. A mirror that begins anew can continue
-/// from the start of the oldest generation that has any.
+/// Everything that was sent or is uncertain is a *pending write* of the generation in which it arose. A mirror that
+/// begins anew can continue from the start of the oldest generation that has any.
 final class MirrorLedger {
   /// Named by the place in the log where it begins: between two units, with the database that is selected there.
   struct Generation: Hashable, Comparable, Sendable {
@@ -110,7 +111,8 @@ final class MirrorLedger {
 
   // MARK: effects
 
-  /// Returns whether to forward the effect: then it is a pending write of the present generation. Otherwise copies will contain it.
+  /// Returns whether to forward the effect: then it is a pending write of the present generation. Otherwise copies will
+  /// contain it.
   ///
   /// - Parameter isReady: the server of the keys can take it
   func takesEffect(_ effect: LoggedEffect, isReady: Bool = true) -> Bool {

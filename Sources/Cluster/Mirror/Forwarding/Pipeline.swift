@@ -17,8 +17,8 @@ struct PendingWrite: Sendable {
 
 /// The commands for one server, in order.
 ///
-/// A write is settled when the server has answered and its replicas have it (`WAIT`): a failover would lose it otherwise. When the
-/// connection ends, all other writes have failed.
+/// A write is settled when the server has answered and its replicas have it (`WAIT`): a failover would lose it
+/// otherwise. When the connection ends, all other writes have failed.
 final class Pipeline: @unchecked Sendable {
   enum Event {
     case settled(PendingWrite)
@@ -83,7 +83,8 @@ final class Pipeline: @unchecked Sendable {
   var hasRoom: Bool { connection.openBytes + gate.heldBytes + batch.bytes.count < context.limits.openBytes }
 
   var isReady: Bool {
-    !connection.isOver && hasRoom && context.now >= backoffEnd && unconfirmed.writes.count + unconfirmed.askedCount < Self.unconfirmedMax
+    !connection.isOver && hasRoom && context.now >= backoffEnd
+      && unconfirmed.writes.count + unconfirmed.askedCount < Self.unconfirmedMax
   }
 
   func add(_ commands: KeyCopier.Commands, _ write: PendingWrite, database: Int) {
@@ -113,7 +114,8 @@ final class Pipeline: @unchecked Sendable {
     let sent: Batch = batch
     batch = Batch()
     batches.sent += 1
-    gate.send(sent.bytes, replies: sent.replyCount, withinMilliseconds: 1 << 40) { [self, writes = sent.writes] outcome in
+    gate.send(sent.bytes, replies: sent.replyCount, withinMilliseconds: 1 << 40) {
+      [self, writes = sent.writes] outcome in
       batches.answered += 1
       let replies: [RESPValue]? = try? outcome.get()
       for (write, indices) in writes { take(replies?[indices], for: write) }
@@ -133,11 +135,13 @@ final class Pipeline: @unchecked Sendable {
     if replicas > 0 { unconfirmed.writes.append(write) } else { report(self, .settled(write)) }
   }
 
-  /// Asks whether the replicas have everything. Commands that follow wait for the answer, which takes as long as a ping.
+  /// Asks whether the replicas have everything. Commands that follow wait for the answer, which takes as long as a
+  /// ping.
   ///
   /// - Parameter isUrgent: asks again at once after a replica was late
   func confirm(isUrgent: Bool) {
-    guard unconfirmed.askedCount == 0, !unconfirmed.writes.isEmpty, isUrgent || context.now >= unconfirmed.nextQuestion else { return }
+    guard unconfirmed.askedCount == 0, !unconfirmed.writes.isEmpty, isUrgent || context.now >= unconfirmed.nextQuestion
+    else { return }
     let (asked, needed): ([PendingWrite], Int) = (unconfirmed.writes, replicas)
     (unconfirmed.writes, unconfirmed.askedCount) = ([], asked.count)
     flush()

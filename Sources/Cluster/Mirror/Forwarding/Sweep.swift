@@ -10,9 +10,11 @@ final class Sweep: @unchecked Sendable {
   /// Servers that are being scanned.
   private var scans: Int = 0
   private var hasFailed: Bool = false
-  /// A Redis Cluster is scanned twice: a key may move from a server that is scanned later to one that was scanned before.
+  /// A Redis Cluster is scanned twice: a key may move from a server that is scanned later to one that was scanned
+  /// before.
   private var passesLeft: Int = 0
-  /// An effect before this offset may create a key whose former value is still in the target, so it must not be forwarded.
+  /// An effect before this offset may create a key whose former value is still in the target, so it must not be
+  /// forwarded.
   private(set) var certainFrom: Int64 = 0
 
   init(_ context: MirrorContext, _ ledger: MirrorLedger, _ servers: TargetServers) {
@@ -47,9 +49,13 @@ final class Sweep: @unchecked Sendable {
   private func scan(_ pipeline: Pipeline, _ databases: ArraySlice<Int>, cursor: String) {
     guard let database = databases.first else { return endScan(hasFailed: false) }
     pipeline.ask(["SCAN", cursor, "COUNT", "1000"].map { Array($0.utf8) }, in: database) { [self] reply in
-      guard let parts = reply?.elements, parts.count == 2, let next = parts[0].text else { return endScan(hasFailed: true) }
+      guard let parts = reply?.elements, parts.count == 2, let next = parts[0].text else {
+        return endScan(hasFailed: true)
+      }
       let keys: [MirrorKey] = (parts[1].elements ?? []).compactMap(\.bytes).map { MirrorKey($0, database: database) }
-      let isSwept: Bool = context.withWanted(keys) { i, _, _, wanted in if wanted?.exists == false { ledger.doubt(keys[i], .fullCopy) } }
+      let isSwept: Bool = context.withWanted(keys) { i, _, _, wanted in
+        if wanted?.exists == false { ledger.doubt(keys[i], .fullCopy) }
+      }
       guard isSwept else { return endScan(hasFailed: true) }
       scan(pipeline, next == "0" ? databases.dropFirst() : databases, cursor: next)
     }

@@ -2,7 +2,8 @@ internal import TernEngine
 internal import TernNode
 internal import TernSharding
 
-/// The servers of the target: which pipeline a key takes, and what follows from redirections, errors and lost connections.
+/// The servers of the target: which pipeline a key takes, and what follows from redirections, errors and lost
+/// connections.
 final class TargetServers: @unchecked Sendable {
   private let context: MirrorContext
   private let ledger: MirrorLedger
@@ -11,11 +12,13 @@ final class TargetServers: @unchecked Sendable {
   private var moved: [Int: (pipeline: Pipeline, batch: Int)] = [:]
   /// Keys of slots that are being moved, with the servers that `ASK` has named.
   private var asked: [MirrorKey: ServerAddress] = [:]
-  /// Servers whose connections have ended, with the ids of these connections. They get nothing until the owners of their slots are known.
+  /// Servers whose connections have ended, with the ids of these connections. They get nothing until the owners of
+  /// their slots are known.
   private var lost: [ServerAddress: Int64] = [:]
   private var isRefreshing: Bool = false
   private var isClosed: Bool = false
-  /// Grows when the node's functions or indexes change. A pipeline begins at 0, since a server without keys may still have functions.
+  /// Grows when the node's functions or indexes change. A pipeline begins at 0, since a server without keys may still
+  /// have functions.
   private var functionsVersion: Int = 1
   private let indexes: IndexSender
   private var next: (confirmation: Int64, refresh: Int64, retry: Int64) = (0, 0, 0)
@@ -75,10 +78,12 @@ final class TargetServers: @unchecked Sendable {
     pipelines[address]?.endIfClosed()
     guard !isClosed, lost[address] == nil else { return nil }
     if let pipeline: Pipeline = pipelines[address] { return pipeline }
-    let pipeline: Pipeline = Pipeline(context.pool.link(to: address), context) { [weak self] in self?.handle($1, of: $0) }
+    let pipeline: Pipeline = Pipeline(context.pool.link(to: address), context) { [weak self] in self?.handle($1, of: $0)
+    }
     pipeline.replicas = context.pool.map?.shards.first { $0.primary == address }?.replicas.count ?? 0
     pipelines[address] = pipeline
-    // A server that has restarted empty needs the mark before any key, or a successor would take the keys for foreign data.
+    // A server that has restarted empty needs the mark before any key, or a successor would take the keys for foreign
+    // data.
     let mark: [[UInt8]] = (Checkpoint.command(Checkpoint.none) + ["NX"]).map { Array($0.utf8) }
     if context.pool.map?.primary(of: Checkpoint.slot) == address { pipeline.ask(mark) { _ in } }
     sendFunctions(pipeline)
@@ -90,7 +95,8 @@ final class TargetServers: @unchecked Sendable {
   /// The pipelines to all primaries that are not lost.
   func connectAll() -> [Pipeline] { context.primaries.compactMap(openPipeline) }
 
-  /// Nil while the slot's server can take nothing, or while its former server still has commands to answer: they must not be overtaken.
+  /// Nil while the slot's server can take nothing, or while its former server still has commands to answer: they must
+  /// not be overtaken.
   func readyPipeline(for slot: Int) -> Pipeline? {
     guard let pipeline = pipeline(for: slot), pipeline.isReady else { return nil }
     if let (former, batch) = moved[slot] {
@@ -119,7 +125,9 @@ final class TargetServers: @unchecked Sendable {
         context.knownServers.unreplicated.remove(pipeline.address)
       }
     case .answered(let write, let reply):
-      for key in write.keys.flatMap({ context.targetKeys.outdated(after: reply, to: $0) }) { ledger.doubt(key, write.generation) }
+      for key in write.keys.flatMap({ context.targetKeys.outdated(after: reply, to: $0) }) {
+        ledger.doubt(key, write.generation)
+      }
     case .failed(let write): ledger.fail(write.keys, write.generation)
     case .refused(let write, let error): handle(error, of: write, from: pipeline)
     case .unconfirmed: refreshSoon()
@@ -133,7 +141,9 @@ final class TargetServers: @unchecked Sendable {
   }
 
   private func handle(_ error: String, of write: PendingWrite, from pipeline: Pipeline) {
-    func backOff(milliseconds: Int64) { pipeline.backoffEnd = max(pipeline.backoffEnd, context.now + milliseconds * 1_000_000) }
+    func backOff(milliseconds: Int64) {
+      pipeline.backoffEnd = max(pipeline.backoffEnd, context.now + milliseconds * 1_000_000)
+    }
     switch Redirection(error: error, from: pipeline.address) {
     case .moved(let slot, let address)?:
       guard context.pool.map?.primary(of: slot) != address else { break }
@@ -152,7 +162,8 @@ final class TargetServers: @unchecked Sendable {
       context.note("\(pipeline.address) is out of memory")
       backOff(milliseconds: 1000)
     case nil:
-      // An effect that this server does not know or cannot run, such as SORT with a pattern in a cluster: the copy has its result.
+      // An effect that this server does not know or cannot run, such as SORT with a pattern in a cluster: the copy has
+      // its result.
       guard write.isCopy, let key = write.keys.first else { break }
       context.note("\(pipeline.address) refuses \(key): \(error)")
       return ledger.refuse(key, write.generation)
@@ -191,19 +202,24 @@ final class TargetServers: @unchecked Sendable {
   private func adopt(_ map: SlotMap, _ former: SlotMap?) {
     flush()
     for slot in 0..<(map == former ? 0 : HashSlot.count) {
-      guard let before = former?.primary(of: slot), before != map.primary(of: slot), let pipeline = pipelines[before], moved[slot] == nil
+      guard let before = former?.primary(of: slot), before != map.primary(of: slot), let pipeline = pipelines[before],
+        moved[slot] == nil
       else { continue }
       moved[slot] = (pipeline, pipeline.batches.sent)
     }
     for shard in map.shards {
       guard let pipeline = pipelines[shard.primary] else { continue }
       pipeline.replicas = shard.replicas.count
-      if pipeline.replicas > 0, context.knownServers.unreplicated.contains(shard.primary) { awaitReplicas(of: pipeline) }
+      if pipeline.replicas > 0, context.knownServers.unreplicated.contains(shard.primary) {
+        awaitReplicas(of: pipeline)
+      }
     }
     let primaries: [ServerAddress] = map.shards.map(\.primary)
     // One that comes back as a primary later has had the data of another in between.
     context.knownServers.runIDs = context.knownServers.runIDs.filter { primaries.contains($0.key) }
-    for (server, id) in lost.byAddress { if primaries.contains(server) { reconnect(server, formerID: id) } else { retire(server) } }
+    for (server, id) in lost.byAddress {
+      if primaries.contains(server) { reconnect(server, formerID: id) } else { retire(server) }
+    }
   }
 
   /// Opens a pending write that is settled when the server and its replicas have everything that was sent before.
@@ -219,7 +235,8 @@ final class TargetServers: @unchecked Sendable {
     let open: [Pipeline] = connectAll()
     let replicas: [ServerAddress] = isClosed ? [] : context.replicas
     let answers: Countdown = Countdown(open.count + replicas.count) { _ in completion() }
-    // A replica's policy applies after a failover. Managed services may not let clients reach replicas, so silence is not an obstacle.
+    // A replica's policy applies after a failover. Managed services may not let clients reach replicas, so silence is
+    // not an obstacle.
     for replica in replicas {
       context.pool.link(to: replica).ask([["INFO", "memory"]], withinMilliseconds: 500) { [self] in
         guard !isClosed else { return }
@@ -240,7 +257,9 @@ final class TargetServers: @unchecked Sendable {
 
   /// A lost server has no slots any more.
   private func retire(_ server: ServerAddress) {
-    if context.knownServers.unreplicated.remove(server) != nil { dataLoss = "\(server) is gone, and no replica had confirmed its data" }
+    if context.knownServers.unreplicated.remove(server) != nil {
+      dataLoss = "\(server) is gone, and no replica had confirmed its data"
+    }
     found(server)
   }
 
@@ -250,10 +269,13 @@ final class TargetServers: @unchecked Sendable {
     onProgress()
   }
 
-  /// A server still has its slots after the connection was lost. It may have restarted, and lost what its replicas were not asked for. If
-  /// not, it may still hold commands of the former connection, which must not be executed after later ones.
+  /// A server still has its slots after the connection was lost. It may have restarted, and lost what its replicas were
+  /// not asked for. If not, it may still hold commands of the former connection, which must not be executed after later
+  /// ones.
   private func reconnect(_ server: ServerAddress, formerID: Int64) {
-    context.pool.link(to: server).ask([["CLIENT", "KILL", "ID", "\(formerID)"], ["INFO", "server"]], withinMilliseconds: 2000) { [self] in
+    context.pool.link(to: server).ask(
+      [["CLIENT", "KILL", "ID", "\(formerID)"], ["INFO", "server"]], withinMilliseconds: 2000
+    ) { [self] in
       guard !isClosed, lost[server] != nil else { return }
       guard let id = InfoText((try? $0.get().last?.text) ?? "")["run_id"] else {
         return context.note("\(server) does not answer yet")

@@ -13,18 +13,22 @@ struct TargetValue: Sendable {
   var answer: [RESPValue] = []
 }
 
-/// Makes the node's data equal to the target's, after a switch: a key that the target lacks is removed, whatever the reason.
+/// Makes the node's data equal to the target's, after a switch: a key that the target lacks is removed, whatever the
+/// reason.
 ///
-/// The node may have the last copy of such a key. So nothing is stored before the data of the switch are in a file. The file's place is
-/// in the log before any change, so a leader that does not find it there still has those data, and saves them itself.
+/// The node may have the last copy of such a key. So nothing is stored before the data of the switch are in a file. The
+/// file's place is in the log before any change, so a leader that does not find it there still has those data, and
+/// saves them itself.
 final class Adoption: @unchecked Sendable {
   let record: SwitchRecord
   private let context: MirrorContext
   private(set) var saveFailure: String?
   private var nextSave: Int64 = .min
-  /// Records that are not under the node's name for them. An earlier release has stored them there, until a client moved them.
+  /// Records that are not under the node's name for them. An earlier release has stored them there, until a client
+  /// moved them.
   private var notPlain: Set<MirrorKey> = []
-  /// For a record, the other buckets in which it may still exist. A target that has lost the claim of an id can have it in several.
+  /// For a record, the other buckets in which it may still exist. A target that has lost the claim of an id can have it
+  /// in several.
   private var displaced: [MirrorKey: Set<MirrorKey>] = [:]
 
   init(_ context: MirrorContext) {
@@ -46,7 +50,9 @@ final class Adoption: @unchecked Sendable {
     case .success(let place):
       saveFailure = nil
       record.noteSnapshot(place ?? "")
-      context.log(place == nil ? .warning : .notice, "the data of the switch are \(place.map { "in \($0)" } ?? "not saved: no directory").")
+      context.log(
+        place == nil ? .warning : .notice,
+        "the data of the switch are \(place.map { "in \($0)" } ?? "not saved: no directory").")
     case .failure(let failure):
       saveFailure = "the data of the switch cannot be saved: \(failure)"
       nextSave = context.now + 5_000_000_000
@@ -63,7 +69,9 @@ final class Adoption: @unchecked Sendable {
     case .record(let record): own = MirrorKey(record.key)
     case .claim, .index, .note, .ignored: return []
     }
-    func locate() -> MirrorKey? { context.withCore { core in own.entry(in: core).map { context.targetKeys.location(of: own, $0) } } }
+    func locate() -> MirrorKey? {
+      context.withCore { core in own.entry(in: core).map { context.targetKeys.location(of: own, $0) } }
+    }
     let location: MirrorKey? = locate()
     func store() throws {
       try context.withCore {

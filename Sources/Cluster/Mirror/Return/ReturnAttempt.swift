@@ -46,7 +46,8 @@ final class ReturnAttempt: @unchecked Sendable {
   func advance() {
     let now = context.now
     if now >= deadline || now - (pausedAt ?? now) > Self.pauseNanosecondsMax {
-      let problem: String? = acceptsLoss && context.status.problem == path.adoption?.objection ? nil : context.status.problem
+      let problem: String? =
+        acceptsLoss && context.status.problem == path.adoption?.objection ? nil : context.status.problem
       return abandon("it took too long: \(problem ?? "\(path.changed.count) keys are still to be read")")
     }
     if !acceptsLoss, let objection: String = path.adoption?.objection {
@@ -71,21 +72,25 @@ final class ReturnAttempt: @unchecked Sendable {
     { [self] problem in if let problem { abandon(problem) } else if !isOver { next() } }
   }
 
-  /// Without the fence, the `CLIENT UNPAUSE` of an earlier attempt could let clients write after the last values were read.
+  /// Without the fence, the `CLIENT UNPAUSE` of an earlier attempt could let clients write after the last values were
+  /// read.
   private func fenceAndPause() {
-    let pause: @Sendable () -> Void = { [self] in path.askAll(Self.pause, each: { _, _ in }, then: proceeding(storeCheckpoint)) }
+    let pause: @Sendable () -> Void = { [self] in
+      path.askAll(Self.pause, each: { _, _ in }, then: proceeding(storeCheckpoint))
+    }
     Fence.raise(through: path.allWatches.map(\.link), proceeding(pause))
   }
 
-  /// From this place in the log, the mirror continues after the return. It is written between two pauses; the reports of what else comes then
-  /// are awaited afterwards.
+  /// From this place in the log, the mirror continues after the return. It is written between two pauses; the reports
+  /// of what else comes then are awaited afterwards.
   private func storeCheckpoint() {
     let place = context.withCore { core -> LogPosition? in
       guard let (feed, start) = core.openFeed(from: nil, now: context.wallMilliseconds) else { return nil }
       core.closeFeed(feed)
       return start
     }
-    guard let place, let server = context.pool.map?.primary(of: Checkpoint.slot), let watch = path.watches[server] else {
+    guard let place, let server = context.pool.map?.primary(of: Checkpoint.slot), let watch = path.watches[server]
+    else {
       return abandon("the target is gone")
     }
     let store: [[String]] = [["CLIENT", "UNPAUSE"], Checkpoint.command(Checkpoint.text(place, context)), Self.pause]
@@ -99,7 +104,8 @@ final class ReturnAttempt: @unchecked Sendable {
 
   /// Keys on their way may be on a server that has no slots yet, and reports nothing.
   private func checkSlots(of watch: TargetWatch, in nodes: RESPValue) {
-    guard (nodes.text ?? "").split(separator: "\n").contains(where: { $0.contains("myself") && $0.contains(" [") }) else { return }
+    guard (nodes.text ?? "").split(separator: "\n").contains(where: { $0.contains("myself") && $0.contains(" [") })
+    else { return }
     abandon("slots of \(watch.address) are being moved; try again when that is over")
   }
 
@@ -143,10 +149,12 @@ final class ReturnAttempt: @unchecked Sendable {
       case .success(let replies): names = (replies.last?.elements ?? []).compactMap(\.bytes)
       case .failure(let failure):
         // A target without the module has none, or the switch would have been abandoned.
-        let isRefused: Bool = failure.description.hasPrefix("ERR unknown command") || failure.description.hasPrefix("NOPERM")
+        let isRefused: Bool =
+          failure.description.hasPrefix("ERR unknown command") || failure.description.hasPrefix("NOPERM")
         return isRefused ? complete() : abandon("the search indexes cannot be read: \(failure)")
       }
-      let request: [UInt8] = RESPCommand.encode("PING") + names.flatMap { RESPCommand.encode([Array("FT.INFO".utf8), $0]) }
+      let request: [UInt8] =
+        RESPCommand.encode("PING") + names.flatMap { RESPCommand.encode([Array("FT.INFO".utf8), $0]) }
       watch.link.send(request, replies: 1 + names.count, withinMilliseconds: 60_000) { [self] outcome in
         guard !isOver else { return }
         do {
@@ -168,7 +176,9 @@ final class ReturnAttempt: @unchecked Sendable {
       return try parser.next()
     }
     var missing: [(name: [UInt8], arguments: [[UInt8]])] = try indexes.map { name, info in
-      guard let arguments = IndexDescription.arguments(info) else { throw CommandError("ERR FT.INFO \(printable(name)) is not understood") }
+      guard let arguments = IndexDescription.arguments(info) else {
+        throw CommandError("ERR FT.INFO \(printable(name)) is not understood")
+      }
       return (name, arguments)
     }
     for (name, _) in core.modules.indexes(in: core.engine) {
@@ -187,11 +197,15 @@ final class ReturnAttempt: @unchecked Sendable {
     context.withCore { $0.relocate(to: nil, now: context.wallMilliseconds) }
     let pause = (context.now - (pausedAt ?? context.now)) / 1_000_000
     // The mirror continues from the checkpoint only if these servers keep what the clients have written.
-    context.knownServers = KnownServers(runIDs: path.watches.compactMapValues(\.signs.first), unreplicated: Set(path.watches.keys))
-    if let objection: String = path.adoption?.objection { context.log(.warning, "clients return although \(objection).") }
+    context.knownServers = KnownServers(
+      runIDs: path.watches.compactMapValues(\.signs.first), unreplicated: Set(path.watches.keys))
+    if let objection: String = path.adoption?.objection {
+      context.log(.warning, "clients return although \(objection).")
+    }
     // These connections outlive the path.
     for server in context.primaries { unpause(context.pool.link(to: server), holdingMilliseconds: holdMilliseconds) }
-    context.environment.log(.notice, "Clients are served here again. Writes to \(context.status.target) were paused for \(pause) ms.")
+    context.environment.log(
+      .notice, "Clients are served here again. Writes to \(context.status.target) were paused for \(pause) ms.")
     completion(.success(pause))
   }
 
@@ -212,6 +226,7 @@ final class ReturnAttempt: @unchecked Sendable {
   }
 
   private func unpause(_ link: any ServerChannel, holdingMilliseconds hold: Int64) {
-    link.ask([["CLIENT", "UNPAUSE"]] + (hold > 0 ? [["CLIENT", "PAUSE", "\(hold)", "WRITE"]] : []), withinMilliseconds: 5000)
+    link.ask(
+      [["CLIENT", "UNPAUSE"]] + (hold > 0 ? [["CLIENT", "PAUSE", "\(hold)", "WRITE"]] : []), withinMilliseconds: 5000)
   }
 }

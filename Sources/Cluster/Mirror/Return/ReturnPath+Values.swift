@@ -92,7 +92,8 @@ extension ReturnPath {
       let role: TargetKeys.Role = context.targetKeys.role(of: key)
       question.script = audit?.question(about: key, role).map { add($0.words(), in: 0) }
       if case .index = role { return question }
-      question.expiry = add([Array((reading.usesRemainingTime ? "PTTL" : "PEXPIRETIME").utf8), key.name], in: key.database)
+      question.expiry = add(
+        [Array((reading.usesRemainingTime ? "PTTL" : "PEXPIRETIME").utf8), key.name], in: key.database)
       question.payload = add([Array("DUMP".utf8), key.name], in: key.database)
       return question
     }
@@ -119,7 +120,9 @@ extension ReturnPath {
     var values: [TargetValue] = []
     for question in questions {
       let key: MirrorKey = question.key
-      if let error = [question.expiry, question.payload, question.script].compactMap({ $0.map { replies[$0] } }).first(where: \.isError) {
+      if let error = [question.expiry, question.payload, question.script].compactMap({ $0.map { replies[$0] } }).first(
+        where: \.isError)
+      {
         changed.insert(key)
         handle(error.text ?? "", of: key, from: server)
         continue
@@ -153,7 +156,8 @@ extension ReturnPath {
       lookSoon()
     case .ask(_, let address)?: reading.asked[key] = address
     case .later?: reading.differs = true
-    case nil where error.hasPrefix("ERR unknown command") && !reading.usesRemainingTime: reading.usesRemainingTime = true
+    case nil where error.hasPrefix("ERR unknown command") && !reading.usesRemainingTime:
+      reading.usesRemainingTime = true
     default: fail("\(server): \(error)")
     }
   }
@@ -166,9 +170,12 @@ extension ReturnPath {
   private func endRequest() {
     reading.open -= 1
     guard reading.open == 0 else { return }
-    reading.keysMax = reading.bytes > Self.roundBytesMax ? max(1, reading.keysMax / 4) : min(Self.roundKeysMax, reading.keysMax * 2)
+    reading.keysMax =
+      reading.bytes > Self.roundBytesMax ? max(1, reading.keysMax / 4) : min(Self.roundKeysMax, reading.keysMax * 2)
     let now = context.now
-    let isHurried = attempt != nil || audit != nil || changed.count > Self.roundKeysMax || watches.values.contains { $0.search != nil }
+    let isHurried =
+      attempt != nil || audit != nil || changed.count > Self.roundKeysMax
+      || watches.values.contains { $0.search != nil }
     reading.next = reading.hasFailed ? now + Self.retryNanoseconds : isHurried ? 0 : now + 4 * (now - reading.began)
     if reading.differs, changed.count < Self.roundKeysMax { reading.next = max(reading.next, now + 2_000_000) }
     context.environment.soon { self.advance() }

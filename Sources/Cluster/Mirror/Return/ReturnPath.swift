@@ -4,12 +4,12 @@ internal import TernSharding
 
 /// Brings here what clients write to the target after a switch, so that they can return at any time.
 ///
-/// Each server of the target reports the names of changed keys (`CLIENT TRACKING`), and their present values are read. A value replaces the
-/// one here, so a report may be late, repeated, or come from the former server of a slot. If a connection ends, reports are missing, and
-/// all keys of that server are read again.
+/// Each server of the target reports the names of changed keys (`CLIENT TRACKING`), and their present values are read.
+/// A value replaces the one here, so a report may be late, repeated, or come from the former server of a slot. If a
+/// connection ends, reports are missing, and all keys of that server are read again.
 ///
-/// `ReturnPath+Values.swift` reads the values. Before the switch an `Audit` compares them, and afterwards an `Adoption` stores them. A
-/// `ReturnAttempt` takes the clients back.
+/// `ReturnPath+Values.swift` reads the values. Before the switch an `Audit` compares them, and afterwards an `Adoption`
+/// stores them. A `ReturnAttempt` takes the clients back.
 final class ReturnPath: @unchecked Sendable {
   /// Names are searched for while fewer keys than this wait.
   private static let waitingMax = 5000
@@ -37,7 +37,8 @@ final class ReturnPath: @unchecked Sendable {
   init(_ context: MirrorContext) {
     self.context = context
     knownMap = context.pool.map
-    databases.formUnion(context.withCore { core in (0..<core.engine.databaseCount).filter { core.engine.database($0).count > 0 } })
+    databases.formUnion(
+      context.withCore { core in (0..<core.engine.databaseCount).filter { core.engine.database($0).count > 0 } })
   }
 
   /// The switch is made: from now on the target's values are stored.
@@ -95,7 +96,9 @@ final class ReturnPath: @unchecked Sendable {
   }
 
   /// An adoption waits for its snapshot. A return that accepts a loss does not wait for one that fails.
-  var mayRead: Bool { adoption.map { $0.record.snapshot != nil || $0.saveFailure != nil && attempt?.acceptsLoss == true } ?? true }
+  var mayRead: Bool {
+    adoption.map { $0.record.snapshot != nil || $0.saveFailure != nil && attempt?.acceptsLoss == true } ?? true
+  }
 
   // MARK: servers
 
@@ -104,14 +107,16 @@ final class ReturnPath: @unchecked Sendable {
   /// Stores the mark of the switch again.
   func markSwitched() {
     guard let server = context.pool.map?.primary(of: Checkpoint.slot) else { return }
-    context.pool.link(to: server).ask([Checkpoint.command(context.withCore { $0.switchMark })], withinMilliseconds: 10_000)
+    context.pool.link(to: server).ask(
+      [Checkpoint.command(context.withCore { $0.switchMark })], withinMilliseconds: 10_000)
   }
 
   func lookSoon() { nextLook = 0 }
 
   /// Finds servers that have come or gone, and asks each for its INFO. That also shows whether its connection works.
   ///
-  /// - Parameter completion: called when all earlier changes are reported, or with the reason why a server did not answer
+  /// - Parameter completion: called when all earlier changes are reported, or with the reason why a server did not
+  ///   answer
   func look(_ completion: @escaping @Sendable (String?) -> Void) {
     nextLook = context.now + Self.lookNanoseconds
     context.pool.refresh { [self] in
@@ -154,8 +159,8 @@ final class ReturnPath: @unchecked Sendable {
     if !new.isEmpty, audit == nil { markSwitched() }
   }
 
-  /// A search finds the removed keys only of slots that its server has at that moment. So a removal that was not reported would be lost with
-  /// a slot that moves.
+  /// A search finds the removed keys only of slots that its server has at that moment. So a removal that was not
+  /// reported would be lost with a slot that moves.
   ///
   /// - Parameter searched: servers whose search has yet to begin
   private func rereadMovedSlots(_ map: SlotMap, searched: [ServerAddress]) {
@@ -174,8 +179,10 @@ final class ReturnPath: @unchecked Sendable {
     context.notePolicy(of: watch.address, in: facts)
     let former: [String] = exchange(&watch.signs, with: SwitchRecord.signs(in: facts))
     adoption?.record.check(watch)
-    // An evicted key may be an index, whose changes the audit does not follow. And a report does not say which database has changed.
-    let isOutdated: Bool = former.isEmpty || audit != nil && former != watch.signs || !databases.isSuperset(of: facts.databases)
+    // An evicted key may be an index, whose changes the audit does not follow. And a report does not say which database
+    // has changed.
+    let isOutdated: Bool =
+      former.isEmpty || audit != nil && former != watch.signs || !databases.isSuperset(of: facts.databases)
     databases.formUnion(facts.databases)
     if isOutdated { begin(watch) }
   }
@@ -191,7 +198,8 @@ final class ReturnPath: @unchecked Sendable {
       if attempt?.isPaused == true { attempt?.abandon(reason) }
     }
     watches[address] = watch
-    watch.start(tracks: audit == nil || !context.status.forbidden.contains("CLIENT TRACKING")) { [weak self, weak watch] outcome in
+    watch.start(tracks: audit == nil || !context.status.forbidden.contains("CLIENT TRACKING")) {
+      [weak self, weak watch] outcome in
       guard let self, let watch, !isOver else { return }
       switch outcome {
       case .success(let facts):
@@ -241,10 +249,13 @@ final class ReturnPath: @unchecked Sendable {
     watch.ask(context.select(database) + [["SCAN", search.cursor, "COUNT", "1000"]]) { [self] in
       guard !isOver, watch.search?.number == search.number else { return }
       watch.search?.isAsking = false
-      guard case .success(let replies) = $0, let parts = replies.last?.elements, parts.count == 2, let next = parts[0].text else {
+      guard case .success(let replies) = $0, let parts = replies.last?.elements, parts.count == 2,
+        let next = parts[0].text
+      else {
         return context.note("\(watch.address) does not list its keys")
       }
-      for key in (parts[1].elements ?? []).compactMap(\.bytes).map({ MirrorKey($0, database: database) }) where isRead(key, isFound: true) {
+      for key in (parts[1].elements ?? []).compactMap(\.bytes).map({ MirrorKey($0, database: database) })
+      where isRead(key, isFound: true) {
         watch.search?.seen.insert(TargetWatch.Search.hash(key))
         changed.insert(key)
       }
@@ -277,7 +288,9 @@ final class ReturnPath: @unchecked Sendable {
   private func endSearch(_ watch: TargetWatch, _ search: TargetWatch.Search) {
     watch.search = nil
     forEachLocation { key in
-      guard context.pool.map?.primary(of: key.slot) == watch.address, !search.seen.contains(TargetWatch.Search.hash(key)) else { return }
+      guard context.pool.map?.primary(of: key.slot) == watch.address,
+        !search.seen.contains(TargetWatch.Search.hash(key))
+      else { return }
       changed.insert(key)
     }
   }

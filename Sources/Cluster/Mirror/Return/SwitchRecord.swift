@@ -4,8 +4,9 @@ internal import TernSharding
 
 /// Tells whether the target may have lost data since the switch. It judges servers, never single keys.
 ///
-/// Every way to lose data changes the set of primaries, or one of their *signs* in INFO. The signs of the switch are in a hash of the
-/// node, which survives restarts and failovers here. So a loss is also found if no mirror was running at the time.
+/// Every way to lose data changes the set of primaries, or one of their *signs* in INFO. The signs of the switch are in
+/// a hash of the node, which survives restarts and failovers here. So a loss is also found if no mirror was running at
+/// the time.
 ///
 ///     ADDRESS         the run ID of a primary; "?" until it has answered
 ///     ADDRESS FIELD   another sign, unless it is empty or 0
@@ -21,7 +22,9 @@ final class SwitchRecord {
 
   /// The run ID comes first.
   static func signs(in facts: InfoText) -> [String] {
-    signs.map { facts[$0.field] ?? "" }.map { InfoText.parts($0)["calls"] ?? $0 }.map { $0.allSatisfy { $0 == "0" } ? "" : $0 }
+    signs.map { facts[$0.field] ?? "" }.map { InfoText.parts($0)["calls"] ?? $0 }.map {
+      $0.allSatisfy { $0 == "0" } ? "" : $0
+    }
   }
 
   private let context: MirrorContext
@@ -31,7 +34,9 @@ final class SwitchRecord {
     self.context = context
     context.withCore { core in
       guard let entry: Entry = MirrorKey(Relocation.recordKey).entry(in: core), entry.type == .hash else { return }
-      entry.forEachField { name, value, _ in fields[String(decoding: name, as: UTF8.self)] = String(decoding: value, as: UTF8.self) }
+      entry.forEachField { name, value, _ in
+        fields[String(decoding: name, as: UTF8.self)] = String(decoding: value, as: UTF8.self)
+      }
     }
   }
 
@@ -47,7 +52,9 @@ final class SwitchRecord {
 
   /// The absence of a primary is not stored, since the server that was asked for the slots may just not know it yet.
   var loss: String? {
-    if let loss: String = fields["lost"] ?? fields["replaced"].map({ "\($0) has restarted or had a failover" }) { return loss }
+    if let loss: String = fields["lost"] ?? fields["replaced"].map({ "\($0) has restarted or had a failover" }) {
+      return loss
+    }
     let primaries: Set<String> = Set(context.primaries.map(\.description))
     let absent: String? = fields.keys.filter { $0.contains(":") && !$0.contains(" ") && !primaries.contains($0) }.min()
     return primaries.isEmpty ? nil : absent.map { "\($0) is no longer a primary" }
@@ -55,7 +62,8 @@ final class SwitchRecord {
 
   func noteLoss(_ reason: String) { if fields["lost"] == nil { set("lost", to: reason) } }
 
-  /// - Parameter isWatched: the mirror has seen it become a primary. Otherwise it may have taken slots and lost their keys already.
+  /// - Parameter isWatched: the mirror has seen it become a primary. Otherwise it may have taken slots and lost their
+  ///   keys already.
   func add(_ server: ServerAddress, isWatched: Bool) {
     guard fields["\(server)"] == nil else { return }
     if !isWatched { noteLoss("\(server) has become a primary while the mirror was not watching") }

@@ -4,11 +4,12 @@ internal import TernIndex
 internal import TernNode
 internal import TernSharding
 
-/// Proves before a switch that the target has the node's data, so that the switch does not depend on how they got there.
+/// Proves before a switch that the target has the node's data, so that the switch does not depend on how they got
+/// there.
 ///
-/// It is the way back, opened early: a `ReturnPath` reads all keys of the target, and each one again when either side changes it. The
-/// audit compares these values instead of storing them, and has the ones that differ copied again. Writes go on meanwhile. When they are
-/// paused, only the latest changes and the hot keys are left.
+/// It is the way back, opened early: a `ReturnPath` reads all keys of the target, and each one again when either side
+/// changes it. The audit compares these values instead of storing them, and has the ones that differ copied again.
+/// Writes go on meanwhile. When they are paused, only the latest changes and the hot keys are left.
 final class Audit: @unchecked Sendable {
   /// Changes whenever keys are searched for or copied again.
   struct Work: Equatable {
@@ -36,9 +37,11 @@ final class Audit: @unchecked Sendable {
   private var writer: RDBWriter = RDBWriter(options: .init(checksum: false, compression: false))
   /// Keys that have differed, and have not changed since. The first time, a write may just have been on its way.
   private var suspects: Set<MirrorKey> = []
-  /// Keys that change faster than they are read. Comparing them before the pause proves nothing, and large ones would starve the rest.
+  /// Keys that change faster than they are read. Comparing them before the pause proves nothing, and large ones would
+  /// starve the rest.
   private var hotKeys: Set<MirrorKey> = []
-  /// Records that were found outside of their home, by the hash of the node's key. Their removal here does not tell the bucket.
+  /// Records that were found outside of their home, by the hash of the node's key. Their removal here does not tell the
+  /// bucket.
   private var buckets: [UInt64: UInt8] = [:]
   /// How far each index was searched for entries without a record.
   private var cursors: [MirrorKey: [UInt8]] = [:]
@@ -57,7 +60,8 @@ final class Audit: @unchecked Sendable {
     self.onProgress = onProgress
     self.context = context
     self.ledger = ledger
-    scratch = context.withCore { $0.modules }.scratchCore(random: SplitMix64(seed: 0), now: context.wallMilliseconds, clock: { 0 })
+    scratch = context.withCore { $0.modules }.scratchCore(
+      random: SplitMix64(seed: 0), now: context.wallMilliseconds, clock: { 0 })
     // A key whose time runs out meanwhile is compared, too.
     scratch.engine.expiresKeys = false
     path = ReturnPath(context)
@@ -146,7 +150,8 @@ final class Audit: @unchecked Sendable {
     add([MirrorKey(placement.tag(Int(bucket)) + key.name)], for: key)
   }
 
-  /// A record's new bucket may be compared before its change here. The former one must not be forgotten, as it may still have a copy.
+  /// A record's new bucket may be compared before its change here. The former one must not be forgotten, as it may
+  /// still have a copy.
   private func noteBucket(of record: PlacedRecord) {
     let former: UInt8? = buckets.updateValue(UInt8(record.bucket), forKey: record.key.withUnsafeBytes { XXH3.hash($0) })
     guard let former, former != record.bucket else { return }
@@ -169,7 +174,8 @@ final class Audit: @unchecked Sendable {
       if entry != nil, record.bucket != record.placement.home(of: record.key) { noteBucket(of: record) }
       // The entries of a record that has just expired there may stay.
       let hasExpired: Bool = entry != nil && value.payload == nil
-      return isEqual(value, entry) && (hasExpired || record.matches(heads: value.answer.first?.elements?.compactMap(\.bytes) ?? []))
+      return isEqual(value, entry)
+        && (hasExpired || record.matches(heads: value.answer.first?.elements?.compactMap(\.bytes) ?? []))
     case .text(let text):
       // A claim without a record does no harm, and a client's token is as good as the mirror's.
       guard let text else { return true }
@@ -183,9 +189,11 @@ final class Audit: @unchecked Sendable {
     guard let entry else { return value.payload == nil }
     let theirTime: Int64 = context.wallMilliseconds + leadMilliseconds
     guard let payload: [UInt8] = value.payload else {
-      return entry.isExpired(at: theirTime) || entry.nextFieldExpiry != nil && entry.fieldHashes(after: theirTime).isEmpty
+      return entry.isExpired(at: theirTime)
+        || entry.nextFieldExpiry != nil && entry.fieldHashes(after: theirTime).isEmpty
     }
-    guard abs(value.expiry - (entry.expiry ?? 0)) <= (path.reading.usesRemainingTime ? Self.skewMillisecondsMax : 0) else { return false }
+    guard abs(value.expiry - (entry.expiry ?? 0)) <= (path.reading.usesRemainingTime ? Self.skewMillisecondsMax : 0)
+    else { return false }
     // Most values are there as they were sent, but for the version and the checksum.
     if ValuePayload.encode(entry, with: &writer).dropLast(10) == payload.dropLast(10) { return true }
     return reading(value) { $0.hasSameValue(as: entry, after: theirTime) }
@@ -195,7 +203,9 @@ final class Audit: @unchecked Sendable {
   /// Returns nil for a missing or unreadable value.
   private func reading<Result>(_ value: TargetValue, _ body: (Entry) -> Result) -> Result? {
     let now: Int64 = context.wallMilliseconds
-    guard value.payload != nil, (try? scratch.restore(value.key.name, value.payload, expiry: value.expiry, now: now)) != nil else {
+    guard value.payload != nil,
+      (try? scratch.restore(value.key.name, value.payload, expiry: value.expiry, now: now)) != nil
+    else {
       return nil
     }
     defer {

@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// Compares values whatever their encoding is. Writes may be paused meanwhile, so the common types avoid `valueDigest`, which takes at least
-/// one SHA-1 for each element.
+/// Compares values whatever their encoding is. Writes may be paused meanwhile, so the common types avoid `valueDigest`,
+/// which takes at least one SHA-1 for each element.
 extension Entry {
   /// - Parameter time: fields of a hash that expire until then are ignored
   func hasSameValue(as other: Entry, after time: Int64) -> Bool {

@@ -9,12 +9,14 @@ package struct MirrorSwitch: Hashable, Sendable {
   package var keys: Int
 }
 
-/// The switch: an `Audit` compares both sides, writes pause, the rest is sent and compared, and clients are sent to the target.
+/// The switch: an `Audit` compares both sides, writes pause, the rest is sent and compared, and clients are sent to the
+/// target.
 final class SwitchAttempt: @unchecked Sendable {
   typealias Completion = (Result<(report: MirrorSwitch, path: ReturnPath), ServerFailure>) -> Void
 
   private enum Stage {
-    /// The target is asked for its servers and their policies. A replica that has just joined must confirm the data, too.
+    /// The target is asked for its servers and their policies. A replica that has just joined must confirm the data,
+    /// too.
     case refreshing
     /// Writes continue until the mirror reaches this end of the log soon after it was the end.
     case approaching(Int64, since: Int64)
@@ -57,7 +59,9 @@ final class SwitchAttempt: @unchecked Sendable {
   private func objection(after audit: Audit? = nil) -> String? {
     guard !isForced else { return nil }
     var obstacles: [String] = context.status.obstacles + context.withCore { $0.program.mirrorObstacles($0.engine) }
-    if let key: MirrorKey = audit?.unindexed.min() { obstacles.append("the id in \(key) has a hash tag, so queries would fail") }
+    if let key: MirrorKey = audit?.unindexed.min() {
+      obstacles.append("the id in \(key) has a hash tag, so queries would fail")
+    }
     return obstacles.isEmpty ? nil : "remove these obstacles, or force the switch: \(obstacles.joined(separator: "; "))"
   }
 
@@ -74,13 +78,16 @@ final class SwitchAttempt: @unchecked Sendable {
     let now: Int64 = context.now
     guard let offset = forwarder.log?.offset, completion != nil else { return }
     if now >= deadline { return abandon("it took too long: \(progress)") }
-    if let pausedAt, now - pausedAt > Self.pauseNanosecondsMax { return abandon("the target did not take the rest in 5 s: \(progress)") }
+    if let pausedAt, now - pausedAt > Self.pauseNanosecondsMax {
+      return abandon("the target did not take the rest in 5 s: \(progress)")
+    }
     if let problem = servers.functionsProblem ?? (pausedAt == nil ? nil : servers.dataLoss) { return abandon(problem) }
     if pausedAt != nil, forwarder.audit == nil { return abandon("all keys are copied again") }
     switch stage {
     case .approaching(let end, let since):
       guard offset >= end else { return }
-      guard context.status.phase == .following, !forwarder.sweep.isPending, servers.areConnected, servers.dataLoss == nil,
+      guard context.status.phase == .following, !forwarder.sweep.isPending, servers.areConnected,
+        servers.dataLoss == nil,
         ledger.refusedCount == 0, ledger.uncertainCount < Self.restKeysMax, forwarder.continueAudit().path.isComplete,
         now - since < Self.restNanoseconds
       else { return stage = .approaching(context.withCore { $0.engine.log.endOffset }, since: now) }
@@ -124,11 +131,15 @@ final class SwitchAttempt: @unchecked Sendable {
     let waiting: String = "\(cause)\(ledger.openCount) commands are open, and \(ledger.refusedCount) keys are refused"
     guard let audit: Audit = forwarder.audit else { return waiting }
     let repaired: String = audit.tally.repairs.last.map { "; \($0) was the last that differed" } ?? ""
-    return "\(waiting); \(audit.tally.compared) keys were compared, and another switch within a minute continues from there\(repaired)"
+    return
+      """
+      \(waiting); \(audit.tally.compared) keys were compared, and another switch within a minute continues from \
+      there\(repaired)
+      """
   }
 
-  /// Both sides are equal, and nothing is written. The mark keeps other mirrors from overwriting the clients' data, even that of a node
-  /// which has lost its own.
+  /// Both sides are equal, and nothing is written. The mark keeps other mirrors from overwriting the clients' data,
+  /// even that of a node which has lost its own.
   private func mark(_ audit: Audit, after work: Audit.Work) {
     let path: ReturnPath = audit.path
     forwarder.checkpoint.write(context.withCore { $0.switchMark }) { [self] isStored in
@@ -151,7 +162,8 @@ final class SwitchAttempt: @unchecked Sendable {
     let pause: Int64 = (context.now - pausedAt) / 1_000_000
     context.status.handover.pauseMilliseconds = pause
     (context.status.phase, context.status.problem) = (.switched, nil)
-    context.environment.log(.notice, "Clients are sent to \(context.status.target) now. Writes were paused for \(pause) ms.")
+    context.environment.log(
+      .notice, "Clients are sent to \(context.status.target) now. Writes were paused for \(pause) ms.")
     completion(.success((MirrorSwitch(pauseMilliseconds: pause, keys: keys), path)))
   }
 
@@ -161,7 +173,8 @@ final class SwitchAttempt: @unchecked Sendable {
     context.withCore { $0.resumeWrites(now: context.wallMilliseconds) }
     // The caller may read the status as soon as it has the result.
     context.publish()
-    context.environment.log(.warning, "The switch to \(context.status.target) was abandoned, and writes continue here: \(reason).")
+    context.environment.log(
+      .warning, "The switch to \(context.status.target) was abandoned, and writes continue here: \(reason).")
     completion(.failure(ServerFailure(description: "the switch was abandoned, and writes continue here: \(reason)")))
   }
 }

@@ -60,7 +60,9 @@ extension Coordinator {
   mutating func considerCampaign() {
     let membership: QuorumMembership = newestMembership
     guard own.isOrphaned else { return candidacy.dueSince = nil }
-    let voters: [PeerStatus] = membership.names.compactMap { status(of: $0) }.filter { $0.isOrphaned && !$0.state.isStopping }
+    let voters: [PeerStatus] = membership.names.compactMap { status(of: $0) }.filter {
+      $0.isOrphaned && !$0.state.isStopping
+    }
     if let objection = objection(to: membership, among: voters) {
       candidacy.dueSince = nil
       // The others usually follow within moments.
@@ -69,7 +71,9 @@ extension Coordinator {
       return
     }
     let order: [PeerStatus] = voters.filter { !$0.state.isImpaired } + voters.filter(\.state.isImpaired)
-    guard let turn = order.filter(\.instance.votes).firstIndex(where: { $0.run == own.run }), isTurn(turn) else { return }
+    guard let turn = order.filter(\.instance.votes).firstIndex(where: { $0.run == own.run }), isTurn(turn) else {
+      return
+    }
     guard objection(to: membership, among: confirmedStatuses(among: voters)) == nil else { return }
     let reason: String = watch.hasHadLeader ? "The leader is gone or commits nothing" : "There is no leader yet"
     log(watch.hasHadLeader ? .warning : .notice, "\(reason); \(voters.count) of \(membership.names.count) voters agree")
@@ -101,7 +105,9 @@ extension Coordinator {
 
   /// A member that refuses the password seems unreachable, which alone would suggest a fault of the network.
   private var refusalNote: String {
-    for link in namedLinks { if case .stranger(let reason)? = link.trouble { return "; \(link.address) refuses this instance: \(reason)" } }
+    for link in namedLinks {
+      if case .stranger(let reason)? = link.trouble { return "; \(link.address) refuses this instance: \(reason)" }
+    }
     return ""
   }
 
@@ -149,7 +155,9 @@ extension Coordinator {
     } else if campaign.isPreparing {
       return drain(campaign)
     } else if let winner = campaign.winner {
-      guard !statuses.contains(where: { $0.run == winner && $0.vote?.answer != nil && $0.vote?.epoch == campaign.epoch }) else {
+      guard
+        !statuses.contains(where: { $0.run == winner && $0.vote?.answer != nil && $0.vote?.epoch == campaign.epoch })
+      else {
         return false
       }
       endCampaign(failure: "the chosen member cannot be promoted")
@@ -159,8 +167,8 @@ extension Coordinator {
     return true
   }
 
-  /// A leader stands down only when the disks have the epoch and its successor has the whole log. Then no reply is uncertain, and clients
-  /// wait for round trips only.
+  /// A leader stands down only when the disks have the epoch and its successor has the whole log. Then no reply is
+  /// uncertain, and clients wait for round trips only.
   private mutating func drain(_ campaign: Campaign) -> Bool {
     let age: Int64 = now - candidacy.phaseSince
     guard state.role == .leader, let favourite = candidacy.favourite else {
@@ -175,7 +183,9 @@ extension Coordinator {
       let isFavouritePrepared: Bool = status(of: favourite)?.state.stored ?? 0 >= campaign.epoch
       if isFavouritePrepared, candidacy.preparationMilliseconds == nil { candidacy.preparationMilliseconds = age }
       let voters: [MemberState] = eligible.map(\.state).filter { state.voters.contains($0.name) }
-      guard age > 2000 || voters.allSatisfy({ $0.stored >= campaign.epoch || $0.isImpaired || $0.isStopping }) else { return false }
+      guard age > 2000 || voters.allSatisfy({ $0.stored >= campaign.epoch || $0.isImpaired || $0.isStopping }) else {
+        return false
+      }
       candidacy.beginDraining(at: now)
       actions.append(.drain(true))
       return true
@@ -216,40 +226,55 @@ extension Coordinator {
       let since: Int64 = candidacy.sufficientSince ?? now
       candidacy.sufficientSince = since
       let awaitsFavourite: Bool = candidacy.favourite.map { reply(of: $0) == .awaited } ?? false
-      guard isComplete || now - since >= (awaitsFavourite ? 500 + roundTrip : Self.graceMilliseconds) else { return false }
+      guard isComplete || now - since >= (awaitsFavourite ? 500 + roundTrip : Self.graceMilliseconds) else {
+        return false
+      }
       let run: String? = status(of: name)?.run
       invariant(campaign.winner == nil, "a campaign has one winner")
       invariant(status(of: name)?.vote?.candidate == own.run, "the winner has voted in this campaign")
       own.campaign?.winner = run
       candidacy.phaseSince = now
       let caveat: String =
-        grounds == .disaster ? ". Too few members remember for certain; writes since the last sync to disk may be lost" : ""
+        grounds == .disaster
+        ? ". Too few members remember for certain; writes since the last sync to disk may be lost" : ""
       log(.warning, "\(name) is elected for epoch \(campaign.epoch), with offset \(answer.position.offset)" + caveat)
     }
     return true
   }
 
-  /// Needs a majority even where fewer answers would include all writes, since nothing else keeps two candidates from using one epoch.
-  private func choose(_ membership: QuorumMembership, favourite: MemberName?, _ reply: (MemberName) -> Ballot.Reply?) -> Ballot.Choice {
+  /// Needs a majority even where fewer answers would include all writes, since nothing else keeps two candidates from
+  /// using one epoch.
+  private func choose(_ membership: QuorumMembership, favourite: MemberName?, _ reply: (MemberName) -> Ballot.Reply?)
+    -> Ballot.Choice
+  {
     func choose(among membership: QuorumMembership) -> Ballot.Choice {
       let candidates: [Ballot.Candidate] = membership.names.enumerated().map { index, name in
         let status: PeerStatus? = status(of: name)
-        let isUnfit: Bool = status.map { $0.state.isLeaving || $0.state.isImpaired || own.barred.contains($0.run) } ?? true
+        let isUnfit: Bool =
+          status.map { $0.state.isLeaving || $0.state.isImpaired || own.barred.contains($0.run) } ?? true
         return Ballot.Candidate(
           id: name, name: name, priority: isUnfit ? 0 : status?.instance.priority ?? 0, runID: "\(100 + index)",
-          isPrimary: name == favourite, reply: status?.instance.votes == false ? .refused("it has tern-votes no") : reply(name))
+          isPrimary: name == favourite,
+          reply: status?.instance.votes == false ? .refused("it has tern-votes no") : reply(name))
       }
       return Ballot.choose(
-        candidates, members: membership.names.count, copies: membership.copies, version: .init(epoch: 1, number: 0), keepsPrimary: true,
+        candidates, members: membership.names.count, copies: membership.copies, version: .init(epoch: 1, number: 0),
+        keepsPrimary: true,
         latestEpoch: statuses.map(\.state.report.position.historyEpoch).max() ?? 0)
     }
     let choice: Ballot.Choice = choose(among: membership)
-    guard case .winner(let name, let answer, .quorum, let isComplete) = choice, !answer.membership.counts(as: membership) else {
+    guard case .winner(let name, let answer, .quorum, let isComplete) = choice,
+      !answer.membership.counts(as: membership)
+    else {
       return choice
     }
     // The winner will lead with the members in its own data, so it must win among those, too.
-    if case .winner(_, let best, .quorum, _) = choose(among: answer.membership), best.position <= answer.position { return choice }
-    return isComplete ? .insufficient("\(name) has the most data, but too few of its members (\(answer.membership.text)) answer") : .open
+    if case .winner(_, let best, .quorum, _) = choose(among: answer.membership), best.position <= answer.position {
+      return choice
+    }
+    return isComplete
+      ? .insufficient("\(name) has the most data, but too few of its members (\(answer.membership.text)) answer")
+      : .open
   }
 
   mutating func endCampaign(failure: String?) {

@@ -4,7 +4,8 @@ import TernWire
 struct Founding: Sendable {
   /// The first sign that a cluster exists already. This process never founds another.
   var existing: String?
-  /// Addresses of servers that are not members, such as a single node that is about to become one. A founding waits for their data.
+  /// Addresses of servers that are not members, such as a single node that is about to become one. A founding waits for
+  /// their data.
   var outsiders: Set<ServerAddress> = []
   /// The clusters to which its own discovery has led. It joins no other.
   var named: Set<String> = []
@@ -20,9 +21,10 @@ struct Founding: Sendable {
 
 /// Founds exactly one cluster (rule 13).
 ///
-/// All instances that know of each other must agree on who they are, and must be more than half of the addresses that discovery names. So
-/// two foundings have an instance in common. That instance stores the first list with its promise, and only votes for lists that contain
-/// it. A second founding thus needs the leader of the first, which refuses. Instances that do not vote store no list, so they do not count.
+/// All instances that know of each other must agree on who they are, and must be more than half of the addresses that
+/// discovery names. So two foundings have an instance in common. That instance stores the first list with its promise,
+/// and only votes for lists that contain it. A second founding thus needs the leader of the first, which refuses.
+/// Instances that do not vote store no list, so they do not count.
 extension Coordinator {
   /// How long the instances must have been the same. Discovery is repeated meanwhile.
   private static let settlingMilliseconds: Int64 = 1000
@@ -34,7 +36,11 @@ extension Coordinator {
   mutating func noteNamed() {
     // An outsider has returned as a member, at its own address or, with its data, at another.
     for link in namedLinks where isAlive(link) {
-      if link.status?.state.report.keys ?? 0 > 0 { founding.outsiders = [] } else { founding.outsiders.remove(link.address) }
+      if link.status?.state.report.keys ?? 0 > 0 {
+        founding.outsiders = []
+      } else {
+        founding.outsiders.remove(link.address)
+      }
     }
     for link in namedLinks {
       switch link.trouble {
@@ -47,7 +53,8 @@ extension Coordinator {
     }
   }
 
-  /// Whether a blank instance may join the cluster of an instance with data. Its address may once have been that of a member.
+  /// Whether a blank instance may join the cluster of an instance with data. Its address may once have been that of a
+  /// member.
   func mayJoin(_ status: PeerStatus) -> Bool {
     founding.named.contains(status.state.report.cluster ?? "") || status.state.voters.contains(state.name)
       || settings.plants.has(.joinsUnnamed)
@@ -57,12 +64,13 @@ extension Coordinator {
   ///
   /// - Parameter isReturning: the sender looks for a member that was at this address
   mutating func refusal(of status: PeerStatus, from address: ServerAddress, isReturning: Bool) -> String? {
-    guard discovers, state.isBlank, !status.state.isBlank, !mayJoin(status), table.discovered?.contains(address) != true else { return nil }
+    guard discovers, state.isBlank, !status.state.isBlank, !mayJoin(status), table.discovered?.contains(address) != true
+    else { return nil }
     guard table.isSettled else { return "LOADING this instance is looking for its cluster" }
     if table.isSought(by: status) {
       founding.existing =
-        "\(address) has the data of an earlier cluster, but tern-join does not lead there. To keep them, start a voter with its "
-        + "directory at an address of tern-join, and ask its doctor. To do without them, stop it"
+        "\(address) has the data of an earlier cluster, but tern-join does not lead there. To keep them, start a "
+        + "voter with its directory at an address of tern-join, and ask its doctor. To do without them, stop it"
     } else if !isReturning {
       founding.existing = "the cluster at \(address) expects this instance, but tern-join does not lead there"
     }
@@ -87,7 +95,11 @@ extension Coordinator {
     let dissenters: [Peer] = present.filter { $0.status.instance.votes && $0.status.view != own.view }
     guard own.view != 0, dissenters.isEmpty else {
       guard now - founding.since > 3 * Self.settlingMilliseconds else { return }
-      return wait = "\(dissenters.map { "\($0.address)" }.joined(separator: ", ")) cannot found the cluster yet, or sees other instances"
+      return wait =
+        """
+        \(dissenters.map { "\($0.address)" }.joined(separator: ", ")) cannot found the cluster yet, or sees other \
+        instances
+        """
     }
     let names: [MemberName] = Array(eligible.map(\.state.name).sorted().prefix(MemberNames.countMax))
     guard names.first == state.name, isTurn(0) else { return }
@@ -114,28 +126,40 @@ extension Coordinator {
       return "this instance has joined a cluster that does not answer. If it is gone for good, empty this directory"
     }
     guard let discovered = table.discovered else { return "discovery has not answered" }
-    if let problem = table.discoveryProblem, now - table.answeredAt > 2 * Self.settlingMilliseconds { return "discovery fails: \(problem)" }
+    if let problem = table.discoveryProblem, now - table.answeredAt > 2 * Self.settlingMilliseconds {
+      return "discovery fails: \(problem)"
+    }
     if let busy = table.links.first(where: { $0.trouble == .busy }) { return "\(busy.address) is loading data" }
     if let listed = present.first(where: { $0.status.instance.size == 0 && $0.status.instance.votes }) {
       return "\(listed.address) has a fixed list of members"
     }
-    guard own.instance.votes else { return "this instance has tern-votes no, and waits for others to found the cluster" + absences }
+    guard own.instance.votes else {
+      return "this instance has tern-votes no, and waits for others to found the cluster" + absences
+    }
     let missing: [MemberName] = boundNames.filter { status(of: $0) == nil }
     guard missing.isEmpty else {
-      return "this instance has begun a cluster with \(missing.joined(separator: ", ")). If those are gone for good, empty this directory"
+      return
+        """
+        this instance has begun a cluster with \(missing.joined(separator: ", ")). If those are gone for good, \
+        empty this directory
+        """
     }
     let size: Int = statuses.map(\.instance.size).max() ?? 1
     let others: String = eligible.count < statuses.count ? ", besides those with tern-votes no" : ""
-    guard eligible.count >= size else { return "\(eligible.count) of \(size) instances are running" + others + absences }
+    guard eligible.count >= size else {
+      return "\(eligible.count) of \(size) instances are running" + others + absences
+    }
     guard table.isSettled else { return "not all addresses have been tried" }
     guard !isMajority(of: discovered), !settings.plants.has(.foundsInMinority) else { return nil }
     return "too few of the \(discovered.count) addresses answer, and the others may have a cluster" + absences
   }
 
-  /// An instance may have an IPv4 and an IPv6 address, and listen on one of them. Other clusters and non-voters do not count.
+  /// An instance may have an IPv4 and an IPv6 address, and listen on one of them. Other clusters and non-voters do not
+  /// count.
   func isMajority(of discovered: [ServerAddress]) -> Bool {
     let links: [PeerLink] = table.links.filter { link in
-      let isEligible: Bool = link.status?.instance.group == settings.instance.group && link.status?.instance.votes == true
+      let isEligible: Bool =
+        link.status?.instance.group == settings.instance.group && link.status?.instance.votes == true
       return discovered.contains(link.address) && (isEligible || !isAlive(link))
     }
     return [true, false].contains { isIPv6 in

@@ -1,10 +1,10 @@
 import TernWire
 
-/// Continues a cluster without persistence after too many of its voters were replaced. Their data cannot come back, so waiting for them
-/// would gain nothing.
+/// Continues a cluster without persistence after too many of its voters were replaced. Their data cannot come back, so
+/// waiting for them would gain nothing.
 ///
-/// The conditions are those of a founding: enough instances answer, they are more than half of the discovered addresses, and they agree on
-/// who they are. In addition, no address that discovery names may be merely silent.
+/// The conditions are those of a founding: enough instances answer, they are more than half of the discovered
+/// addresses, and they agree on who they are. In addition, no address that discovery names may be merely silent.
 extension Coordinator {
   var isStranded: Bool {
     guard discovers, own.instance.votes, !settings.instance.keepsData, let discovered = table.discovered,
@@ -13,8 +13,11 @@ extension Coordinator {
     let membership: QuorumMembership = newestMembership
     let absent: [MemberName] = membership.names.filter { status(of: $0) == nil }
     // Its address has gone to another instance, or it has been away for long.
-    let areGone: Bool = !table.links.contains { absent.contains($0.status?.state.name ?? "") && now - $0.repliedAt < settings.replaceAfter }
-    return !absent.isEmpty && areGone && eligible.count >= size && table.discoveryProblem == nil && isMajority(of: discovered)
+    let areGone: Bool = !table.links.contains {
+      absent.contains($0.status?.state.name ?? "") && now - $0.repliedAt < settings.replaceAfter
+    }
+    return !absent.isEmpty && areGone && eligible.count >= size && table.discoveryProblem == nil
+      && isMajority(of: discovered)
       && namedLinks.allSatisfy { isAlive($0) || $0.isRefused } && objection(to: membership, among: statuses) != nil
   }
 
@@ -26,7 +29,9 @@ extension Coordinator {
       (other.report.position.historyEpoch, other.role == .leader ? 1 : 0, other.report.position.offset, other.name)
     }
     guard eligible.allSatisfy({ $0.run == own.run || rank($0.state) < rank(state) }) else { return false }
-    log(.warning, "Too many voters are gone, and none had persistence. The cluster continues with the data of this instance.")
+    log(
+      .warning,
+      "Too many voters are gone, and none had persistence. The cluster continues with the data of this instance.")
     founding.since = now
     actions.append(.recover)
     return true

@@ -14,10 +14,13 @@ extension Coordinator {
 
   /// Joins the campaign with the highest epoch.
   mutating func vote() -> Bool {
-    let calls: [(by: PeerStatus, campaign: Campaign)] = statuses.compactMap { status in status.campaign.map { (status, $0) } }
+    let calls: [(by: PeerStatus, campaign: Campaign)] = statuses.compactMap { status in
+      status.campaign.map { (status, $0) }
+    }
     if calls.contains(where: { $0.by.run != own.run }) { candidacy.rivalSeenAt = now }
     guard own.instance.votes else { return false }
-    guard let (candidate, campaign) = calls.max(by: { $0.campaign.epoch < $1.campaign.epoch }), campaign.epoch > state.promise,
+    guard let (candidate, campaign) = calls.max(by: { $0.campaign.epoch < $1.campaign.epoch }),
+      campaign.epoch > state.promise,
       campaign.epoch > own.vote?.epoch ?? 0
     else { return false }
     if campaign.founders.isEmpty {
@@ -41,15 +44,20 @@ extension Coordinator {
   /// The result of `.fence`; nil if the node has refused. It also takes the refusal of `.promote`.
   package mutating func fenceEnded(epoch: UInt64, _ answer: FenceAnswer?) {
     guard own.vote?.epoch == epoch else { return }
-    invariant(answer == nil || own.vote?.answer == nil || own.vote?.answer?.position == answer?.position, "a vote never changes")
+    invariant(
+      answer == nil || own.vote?.answer == nil || own.vote?.answer?.position == answer?.position, "a vote never changes"
+    )
     if let answer { own.vote?.answer = answer } else { own.vote = Vote(epoch: epoch, candidate: "-") }
   }
 
   /// Promotes the node if the candidate that has its vote has chosen it.
   mutating func applyVerdict() -> Bool {
-    guard let vote = own.vote, let answer = vote.answer, vote.epoch == state.promise, state.role == .idle, state.stored >= state.promise,
+    guard let vote = own.vote, let answer = vote.answer, vote.epoch == state.promise, state.role == .idle,
+      state.stored >= state.promise,
       vote.epoch > state.report.lastLed ?? 0,
-      statuses.contains(where: { $0.run == vote.candidate && $0.campaign?.epoch == vote.epoch && $0.campaign?.winner == own.run })
+      statuses.contains(where: {
+        $0.run == vote.candidate && $0.campaign?.epoch == vote.epoch && $0.campaign?.winner == own.run
+      })
     else { return false }
     watch.begin(with: nil, now: clock.now)
     upkeep = Upkeep(isHandoverRequested: upkeep.isHandoverRequested)
@@ -59,5 +67,7 @@ extension Coordinator {
 }
 
 extension QuorumMembership {
-  init(founding campaign: Campaign) { self.init(version: Version(epoch: campaign.epoch, number: 0), names: campaign.founders, copies: 0) }
+  init(founding campaign: Campaign) {
+    self.init(version: Version(epoch: campaign.epoch, number: 0), names: campaign.founders, copies: 0)
+  }
 }

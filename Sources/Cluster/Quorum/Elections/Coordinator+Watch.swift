@@ -55,7 +55,8 @@ struct LeaderWatch: Sendable {
   }
 }
 
-/// Failure detection by the quorum's own signals: a leader works while its commit offset or its lease advances, or while a quorum answers it.
+/// Failure detection by the quorum's own signals: a leader works while its commit offset or its lease advances, or
+/// while a quorum answers it.
 ///
 /// A leader whose lock is held for long commits nothing, but says that it is busy. That counts for up to `busyMax`.
 extension Coordinator {
@@ -75,7 +76,8 @@ extension Coordinator {
     watch.link.note(local.stream, hasAdvanced: local.hasLinkAdvanced, timeout: timeout, now: clock.now)
     if local.hasLinkAdvanced { watch.unreachableAt = nil }
     if state.role == .leader {
-      watch.contactAt = watch.leader != state.name || own.campaign != nil ? now : max(watch.contactAt, now - state.silence)
+      watch.contactAt =
+        watch.leader != state.name || own.campaign != nil ? now : max(watch.contactAt, now - state.silence)
       watch.leader = state.name
       if state.isWorking { watch.unproven = 0 }
     } else if local.hasHeardLeader {
@@ -89,12 +91,15 @@ extension Coordinator {
       // The commits may be waiting for disks, which another leader would not speed up.
       watch.contactAt = max(watch.contactAt, leader.repliedAt - leader.status.state.silence)
     }
-    if let leader, leader.busyAt - watch.committedAt < settings.busyMax { watch.contactAt = max(watch.contactAt, leader.busyAt) }
+    if let leader, leader.busyAt - watch.committedAt < settings.busyMax {
+      watch.contactAt = max(watch.contactAt, leader.busyAt)
+    }
     if state.role == .follower, let leader, leader.status.state.epoch == state.epoch { watch.leader = leader.name }
     if state.role != .leader, let leader { own.barred = leader.status.barred }
     if state.isWorking { watch.noteWorkingLeader() }
     let isVacant: Bool = state.role != .leader && local.stream != .up && leader == nil && isLeaderGone
-    own.isOrphaned = now >= watch.quietUntil && (isVacant || isLeaderOverdue && !settings.plants.has(.keepsSilentLeader))
+    own.isOrphaned =
+      now >= watch.quietUntil && (isVacant || isLeaderOverdue && !settings.plants.has(.keepsSilentLeader))
   }
 
   private var extraLinkTime: Int64 { watch.link.extraTime(timeout: timeout) }
@@ -106,8 +111,8 @@ extension Coordinator {
     return local.stream == .syncing || !local.isRetryingLink && !own.isOrphaned
   }
 
-  /// The time for a new link to a leader, up to the first commit: the handshakes of TCP, TLS and replication take a round trip for each
-  /// step. It doubles with each leader that has not got that far.
+  /// The time for a new link to a leader, up to the first commit: the handshakes of TCP, TLS and replication take a
+  /// round trip for each step. It doubles with each leader that has not got that far.
   private var linkingTimeout: Int64 {
     settings.plants.has(.ignoresDelays) ? timeout : (timeout + 8 * roundTrip) << min(max(watch.unproven - 1, 0), 4)
   }
@@ -122,7 +127,9 @@ extension Coordinator {
 
   /// The latest leader has ended or stood down. That is certain, and needs no timeout.
   private var isLeaderGone: Bool {
-    guard let name = watch.leader else { return table.isSettled && table.links.allSatisfy { $0.trouble != .silent && $0.trouble != .busy } }
+    guard let name = watch.leader else {
+      return table.isSettled && table.links.allSatisfy { $0.trouble != .silent && $0.trouble != .busy }
+    }
     if status(of: name) != nil { return true }
     return table.links.allSatisfy { $0.status?.state.name != name || $0.trouble == .gone }
   }
@@ -132,12 +139,14 @@ extension Coordinator {
     guard let leader, state.role != .leader || leader.status.state.epoch > state.epoch else { return relinkIfSilent() }
     let epoch: UInt64 = leader.status.state.epoch
     if state.promise == 0 {
-      // A voter without a promise may have forgotten one, and needs a new epoch. A newcomer has never promised anything.
+      // A voter without a promise may have forgotten one, and needs a new epoch. A newcomer has never promised
+      // anything.
       guard !leader.status.state.voters.contains(state.name) else { return false }
       order(.fence(epoch: epoch, released: nil), epoch)
       return true
     }
-    let follows: Bool = state.role == .follower && state.epoch == epoch || state.promise == epoch && local.following == leader.address
+    let follows: Bool =
+      state.role == .follower && state.epoch == epoch || state.promise == epoch && local.following == leader.address
     guard !follows else { return relinkIfSilent() }
     guard state.stored >= state.promise else { return false }
     watch.begin(with: leader.name, now: clock.now)
@@ -149,7 +158,8 @@ extension Coordinator {
   private mutating func relinkIfSilent() -> Bool {
     guard local.following != nil, state.role != .leader, isLeaderOverdue else { return false }
     let silence: Int64 = now - max(watch.relinkedAt, watch.link.advancedAt)
-    // Once to show that the link is down, and again when the leader answers. A slow leader's answer on the link may be just behind.
+    // Once to show that the link is down, and again when the leader answers. A slow leader's answer on the link may be
+    // just behind.
     let hasReturned: Bool = leader != nil && watch.unreachableAt.map { now - $0 >= extraLinkTime / 8 } == true
     let isSilent: Bool = silence > linkingTimeout + extraLinkTime && (leader != nil || local.stream == .up)
     guard hasReturned || isSilent else { return false }

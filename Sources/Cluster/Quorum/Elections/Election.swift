@@ -1,13 +1,13 @@
 /// Chooses a leader from the answers to a fence (rules 4, 6 and 12), for sentinels and for members.
 ///
-/// With trusted answers from at least `members − copies + 1` members, the greatest (history epoch, offset) among them has every
-/// acknowledged write, as that set shares a member with every set that may have acknowledged one. Ties go to the lower priority number,
-/// then to the smaller run id.
+/// With trusted answers from at least `members − copies + 1` members, the greatest (history epoch, offset) among them
+/// has every acknowledged write, as that set shares a member with every set that may have acknowledged one. Ties go to
+/// the lower priority number, then to the smaller run id.
 ///
-/// When every member has answered and too few are trusted, the greatest of all answers wins, and writes that were never synced may be gone.
-/// But a member that is empty or has lost part of its files only counts for that if the winner has all that it may have had.
-/// If none of them was ever led, it is a first start: among equal offsets the configured primary is preferred,
-/// unless it is empty and another is not.
+/// When every member has answered and too few are trusted, the greatest of all answers wins, and writes that were never
+/// synced may be gone. But a member that is empty or has lost part of its files only counts for that if the winner has
+/// all that it may have had. If none of them was ever led, it is a first start: among equal offsets the configured
+/// primary is preferred, unless it is empty and another is not.
 ///
 /// A requested failover passes over the present primary, if the others alone are enough to choose from.
 package enum Election<ID: Hashable & Sendable> {
@@ -66,11 +66,13 @@ package enum Election<ID: Hashable & Sendable> {
   ///   - keepsPrimary: among equals the present primary wins
   ///   - latestEpoch: of the latest leader that the sentinel knows
   package static func choose(
-    _ all: [Candidate], members: Int, copies: Int, version: QuorumMembership.Version = .configured, isRequested: Bool = false,
+    _ all: [Candidate], members: Int, copies: Int, version: QuorumMembership.Version = .configured,
+    isRequested: Bool = false,
     isForced: Bool = false, keepsPrimary: Bool = false, latestEpoch: UInt64 = 0, plants: QuorumPlants = []
   ) -> Choice {
     let needed =
-      QuorumMembership.answersNeeded(members: members, copies: copies, version: version) - (plants.has(.choosesFromMinority) ? 1 : 0)
+      QuorumMembership.answersNeeded(members: members, copies: copies, version: version)
+      - (plants.has(.choosesFromMinority) ? 1 : 0)
     let candidates: [Candidate] = withoutForeignData(all, members: members)
     let answered = candidates.filter { $0.answer != nil }
     let trusted = answered.filter { $0.answer?.isTrusted == true || plants.has(.choosesUntrusted) }
@@ -93,12 +95,13 @@ package enum Election<ID: Hashable & Sendable> {
       if answered.allSatisfy({ $0.answer?.position.historyEpoch == 0 && $0.answer?.owed?.offset ?? 0 == 0 }) {
         return win(answered, .firstStart)
       }
-      let missing: [String] = plants.has(.ignoresLostDisks) ? [] : unaccounted(answered, copies: copies, latestEpoch: latestEpoch)
+      let missing: [String] =
+        plants.has(.ignoresLostDisks) ? [] : unaccounted(answered, copies: copies, latestEpoch: latestEpoch)
       if answered.count - missing.count >= needed { return win(answered, .disaster) }
       if !isForced {
         return .insufficient(
-          "waiting for the data of \(missing.joined(separator: ", ")), which may have had acknowledged writes that no member has now. "
-            + "Bring their files back, or accept the loss with SENTINEL FAILOVER <name> FORCE")
+          "waiting for the data of \(missing.joined(separator: ", ")), which may have had acknowledged writes that "
+            + "no member has now. Bring their files back, or accept the loss with SENTINEL FAILOVER <name> FORCE")
       }
     }
     if isForced, isComplete, !answered.isEmpty { return win(answered, .forced) }
@@ -111,22 +114,29 @@ package enum Election<ID: Hashable & Sendable> {
     guard let best = answered.compactMap(\.answer).max(by: { $0.position < $1.position }) else { return [] }
     // Data without a cluster are from a single node that is getting its first peers, or from an earlier release.
     guard best.position.historyEpoch == 0 || best.cluster != nil else { return [] }
-    let owing: [Candidate] = answered.filter { $0.answer?.isTrusted == false && $0.answer?.owed ?? best.position > best.position }
+    let owing: [Candidate] = answered.filter {
+      $0.answer?.isTrusted == false && $0.answer?.owed ?? best.position > best.position
+    }
     let epoch: UInt64 = max(best.position.historyEpoch, latestEpoch)
     guard answered.contains(where: { $0.answer?.isTrusted == true && $0.answer?.lastLed == epoch }) else {
-      let suspects: [Candidate] = answered.filter { member in owing.contains { $0.id == member.id } || mayOweMore(member, among: answered) }
+      let suspects: [Candidate] = answered.filter { member in
+        owing.contains { $0.id == member.id } || mayOweMore(member, among: answered)
+      }
       // Fewer than `copies` members cannot have had the only copies of a write.
       return (suspects.count < copies ? owing : suspects).map(\.name)
     }
-    // A leader has all writes of its epoch. But while it was cut off, enough others may have committed writes in a later one.
+    // A leader has all writes of its epoch. But while it was cut off, enough others may have committed writes in a
+    // later one.
     let later: [Candidate] = owing.filter { $0.answer?.owed?.historyEpoch ?? 0 > epoch }
     return later.count < copies ? [] : later.map(\.name)
   }
 
-  /// An empty member owes the start of the first epoch that it has promised. If that fence came late, its missing volume may have more.
-  /// Before a cluster's first commit, empty members are normal: they are founders that have not got the data yet.
+  /// An empty member owes the start of the first epoch that it has promised. If that fence came late, its missing
+  /// volume may have more. Before a cluster's first commit, empty members are normal: they are founders that have not
+  /// got the data yet.
   private static func mayOweMore(_ member: Candidate, among answered: [Candidate]) -> Bool {
-    guard let answer = member.answer, !answer.isTrusted, answer.position.historyEpoch == 0, answer.owed?.offset == 0 else { return false }
+    guard let answer = member.answer, !answer.isTrusted, answer.position.historyEpoch == 0, answer.owed?.offset == 0
+    else { return false }
     let witnesses: [FenceAnswer] = answered.compactMap(\.answer).filter(\.knowsCommit)
     // If all have crashed, a founder may have had its first data only in memory. Rule 6 accepts that loss.
     return answer.boots > 1 ? witnesses.contains(where: \.isTrusted) : !witnesses.isEmpty
@@ -135,7 +145,9 @@ package enum Election<ID: Hashable & Sendable> {
   /// A member with the files of another cluster than the majority's counts as empty.
   private static func withoutForeignData(_ candidates: [Candidate], members: Int) -> [Candidate] {
     let clusters: [String] = candidates.compactMap { $0.answer?.cluster }
-    guard let own = clusters.first(where: { cluster in clusters.count { $0 == cluster } > members / 2 }) else { return candidates }
+    guard let own = clusters.first(where: { cluster in clusters.count { $0 == cluster } > members / 2 }) else {
+      return candidates
+    }
     return candidates.map { candidate in
       guard var answer = candidate.answer, answer.cluster ?? own != own else { return candidate }
       answer.position = QuorumPosition(historyEpoch: 0, offset: 0)
@@ -148,7 +160,9 @@ package enum Election<ID: Hashable & Sendable> {
 
   private static func greatest(_ candidates: [Candidate], _ keepsPrimary: Bool, isFirstStart: Bool) -> Candidate? {
     var best: Candidate?
-    for candidate in candidates where best.map({ isBetter(candidate, than: $0, keepsPrimary, isFirstStart) }) ?? true { best = candidate }
+    for candidate in candidates where best.map({ isBetter(candidate, than: $0, keepsPrimary, isFirstStart) }) ?? true {
+      best = candidate
+    }
     return best
   }
 

@@ -1,8 +1,9 @@
 /// Tells a slow link to the leader from a silent one, from its connect until its stream begins.
 ///
-/// Only received bytes are progress. A state is not: a connection can go silent while it awaits the answer to PSYNC, or in a full sync.
-/// But no fixed timeout suits both a lost connection and a starved processor. So the first link is replaced early, and each further one
-/// may be silent twice as long. That also outlasts a leader of an earlier release, which sends a waiting member a byte every ten seconds.
+/// Only received bytes are progress. A state is not: a connection can go silent while it awaits the answer to PSYNC, or
+/// in a full sync. But no fixed timeout suits both a lost connection and a starved processor. So the first link is
+/// replaced early, and each further one may be silent twice as long. That also outlasts a leader of an earlier release,
+/// which sends a waiting member a byte every ten seconds.
 ///
 /// Times are milliseconds of the `RunningClock`.
 struct LinkProgress: Sendable {
@@ -24,7 +25,8 @@ struct LinkProgress: Sendable {
 
   mutating func noteStall() { stalls = min(stalls + 1, Self.doublingsMax) }
 
-  /// How much longer than `timeout` the link may be silent. A full sync earns a quarter of its duration, since a new link must repeat it.
+  /// How much longer than `timeout` the link may be silent. A full sync earns a quarter of its duration, since a new
+  /// link must repeat it.
   func extraTime(timeout: Int64) -> Int64 {
     let earned: Int64 = max(0, advancedAt - (syncingSince ?? advancedAt)) / 4
     return min((timeout << stalls) + earned, timeout << Self.doublingsMax) - timeout

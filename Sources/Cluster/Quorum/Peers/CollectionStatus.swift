@@ -16,7 +16,8 @@ package struct CollectionStatus: Hashable, Sendable {
   package var failsQueries: Bool = false
   /// Its records refer to others, so a leader needs the type to delete those. Earlier releases do not say.
   package var hasReferences: Bool = false
-  /// What the instance's audit of the records has found, as sentences. They are not sent, since each instance checks its own copy.
+  /// What the instance's audit of the records has found, as sentences. They are not sent, since each instance checks
+  /// its own copy.
   package var findings: [String] = []
   /// One of the findings makes requests fail.
   package var breaksRules: Bool = false
@@ -32,7 +33,8 @@ package struct CollectionStatus: Hashable, Sendable {
   package static func shownName(_ name: String) -> String { printable(name.utf8, count: 1000) }
 }
 
-/// The form on the wire: one line for each collection, with comma-separated numbers, a space and the name. Further numbers are skipped.
+/// The form on the wire: one line for each collection, with comma-separated numbers, a space and the name. Further
+/// numbers are skipped.
 extension CollectionStatus {
   /// nil if it would be too long for a status.
   package static func text(of collections: [CollectionStatus]) -> String? {
@@ -49,10 +51,13 @@ extension CollectionStatus {
     var collections: [CollectionStatus] = []
     for line in text.split(separator: "\n") {
       let parts: [Substring] = line.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
-      guard parts.count == 2, case let numbers = parts[0].split(separator: ",").prefix(6).compactMap({ Int($0) }), numbers.count >= 5 else {
+      guard parts.count == 2, case let numbers = parts[0].split(separator: ",").prefix(6).compactMap({ Int($0) }),
+        numbers.count >= 5
+      else {
         return nil
       }
-      var status = CollectionStatus(name: String(parts[1]), version: numbers[0], storedVersion: numbers[1], finalVersion: numbers[2])
+      var status = CollectionStatus(
+        name: String(parts[1]), version: numbers[0], storedVersion: numbers[1], finalVersion: numbers[2])
       status.unreadableCount = numbers[3]
       status.failsQueries = numbers[4] != 0
       status.hasReferences = numbers.count > 5 && numbers[5] != 0

@@ -16,14 +16,16 @@ extension Coordinator {
         continue
       }
       let peer: Peer = Peer(
-        address: link.address, status: status, repliedAt: link.repliedAt, askedAt: link.askedAt, busyAt: link.busy?.upperBound ?? .min / 2)
+        address: link.address, status: status, repliedAt: link.repliedAt, askedAt: link.askedAt,
+        busyAt: link.busy?.upperBound ?? .min / 2)
       guard let at = present.firstIndex(where: { $0.name == peer.name }) else {
         present.append(peer)
         continue
       }
       // The same run at two addresses, or a copy of its directory.
       let isBetter: Bool =
-        status.run == present[at].status.run ? link.address.host == status.instance.host : status.isOlder(than: present[at].status)
+        status.run == present[at].status.run
+        ? link.address.host == status.instance.host : status.isOlder(than: present[at].status)
       if isBetter { present[at] = peer }
     }
     // An empty instance ignores misplaced peers, so that they cannot keep it from joining the right cluster.
@@ -34,7 +36,9 @@ extension Coordinator {
 
   /// Why the instance belongs to another cluster. With a fixed list the names decide, unless both have committed data.
   func difference(from status: PeerStatus) -> String? {
-    guard status.instance.group == settings.instance.group else { return "is in the cluster '\(printable(status.instance.group.utf8))'" }
+    guard status.instance.group == settings.instance.group else {
+      return "is in the cluster '\(printable(status.instance.group.utf8))'"
+    }
     let haveCommits: Bool = state.report.knowsCommit && status.state.report.knowsCommit
     guard discovers || haveCommits, !status.state.isBlank else { return nil }
     guard !state.isBlank else { return mayJoin(status) ? nil : "is in a cluster that tern-join does not name" }
@@ -67,7 +71,9 @@ extension Coordinator {
     if !watch.hasTakenPart, sightings.contains(where: { $0.name == state.name && $0.run != own.run }) { return true }
     let clusters: Set<String> = Set(present.compactMap(\.status.state.report.cluster))
     guard discovers, state.isBlank, clusters.count > 1 else { return false }
-    let places: [String] = present.compactMap { peer in peer.status.state.report.cluster.map { "\(peer.address) is in \($0)" } }
+    let places: [String] = present.compactMap { peer in
+      peer.status.state.report.cluster.map { "\(peer.address) is in \($0)" }
+    }
     wait = "discovery leads to \(clusters.count) clusters with one name: \(places.joined(separator: ", "))"
     return true
   }
@@ -88,7 +94,9 @@ extension Coordinator {
   /// Those of `statuses` that may have a seat.
   var eligible: [PeerStatus] { statuses.filter(\.instance.votes) }
 
-  func status(of name: MemberName) -> PeerStatus? { name == state.name ? own : present.first { $0.name == name }?.status }
+  func status(of name: MemberName) -> PeerStatus? {
+    name == state.name ? own : present.first { $0.name == name }?.status
+  }
 
   /// The id of the member with this id or address.
   package func member(called text: String) -> MemberName? {
@@ -114,5 +122,7 @@ extension Coordinator {
 
 extension PeerStatus {
   /// Statuses are up to a second old, so a smaller difference is a tie.
-  fileprivate func isOlder(than other: PeerStatus) -> Bool { abs(uptime - other.uptime) > 1000 ? uptime > other.uptime : run < other.run }
+  fileprivate func isOlder(than other: PeerStatus) -> Bool {
+    abs(uptime - other.uptime) > 1000 ? uptime > other.uptime : run < other.run
+  }
 }

@@ -4,11 +4,14 @@ package import TernWire
 extension Coordinator {
   /// An address that nothing names any more is dropped after this time.
   private static let memoryMilliseconds: Int64 = 10_000
-  /// Ends the status on a new connection to an address at which a member was. Whoever is there now may have nothing to do with it.
+  /// Ends the status on a new connection to an address at which a member was. Whoever is there now may have nothing to
+  /// do with it.
   private static let returningWord: String = "returning=1"
   static let malformedStatus: String = "ERR this is not the status of a member"
 
-  static func meansBusy(_ error: String) -> Bool { ["LOADING", "BUSY", "ERR max number"].contains { error.hasPrefix($0) } }
+  static func meansBusy(_ error: String) -> Bool {
+    ["LOADING", "BUSY", "ERR max number"].contains { error.hasPrefix($0) }
+  }
 
   var loginRequest: [UInt8]? { settings.login.map { RESPCommand.encode([Array("AUTH".utf8)] + $0) } }
 
@@ -33,14 +36,18 @@ extension Coordinator {
   ///   - isRefused: nothing listens at the address
   ///   - rejection: why one side has not accepted the other's certificate
   package mutating func linkEnded(_ link: Int, isRefused: Bool, rejection: String? = nil) {
-    if let at = table.trial(on: link) { return endTrial(at, problem: rejection ?? (isRefused ? "the port is closed" : "it breaks off")) }
+    if let at = table.trial(on: link) {
+      return endTrial(at, problem: rejection ?? (isRefused ? "the port is closed" : "it breaks off"))
+    }
     guard let at = table.index(of: link) else { return }
     if let rejection, discovers { return drop(at, .stranger(rejection), retryIn: 1000, closes: false) }
     defer { table.links[at].isRefused = isRefused }
     let failures: Int = table.links[at].failures + 1
     // A process that is ending may still accept a connection.
     let isGone: Bool = isRefused || failures > 2
-    drop(at, isGone ? .gone : table.links[at].trouble, retryIn: isGone ? min(timeout / 4, 250) : failures == 1 ? 0 : 10, closes: false)
+    drop(
+      at, isGone ? .gone : table.links[at].trouble, retryIn: isGone ? min(timeout / 4, 250) : failures == 1 ? 0 : 10,
+      closes: false)
   }
 
   package mutating func linkReceived(_ link: Int, _ bytes: UnsafeRawBufferPointer) {
@@ -77,8 +84,12 @@ extension Coordinator {
     guard let status = PeerStatus(words: words) else { return Self.malformedStatus }
     guard status.instance.group == settings.instance.group else { return nil }
     let address: ServerAddress = ServerAddress(host: status.instance.host ?? host, port: status.instance.port)
-    if let refusal = refusal(of: status, from: address, isReturning: words.last == Self.returningWord) { return refusal }
-    if table.ownHost == nil || status.run != own.run && !ownHost.hasPrefix("127.") && ownHost != "::1" { table.ownHost = ownHost }
+    if let refusal = refusal(of: status, from: address, isReturning: words.last == Self.returningWord) {
+      return refusal
+    }
+    if table.ownHost == nil || status.run != own.run && !ownHost.hasPrefix("127.") && ownHost != "::1" {
+      table.ownHost = ownHost
+    }
     guard status.run != own.run else { return nil }
     table.take(status)
     let isKnown: Bool = table.links.contains { $0.status?.run == status.run && $0.trouble == nil }
@@ -86,7 +97,8 @@ extension Coordinator {
     guard !isKnown || table.isSought(by: status) && difference(from: status) != nil else { return nil }
     table.name(address, now: now)
     // It has just started, or the network has healed.
-    for at in table.links.indices where table.links[at].address == address && table.links[at].trouble?.isStranger != true {
+    for at in table.links.indices
+    where table.links[at].address == address && table.links[at].trouble?.isStranger != true {
       table.links[at].retryAt = min(table.links[at].retryAt, now + 10)
     }
     return nil
@@ -160,7 +172,8 @@ extension Coordinator {
     let mayBeMisplaced: Bool = state.voters.count == 1 && !placement.hasServed
     let asksList: Bool = state.report.membership.version == .configured || mayBeMisplaced
     let listed: [MemberName] = discovers ? [] : (asksList ? settings.listed : []) + state.voters
-    var named: [ServerAddress] = (table.discovered ?? []) + listed.filter { $0 != state.name }.compactMap { ServerAddress($0) }
+    var named: [ServerAddress] =
+      (table.discovered ?? []) + listed.filter { $0 != state.name }.compactMap { ServerAddress($0) }
     let reached: [String] = present.map(\.status.run) + [own.run]
     for peer in present { named += peer.status.sightings.filter { !reached.contains($0.run) }.map(\.address) }
     for address in named { table.name(address, now: now) }
@@ -171,14 +184,18 @@ extension Coordinator {
   }
 
   /// The links to the addresses that discovery or the fixed list names.
-  var namedLinks: [PeerLink] { discovers ? table.links.filter { table.discovered?.contains($0.address) == true } : table.links }
+  var namedLinks: [PeerLink] {
+    discovers ? table.links.filter { table.discovered?.contains($0.address) == true } : table.links
+  }
 
   private mutating func maintain(_ at: Int) {
     table.links[at].roundTrips.note(askedAt: table.links[at].askedAt, now: clock.now)
     let link: PeerLink = table.links[at]
     // The address of a voter is kept, since discovery may have failed together with it.
     let isVoter: Bool =
-      link.status.map { status in state.voters.contains(status.state.name) && !present.contains { $0.name == status.state.name } } ?? false
+      link.status.map { status in
+        state.voters.contains(status.state.name) && !present.contains { $0.name == status.state.name }
+      } ?? false
     let isUseful: Bool = isVoter || present.contains { $0.address == link.address }
     if !isUseful, now - link.namedAt > Self.memoryMilliseconds {
       if let id = link.connection?.id { actions.append(.close(link: id)) }
@@ -186,8 +203,11 @@ extension Coordinator {
     } else if let connection = link.connection {
       // TCP doubles its pauses, so a new connection notices a healed network much sooner.
       // A link that opens and then stays silent again may be slower than the timeout.
-      let limit: Int64 = connection.isOpen ? max(timeout, 500) * (link.trouble == .silent ? 3 : 1) : max(timeout * 3 / 4, 1100)
-      if !connection.isOpen || !connection.unanswered.isEmpty, now - connection.movedAt > limit { drop(at, .silent, retryIn: 0) }
+      let limit: Int64 =
+        connection.isOpen ? max(timeout, 500) * (link.trouble == .silent ? 3 : 1) : max(timeout * 3 / 4, 1100)
+      if !connection.isOpen || !connection.unanswered.isEmpty, now - connection.movedAt > limit {
+        drop(at, .silent, retryIn: 0)
+      }
     } else if now >= link.retryAt {
       let id: Int = table.takeID()
       table.links[at].connection = PeerLink.Connection(id: id, movedAt: now)
@@ -207,7 +227,8 @@ extension Coordinator {
     for at in table.links.indices {
       if isNews { table.links[at].isOwedNews = true }
       guard let connection = table.links[at].connection, connection.isOpen, connection.unanswered.count < 16,
-        table.links[at].isOwedNews || connection.unanswered.isEmpty && now - connection.sentAt >= period(of: table.links[at])
+        table.links[at].isOwedNews
+          || connection.unanswered.isEmpty && now - connection.sentAt >= period(of: table.links[at])
       else { continue }
       if request.isEmpty {
         words = ["REPLCONF", "TERN-PEER"] + reply()
@@ -219,7 +240,8 @@ extension Coordinator {
       if table.links[at].awaitedSince == nil { table.links[at].awaitedSince = clock.now }
       table.links[at].isOwedNews = false
       let isReturning: Bool = !connection.hasReplied && table.links[at].status?.state.isBlank == false
-      actions.append(.send(link: connection.id, isReturning ? RESPCommand.encode(words: words + [Self.returningWord]) : request))
+      actions.append(
+        .send(link: connection.id, isReturning ? RESPCommand.encode(words: words + [Self.returningWord]) : request))
     }
     let view: GroupView = groupView
     if view != published.view { actions.append(.announce(view)) }

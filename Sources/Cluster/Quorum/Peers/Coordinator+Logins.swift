@@ -22,7 +22,8 @@ struct LoginTrial: Sendable {
 
 /// Tries what following a new leader will need: to connect to it, log in, speak as a member and ask for its log.
 ///
-/// Open connections prove none of that. They outlive a changed password, an expired certificate, a closed port and a new firewall rule.
+/// Open connections prove none of that. They outlive a changed password, an expired certificate, a closed port and a
+/// new firewall rule.
 extension Coordinator {
   private static let trialPeriodMilliseconds: Int64 = 5000
   /// Before the first attempt, and before the one that confirms a failure.

@@ -7,10 +7,12 @@ extension PeerStatus {
 
   var words: [String] {
     let flags: [(String, Bool)] = [
-      ("learner", state.isLearner), ("working", state.isWorking), ("impaired", state.isImpaired), ("leaving", state.isLeaving),
+      ("learner", state.isLearner), ("working", state.isWorking), ("impaired", state.isImpaired),
+      ("leaving", state.isLeaving),
       ("stopping", state.isStopping), ("orphaned", isOrphaned), ("preparing", campaign?.isPreparing == true),
       ("refusing", state.refusesWrites), ("volatile", !instance.keepsData), ("exceeding", outlook.exceedsLimit),
-      ("pressed", outlook.hasSavePressure), ("nonvoting", !instance.votes), ("keeping", instance.keepsSeat), ("changing", isChangingVoters),
+      ("pressed", outlook.hasSavePressure), ("nonvoting", !instance.votes), ("keeping", instance.keepsSeat),
+      ("changing", isChangingVoters),
       ("mirroring", outlook.hasMirror), ("unsharded", outlook.isTargetUnsharded), ("bare", outlook.lacksProgram),
       ("misplaced", isMisplaced),
       ("committed", state.report.knowsCommit), ("vote-committed", vote?.answer?.knowsCommit == true),
@@ -18,8 +20,10 @@ extension PeerStatus {
     ]
     var words: [String] = [
       "run=\(run)", "sequence=\(sequence)", "uptime=\(uptime)", "group=\(instance.group)", "port=\(instance.port)",
-      "sentinel=\(instance.sentinelPort)", "zone=\(instance.zone)", "size=\(instance.size)", "priority=\(instance.priority)",
-      "name=\(state.name)", "role=\(state.role.rawValue)", "epoch=\(state.epoch)", "promise=\(state.promise)", "stored=\(state.stored)",
+      "sentinel=\(instance.sentinelPort)", "zone=\(instance.zone)", "size=\(instance.size)",
+      "priority=\(instance.priority)",
+      "name=\(state.name)", "role=\(state.role.rawValue)", "epoch=\(state.epoch)", "promise=\(state.promise)",
+      "stored=\(state.stored)",
       "report=\(state.report.text)", "flags=" + flags.filter(\.1).map(\.0).joined(separator: ","), "view=\(view)",
       "silence=\(state.silence)", "settings=" + outlook.settings,
     ]
@@ -48,7 +52,9 @@ extension PeerStatus {
     var sightings: [Sighting] = []
     for word in words {
       guard let equals = word.utf8.firstIndex(of: UInt8(ascii: "=")) else { return nil }
-      let (key, value): (Substring, Substring) = (Substring(word.utf8[..<equals]), Substring(word.utf8[equals...].dropFirst()))
+      let (key, value): (Substring, Substring) = (
+        Substring(word.utf8[..<equals]), Substring(word.utf8[equals...].dropFirst())
+      )
       fields[key] = value
       guard key == "sees" else { continue }
       let parts: [String] = value.parts(" ")
@@ -60,11 +66,14 @@ extension PeerStatus {
     func integer(_ key: Substring, _ range: ClosedRange<Int>) -> Int? {
       fields[key].flatMap { Int($0) }.flatMap { range.contains($0) ? $0 : nil }
     }
-    guard let run = text("run"), Self.isName(run), let name = text("name"), Self.isName(name), let sequence = number("sequence"),
+    guard let run = text("run"), Self.isName(run), let name = text("name"), Self.isName(name),
+      let sequence = number("sequence"),
       let uptime = number("uptime"), let group = text("group"), let port = integer("port", 1...65_535),
       let sentinelPort = integer("sentinel", 0...65_535), let size = integer("size", 0...MemberNames.countMax),
-      let priority = integer("priority", 0...Int.max), let role = text("role").flatMap({ MemberState.Role(rawValue: $0) }),
-      let epoch = number("epoch"), let promise = number("promise"), let stored = number("stored"), let view = number("view"),
+      let priority = integer("priority", 0...Int.max),
+      let role = text("role").flatMap({ MemberState.Role(rawValue: $0) }),
+      let epoch = number("epoch"), let promise = number("promise"), let stored = number("stored"),
+      let view = number("view"),
       let report = fields["report"].flatMap({ FenceAnswer(text: $0) }), text("host").map(Self.isName) ?? true
     else { return nil }
     self.init(run: run, instance: Instance(port: port), state: MemberState(name: name, report: report))
@@ -113,14 +122,16 @@ extension PeerStatus {
     outlook.hasBackupFailure = flags.contains("backup-failing")
     outlook.caution = text("caution").map { printable($0.utf8, count: 200) }
     if let parts = fields["lockout"]?.split(separator: " ", maxSplits: 1), parts.count == 2 {
-      lockout = Lockout(runs: Array(parts[0].parts(",").prefix(PeerTable.linksMax)), reason: printable(parts[1].utf8, count: 200))
+      lockout = Lockout(
+        runs: Array(parts[0].parts(",").prefix(PeerTable.linksMax)), reason: printable(parts[1].utf8, count: 200))
     }
     barred = Array((fields["barred"]?.parts(",") ?? []).prefix(PeerTable.linksMax))
     sought = (fields["seeks"]?.parts(",") ?? []).prefix(Self.soughtMax).compactMap { ServerAddress($0) }
     if let epoch = number("campaign") {
       let founders: [MemberName] = MemberNames.list(text("founders") ?? "")
       guard Set(founders).count == founders.count else { return nil }
-      campaign = Campaign(epoch: epoch, isPreparing: flags.contains("preparing"), founders: founders, winner: text("winner"))
+      campaign = Campaign(
+        epoch: epoch, isPreparing: flags.contains("preparing"), founders: founders, winner: text("winner"))
     }
     if let epoch = number("vote"), let candidate = text("candidate") {
       vote = Vote(epoch: epoch, candidate: candidate, answer: fields["answer"].flatMap { FenceAnswer(text: $0) })
@@ -134,20 +145,26 @@ extension PeerStatus {
 extension FenceAnswer {
   /// Unlike `reply`, this can express a node that knows no members.
   fileprivate var text: String {
-    "\(position.historyEpoch) \(position.offset) \(isTrusted ? 1 : 0) \(boots) \(keys) \(lastLed ?? 0) \(owed?.historyEpoch ?? 0) "
-      + "\(owed?.offset ?? 0) \(cluster ?? "-") \(membership.version) \(membership.copies) \(membership.names.joined(separator: ","))"
+    "\(position.historyEpoch) \(position.offset) \(isTrusted ? 1 : 0) \(boots) \(keys) \(lastLed ?? 0) "
+      + "\(owed?.historyEpoch ?? 0) "
+        + """
+        \(owed?.offset ?? 0) \(cluster ?? "-") \(membership.version) \(membership.copies) \
+        \(membership.names.joined(separator: ","))
+        """
   }
 
   fileprivate init?(text: Substring) {
     let parts: [String] = text.parts(" ")
     let numbers: [UInt64] = parts.prefix(8).compactMap { UInt64(bounded: $0[...]) }
-    guard parts.count >= 11, numbers.count == 8, MemberNames.isPlain(parts[8]), let version = QuorumMembership.Version(parts[9]),
+    guard parts.count >= 11, numbers.count == 8, MemberNames.isPlain(parts[8]),
+      let version = QuorumMembership.Version(parts[9]),
       let copies = Int(parts[10]),
       let membership = parts.count > 11
         ? QuorumMembership(version: version, copies: copies, list: parts[11]) : QuorumMembership(names: [], copies: 0)
     else { return nil }
     self.init(
-      position: QuorumPosition(historyEpoch: numbers[0], offset: Int64(numbers[1])), isTrusted: numbers[2] == 1, boots: numbers[3],
+      position: QuorumPosition(historyEpoch: numbers[0], offset: Int64(numbers[1])), isTrusted: numbers[2] == 1,
+      boots: numbers[3],
       membership: membership, keys: Int64(numbers[4]), lastLed: numbers[5] == 0 ? nil : numbers[5])
     if numbers[6] > 0 { owed = QuorumPosition(historyEpoch: numbers[6], offset: Int64(numbers[7])) }
     cluster = parts[8] == "-" ? nil : parts[8]

@@ -10,7 +10,8 @@ package struct Instance: Hashable, Sendable {
   /// 0 without a sentinel.
   package var sentinelPort: Int = 0
   package var zone: String = ""
-  /// `tern-size`; 0 with a fixed list. It is also 0 in the status of an instance that does not vote, so earlier releases give it no seat.
+  /// `tern-size`; 0 with a fixed list. It is also 0 in the status of an instance that does not vote, so earlier
+  /// releases give it no seat.
   package var size: Int = 0
   /// `tern-votes`
   package var votes: Bool = true
@@ -42,7 +43,8 @@ package struct MemberState: Hashable, Sendable {
   package var isLearner: Bool = false
   /// A leader that its quorum answers, or a follower with a working link.
   package var isWorking: Bool = false
-  /// Leader: for how many milliseconds it has not heard from a quorum, without the time in which it or a voter was busy.
+  /// Leader: for how many milliseconds it has not heard from a quorum, without the time in which it or a voter was
+  /// busy.
   package var silence: Int64 = 0
   /// Its disk fails.
   package var isImpaired: Bool = false
@@ -67,7 +69,8 @@ package struct MemberState: Hashable, Sendable {
 
 /// How an instance would do as the leader. Earlier releases do not say.
 package struct Outlook: Hashable, Sendable {
-  /// The settings that matter after a failover, as `name=value` with spaces between them. A value that begins with `#` is a digest.
+  /// The settings that matter after a failover, as `name=value` with spaces between them. A value that begins with `#`
+  /// is a digest.
   package var settings: String = ""
   /// It has more data than its `maxmemory` allows.
   package var exceedsLimit: Bool = false
@@ -96,7 +99,9 @@ package struct Outlook: Hashable, Sendable {
 
   var values: [String: String] {
     let pairs: [[Substring]] = settings.split(separator: " ").prefix(64).map { $0.split(separator: "=", maxSplits: 1) }
-    return Dictionary(pairs.filter { $0.count == 2 }.map { (printable($0[0].utf8), printable($0[1].utf8)) }) { first, _ in first }
+    return Dictionary(pairs.filter { $0.count == 2 }.map { (printable($0[0].utf8), printable($0[1].utf8)) }) {
+      first, _ in first
+    }
   }
 }
 
@@ -134,8 +139,8 @@ struct Sighting: Hashable, Sendable {
   var address: ServerAddress
 }
 
-/// The only message between coordinators: `REPLCONF TERN-PEER key=value …`, answered with an array of the same form. Unknown keys are
-/// skipped.
+/// The only message between coordinators: `REPLCONF TERN-PEER key=value …`, answered with an array of the same form.
+/// Unknown keys are skipped.
 struct PeerStatus: Hashable, Sendable {
   var run: String
   /// Orders the statuses of one run.
@@ -149,7 +154,8 @@ struct PeerStatus: Hashable, Sendable {
   var isChangingVoters: Bool = false
   /// It has started empty, and no majority has answered its leader since it got data. Earlier releases do not say.
   var isNewcomer: Bool = false
-  /// A digest of the instances with which it would found a cluster, or continue one without persistence; 0 if it would not.
+  /// A digest of the instances with which it would found a cluster, or continue one without persistence; 0 if it would
+  /// not.
   var view: UInt64 = 0
   var campaign: Campaign?
   var vote: Vote?

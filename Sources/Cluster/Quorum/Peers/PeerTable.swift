@@ -136,9 +136,11 @@ struct PeerTable: Sendable {
   /// A connection was just lost. The next attempts tell whether its process has ended.
   func isRetrying(now: Int64) -> Bool { links.contains { $0.connection == nil && $0.retryAt <= now + 20 } }
 
-  /// Whether an instance looks for its cluster mostly at the addresses that discovery names here. One address among several proves
-  /// nothing, since it may have been reused.
-  func isSought(by status: PeerStatus) -> Bool { status.sought.count { discovered?.contains($0) == true } * 2 > status.sought.count }
+  /// Whether an instance looks for its cluster mostly at the addresses that discovery names here. One address among
+  /// several proves nothing, since it may have been reused.
+  func isSought(by status: PeerStatus) -> Bool {
+    status.sought.count { discovered?.contains($0) == true } * 2 > status.sought.count
+  }
 
   mutating func name(_ address: ServerAddress, now: Int64) {
     if let at = links.firstIndex(where: { $0.address == address }) { return links[at].namedAt = now }
@@ -156,7 +158,8 @@ struct PeerTable: Sendable {
 
   /// Updates each link that leads to the status's run.
   mutating func take(_ status: PeerStatus) {
-    for at in links.indices where links[at].status.map({ $0.run == status.run && $0.sequence < status.sequence }) == true {
+    for at in links.indices
+    where links[at].status.map({ $0.run == status.run && $0.sequence < status.sequence }) == true {
       links[at].status = status
     }
   }

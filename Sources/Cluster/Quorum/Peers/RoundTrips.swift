@@ -1,4 +1,5 @@
-/// Measures the delay of a link. As in TCP, there is one measurement at a time, so a pause of the other side spoils only one.
+/// Measures the delay of a link. As in TCP, there is one measurement at a time, so a pause of the other side spoils
+/// only one.
 struct RoundTrips: Sendable {
   private static let countMax: Int = 5
   private static let millisecondsMax: Int64 = 5000

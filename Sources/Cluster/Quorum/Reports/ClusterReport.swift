@@ -89,14 +89,15 @@ package struct ClusterReport: Hashable, Sendable {
       // TERN RECOVER would make a second leader under the name, perhaps from the wrong data.
       if !voters.isEmpty, hasRivals {
         lines.append(
-          "Instances that are not part of it run under its name. If this one has the wrong directory, restart it with the right one or an "
-            + "empty one. Otherwise stop those, and ask again.")
+          "Instances that are not part of it run under its name. If this one has the wrong directory, restart it "
+            + "with the right one or an empty one. Otherwise stop those, and ask again.")
       } else if voters.contains(where: { $0.offset == nil }) {
         lines.append("Start the missing instances with their directories. If most are lost for good, see TERN RECOVER.")
       }
     case .up(let tolerance):
       let margin: String =
-        tolerance == 0 ? "the next failure of a voter can stop them" : "it can lose \(tolerance) of \(voters.count) voters now"
+        tolerance == 0
+        ? "the next failure of a voter can stop them" : "it can lose \(tolerance) of \(voters.count) voters now"
       let backup: String = hasBackupFailure ? " Its backup is failing." : ""
       lines = ["\(tolerance == 0 ? "AT RISK" : "SAFE"): the cluster takes writes, and \(hazard ?? margin).\(backup)"]
       for voter in voters where !voter.isUp && voter.problem == nil {
@@ -109,7 +110,8 @@ package struct ClusterReport: Hashable, Sendable {
         lines.append("There are \(voters.count) of \(size) voters. Start more instances.")
       } else if voters.count < 3 {
         lines.append(
-          "Three voters are needed to survive a failure. " + (size > 0 ? "Set tern-size 3, and start more instances." : "Add members."))
+          "Three voters are needed to survive a failure. "
+            + (size > 0 ? "Set tern-size 3, and start more instances." : "Add members."))
       }
       lines += zoneAdvice(voters)
     }

@@ -1,7 +1,7 @@
 package import TernWire
 
-/// The doctor's verdict. The simulator holds it to this: if it says that the cluster can lose N voters, writes go on without any N; if it
-/// says that the cluster is down, no instance takes writes.
+/// The doctor's verdict. The simulator holds it to this: if it says that the cluster can lose N voters, writes go on
+/// without any N; if it says that the cluster is down, no instance takes writes.
 extension Coordinator {
   static let seatedNonvoterText: String = "has tern-votes no, but still has a seat. Start an instance that can take it"
 
@@ -11,13 +11,16 @@ extension Coordinator {
     var sound: [PeerStatus] = []
     for name in everyone {
       let other: PeerStatus? = status(of: name)
-      let isUp: Bool = other.map { $0.state.isWorking && !$0.isOrphaned && $0.state.epoch == leading?.state.epoch } ?? false
+      let isUp: Bool =
+        other.map { $0.state.isWorking && !$0.isOrphaned && $0.state.epoch == leading?.state.epoch } ?? false
       let unseated: ClusterReport.Member.Role = other?.instance.votes == false ? .nonvoter : isUp ? .standby : .learner
-      let role: ClusterReport.Member.Role = name == leading?.state.name ? .leader : voters.contains(name) ? .voter : unseated
+      let role: ClusterReport.Member.Role =
+        name == leading?.state.name ? .leader : voters.contains(name) ? .voter : unseated
       let place: (address: ServerAddress, status: PeerStatus?)? = place(of: name)
       var member: ClusterReport.Member = .init(
         name: name, address: place?.address, zone: place?.status?.instance.zone ?? "", role: role, isUp: isUp)
-      member.problem = other.map(problem) ?? (isSighted(name) ? "cannot be reached from this instance. Check the network" : nil)
+      member.problem =
+        other.map(problem) ?? (isSighted(name) ? "cannot be reached from this instance. Check the network" : nil)
       member.offset = other?.state.report.position.offset
       report.members.append(member)
       if let other, isUp, member.votes, member.problem == nil { sound.append(other) }
@@ -38,7 +41,8 @@ extension Coordinator {
       }
       let tolerance: Int = report.hazard == nil ? margin : 0
       report.verdict =
-        leading.state.refusesWrites ? .down("the leader \(leading.state.defect ?? "refuses them")") : .up(tolerance: tolerance)
+        leading.state.refusesWrites
+        ? .down("the leader \(leading.state.defect ?? "refuses them")") : .up(tolerance: tolerance)
     } else if let leading, !leading.isOrphaned, sound.count + 1 >= leading.state.report.membership.copies {
       // The first commit of a new leader can overtake its status.
       report.verdict = .unknown("a majority follows a leader that has not reported a commit yet")
@@ -60,7 +64,9 @@ extension Coordinator {
   }
 
   /// An instance that answers and has the cluster's data, if this one has none.
-  package var holderOfMissingData: ServerAddress? { state.isBlank ? present.first { !$0.status.state.isBlank }?.address : nil }
+  package var holderOfMissingData: ServerAddress? {
+    state.isBlank ? present.first { !$0.status.state.isBlank }?.address : nil
+  }
 
   /// The address at which this instance reaches another one.
   package func address(of name: MemberName) -> ServerAddress? { present.first { $0.name == name }?.address }
@@ -68,7 +74,9 @@ extension Coordinator {
   /// Why the cluster cannot count on an instance that answers.
   private func problem(of other: PeerStatus) -> String? {
     let state: MemberState = other.state
-    if !settings.plants.has(.countsDefectiveVoters), let defect = state.defect ?? (state.isImpaired ? "has a disk that fails" : nil) {
+    if !settings.plants.has(.countsDefectiveVoters),
+      let defect = state.defect ?? (state.isImpaired ? "has a disk that fails" : nil)
+    {
       return defect
     }
     if state.isLeaving { return "is stopping" }
@@ -80,15 +88,20 @@ extension Coordinator {
     return "is catching up. Do not stop another voter before it has"
   }
 
-  private func isSighted(_ name: MemberName) -> Bool { present.contains { $0.status.sightings.contains { $0.name == name } } }
+  private func isSighted(_ name: MemberName) -> Bool {
+    present.contains { $0.status.sightings.contains { $0.name == name } }
+  }
 
-  /// The size of a group whose members all reach each other, and the links that are missing. It may underestimate the largest group.
+  /// The size of a group whose members all reach each other, and the links that are missing. It may underestimate the
+  /// largest group.
   private func largestGroup(among voters: [PeerStatus]) -> (count: Int, cuts: [String]) {
     func reaches(_ a: PeerStatus, _ b: PeerStatus) -> Bool {
       a.run == b.run || a.run == own.run || a.sightings.contains { $0.run == b.run }
     }
     let cuts: [String] = voters.flatMap { a in
-      voters.filter { !reaches(a, $0) }.map { "\(a.state.name) cannot reach \($0.state.name). Check the network and the passwords." }
+      voters.filter { !reaches(a, $0) }.map {
+        "\(a.state.name) cannot reach \($0.state.name). Check the network and the passwords."
+      }
     }
     var group: [PeerStatus] = voters
     while true {
@@ -106,13 +119,16 @@ extension Coordinator {
         let suspicion: String = LoginRefusal(of: link) == .lacksMasterauth ? "" : ", and may be in another cluster"
         return "\(link.address) refuses this instance\(suspicion): \(reason)"
       }
-      guard isAlive(link), let status = link.status, status.instance.group == settings.instance.group else { return nil }
+      guard isAlive(link), let status = link.status, status.instance.group == settings.instance.group else {
+        return nil
+      }
       let advice: String = status.isMisplaced || !discovers ? "Check its directory" : "Check tern-join"
       return difference(from: status).map { "\(link.address) \($0). \(advice)." }
     }
   }
 
-  /// Instances that discovery does not name, and that look for another cluster at this one's addresses. They were away at its founding.
+  /// Instances that discovery does not name, and that look for another cluster at this one's addresses. They were away
+  /// at its founding.
   private var strays: [String] {
     table.links.compactMap { link in
       guard !state.isBlank, isAlive(link), table.discovered?.contains(link.address) == false, let status = link.status,
@@ -123,16 +139,21 @@ extension Coordinator {
     }
   }
 
-  /// Most voters say so, or all other instances have ended. From a cut-off instance, a working cluster looks like one that is down.
+  /// Most voters say so, or all other instances have ended. From a cut-off instance, a working cluster looks like one
+  /// that is down.
   private var isCertainlyLeaderless: Bool {
-    guard !statuses.contains(where: { $0.state.role == .follower && $0.state.isWorking && !$0.isOrphaned && leading == nil }) else {
+    guard
+      !statuses.contains(where: { $0.state.role == .follower && $0.state.isWorking && !$0.isOrphaned && leading == nil }
+      )
+    else {
       return false
     }
     let voters: [MemberName] = newestMembership.names
     if voters.count(where: { status(of: $0) != nil }) * 2 > voters.count { return true }
     let relevant: [PeerLink] = namedLinks + table.links.filter { voters.contains($0.status?.state.name ?? "") }
     let seesOnlyItself: Bool = !voters.isEmpty && relevant.allSatisfy { $0.status?.run == own.run }
-    return table.isSettled && table.discoveryProblem == nil && !seesOnlyItself && relevant.allSatisfy { isAlive($0) || $0.isRefused }
+    return table.isSettled && table.discoveryProblem == nil && !seesOnlyItself
+      && relevant.allSatisfy { isAlive($0) || $0.isRefused }
   }
 
   private var notes: [String] {
@@ -143,12 +164,19 @@ extension Coordinator {
       notes.append("The sentinels hold the elections: a member is of an earlier release, or was redirected by hand.")
     }
     if canRegainQuorum { notes.append("Writes go on as soon as one more instance runs, even with an empty directory.") }
-    if Set(eligible.map(\.instance.size)).count > 1 { notes.append("The instances differ in tern-size. The largest counts.") }
+    if Set(eligible.map(\.instance.size)).count > 1 {
+      notes.append("The instances differ in tern-size. The largest counts.")
+    }
     if own.instance.votes, !settings.instance.keepsData {
       notes.append("This instance has no persistence. A restart of most voters loses data.")
     }
     if let problem = table.discoveryProblem { notes.append("Discovery fails: \(problem).") }
-    let otherGroups: [PeerLink] = namedLinks.filter { isAlive($0) && $0.status?.instance.group != settings.instance.group }
-    return notes + otherGroups.compactMap { link in link.status.flatMap(difference).map { "\(link.address) \($0). Check tern-join." } }
+    let otherGroups: [PeerLink] = namedLinks.filter {
+      isAlive($0) && $0.status?.instance.group != settings.instance.group
+    }
+    return notes
+      + otherGroups.compactMap { link in
+        link.status.flatMap(difference).map { "\(link.address) \($0). Check tern-join." }
+      }
   }
 }

@@ -1,6 +1,7 @@
 import TernWire
 
-/// The doctor's findings about the time after a failover. The voter with the longest log wins an election, so each must be able to lead.
+/// The doctor's findings about the time after a failover. The voter with the longest log wins an election, so each must
+/// be able to lead.
 extension Coordinator {
   private var votingStatuses: [PeerStatus] { newestMembership.names.compactMap { status(of: $0) } }
 
@@ -8,22 +9,29 @@ extension Coordinator {
   var copiesNeeded: Int { votingStatuses.map(\.instance.copiesMin).reduce(newestMembership.names.count / 2 + 1, max) }
 
   /// A working follower has no memory for more writes.
-  package var seesSavePressure: Bool { present.contains { $0.status.outlook.hasSavePressure && $0.status.state.isWorking } }
+  package var seesSavePressure: Bool {
+    present.contains { $0.status.outlook.hasSavePressure && $0.status.state.isWorking }
+  }
 
   /// The other voters are healthy, and are a quorum without this instance.
   package var othersCanCommit: Bool {
     let healthy: Int = votingStatuses.count {
-      $0.run != own.run && $0.state.isWorking && $0.state.report.isTrusted && $0.state.defect == nil && !$0.outlook.hasSavePressure
+      $0.run != own.run && $0.state.isWorking && $0.state.report.isTrusted && $0.state.defect == nil
+        && !$0.outlook.hasSavePressure
     }
     return healthy >= copiesNeeded
   }
 
   /// Some voter could win an election, and then refuse writes or its followers. One whose disk fails would hand over.
-  var mayElectUnfitLeader: Bool { votingStatuses.contains { $0.lockout != nil || $0.state.refusesWrites && !$0.state.isImpaired } }
+  var mayElectUnfitLeader: Bool {
+    votingStatuses.contains { $0.lockout != nil || $0.state.refusesWrites && !$0.state.isImpaired }
+  }
 
   /// The voters that would evict keys which the present leader keeps.
   var evictingVoters: [MemberName] {
-    func limit(of status: PeerStatus) -> UInt64? { status.outlook.values["maxmemory"].flatMap { UInt64($0) }.map { $0 == 0 ? .max : $0 } }
+    func limit(of status: PeerStatus) -> UInt64? {
+      status.outlook.values["maxmemory"].flatMap { UInt64($0) }.map { $0 == 0 ? .max : $0 }
+    }
     return votingStatuses.filter {
       $0.outlook.exceedsLimit && !$0.state.refusesWrites && limit(of: $0) ?? .max < leading.flatMap(limit) ?? 0
     }.map(\.state.name)
@@ -40,7 +48,8 @@ extension Coordinator {
     return Set(unfit.map(\.state.name)).union(evictingVoters).union(votersWithUnreadableRecords).union(gaps.map(\.name))
   }
 
-  /// The cluster would take writes, and keep all data, if this process ended now. A stand-by is needed while a voter is missing.
+  /// The cluster would take writes, and keep all data, if this process ended now. A stand-by is needed while a voter is
+  /// missing.
   package var isExpendable: Bool {
     guard let leading, leading.state.isWorking, state.isWorking else { return false }
     let hasSeat: Bool = newestMembership.names.contains(state.name)
@@ -56,7 +65,9 @@ extension Coordinator {
 
   var failoverNotes: [String] {
     let all: [PeerStatus] = everyone.compactMap { status(of: $0) }
-    var notes: [String] = evictingVoters.map { "\($0) has more data than its maxmemory, and would evict keys as the leader. Raise it." }
+    var notes: [String] = evictingVoters.map {
+      "\($0) has more data than its maxmemory, and would evict keys as the leader. Raise it."
+    }
     for other in all {
       let name: MemberName = other.state.name
       if let lockout = other.lockout {
@@ -66,7 +77,12 @@ extension Coordinator {
             + "Check masterauth, its user, the certificates and the network.")
       }
       if other.instance.votes, other.instance.copiesMin > newestMembership.names.count / 2 + 1 {
-        notes.append("\(name) has min-replicas-to-write \(other.instance.copiesMin - 1), so it needs more than a majority when it leads.")
+        notes.append(
+          """
+          \(name) has min-replicas-to-write \(other.instance.copiesMin - 1), so it needs more than a majority when \
+          it leads.
+          """
+        )
       }
       if let caution = other.outlook.caution { notes.append("\(name) \(caution).") }
     }
@@ -78,7 +94,9 @@ extension Coordinator {
     guard Set(all.map(\.outlook.settings)).count > 1 else { return [] }
     var holders: [String: [String: [MemberName]]] = [:]
     for other in all {
-      for (setting, value) in other.outlook.values { holders[setting, default: [:]][value, default: []].append(other.state.name) }
+      for (setting, value) in other.outlook.values {
+        holders[setting, default: [:]][value, default: []].append(other.state.name)
+      }
     }
     return holders.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }.map { setting, values in
       let groups: [String] = values.sorted { $0.key < $1.key }.enumerated().map { number, group in

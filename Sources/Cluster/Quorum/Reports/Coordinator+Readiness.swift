@@ -28,14 +28,18 @@ struct CatchUp: Sendable {
 
 /// The answers to probes.
 ///
-/// An instance that waits for others cannot tell whether they have yet to be started, or run where it cannot find them. An ordered start
-/// needs it to be ready then, and a deploy that replaces machines needs the opposite. So there are two probes.
+/// An instance that waits for others cannot tell whether they have yet to be started, or run where it cannot find them.
+/// An ordered start needs it to be ready then, and a deploy that replaces machines needs the opposite. So there are two
+/// probes.
 extension Coordinator {
   private static let lagBytesMax: Int64 = 16 << 20
 
   mutating func reviewCatchUp() {
-    if let leader, state.role == .follower, state.isWorking, state.report.position.historyEpoch == leader.status.state.epoch {
-      catchUp.advance(to: state.report.position.offset, latest: (leader.status.state.report.position.offset, leader.askedAt))
+    if let leader, state.role == .follower, state.isWorking,
+      state.report.position.historyEpoch == leader.status.state.epoch
+    {
+      catchUp.advance(
+        to: state.report.position.offset, latest: (leader.status.state.report.position.offset, leader.askedAt))
     } else {
       catchUp.loseLeader()
     }
@@ -61,17 +65,24 @@ extension Coordinator {
   ///   - time: as for `step`
   package func unreadiness(isStrict: Bool, at time: Int64) -> String? {
     if state.isLeaving { return "this instance is stopping" }
-    if !own.instance.votes, newestMembership.names.contains(state.name) { return "this instance \(Self.seatedNonvoterText)" }
+    if !own.instance.votes, newestMembership.names.contains(state.name) {
+      return "this instance \(Self.seatedNonvoterText)"
+    }
     if state.role == .follower, clock.gap(until: time) > gapMax { return "this instance has been paused" }
     if catchUp.emptyAt != nil, knowsCluster, !settings.plants.has(.isReadyWhileEmpty) {
-      return "this instance has started empty, and has not joined its cluster yet: \(unfitness ?? "it waits for a majority of the voters")"
+      return
+        """
+        this instance has started empty, and has not joined its cluster yet: \
+        \(unfitness ?? "it waits for a majority of the voters")
+        """
     }
     let mayWait: Bool = !isStrict || settings.plants.has(.isReadyWhileWaiting)
     if let unfitness { return mayWait && awaitsStarts ? nil : unfitness }
     return isStrict && !catchUp.hasSettled ? unsettledness : nil
   }
 
-  /// There is a cluster with data, or there was one. If a newcomer were ready beside it, a deploy would go on to discard the last copy.
+  /// There is a cluster with data, or there was one. If a newcomer were ready beside it, a deploy would go on to
+  /// discard the last copy.
   private var knowsCluster: Bool {
     founding.existing != nil || !founding.outsiders.isEmpty || state.promise > 0 && state.voters.isEmpty
       || state.report.owed?.offset ?? 0 > 0
@@ -79,23 +90,31 @@ extension Coordinator {
 
   /// Why this instance is not a working part of a cluster.
   private var unfitness: String? {
-    guard let leading, leading.state.isWorking || leading.run != own.run && state.isWorking else { return wait ?? "there is no leader yet" }
+    guard let leading, leading.state.isWorking || leading.run != own.run && state.isWorking else {
+      return wait ?? "there is no leader yet"
+    }
     // If all have the same defect, they can still serve reads.
-    if state.isImpaired, present.contains(where: { !$0.status.state.isImpaired }) { return "the disk of this instance fails" }
+    if state.isImpaired, present.contains(where: { !$0.status.state.isImpaired }) {
+      return "the disk of this instance fails"
+    }
     guard leading.run != own.run else { return nil }
     let isLevel: Bool =
       catchUp.levelAt >= max(clock.resumedAt, now - max(timeout, 1000))
       && leading.state.report.position.offset - state.report.position.offset <= Self.lagBytesMax
-    return isLevel && (state.report.isTrusted || state.isLearner) ? nil : "this instance has not caught up with the leader"
+    return isLevel && (state.report.isTrusted || state.isLearner)
+      ? nil : "this instance has not caught up with the leader"
   }
 
   /// Why the cluster could not spare a voter, or could not give its seat to this instance.
   private var unsettledness: String? {
     for name in newestMembership.names where name != state.name {
-      guard let voter = status(of: name), voter.state.isWorking, voter.state.report.isTrusted, !voter.state.isLeaving else {
+      guard let voter = status(of: name), voter.state.isWorking, voter.state.report.isTrusted, !voter.state.isLeaving
+      else {
         return "the voter \(name) is not working, and has not been replaced yet"
       }
-      guard voter.sightings.contains(where: { $0.run == own.run }) else { return "the voter \(name) does not reach this instance" }
+      guard voter.sightings.contains(where: { $0.run == own.run }) else {
+        return "the voter \(name) does not reach this instance"
+      }
     }
     let voters: [MemberName] = newestMembership.names
     let standbys: Int = statuses.count { other in
@@ -111,7 +130,8 @@ extension Coordinator {
     guard wait != nil, leader == nil, table.discoveryProblem == nil, rivals.isEmpty else { return false }
     let absent: [PeerLink] = namedLinks.filter { !isAlive($0) }
     // A voter that this instance has lost must have left discovery, as a deleted pod does.
-    guard absent.allSatisfy({ !watch.hasHadLeader && ($0.trouble == .gone || !discovers && $0.trouble == .silent) }) else { return false }
+    guard absent.allSatisfy({ !watch.hasHadLeader && ($0.trouble == .gone || !discovers && $0.trouble == .silent) })
+    else { return false }
     if !absent.isEmpty || eligible.count < size { return true }
     // Newcomers have taken the places of the voters that this instance has lost, so no further start is due.
     if watch.hasHadLeader, eligible.contains(where: \.isNewcomer) { return false }

@@ -18,7 +18,8 @@ extension Coordinator {
     for name in everyone where name != state.name {
       guard let (address, status) = place(of: name) else { continue }
       view.nodes.append(address)
-      let port: Int = status?.instance.sentinelPort ?? address.port + settings.instance.sentinelPort - settings.instance.port
+      let port: Int =
+        status?.instance.sentinelPort ?? address.port + settings.instance.sentinelPort - settings.instance.port
       if (1...65_535).contains(port) { view.sentinels.append(ServerAddress(host: address.host, port: port)) }
     }
     return view

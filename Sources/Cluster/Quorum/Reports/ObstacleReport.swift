@@ -2,7 +2,8 @@ import TernWire
 
 /// A call or a declaration of the embedding program that would fail after a mirror's switch.
 package struct Obstacle: Hashable, Sendable {
-  /// An instance reports this many that are about slots, and as many others. Together they fit into one word of a status.
+  /// An instance reports this many that are about slots, and as many others. Together they fit into one word of a
+  /// status.
   package static let countMax: Int = 25
   private static let bytesMax: Int = 300
 
@@ -56,7 +57,9 @@ package struct ObstacleReport: Sendable {
     for (obstacle, instance) in noted where isRedisCluster || !obstacle.isAboutSlots {
       instances[obstacle.text, default: []] += instance.map { [$0] } ?? []
     }
-    let lines: [String] = instances.map { $0.value.isEmpty ? $0.key : "\($0.key) [on \($0.value.sorted().joined(separator: ", "))]" }
+    let lines: [String] = instances.map {
+      $0.value.isEmpty ? $0.key : "\($0.key) [on \($0.value.sorted().joined(separator: ", "))]"
+    }
     return lines.sorted() + (hasProgram ? gaps : [])
   }
 }
@@ -73,7 +76,8 @@ extension Coordinator {
     var report = ObstacleReport(text, of: title(of: state.name))
     for name in otherInstances {
       guard let outlook: Outlook = status(of: name)?.outlook else {
-        report.add(gap: "\(title(of: name)) does not answer, so its calls are unknown: start it, or remove it from the cluster")
+        report.add(
+          gap: "\(title(of: name)) does not answer, so its calls are unknown: start it, or remove it from the cluster")
         continue
       }
       if let listed: String = outlook.obstacles {

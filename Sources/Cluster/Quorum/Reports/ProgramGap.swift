@@ -1,6 +1,7 @@
 import TernWire
 
-/// The record types and commands of other instances that one instance lacks. Only the leader's rules and commands apply to a write.
+/// The record types and commands of other instances that one instance lacks. Only the leader's rules and commands apply
+/// to a write.
 package struct ProgramGap: Sendable {
   private static let shownMax: Int = 4
 

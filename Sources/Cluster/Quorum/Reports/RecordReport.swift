@@ -1,4 +1,5 @@
-/// Which instances can read which collections: for the doctor, the readiness probe, and the decision to make a version final.
+/// Which instances can read which collections: for the doctor, the readiness probe, and the decision to make a version
+/// final.
 package struct RecordReport: Sendable {
   /// One collection on one instance.
   private typealias Reader = (instance: String, status: CollectionStatus)
@@ -12,11 +13,15 @@ package struct RecordReport: Sendable {
   /// A report about one instance.
   package init(_ collections: [CollectionStatus], of instance: String) { add(collections, of: instance) }
 
-  fileprivate mutating func add(_ collections: [CollectionStatus], of instance: String) { readers += collections.map { (instance, $0) } }
+  fileprivate mutating func add(_ collections: [CollectionStatus], of instance: String) {
+    readers += collections.map { (instance, $0) }
+  }
 
   private var names: [String] { Set(readers.map(\.status.name)).sorted() }
   private func readers(of name: String) -> [Reader] { readers.filter { $0.status.name == name } }
-  private static func list(_ readers: [Reader]) -> String { Set(readers.map(\.instance)).sorted().joined(separator: ", ") }
+  private static func list(_ readers: [Reader]) -> String {
+    Set(readers.map(\.instance)).sorted().joined(separator: ", ")
+  }
 
   /// The highest version that is final, or that an instance stores.
   private func neededVersion(of name: String) -> Int {
@@ -28,17 +33,20 @@ package struct RecordReport: Sendable {
     readers(of: own.name).contains { $0.status.storedVersion > own.version }
   }
 
-  /// Why a version must not become final; nil if it may. An instance without the collection does not read it, and so does not count.
+  /// Why a version must not become final; nil if it may. An instance without the collection does not read it, and so
+  /// does not count.
   package func obstacle(toVersion version: Int, of collection: String) -> String? {
     let outdated: [Reader] = readers(of: CollectionStatus.shownName(collection)).filter { $0.status.version < version }
     if !outdated.isEmpty { return "\(Self.list(outdated)) cannot read it. Finish the deploy first" }
     if let instance: String = absent.first {
-      return "\(instance) does not answer, and may return with an older version. Start it, or remove it from the cluster"
+      return
+        "\(instance) does not answer, and may return with an older version. Start it, or remove it from the cluster"
     }
     return unlisted.first.map { "\($0) \(Self.unlistedText)" }
   }
 
-  private static let unlistedText: String = "does not report its versions: it runs an earlier release of Tern, or has too many collections"
+  private static let unlistedText: String =
+    "does not report its versions: it runs an earlier release of Tern, or has too many collections"
 
   /// For the verdict: requests fail, or will after the next write.
   var hazard: String? {
@@ -52,17 +60,23 @@ package struct RecordReport: Sendable {
 
   /// The instances that cannot read all records.
   fileprivate var failingInstances: Set<String> {
-    Set(readers.filter { $0.status.failsQueries || $0.status.version < neededVersion(of: $0.status.name) }.map(\.instance))
+    Set(
+      readers.filter { $0.status.failsQueries || $0.status.version < neededVersion(of: $0.status.name) }.map(\.instance)
+    )
   }
 
-  package var notes: [String] { names.flatMap { unreadableNotes(of: $0) + versionNotes(of: $0) } + readers.flatMap(\.status.findings) }
+  package var notes: [String] {
+    names.flatMap { unreadableNotes(of: $0) + versionNotes(of: $0) } + readers.flatMap(\.status.findings)
+  }
 
   private func unreadableNotes(of name: String) -> [String] {
     let failing: [Reader] = readers(of: name).filter(\.status.failsQueries)
     let affected: [Reader] = failing.isEmpty ? readers(of: name) : failing
     guard let count: Int = affected.map(\.status.unreadableCount).max(), count > 0 else { return [] }
     let effect: String = failing.isEmpty ? "leave out" : "fail on \(Self.list(failing)), because of"
-    return ["Queries of '\(name)' \(effect) \(count) unreadable \(count == 1 ? "key" : "keys"). See the log, or problems()."]
+    return [
+      "Queries of '\(name)' \(effect) \(count) unreadable \(count == 1 ? "key" : "keys"). See the log, or problems()."
+    ]
   }
 
   private func versionNotes(of name: String) -> [String] {
@@ -71,12 +85,25 @@ package struct RecordReport: Sendable {
     var notes: [String] = []
     if case let outdated = all.filter({ $0.status.version < needed }), !outdated.isEmpty {
       let writers: [Reader] = all.filter { $0.status.storedVersion == needed }
-      let reason: String = all.contains { $0.status.finalVersion == needed } ? "final" : "stored by \(Self.list(writers))"
-      notes.append("\(Self.list(outdated)) cannot read version \(needed) of '\(name)', which is \(reason). Deploy that version there.")
+      let reason: String =
+        all.contains { $0.status.finalVersion == needed } ? "final" : "stored by \(Self.list(writers))"
+      notes.append(
+        """
+        \(Self.list(outdated)) cannot read version \(needed) of '\(name)', which is \(reason). Deploy that version \
+        there.
+        """
+      )
     }
-    if needed > 1 { notes += unlisted.map { "\($0) may be unable to read version \(needed) of '\(name)'. It \(Self.unlistedText)." } }
+    if needed > 1 {
+      notes += unlisted.map { "\($0) may be unable to read version \(needed) of '\(name)'. It \(Self.unlistedText)." }
+    }
     if let newest: Int = all.map(\.status.version).max(), newest > needed {
-      notes.append("'\(name)' is stored in version \(needed), so version \(newest) can be rolled back. To keep it, call finalizeVersion().")
+      notes.append(
+        """
+        '\(name)' is stored in version \(needed), so version \(newest) can be rolled back. To keep it, call \
+        finalizeVersion().
+        """
+      )
     }
     return notes
   }
@@ -110,7 +137,8 @@ extension Coordinator {
   }
 
   var votersWithUnreadableRecords: [MemberName] {
-    let failing: Set<String> = recordReport(own: own.outlook.collections.flatMap(CollectionStatus.list) ?? []).failingInstances
+    let failing: Set<String> = recordReport(own: own.outlook.collections.flatMap(CollectionStatus.list) ?? [])
+      .failingInstances
     return state.voters.filter { failing.contains(title(of: $0)) }
   }
 

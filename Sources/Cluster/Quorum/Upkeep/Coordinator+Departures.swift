@@ -6,12 +6,12 @@ import TernWire
 ///     running   a b        a        a d        a d e        a d e
 ///     copies    2          2        2          3            2
 ///
-/// Alone, `a` could not commit a fourth voter. So `b` stays until the seat of `c` is removed. A write still needs two copies, but `a` and
-/// any newcomer are a majority of the next three. To take the last words of `b` and `c` as their votes instead would not be safe: they
-/// might return with their files, and elect each other.
+/// Alone, `a` could not commit a fourth voter. So `b` stays until the seat of `c` is removed. A write still needs two
+/// copies, but `a` and any newcomer are a majority of the next three. To take the last words of `b` and `c` as their
+/// votes instead would not be safe: they might return with their files, and elect each other.
 ///
-/// So either `a` can go on with newcomers, or `b` with `c`, but never both. No instance can tell whether its directory will outlive it, so
-/// the latter needs `tern-keep-seat`.
+/// So either `a` can go on with newcomers, or `b` with `c`, but never both. No instance can tell whether its directory
+/// will outlive it, so the latter needs `tern-keep-seat`.
 extension Coordinator {
   /// If the whole cluster stops, the leader is asked within this time, too, and the seats stay as they are.
   private static let vacancyDelayMilliseconds: Int64 = 500
@@ -19,12 +19,14 @@ extension Coordinator {
   private static let vacancyMillisecondsMax: Int64 = 5000
   private static let noticeMillisecondsMax: Int64 = 300
 
-  /// The voters that stay are one short of a quorum, and the others may lose their files. Without persistence, see `isStranded`.
+  /// The voters that stay are one short of a quorum, and the others may lose their files. Without persistence, see
+  /// `isStranded`.
   private var isDwindling: Bool {
     // A voter without a status has left before this instance came, or a newcomer has its address.
     let known: [PeerStatus] = state.voters.compactMap { place(of: $0)?.status }
     let leaving: [PeerStatus] = known.filter(\.state.isLeaving)
-    return settings.instance.keepsData && state.voters.count > 1 && known.count - leaving.count == state.voters.count / 2
+    return settings.instance.keepsData && state.voters.count > 1
+      && known.count - leaving.count == state.voters.count / 2
       && (state.voters.count.isMultiple(of: 2) || !leaving.allSatisfy(\.instance.keepsSeat))
   }
 
@@ -32,7 +34,8 @@ extension Coordinator {
 
   /// If the leader stops as well, it gives the seat back, so that it can restart with any of the others.
   private var voterToRestore: MemberName? {
-    guard state.role == .leader, local.mayChangeMembers, state.voters.count.isMultiple(of: 2), state.voters.count < size else { return nil }
+    guard state.role == .leader, local.mayChangeMembers, state.voters.count.isMultiple(of: 2), state.voters.count < size
+    else { return nil }
     return upkeep.vacated.flatMap { state.voters.contains($0) ? nil : $0 }
   }
 
@@ -69,11 +72,13 @@ extension Coordinator {
 
   // MARK: the instance that stops
 
-  /// Another voter may not know yet that this one stops. Of two that stop together, at least one thus learns of the other.
+  /// Another voter may not know yet that this one stops. Of two that stop together, at least one thus learns of the
+  /// other.
   var owesNotice: Bool {
     let voters: [Peer] = present.filter { state.voters.contains($0.name) && !$0.status.state.isStopping }
     guard let leavingSince else { return !voters.isEmpty }
-    return now - leavingSince < Self.noticeMillisecondsMax + 2 * roundTrip && voters.contains { $0.askedAt < leavingSince }
+    return now - leavingSince < Self.noticeMillisecondsMax + 2 * roundTrip
+      && voters.contains { $0.askedAt < leavingSince }
   }
 
   /// The leader needs this voter to commit the removal of a seat.
@@ -107,7 +112,9 @@ extension Coordinator {
     // Between two leaders, as when the leader was asked to stop at the same time, the next one will move the seat.
     // No election could succeed while a new voter catches up, but its leader must stay.
     let isLed: Bool = leader != nil || state.role == .leader && !own.isOrphaned
-    guard isLed || objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil else { return false }
+    guard isLed || objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil else {
+      return false
+    }
     let count: Int = state.voters.count
     let others: Int = state.voters.count { $0 != state.name && status(of: $0).map(isFit) == true }
     return !spares.isEmpty || others > 0 && (count > size || others * 2 > count && count.isMultiple(of: 2))

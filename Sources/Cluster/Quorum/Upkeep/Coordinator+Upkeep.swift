@@ -16,7 +16,8 @@ struct Upkeep: Sendable {
   var isHandoverRequested: Bool = false
 }
 
-/// The duties of a leader: it keeps the voters complete, lets members in that need a new epoch, and hands over when it must.
+/// The duties of a leader: it keeps the voters complete, lets members in that need a new epoch, and hands over when it
+/// must.
 extension Coordinator {
   /// How long a stand-by must have followed before it gets a seat, so that one that flaps gets none.
   private static let steadyMilliseconds: Int64 = 1000
@@ -32,7 +33,9 @@ extension Coordinator {
     if mustHandOver, let successor = successors.first {
       // If the voters are replaced together, an election of one of them would use up time that the stand-bys need.
       if state.isLeaving, !spares.isEmpty, owesNotice { return }
-      log(.notice, "Handing over to \(successor): " + (isImpaired ? "this member's disk fails" : "this member is leaving"))
+      log(
+        .notice, "Handing over to \(successor): " + (isImpaired ? "this member's disk fails" : "this member is leaving")
+      )
       return beginCampaign(favourite: successor)
     }
     guard local.mayChangeMembers else { return }
@@ -40,7 +43,9 @@ extension Coordinator {
     if state.report.membership.version.number == 0, statuses.contains(where: { $0.instance.size > 0 }) {
       return change(.recordMembers(restoring: nil))
     }
-    if let barred = state.voters.first(where: { $0 != state.name && isBarred($0) }) { return change(.change(.remove(barred))) }
+    if let barred = state.voters.first(where: { $0 != state.name && isBarred($0) }) {
+      return change(.change(.remove(barred)))
+    }
     // A new voter looks unsound until it has learned of its seat and stored that, and would be the one to go.
     let isSettled: Bool = !state.voters.contains { name in
       guard upkeep.closeness[name]?.isClose == true, let other = status(of: name)?.state else { return false }
@@ -72,7 +77,8 @@ extension Coordinator {
     let names: Set<MemberName> = Set(state.voters + present.map(\.name))
     upkeep.closeness = upkeep.closeness.filter { names.contains($0.key) }
     for name in names {
-      let isClose: Bool = name == state.name || local.close.contains(name) && status(of: name).map { !$0.state.isImpaired } == true
+      let isClose: Bool =
+        name == state.name || local.close.contains(name) && status(of: name).map { !$0.state.isImpaired } == true
       if upkeep.closeness[name]?.isClose != isClose { upkeep.closeness[name] = (isClose, now) }
     }
     own.barred = own.barred.filter { run in run == own.run || table.links.contains { $0.status?.run == run } }
@@ -86,7 +92,8 @@ extension Coordinator {
         && (other.promise > state.epoch || other.promise == 0 && state.voters.contains(peer.name))
     }
     upkeep.stuckSince = stuck == nil || statuses.contains { $0.campaign != nil } ? nil : upkeep.stuckSince ?? now
-    guard let stuck, let since = upkeep.stuckSince, now - since >= max(Self.graceMilliseconds, timeout / 2) || !state.isWorking,
+    guard let stuck, let since = upkeep.stuckSince,
+      now - since >= max(Self.graceMilliseconds, timeout / 2) || !state.isWorking,
       objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil
     else { return false }
     // After a pause of this leader, the promise may belong to a successor whose status has not been read yet.
@@ -98,7 +105,8 @@ extension Coordinator {
     return true
   }
 
-  /// The largest size that any instance asks for. So a deploy grows the cluster with its first instance, and shrinks it with its last.
+  /// The largest size that any instance asks for. So a deploy grows the cluster with its first instance, and shrinks it
+  /// with its last.
   var size: Int { eligible.filter { !$0.state.isLeaving }.map(\.instance.size).max() ?? settings.instance.size }
 
   var plan: SeatPlan {
@@ -116,7 +124,9 @@ extension Coordinator {
     }
     let isUrgent: Bool = own.isOrphaned || state.voters.contains { status(of: $0)?.state.isLeaving == true }
     let standbys: [SeatPlan.Seat] = spares.compactMap { peer in
-      guard let (isClose, since) = upkeep.closeness[peer.name], isClose, isUrgent || now - since >= Self.steadyMilliseconds else {
+      guard let (isClose, since) = upkeep.closeness[peer.name], isClose,
+        isUrgent || now - since >= Self.steadyMilliseconds
+      else {
         return nil
       }
       return SeatPlan.Seat(name: peer.name, zone: peer.status.instance.zone)
@@ -126,7 +136,9 @@ extension Coordinator {
 
   /// The instances that may get a seat.
   var spares: [Peer] {
-    present.filter { !state.voters.contains($0.name) && $0.status.instance.size > 0 && isFit($0.status) }.sorted { $0.name < $1.name }
+    present.filter { !state.voters.contains($0.name) && $0.status.instance.size > 0 && isFit($0.status) }.sorted {
+      $0.name < $1.name
+    }
   }
 
   func isFit(_ status: PeerStatus) -> Bool {
@@ -136,13 +148,19 @@ extension Coordinator {
 
   /// The voters that could take over now, the best first.
   var successors: [MemberName] {
-    guard objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil else { return [] }
-    let fit: [PeerStatus] = state.voters.filter { $0 != state.name && local.close.contains($0) }.compactMap { status(of: $0) }
-      .filter { isFit($0) && $0.state.report.isTrusted }
+    guard objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil else {
+      return []
+    }
+    let fit: [PeerStatus] = state.voters.filter { $0 != state.name && local.close.contains($0) }.compactMap {
+      status(of: $0)
+    }
+    .filter { isFit($0) && $0.state.report.isTrusted }
     let doubted: Set<MemberName> = doubtedVoters
     func rank(_ status: PeerStatus) -> (Int, UInt, Int, MemberName) {
       let name: MemberName = status.state.name
-      return (doubted.contains(name) ? 1 : 0, UInt(status.instance.priority) &- 1, status.outlook.caution == nil ? 0 : 1, name)
+      return (
+        doubted.contains(name) ? 1 : 0, UInt(status.instance.priority) &- 1, status.outlook.caution == nil ? 0 : 1, name
+      )
     }
     return fit.sorted { rank($0) < rank($1) }.map(\.state.name)
   }

@@ -1,7 +1,7 @@
 /// Decides the next change of the voters.
 ///
-/// A replacement adds before it removes, so the copies never become fewer. The number of voters stays odd where it can, since one more
-/// survives no more failures.
+/// A replacement adds before it removes, so the copies never become fewer. The number of voters stays odd where it can,
+/// since one more survives no more failures.
 struct SeatPlan {
   struct Seat: Hashable {
     var name: MemberName
@@ -45,7 +45,9 @@ struct SeatPlan {
     return voters.count { $0 != seat && $0.isSound } > voters.count / 2 ? seat.name : nil
   }
 
-  static func grows(from count: Int, to size: Int, standbys: Int) -> Bool { count < size && standbys >= (count.isMultiple(of: 2) ? 1 : 2) }
+  static func grows(from count: Int, to size: Int, standbys: Int) -> Bool {
+    count < size && standbys >= (count.isMultiple(of: 2) ? 1 : 2)
+  }
 
   private func crowd(_ zone: String) -> Int { voters.count { $0.zone == zone && !$0.isUnwanted } }
 

@@ -1,20 +1,26 @@
 package import TernQuorum
 
-/// How far a member's log is received, stored, committed and published. Offsets count bytes, and -1 is "nothing is known".
+/// How far a member's log is received, stored, committed and published. Offsets count bytes, and -1 is "nothing is
+/// known".
 ///
 /// ```
 /// log ────────┬─────────────┬─────────────┬─▶
 ///         committed     published     received        `stored` is anywhere up to `received`
 /// ```
 ///
-/// Replies, snapshots, feeds, messages, backups and cuts all read their limit here, and only the methods below move one.
+/// Replies, snapshots, feeds, messages, backups and cuts all read their limit here, and only the methods below move
+/// one.
 ///
-/// - `committed` belongs to one leadership, and starts over with the next. A leader counts it in `QuorumMachine.commit`; a follower hears it.
-/// - `settled` belongs to the data. It outlasts leaders and restarts, and a log is never cut before it (rules 12 and 17).
-/// - A quorum need not include this member, so `committed` can be ahead of `stored`. On a follower, `confirmed` can even be ahead of `received`.
+/// - `committed` belongs to one leadership, and starts over with the next. A leader counts it in
+///   `QuorumMachine.commit`; a follower hears it.
+/// - `settled` belongs to the data. It outlasts leaders and restarts, and a log is never cut before it (rules 12 and
+///   17).
+/// - A quorum need not include this member, so `committed` can be ahead of `stored`. On a follower, `confirmed` can
+///   even be ahead of `received`.
 ///
-/// To add an offset, decide whether it belongs to the leadership (put it in `Term`) or to the data (reset it in `replaceLog`), and state its
-/// place among the others in `checkInvariants`. To change when a write counts as committed, change `QuorumMachine.commit`.
+/// To add an offset, decide whether it belongs to the leadership (put it in `Term`) or to the data (reset it in
+/// `replaceLog`), and state its place among the others in `checkInvariants`. To change when a write counts as
+/// committed, change `QuorumMachine.commit`.
 package struct CommitPoint: Equatable, Sendable {
   package enum Transition: CoveredCase {
     case firstCommit, firstReport, firstConfirmation
@@ -46,9 +52,11 @@ package struct CommitPoint: Equatable, Sendable {
 
   /// The part that the present leader has committed. It is -1 until that includes its marker.
   package var committed: Int64 { term.committed }
-  /// Follower: all data before this offset are committed. Beats at its end may not be, so it is no position to resume from.
+  /// Follower: all data before this offset are committed. Beats at its end may not be, so it is no position to resume
+  /// from.
   package var confirmed: Int64 { max(term.committed, term.answered) }
-  /// Leader: the end of all writes that have returned, with or without their commit. A linearizable read includes them (rule 15).
+  /// Leader: the end of all writes that have returned, with or without their commit. A linearizable read includes them
+  /// (rule 15).
   package var published: Int64 { max(term.committed, term.unawaited) }
 
   /// Leader: whether data were committed since the last beat in the log.
@@ -95,7 +103,8 @@ package struct CommitPoint: Equatable, Sendable {
 
   // MARK: follower
 
-  /// The stream has named the leader's commit offset. While a member catches up, it also meets the beats of earlier leaders.
+  /// The stream has named the leader's commit offset. While a member catches up, it also meets the beats of earlier
+  /// leaders.
   package mutating func takeReport(_ offset: Int64) {
     if term.committed < 0, offset >= 0 { reach(Transition.firstReport) }
     term.committed = offset

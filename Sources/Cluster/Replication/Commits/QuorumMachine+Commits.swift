@@ -19,7 +19,8 @@ extension QuorumMachine {
     var roundTrip: Int64 = 1 << 40
   }
 
-  /// Follower: the offset to acknowledge to its leader, which also grants a lease. nil: it must not acknowledge anything.
+  /// Follower: the offset to acknowledge to its leader, which also grants a lease. nil: it must not acknowledge
+  /// anything.
   package mutating func acknowledgement(now: Int64) -> Int64? {
     guard case .following(let epoch) = role, epoch >= promise.epoch || plants.has(.skipsFence) else { return nil }
     // The leader's lease is shorter: it begins when the leader asked, and has a margin.
@@ -29,11 +30,14 @@ extension QuorumMachine {
   }
 
   /// The part of the log that this member may acknowledge.
-  private var acknowledgedEnd: Int64 { configuration.acknowledgesDisk && !plants.has(.acknowledgesUnsynced) ? point.stored : logEnd }
+  private var acknowledgedEnd: Int64 {
+    configuration.acknowledgesDisk && !plants.has(.acknowledgesUnsynced) ? point.stored : logEnd
+  }
 
   /// Leader: a member has acknowledged the log up to `offset`.
   package mutating func acknowledged(_ member: MemberName, _ offset: Int64, now: Int64) -> [QuorumAction] {
-    guard isLeading, member != configuration.own, offset <= logEnd, leadership.progress[member] != nil || membership.names.contains(member)
+    guard isLeading, member != configuration.own, offset <= logEnd,
+      leadership.progress[member] != nil || membership.names.contains(member)
     else { return [] }
     var state = leadership.progress[member] ?? Progress()
     if offset > state.acknowledged {
@@ -56,16 +60,19 @@ extension QuorumMachine {
     guard let stored: Int64 = quorumValue(in: counted, own: acknowledgedEnd, others: held) else { return [] }
     leadership.stored = stored
     let upTo: Int64 =
-      plants.has(.acknowledgesBeforeQuorum) ? logEnd : plants.has(.commitSkipsHolders) ? stored : min(stored, holders.received)
+      plants.has(.acknowledgesBeforeQuorum)
+      ? logEnd : plants.has(.commitSkipsHolders) ? stored : min(stored, holders.received)
     guard upTo >= markerEnd || plants.has(.commitsBeforeMarker), upTo > committed ?? -1 else { return [] }
     invariant(
-      counted.names.count { $0 != configuration.own && held(by: $0) >= upTo } + (acknowledgedEnd >= upTo ? 1 : 0) >= membership.copies,
+      counted.names.count { $0 != configuration.own && held(by: $0) >= upTo } + (acknowledgedEnd >= upTo ? 1 : 0)
+        >= membership.copies,
       "a quorum has everything that is committed")
     point.commit(upTo: upTo)
     return [.release(upTo: upTo)]
   }
 
-  /// The greatest value that a quorum has reached; nil with too few members. It allocates nothing, since each acknowledgement needs it.
+  /// The greatest value that a quorum has reached; nil with too few members. It allocates nothing, since each
+  /// acknowledgement needs it.
   @inline(__always)
   func quorumValue(in members: QuorumMembership, own: Int64, others: (MemberName) -> Int64) -> Int64? {
     withUnsafeTemporaryAllocation(of: Int64.self, capacity: members.names.count + 1) { descending in
@@ -73,7 +80,9 @@ extension QuorumMachine {
       var count: Int = 1
       for name in members.names where name != configuration.own {
         descending[count] = others(name)
-        for index in (0..<count).reversed() where descending[index] < descending[index + 1] { descending.swapAt(index, index + 1) }
+        for index in (0..<count).reversed() where descending[index] < descending[index + 1] {
+          descending.swapAt(index, index + 1)
+        }
         count += 1
       }
       return members.copies <= count ? descending[max(1, members.copies) - 1] : nil
@@ -89,7 +98,8 @@ extension QuorumMachine {
 
   // MARK: leases
 
-  /// A member whose sync takes longer renews no lease. So a leader that cannot commit stops taking its program's writes.
+  /// A member whose sync takes longer renews no lease. So a leader that cannot commit stops taking its program's
+  /// writes.
   private static let syncMillisecondsMax: Int64 = 1000
 
   /// Leader: a member has answered the heartbeat that was sent when the log ended at `end`.
@@ -97,7 +107,9 @@ extension QuorumMachine {
     guard isLeading, sentAt <= now, var state: Progress = leadership.progress[member] else { return }
     (state.heardAt, state.roundTrip) = (now, now - max(sentAt, now - 1 << 40))
     if state.acknowledged >= end { state.confirmedAt = max(state.confirmedAt, sentAt) }
-    if sentAt <= max(state.confirmedAt, state.advancedAt) + Self.syncMillisecondsMax { state.grantedAt = max(state.grantedAt, sentAt) }
+    if sentAt <= max(state.confirmedAt, state.advancedAt) + Self.syncMillisecondsMax {
+      state.grantedAt = max(state.grantedAt, sentAt)
+    }
     leadership.progress[member] = state
   }
 
@@ -108,17 +120,22 @@ extension QuorumMachine {
     if leadership.timeline.count > 64 { leadership.timeline.removeFirst(leadership.timeline.count - 32) }
   }
 
-  /// Before this time no other leader can exist, since a quorum (including this node) has recently confirmed that it follows.
+  /// Before this time no other leader can exist, since a quorum (including this node) has recently confirmed that it
+  /// follows.
   package func leaseEnd() -> Int64 {
     guard membership.copies > 1 else { return .max }
-    let time: Int64? = quorumValue(in: membership, own: .max) { leadership.progress[$0].map { max($0.confirmedAt, $0.grantedAt) } ?? .min }
+    let time: Int64? = quorumValue(in: membership, own: .max) {
+      leadership.progress[$0].map { max($0.confirmedAt, $0.grantedAt) } ?? .min
+    }
     guard let time, time != .min else { return .min }
     return time + Self.lessMargin(configuration.leaseMilliseconds)
   }
 
   /// Leader: for how long it has not heard from a quorum.
   package func silence(now: Int64) -> Int64 {
-    let times: [Int64] = membership.names.map { $0 == configuration.own ? now : leadership.progress[$0]?.heardAt ?? .min / 2 }
+    let times: [Int64] = membership.names.map {
+      $0 == configuration.own ? now : leadership.progress[$0]?.heardAt ?? .min / 2
+    }
     return min(now - (times.sorted(by: >).dropFirst(membership.copies - 1).first ?? .min / 2), 1 << 40)
   }
 

@@ -54,7 +54,11 @@ extension QuorumMachine {
       switch item {
       case .nothing: break
       case .preparation(let request, let epoch):
-        if epoch > stored.epoch, !plants.has(.forgetsPromise) { left.append(item) } else { actions.append(.accept(request)) }
+        if epoch > stored.epoch, !plants.has(.forgetsPromise) {
+          left.append(item)
+        } else {
+          actions.append(.accept(request))
+        }
       case .fence(let request, let epoch):
         if epoch > stored.epoch, !plants.has(.forgetsPromise) {
           left.append(item)
@@ -73,7 +77,8 @@ extension QuorumMachine {
         if epoch > stored.epoch || stored.isLearner != promise.isLearner, !plants.has(.forgetsPromise) {
           left.append(item)
         } else if epoch < promise.epoch {
-          actions += refuse(request, "STALEEPOCH the primary leads epoch \(epoch), the promise here is \(promise.epoch)")
+          actions += refuse(
+            request, "STALEEPOCH the primary leads epoch \(epoch), the promise here is \(promise.epoch)")
         } else {
           actions += accepted(item)
         }
@@ -108,7 +113,8 @@ extension QuorumMachine {
     return actions
   }
 
-  /// The node shuts down, idle and with the whole log on disk. Returns the promise to write, so that the next start is trusted.
+  /// The node shuts down, idle and with the whole log on disk. Returns the promise to write, so that the next start is
+  /// trusted.
   package mutating func endingCleanly(_ history: ReplicationHistory) -> QuorumPromise? {
     guard isTrusted, !isLeading, !disk.isPersisting, point.stored >= logEnd else { return nil }
     promise.owed = nil

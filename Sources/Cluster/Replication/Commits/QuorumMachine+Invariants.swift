@@ -26,7 +26,9 @@
       invariant(markerEnd == nil || historyEpoch == epoch, "a leader's data are of its epoch")
       invariant(point.committed <= holders.received, "each holder of a read lease has received what is committed")
       invariant(committed ?? .max >= markerEnd ?? .max, "nothing is committed before the marker")
-      invariant(leadership.progress.values.allSatisfy { $0.acknowledged <= logEnd }, "no member acknowledges more than the leader has")
+      invariant(
+        leadership.progress.values.allSatisfy { $0.acknowledged <= logEnd },
+        "no member acknowledges more than the leader has")
       guard case .leading(epoch, _) = before.role else { return }
       invariant(membership.version >= before.members, "a leader never returns to earlier members")
     }

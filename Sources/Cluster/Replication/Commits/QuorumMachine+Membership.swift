@@ -3,51 +3,69 @@ import TernWire
 
 /// Changes of the members while the group is running (rule 9).
 extension QuorumMachine {
-  /// Leader: the members after this change, or the reason why it is refused now. The marker of this leadership and the previous change must
-  /// be committed, and enough members must follow closely to acknowledge writes after the change.
+  /// Leader: the members after this change, or the reason why it is refused now. The marker of this leadership and the
+  /// previous change must be committed, and enough members must follow closely to acknowledge writes after the change.
   ///
   /// - Complexity: O(members).
   package func membership(
     after change: QuorumMembership.Change, now: Int64
   ) -> Result<QuorumMembership, MembershipRefusal> {
     guard case .leading(let epoch, let markerEnd?) = role, let committed else {
-      return .failure(.init(isLeading ? "ERR this leadership is not acknowledged by a quorum yet" : "NOLEADER this member does not lead"))
+      return .failure(
+        .init(
+          isLeading ? "ERR this leadership is not acknowledged by a quorum yet" : "NOLEADER this member does not lead"))
     }
     if let changeEnd = leadership.changeEnd, changeEnd > committed {
       return .failure(.init("ERR the previous change (\(membership.version)) is not acknowledged by a quorum yet"))
     }
-    // Members that have not received the change elect with redis.conf's number of copies. Their answers must still meet every majority.
+    // Members that have not received the change elect with redis.conf's number of copies. Their answers must still meet
+    // every majority.
     if membership.version == .configured, membership.names.count - membership.copies + 1 <= membership.names.count / 2 {
       return .failure(
         .init(
-          "ERR members cannot be changed while \(membership.copies) copies of \(membership.names.count) are configured; an odd number with a majority can"
+          """
+          ERR members cannot be changed while \(membership.copies) copies of \(membership.names.count) are \
+          configured; an odd number with a majority can
+          """
         ))
     }
     var names = membership.names
     switch change {
     case .add(let name):
       guard !names.contains(name) else { return .failure(.init("ERR \(name) is a member already")) }
-      guard names.count < MemberNames.countMax else { return .failure(.init("ERR more than \(MemberNames.countMax) members")) }
+      guard names.count < MemberNames.countMax else {
+        return .failure(.init("ERR more than \(MemberNames.countMax) members"))
+      }
       guard followsClosely(name, from: markerEnd, now: now) else {
         let advice: String =
-          "If sentinels hold the elections, send it TERN FENCE \(epoch) and TERN FOLLOW \(epoch) HOST PORT (of this leader)"
-        return .failure(.init("ERR \(name) does not follow this leader closely: start it, and wait until it has the data. \(advice)"))
+          """
+          If sentinels hold the elections, send it TERN FENCE \(epoch) and TERN FOLLOW \(epoch) HOST PORT (of this \
+          leader)
+          """
+        return .failure(
+          .init("ERR \(name) does not follow this leader closely: start it, and wait until it has the data. \(advice)"))
       }
       names.append(name)
     case .remove(let name):
       guard names.contains(name) else { return .failure(.init("ERR \(name) is not a member")) }
-      guard name != configuration.own else { return .failure(.init("ERR the leader cannot be removed: hand over first")) }
+      guard name != configuration.own else {
+        return .failure(.init("ERR the leader cannot be removed: hand over first"))
+      }
       names.removeAll { $0 == name }
     }
     // Keeps the difference between the copies and a majority.
     let more = membership.copies - (membership.names.count / 2 + 1)
     let new = QuorumMembership(
-      version: .init(epoch: epoch, number: membership.version.number + 1), names: names, copies: names.count / 2 + 1 + more)
+      version: .init(epoch: epoch, number: membership.version.number + 1), names: names,
+      copies: names.count / 2 + 1 + more)
     let close = names.filter { $0 == configuration.own || followsClosely($0, from: markerEnd, now: now) }
     guard close.count >= new.copies else {
       return .failure(
         .init(
-          "ERR only \(close.count) of the \(names.count) members would acknowledge (\(close.joined(separator: " "))), \(new.copies) are needed"
+          """
+          ERR only \(close.count) of the \(names.count) members would acknowledge \
+          (\(close.joined(separator: " "))), \(new.copies) are needed
+          """
         ))
     }
     return .success(new)
@@ -74,7 +92,8 @@ extension QuorumMachine {
     invariant(
       Set(new.names).symmetricDifference(membership.names).count <= 1 || new.names == [configuration.own],
       "the members change by one at a time, except in a recovery")
-    invariant(leadership.changeEnd ?? -1 <= committed ?? -1, "a change of the members waits for the commit of the previous one")
+    invariant(
+      leadership.changeEnd ?? -1 <= committed ?? -1, "a change of the members waits for the commit of the previous one")
     membership = new
     noteCounted()
     leadership.changeEnd = end
@@ -88,12 +107,16 @@ extension QuorumMachine {
     membership = new
     noteCounted()
     guard was != isMember else { return [] }
-    return [.log(.warning, "\(configuration.own) is \(isMember ? "a member now" : "no longer a member, and is not counted")")]
+    return [
+      .log(.warning, "\(configuration.own) is \(isMember ? "a member now" : "no longer a member, and is not counted")")
+    ]
   }
 
   /// After a change that includes this node, its answers count in elections.
   mutating func noteCounted() {
-    if promise.roster != membership, configuration.members.isEmpty, !configuration.keepsData, membership.version > .configured {
+    if promise.roster != membership, configuration.members.isEmpty, !configuration.keepsData,
+      membership.version > .configured
+    {
       (promise.roster, disk.unpersisted) = (membership, true)
     }
     guard promise.isLearner, isMember, membership.version > .configured else { return }

@@ -1,7 +1,8 @@
 package import TernQuorum
 import TernWire
 
-/// One member of a group that acknowledges by quorum: rules 1 to 7 and 9 of Sources/Cluster/QuorumRules.md, without I/O.
+/// One member of a group that acknowledges by quorum: rules 1 to 7 and 9 of Sources/Cluster/QuorumRules.md, without
+/// I/O.
 ///
 ///     idle ── follow E ──▶ following E ─┐
 ///      ▲  └── promote E ─▶ leading E ───┤
@@ -38,7 +39,8 @@ package struct QuorumMachine {
   struct Leadership {
     /// The members' acknowledged offsets, and when they were last known to follow.
     var progress: [MemberName: Progress] = [:]
-    /// When the log reached which offset, newest last. This tells how old the state is that an acknowledgement proves. Bounded.
+    /// When the log reached which offset, newest last. This tells how old the state is that an acknowledgement proves.
+    /// Bounded.
     var timeline: [(offset: Int64, at: Int64)] = []
     /// A quorum has the log up to here.
     var stored: Int64 = -1
@@ -64,8 +66,8 @@ package struct QuorumMachine {
 
   package enum Trust: Hashable, Sendable {
     case trusted
-    /// This node may have forgotten what it acknowledged. It can vouch for its data again when its log has reached `until`: nil until a
-    /// leader has said where its log ends.
+    /// This node may have forgotten what it acknowledged. It can vouch for its data again when its log has reached
+    /// `until`: nil until a leader has said where its log ends.
     case untrusted(until: Int64?)
   }
 
@@ -104,7 +106,8 @@ package struct QuorumMachine {
     }
     promise.boots &+= 1
     promise.cleanEnd = nil
-    // Not while data may be missing: the next start would trust this one, although an earlier one has forgotten something.
+    // Not while data may be missing: the next start would trust this one, although an earlier one has forgotten
+    // something.
     promise.acknowledgesDisk = configuration.acknowledgesDisk && (trust == .trusted || plants.has(.forgetsDistrust))
   }
 
@@ -122,9 +125,9 @@ package struct QuorumMachine {
   package var isMember: Bool { membership.names.contains(configuration.own) }
   package var isLeading: Bool { if case .leading = role { true } else { false } }
 
-  /// Call this first. It stores that the node is running, so that a crash is not mistaken for a clean end. A lease that was granted just
-  /// before a restart is still binding. It is not on disk, so it is assumed to begin now. It includes the grace, as that is the default
-  /// lease of a leader that has not been upgraded yet.
+  /// Call this first. It stores that the node is running, so that a crash is not mistaken for a clean end. A lease that
+  /// was granted just before a restart is still binding. It is not on disk, so it is assumed to begin now. It includes
+  /// the grace, as that is the default lease of a leader that has not been upgraded yet.
   package mutating func started(now: Int64? = nil) -> [QuorumAction] {
     if let now, promise.epoch > 0, !plants.has(.restartVotesAtOnce) {
       grant.until = now + Self.withMargin(configuration.leaseMilliseconds + configuration.graceMilliseconds)
@@ -144,10 +147,13 @@ package struct QuorumMachine {
 
   // MARK: fence, promote, follow
 
-  /// `TERN PREPARE epoch`: a planned failover will fence into this epoch. Members store it while the leader still leads, so that no client
-  /// waits for their disks during the fence. It is not binding yet, although a restart takes it for a promise.
+  /// `TERN PREPARE epoch`: a planned failover will fence into this epoch. Members store it while the leader still
+  /// leads, so that no client waits for their disks during the fence. It is not binding yet, although a restart takes
+  /// it for a promise.
   package mutating func prepare(_ epoch: UInt64, request: QuorumRequest) -> [QuorumAction] {
-    guard epoch > promise.epoch else { return refuse(request, "STALEEPOCH prepare \(epoch): promise is \(promise.epoch)") }
+    guard epoch > promise.epoch else {
+      return refuse(request, "STALEEPOCH prepare \(epoch): promise is \(promise.epoch)")
+    }
     noteFirstPromise(epoch)
     disk.preparedEpoch = max(disk.preparedEpoch, epoch)
     return disk.storedEpoch >= epoch ? [.accept(request)] : persist(.preparation(request, epoch: epoch))
@@ -155,10 +161,14 @@ package struct QuorumMachine {
 
   /// `TERN FENCE epoch [RELEASED led]`.
   ///
-  /// - Parameter released: the leader of this epoch has confirmed that it no longer leads or serves reads, so its lease is void. (Leases of
-  ///   earlier leaders had expired, or were void, before this one was promoted.)
-  package mutating func fence(_ epoch: UInt64, released: UInt64? = nil, now: Int64, request: QuorumRequest) -> [QuorumAction] {
-    guard epoch > promise.epoch else { return refuse(request, "STALEEPOCH fence \(epoch): promise is \(promise.epoch)") }
+  /// - Parameter released: the leader of this epoch has confirmed that it no longer leads or serves reads, so its lease
+  ///   is void. (Leases of earlier leaders had expired, or were void, before this one was promoted.)
+  package mutating func fence(_ epoch: UInt64, released: UInt64? = nil, now: Int64, request: QuorumRequest)
+    -> [QuorumAction]
+  {
+    guard epoch > promise.epoch else {
+      return refuse(request, "STALEEPOCH fence \(epoch): promise is \(promise.epoch)")
+    }
     noteFirstPromise(epoch)
     promise.epoch = epoch
     if let released, grant.epoch == released { grant.until = .min }
@@ -170,8 +180,8 @@ package struct QuorumMachine {
     return actions + persist(.fence(request, epoch: epoch))
   }
 
-  /// An empty directory may stand in for a volume that is not mounted. Whatever that has is from an earlier epoch, unless
-  /// this request is late. Only `Election` can judge that, from the answers of the others.
+  /// An empty directory may stand in for a volume that is not mounted. Whatever that has is from an earlier epoch,
+  /// unless this request is late. Only `Election` can judge that, from the answers of the others.
   private mutating func noteFirstPromise(_ epoch: UInt64) {
     guard configuration.keepsData, promise.epoch == 0, historyEpoch == 0, disk.preparedEpoch == 0 else { return }
     promise.owe(QuorumPosition(historyEpoch: epoch, offset: 0))
@@ -183,16 +193,21 @@ package struct QuorumMachine {
   package mutating func promote(
     _ epoch: UInt64, _ answered: QuorumPosition, boots: UInt64, isLoading: Bool = false, request: QuorumRequest
   ) -> [QuorumAction] {
-    guard epoch == promise.epoch else { return refuse(request, "STALEEPOCH promote \(epoch): promise is \(promise.epoch)") }
+    guard epoch == promise.epoch else {
+      return refuse(request, "STALEEPOCH promote \(epoch): promise is \(promise.epoch)")
+    }
     // The first reply was lost.
     if case .leading(epoch, _) = role { return [.accept(request)] }
     guard role == .idle || plants.has(.skipsFence) else {
       return refuse(request, "ERR promote \(epoch): this member is not idle")
     }
     guard isMember else {
-      return refuse(request, "ERR promote \(epoch): this node is not a member (\(membership.names.joined(separator: " ")))")
+      return refuse(
+        request, "ERR promote \(epoch): this node is not a member (\(membership.names.joined(separator: " ")))")
     }
-    guard !disk.isPersisting, !disk.unpersisted else { return refuse(request, "ERR promote \(epoch): the promise is not on disk") }
+    guard !disk.isPersisting, !disk.unpersisted else {
+      return refuse(request, "ERR promote \(epoch): the promise is not on disk")
+    }
     guard !isLoading else { return refuse(request, "ERR promote \(epoch): this member is loading its data") }
     guard boots == promise.boots || plants.has(.promotesRestarted) else {
       return refuse(request, "ERR promote \(epoch): this member has restarted since it answered")
@@ -200,7 +215,9 @@ package struct QuorumMachine {
     guard answered == position || plants.has(.promotesRestarted) else {
       return refuse(request, "ERR promote \(epoch): the data have changed since they were reported")
     }
-    guard holders.end == nil else { return refuse(request, "ERR promote \(epoch): the read leases of its last epoch have not run out") }
+    guard holders.end == nil else {
+      return refuse(request, "ERR promote \(epoch): the read leases of its last epoch have not run out")
+    }
     invariant(epoch > lastLed ?? 0, "a member leads an epoch only once")
     invariant(epoch > historyEpoch, "a new epoch is later than that of the leader's data")
     invariant(disk.storedEpoch >= epoch, "a leader's promise is on disk")
@@ -235,11 +252,15 @@ package struct QuorumMachine {
       + persist(.follow(request, epoch: epoch, host: host, port: port))
   }
 
-  /// A member without a promise is new, or has lost its disk and may have forgotten a promise. A deposed leader that is not aware of its
-  /// successor could form a quorum with it. An election that includes it uses an epoch above anything that it can have promised.
+  /// A member without a promise is new, or has lost its disk and may have forgotten a promise. A deposed leader that is
+  /// not aware of its successor could form a quorum with it. An election that includes it uses an epoch above anything
+  /// that it can have promised.
   private var isUnfenced: Bool { promise.epoch == 0 && !plants.has(.followsUnfenced) }
   private static let unfencedText =
-    "UNFENCED this member has not promised an epoch: it is new or has lost its disk, and must be fenced before it can follow"
+    """
+    UNFENCED this member has not promised an epoch: it is new or has lost its disk, and must be fenced before it \
+    can follow
+    """
 
   // MARK: handshake
 
@@ -260,28 +281,44 @@ package struct QuorumMachine {
     }
     guard theirs <= epoch || plants.has(.followsLower) else {
       // An election over this leader has taken place or is under way, unless the node belongs to another group.
-      guard membership.names.contains(member) else { return (.refused("STALEEPOCH epoch is \(epoch), your promise \(theirs)"), []) }
-      return (.refused("STALEEPOCH epoch is \(epoch), your promise \(theirs)"), standDown("\(member) has promised epoch \(theirs)"))
+      guard membership.names.contains(member) else {
+        return (.refused("STALEEPOCH epoch is \(epoch), your promise \(theirs)"), [])
+      }
+      return (
+        .refused("STALEEPOCH epoch is \(epoch), your promise \(theirs)"),
+        standDown("\(member) has promised epoch \(theirs)")
+      )
     }
     // Others become learners: they receive the data, and do not count until they are added.
     let isAdmitted =
-      membership.names.contains(member) || leadership.progress[member] != nil || leadership.progress.count < 2 * MemberNames.countMax
+      membership.names.contains(member) || leadership.progress[member] != nil
+      || leadership.progress.count < 2 * MemberNames.countMax
     guard member != configuration.own, isAdmitted else {
-      return (.refused("NOMEMBER \(member) is not another member of this group (\(membership.names.joined(separator: " ")))"), [])
+      return (
+        .refused("NOMEMBER \(member) is not another member of this group (\(membership.names.joined(separator: " ")))"),
+        []
+      )
     }
     let isNamed = membership.names.contains(member)
-    // Quorums of two different configured lists may not intersect. So a member with another list must not count here. It does not become a
-    // learner either, since its own group may still need its vote.
+    // Quorums of two different configured lists may not intersect. So a member with another list must not count here.
+    // It does not become a learner either, since its own group may still need its vote.
     if isNamed, membership.version == .configured, let list, !list.counts(as: membership) {
       return (
         .refused(
-          "NOMEMBER \(member) counts by other members (\(list.names.joined(separator: " ")), \(list.copies) copies) than this leader "
-            + "(\(membership.names.joined(separator: " ")), \(membership.copies)): change them with TERN MEMBERS, or start all with one list"
+          "NOMEMBER \(member) counts by other members (\(list.names.joined(separator: " ")), \(list.copies) copies) "
+            + "than this leader "
+              + """
+              (\(membership.names.joined(separator: " ")), \(membership.copies)): change them with TERN MEMBERS, \
+              or start all with one list
+              """
         ), []
       )
     }
     leadership.progress[member] = leadership.progress[member] ?? Progress()
-    return (.welcome(epoch: epoch, logEnd: logEnd, leaseMilliseconds: configuration.leaseMilliseconds, isLearner: !isNamed), [])
+    return (
+      .welcome(epoch: epoch, logEnd: logEnd, leaseMilliseconds: configuration.leaseMilliseconds, isLearner: !isNamed),
+      []
+    )
   }
 
   /// Follower: the leader's answer. PSYNC may be sent after `accept(request)`, which comes when the promise is on disk.
@@ -295,7 +332,8 @@ package struct QuorumMachine {
     if isLeading { return refuse(request, "ERR this member leads epoch \(self.epoch)") }
     if case .untrusted = trust { trust = .untrusted(until: leaderEnd) }
     // The leader relies on its own setting, which may be longer.
-    grant.milliseconds = max(configuration.leaseMilliseconds, min(leaseMilliseconds, QuorumConfiguration.leaseMillisecondsMax))
+    grant.milliseconds = max(
+      configuration.leaseMilliseconds, min(leaseMilliseconds, QuorumConfiguration.leaseMillisecondsMax))
     // A fence may have raised the promise while the disk is still busy.
     guard epoch > min(promise.epoch, disk.storedEpoch) || isLearner != promise.isLearner else {
       return accepted(.handshake(request, epoch: epoch))
@@ -343,8 +381,8 @@ package struct QuorumMachine {
 
   // MARK: trust
 
-  /// The data belong to no epoch: this node is in mixed company (rule 11), or they are wrong or were discarded. They cannot be compared with
-  /// those of others, so it is not trusted until a leader has replaced them.
+  /// The data belong to no epoch: this node is in mixed company (rule 11), or they are wrong or were discarded. They
+  /// cannot be compared with those of others, so it is not trusted until a leader has replaced them.
   package mutating func leaveHistory(_ reason: String) -> [QuorumAction] {
     historyEpoch = 0
     trust = .untrusted(until: nil)
@@ -377,7 +415,9 @@ package struct QuorumMachine {
 
   // MARK: time
 
-  private var pingPeriod: Int64 { max(1, min(configuration.leaseMilliseconds, holders.isEmpty ? .max : LeaseHolders.millisecondsMax) / 3) }
+  private var pingPeriod: Int64 {
+    max(1, min(configuration.leaseMilliseconds, holders.isEmpty ? .max : LeaseHolders.millisecondsMax) / 3)
+  }
 
   package mutating func tick(now: Int64) -> [QuorumAction] {
     let (hasExpired, stalls): (Bool, [String]) = holders.expire(now: now)
@@ -432,13 +472,17 @@ package struct QuorumMachine {
   mutating func answer(toFence request: QuorumRequest, _ epoch: UInt64, now: Int64) -> [QuorumAction] {
     _ = holders.expire(now: now)
     let end: Int64 = plants.has(.leaderVotesAtOnce) ? grant.until : max(grant.until, holders.end ?? .min)
-    guard epoch >= promise.epoch, end > now, !plants.has(.answersWithinLease) else { return reply(toFence: request, epoch) }
+    guard epoch >= promise.epoch, end > now, !plants.has(.answersWithinLease) else {
+      return reply(toFence: request, epoch)
+    }
     delayedAnswers.append((request, epoch, end))
     return []
   }
 
   private mutating func reply(toFence request: QuorumRequest, _ epoch: UInt64) -> [QuorumAction] {
-    guard epoch == promise.epoch else { return refuse(request, "STALEEPOCH fence \(epoch): promise is \(promise.epoch)") }
+    guard epoch == promise.epoch else {
+      return refuse(request, "STALEEPOCH fence \(epoch): promise is \(promise.epoch)")
+    }
     invariant(disk.storedEpoch >= epoch, "a fence is answered after the promise is on disk")
     invariant(role == .idle || self.epoch == epoch, "a fenced member has left all earlier epochs")
     return [.answer(request, report)]
@@ -448,7 +492,8 @@ package struct QuorumMachine {
   package var report: FenceAnswer {
     // With `lastLed`, the others do not wait for the leases of that epoch.
     let released: UInt64? = holders.end == nil ? lastLed : nil
-    var answer = FenceAnswer(position: position, isTrusted: isTrusted, boots: promise.boots, membership: membership, lastLed: released)
+    var answer = FenceAnswer(
+      position: position, isTrusted: isTrusted, boots: promise.boots, membership: membership, lastLed: released)
     answer.owed = promise.owed
     return answer
   }

@@ -3,7 +3,8 @@ package import TernWire
 
 /// The settings of redis.conf for quorum durability.
 package struct QuorumConfiguration: Hashable, Sendable {
-  /// `tern-members`: the data nodes, including this one. They count until the log holds a change of them. Empty with discovery.
+  /// `tern-members`: the data nodes, including this one. They count until the log holds a change of them. Empty with
+  /// discovery.
   package var members: [MemberName]
   /// `tern-member`: this node's own name.
   package var own: MemberName
@@ -31,7 +32,9 @@ package struct QuorumConfiguration: Hashable, Sendable {
 }
 
 extension QuorumMembership {
-  package init(_ configuration: QuorumConfiguration) { self.init(names: configuration.members, copies: configuration.copies) }
+  package init(_ configuration: QuorumConfiguration) {
+    self.init(names: configuration.members, copies: configuration.copies)
+  }
 }
 
 /// The reason why a leader refuses to change the members, as a reply to a client.
@@ -50,7 +53,8 @@ package struct QuorumPromise: Hashable, Sendable {
   package var cleanEnd: CleanEnd?
   /// Since this start, acknowledged data have been on disk, so a restart forgets nothing.
   package var acknowledgesDisk = false
-  /// The latest leader did not count this node as a member, whatever its own list says. It is not trusted in elections until one does.
+  /// The latest leader did not count this node as a member, whatever its own list says. It is not trusted in elections
+  /// until one does.
   package var isLearner = false
   /// How far this member's files may have gone before they were lost or cut; nil once they have caught up (rule 12).
   package var owed: QuorumPosition?
@@ -69,7 +73,8 @@ package struct QuorumPromise: Hashable, Sendable {
 
   package struct CleanEnd: Hashable, Sendable {
     package var replid: ReplicationID
-    /// The previous id of the same log, if nothing was written since the change: an append-only file gets the new id with the next write.
+    /// The previous id of the same log, if nothing was written since the change: an append-only file gets the new id
+    /// with the next write.
     package var formerID: ReplicationID?
     package var offset: Int64
     package init(replid: ReplicationID, formerID: ReplicationID? = nil, offset: Int64) {

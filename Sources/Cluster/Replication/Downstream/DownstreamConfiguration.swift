@@ -2,19 +2,21 @@ package import TernWire
 
 /// The settings of redis.conf for a primary. All can change at run time (`DownstreamMachine.configuration`).
 package struct DownstreamConfiguration: Hashable, Sendable {
-  /// `repl-diskless-sync`: stream the RDB with an end mark to replicas that can (`capa eof`); else its length goes first.
+  /// `repl-diskless-sync`: stream the RDB with an end mark to replicas that can (`capa eof`); else its length goes
+  /// first.
   package var disklessSync = true
   /// `repl-diskless-sync-delay`: how long the first waiting replica waits for others to share the snapshot.
   package var disklessSyncDelayMilliseconds: Int64 = 5000
   /// `repl-diskless-sync-max-replicas`: the delay ends when this many replicas are waiting; 0 means never.
   package var disklessSyncReplicasMax = 0
-  /// Snapshots that are being transferred at the same time. Bounds the memory that copy-on-write pins, and the load of a storm of
-  /// full syncs; more than one, so that a slow replica does not keep the others waiting.
+  /// Snapshots that are being transferred at the same time. Bounds the memory that copy-on-write pins, and the load of
+  /// a storm of full syncs; more than one, so that a slow replica does not keep the others waiting.
   package var concurrentSnapshotsMax = 3
-  /// `tern-repl-full-syncs-max`: how many replicas receive an RDB at the same time. When a rack or a primary comes back, the others wait
-  /// for their turn, and get an empty line at each ping as a sign of life.
+  /// `tern-repl-full-syncs-max`: how many replicas receive an RDB at the same time. When a rack or a primary comes
+  /// back, the others wait for their turn, and get an empty line at each ping as a sign of life.
   package var concurrentFullSyncsMax = 4
-  /// A replica that lags by less than this is served from memory, even beyond the backlog's size, since reading files would cost more.
+  /// A replica that lags by less than this is served from memory, even beyond the backlog's size, since reading files
+  /// would cost more.
   package var memoryLagBytesMax: Int64 = 16 << 20
   /// `tern-repl-disk-backlog-size`: this much of the files that a rewrite has superseded is kept for replicas.
   package var diskBacklogBytes: Int64 = 0
@@ -32,8 +34,8 @@ package struct DownstreamConfiguration: Hashable, Sendable {
   package var minReplicasToWrite = 0
   /// `min-replicas-max-lag`; 0 switches it off.
   package var minReplicasMaxLagSeconds: Int64 = 10
-  /// `client-output-buffer-limit replica <hard> <soft> <seconds>`, as bytes of the log that are not yet written to the replica's
-  /// socket; 0 switches a limit off.
+  /// `client-output-buffer-limit replica <hard> <soft> <seconds>`, as bytes of the log that are not yet written to the
+  /// replica's socket; 0 switches a limit off.
   package var lagHardBytesMax: Int64 = 256 << 20
   package var lagSoftBytesMax: Int64 = 64 << 20
   package var lagSoftSeconds: Int64 = 60
@@ -79,17 +81,19 @@ package enum DownstreamAction: Hashable, Sendable {
   case log(LogLevel, String)
   /// Write these bytes to the connection.
   case send(Int, [UInt8])
-  /// Close the connection after all earlier output is written. The machine has forgotten it, so `disconnected` is not needed.
+  /// Close the connection after all earlier output is written. The machine has forgotten it, so `disconnected` is not
+  /// needed.
   case close(Int)
   /// Nothing was logged so far: log from here on. The history has just got a new id.
   case startLogging
-  /// The backlog is no longer needed: the log may be trimmed to its end, and logging may stop (then pass `log: nil` to `psync`).
+  /// The backlog is no longer needed: the log may be trimmed to its end, and logging may stop (then pass `log: nil` to
+  /// `psync`).
   case releaseBacklog
-  /// Take a snapshot at the end of the log, and call `snapshotTaken` or `snapshotFailed`. A SELECT must precede the next write in the log,
-  /// since a replica that loads the RDB does not know the current database.
+  /// Take a snapshot at the end of the log, and call `snapshotTaken` or `snapshotFailed`. A SELECT must precede the
+  /// next write in the log, since a replica that loads the RDB does not know the current database.
   case takeSnapshot(group: Int, framing: SnapshotFraming, filter: SnapshotFilter)
-  /// Write `preamble`, the group's RDB and `trailer` to the replica, then call `transferCompleted`. The replica gets nothing from the log
-  /// before that. Each replica of a group has its own pace.
+  /// Write `preamble`, the group's RDB and `trailer` to the replica, then call `transferCompleted`. The replica gets
+  /// nothing from the log before that. Each replica of a group has its own pace.
   case transfer(Int, group: Int, preamble: [UInt8], trailer: [UInt8])
   /// This snapshot is no longer needed.
   case releaseSnapshot(group: Int)
@@ -97,6 +101,7 @@ package enum DownstreamAction: Hashable, Sendable {
   case logAvailable(Int)
   /// Append this command to the log.
   case append([UInt8])
-  /// `PSYNC … FAILOVER`: our primary hands its role to us. Promote this node, then call `psync` again without the third argument.
+  /// `PSYNC … FAILOVER`: our primary hands its role to us. Promote this node, then call `psync` again without the third
+  /// argument.
   case promote(requestedBy: Int)
 }

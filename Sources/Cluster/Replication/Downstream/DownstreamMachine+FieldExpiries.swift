@@ -2,9 +2,9 @@ import TernWire
 
 // Finds out which replicas can read hashes with expiring fields from an RDB.
 //
-// Valkey sends its version; Redis 8 and Tern send a capability. Redis 7.0, 7.2 and 7.4 have identical handshakes, but only 7.4 can read
-// such hashes. So the RDB declares the format of 7.4 in its first bytes. An older Redis stops reading there, closes the connection and asks
-// again. Then it gets the hashes without the times.
+// Valkey sends its version; Redis 8 and Tern send a capability. Redis 7.0, 7.2 and 7.4 have identical handshakes, but
+// only 7.4 can read such hashes. So the RDB declares the format of 7.4 in its first bytes. An older Redis stops reading
+// there, closes the connection and asks again. Then it gets the hashes without the times.
 extension DownstreamMachine {
   /// The capability of a Tern replica that reads them as Redis does. Redis ignores unknown capabilities.
   static let fieldExpiryCapability = "hash-field-expiry"
@@ -26,7 +26,9 @@ extension DownstreamMachine {
 
   func fieldExpiries(for replica: Replica, now: Int64) -> FieldExpiryForm {
     if let known = replica.candidate.fieldExpiries { return known }
-    guard let refusedAt = oldReplicas[replica.name], now - refusedAt < Self.oldReplicaMilliseconds else { return .redis }
+    guard let refusedAt = oldReplicas[replica.name], now - refusedAt < Self.oldReplicaMilliseconds else {
+      return .redis
+    }
     return .omitted
   }
 
@@ -44,7 +46,10 @@ extension DownstreamMachine {
     return [
       .log(
         .notice,
-        "Replica \(replica.name) did not load an RDB with hashes whose fields expire. It seems to be older than Redis 7.4, and now receives them without the expiry times."
+        """
+        Replica \(replica.name) did not load an RDB with hashes whose fields expire. It seems to be older than \
+        Redis 7.4, and now receives them without the expiry times.
+        """
       )
     ]
   }

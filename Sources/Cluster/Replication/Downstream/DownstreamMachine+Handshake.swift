@@ -14,11 +14,15 @@ extension DownstreamMachine {
       let value = arguments[pair + 1]
       switch option.lowercased() {
       case "listening-port":
-        guard let port = Self.integer(value), let port = Int(exactly: port) else { return [.send(id, Self.notAnInteger)] }
+        guard let port = Self.integer(value), let port = Int(exactly: port) else {
+          return [.send(id, Self.notAnInteger)]
+        }
         candidate.listeningPort = port
       case "ip-address":
         guard value.count < 256 else {
-          return [.send(id, Self.error("REPLCONF ip-address provided by replica instance is too long: \(value.count) bytes"))]
+          return [
+            .send(id, Self.error("REPLCONF ip-address provided by replica instance is too long: \(value.count) bytes"))
+          ]
         }
         // It is printed in INFO and in the log: an address with line breaks in it would forge lines there.
         candidate.announcedAddress = printable(value)
@@ -44,7 +48,9 @@ extension DownstreamMachine {
         return []
       case "rdb-only":
         guard let flag = Self.integer(value) else { return [.send(id, Self.notAnInteger)] }
-        guard flag == 0 || flag == 1 else { return [.send(id, Self.error("value is out of range, must be between 0 and 1"))] }
+        guard flag == 0 || flag == 1 else {
+          return [.send(id, Self.error("value is out of range, must be between 0 and 1"))]
+        }
         candidate.rdbOnly = flag == 1
       case "rdb-filter-only":
         guard let words = QuotedArguments.split(value) else {
@@ -87,32 +93,39 @@ extension DownstreamMachine {
   /// A connection that is a replica gave a command that has a reply. The host does not write the reply.
   package mutating func replyGenerated(_ id: Int, command: String, now: Int64) -> [DownstreamAction] {
     guard let replica = replica(id) else { return [] }
-    return [.log(.warning, "Replica generated a reply to command '\(command)', disconnecting it: \(replica.name)")] + drop(id, now: now)
+    return [.log(.warning, "Replica generated a reply to command '\(command)', disconnecting it: \(replica.name)")]
+      + drop(id, now: now)
   }
 
   /// In Redis's words, which the caller looks for.
   static let isPrimaryAlready = "PSYNC FAILOVER can't be sent to a master."
 
-  /// `PSYNC replid offset [FAILOVER]`; `log` is the part that can be sent, nil while nothing is logged. `address` is the socket's peer.
-  /// `hasPendingOutput` is true if replies to earlier commands are not written yet; then the stream cannot begin.
+  /// `PSYNC replid offset [FAILOVER]`; `log` is the part that can be sent, nil while nothing is logged. `address` is
+  /// the socket's peer. `hasPendingOutput` is true if replies to earlier commands are not written yet; then the stream
+  /// cannot begin.
   package mutating func psync(
-    _ id: Int, _ arguments: [[UInt8]], address: String, hasPendingOutput: Bool = false, history: inout ReplicationHistory,
+    _ id: Int, _ arguments: [[UInt8]], address: String, hasPendingOutput: Bool = false,
+    history: inout ReplicationHistory,
     log: LogBounds?, now: Int64
   ) -> [DownstreamAction] {
     guard arguments.count >= 2 else { return [.send(id, Self.error("wrong number of arguments for 'psync' command"))] }
     return synchronize(
-      id, request: arguments, address: address, hasPendingOutput: hasPendingOutput, history: &history, log: log, now: now)
+      id, request: arguments, address: address, hasPendingOutput: hasPendingOutput, history: &history, log: log,
+      now: now)
   }
 
   /// The old `SYNC`: a full sync without a word about ids and offsets.
   package mutating func sync(
-    _ id: Int, address: String, hasPendingOutput: Bool = false, history: inout ReplicationHistory, log: LogBounds?, now: Int64
+    _ id: Int, address: String, hasPendingOutput: Bool = false, history: inout ReplicationHistory, log: LogBounds?,
+    now: Int64
   ) -> [DownstreamAction] {
-    synchronize(id, request: [], address: address, hasPendingOutput: hasPendingOutput, history: &history, log: log, now: now)
+    synchronize(
+      id, request: [], address: address, hasPendingOutput: hasPendingOutput, history: &history, log: log, now: now)
   }
 
   private mutating func synchronize(
-    _ id: Int, request: [[UInt8]], address: String, hasPendingOutput: Bool, history: inout ReplicationHistory, log: LogBounds?,
+    _ id: Int, request: [[UInt8]], address: String, hasPendingOutput: Bool, history: inout ReplicationHistory,
+    log: LogBounds?,
     now: Int64
   ) -> [DownstreamAction] {
     // A second PSYNC on a connection that already streams has no meaning; an answer would corrupt the stream.
@@ -122,7 +135,8 @@ extension DownstreamMachine {
     // This may have been written in the same turn. A replica that has everything up to here must be notified now.
     if let log { actions += logAdvanced(to: log.end) }
     var replica = Replica(
-      id: id, address: address, candidate: candidate, phase: .waiting, handed: logEnd, sent: logEnd, acknowledgedAt: now,
+      id: id, address: address, candidate: candidate, phase: .waiting, handed: logEnd, sent: logEnd,
+      acknowledgedAt: now,
       movedAt: now, isPrePSYNC: request.isEmpty)
     if request.count > 2, String(decoding: request[2], as: UTF8.self).lowercased() == "failover" {
       actions.append(.log(.notice, "Failover request received for replid \(printable(request[0]))."))
@@ -148,7 +162,9 @@ extension DownstreamMachine {
         actions.append(.log(.warning, "Replica \(replica.name) asks for synchronization but with a wrong offset"))
         return actions + [.send(id, Self.notAnInteger)]
       }
-      switch history.partialResyncDecision(requestedID: request[0], requestedOffset: offset, log: log.map(withinBacklog)) {
+      switch history.partialResyncDecision(
+        requestedID: request[0], requestedOffset: offset, log: log.map(withinBacklog))
+      {
       case .continue(let position):
         partialSyncsAccepted += 1
         candidates[id] = nil
@@ -158,7 +174,8 @@ extension DownstreamMachine {
         replica.isCompressed = configuration.compressesLinks && candidate.understandsLZ4
         attach(replica)
         backlogIsActive = true
-        actions.append(.send(id, Array((candidate.understandsPSYNC2 ? "+CONTINUE \(history.replid)\r\n" : "+CONTINUE\r\n").utf8)))
+        actions.append(
+          .send(id, Array((candidate.understandsPSYNC2 ? "+CONTINUE \(history.replid)\r\n" : "+CONTINUE\r\n").utf8)))
         actions.append(
           .log(
             .notice,
@@ -170,7 +187,8 @@ extension DownstreamMachine {
           actions.append(
             .log(
               .notice,
-              "The first \(log.start - position) of them have left the backlog, and are read from the append only file."))
+              "The first \(log.start - position) of them have left the backlog, and are read from the append only file."
+            ))
         }
         if position < logEnd { actions.append(.logAvailable(id)) }
         return actions
@@ -188,8 +206,11 @@ extension DownstreamMachine {
     replica.filter.includesUsers = candidate.users.isEntitled
     // `redis-cli --rdb` wants the file as a save would write it.
     replica.filter.fieldExpiries = candidate.rdbOnly ? .redis : fieldExpiries(for: replica, now: now)
-    replica.isCompressed = configuration.compressesLinks && candidate.understandsLZ4 && !candidate.rdbOnly && !request.isEmpty
-    replica.framing = (configuration.disklessSync || candidate.filter != .everything) && candidate.understandsEndMark ? .endMark : .length
+    replica.isCompressed =
+      configuration.compressesLinks && candidate.understandsLZ4 && !candidate.rdbOnly && !request.isEmpty
+    replica.framing =
+      (configuration.disklessSync || candidate.filter != .everything) && candidate.understandsEndMark
+      ? .endMark : .length
     // The length is counted beforehand, and LZ4 does not promise the same bytes twice.
     replica.filter.isCompressed = replica.isCompressed && replica.framing == .endMark
     if !backlogIsActive {
@@ -233,33 +254,46 @@ extension DownstreamMachine {
       return [
         .log(
           .notice,
-          "Partial resynchronization not accepted: Requested offset for second ID was \(asked), but I can reply up to \(validUpTo)")
+          """
+          Partial resynchronization not accepted: Requested offset for second ID was \(asked), but I can reply up \
+          to \(validUpTo)
+          """
+        )
       ]
     case .tooOld(let asked, let bytes):
       return [
         .log(
           .notice,
           "Unable to partial resync with replica \(replica.name) for lack of backlog (Replica request was: \(asked)). "
-            + "It is \(bytes) bytes too old; 'repl-backlog-size' (now \(configuration.backlogBytes)) would have had to be that much larger"
-            + (onDisk == nil ? ", or 'appendonly' on." : ", and the append only file's increments do not reach back that far.")
+            + """
+            It is \(bytes) bytes too old; 'repl-backlog-size' (now \(configuration.backlogBytes)) would have had \
+            to be that much larger
+            """
+            + (onDisk == nil
+              ? ", or 'appendonly' on." : ", and the append only file's increments do not reach back that far.")
         )
       ]
     case .inTheFuture(let asked, let end):
       return [
         .log(
-          .notice, "Unable to partial resync with replica \(replica.name) for lack of backlog (Replica request was: \(asked))."),
+          .notice,
+          "Unable to partial resync with replica \(replica.name) for lack of backlog (Replica request was: \(asked))."),
         .log(
           .warning,
-          "Warning: replica \(replica.name) tried to PSYNC with an offset that is greater than the master replication offset. "
-            + "It asked for byte \(asked), the log ends with byte \(end)."
+          "Warning: replica \(replica.name) tried to PSYNC with an offset that is greater than the master "
+            + "replication offset. It asked for byte \(asked), the log ends with byte \(end)."
         ),
       ]
     case .noBacklog:
       return [
-        .log(.notice, "Unable to partial resync with replica \(replica.name) for lack of backlog: nothing was logged so far.")
+        .log(
+          .notice,
+          "Unable to partial resync with replica \(replica.name) for lack of backlog: nothing was logged so far.")
       ]
     case .forced:
-      return [.log(.notice, "Full resync of replica \(replica.name) is forced: it sent SYNC, which asks for everything.")]
+      return [
+        .log(.notice, "Full resync of replica \(replica.name) is forced: it sent SYNC, which asks for everything.")
+      ]
     }
   }
 

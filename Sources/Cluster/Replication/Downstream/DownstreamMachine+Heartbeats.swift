@@ -3,17 +3,23 @@ extension DownstreamMachine {
   static let heartbeatCapability: String = "tern-heartbeats"
 
   /// Whether this is a replica of an earlier release, which only knows the beats in the log.
-  package func needsLoggedBeats(_ id: Int) -> Bool { index(of: id).map { !replicas[$0].candidate.takesHeartbeats } ?? false }
+  package func needsLoggedBeats(_ id: Int) -> Bool {
+    index(of: id).map { !replicas[$0].candidate.takesHeartbeats } ?? false
+  }
 
   package mutating func scheduleHeartbeat(for id: Int) -> [DownstreamAction] {
-    guard let index = index(of: id), replicas[index].streams, replicas[index].candidate.takesHeartbeats else { return [] }
+    guard let index = index(of: id), replicas[index].streams, replicas[index].candidate.takesHeartbeats else {
+      return []
+    }
     replicas[index].isHeartbeatDue = true
     return [.logAvailable(id)]
   }
 
   /// Whether to send one now. Only the end of the log is known to lie between two transactions.
   package mutating func takeHeartbeat(for id: Int) -> Bool {
-    guard let index = index(of: id), replicas[index].isHeartbeatDue, replicas[index].handed == logEnd else { return false }
+    guard let index = index(of: id), replicas[index].isHeartbeatDue, replicas[index].handed == logEnd else {
+      return false
+    }
     replicas[index].isHeartbeatDue = false
     return true
   }

@@ -11,7 +11,8 @@ extension DownstreamMachine {
     return replicas.filter { $0.candidate.member != nil && $0.awaitsSnapshot }.map { .send($0.id, [10]) }
   }
 
-  /// The close of a silent link never arrives. It would keep its snapshot, its part of the log and its turn among the full syncs.
+  /// The close of a silent link never arrives. It would keep its snapshot, its part of the log and its turn among the
+  /// full syncs.
   mutating func dropEarlierLinks(of new: Replica, now: Int64) -> [DownstreamAction] {
     guard let member: String = new.candidate.member else { return [] }
     var actions: [DownstreamAction] = []

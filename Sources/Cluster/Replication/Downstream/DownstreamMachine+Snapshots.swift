@@ -9,13 +9,15 @@ extension DownstreamMachine {
   mutating func admit(_ id: Int, history: ReplicationHistory, now: Int64) -> [DownstreamAction] {
     guard let index = index(of: id) else { return [] }
     let replica = replicas[index]
-    // The length is still being counted, so nothing was sent yet. The replica can use the same snapshot, as the log is kept from its offset
-    // on.
+    // The length is still being counted, so nothing was sent yet. The replica can use the same snapshot, as the log is
+    // kept from its offset on.
     if replica.framing == .length, freeFullSyncs > 0,
       let group = groups.first(where: { $0.framing == .length && $0.filter == replica.filter && !$0.isSized }),
       let offset = group.offset
     {
-      return begin(index, group: group, offset: offset, history: history) + [.log(.notice, "Waiting for end of BGSAVE for SYNC")]
+      return begin(index, group: group, offset: offset, history: history) + [
+        .log(.notice, "Waiting for end of BGSAVE for SYNC")
+      ]
     }
     // The part that was already sent to others is still available, and the log is kept from the snapshot's offset on.
     if replica.framing == .endMark, freeFullSyncs > 0,
@@ -29,13 +31,15 @@ extension DownstreamMachine {
       ]
     }
     let actions = startSnapshots(now: now)
-    guard self.replicas.contains(where: { $0.id == id && $0.phase == .waiting && isUnclaimed($0) }) else { return actions }
+    guard self.replicas.contains(where: { $0.id == id && $0.phase == .waiting && isUnclaimed($0) }) else {
+      return actions
+    }
     guard freeFullSyncs > 0 else {
       return actions + [
         .log(
           .notice,
-          "The full sync of replica \(replica.name) waits its turn: \(replicas.count { $0.group != nil }) are under way, "
-            + "'tern-repl-full-syncs-max' is \(configuration.concurrentFullSyncsMax).")
+          "The full sync of replica \(replica.name) waits its turn: \(replicas.count { $0.group != nil }) are under "
+            + "way, 'tern-repl-full-syncs-max' is \(configuration.concurrentFullSyncsMax).")
       ]
     }
     if groups.count >= max(1, configuration.concurrentSnapshotsMax) {
@@ -104,15 +108,20 @@ extension DownstreamMachine {
     return actions + releaseUnusedGroups(now: now)
   }
 
-  private mutating func begin(_ index: Int, group: Group, offset: Int64, history: ReplicationHistory) -> [DownstreamAction] {
+  private mutating func begin(_ index: Int, group: Group, offset: Int64, history: ReplicationHistory)
+    -> [DownstreamAction]
+  {
     let id = replicas[index].id
     replicas[index].handed = offset
     replicas[index].sent = offset
     replicas[index].isOnTrial =
-      group.holdsFieldExpiries && replicas[index].filter.fieldExpiries != .omitted && replicas[index].candidate.fieldExpiries == nil
+      group.holdsFieldExpiries && replicas[index].filter.fieldExpiries != .omitted
+      && replicas[index].candidate.fieldExpiries == nil
       && !replicas[index].candidate.rdbOnly
     var actions: [DownstreamAction] = []
-    if !replicas[index].isPrePSYNC { actions.append(.send(id, Array("+FULLRESYNC \(history.replid) \(offset)\r\n".utf8))) }
+    if !replicas[index].isPrePSYNC {
+      actions.append(.send(id, Array("+FULLRESYNC \(history.replid) \(offset)\r\n".utf8)))
+    }
     switch group.framing {
     case .length:
       replicas[index].phase = .preparing(group: group.number)
@@ -120,14 +129,17 @@ extension DownstreamMachine {
       // Each replica has its own mark, so that nobody can use it to end another replica's transfer.
       let mark = ReplicationID.random(using: &random).utf8
       replicas[index].phase = .transferring(group: group.number, framing: .endMark)
-      actions.append(.transfer(id, group: group.number, preamble: Array("$EOF:".utf8) + mark + [13, 10], trailer: mark))
+      actions.append(
+        .transfer(id, group: group.number, preamble: Array("$EOF:".utf8) + mark + [13, 10], trailer: mark))
     }
     return actions
   }
 
   /// The length of a snapshot with framing `.length` is known.
   package mutating func snapshotSized(group number: Int, bytes: Int64, now: Int64) -> [DownstreamAction] {
-    guard let position = groups.firstIndex(where: { $0.number == number && $0.offset != nil && !$0.isSized }) else { return [] }
+    guard let position = groups.firstIndex(where: { $0.number == number && $0.offset != nil && !$0.isSized }) else {
+      return []
+    }
     groups[position].isSized = true
     var actions: [DownstreamAction] = [.log(.notice, "Background saving terminated with success")]
     for index in replicas.indices where replicas[index].phase == .preparing(group: number) {
@@ -187,7 +199,11 @@ extension DownstreamMachine {
       actions.append(
         .log(
           .notice,
-          "Streamed RDB transfer with replica \(name) succeeded (socket). Waiting for REPLCONF ACK from slave to enable streaming"))
+          """
+          Streamed RDB transfer with replica \(name) succeeded (socket). Waiting for REPLCONF ACK from slave to \
+          enable streaming
+          """
+        ))
     }
     if replicas[index].candidate.rdbOnly {
       replicas[index].phase = .transmitted

@@ -9,15 +9,16 @@ extension DownstreamMachine {
     let before = logEnd
     logEnd = end
     var actions: [DownstreamAction] = []
-    // By index: this runs once for each batch of commands, and a copy of an element would count references of all that it holds.
+    // By index: this runs once for each batch of commands, and a copy of an element would count references of all that
+    // it holds.
     for index in replicas.indices where replicas[index].handed == before && replicas[index].streams {
       actions.append(.logAvailable(replicas[index].id))
     }
     return actions
   }
 
-  /// A full sync replaced the data: the log now ends at `end`, wherever it ended before. Replicas of ours must be dropped first
-  /// (`disconnectAll`): their cursors mean nothing in another history.
+  /// A full sync replaced the data: the log now ends at `end`, wherever it ended before. Replicas of ours must be
+  /// dropped first (`disconnectAll`): their cursors mean nothing in another history.
   package mutating func logReset(to end: Int64) { logEnd = end }
 
   /// The next part of the log to write to this replica; nil when it has everything, or may not have anything yet.
@@ -31,14 +32,15 @@ extension DownstreamMachine {
     return start..<end
   }
 
-  /// The next position to give to this replica, wherever it is read from; nil when it has everything, or may not have anything yet.
+  /// The next position to give to this replica, wherever it is read from; nil when it has everything, or may not have
+  /// anything yet.
   package func nextPosition(for id: Int) -> Int64? {
     guard let index = index(of: id), replicas[index].streams else { return nil }
     return replicas[index].handed < streamEnd(at: index) ? replicas[index].handed : nil
   }
 
-  /// The log from `start` up to `end` was read from a file for this replica. False when it may no longer be sent: the replica is gone, or
-  /// its cursor is elsewhere.
+  /// The log from `start` up to `end` was read from a file for this replica. False when it may no longer be sent: the
+  /// replica is gone, or its cursor is elsewhere.
   package mutating func tookFromDisk(_ id: Int, _ range: Range<Int64>) -> Bool {
     guard let index = index(of: id), replicas[index].streams else { return false }
     guard replicas[index].handed == range.lowerBound, range.upperBound <= streamEnd(at: index) else { return false }
@@ -57,13 +59,15 @@ extension DownstreamMachine {
     replicas[index].compression.bypassedBytes += Int64(bypassed)
   }
 
-  /// `repl-compression` was changed. Links for which this makes a difference are closed; the replicas reconnect with a partial resync.
+  /// `repl-compression` was changed. Links for which this makes a difference are closed; the replicas reconnect with a
+  /// partial resync.
   package mutating func renegotiateCompression(now: Int64) -> [DownstreamAction] {
     var actions: [DownstreamAction] = []
     for replica in replicas where replica.isOnline {
       let wanted = configuration.compressesLinks && replica.candidate.understandsLZ4 && !replica.isPrePSYNC
       guard wanted != replica.isCompressed else { continue }
-      actions.append(.log(.notice, "'repl-compression' was changed: the connection to replica \(replica.name) is restarted."))
+      actions.append(
+        .log(.notice, "'repl-compression' was changed: the connection to replica \(replica.name) is restarted."))
       actions += drop(replica.id, now: now)
     }
     return actions
@@ -118,7 +122,8 @@ extension DownstreamMachine {
     replicas.count { $0.isOnline && $0.synced >= offset }
   }
 
-  /// WAIT needs more acknowledgements and requests them through the log, so that the request arrives after the writes in question.
+  /// WAIT needs more acknowledgements and requests them through the log, so that the request arrives after the writes
+  /// in question.
   package func requestAcknowledgements() -> [DownstreamAction] {
     guard source == .none, !replicas.isEmpty else { return [] }
     return [.append(Self.getAck)]
@@ -140,12 +145,13 @@ extension DownstreamMachine {
   package mutating func disconnected(_ id: Int, now: Int64) -> [DownstreamAction] {
     candidates[id] = nil
     guard let replica = replica(id) else { return [] }
-    return [.log(.notice, "Connection with replica \(replica.name) lost.")] + noteFailedLoad(replica, now: now) + forget(id, now: now)
+    return [.log(.notice, "Connection with replica \(replica.name) lost.")] + noteFailedLoad(replica, now: now)
+      + forget(id, now: now)
       + startSnapshots(now: now)
   }
 
-  /// Closes all links to replicas, so that they come back and learn the new id or the new data. Needed when this node was promoted,
-  /// when `+CONTINUE` changed the id, and when a full sync replaced the data.
+  /// Closes all links to replicas, so that they come back and learn the new id or the new data. Needed when this node
+  /// was promoted, when `+CONTINUE` changed the id, and when a full sync replaced the data.
   package mutating func disconnectAll(now: Int64) -> [DownstreamAction] {
     var actions: [DownstreamAction] = []
     for replica in replicas { actions += drop(replica.id, now: now) }
@@ -166,9 +172,11 @@ extension DownstreamMachine {
       let position = groups.firstIndex(where: { $0.number == group })
     else { return [] }
     let framing = groups.remove(at: position).framing
-    return (framing == .endMark ? [.log(.notice, "Diskless rdb transfer, last replica dropped, killing fork child.")] : []) + [
-      .releaseSnapshot(group: group)
-    ]
+    return
+      (framing == .endMark ? [.log(.notice, "Diskless rdb transfer, last replica dropped, killing fork child.")] : [])
+      + [
+        .releaseSnapshot(group: group)
+      ]
   }
 
   static let getAck = Array("*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n".utf8)

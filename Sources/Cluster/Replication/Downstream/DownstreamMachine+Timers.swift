@@ -17,7 +17,11 @@ extension DownstreamMachine {
       actions.append(
         .log(
           .notice,
-          "Replication backlog freed after \(configuration.backlogTTLMilliseconds / 1000) seconds without connected replicas."))
+          """
+          Replication backlog freed after \(configuration.backlogTTLMilliseconds / 1000) seconds without connected \
+          replicas.
+          """
+        ))
       actions.append(.releaseBacklog)
     }
     return actions
@@ -56,7 +60,8 @@ extension DownstreamMachine {
     guard now - last >= configuration.pingPeriodMilliseconds else { return [] }
     pingedAt = now
     // In the log, so that every replica counts the same bytes; a replica's replicas get the pings of its primary.
-    var actions: [DownstreamAction] = source == .none && replicas.contains(where: \.needsPings) ? [.append(Self.ping)] : []
+    var actions: [DownstreamAction] =
+      source == .none && replicas.contains(where: \.needsPings) ? [.append(Self.ping)] : []
     for replica in replicas where replica.awaitsSnapshot { actions.append(.send(replica.id, [10])) }
     return actions
   }
@@ -91,10 +96,12 @@ extension DownstreamMachine {
     return logEnd - replica.sent > max(configuration.backlogBytes, configuration.memoryLagBytesMax)
   }
 
-  /// `client-output-buffer-limit replica`. A hard limit below the backlog's size would be useless: those bytes are kept anyway.
+  /// `client-output-buffer-limit replica`. A hard limit below the backlog's size would be useless: those bytes are kept
+  /// anyway.
   private mutating func dropTooFarBehind(now: Int64) -> [DownstreamAction] {
     var actions: [DownstreamAction] = []
-    let hard = configuration.lagHardBytesMax > 0 ? max(configuration.lagHardBytesMax, configuration.backlogBytes) : Int64.max
+    let hard =
+      configuration.lagHardBytesMax > 0 ? max(configuration.lagHardBytesMax, configuration.backlogBytes) : Int64.max
     let soft = configuration.lagSoftBytesMax > 0 ? configuration.lagSoftBytesMax : Int64.max
     for index in replicas.indices where replicas[index].holdsLog {
       if costsNothing(replicas[index]) || logEnd - replicas[index].sent <= soft {
@@ -110,7 +117,10 @@ extension DownstreamMachine {
         cause = "more than the hard limit of \(hard); a hard limit above \(behind)"
       } else if let since = replica.overSoftLimitSince, now - since >= configuration.lagSoftSeconds * 1000 {
         cause =
-          "more than the soft limit of \(soft) for \((now - since) / 1000) seconds; a soft limit above \(behind), or more seconds,"
+          """
+          more than the soft limit of \(soft) for \((now - since) / 1000) seconds; a soft limit above \(behind), \
+          or more seconds,
+          """
       } else {
         continue
       }

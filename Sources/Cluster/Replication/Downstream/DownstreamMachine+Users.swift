@@ -1,5 +1,5 @@
-// Which replicas get the users of a cluster. A member that shares them names the digest of its own as a capability, and a leader that
-// shares them says so in its reply.
+// Which replicas get the users of a cluster. A member that shares them names the digest of its own as a capability, and
+// a leader that shares them says so in its reply.
 extension DownstreamMachine {
   struct UserExchange {
     var digest: UInt64?
@@ -17,5 +17,7 @@ extension DownstreamMachine {
   /// nil unless it is a member that shares users.
   package func usersDigest(of id: Int) -> UInt64? { getsUsers(id) ? userExchange(id)?.digest : nil }
 
-  private func userExchange(_ id: Int) -> UserExchange? { index(of: id).map { replicas[$0].candidate.users } ?? candidates[id]?.users }
+  private func userExchange(_ id: Int) -> UserExchange? {
+    index(of: id).map { replicas[$0].candidate.users } ?? candidates[id]?.users
+  }
 }

@@ -5,12 +5,12 @@
 ///                       │ PSYNC, decision: continue                                  ($EOF)  ▼        ▼
 ///                       └──────────────────────────────▶ online ◀── transferCompleted ───── transferring
 ///
-/// The machine stores no part of the log. Each replica has two positions in it: `handed` (given to the driver by `takeRange`) and `sent`
-/// (written to the socket). They keep the log from being trimmed (`retainFrom`), beginning with the snapshot's offset, so that a replica
-/// can continue without a gap even if it takes long to load.
+/// The machine stores no part of the log. Each replica has two positions in it: `handed` (given to the driver by
+/// `takeRange`) and `sent` (written to the socket). They keep the log from being trimmed (`retainFrom`), beginning with
+/// the snapshot's offset, so that a replica can continue without a gap even if it takes long to load.
 ///
-/// Redis's replicas look for the end mark only at the end of each read. So after an RDB with an end mark, nothing is sent until the first
-/// `REPLCONF ACK`.
+/// Redis's replicas look for the end mark only at the end of each read. So after an RDB with an end mark, nothing is
+/// sent until the first `REPLCONF ACK`.
 package struct DownstreamMachine {
   package var configuration: DownstreamConfiguration
   /// Where the log comes from. A PSYNC is answered accordingly.
@@ -30,12 +30,13 @@ package struct DownstreamMachine {
   package internal(set) var lastFullSyncReason: String?
   /// Replicas that were disconnected because they lagged too far.
   package internal(set) var lagDrops = 0
-  /// The part of the log that is in the append-only file, as last reported; nil without one. A replica that lags far can be served from
-  /// there and then needs no memory.
+  /// The part of the log that is in the append-only file, as last reported; nil without one. A replica that lags far
+  /// can be served from there and then needs no memory.
   package var onDisk: DiskLog?
   /// Why the host keeps a replica waiting; for INFO.
   package var refusal: String?
-  /// Replicas that gave up an RDB with the expiries of hashes' fields, by name, and when: see `fieldExpiries(for:now:)`.
+  /// Replicas that gave up an RDB with the expiries of hashes' fields, by name, and when: see
+  /// `fieldExpiries(for:now:)`.
   var oldReplicas: [String: Int64] = [:]
   /// The totals of output over compressed links so far.
   package internal(set) var compression = LinkCompressionCounts()
@@ -106,7 +107,8 @@ package struct DownstreamMachine {
     package internal(set) var acknowledged: Int64 = 0
     /// The offset up to which its append-only file is on disk (REPLCONF ACK … FACK); -1 without a file.
     package internal(set) var synced: Int64 = -1
-    /// The time of the last REPLCONF ACK or newline. A sync counts as one, or a new replica would be late before it could answer.
+    /// The time of the last REPLCONF ACK or newline. A sync counts as one, or a new replica would be late before it
+    /// could answer.
     var acknowledgedAt: Int64
     /// When it began to wait, or when the transfer last moved.
     var movedAt: Int64
@@ -200,8 +202,12 @@ package struct DownstreamMachine {
   /// The name that a connection from `address` would have as a replica.
   package func candidateName(_ id: Int, address: String) -> String { (candidates[id] ?? Candidate()).name(at: address) }
   /// Whether the connection is from Tern, which alone sends both a version and Redis's form of expiry times.
-  package func isTern(_ id: Int) -> Bool { candidates[id].map { $0.version != nil && $0.fieldExpiries == .redis } ?? false }
-  package func hasModule(_ name: String, _ id: Int) -> Bool { candidates[id]?.modules.contains(name.lowercased()) ?? false }
+  package func isTern(_ id: Int) -> Bool {
+    candidates[id].map { $0.version != nil && $0.fieldExpiries == .redis } ?? false
+  }
+  package func hasModule(_ name: String, _ id: Int) -> Bool {
+    candidates[id]?.modules.contains(name.lowercased()) ?? false
+  }
   /// Whether the connection is from a server that keeps a copy, unlike tools that fetch an RDB or watch the stream.
   package func isServer(_ id: Int) -> Bool { candidates[id].map { $0.listeningPort != 0 && !$0.rdbOnly } ?? false }
   package func saysItIsEmpty(_ id: Int) -> Bool { candidates[id]?.holdsNothing ?? false }
@@ -217,7 +223,9 @@ package struct DownstreamMachine {
   }
 
   private func neededFromMemory(_ position: Int64) -> Int64 {
-    guard logEnd - position > max(configuration.backlogBytes, configuration.memoryLagBytesMax), let onDisk, onDisk.start <= position else {
+    guard logEnd - position > max(configuration.backlogBytes, configuration.memoryLagBytesMax), let onDisk,
+      onDisk.start <= position
+    else {
       return position
     }
     return max(position, min(onDisk.end, logEnd))
@@ -232,7 +240,8 @@ package struct DownstreamMachine {
 
   /// How many more replicas may be sent an RDB now. A snapshot on order will have one replica at least.
   var freeFullSyncs: Int {
-    max(1, configuration.concurrentFullSyncsMax) - replicas.count { $0.group != nil } - groups.count { $0.offset == nil }
+    max(1, configuration.concurrentFullSyncsMax) - replicas.count { $0.group != nil }
+      - groups.count { $0.offset == nil }
   }
 
   /// How many bytes the slowest replica still has to be sent.

@@ -3,12 +3,13 @@ import TernWire
 /// The histories that the local log belongs to.
 ///
 /// Offsets are counted in two ways, and mixing them up loses or doubles a byte:
-/// - A *position*, as in `master_repl_offset`, is the number of bytes since the history began. The log holds `start..<end`.
-/// - `PSYNC id offset` and `second_repl_offset` contain the number of a *byte*, and the first byte has number 1: a replica that has applied
-///   everything up to position p asks for byte p + 1.
+/// - A *position*, as in `master_repl_offset`, is the number of bytes since the history began. The log holds
+///   `start..<end`.
+/// - `PSYNC id offset` and `second_repl_offset` contain the number of a *byte*, and the first byte has number 1: a
+///   replica that has applied everything up to position p asks for byte p + 1.
 ///
-/// A failover gives the log a new id but keeps its bytes. The old id stays valid as `replid2` up to the position where the new history
-/// begins, so that the other replicas of the failed primary can continue with a partial resync.
+/// A failover gives the log a new id but keeps its bytes. The old id stays valid as `replid2` up to the position where
+/// the new history begins, so that the other replicas of the failed primary can continue with a partial resync.
 package struct ReplicationHistory: Hashable, Sendable {
   package private(set) var replid: ReplicationID
   /// `.none` unless this log began as the continuation of another one.
@@ -28,13 +29,14 @@ package struct ReplicationHistory: Hashable, Sendable {
     self.secondReplidOffset = replid2.isNone ? -1 : secondReplidOffset
   }
 
-  /// A primary that restarts with data that it saved under `saved` at `offset`: writes may have been lost after the save, so the
-  /// name is a new one, and the saved name is good only up to the saved offset.
+  /// A primary that restarts with data that it saved under `saved` at `offset`: writes may have been lost after the
+  /// save, so the name is a new one, and the saved name is good only up to the saved offset.
   package static func restarted(saved: ReplicationID, offset: Int64, newID: ReplicationID) -> ReplicationHistory {
     ReplicationHistory(replid: newID, replid2: saved, secondReplidOffset: following(offset))
   }
 
-  /// From now on, ids that this node creates are signed. `isNew`: the current id is also its own, and has not been sent to anyone yet.
+  /// From now on, ids that this node creates are signed. `isNew`: the current id is also its own, and has not been sent
+  /// to anyone yet.
   package mutating func sign(as origin: ReplicationOrigin, isNew: Bool) {
     self.origin = origin
     if isNew { replid = signed(replid) }
@@ -89,7 +91,8 @@ package struct LogBounds: Hashable, Sendable {
 package struct DiskLog: Hashable, Sendable {
   /// The lowest position that can be read.
   package var start: Int64
-  /// From here on, the files are kept in any case; those before it were superseded by a rewrite, and are kept for replicas only.
+  /// From here on, the files are kept in any case; those before it were superseded by a rewrite, and are kept for
+  /// replicas only.
   package var listedStart: Int64
   /// The files contain everything before this position.
   package var end: Int64
@@ -162,8 +165,8 @@ package enum FullResyncReason: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension ReplicationHistory {
-  /// Decides whether a replica that requests `PSYNC requestedID requestedOffset` can continue from there. `log` is nil while nothing is
-  /// logged.
+  /// Decides whether a replica that requests `PSYNC requestedID requestedOffset` can continue from there. `log` is nil
+  /// while nothing is logged.
   package func partialResyncDecision(
     requestedID: some Collection<UInt8>, requestedOffset: Int64, log: LogBounds?
   ) -> PartialResyncDecision {
@@ -180,7 +183,8 @@ extension ReplicationHistory {
     guard let log else { return .full(.noBacklog) }
     // The peer chose the number: compare before subtracting, Int64.min - 1 would trap.
     guard requestedOffset > log.reach else {
-      let (distance, overflow) = log.reach.addingReportingOverflow(1).partialValue.subtractingReportingOverflow(requestedOffset)
+      let (distance, overflow) = log.reach.addingReportingOverflow(1).partialValue.subtractingReportingOverflow(
+        requestedOffset)
       return .full(.tooOld(asked: requestedOffset, byBytes: overflow ? Int64.max : distance))
     }
     guard requestedOffset - 1 <= log.end else { return .full(.inTheFuture(asked: requestedOffset, end: log.end)) }

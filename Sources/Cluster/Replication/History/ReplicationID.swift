@@ -1,8 +1,8 @@
-/// The name of one history of the log: 40 lowercase hexadecimal digits. Two nodes that hold the same id and the same offset hold the same
-/// bytes.
+/// The name of one history of the log: 40 lowercase hexadecimal digits. Two nodes that hold the same id and the same
+/// offset hold the same bytes.
 ///
-/// A primary signs the names that it gives (`ReplicationOrigin`): 96 bits are random then, and 64 are two marks that only the same place,
-/// and the same start of it, can make of them.
+/// A primary signs the names that it gives (`ReplicationOrigin`): 96 bits are random then, and 64 are two marks that
+/// only the same place, and the same start of it, can make of them.
 package struct ReplicationID: Hashable, Sendable, CustomStringConvertible {
   package static let digitCount = 40
   /// Redis's word for "none" in INFO (`master_replid2`).
@@ -73,7 +73,9 @@ package struct ReplicationID: Hashable, Sendable, CustomStringConvertible {
 
   package var description: String { String(decoding: utf8, as: UTF8.self) }
 
-  private static func digit(_ value: UInt8) -> UInt8 { value < 10 ? UInt8(ascii: "0") + value : UInt8(ascii: "a") + value - 10 }
+  private static func digit(_ value: UInt8) -> UInt8 {
+    value < 10 ? UInt8(ascii: "0") + value : UInt8(ascii: "a") + value - 10
+  }
 
   private static func value(of digit: UInt8) -> UInt8? {
     switch digit {

@@ -1,4 +1,5 @@
-/// How much a member has delayed commits lately, and for how long it gets no read lease because of that. Times are steady milliseconds.
+/// How much a member has delayed commits lately, and for how long it gets no read lease because of that. Times are
+/// steady milliseconds.
 struct HolderRecord {
   /// A commit may wait this long for a holder, after a quorum has stored it. A busy scheduler causes such delays.
   static let toleratedDelay: Int64 = 10

@@ -1,15 +1,16 @@
 import TernQuorum
 
-/// The read leases that a leader has granted (rule 19), without I/O. `ReadLease` is the follower's end. Times are steady milliseconds.
+/// The read leases that a leader has granted (rule 19), without I/O. `ReadLease` is the follower's end. Times are
+/// steady milliseconds.
 ///
 /// ```
 /// asking ── grant ─▶ holding ── recall ─▶ recalled
 ///    ▲─── returned, or run out ──┴────────────┘
 /// ```
 ///
-/// Safety rests on two values. Nothing is committed or published beyond `received`, and the leader lets nobody succeed it before `end`. Both
-/// count a holder until it has returned its lease or that has run out, whatever happens to its link or to the leadership.
-/// Everything else only decides who is worth a lease.
+/// Safety rests on two values. Nothing is committed or published beyond `received`, and the leader lets nobody succeed
+/// it before `end`. Both count a holder until it has returned its lease or that has run out, whatever happens to its
+/// link or to the leadership. Everything else only decides who is worth a lease.
 ///
 /// A holder is a link, not a member: a late message on a former link must not end the lease of the present one.
 package struct LeaseHolders {
@@ -73,7 +74,8 @@ package struct LeaseHolders {
     if let obstacle { return obstacle }
     if now < unawaitedUntil { return .unawaitedWrites }
     if holder.lateBeats >= Self.lateBeatsMax { return .distant }
-    return (records.isEmpty ? nil : records[holder.name]?.refusal(now: now)) ?? (holder.votes ? nil : standBys.refusal(now: now))
+    return (records.isEmpty ? nil : records[holder.name]?.refusal(now: now))
+      ?? (holder.votes ? nil : standBys.refusal(now: now))
   }
 
   private func index(of link: Int) -> Int? { holders.firstIndex { $0.link == link } }
@@ -117,12 +119,15 @@ package struct LeaseHolders {
       guard let lag = holders[place].lag, now - lag.since > HolderRecord.toleratedDelay else { continue }
       reach(LeaseStanding.silent)
       stallCount += 1
-      stalls.append("\(holders[place].name) was silent, so commits waited \(now - lag.since) ms for the end of its read lease")
+      stalls.append(
+        "\(holders[place].name) was silent, so commits waited \(now - lag.since) ms for the end of its read lease")
       records[holders[place].name, default: HolderRecord()].suspend(because: .silent, now: now)
       if !holders[place].votes { standBys.suspend(because: .silentStandBy, now: now) }
     }
     holders.removeAll { $0.end == nil && now - $0.askedAt > Self.askingMilliseconds }
-    if records.values.contains(where: { $0.isForgiven(now: now) }) { records = records.filter { !$0.value.isForgiven(now: now) } }
+    if records.values.contains(where: { $0.isForgiven(now: now) }) {
+      records = records.filter { !$0.value.isForgiven(now: now) }
+    }
     return (hasExpired, stalls)
   }
 
@@ -145,7 +150,8 @@ package struct LeaseHolders {
       measureLag(at: place, behind: stored, now: now)
       guard !holders[place].isNoticeDue else { continue }
       let holds: Bool = holders[place].end != nil && !holders[place].isRecalled
-      let hasNews: Bool = holds && (holders[place].toldCommit < committed || refusal(of: holders[place], now: now) != nil)
+      let hasNews: Bool =
+        holds && (holders[place].toldCommit < committed || refusal(of: holders[place], now: now) != nil)
       guard hasNews || holders[place].request != nil else { continue }
       holders[place].isNoticeDue = true
       links.append(holders[place].link)
@@ -163,7 +169,8 @@ package struct LeaseHolders {
     if let lag = holders[place].lag, holders[place].received >= lag.offset {
       holders[place].lag = nil
       if now - lag.since > HolderRecord.toleratedDelay {
-        records[holders[place].name, default: HolderRecord()].charge(delay: now - lag.since, holders: holders.count, now: now)
+        records[holders[place].name, default: HolderRecord()].charge(
+          delay: now - lag.since, holders: holders.count, now: now)
       }
     }
     if holders[place].lag == nil, holders[place].received < stored { holders[place].lag = (stored, now) }
@@ -174,7 +181,9 @@ package struct LeaseHolders {
   /// Call this only when the link has been given the whole log.
   ///
   /// - Parameter leaseEnd: that of the leader's own lease, which no grant may outlast
-  mutating func takeNotice(for link: Int, _ point: CommitPoint, leaseEnd: Int64, now: Int64, _ plants: QuorumPlants) -> LeaseNotice? {
+  mutating func takeNotice(for link: Int, _ point: CommitPoint, leaseEnd: Int64, now: Int64, _ plants: QuorumPlants)
+    -> LeaseNotice?
+  {
     guard let place: Int = index(of: link) else { return nil }
     var holder: Holder = holders[place]
     defer { holders[place] = holder }

@@ -11,7 +11,8 @@ extension QuorumMachine {
   ) {
     guard isLeading, let roundTrip: Int64 = leadership.progress[member]?.roundTrip else { return }
     let negated: Int64? = quorumValue(in: membership, own: 0) { name in
-      leadership.progress[name].flatMap { now - $0.heardAt <= configuration.leaseMilliseconds ? -$0.roundTrip : nil } ?? -roundTrip
+      leadership.progress[name].flatMap { now - $0.heardAt <= configuration.leaseMilliseconds ? -$0.roundTrip : nil }
+        ?? -roundTrip
     }
     let isPrompt: Bool = roundTrip <= min(Self.extraRoundTripMax - (negated ?? 0), LeaseHolders.millisecondsMax / 3)
     let votes: Bool = membership.names.contains(member)
@@ -19,7 +20,9 @@ extension QuorumMachine {
   }
 
   /// A step that commits must follow.
-  package mutating func note(received offset: Int64, on link: Int) { if offset <= logEnd { holders.note(received: offset, on: link) } }
+  package mutating func note(received offset: Int64, on link: Int) {
+    if offset <= logEnd { holders.note(received: offset, on: link) }
+  }
 
   package mutating func holderReported(received offset: Int64, on link: Int, returnsLease: Bool) -> [QuorumAction] {
     note(received: offset, on: link)
@@ -30,14 +33,16 @@ extension QuorumMachine {
   /// See `LeaseHolders.review`.
   package mutating func reviewHolders(obstacle: LeaseStanding?, now: Int64) -> [Int] {
     if plants.has(.handsOverWithoutRecall), obstacle == .unsteadyLeader { holders = LeaseHolders() }
-    return isLeading ? holders.review(stored: leadership.stored, committed: point.committed, obstacle: obstacle, now: now) : []
+    return isLeading
+      ? holders.review(stored: leadership.stored, committed: point.committed, obstacle: obstacle, now: now) : []
   }
 
   /// See `LeaseHolders.takeNotice`.
   package mutating func takeLeaseNotice(for link: Int, now: Int64) -> LeaseNotice? {
     guard isLeading, holders.hasNotice(for: link) else { return nil }
     let end: Int64 = committed == nil ? .min : min(leaseEnd(), now + Self.lessMargin(configuration.leaseMilliseconds))
-    return holders.takeNotice(for: link, point, leaseEnd: plants.has(.outlivesLeadersLease) && end > now ? .max : end, now: now, plants)
+    return holders.takeNotice(
+      for: link, point, leaseEnd: plants.has(.outlivesLeadersLease) && end > now ? .max : end, now: now, plants)
   }
 
   /// A quorum has the log up to here. Nobody may hear of that while a holder lacks it.

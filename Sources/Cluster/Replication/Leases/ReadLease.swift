@@ -2,8 +2,8 @@ package import TernQuorum
 
 /// A follower's read lease (rule 19), without I/O. `LeaseHolders` is the leader's end. Times are steady milliseconds.
 ///
-/// Until `end`, nobody has seen a write that is missing from this member's log. A lease counts from its request, since the grant may have
-/// been under way for any time.
+/// Until `end`, nobody has seen a write that is missing from this member's log. A lease counts from its request, since
+/// the grant may have been under way for any time.
 package struct ReadLease {
   /// A member asks for leases for this long after a read.
   private static let wantedMilliseconds: Int64 = 60_000
@@ -48,9 +48,11 @@ package struct ReadLease {
   /// Call this when the log and the snapshots have all that preceded the notice. A recall needs `giveUp`.
   package mutating func take(_ notice: LeaseNotice, now: Int64, plants: QuorumPlants = []) {
     answer = notice.standing
-    guard link != nil, case .grant(let askedAt, let milliseconds) = notice.order, askedAt > returnedAt, askedAt <= now else { return }
+    guard link != nil, case .grant(let askedAt, let milliseconds) = notice.order, askedAt > returnedAt, askedAt <= now
+    else { return }
     idClass = notice.idClass
-    end = max(end, (plants.has(.countsLeaseFromGrant) ? now : askedAt) + min(milliseconds, LeaseHolders.millisecondsMax))
+    end = max(
+      end, (plants.has(.countsLeaseFromGrant) ? now : askedAt) + min(milliseconds, LeaseHolders.millisecondsMax))
   }
 
   /// Returns the stream on which to tell the leader, after all readers know.

@@ -1,8 +1,9 @@
-/// Finds the 40-byte mark that ends an RDB of unknown length (`$EOF:<mark>`), even if it is divided between reads of the socket.
+/// Finds the 40-byte mark that ends an RDB of unknown length (`$EOF:<mark>`), even if it is divided between reads of
+/// the socket.
 ///
-/// Bytes that may be the beginning of the mark are held back until the next read. They need not be stored, as they are always a prefix of
-/// the mark. Within a read the search skips by the mark's length (Horspool), so that 40 bytes cost one lookup. At its beginning and end the
-/// search proceeds byte by byte (Knuth-Morris-Pratt).
+/// Bytes that may be the beginning of the mark are held back until the next read. They need not be stored, as they are
+/// always a prefix of the mark. Within a read the search skips by the mark's length (Horspool), so that 40 bytes cost
+/// one lookup. At its beginning and end the search proceeds byte by byte (Knuth-Morris-Pratt).
 package struct EOFMarkScanner: Sendable {
   package enum Piece: Hashable, Sendable {
     /// This part of the bytes that were passed is RDB.
@@ -35,8 +36,8 @@ package struct EOFMarkScanner: Sendable {
     self.skips = skips
   }
 
-  /// Appends the parts of `bytes` that belong to the RDB to `pieces`. Returns the index after the mark, or nil if it has not been found
-  /// yet.
+  /// Appends the parts of `bytes` that belong to the RDB to `pieces`. Returns the index after the mark, or nil if it
+  /// has not been found yet.
   package mutating func scan(_ bytes: UnsafeRawBufferPointer, into pieces: inout [Piece]) -> Int? {
     /// The matched bytes that arrived with an earlier read.
     var held = matched

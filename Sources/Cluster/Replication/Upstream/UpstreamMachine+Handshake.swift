@@ -26,7 +26,8 @@ extension UpstreamMachine {
   }
 
   private mutating func receive(
-    _ bytes: UnsafeRawBufferPointer, _ index: inout Int, _ handshake: Handshake, now: Int64, into actions: inout [UpstreamAction]
+    _ bytes: UnsafeRawBufferPointer, _ index: inout Int, _ handshake: Handshake, now: Int64,
+    into actions: inout [UpstreamAction]
   ) {
     var handshake = handshake
     handshake.movedAt = now
@@ -34,13 +35,18 @@ extension UpstreamMachine {
     case .incomplete: state = .handshake(handshake)
     case .tooLong:
       actions += lose(
-        "A line longer than \(ReplyLine.bytesMax) bytes from MASTER during SYNC handshake, are you sure the host and port are right?",
+        """
+        A line longer than \(ReplyLine.bytesMax) bytes from MASTER during SYNC handshake, are you sure the host \
+        and port are right?
+        """,
         isClosed: false, now: now)
     case .line(let line): answer(line, handshake, now: now, into: &actions)
     }
   }
 
-  private mutating func answer(_ line: [UInt8], _ handshake: Handshake, now: Int64, into actions: inout [UpstreamAction]) {
+  private mutating func answer(
+    _ line: [UInt8], _ handshake: Handshake, now: Int64, into actions: inout [UpstreamAction]
+  ) {
     var handshake = handshake
     guard let step = handshake.expected.first else { return }
     if step == .psync {
@@ -55,9 +61,11 @@ extension UpstreamMachine {
     let text = printable(line)
     let isError = line.first == UInt8(ascii: "-")
     if step == .pong {
-      // A primary may ask for a password. One that has started empty must learn which replica has the most data. After any other error it is
-      // not ready, or not a Redis.
-      let harmless: [String] = ["-NOAUTH", "-NOPERM", "-ERR operation not permitted", "-LOADING this primary has started empty"]
+      // A primary may ask for a password. One that has started empty must learn which replica has the most data. After
+      // any other error it is not ready, or not a Redis.
+      let harmless: [String] = [
+        "-NOAUTH", "-NOPERM", "-ERR operation not permitted", "-LOADING this primary has started empty",
+      ]
       // A full leader has room for members.
       let isFull: Bool = configuration.isMember && text.hasPrefix("-ERR max number")
       guard line.first == UInt8(ascii: "+") || isFull || harmless.contains(where: text.hasPrefix) else {
@@ -87,7 +95,8 @@ extension UpstreamMachine {
       actions.append(.log(.notice, "(Non critical) Master does not understand REPLCONF ip-address: \(text)"))
     case .capabilities where isError:
       actions.append(.log(.notice, "(Non critical) Master does not understand REPLCONF capa: \(text)"))
-    case .capabilities where configuration.usersDigest != nil: actions.append(.primarySharesUsers(text == DownstreamMachine.usersReply))
+    case .capabilities where configuration.usersDigest != nil:
+      actions.append(.primarySharesUsers(text == DownstreamMachine.usersReply))
     default: break
     }
     guard handshake.expected.isEmpty else {
@@ -108,7 +117,8 @@ extension UpstreamMachine {
     var handshake = handshake
     var bytes: [UInt8] = []
     if let password = configuration.masterAuth {
-      RESPCommand.encode([Array("AUTH".utf8)] + (configuration.masterUser.map { [$0] } ?? []) + [password], into: &bytes)
+      RESPCommand.encode(
+        [Array("AUTH".utf8)] + (configuration.masterUser.map { [$0] } ?? []) + [password], into: &bytes)
       handshake.expected.append(.auth)
     }
     bytes += Self.command(["REPLCONF", "listening-port", String(configuration.announcedPort)])
@@ -117,14 +127,15 @@ extension UpstreamMachine {
       bytes += Self.command(["REPLCONF", "ip-address", address])
       handshake.expected.append(.address)
     }
-    // Other servers reject this, which is harmless. It comes before the capabilities, by which a Tern primary distinguishes Tern from
-    // Valkey.
+    // Other servers reject this, which is harmless. It comes before the capabilities, by which a Tern primary
+    // distinguishes Tern from Valkey.
     bytes += Self.command(["REPLCONF", "version", Self.valkeyVersion])
     handshake.expected.append(.version)
     let modules: [String] = configuration.modules.map { DownstreamMachine.moduleCapability + $0 }
     let capabilities =
       ["eof", "psync2", DownstreamMachine.fieldExpiryCapability] + (configuration.understandsLZ4 ? ["lz4"] : [])
-      + (holdsNothing ? [DownstreamMachine.emptyCapability] : []) + (reclaims ? [DownstreamMachine.reclaimCapability] : [])
+      + (holdsNothing ? [DownstreamMachine.emptyCapability] : [])
+      + (reclaims ? [DownstreamMachine.reclaimCapability] : [])
       + (hasFollowedPrimary && !configuration.isMember ? [DownstreamMachine.returningCapability] : [])
     let ofMember: [String] =
       configuration.isMember ? [DownstreamMachine.heartbeatCapability, DownstreamMachine.comparisonCapability] : []
@@ -141,7 +152,8 @@ extension UpstreamMachine {
     handshake.requested = resume
     state = .handshake(handshake)
     if let resume {
-      actions.append(.log(.notice, "Trying a partial resynchronization (request \(resume.replid):\(resume.offset + 1))."))
+      actions.append(
+        .log(.notice, "Trying a partial resynchronization (request \(resume.replid):\(resume.offset + 1))."))
       let request = ["PSYNC", "\(resume.replid)", "\(resume.offset + 1)"] + (asksToTakeOver() ? ["FAILOVER"] : [])
       actions.append(.send(link: link, Self.command(request)))
     } else {
@@ -150,7 +162,9 @@ extension UpstreamMachine {
     }
   }
 
-  private mutating func answerToPSYNC(_ line: [UInt8], _ handshake: Handshake, now: Int64, into actions: inout [UpstreamAction]) {
+  private mutating func answerToPSYNC(
+    _ line: [UInt8], _ handshake: Handshake, now: Int64, into actions: inout [UpstreamAction]
+  ) {
     // An empty line is a sign of life while the primary prepares a snapshot.
     guard !line.isEmpty else {
       state = .handshake(handshake)
@@ -175,7 +189,8 @@ extension UpstreamMachine {
     }
     switch String(decoding: words[0], as: UTF8.self) {
     case "+FULLRESYNC":
-      guard words.count == 3, let id = ReplicationID(words[1]), let offset = Int64(String(decoding: words[2], as: UTF8.self)),
+      guard words.count == 3, let id = ReplicationID(words[1]),
+        let offset = Int64(String(decoding: words[2], as: UTF8.self)),
         (0...Self.offsetMax).contains(offset)
       else {
         actions += lose("Master replied with wrong +FULLRESYNC syntax. (reply: \(text))", isClosed: false, now: now)
@@ -186,7 +201,8 @@ extension UpstreamMachine {
     case "+CONTINUE":
       guard let requested = handshake.requested else {
         actions += lose(
-          "Master replied with +CONTINUE, but nothing was asked to be continued (reply: \(text))", isClosed: false, now: now)
+          "Master replied with +CONTINUE, but nothing was asked to be continued (reply: \(text))", isClosed: false,
+          now: now)
         return
       }
       guard words.count == 1 || (words.count == 2 && ReplicationID(words[1]) != nil) else {
@@ -201,7 +217,8 @@ extension UpstreamMachine {
       goLive(offset: requested.offset, isPrePSYNC: false, now: now)
       actions.append(.log(.notice, "MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization."))
     case "-NOMASTERLINK", "-LOADING":
-      actions += refused("Master is currently unable to PSYNC but should be in the future: \(Self.reason(line))", .notice, now: now)
+      actions += refused(
+        "Master is currently unable to PSYNC but should be in the future: \(Self.reason(line))", .notice, now: now)
     case let word where word.hasPrefix("-"):
       actions.append(.log(.notice, "Master does not support PSYNC or is in error state (reply: \(text))"))
       actions.append(.log(.notice, "Retrying with SYNC..."))
@@ -237,8 +254,8 @@ extension UpstreamMachine {
       Live(movedAt: now, readOffset: offset, appliedOffset: offset, acknowledgedAt: now, isPrePSYNC: isPrePSYNC))
   }
 
-  /// Valkey 9 sends hashes with expiring fields only to replicas that report this version; for others the sync fails. It also determines
-  /// the format of the RDB.
+  /// Valkey 9 sends hashes with expiring fields only to replicas that report this version; for others the sync fails.
+  /// It also determines the format of the RDB.
   static let valkeyVersion = "9.0.0"
 
   /// Room above every offset that a stream can reach, so that counting on never overflows.

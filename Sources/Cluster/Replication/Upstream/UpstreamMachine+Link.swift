@@ -6,8 +6,9 @@ extension UpstreamMachine {
     primary.map { $0.host.lowercased() == host.lowercased() && $0.port == port } ?? false
   }
 
-  /// REPLICAOF host port. `resume` is the end of this node's log, or nil if its data cannot be continued. It is ignored if the node is
-  /// already a replica, which has its own position. `requestedBy` is the client as in CLIENT LIST, nil at the start.
+  /// REPLICAOF host port. `resume` is the end of this node's log, or nil if its data cannot be continued. It is ignored
+  /// if the node is already a replica, which has its own position. `requestedBy` is the client as in CLIENT LIST, nil
+  /// at the start.
   package mutating func replicate(
     _ host: String, _ port: Int, resume: ResumePoint?, requestedBy client: String?, now: Int64
   ) -> [UpstreamAction] {
@@ -15,13 +16,21 @@ extension UpstreamMachine {
       return [
         .log(
           .notice,
-          "REPLICAOF would result into synchronization with the master we are already connected with. No operation performed.")
+          """
+          REPLICAOF would result into synchronization with the master we are already connected with. No operation \
+          performed.
+          """
+        )
       ]
     }
     var actions: [UpstreamAction] = []
     var prepared: Handshake?
     if primary == nil {
-      if handover == .ready, case .handshake(let handshake) = state { prepared = handshake } else { actions += dropPreparation(now: now) }
+      if handover == .ready, case .handshake(let handshake) = state {
+        prepared = handshake
+      } else {
+        actions += dropPreparation(now: now)
+      }
       self.resume = resume
       if resume != nil, client != nil {
         actions.append(
@@ -51,8 +60,8 @@ extension UpstreamMachine {
     return actions
   }
 
-  /// REPLICAOF NO ONE, or a promotion, with the log's end at `offset`. The caller drops this node's own replicas, which come back
-  /// for the new id.
+  /// REPLICAOF NO ONE, or a promotion, with the log's end at `offset`. The caller drops this node's own replicas, which
+  /// come back for the new id.
   package mutating func becomePrimary(
     _ history: inout ReplicationHistory, offset: Int64, requestedBy client: String, now: Int64
   ) -> [UpstreamAction] {
@@ -111,7 +120,11 @@ extension UpstreamMachine {
         guard !transfer.isClosed else { return [] }
         transfer.isClosed = true
         state = .transfer(transfer)
-        return [.log(.warning, "Connection with master lost while the RDB is being loaded; the stream after it will be requested again.")]
+        return [
+          .log(
+            .warning,
+            "Connection with master lost while the RDB is being loaded; the stream after it will be requested again.")
+        ]
       }
       let line = "I/O error trying to sync with MASTER: \(reason)"
       guard transfer.hasHeader else { return lose(line, isClosed: true, now: now) }
@@ -183,7 +196,8 @@ extension UpstreamMachine {
     ]
   }
 
-  /// Ends the connection on account of `line`, and goes for the next one: at once if this one had worked, else after a pause.
+  /// Ends the connection on account of `line`, and goes for the next one: at once if this one had worked, else after a
+  /// pause.
   mutating func lose(_ line: String?, isClosed: Bool, discardsResume: Bool = false, now: Int64) -> [UpstreamAction] {
     var actions: [UpstreamAction] = line.map { [.log(.warning, $0)] } ?? []
     let worked = isConnected

@@ -1,7 +1,8 @@
 internal import TernWire
 
-// The part of the handshake that members of a quorum have with their leader, between REPLCONF capa and PSYNC: nothing of a leader's data
-// may come, nor be acknowledged, before its epoch was compared with the promise, and the promise is on disk.
+// The part of the handshake that members of a quorum have with their leader, between REPLCONF capa and PSYNC: nothing
+// of a leader's data may come, nor be acknowledged, before its epoch was compared with the promise, and the promise is
+// on disk.
 extension UpstreamMachine {
   mutating func introduceMember(_ handshake: Handshake, into actions: inout [UpstreamAction]) {
     var handshake = handshake
@@ -10,7 +11,9 @@ extension UpstreamMachine {
     actions.append(.introduceMember(link: link))
   }
 
-  mutating func answerToMember(_ line: [UInt8], _ handshake: Handshake, now: Int64, into actions: inout [UpstreamAction]) {
+  mutating func answerToMember(
+    _ line: [UInt8], _ handshake: Handshake, now: Int64, into actions: inout [UpstreamAction]
+  ) {
     let words = line.split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
     let text = printable(line)
     switch words.first {
@@ -24,7 +27,8 @@ extension UpstreamMachine {
       awaitAdmission(handshake)
       actions.append(
         .welcomed(
-          link: link, epoch: epoch, leaderEnd: end, leaseMilliseconds: lease, isLearner: words.dropFirst(4).contains("learner"),
+          link: link, epoch: epoch, leaderEnd: end, leaseMilliseconds: lease,
+          isLearner: words.dropFirst(4).contains("learner"),
           lineage: words.first { $0.hasPrefix("lineage=") }.map { String($0.dropFirst(8)) } ?? ""))
     case "-STALEEPOCH", "-UNFENCED", "-NOLEADER", "-NOMEMBER", "-LOADING", "-NOAUTH", "-NOPERM", "-BUSY":
       actions += refused("The primary takes no follower now: \(Self.reason(line.dropFirst()))", now: now)
@@ -45,7 +49,9 @@ extension UpstreamMachine {
 
   /// The host agrees with the primary: PSYNC may be sent.
   package mutating func admitted(link: Int, now: Int64) -> [UpstreamAction] {
-    guard link == self.link, case .handshake(var handshake) = state, handshake.expected == [.admission] else { return [] }
+    guard link == self.link, case .handshake(var handshake) = state, handshake.expected == [.admission] else {
+      return []
+    }
     handshake.movedAt = now
     var actions: [UpstreamAction] = []
     askForSync(handshake, into: &actions)
@@ -54,7 +60,9 @@ extension UpstreamMachine {
 
   /// The host does not agree; another attempt is made later.
   package mutating func turnedAway(link: Int, reason: String, now: Int64) -> [UpstreamAction] {
-    guard link == self.link, case .handshake(let handshake) = state, handshake.expected == [.admission] else { return [] }
+    guard link == self.link, case .handshake(let handshake) = state, handshake.expected == [.admission] else {
+      return []
+    }
     return lose("The primary is not followed: \(reason)", isClosed: false, now: now)
   }
 
@@ -78,11 +86,17 @@ extension UpstreamMachine {
 
   /// The primary has been asked for its data, or waits for this node's disk.
   package var awaitsData: Bool {
-    if case .handshake(let handshake) = state { handshake.expected == [.psync] || handshake.expected == [.admission] } else { isSyncing }
+    if case .handshake(let handshake) = state {
+      handshake.expected == [.psync] || handshake.expected == [.admission]
+    } else {
+      isSyncing
+    }
   }
 
   /// The next step is this node's own, so the primary has nothing to send.
-  package var awaitsAdmission: Bool { if case .handshake(let handshake) = state { handshake.expected == [.admission] } else { false } }
+  package var awaitsAdmission: Bool {
+    if case .handshake(let handshake) = state { handshake.expected == [.admission] } else { false }
+  }
 
   /// The previous link was refused or broke before its stream began.
   package var isRetrying: Bool { failures > 0 }

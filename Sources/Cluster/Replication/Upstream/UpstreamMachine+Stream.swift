@@ -39,19 +39,23 @@ extension UpstreamMachine {
     return acknowledge(now: now)
   }
 
-  /// The append-only file is on disk up to `offset`; nil without a file. If the primary has asked for more than it got, it is notified at
-  /// once, so that its WAITAOF does not wait for the next periodic ACK.
+  /// The append-only file is on disk up to `offset`; nil without a file. If the primary has asked for more than it got,
+  /// it is notified at once, so that its WAITAOF does not wait for the next periodic ACK.
   package mutating func fsynced(to offset: Int64?, now: Int64) -> [UpstreamAction] {
     fsyncedOffset = offset
     guard let syncOwed, let offset, offset >= syncOwed else { return [] }
     return acknowledge(now: now)
   }
 
-  /// The stream is malformed (`reason` has the details). Even the offset is no longer reliable, so the next sync is a full one.
+  /// The stream is malformed (`reason` has the details). Even the offset is no longer reliable, so the next sync is a
+  /// full one.
   package mutating func streamFailed(link: Int, reason: String, now: Int64) -> [UpstreamAction] {
     guard link == self.link, case .connected = state else { return [] }
     return lose(
-      "WARNING: the stream from master is corrupt: \(reason). Closing the master connection and discarding the cached master.",
+      """
+      WARNING: the stream from master is corrupt: \(reason). Closing the master connection and discarding the \
+      cached master.
+      """,
       isClosed: false, discardsResume: true, now: now)
   }
 
@@ -60,7 +64,9 @@ extension UpstreamMachine {
     live.acknowledgedAt = now
     state = .connected(live)
     if configuration.isMember { return [.acknowledge(link: link, offset: live.appliedOffset)] }
-    guard let fsyncedOffset else { return [.send(link: link, Self.command(["REPLCONF", "ACK", String(live.appliedOffset)]))] }
+    guard let fsyncedOffset else {
+      return [.send(link: link, Self.command(["REPLCONF", "ACK", String(live.appliedOffset)]))]
+    }
     let synced = min(fsyncedOffset, live.appliedOffset)
     if let owed = syncOwed, synced >= owed { syncOwed = nil }
     return [.send(link: link, Self.command(["REPLCONF", "ACK", String(live.appliedOffset), "FACK", String(synced)]))]

@@ -3,7 +3,8 @@ internal import TernWire
 // The RDB of a full sync, and the way from it to the live stream.
 extension UpstreamMachine {
   mutating func receive(
-    _ bytes: UnsafeRawBufferPointer, _ index: inout Int, _ transfer: Transfer, now: Int64, into actions: inout [UpstreamAction]
+    _ bytes: UnsafeRawBufferPointer, _ index: inout Int, _ transfer: Transfer, now: Int64,
+    into actions: inout [UpstreamAction]
   ) {
     var transfer = transfer
     transfer.movedAt = now
@@ -15,7 +16,8 @@ extension UpstreamMachine {
         state = .transfer(transfer)
       case .tooLong:
         actions += lose(
-          "Bad protocol from MASTER: a line longer than \(ReplyLine.bytesMax) bytes where the RDB's length belongs", isClosed: false,
+          "Bad protocol from MASTER: a line longer than \(ReplyLine.bytesMax) bytes where the RDB's length belongs",
+          isClosed: false,
           now: now)
       case .line(let header): begin(header, transfer, now: now, into: &actions)
       }
@@ -48,7 +50,8 @@ extension UpstreamMachine {
       transfer.earlyByteCount += bytes.count - index
       guard transfer.earlyByteCount <= configuration.earlyBytesMax else {
         actions += lose(
-          "More than \(configuration.earlyBytesMax) bytes from MASTER after the RDB while it is still being loaded", isClosed: false,
+          "More than \(configuration.earlyBytesMax) bytes from MASTER after the RDB while it is still being loaded",
+          isClosed: false,
           now: now)
         return
       }
@@ -58,7 +61,8 @@ extension UpstreamMachine {
     }
   }
 
-  private mutating func begin(_ header: [UInt8], _ transfer: Transfer, now: Int64, into actions: inout [UpstreamAction]) {
+  private mutating func begin(_ header: [UInt8], _ transfer: Transfer, now: Int64, into actions: inout [UpstreamAction])
+  {
     var transfer = transfer
     // An empty line keeps the link alive while the primary prepares the RDB.
     guard let first = header.first else {
@@ -68,12 +72,16 @@ extension UpstreamMachine {
     }
     let text = printable(header)
     if first == UInt8(ascii: "-") {
-      actions += lose("MASTER aborted replication with an error: \(printable(header.dropFirst()))", isClosed: false, now: now)
+      actions += lose(
+        "MASTER aborted replication with an error: \(printable(header.dropFirst()))", isClosed: false, now: now)
       return
     }
     guard first == UInt8(ascii: "$") else {
       actions += lose(
-        "Bad protocol from MASTER, the first byte is not '$' (we received '\(text)'), are you sure the host and port are right?",
+        """
+        Bad protocol from MASTER, the first byte is not '$' (we received '\(text)'), are you sure the host and \
+        port are right?
+        """,
         isClosed: false, now: now)
       return
     }
@@ -82,14 +90,18 @@ extension UpstreamMachine {
       let mark = Array(header.dropFirst(5))
       guard mark.count == ReplicationID.digitCount, let scanner = EOFMarkScanner(mark: mark) else {
         actions += lose(
-          "Bad protocol from MASTER: an end mark of \(mark.count) bytes instead of \(ReplicationID.digitCount) ('\(text)')",
+          """
+          Bad protocol from MASTER: an end mark of \(mark.count) bytes instead of \(ReplicationID.digitCount) \
+          ('\(text)')
+          """,
           isClosed: false, now: now)
         return
       }
       transfer.phase = .marked(scanner)
       actions.append(.log(.notice, "MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF \(target)"))
     } else {
-      guard let length = Int64(String(decoding: header.dropFirst(), as: UTF8.self)), (0...Self.offsetMax).contains(length),
+      guard let length = Int64(String(decoding: header.dropFirst(), as: UTF8.self)),
+        (0...Self.offsetMax).contains(length),
         header.count > 1, header[1] != UInt8(ascii: "+")
       else {
         actions += lose("Bad protocol from MASTER: invalid RDB length '\(text)'", isClosed: false, now: now)
@@ -143,6 +155,7 @@ extension UpstreamMachine {
   package mutating func loadFailed(link: Int, reason: String, now: Int64) -> [UpstreamAction] {
     guard link == self.link, case .transfer(let transfer) = state, transfer.hasHeader else { return [] }
     let source = configuration.loadsFromDisk ? "disk" : "socket"
-    return lose("Failed trying to load the MASTER synchronization DB from \(source): \(reason)", isClosed: false, now: now)
+    return lose(
+      "Failed trying to load the MASTER synchronization DB from \(source): \(reason)", isClosed: false, now: now)
   }
 }

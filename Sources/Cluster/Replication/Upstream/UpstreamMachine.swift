@@ -8,11 +8,13 @@ package import TernWire
 ///                              ▲                                                  ▼                       │  │
 ///                              └─────────────────────────────────────────── transfer ◀───────────────────┘──┘
 ///
-/// The handshake: PING, then AUTH, REPLCONF listening-port, ip-address and capa in one write, then PSYNC with the place where the log
-/// ends. Unlike Redis, a failed full sync does not make the old place worthless: the data are replaced only when the new ones are
-/// complete, so until then the old id and offset are true, and another primary may continue from them.
+/// The handshake: PING, then AUTH, REPLCONF listening-port, ip-address and capa in one write, then PSYNC with the place
+/// where the log ends. Unlike Redis, a failed full sync does not make the old place worthless: the data are replaced
+/// only when the new ones are complete, so until then the old id and offset are true, and another primary may continue
+/// from them.
 ///
-/// Every length and line from the peer is bounded, and whatever breaks the protocol closes the link with a line in the log.
+/// Every length and line from the peer is bounded, and whatever breaks the protocol closes the link with a line in the
+/// log.
 package struct UpstreamMachine {
   package var configuration: UpstreamConfiguration
   package internal(set) var primary: ServerAddress?
@@ -79,7 +81,9 @@ package struct UpstreamMachine {
   }
 
   struct Handshake: Sendable {
-    enum Step: Hashable, Sendable { case pong, auth, listeningPort, address, version, capabilities, member, admission, psync }
+    enum Step: Hashable, Sendable {
+      case pong, auth, listeningPort, address, version, capabilities, member, admission, psync
+    }
     /// Replies still to come, in order.
     var expected: [Step]
     var line = ReplyLine()
@@ -107,7 +111,8 @@ package struct UpstreamMachine {
     /// Live stream that followed the RDB in the same reads.
     var early: [[UInt8]] = []
     var earlyByteCount = 0
-    /// The primary disconnected after sending everything. Loading continues, and the stream is requested again afterwards.
+    /// The primary disconnected after sending everything. Loading continues, and the stream is requested again
+    /// afterwards.
     var isClosed = false
     var hasHeader: Bool { if case .header = phase { false } else { true } }
   }
@@ -192,7 +197,8 @@ extension UpstreamMachine {
     if case .connected(let live) = state { live.movedAt } else { nil }
   }
 
-  /// A full sync in progress: its size (nil before the header, 0 if it ends with a mark, as in Redis), and the received bytes.
+  /// A full sync in progress: its size (nil before the header, 0 if it ends with a mark, as in Redis), and the received
+  /// bytes.
   package var transferProgress: (totalBytes: Int64?, readBytes: Int64, movedAt: Int64)? {
     guard case .transfer(let transfer) = state else { return nil }
     return (transfer.hasHeader ? transfer.totalBytes ?? 0 : nil, transfer.readBytes, transfer.movedAt)

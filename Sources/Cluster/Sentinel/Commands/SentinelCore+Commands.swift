@@ -1,8 +1,9 @@
 import TernWire
 
 extension SentinelCore {
-  /// Executes a command from a client of this sentinel's port: SENTINEL, PUBLISH, ROLE, or INFO (only its Sentinel section). The reply
-  /// arrives as `.reply`, after the state that it depends on is saved. The host handles all other commands.
+  /// Executes a command from a client of this sentinel's port: SENTINEL, PUBLISH, ROLE, or INFO (only its Sentinel
+  /// section). The reply arrives as `.reply`, after the state that it depends on is saved. The host handles all other
+  /// commands.
   package mutating func command(_ arguments: [[UInt8]], from client: SentinelClientID, now: Int64) {
     begin(now)
     let name = awaitedName(in: arguments)
@@ -26,7 +27,9 @@ extension SentinelCore {
     case "sentinel": return sentinel(words, arguments)
     case "publish":
       guard words.count == 3 else { return Self.error("wrong number of arguments for 'publish' command") }
-      guard words[1] == HelloMessage.channel else { return Self.error("Only HELLO messages are accepted by Sentinel instances.") }
+      guard words[1] == HelloMessage.channel else {
+        return Self.error("Only HELLO messages are accepted by Sentinel instances.")
+      }
       takeHello(arguments[2])
       return .integer(1)
     case "role":
@@ -39,8 +42,10 @@ extension SentinelCore {
 
   /// The arity as in COMMAND INFO: the exact number of words, or the minimum if negative.
   private static let arities: [String: Int] = [
-    "help": 2, "debug": -2, "reset": 3, "replicas": 3, "myid": 2, "failover": -3, "config": -4, "remove": 3, "monitor": 6, "flushconfig": 2,
-    "slaves": 3, "ckquorum": 3, "info-cache": -3, "master": 3, "set": -5, "masters": 2, "pending-scripts": 2, "simulate-failure": -3,
+    "help": 2, "debug": -2, "reset": 3, "replicas": 3, "myid": 2, "failover": -3, "config": -4, "remove": 3,
+    "monitor": 6, "flushconfig": 2,
+    "slaves": 3, "ckquorum": 3, "info-cache": -3, "master": 3, "set": -5, "masters": 2, "pending-scripts": 2,
+    "simulate-failure": -3,
     "is-master-down-by-addr": -6, "sentinels": 3, "get-master-addr-by-name": 3, "primary": 3, "primaries": 2,
     "is-primary-down-by-addr": -6, "get-primary-addr-by-name": 3,
   ]
@@ -94,7 +99,8 @@ extension SentinelCore {
       case "force": words.count == 4
       default: false
       }
-    case "is-master-down-by-addr", "is-primary-down-by-addr": words.count == 6 || (words.count == 7 && words[6] == "PLANNED")
+    case "is-master-down-by-addr", "is-primary-down-by-addr":
+      words.count == 6 || (words.count == 7 && words[6] == "PLANNED")
     default: true
     }
   }
@@ -105,7 +111,9 @@ extension SentinelCore {
     case "master", "primary": return report(groups[g], .primary)
     case "replicas", "slaves":
       let group = groups[g]
-      return .array(group.replicas.indices.filter { group.replicas[$0].replication.isAnnounced }.map { report(group, .replica($0)) })
+      return .array(
+        group.replicas.indices.filter { group.replicas[$0].replication.isAnnounced }.map { report(group, .replica($0)) }
+      )
     case "sentinels":
       let group = groups[g]
       return .array(group.sentinels.indices.map { report(group, .sentinel($0)) })
@@ -126,7 +134,9 @@ extension SentinelCore {
   // MARK: SENTINEL IS-MASTER-DOWN-BY-ADDR <ip> <port> <current-epoch> <runid>
 
   private mutating func isPrimaryDown(_ words: [String]) -> RESPValue {
-    guard let port = Int(words[3]), let epoch = Int64(words[4]) else { return Self.error("value is not an integer or out of range") }
+    guard let port = Int(words[3]), let epoch = Int64(words[4]) else {
+      return Self.error("value is not an integer or out of range")
+    }
     let address = context.comparable(words[2], port)
     let g = groups.firstIndex { $0.primary.address.isSame(as: address) }
     // In TILT this sentinel's own view of the primary is unreliable.
@@ -159,7 +169,9 @@ extension SentinelCore {
       return Self.error("Invalid IP address or hostname specified")
     }
     guard (0...65535).contains(port) else { return Self.error("Invalid port number.") }
-    guard Self.isWord(words[2]) else { return Self.error("Invalid master name: it must be printable and without spaces or commas") }
+    guard Self.isWord(words[2]) else {
+      return Self.error("Invalid master name: it must be printable and without spaces or commas")
+    }
     guard groupIndex(words[2]) == nil else { return Self.error("Duplicate master name.") }
     let group = MonitoredGroup(
       name: words[2], address: context.address(host: words[3], port: Int(port)),
@@ -176,7 +188,8 @@ extension SentinelCore {
 
   /// Names and hosts become words in configuration lines and fields in hello messages.
   static func isWord(_ text: String) -> Bool {
-    !text.isEmpty && text.utf8.count <= 255 && text.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7f && $0 != UInt8(ascii: ",") }
+    !text.isEmpty && text.utf8.count <= 255
+      && text.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7f && $0 != UInt8(ascii: ",") }
   }
 
   private func checkQuorum(_ group: MonitoredGroup) -> RESPValue {
@@ -184,7 +197,8 @@ extension SentinelCore {
     let hasQuorum = usable >= group.settings.quorum
     let hasMajority = usable >= (group.sentinels.count + 1) / 2 + 1
     if hasQuorum, hasMajority {
-      return .simpleString(Array("OK \(usable) usable Sentinels. Quorum and failover authorization can be reached".utf8))
+      return .simpleString(
+        Array("OK \(usable) usable Sentinels. Quorum and failover authorization can be reached".utf8))
     }
     var reasons: [String] = []
     if !hasQuorum { reasons.append("Not enough available Sentinels to reach the specified quorum for this master") }
@@ -212,10 +226,12 @@ extension SentinelCore {
       switch option.lowercased() {
       case "crash-after-election":
         context.simulatedFailures.crashesAfterElection = true
-        context.log(.warning, "Failure simulation: this Sentinel will crash after being successfully elected as failover leader")
+        context.log(
+          .warning, "Failure simulation: this Sentinel will crash after being successfully elected as failover leader")
       case "crash-after-promotion":
         context.simulatedFailures.crashesAfterPromotion = true
-        context.log(.warning, "Failure simulation: this Sentinel will crash after promoting the selected replica to master")
+        context.log(
+          .warning, "Failure simulation: this Sentinel will crash after promoting the selected replica to master")
       case "help": return .array([Self.bulk("crash-after-election"), Self.bulk("crash-after-promotion")])
       default: return Self.error("Unknown failure simulation specified")
       }
@@ -225,12 +241,17 @@ extension SentinelCore {
 
   private mutating func debug(_ words: [String]) -> RESPValue {
     if words.isEmpty {
-      return .map(SentinelTiming.names.map { .init(key: Self.bulk($0.name), value: Self.bulk("\(context.timing[keyPath: $0.path])")) })
+      return .map(
+        SentinelTiming.names.map {
+          .init(key: Self.bulk($0.name), value: Self.bulk("\(context.timing[keyPath: $0.path])"))
+        })
     }
     var at = 0
     while at < words.count {
       let option = words[at]
-      guard at + 1 < words.count, let entry = SentinelTiming.names.first(where: { $0.name.lowercased() == option.lowercased() }) else {
+      guard at + 1 < words.count,
+        let entry = SentinelTiming.names.first(where: { $0.name.lowercased() == option.lowercased() })
+      else {
         return Self.error("Unknown option or number of arguments for SENTINEL DEBUG '\(option)'")
       }
       guard let value = SentinelConfiguration.milliseconds(words[at + 1]), value > 0 else {

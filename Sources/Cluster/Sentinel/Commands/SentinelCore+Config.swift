@@ -9,7 +9,11 @@ extension SentinelCore {
     case "set" where words.count > 2: return configSet(Array(words.dropFirst()), Array(arguments.dropFirst()))
     default:
       return Self.error(
-        "Only SENTINEL CONFIG GET <param> [<param> <param> ...] / SET <param> <value> [<param> <value> ...] are supported.")
+        """
+        Only SENTINEL CONFIG GET <param> [<param> <param> ...] / SET <param> <value> [<param> <value> ...] are \
+        supported.
+        """
+      )
     }
   }
 
@@ -20,7 +24,8 @@ extension SentinelCore {
       ("resolve-hostnames", Self.bulk(settings.resolveHostnames ? "yes" : "no")),
       ("announce-hostnames", Self.bulk(settings.announceHostnames ? "yes" : "no")),
       ("announce-ip", Self.bulk(settings.announceIP ?? "")), ("announce-port", Self.bulk("\(settings.announcePort)")),
-      ("sentinel-user", .bulkString(settings.sentinelUser ?? [])), ("sentinel-pass", .bulkString(settings.sentinelPass ?? [])),
+      ("sentinel-user", .bulkString(settings.sentinelUser ?? [])),
+      ("sentinel-pass", .bulkString(settings.sentinelPass ?? [])),
       ("loglevel", Self.bulk(settings.logLevel)),
     ]
   }
@@ -41,7 +46,9 @@ extension SentinelCore {
     var changes: [(option: String, value: [UInt8])] = []
     for at in stride(from: 0, to: words.count, by: 2) {
       let option = words[at].lowercased()
-      guard known.contains(option) else { return Self.error("Invalid argument '\(printable(arguments[at]))' to SENTINEL CONFIG SET") }
+      guard known.contains(option) else {
+        return Self.error("Invalid argument '\(printable(arguments[at]))' to SENTINEL CONFIG SET")
+      }
       guard !changes.contains(where: { $0.option == option }) else {
         return Self.error("Duplicate argument '\(words[at])' to SENTINEL CONFIG SET")
       }
@@ -82,8 +89,10 @@ extension SentinelContext {
   fileprivate mutating func configSet(_ option: String, _ value: [UInt8]) {
     let text = String(decoding: value, as: UTF8.self)
     switch option {
-    case "resolve-hostnames": settings.resolveHostnames = SentinelConfiguration.yesOrNo(text) ?? settings.resolveHostnames
-    case "announce-hostnames": settings.announceHostnames = SentinelConfiguration.yesOrNo(text) ?? settings.announceHostnames
+    case "resolve-hostnames":
+      settings.resolveHostnames = SentinelConfiguration.yesOrNo(text) ?? settings.resolveHostnames
+    case "announce-hostnames":
+      settings.announceHostnames = SentinelConfiguration.yesOrNo(text) ?? settings.announceHostnames
     case "announce-ip": settings.announceIP = text.isEmpty ? nil : text
     case "announce-port": settings.announcePort = Int(text) ?? settings.announcePort
     case "sentinel-user": settings.sentinelUser = value.isEmpty ? nil : value

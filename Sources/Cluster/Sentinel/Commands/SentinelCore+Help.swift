@@ -4,7 +4,10 @@ extension SentinelCore {
   /// SENTINEL HELP, in Redis's layout: a line for each form, with indented explanations.
   static var help: RESPValue {
     let entries: [(String, [String])] = [
-      ("CKQUORUM <master-name>", ["Check whether enough Sentinels are available to agree on a failover and to authorize it."]),
+      (
+        "CKQUORUM <master-name>",
+        ["Check whether enough Sentinels are available to agree on a failover and to authorize it."]
+      ),
       ("CONFIG SET <param> <value> [<param> <value> ...]", ["Change settings that apply to all masters."]),
       ("CONFIG GET <param> [<param> ...]", ["Show the settings that match the patterns."]),
       ("DEBUG [<param> <value> ...]", ["Show the periods and timeouts in milliseconds, or change them."]),
@@ -31,14 +34,21 @@ extension SentinelCore {
       ("PENDING-SCRIPTS", ["Show waiting and running scripts."]),
       ("REMOVE <master-name>", ["Stop monitoring a master."]),
       ("REPLICAS <master-name>", ["Show the state of the master's replicas."]),
-      ("RESET <pattern>", ["Reset the state of the masters whose names match, and discover their replicas and Sentinels again."]),
+      (
+        "RESET <pattern>",
+        ["Reset the state of the masters whose names match, and discover their replicas and Sentinels again."]
+      ),
       ("SENTINELS <master-name>", ["Show the state of the other Sentinels of the master."]),
       ("SET <master-name> <option> <value> [<option> <value> ...]", ["Change settings of a master."]),
-      ("SIMULATE-FAILURE [CRASH-AFTER-ELECTION] [CRASH-AFTER-PROMOTION] [HELP]", ["End this process at the named point of a failover."]),
+      (
+        "SIMULATE-FAILURE [CRASH-AFTER-ELECTION] [CRASH-AFTER-PROMOTION] [HELP]",
+        ["End this process at the named point of a failover."]
+      ),
       ("HELP", ["Print this help."]),
     ]
     let lines =
-      ["SENTINEL <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"] + entries.flatMap { [$0.0] + $0.1.map { "    " + $0 } }
+      ["SENTINEL <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"]
+      + entries.flatMap { [$0.0] + $0.1.map { "    " + $0 } }
     return .array(lines.map { .simpleString(Array($0.utf8)) })
   }
 }

@@ -115,14 +115,19 @@ extension SentinelCore {
   package func informationSection() -> String {
     let tilt = context.tiltSince.map { (context.now - $0) / 1000 } ?? -1
     var lines = [
-      "# Sentinel", "sentinel_masters:\(groups.count)", "sentinel_tilt:\(context.isTilted ? 1 : 0)", "sentinel_tilt_since_seconds:\(tilt)",
-      "sentinel_running_scripts:\(context.scripts.runningCount)", "sentinel_scripts_queue_length:\(context.scripts.jobs.count)",
+      "# Sentinel", "sentinel_masters:\(groups.count)", "sentinel_tilt:\(context.isTilted ? 1 : 0)",
+      "sentinel_tilt_since_seconds:\(tilt)",
+      "sentinel_running_scripts:\(context.scripts.runningCount)",
+      "sentinel_scripts_queue_length:\(context.scripts.jobs.count)",
       "sentinel_simulate_failure_flags:\(context.simulatedFailures.flags)", "\(Self.kindField):1",
     ]
     for (n, group) in groups.enumerated() {
       let status = group.isObjectivelyDown ? "odown" : group.primary.isSubjectivelyDown ? "sdown" : "ok"
       lines.append(
-        "master\(n):name=\(group.name),status=\(status),address=\(context.announced(group.primary.address)):\(group.primary.address.port),"
+        """
+        master\(n):name=\(group.name),status=\(status),\
+        address=\(context.announced(group.primary.address)):\(group.primary.address.port),
+        """
           + "slaves=\(group.replicas.count),sentinels=\(group.sentinels.count + 1)")
       if let membership = group.membership, !membership.names.isEmpty {
         lines.append("\(Self.membersField)\(n):\(group.name) \(membership.words.joined(separator: " "))")
@@ -134,6 +139,7 @@ extension SentinelCore {
     return lines.map { $0 + "\r\n" }.joined()
   }
 
-  /// A field in INFO's Sentinel section, followed by a number. It has the reason why a failover of that master is refused.
+  /// A field in INFO's Sentinel section, followed by a number. It has the reason why a failover of that master is
+  /// refused.
   private static let refusalField = "sentinel_tern_failover_refusal"
 }

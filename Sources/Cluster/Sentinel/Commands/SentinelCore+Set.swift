@@ -27,7 +27,8 @@ extension SentinelCore {
   }
 
   private static let settable = [
-    "down-after-milliseconds", "failover-timeout", "parallel-syncs", "notification-script", "client-reconfig-script", "auth-pass",
+    "down-after-milliseconds", "failover-timeout", "parallel-syncs", "notification-script", "client-reconfig-script",
+    "auth-pass",
     "auth-user", "quorum", "rename-command", "master-reboot-down-after-period", "primary-reboot-down-after-period",
   ]
 
@@ -64,7 +65,8 @@ extension SentinelCore {
       groups[g].settings.authUser = value.isEmpty ? nil : value
       groups[g].reauthenticate(&context)
     default:
-      guard let newName = values.last.map({ String(decoding: $0, as: UTF8.self) }), !text.isEmpty, !newName.isEmpty else {
+      guard let newName = values.last.map({ String(decoding: $0, as: UTF8.self) }), !text.isEmpty, !newName.isEmpty
+      else {
         return Self.error("Invalid argument '' for SENTINEL SET '\(shown)'")
       }
       groups[g].settings.renamedCommands.removeAll { $0.name.lowercased() == text.lowercased() }

@@ -1,7 +1,8 @@
 import TernWire
 
 extension SentinelConfiguration {
-  /// The lines of a configuration file, in redis-sentinel's order. As there, settings with their default value are omitted.
+  /// The lines of a configuration file, in redis-sentinel's order. As there, settings with their default value are
+  /// omitted.
   package var directives: [SentinelDirectiveLine] {
     typealias Line = SentinelDirectiveLine
     var lines: [Line] = []
@@ -32,19 +33,26 @@ extension SentinelConfiguration.Master {
     add("down-after-milliseconds", \.downAfter)
     add("failover-timeout", \.failoverTimeout)
     add("parallel-syncs", \.parallelSyncs)
-    if let script = settings.notificationScript { lines.append(Line("notification-script", [word, Line.word(script)])) }
-    if let script = settings.clientReconfigScript { lines.append(Line("client-reconfig-script", [word, Line.word(script)])) }
+    if let script = settings.notificationScript {
+      lines.append(Line("notification-script", [word, Line.word(script)]))
+    }
+    if let script = settings.clientReconfigScript {
+      lines.append(Line("client-reconfig-script", [word, Line.word(script)]))
+    }
     if let password = settings.authPass { lines.append(Line("auth-pass", [word, Line.word(password)])) }
     if let user = settings.authUser { lines.append(Line("auth-user", [word, Line.word(user)])) }
     add("master-reboot-down-after-period", \.rebootDownAfter)
     lines.append(Line("config-epoch", [word, "\(configEpoch)"]))
     lines.append(Line("leader-epoch", [word, "\(leaderEpoch)"]))
-    for replica in knownReplicas { lines.append(Line("known-replica", [word, Line.word(replica.host), "\(replica.port)"])) }
+    for replica in knownReplicas {
+      lines.append(Line("known-replica", [word, Line.word(replica.host), "\(replica.port)"]))
+    }
     if let membership, !membership.names.isEmpty {
       lines.append(Line("tern-members", [word] + membership.words.map { Line.word($0) }))
     }
     for sentinel in knownSentinels {
-      lines.append(Line("known-sentinel", [word, Line.word(sentinel.host), "\(sentinel.port)", Line.word(sentinel.runID)]))
+      lines.append(
+        Line("known-sentinel", [word, Line.word(sentinel.host), "\(sentinel.port)", Line.word(sentinel.runID)]))
     }
     for command in settings.renamedCommands {
       lines.append(Line("rename-command", [word, Line.word(command.name), Line.word(command.newName)]))

@@ -25,15 +25,19 @@ extension SentinelConfiguration {
     masters = [Master(name: name, host: first.host, port: first.port, settings: settings)]
   }
 
-  /// Enters all members, with whatever an earlier run knew about them: a sentinel that had yet to discover the others would be a majority of one.
-  /// Instances that are no longer in the list are removed.
+  /// Enters all members, with whatever an earlier run knew about them: a sentinel that had yet to discover the others
+  /// would be a majority of one. Instances that are no longer in the list are removed.
   package mutating func meet(_ members: [ServerAddress], own: ServerAddress, sentinelPort: (Int) -> Int) {
     guard !masters.isEmpty else { return }
     func isSame(_ a: ServerAddress, _ b: ServerAddress) -> Bool {
       a.port == b.port && a.host.lowercased() == b.host.lowercased()
     }
-    let sentinels = members.filter { !isSame($0, own) }.map { ServerAddress(host: $0.host, port: sentinelPort($0.port)) }
-    masters[0].knownSentinels.removeAll { known in !sentinels.contains { isSame($0, .init(host: known.host, port: known.port)) } }
+    let sentinels = members.filter { !isSame($0, own) }.map {
+      ServerAddress(host: $0.host, port: sentinelPort($0.port))
+    }
+    masters[0].knownSentinels.removeAll { known in
+      !sentinels.contains { isSame($0, .init(host: known.host, port: known.port)) }
+    }
     for (n, sentinel) in sentinels.enumerated()
     where !masters[0].knownSentinels.contains(where: { isSame(.init(host: $0.host, port: $0.port), sentinel) }) {
       masters[0].knownSentinels.append(.init(host: sentinel.host, port: sentinel.port, runID: SentinelSeed.runID(n)))

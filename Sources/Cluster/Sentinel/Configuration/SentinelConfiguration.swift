@@ -81,18 +81,21 @@ package struct SentinelConfiguration: Hashable, Sendable {
   package init() {}
 
   /// - Parameters:
-  ///   - isSaved: written by a sentinel, not by the user. Instances may then have names even with `resolve-hostnames no`, if they had them before
-  ///     that was set.
+  ///   - isSaved: written by a sentinel, not by the user. Instances may then have names even with
+  ///     `resolve-hostnames no`, if they had them before that was set.
   ///   - isExecutable: whether a path names a program that may be started
   package init(
     lines: [SentinelConfigurationLine], isSaved: Bool = false, isExecutable: (String) -> Bool = { _ in true }
   ) throws(SentinelConfigurationError) {
     self.init()
     // Only sentinels write `myid`. They repeat lines of included files, and earlier versions repeated replicas.
-    let isWritten = isSaved || lines.contains { $0.arguments.first.map { String(decoding: $0, as: UTF8.self).lowercased() } == "myid" }
+    let isWritten =
+      isSaved
+      || lines.contains { $0.arguments.first.map { String(decoding: $0, as: UTF8.self).lowercased() } == "myid" }
     if !isWritten { resolveHostnames = Self.namesHosts(lines) }
     var resolves = resolveHostnames
-    // Directives depend on one another: global ones first (whether names resolve), then the primaries, then those that name a primary.
+    // Directives depend on one another: global ones first (whether names resolve), then the primaries, then those that
+    // name a primary.
     for phase in 0..<3 {
       for line in lines where Self.phase(of: line) == phase {
         if let reason = take(line.arguments, mayRepeat: isWritten, isExecutable: isExecutable) {
@@ -107,7 +110,8 @@ package struct SentinelConfiguration: Hashable, Sendable {
     resolveHostnames = resolves
   }
 
-  /// Whether a primary has a host name while the file does not enable names. Redis 6.0 resolved them, and files from that time still exist.
+  /// Whether a primary has a host name while the file does not enable names. Redis 6.0 resolved them, and files from
+  /// that time still exist.
   private static func namesHosts(_ lines: [SentinelConfigurationLine]) -> Bool {
     let lines = lines.map { $0.arguments.map { String(decoding: $0, as: UTF8.self) } }
     guard !lines.contains(where: { $0.first?.lowercased() == "resolve-hostnames" }) else { return false }
@@ -115,7 +119,8 @@ package struct SentinelConfiguration: Hashable, Sendable {
   }
 
   private static let globalDirectives = [
-    "announce-ip", "announce-port", "deny-scripts-reconfig", "sentinel-user", "sentinel-pass", "current-epoch", "myid", "resolve-hostnames",
+    "announce-ip", "announce-port", "deny-scripts-reconfig", "sentinel-user", "sentinel-pass", "current-epoch", "myid",
+    "resolve-hostnames",
     "announce-hostnames",
   ]
 
@@ -138,13 +143,19 @@ package struct SentinelConfiguration: Hashable, Sendable {
       guard let port = Int(words[1]), (0...65535).contains(port) else { return "Invalid port number." }
       announcePort = port
     case ("deny-scripts-reconfig", 2):
-      guard let value = Self.yesOrNo(words[1]) else { return "Please specify yes or no for the deny-scripts-reconfig options." }
+      guard let value = Self.yesOrNo(words[1]) else {
+        return "Please specify yes or no for the deny-scripts-reconfig options."
+      }
       denyScriptsReconfig = value
     case ("resolve-hostnames", 2):
-      guard let value = Self.yesOrNo(words[1]) else { return "Please specify yes or no for the resolve-hostnames option." }
+      guard let value = Self.yesOrNo(words[1]) else {
+        return "Please specify yes or no for the resolve-hostnames option."
+      }
       resolveHostnames = value
     case ("announce-hostnames", 2):
-      guard let value = Self.yesOrNo(words[1]) else { return "Please specify yes or no for the announce-hostnames option." }
+      guard let value = Self.yesOrNo(words[1]) else {
+        return "Please specify yes or no for the announce-hostnames option."
+      }
       announceHostnames = value
     case ("sentinel-user", 2): sentinelUser = words[1].isEmpty ? sentinelUser : arguments[1]
     case ("sentinel-pass", 2): sentinelPass = words[1].isEmpty ? sentinelPass : arguments[1]
@@ -178,15 +189,21 @@ package struct SentinelConfiguration: Hashable, Sendable {
     _ name: String, _ arguments: [[UInt8]], _ words: [String], mayRepeat: Bool, isExecutable: (String) -> Bool
   ) -> String? {
     let counts: [String: ClosedRange<Int>] = [
-      "down-after-milliseconds": 3...3, "failover-timeout": 3...3, "parallel-syncs": 3...3, "notification-script": 3...3,
-      "client-reconfig-script": 3...3, "auth-pass": 3...3, "auth-user": 3...3, "config-epoch": 3...3, "leader-epoch": 3...3,
+      "down-after-milliseconds": 3...3, "failover-timeout": 3...3, "parallel-syncs": 3...3,
+      "notification-script": 3...3,
+      "client-reconfig-script": 3...3, "auth-pass": 3...3, "auth-user": 3...3, "config-epoch": 3...3,
+      "leader-epoch": 3...3,
       "known-slave": 4...4, "known-replica": 4...4, "known-sentinel": 4...5, "rename-command": 4...4,
       "tern-members": 6...6, "master-reboot-down-after-period": 3...3, "primary-reboot-down-after-period": 3...3,
     ]
-    guard let count = counts[name], count.contains(words.count) else { return "Unrecognized sentinel configuration statement." }
+    guard let count = counts[name], count.contains(words.count) else {
+      return "Unrecognized sentinel configuration statement."
+    }
     // Redis 2.8.0 wrote a form without a run id, which cannot identify a sentinel.
     if name == "known-sentinel", words.count == 4 { return nil }
-    guard let at = masters.firstIndex(where: { $0.name == words[1] }) else { return "No such master with specified name." }
+    guard let at = masters.firstIndex(where: { $0.name == words[1] }) else {
+      return "No such master with specified name."
+    }
     switch name {
     case "down-after-milliseconds":
       guard let time = Self.milliseconds(words[2]), time > 0 else { return "negative or zero time parameter." }
@@ -216,13 +233,16 @@ package struct SentinelConfiguration: Hashable, Sendable {
       guard let epoch = SentinelEpoch.parse(words[2]) else { return "Invalid epoch." }
       masters[at].leaderEpoch = epoch
     case "tern-members":
-      guard let membership = ReportedMembership(words: Array(words[2...])) else { return "Malformed members of a quorum." }
+      guard let membership = ReportedMembership(words: Array(words[2...])) else {
+        return "Malformed members of a quorum."
+      }
       masters[at].membership = membership
     case "known-slave", "known-replica": return takeKnownReplica(words, of: at, mayRepeat: mayRepeat)
     case "known-sentinel": return takeKnownSentinel(words, of: at, mayRepeat: mayRepeat)
     default:
       if mayRepeat { masters[at].settings.renamedCommands.removeAll { $0.name.lowercased() == words[2].lowercased() } }
-      guard !masters[at].settings.renamedCommands.contains(where: { $0.name.lowercased() == words[2].lowercased() }) else {
+      guard !masters[at].settings.renamedCommands.contains(where: { $0.name.lowercased() == words[2].lowercased() })
+      else {
         return "Same command renamed multiple times with rename-command."
       }
       masters[at].settings.renamedCommands.append(RenamedCommand(name: words[2], newName: words[3]))
@@ -234,7 +254,9 @@ package struct SentinelConfiguration: Hashable, Sendable {
     guard let port = Int(words[3]), (0...65535).contains(port) else { return "Invalid port number." }
     guard canUse(host: words[2]) else { return "Can't resolve instance hostname." }
     let endpoint = ServerAddress(host: words[2], port: port)
-    guard !masters[at].knownReplicas.contains(endpoint) else { return mayRepeat ? nil : "Duplicate hostname and port for replica." }
+    guard !masters[at].knownReplicas.contains(endpoint) else {
+      return mayRepeat ? nil : "Duplicate hostname and port for replica."
+    }
     masters[at].knownReplicas.append(endpoint)
     return nil
   }
@@ -243,7 +265,9 @@ package struct SentinelConfiguration: Hashable, Sendable {
     guard let port = Int(words[3]), (0...65535).contains(port) else { return "Invalid port number." }
     guard canUse(host: words[2]) else { return "Can't resolve instance hostname." }
     if mayRepeat { masters[at].knownSentinels.removeAll { $0.runID == words[4] } }
-    guard !masters[at].knownSentinels.contains(where: { $0.runID == words[4] }) else { return "Duplicate runid for sentinel." }
+    guard !masters[at].knownSentinels.contains(where: { $0.runID == words[4] }) else {
+      return "Duplicate runid for sentinel."
+    }
     masters[at].knownSentinels.append(KnownSentinel(host: words[2], port: port, runID: words[4]))
     return nil
   }

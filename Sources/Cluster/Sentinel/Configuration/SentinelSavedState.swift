@@ -1,20 +1,24 @@
 import TernWire
 
-/// The contents of a sentinel's own state file: the state, in redis-sentinel's words, and after `configured` the lines of the configuration at
-/// that time. Comparing the two separates what a client changed at run time from what the user has changed in the configuration since.
+/// The contents of a sentinel's own state file: the state, in redis-sentinel's words, and after `configured` the lines
+/// of the configuration at that time. Comparing the two separates what a client changed at run time from what the user
+/// has changed in the configuration since.
 ///
 /// A sentinel starts with both the configuration and this file. `SentinelConfiguration.restore` merges them:
 ///
-/// - Epochs, votes and lists of members: the later one, so that no vote is given twice, even if one of the two is an old copy.
-/// - The primary's address, and the other known instances: those with the higher config-epoch; if equal, the saved ones. The configuration
-///   alone would name the first primary for ever.
-/// - Settings that SENTINEL SET and SENTINEL CONFIG SET change: the saved ones, until the user changes the same setting in the configuration.
-/// - Masters: one added by SENTINEL MONITOR stays. One removed by SENTINEL REMOVE stays out until the user changes its lines. One that the user
-///   has removed from the configuration is gone.
-/// - `myid`: from the configuration, if it has one. `deny-scripts-reconfig`, which no client can change: from the configuration.
+/// - Epochs, votes and lists of members: the later one, so that no vote is given twice, even if one of the two is an
+///   old copy.
+/// - The primary's address, and the other known instances: those with the higher config-epoch; if equal, the saved
+///   ones. The configuration alone would name the first primary for ever.
+/// - Settings that SENTINEL SET and SENTINEL CONFIG SET change: the saved ones, until the user changes the same setting
+///   in the configuration.
+/// - Masters: one added by SENTINEL MONITOR stays. One removed by SENTINEL REMOVE stays out until the user changes its
+///   lines. One that the user has removed from the configuration is gone.
+/// - `myid`: from the configuration, if it has one. `deny-scripts-reconfig`, which no client can change: from the
+///   configuration.
 ///
-/// A file of an earlier version has no `configured` lines. Then settings come from the configuration; and as the file may be older than that,
-/// instances that either of them knows are kept.
+/// A file of an earlier version has no `configured` lines. Then settings come from the configuration; and as the file
+/// may be older than that, instances that either of them knows are kept.
 package struct SentinelSavedState: Hashable, Sendable {
   package var state: SentinelConfiguration
   package var configured: SentinelConfiguration?
@@ -36,7 +40,9 @@ package struct SentinelSavedState: Hashable, Sendable {
       guard var words = QuotedArguments.split(line) else { continue }
       let isConfigured = words.first == Self.mark
       if isConfigured { words.removeFirst() }
-      if words.count == 2, words[0] == Array("loglevel".utf8) { logLevels[isConfigured] = String(decoding: words[1], as: UTF8.self) }
+      if words.count == 2, words[0] == Array("loglevel".utf8) {
+        logLevels[isConfigured] = String(decoding: words[1], as: UTF8.self)
+      }
       guard words.count > 1, words[0] == Array("sentinel".utf8) else { continue }
       let directive = SentinelConfigurationLine(number: index + 1, arguments: Array(words.dropFirst()))
       if isConfigured { configured.append(directive) } else { saved.append(directive) }
@@ -65,7 +71,9 @@ extension SentinelConfiguration {
       keep(\.sentinelUser, of: &self, changed: state, from: before)
       keep(\.sentinelPass, of: &self, changed: state, from: before)
       keep(\.logLevel, of: &self, changed: state, from: before)
-      masters.removeAll { master in before.masters.contains(master) && !state.masters.contains { $0.name == master.name } }
+      masters.removeAll { master in
+        before.masters.contains(master) && !state.masters.contains { $0.name == master.name }
+      }
     }
     for master in state.masters {
       let before = saved.configured?.masters.first { $0.name == master.name }
@@ -114,13 +122,17 @@ extension SentinelConfiguration.Master {
       knownReplicas = saved.knownReplicas
       knownSentinels = saved.knownSentinels
     }
-    // If a sentinel were forgotten, a smaller number would be a majority. It is only omitted if the saved state is certainly newer, as
-    // after SENTINEL RESET.
+    // If a sentinel were forgotten, a smaller number would be a majority. It is only omitted if the saved state is
+    // certainly newer, as after SENTINEL RESET.
     if isLater, isCertain { return }
     let primary = ServerAddress(host: host, port: port)
-    for replica in earlier.knownReplicas where replica != primary && !knownReplicas.contains(replica) { knownReplicas.append(replica) }
+    for replica in earlier.knownReplicas where replica != primary && !knownReplicas.contains(replica) {
+      knownReplicas.append(replica)
+    }
     for sentinel in earlier.knownSentinels
-    where !knownSentinels.contains(where: { $0.runID == sentinel.runID || ($0.host == sentinel.host && $0.port == sentinel.port) }) {
+    where !knownSentinels.contains(where: {
+      $0.runID == sentinel.runID || ($0.host == sentinel.host && $0.port == sentinel.port)
+    }) {
       knownSentinels.append(sentinel)
     }
   }
@@ -130,5 +142,7 @@ extension SentinelConfiguration.Master {
 private func keep<Root, Value: Equatable>(
   _ setting: WritableKeyPath<Root, Value>, of configuration: inout Root, changed saved: Root, from before: Root
 ) {
-  if configuration[keyPath: setting] == before[keyPath: setting] { configuration[keyPath: setting] = saved[keyPath: setting] }
+  if configuration[keyPath: setting] == before[keyPath: setting] {
+    configuration[keyPath: setting] = saved[keyPath: setting]
+  }
 }

@@ -43,7 +43,9 @@ struct ScriptQueue: Sendable {
 
 extension SentinelContext {
   mutating func schedule(_ path: String, _ arguments: [String]) {
-    scripts.add(.init(id: SentinelScriptID(rawValue: makeID()), path: path, arguments: arguments, state: .waiting(notBefore: nil)))
+    scripts.add(
+      .init(id: SentinelScriptID(rawValue: makeID()), path: path, arguments: arguments, state: .waiting(notBefore: nil))
+    )
   }
 
   /// Starts the next scripts, and kills those that have run too long.
@@ -66,7 +68,9 @@ extension SentinelContext {
   }
 
   fileprivate mutating func scriptStarted(_ id: SentinelScriptID, processID: Int64) {
-    guard let i = scripts.jobs.firstIndex(where: { $0.id == id }), case .running(let since, _, let isKilled) = scripts.jobs[i].state else {
+    guard let i = scripts.jobs.firstIndex(where: { $0.id == id }),
+      case .running(let since, _, let isKilled) = scripts.jobs[i].state
+    else {
       return
     }
     scripts.jobs[i].state = .running(since: since, processID: processID, isKilled: isKilled)
@@ -74,7 +78,9 @@ extension SentinelContext {
   }
 
   fileprivate mutating func scriptEnded(_ id: SentinelScriptID, exitCode: Int32, signal: Int32) {
-    guard let i = scripts.jobs.firstIndex(where: { $0.id == id }), case .running(_, let processID, _) = scripts.jobs[i].state else {
+    guard let i = scripts.jobs.firstIndex(where: { $0.id == id }),
+      case .running(_, let processID, _) = scripts.jobs[i].state
+    else {
       return
     }
     let job = scripts.jobs[i]

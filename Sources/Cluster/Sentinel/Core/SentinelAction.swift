@@ -1,6 +1,7 @@
 package import TernWire
 
-/// A TCP connection that the machine has requested. Ids are never reused, so late events of old connections can be recognised.
+/// A TCP connection that the machine has requested. Ids are never reused, so late events of old connections can be
+/// recognised.
 package struct SentinelConnectionID: Hashable, Sendable {
   package let rawValue: UInt64
   package init(rawValue: UInt64) { self.rawValue = rawValue }
@@ -27,7 +28,8 @@ package enum SentinelConnectionPurpose: Hashable, Sendable {
 
 /// An order to the driver. Orders must be carried out in sequence.
 package enum SentinelAction: Hashable, Sendable {
-  /// Open a connection, then call `connected` or `connectFailed`. `host` is an IP address, and `name` the host that resolved to it.
+  /// Open a connection, then call `connected` or `connectFailed`. `host` is an IP address, and `name` the host that
+  /// resolved to it.
   case connect(SentinelConnectionID, host: String, port: Int, purpose: SentinelConnectionPurpose, name: String)
   /// Close a connection. Later events about it are ignored.
   case close(SentinelConnectionID)
@@ -39,8 +41,8 @@ package enum SentinelAction: Hashable, Sendable {
   case log(LogLevel, String)
   /// SENTINEL CONFIG SET loglevel: the minimum level, one of `SentinelConfiguration.logLevels`.
   case setLogLevel(String)
-  /// Always the last action of a batch. `takeActions` returns nothing more until `persisted` or `persistFailed` is called, so that no vote
-  /// is sent before it is on disk.
+  /// Always the last action of a batch. `takeActions` returns nothing more until `persisted` or `persistFailed` is
+  /// called, so that no vote is sent before it is on disk.
   case persist([SentinelDirectiveLine])
   /// Look up a host name, then call `resolved`.
   case resolve(hostname: String)

@@ -1,7 +1,8 @@
 import TernQuorum
 import TernWire
 
-/// State that all monitored groups share. A group's methods take it `inout`, and use it for everything outside of the group.
+/// State that all monitored groups share. A group's methods take it `inout`, and use it for everything outside of the
+/// group.
 struct SentinelContext: Sendable {
   var settings: SentinelSettings
   var timing = SentinelTiming()
@@ -54,7 +55,9 @@ struct SentinelContext: Sendable {
   }
 
   func announced(_ address: SentinelAddress) -> String { address.announced(asHostname: settings.announceHostnames) }
-  func announcedWithPort(_ address: SentinelAddress) -> String { address.announcedWithPort(asHostname: settings.announceHostnames) }
+  func announcedWithPort(_ address: SentinelAddress) -> String {
+    address.announcedWithPort(asHostname: settings.announceHostnames)
+  }
 }
 
 /// The crashes that SENTINEL SIMULATE-FAILURE has requested.

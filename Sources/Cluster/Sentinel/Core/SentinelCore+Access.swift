@@ -10,7 +10,9 @@ extension SentinelCore {
     guard !groups.isEmpty else { return }
     begin(now)
     for g in groups.indices {
-      for ref in groups[g].nodes + groups[g].sentinels.indices.map(InstanceRef.sentinel) { groups[g].closeConnections(to: ref, &context) }
+      for ref in groups[g].nodes + groups[g].sentinels.indices.map(InstanceRef.sentinel) {
+        groups[g].closeConnections(to: ref, &context)
+      }
     }
     touchAll()
     finish()

@@ -2,7 +2,8 @@ internal import TernWire
 
 /// State that survives a restart.
 extension SentinelCore {
-  /// The whole state as configuration lines, in redis-sentinel's order. It consists of the user's settings and of learned facts.
+  /// The whole state as configuration lines, in redis-sentinel's order. It consists of the user's settings and of
+  /// learned facts.
   package func directives() -> [SentinelDirectiveLine] {
     let settings = context.settings
     var saved = SentinelConfiguration()
@@ -27,7 +28,8 @@ extension MonitoredGroup {
   /// - Parameter written: returns the saved form of an address
   fileprivate func saved(_ written: (SentinelAddress) -> String) -> SentinelConfiguration.Master {
     let current = currentAddress
-    var master = SentinelConfiguration.Master(name: name, host: written(current), port: current.port, settings: settings)
+    var master = SentinelConfiguration.Master(
+      name: name, host: written(current), port: current.port, settings: settings)
     master.configEpoch = configEpoch
     master.leaderEpoch = election.leaderEpoch
     master.membership = membership
@@ -35,7 +37,9 @@ extension MonitoredGroup {
     for replica in replicas {
       let address = replica.address.isSame(as: current) ? primary.address : replica.address
       let endpoint = ServerAddress(host: written(address), port: address.port)
-      if !address.isSame(as: current), !master.knownReplicas.contains(endpoint) { master.knownReplicas.append(endpoint) }
+      if !address.isSame(as: current), !master.knownReplicas.contains(endpoint) {
+        master.knownReplicas.append(endpoint)
+      }
     }
     master.knownSentinels = sentinels.compactMap { sentinel in
       sentinel.runID.map { runID in

@@ -3,8 +3,8 @@ import TernWire
 
 /// A sentinel without I/O: events in, actions out, time and randomness given.
 ///
-/// Every method that takes `now` (milliseconds, of any clock that normally goes forward) is one event. Afterwards the driver takes
-/// actions until none are left, performs them in order, and calls `tick` at `nextDeadline` at the latest:
+/// Every method that takes `now` (milliseconds, of any clock that normally goes forward) is one event. Afterwards the
+/// driver takes actions until none are left, performs them in order, and calls `tick` at `nextDeadline` at the latest:
 ///
 /// ```
 ///   while true {
@@ -14,8 +14,9 @@ import TernWire
 ///   }
 /// ```
 ///
-/// The work is done by the monitored groups, each a state machine of its own (`MonitoredGroup.run`). An event changes the group that it
-/// belongs to; then that group does all that is due, and says when it wants to run again. What groups share is in the context.
+/// The work is done by the monitored groups, each a state machine of its own (`MonitoredGroup.run`). An event changes
+/// the group that it belongs to; then that group does all that is due, and says when it wants to run again. What groups
+/// share is in the context.
 package struct SentinelCore: Sendable {
   package internal(set) var groups: [MonitoredGroup] = []
   var context: SentinelContext
@@ -27,7 +28,10 @@ package struct SentinelCore: Sendable {
   /// - Parameters:
   ///   - seed: the seed of all random choices, which should itself be random in a real process
   ///   - isExecutable: whether a path given to SENTINEL SET is a program that can be started
-  package init(configuration: SentinelConfiguration, seed: UInt64, isExecutable: @escaping @Sendable (String) -> Bool = { _ in true }) {
+  package init(
+    configuration: SentinelConfiguration, seed: UInt64,
+    isExecutable: @escaping @Sendable (String) -> Bool = { _ in true }
+  ) {
     self.isExecutable = isExecutable
     context = SentinelContext(configuration, seed: seed)
     initial = configuration.masters
@@ -75,9 +79,9 @@ package struct SentinelCore: Sendable {
     finish()
   }
 
-  /// The latest state from `.persist` could not be written. Everything that depends on it is withdrawn: queued commands are dropped
-  /// together with their connections, and clients get an error. Until a later attempt succeeds, this sentinel does not vote or promise
-  /// anything.
+  /// The latest state from `.persist` could not be written. Everything that depends on it is withdrawn: queued commands
+  /// are dropped together with their connections, and clients get an error. Until a later attempt succeeds, this
+  /// sentinel does not vote or promise anything.
   package mutating func persistFailed(reason: String, now: Int64) {
     guard context.outbox.endPersist() else { return }
     begin(now)
@@ -109,8 +113,8 @@ package struct SentinelCore: Sendable {
 
   // MARK: common steps of every event
 
-  /// Advances and checks the clock. After a suspension or a clock change, every instance would seem to have timed out, and there would be a
-  /// needless failover. So the sentinel enters TILT, in which it only listens for some time.
+  /// Advances and checks the clock. After a suspension or a clock change, every instance would seem to have timed out,
+  /// and there would be a needless failover. So the sentinel enters TILT, in which it only listens for some time.
   mutating func begin(_ driverTime: Int64) {
     if isStarted, context.clock.absorbStepBack(to: driverTime) { tilt() }
     context.clock.advance(to: driverTime)
@@ -127,7 +131,8 @@ package struct SentinelCore: Sendable {
     context.event(.warning, "+tilt", "#tilt mode entered")
   }
 
-  /// Lets the groups do all that is due, combines this event's actions with the state that they depend on, and sets the next deadline.
+  /// Lets the groups do all that is due, combines this event's actions with the state that they depend on, and sets the
+  /// next deadline.
   mutating func finish() {
     touchGroups()
     for g in groups.indices where groups[g].nextRun <= context.now {
@@ -160,7 +165,9 @@ package struct SentinelCore: Sendable {
 
   /// The first instance on a link. Its name appears in the log, and its group's renamed commands apply.
   func user(of id: LinkID) -> (group: Int, instance: InstanceRef)? {
-    guard let name = context.links[id]?.users.first, let g = groupIndex(name), let ref = groups[g].ref(on: id) else { return nil }
+    guard let name = context.links[id]?.users.first, let g = groupIndex(name), let ref = groups[g].ref(on: id) else {
+      return nil
+    }
     return (g, ref)
   }
 

@@ -10,7 +10,8 @@ struct SentinelOutbox: Sendable {
   private var sealed: [SentinelAction] = []
   private var isAwaitingPersist = false
   private var isStateChanged: Bool
-  /// The latest attempt to save has failed, and the next one is at this time. Until then, this sentinel does not vote or promise anything.
+  /// The latest attempt to save has failed, and the next one is at this time. Until then, this sentinel does not vote
+  /// or promise anything.
   private(set) var persistRetry: Int64?
 
   init(isStateChanged: Bool) { self.isStateChanged = isStateChanged }
@@ -64,7 +65,8 @@ struct SentinelOutbox: Sendable {
   /// The state is on disk, unless it has changed since.
   mutating func persisted() { if !isStateChanged { persistRetry = nil } }
 
-  /// The state is not on disk. Returns the actions that depend on it. The caller can return some of them with `restore`.
+  /// The state is not on disk. Returns the actions that depend on it. The caller can return some of them with
+  /// `restore`.
   mutating func persistFailed(now: Int64) -> [SentinelAction] {
     isStateChanged = true
     persistRetry = now + SentinelTiming.persistRetryPeriod

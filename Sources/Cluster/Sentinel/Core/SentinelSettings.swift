@@ -27,7 +27,9 @@ struct SentinelSettings: Sendable {
     self.myID = myID
     port = configuration.port
     requirePass = configuration.requirePass
-    ownNode = configuration.ownNode.map { SentinelAddress(host: $0.host, ip: IPLiteral.canonical($0.host) ?? "", port: $0.port) }
+    ownNode = configuration.ownNode.map {
+      SentinelAddress(host: $0.host, ip: IPLiteral.canonical($0.host) ?? "", port: $0.port)
+    }
     ownGroup.own = configuration.ownNode.map { ServerAddress(host: $0.host, port: $0.port) }
     announceIP = configuration.announceIP
     announcePort = configuration.announcePort

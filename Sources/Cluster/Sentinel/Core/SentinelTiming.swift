@@ -18,12 +18,12 @@ package struct SentinelTiming: Hashable, Sendable {
 
   /// How often the replicas of a failing primary are asked for INFO.
   package static let urgentInfoPeriod: Int64 = 1000
-  /// A random time up to this is added before a failover attempt. Otherwise sentinels that have lost an election together would try again
-  /// together.
+  /// A random time up to this is added before a failover attempt. Otherwise sentinels that have lost an election
+  /// together would try again together.
   package static let desynchronizationMax: Int64 = 1000
-  /// All sentinels see a refused connection at the same time. If all became candidates at once, each would vote for itself, and none would
-  /// win. So they begin one after the other, in the order of their ids, at intervals of at least this time. A sentinel that has been asked
-  /// for a vote does not become a candidate.
+  /// All sentinels see a refused connection at the same time. If all became candidates at once, each would vote for
+  /// itself, and none would win. So they begin one after the other, in the order of their ids, at intervals of at least
+  /// this time. A sentinel that has been asked for a vote does not become a candidate.
   package static let electionStep: Int64 = 50
   /// How long an elected sentinel waits for recent INFO from the replicas before it selects one.
   package static let freshInfoWaitMax: Int64 = 1000
@@ -31,7 +31,8 @@ package struct SentinelTiming: Hashable, Sendable {
   package static let fenceGrace: Int64 = 50
   /// The minimum duration of a round of fencing.
   package static let fenceTimeoutMin: Int64 = 2000
-  /// The interval between two orders to follow the leader. Each order interrupts the link that the previous one has begun.
+  /// The interval between two orders to follow the leader. Each order interrupts the link that the previous one has
+  /// begun.
   package static let followPeriod: Int64 = 3000
   /// In a planned failover: how long pending writes can still be acknowledged before their leader is fenced.
   package static let plannedFenceDelay: Int64 = 10
@@ -39,11 +40,12 @@ package struct SentinelTiming: Hashable, Sendable {
   static let leaderFirstWait: Int64 = 300
   /// The maximum time for which writes are held back before the leader is fenced. Without a fence, they continue.
   package static let plannedFencePause: Int64 = 80
-  /// How long the members have to write down the epoch of a planned failover before any of them is fenced. This is half of the time that a
-  /// leader waits for a fence when it shuts down.
+  /// How long the members have to write down the epoch of a planned failover before any of them is fenced. This is half
+  /// of the time that a leader waits for a fence when it shuts down.
   package static let preparationMax: Int64 = 500
-  /// How long the port of a quorum's leader must have refused connections until the leader counts as down. After a planned failover, the other
-  /// sentinels learn the new address within this time, before the old leader's process ends for them.
+  /// How long the port of a quorum's leader must have refused connections until the leader counts as down. After a
+  /// planned failover, the other sentinels learn the new address within this time, before the old leader's process ends
+  /// for them.
   package static let refusalTimeout: Int64 = 100
   /// How long after the loss of a connection to try again at shorter intervals, and these intervals.
   static let lossPeriod: Int64 = 200
@@ -52,10 +54,11 @@ package struct SentinelTiming: Hashable, Sendable {
   package static let fenceRetryPeriod: Int64 = 500
   /// In a fenced group: how long a sentinel that has voted for another one does not become a candidate.
   package static let fenceTimeout: Int64 = 5000
-  /// How long a primary may hold back writes while its replica catches up, in one attempt of a planned failover. Clients also wait for the
-  /// new address, and the total should stay below a tenth of a second.
+  /// How long a primary may hold back writes while its replica catches up, in one attempt of a planned failover.
+  /// Clients also wait for the new address, and the total should stay below a tenth of a second.
   package static let handoverPause: Int64 = 80
-  /// The same for the last attempt before a primary shuts down without a successor, which would delay its clients much longer.
+  /// The same for the last attempt before a primary shuts down without a successor, which would delay its clients much
+  /// longer.
   package static let lastHandoverPause: Int64 = 500
   /// The same for a redis-server, which learns a replica's position only once a second.
   package static let redisHandoverPause: Int64 = 2500
@@ -64,7 +67,8 @@ package struct SentinelTiming: Hashable, Sendable {
   package static let handoverRest: Int64 = 150
   /// The interval at which both sides of a handover are asked for INFO.
   package static let handoverPeriod: Int64 = 10
-  /// How long a replica may take to report that it has become the primary, if the primary went down during the handover.
+  /// How long a replica may take to report that it has become the primary, if the primary went down during the
+  /// handover.
   static let successorWait: Int64 = 1000
   /// A primary that has asked for a successor, but is still up after this time, is no longer shutting down.
   package static let resignationValidity: Int64 = 3000
@@ -83,8 +87,10 @@ package struct SentinelTiming: Hashable, Sendable {
 
   /// In the order of SENTINEL DEBUG.
   static let names: [(name: String, path: any WritableKeyPath<SentinelTiming, Int64> & Sendable)] = [
-    ("INFO-PERIOD", \.infoPeriod), ("PING-PERIOD", \.pingPeriod), ("ASK-PERIOD", \.askPeriod), ("PUBLISH-PERIOD", \.publishPeriod),
-    ("DEFAULT-DOWN-AFTER", \.defaultDownAfter), ("DEFAULT-FAILOVER-TIMEOUT", \.defaultFailoverTimeout), ("TILT-TRIGGER", \.tiltTrigger),
+    ("INFO-PERIOD", \.infoPeriod), ("PING-PERIOD", \.pingPeriod), ("ASK-PERIOD", \.askPeriod),
+    ("PUBLISH-PERIOD", \.publishPeriod),
+    ("DEFAULT-DOWN-AFTER", \.defaultDownAfter), ("DEFAULT-FAILOVER-TIMEOUT", \.defaultFailoverTimeout),
+    ("TILT-TRIGGER", \.tiltTrigger),
     ("TILT-PERIOD", \.tiltPeriod), ("SLAVE-RECONF-TIMEOUT", \.replicaReconfigurationTimeout),
     ("MIN-LINK-RECONNECT-PERIOD", \.minLinkReconnectPeriod), ("ELECTION-TIMEOUT", \.electionTimeout),
     ("SCRIPT-MAX-RUNTIME", \.scriptMaxRuntime), ("SCRIPT-RETRY-DELAY", \.scriptRetryDelay),

@@ -3,7 +3,8 @@ struct ElectionState: Sendable {
   /// The candidate of the latest vote. Invariant: it is on disk before the vote is sent.
   var leader: String?
   var leaderEpoch: UInt64 = 0
-  /// The latest failover attempt, by this sentinel or by one that it has voted for. The next one must keep a distance. nil if it need not.
+  /// The latest failover attempt, by this sentinel or by one that it has voted for. The next one must keep a distance.
+  /// nil if it need not.
   var latestAttempt: Int64?
   var delayLoggedFor: Int64?
   /// When this sentinel becomes a candidate. Chosen when all other conditions are met.

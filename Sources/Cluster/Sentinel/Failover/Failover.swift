@@ -7,8 +7,8 @@
 ///      └─▶ fence ─▶ promotion ───────────────────────────────────────┘      (the nodes are members of a quorum)
 /// ```
 ///
-/// Every phase before `reconfiguration` can be aborted: then the old primary is watched again. From there on the promoted instance is known
-/// to be a primary, and the failover can only be completed.
+/// Every phase before `reconfiguration` can be aborted: then the old primary is watched again. From there on the
+/// promoted instance is known to be a primary, and the failover can only be completed.
 package struct Failover: Sendable {
   package let epoch: UInt64
   var mode: FailoverMode
@@ -92,8 +92,8 @@ package struct Failover: Sendable {
 package enum FailoverMode: Hashable, Sendable {
   /// The primary is down, or does not lead any member.
   case automatic
-  /// The primary is up, but a member cannot follow any leader before it is fenced into a new epoch. If all data are equal, the primary
-  /// stays.
+  /// The primary is up, but a member cannot follow any leader before it is fenced into a new epoch. If all data are
+  /// equal, the primary stays.
   case inclusion
   /// SENTINEL FAILOVER without the primary's help: the sentinels need not agree that it is down.
   case requested
@@ -104,8 +104,8 @@ package enum FailoverMode: Hashable, Sendable {
   /// SENTINEL FAILOVER … FORCE: needs neither votes nor enough answers from members.
   case forced
 
-  /// Whether a majority of the sentinels must have voted for it. As in Redis, a requested failover needs none. But members of a quorum are
-  /// fenced into an epoch, which only one sentinel may use.
+  /// Whether a majority of the sentinels must have voted for it. As in Redis, a requested failover needs none. But
+  /// members of a quorum are fenced into an epoch, which only one sentinel may use.
   func needsVotes(fencing: Bool) -> Bool {
     switch self {
     case .automatic, .inclusion, .resignation: true

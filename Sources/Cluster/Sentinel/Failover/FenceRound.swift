@@ -25,8 +25,11 @@ package struct FenceRound: Hashable, Sendable {
 
   /// When the round continues if no answer arrives; `.max` if only answers matter.
   func nextStep(now: Int64) -> Int64 {
-    [preparesUntil, asksFrom > now ? asksFrom : nil, leaderFirstUntil, sufficientSince.map { $0 + SentinelTiming.fenceGrace }]
-      .compactMap(\.self).min() ?? .max
+    [
+      preparesUntil, asksFrom > now ? asksFrom : nil, leaderFirstUntil,
+      sufficientSince.map { $0 + SentinelTiming.fenceGrace },
+    ]
+    .compactMap(\.self).min() ?? .max
   }
 
   /// The highest epoch whose leader has confirmed that it stood down, which ends its leases.

@@ -1,5 +1,5 @@
-/// A healthy primary hands over its role to a replica. It holds back writes for a short time only. If the replica is not ready by then,
-/// writes continue, and the primary is asked again later.
+/// A healthy primary hands over its role to a replica. It holds back writes for a short time only. If the replica is
+/// not ready by then, writes continue, and the primary is asked again later.
 package struct Handover: Hashable, Sendable {
   let promoted: InstanceID
   /// How long writes may be held back in each attempt, in milliseconds.
@@ -14,8 +14,8 @@ package struct Handover: Hashable, Sendable {
   var nextLook: Int64?
 }
 
-/// A primary's messages about its successor, to sentinels that are subscribed to it. They are not hello messages, so a redis-sentinel
-/// ignores them.
+/// A primary's messages about its successor, to sentinels that are subscribed to it. They are not hello messages, so a
+/// redis-sentinel ignores them.
 struct Succession: Sendable {
   /// When the primary asked for a successor because it is shutting down.
   var resignation: Int64?

@@ -9,13 +9,15 @@ extension MonitoredGroup {
     return isObjectivelyDown || isResigning(context) || stuckMember(context) != nil
   }
 
-  /// Becomes a candidate if a failover is needed and nothing prevents it. The reason for a refusal is logged once. Returns whether a
-  /// failover has begun.
+  /// Becomes a candidate if a failover is needed and nothing prevents it. The reason for a refusal is logged once.
+  /// Returns whether a failover has begun.
   mutating func startFailoverIfNeeded(_ context: inout SentinelContext) -> Bool {
     let isNeeded = isFailoverNeeded(context)
     guard isNeeded, !isFailoverInProgress else {
       election.candidacy = nil
-      if !isNeeded, !isFailoverInProgress { if let reason = isolation(context) { refuse(reason, &context) } else { refusal = nil } }
+      if !isNeeded, !isFailoverInProgress {
+        if let reason = isolation(context) { refuse(reason, &context) } else { refusal = nil }
+      }
       return false
     }
     if mustWait(&context) {
@@ -48,7 +50,9 @@ extension MonitoredGroup {
     guard !isObjectivelyDown else { return startFailover(.automatic, &context) }
     if isResigning(context) { return startFailover(.resignation, &context) }
     if let stuck = stuckMember(context), let quorum = self[stuck].quorum {
-      let why = quorum.promise == 0 ? "was never fenced, and cannot follow a leader" : "has promised epoch \(quorum.promise) already"
+      let why =
+        quorum.promise == 0
+        ? "was never fenced, and cannot follow a leader" : "has promised epoch \(quorum.promise) already"
       context.log(.notice, "A new epoch for master \(name): \(describe(stuck, context)) \(why)")
     }
     return startFailover(.inclusion, &context)
@@ -85,7 +89,8 @@ extension MonitoredGroup {
 
   /// Why the sentinels cannot agree that the primary is down: too few of them are reachable.
   private func isolation(_ context: SentinelContext) -> String? {
-    guard primary.isSubjectivelyDown, !isObjectivelyDown, let since = primary.down.since, context.now - since >= context.timing.askPeriod
+    guard primary.isSubjectivelyDown, !isObjectivelyDown, let since = primary.down.since,
+      context.now - since >= context.timing.askPeriod
     else { return nil }
     let reachable = 1 + reachableSentinels(context).count
     let needed = max(settings.quorum, votesNeeded)
@@ -93,14 +98,18 @@ extension MonitoredGroup {
     return "\(reachable) of \(sentinels.count + 1) known Sentinels reachable, \(needed) needed to agree that it is down"
   }
 
-  /// A pre-vote: only a sentinel that could win raises the epoch. Otherwise one that is isolated, or whose disk is full, would raise epochs
-  /// in vain and disturb the others when it returns.
+  /// A pre-vote: only a sentinel that could win raises the epoch. Otherwise one that is isolated, or whose disk is
+  /// full, would raise epochs in vain and disturb the others when it returns.
   private func objection(_ context: SentinelContext) -> String? {
     if context.isStateUnsaved { return "the state cannot be saved" }
     if context.currentEpoch >= SentinelEpoch.max { return "the epoch \(context.currentEpoch) cannot be raised" }
     let reachable = reachableSentinels(context)
     guard reachable.count + 1 >= votesNeeded else {
-      return "\(reachable.count + 1) of \(sentinels.count + 1) known Sentinels reachable, \(votesNeeded) needed to authorize it"
+      return
+        """
+        \(reachable.count + 1) of \(sentinels.count + 1) known Sentinels reachable, \(votesNeeded) needed to \
+        authorize it
+        """
     }
     if membership == nil, let silent = reachable.first(where: { context.links[$0.link]?.kind == .unknown }) {
       return "the sentinel \(context.announcedWithPort(silent.address)) has not reported its view of the group yet"
@@ -112,13 +121,14 @@ extension MonitoredGroup {
     sentinels.filter { !$0.isSubjectivelyDown && context.links[$0.link]?.isUsable == true }
   }
 
-  /// The delay before this sentinel's candidacy, in the order of those that could also be candidates. Each step is long enough to save a
-  /// vote and return it.
+  /// The delay before this sentinel's candidacy, in the order of those that could also be candidates. Each step is long
+  /// enough to save a vote and return it.
   private func electionDelay(_ context: inout SentinelContext) -> Int64 {
     let reachable = reachableSentinels(context)
     let slowest = reachable.compactMap { context.links[$0.link]?.roundTrip }.max() ?? 0
     // If elections fail because votes take longer, the steps grow.
-    let step = min(max(SentinelTiming.electionStep, slowest * 5) << min(election.splitVotes, 4), SentinelTiming.desynchronizationMax)
+    let step = min(
+      max(SentinelTiming.electionStep, slowest * 5) << min(election.splitVotes, 4), SentinelTiming.desynchronizationMax)
     let turn = reachable.count { ($0.runID ?? "") < context.settings.myID }
     return Int64(turn) * step + context.random.below(step / 5)
   }

@@ -4,9 +4,11 @@ import TernWire
 extension MonitoredGroup {
   // MARK: voting
 
-  /// The vote in `epoch`. It goes to `candidate` unless this sentinel has voted in this epoch or a later one. Then the earlier vote is
-  /// repeated. nil means no vote.
-  mutating func vote(in epoch: UInt64, for candidate: String, _ context: inout SentinelContext) -> (leader: String, epoch: UInt64)? {
+  /// The vote in `epoch`. It goes to `candidate` unless this sentinel has voted in this epoch or a later one. Then the
+  /// earlier vote is repeated. nil means no vote.
+  mutating func vote(in epoch: UInt64, for candidate: String, _ context: inout SentinelContext) -> (
+    leader: String, epoch: UInt64
+  )? {
     // Otherwise a vote that is not on disk could be given twice.
     guard !context.isStateUnsaved else {
       context.log(.warning, "Vote about master \(name) in epoch \(epoch) refused: the state cannot be saved")
@@ -28,13 +30,15 @@ extension MonitoredGroup {
     if epoch > context.currentEpoch { raiseEpoch(to: epoch, &context) }
     if election.leaderEpoch < epoch {
       let age = context.now - (election.switchedAt ?? context.now)
-      context.log(.notice, "Vote about master \(name) in epoch \(epoch) refused: it became master \(age) ms ago and answers")
+      context.log(
+        .notice, "Vote about master \(name) in epoch \(epoch) refused: it became master \(age) ms ago and answers")
     }
     return context.isStateUnsaved ? nil : election.leader.map { ($0, election.leaderEpoch) }
   }
 
-  /// Whether the primary has recently changed and has answered since. redis-sentinel keeps the other sentinels' statements about the old
-  /// primary for five seconds. With a single late ping, it then asks for a second failover, away from a healthy primary.
+  /// Whether the primary has recently changed and has answered since. redis-sentinel keeps the other sentinels'
+  /// statements about the old primary for five seconds. With a single late ping, it then asks for a second failover,
+  /// away from a healthy primary.
   func isHealthySinceSwitch(_ context: SentinelContext) -> Bool {
     guard let switchedAt = election.switchedAt,
       context.now - switchedAt < max(context.timing.askPeriod * 5, settings.downAfter * 2)
@@ -83,18 +87,24 @@ extension MonitoredGroup {
     abortFailover("-failover-abort-not-elected", because: "no Sentinel got a majority within \(timeout) ms", &context)
   }
 
-  func electionTimeout(_ context: SentinelContext) -> Int64 { min(context.timing.electionTimeout, settings.failoverTimeout) }
+  func electionTimeout(_ context: SentinelContext) -> Int64 {
+    min(context.timing.electionTimeout, settings.failoverTimeout)
+  }
 
   /// The winner in `epoch`. More than half of all known sentinels, and at least `quorum`, must have voted for it.
   mutating func electedLeader(in epoch: UInt64, _ context: inout SentinelContext) -> String? {
-    // If this sentinel has not voted yet, it votes for the strongest candidate, as another one would only split the vote.
+    // If this sentinel has not voted yet, it votes for the strongest candidate, as another one would only split the
+    // vote.
     let strongest = tally(in: epoch, context).max { $0.count < $1.count }?.leader
-    let mine = vote(in: epoch, for: strongest ?? context.settings.myID, &context).flatMap { $0.epoch == epoch ? $0.leader : nil }
+    let mine = vote(in: epoch, for: strongest ?? context.settings.myID, &context).flatMap {
+      $0.epoch == epoch ? $0.leader : nil
+    }
     guard let winner = tally(in: epoch, with: mine, context).max(by: { $0.count < $1.count }) else { return nil }
     return winner.count >= votesNeeded ? winner.leader : nil
   }
 
-  /// Whether no sentinel can win `epoch`: a later one has begun, or all reachable sentinels have voted without a majority.
+  /// Whether no sentinel can win `epoch`: a later one has begun, or all reachable sentinels have voted without a
+  /// majority.
   func isElectionLost(in epoch: UInt64, _ context: SentinelContext) -> Bool {
     if context.currentEpoch != epoch { return true }
     let isOpen = reachableSentinels(context).contains { $0.opinion.votedLeaderEpoch != epoch }
@@ -105,17 +115,24 @@ extension MonitoredGroup {
   var votesNeeded: Int { max((sentinels.count + 1) / 2 + 1, settings.quorum) }
 
   /// The votes in `epoch`, in the order in which candidates first appear. `mine` is this sentinel's vote.
-  private func tally(in epoch: UInt64, with mine: String? = nil, _ context: SentinelContext) -> [(leader: String, count: Int)] {
+  private func tally(in epoch: UInt64, with mine: String? = nil, _ context: SentinelContext) -> [(
+    leader: String, count: Int
+  )] {
     var votes: [(leader: String, count: Int)] = []
     let others = epoch == context.currentEpoch ? sentinels.filter { $0.opinion.votedLeaderEpoch == epoch } : []
     for leader in others.compactMap(\.opinion.votedLeader) + (mine.map { [$0] } ?? []) {
-      if let at = votes.firstIndex(where: { $0.leader == leader }) { votes[at].count += 1 } else { votes.append((leader, 1)) }
+      if let at = votes.firstIndex(where: { $0.leader == leader }) {
+        votes[at].count += 1
+      } else {
+        votes.append((leader, 1))
+      }
     }
     return votes
   }
 
-  /// After an election that no sentinel can win, another one follows soon, with a wider range of delays. redis-sentinel waits for its
-  /// election timeout and then twice `failover-timeout`, so a coincidence of milliseconds or a slow disk costs minutes without a primary.
+  /// After an election that no sentinel can win, another one follows soon, with a wider range of delays. redis-sentinel
+  /// waits for its election timeout and then twice `failover-timeout`, so a coincidence of milliseconds or a slow disk
+  /// costs minutes without a primary.
   private mutating func electSoonAgain(after epoch: UInt64) {
     // After a vote for a candidate in a later epoch, that candidate gets the usual time.
     guard election.leaderEpoch <= epoch else { return }

@@ -6,7 +6,8 @@ extension MonitoredGroup {
   /// Enters a new epoch and begins a failover. Returns false if there is no higher epoch.
   @discardableResult
   mutating func startFailover(_ mode: FailoverMode, pause: Int64? = nil, _ context: inout SentinelContext) -> Bool {
-    // Members refuse an epoch unless it exceeds all that they have promised. This sentinel may not remember the highest one.
+    // Members refuse an epoch unless it exceeds all that they have promised. This sentinel may not remember the highest
+    // one.
     let promised = fences(context) ? nodes.compactMap { self[$0].quorum?.promise }.max() ?? 0 : 0
     let latest = max(context.currentEpoch, promised)
     guard latest < SentinelEpoch.max else { return false }
@@ -35,7 +36,8 @@ extension MonitoredGroup {
     case .promotion:
       // The new role appears in INFO, or in the reply to TERN PROMOTE.
       guard context.now - failover.phaseSince > promotionTimeout(context) else { return }
-      abortFailover("-failover-abort-slave-timeout", because: "the selected replica did not become a master in time", &context)
+      abortFailover(
+        "-failover-abort-slave-timeout", because: "the selected replica did not become a master in time", &context)
     case .handover(let handover): watchHandover(handover, failover, &context)
     case .fence(let round): fenceMembers(round, failover, &context)
     case .reconfiguration(let promoted): reconfigureReplicas(promoted, failover, &context)
@@ -59,7 +61,9 @@ extension MonitoredGroup {
       next.after(since, fenceTimeout(context))
     case .reconfiguration:
       next.after(since, settings.failoverTimeout)
-      for case .sent(let at) in replicas.lazy.map(\.reconfiguration) { next.after(at, context.timing.replicaReconfigurationTimeout) }
+      for case .sent(let at) in replicas.lazy.map(\.reconfiguration) {
+        next.after(at, context.timing.replicaReconfigurationTimeout)
+      }
     case .completion: next.at(context.now)
     }
     return next.time
@@ -75,7 +79,9 @@ extension MonitoredGroup {
   }
 
   /// - Parameter isShown: the event contains the reason. Redis's own events have a fixed format, which scripts parse
-  mutating func abortFailover(_ type: String, because reason: String, isShown: Bool = false, _ context: inout SentinelContext) {
+  mutating func abortFailover(
+    _ type: String, because reason: String, isShown: Bool = false, _ context: inout SentinelContext
+  ) {
     guard let failover else { return }
     context.log(.notice, "Failover of master \(name) aborted: \(reason)")
     event(.warning, type, .primary, isShown ? " #\(reason)" : "", &context)
@@ -83,14 +89,15 @@ extension MonitoredGroup {
     refusal = reason
     succession.resignation = nil
     guard fences(context) else {
-      // The primary was up. If it goes down now, another failover begins, which need not wait for this one. But after a vote for a
-      // candidate in a later epoch, that candidate gets the usual time.
+      // The primary was up. If it goes down now, another failover begins, which need not wait for this one. But after a
+      // vote for a candidate in a later epoch, that candidate gets the usual time.
       if failover.mode.isPlanned, election.leaderEpoch <= failover.epoch { election.latestAttempt = nil }
       return
     }
     // The group has no leader meanwhile, so a long wait would protect nothing.
     election.latestAttempt =
-      context.now - retryDelay(context) + SentinelTiming.fenceRetryPeriod + context.random.below(SentinelTiming.desynchronizationMax)
+      context.now - retryDelay(context) + SentinelTiming.fenceRetryPeriod
+      + context.random.below(SentinelTiming.desynchronizationMax)
   }
 
   /// The process ends here because of SENTINEL SIMULATE-FAILURE.

@@ -1,8 +1,8 @@
 import TernQuorum
 import TernWire
 
-/// Failover of a group with a quorum: fence, choose, promote, follow. A majority of the sentinels has elected this one for the epoch, so no
-/// other sentinel uses it.
+/// Failover of a group with a quorum: fence, choose, promote, follow. A majority of the sentinels has elected this one
+/// for the epoch, so no other sentinel uses it.
 extension MonitoredGroup {
   /// The time limit of a round. A member answers only after the lease that it granted to its leader has expired.
   func fenceTimeout(_ context: SentinelContext) -> Int64 {
@@ -29,8 +29,8 @@ extension MonitoredGroup {
 
   // MARK: preparation
 
-  /// The members write down the epoch while the leader still leads. Later they can answer a fence without waiting for their disks. If too
-  /// few of them can do it, the leader stays.
+  /// The members write down the epoch while the leader still leads. Later they can answer a fence without waiting for
+  /// their disks. If too few of them can do it, the leader stays.
   private mutating func prepareMembers(
     _ round: FenceRound, until: Int64, _ failover: Failover, _ context: inout SentinelContext
   ) {
@@ -46,7 +46,8 @@ extension MonitoredGroup {
     let membership = counting(round)
     let needed = membership.answersNeeded
     guard ready >= needed else {
-      let reason = "\(ready) of \(membership.names.count) members have written epoch \(epoch) down in time, \(needed) needed"
+      let reason =
+        "\(ready) of \(membership.names.count) members have written epoch \(epoch) down in time, \(needed) needed"
       return abortFailover("-failover-abort-no-quorum", because: reason, isShown: true, &context)
     }
     round.preparesUntil = nil
@@ -60,7 +61,9 @@ extension MonitoredGroup {
     enter(.fence(round), context)
   }
 
-  mutating func takePreparation(_ value: RESPValue, of ref: InstanceRef, epoch: UInt64, _ context: inout SentinelContext) {
+  mutating func takePreparation(
+    _ value: RESPValue, of ref: InstanceRef, epoch: UInt64, _ context: inout SentinelContext
+  ) {
     let id = self[ref].id
     guard var round = fenceRound(in: epoch), round.preparations[id] != nil else { return }
     // A member that does not support the command writes the epoch when it is fenced.
@@ -68,7 +71,8 @@ extension MonitoredGroup {
     round.preparations[id] = refusal == nil ? .done : .refused
     failover?.phase = .fence(round)
     guard let refusal else { return }
-    context.log(.notice, "\(describe(ref, context)) did not record epoch \(epoch): \(printable(refusal.utf8.prefix(200)))")
+    context.log(
+      .notice, "\(describe(ref, context)) did not record epoch \(epoch): \(printable(refusal.utf8.prefix(200)))")
     takeStaleEpoch(value, &context)
   }
 
@@ -89,7 +93,9 @@ extension MonitoredGroup {
     decide(round, failover, &context)
   }
 
-  private func fence(_ ref: InstanceRef, _ round: inout FenceRound, _ failover: Failover, _ context: inout SentinelContext) {
+  private func fence(
+    _ ref: InstanceRef, _ round: inout FenceRound, _ failover: Failover, _ context: inout SentinelContext
+  ) {
     guard isMember(ref, context), round[self[ref].id] == nil else { return }
     let released = round.released ?? (context.plants.has(.claimsRelease) ? primary.quorum?.epoch ?? 0 : 0)
     let words = ["TERN", "FENCE", "\(failover.epoch)"] + (released > 0 ? ["RELEASED", "\(released)"] : [])
@@ -101,8 +107,10 @@ extension MonitoredGroup {
   private mutating func decide(_ round: FenceRound, _ failover: Failover, _ context: inout SentinelContext) {
     let membership = counting(round)
     let choice = Election<InstanceID>.choose(
-      candidates(round, context), members: membership.names.count, copies: membership.copies, version: membership.version,
-      isRequested: failover.mode.passesPrimaryBy, isForced: failover.mode == .forced, keepsPrimary: failover.mode == .inclusion,
+      candidates(round, context), members: membership.names.count, copies: membership.copies,
+      version: membership.version,
+      isRequested: failover.mode.passesPrimaryBy, isForced: failover.mode == .forced,
+      keepsPrimary: failover.mode == .inclusion,
       latestEpoch: configEpoch, plants: context.plants)
     let isLate = context.now - failover.phaseSince > fenceTimeout(context)
     switch choice {
@@ -135,9 +143,9 @@ extension MonitoredGroup {
     }
   }
 
-  /// The members by which answers are counted: the newest change that any answer mentions (`takeFence` learns it). Without one, configured
-  /// lists may differ, and the one that needs the most answers counts. Otherwise a member that was restarted with another configuration
-  /// could cause the loss of writes.
+  /// The members by which answers are counted: the newest change that any answer mentions (`takeFence` learns it).
+  /// Without one, configured lists may differ, and the one that needs the most answers counts. Otherwise a member that
+  /// was restarted with another configuration could cause the loss of writes.
   private func counting(_ round: FenceRound) -> QuorumMembership {
     if let membership, membership.version > .configured { return membership.members }
     var known = membership?.members ?? QuorumMembership(names: [], copies: 0)
@@ -164,9 +172,12 @@ extension MonitoredGroup {
   }
 
   private mutating func promote(
-    _ id: InstanceID, _ answer: FenceAnswer, _ grounds: Election<InstanceID>.Grounds, _ failover: Failover, _ context: inout SentinelContext
+    _ id: InstanceID, _ answer: FenceAnswer, _ grounds: Election<InstanceID>.Grounds, _ failover: Failover,
+    _ context: inout SentinelContext
   ) {
-    guard let ref = ref(of: id) else { return abortFence(FenceRound(asksFrom: context.now), "the chosen member is gone", &context) }
+    guard let ref = ref(of: id) else {
+      return abortFence(FenceRound(asksFrom: context.now), "the chosen member is gone", &context)
+    }
     let epoch = failover.epoch
     let reason =
       switch grounds {
@@ -180,9 +191,12 @@ extension MonitoredGroup {
       context.log(.warning, "\(describe(ref, context)) has priority 0 but the most data, and is promoted")
     }
     enter(.promotion(id), context)
-    let words = ["TERN", "PROMOTE", "\(epoch)", "\(answer.position.historyEpoch)", "\(answer.position.offset)", "\(answer.boots)"]
+    let words = [
+      "TERN", "PROMOTE", "\(epoch)", "\(answer.position.historyEpoch)", "\(answer.position.offset)", "\(answer.boots)",
+    ]
     guard send(words, to: ref, .promotion(epoch: epoch), &context) else {
-      return abortFailover("-failover-abort-slave-timeout", because: "the connection to the chosen member is lost", &context)
+      return abortFailover(
+        "-failover-abort-slave-timeout", because: "the connection to the chosen member is lost", &context)
     }
     event(.notice, "+failover-state-wait-promotion", ref, &context)
   }
@@ -218,13 +232,15 @@ extension MonitoredGroup {
     failover?.phase = .fence(round)
   }
 
-  mutating func takePromotion(_ value: RESPValue, of ref: InstanceRef, epoch: UInt64, _ context: inout SentinelContext) {
+  mutating func takePromotion(_ value: RESPValue, of ref: InstanceRef, epoch: UInt64, _ context: inout SentinelContext)
+  {
     guard let failover, failover.epoch == epoch, failover.phase == .promotion(self[ref].id) else { return }
     self[ref].info.isWanted = true
     guard value.isError else { return promotionSeen(ref, &context) }
     takeStaleEpoch(value, &context)
     let reason =
-      "\(context.announcedWithPort(self[ref].address)) refused the promotion: " + printable((value.text ?? "").utf8.prefix(200))
+      "\(context.announcedWithPort(self[ref].address)) refused the promotion: "
+      + printable((value.text ?? "").utf8.prefix(200))
     abortFailover("-failover-abort-promotion-refused", because: reason, isShown: true, &context)
   }
 
@@ -238,8 +254,8 @@ extension MonitoredGroup {
 
   // MARK: followers
 
-  /// Points an instance to a primary. Members get an epoch, and others SLAVEOF. INFO shows which of them applies, so this returns false
-  /// before the first INFO.
+  /// Points an instance to a primary. Members get an epoch, and others SLAVEOF. INFO shows which of them applies, so
+  /// this returns false before the first INFO.
   mutating func point(_ ref: InstanceRef, to address: SentinelAddress, _ context: inout SentinelContext) -> Bool {
     guard fences(context) else { return sendSlaveof(address, to: ref, &context) }
     guard self[ref].info.received != nil else { return false }
@@ -248,16 +264,20 @@ extension MonitoredGroup {
     return sendFollow(address, to: ref, epoch: failover?.epoch ?? configEpoch, &context)
   }
 
-  mutating func sendFollow(_ address: SentinelAddress, to ref: InstanceRef, epoch: UInt64, _ context: inout SentinelContext) -> Bool {
+  mutating func sendFollow(
+    _ address: SentinelAddress, to ref: InstanceRef, epoch: UInt64, _ context: inout SentinelContext
+  ) -> Bool {
     self[ref].member.lastFollowSent = context.now
-    return send(["TERN", "FOLLOW", "\(epoch)", context.announced(address), "\(address.port)"], to: ref, .follow, &context)
+    return send(
+      ["TERN", "FOLLOW", "\(epoch)", context.announced(address), "\(address.port)"], to: ref, .follow, &context)
   }
 
   mutating func takeFollow(_ value: RESPValue, of ref: InstanceRef, _ context: inout SentinelContext) {
     self[ref].info.isWanted = true
     let isAwaited = if case .sent = self[ref].reconfiguration { true } else { false }
     if value.isError {
-      context.log(.warning, "\(describe(ref, context)) refused to follow: \(printable((value.text ?? "").utf8.prefix(200)))")
+      context.log(
+        .warning, "\(describe(ref, context)) refused to follow: \(printable((value.text ?? "").utf8.prefix(200)))")
     }
     // If it refuses, the others do not wait for it.
     guard isAwaited else { return }

@@ -1,9 +1,10 @@
 import TernWire
 
-/// Planned failovers, in which the primary takes part: SENTINEL FAILOVER … COORDINATED, and a primary that is shutting down.
+/// Planned failovers, in which the primary takes part: SENTINEL FAILOVER … COORDINATED, and a primary that is shutting
+/// down.
 ///
-/// The primary itself holds back writes until the replica has everything, and hands its role over (FAILOVER, Redis 6.2 and later): no write
-/// is lost, and none waits longer than a fixed time, after which the primary goes on.
+/// The primary itself holds back writes until the replica has everything, and hands its role over (FAILOVER, Redis 6.2
+/// and later): no write is lost, and none waits longer than a fixed time, after which the primary goes on.
 /// Source: https://redis.io/docs/latest/commands/failover/
 extension MonitoredGroup {
   // MARK: reports from the primary
@@ -22,7 +23,9 @@ extension MonitoredGroup {
   /// The primary has handed over its role, and follows its successor.
   mutating func takeSuccessor(_ payload: [UInt8], _ context: inout SentinelContext) {
     let words = String(decoding: payload.prefix(400), as: UTF8.self).split(separator: ",").map(String.init)
-    guard words.count == 4, let port = Int(words[3]), (1...65535).contains(port), primary.runID == words[1] else { return }
+    guard words.count == 4, let port = Int(words[3]), (1...65535).contains(port), primary.runID == words[1] else {
+      return
+    }
     let address = context.comparable(words[2], port)
     guard let r = replicas.firstIndex(where: { $0.address.isSame(as: address) }) else { return }
     succession.successor = (replicas[r].id, context.now + SentinelTiming.successorValidity)
@@ -32,13 +35,16 @@ extension MonitoredGroup {
 
   /// The address that clients get until the sentinels have agreed on it, as the old primary would refuse their writes.
   func successorAddress(now: Int64) -> SentinelAddress? {
-    guard let successor = succession.successor, now < successor.until, let ref = ref(of: successor.id), ref != .primary else { return nil }
+    guard let successor = succession.successor, now < successor.until, let ref = ref(of: successor.id), ref != .primary
+    else { return nil }
     return self[ref].address
   }
 
   /// Whether a healthy primary has asked for a successor, and no other sentinel is handling that.
   func isResigning(_ context: SentinelContext) -> Bool {
-    guard let since = succession.resignation, context.now - since < SentinelTiming.resignationValidity, !isObjectivelyDown else {
+    guard let since = succession.resignation, context.now - since < SentinelTiming.resignationValidity,
+      !isObjectivelyDown
+    else {
       return false
     }
     // A sentinel in the primary's own process would end in the middle of the failover.
@@ -74,17 +80,22 @@ extension MonitoredGroup {
     orderHandover(to: r, handover, failover, &context)
   }
 
-  private mutating func orderHandover(to r: Int, _ handover: Handover, _ failover: Failover, _ context: inout SentinelContext) {
+  private mutating func orderHandover(
+    to r: Int, _ handover: Handover, _ failover: Failover, _ context: inout SentinelContext
+  ) {
     var handover = handover
     handover.attemptsLeft -= 1
     handover.isAccepted = false
     handover.restsUntil = nil
     self.failover?.phase = .handover(handover)
     let isLast = handover.attemptsLeft <= 0 && failover.mode == .resignation
-    let pause = min(isLast ? max(handover.pause, SentinelTiming.lastHandoverPause) : handover.pause, settings.failoverTimeout)
+    let pause = min(
+      isLast ? max(handover.pause, SentinelTiming.lastHandoverPause) : handover.pause, settings.failoverTimeout)
     // The address that the primary itself uses.
     let target = replicas[r].address
-    guard send(["FAILOVER", "TO", target.host, "\(target.port)", "TIMEOUT", "\(pause)"], to: .primary, .handover, &context) else {
+    guard
+      send(["FAILOVER", "TO", target.host, "\(target.port)", "TIMEOUT", "\(pause)"], to: .primary, .handover, &context)
+    else {
       return giveUpHandover("-failover-abort-master-disconnected", because: "the master is disconnected", &context)
     }
     replicas[r].info.isWanted = true
@@ -98,9 +109,13 @@ extension MonitoredGroup {
     // A primary that has handed over and stopped also looks down. The replica will soon report its new role.
     let isGone = isObjectivelyDown && now - (objectiveDown.since ?? now) > SentinelTiming.successorWait
     guard !isLate, !isGone, !replicas[r].isSubjectivelyDown else {
-      // The replica may have been asked to take over, and stopped before it answered. The primary would continue to wait for it.
-      if handover.restsUntil == nil { send(["FAILOVER", "ABORT"], to: .primary, .unattended(what: "FAILOVER ABORT"), &context) }
-      let reason = isGone ? "the master is down" : isLate ? "the master did not hand over in time" : "the selected replica is down"
+      // The replica may have been asked to take over, and stopped before it answered. The primary would continue to
+      // wait for it.
+      if handover.restsUntil == nil {
+        send(["FAILOVER", "ABORT"], to: .primary, .unattended(what: "FAILOVER ABORT"), &context)
+      }
+      let reason =
+        isGone ? "the master is down" : isLate ? "the master did not hand over in time" : "the selected replica is down"
       return giveUpHandover("-failover-abort-slave-timeout", because: reason, &context)
     }
     if let rest = handover.restsUntil {
@@ -134,16 +149,21 @@ extension MonitoredGroup {
 
   /// The primary reports its old role and no handover, so it has given up.
   mutating func takeHandoverState(_ report: InfoReport, _ context: inout SentinelContext) {
-    guard let handover = failover?.phase.handover, handover.isAccepted, report.role == .primary, report.handover == "no-failover"
+    guard let handover = failover?.phase.handover, handover.isAccepted, report.role == .primary,
+      report.handover == "no-failover"
     else { return }
     handoverFailed(handover, "the replica did not catch up in time", isFinal: false, &context)
   }
 
-  private mutating func handoverFailed(_ handover: Handover, _ reason: String, isFinal: Bool, _ context: inout SentinelContext) {
+  private mutating func handoverFailed(
+    _ handover: Handover, _ reason: String, isFinal: Bool, _ context: inout SentinelContext
+  ) {
     guard !isFinal, handover.attemptsLeft > 0 else {
       return giveUpHandover("-failover-abort-handover-refused", because: reason, isShown: true, &context)
     }
-    context.log(.notice, "Master \(name) keeps accepting writes: \(reason). It is asked again in \(SentinelTiming.handoverRest) ms.")
+    context.log(
+      .notice,
+      "Master \(name) keeps accepting writes: \(reason). It is asked again in \(SentinelTiming.handoverRest) ms.")
     var handover = handover
     handover.isAccepted = false
     handover.restsUntil = context.now + SentinelTiming.handoverRest

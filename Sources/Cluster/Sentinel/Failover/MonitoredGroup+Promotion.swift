@@ -61,24 +61,28 @@ extension MonitoredGroup {
     enter(.promotion(promoted), context)
   }
 
-  /// Reconfigures an instance in a transaction, which changes its role, saves its configuration and disconnects its clients, so that they
-  /// ask for the primary's address again. Returns false without a connection.
+  /// Reconfigures an instance in a transaction, which changes its role, saves its configuration and disconnects its
+  /// clients, so that they ask for the primary's address again. Returns false without a connection.
   ///
   /// - Parameter address: nil for NO ONE
   func sendSlaveof(_ address: SentinelAddress?, to ref: InstanceRef, _ context: inout SentinelContext) -> Bool {
     guard context.links[link(of: ref)]?.isUsable == true else { return false }
     let target = address.map { [context.announced($0), "\($0.port)"] } ?? ["NO", "ONE"]
     let steps = [
-      ["MULTI"], ["SLAVEOF"] + target, ["CONFIG", "REWRITE"], ["CLIENT", "KILL", "TYPE", "normal"], ["CLIENT", "KILL", "TYPE", "pubsub"],
+      ["MULTI"], ["SLAVEOF"] + target, ["CONFIG", "REWRITE"], ["CLIENT", "KILL", "TYPE", "normal"],
+      ["CLIENT", "KILL", "TYPE", "pubsub"],
     ]
-    for step in steps where !send(step, to: ref, .unattended(what: step.joined(separator: " ")), &context) { return false }
+    for step in steps where !send(step, to: ref, .unattended(what: step.joined(separator: " ")), &context) {
+      return false
+    }
     return send(["EXEC"], to: ref, .reconfiguration, &context)
   }
 
   /// The reply to the transaction of `sendSlaveof`.
   mutating func takeReconfiguration(_ value: RESPValue, of ref: InstanceRef, _ context: inout SentinelContext) {
     if value.isError {
-      context.log(.warning, "\(describe(ref, context)) refused to be reconfigured: \(printable((value.text ?? "").utf8))")
+      context.log(
+        .warning, "\(describe(ref, context)) refused to be reconfigured: \(printable((value.text ?? "").utf8))")
     } else if let slaveof = value.elements?.first, slaveof.isError {
       context.log(.warning, "\(describe(ref, context)) answers SLAVEOF with: \(printable((slaveof.text ?? "").utf8))")
     }
@@ -120,9 +124,12 @@ extension MonitoredGroup {
   }
 
   /// The old primary of a quorum follows the new one. Its clients are disconnected, and ask for the new address.
-  private mutating func dismissPrimary(for new: SentinelAddress, _ failover: Failover, _ context: inout SentinelContext) {
+  private mutating func dismissPrimary(for new: SentinelAddress, _ failover: Failover, _ context: inout SentinelContext)
+  {
     guard primary.quorum != nil, point(.primary, to: new, &context) else { return }
-    if failover.mode.isPlanned { send(["CLIENT", "UNPAUSE"], to: .primary, .unattended(what: "CLIENT UNPAUSE"), &context) }
+    if failover.mode.isPlanned {
+      send(["CLIENT", "UNPAUSE"], to: .primary, .unattended(what: "CLIENT UNPAUSE"), &context)
+    }
     for type in ["normal", "pubsub"] {
       send(["CLIENT", "KILL", "TYPE", type], to: .primary, .unattended(what: "CLIENT KILL"), &context)
     }

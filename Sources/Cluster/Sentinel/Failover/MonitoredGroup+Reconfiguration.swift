@@ -2,8 +2,8 @@ import TernWire
 
 /// The end of a failover: the other replicas follow the promoted instance, which becomes the monitored primary.
 extension MonitoredGroup {
-  /// Points the other replicas to the promoted one, `parallel-syncs` at a time. Members of a quorum are pointed there all at once, as no
-  /// write is acknowledged before enough of them follow.
+  /// Points the other replicas to the promoted one, `parallel-syncs` at a time. Members of a quorum are pointed there
+  /// all at once, as no write is acknowledged before enough of them follow.
   mutating func reconfigureReplicas(_ promoted: InstanceID, _ failover: Failover, _ context: inout SentinelContext) {
     guard let ref = promotedRef else { return enter(.completion(promoted: promoted), context) }
     orderReplicas(to: ref, &context)
@@ -18,7 +18,8 @@ extension MonitoredGroup {
       let reconfiguration = replicas[r].reconfiguration
       guard replicas[r].id != id, reconfiguration != .done else { continue }
       if case .sent(let at) = reconfiguration, context.now - at > context.timing.replicaReconfigurationTimeout {
-        // It counts as done, so that the others get their turn. Its wrong configuration will be noticed and fixed later.
+        // It counts as done, so that the others get their turn. Its wrong configuration will be noticed and fixed
+        // later.
         event(.notice, "-slave-reconf-sent-timeout", .replica(r), &context)
         replicas[r].reconfiguration = .done
         inProgress -= 1
@@ -31,10 +32,12 @@ extension MonitoredGroup {
     }
   }
 
-  private mutating func completeIfDone(_ promoted: InstanceRef, _ failover: Failover, _ context: inout SentinelContext) {
+  private mutating func completeIfDone(_ promoted: InstanceRef, _ failover: Failover, _ context: inout SentinelContext)
+  {
     let (id, target) = with(promoted) { ($0.id, $0.address) }
-    // A promoted instance that has gone down again is still the primary, as the other sentinels know by now. redis-sentinel stays in this
-    // state until the instance returns, and does not vote meanwhile. If its vote is needed, there is no new election.
+    // A promoted instance that has gone down again is still the primary, as the other sentinels know by now.
+    // redis-sentinel stays in this state until the instance returns, and does not vote meanwhile. If its vote is
+    // needed, there is no new election.
     let isDown = promoted != .primary && self[promoted].isSubjectivelyDown
     let isTimeout = isDown || context.now - failover.phaseSince > settings.failoverTimeout
     // Unreachable members get their order when they return. In a group without a quorum, the failover waits for them.

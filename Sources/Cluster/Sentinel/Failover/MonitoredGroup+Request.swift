@@ -12,8 +12,11 @@ extension MonitoredGroup {
     let isFencing = fences(context)
     // Without fencing, a primary that is passed by goes on acknowledging writes for seconds.
     let triesHandover: Bool = option == nil && !isFencing && handoverObjection(context) == nil
-    let mode: FailoverMode = option == "coordinated" || triesHandover ? .coordinated : option == "force" && isFencing ? .forced : .requested
-    if let error = isFencing ? fenceError(mode, &context) : selectionError(mode, &context) { return .error(Array(error.utf8)) }
+    let mode: FailoverMode =
+      option == "coordinated" || triesHandover ? .coordinated : option == "force" && isFencing ? .forced : .requested
+    if let error = isFencing ? fenceError(mode, &context) : selectionError(mode, &context) {
+      return .error(Array(error.utf8))
+    }
     context.log(.warning, "Executing user requested FAILOVER of '\(name)'")
     if !isFencing, mode == .requested { assumeDown(context) }
     startFailover(mode, pause: pause, &context)
@@ -24,9 +27,13 @@ extension MonitoredGroup {
   }
 
   /// Ends a handover that has failed. A plain SENTINEL FAILOVER goes on without the primary, as in Redis.
-  mutating func giveUpHandover(_ type: String, because reason: String, isShown: Bool = false, _ context: inout SentinelContext) {
+  mutating func giveUpHandover(
+    _ type: String, because reason: String, isShown: Bool = false, _ context: inout SentinelContext
+  ) {
     guard failover?.fallsBack == true else { return abortFailover(type, because: reason, isShown: isShown, &context) }
-    context.log(.warning, "Master \(name) did not hand over its role: \(reason). A replica is promoted without it; writes may be lost.")
+    context.log(
+      .warning,
+      "Master \(name) did not hand over its role: \(reason). A replica is promoted without it; writes may be lost.")
     failover?.mode = .requested
     assumeDown(context)
     enter(.selection, context)

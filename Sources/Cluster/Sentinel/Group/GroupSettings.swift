@@ -4,7 +4,8 @@ package struct GroupSettings: Hashable, Sendable {
   package var quorum: Int
   /// The time in milliseconds after which an instance without replies counts as down.
   package var downAfter: Int64
-  /// In milliseconds. Phases of a failover that wait for an instance end after this time. The next failover waits twice as long.
+  /// In milliseconds. Phases of a failover that wait for an instance end after this time. The next failover waits twice
+  /// as long.
   package var failoverTimeout: Int64
   /// The number of replicas that are pointed to a new primary at the same time.
   package var parallelSyncs = 1

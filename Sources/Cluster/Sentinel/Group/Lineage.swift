@@ -16,12 +16,15 @@ struct Lineage: Sendable {
     if histories.count > Self.entriesMax { histories.removeFirst(histories.count - Self.entriesMax) }
   }
 
-  func hasData(of replica: borrowing MonitoredInstance) -> Bool { replica.info.histories.contains { histories.contains($0) } }
+  func hasData(of replica: borrowing MonitoredInstance) -> Bool {
+    replica.info.histories.contains { histories.contains($0) }
+  }
 
   /// A replica that is in sync follows the primary, whatever address it uses.
   mutating func rememberPrimary(_ primary: SentinelAddress, of replica: MonitoredInstance) {
     guard replica.replication.isLinkUp, let host = replica.replication.primaryHost, hasData(of: replica) else { return }
-    let address = SentinelAddress(host: host, ip: IPLiteral.canonical(host) ?? "", port: replica.replication.primaryPort)
+    let address = SentinelAddress(
+      host: host, ip: IPLiteral.canonical(host) ?? "", port: replica.replication.primaryPort)
     guard !primary.isSame(as: address), !otherAddresses.contains(where: { $0.isSame(as: address) }) else { return }
     otherAddresses.append(address)
     if otherAddresses.count > Self.entriesMax { otherAddresses.removeFirst() }

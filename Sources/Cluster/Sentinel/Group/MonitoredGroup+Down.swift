@@ -1,7 +1,7 @@
 import TernWire
 
-/// Decides whether a master is down. First this sentinel gets no replies (SDOWN). Then it asks the others, and `quorum` of them must agree
-/// (ODOWN).
+/// Decides whether a master is down. First this sentinel gets no replies (SDOWN). Then it asks the others, and `quorum`
+/// of them must agree (ODOWN).
 extension MonitoredGroup {
   // MARK: SDOWN
 
@@ -29,12 +29,14 @@ extension MonitoredGroup {
     let now = context.now
     if link.silence(now: now) > settings.downAfter { return true }
     guard ref == .primary else { return false }
-    // The process of the leader has ended. In a group that fences, a failover loses nothing, and a leader that has restarted does not lead
-    // again without one. Silence proves less.
+    // The process of the leader has ended. In a group that fences, a failover loses nothing, and a leader that has
+    // restarted does not lead again without one. Silence proves less.
     if let since = link.loss.refusedSince, now - since > SentinelTiming.refusalTimeout, fences(context) { return true }
-    // A primary that reports the role of a replica serves no writes. It gets time for two INFO replies, as another sentinel's failover may
-    // be under way.
-    if instance.info.role == .replica, now - instance.info.roleSince > settings.downAfter + roleGrace(context) { return true }
+    // A primary that reports the role of a replica serves no writes. It gets time for two INFO replies, as another
+    // sentinel's failover may be under way.
+    if instance.info.role == .replica, now - instance.info.roleSince > settings.downAfter + roleGrace(context) {
+      return true
+    }
     // The same applies to a member of a quorum that does not lead.
     if let since = instance.member.idleSince, now - since > idleGrace(context), fences(context) { return true }
     return instance.down.rebootSince.map { now - $0 > settings.rebootDownAfter } ?? false
@@ -48,7 +50,9 @@ extension MonitoredGroup {
       if !instance.isSubjectivelyDown {
         if let ping = link.activePing { next.after(ping, settings.downAfter) }
         if ref == .primary {
-          if instance.info.role == .replica { next.after(instance.info.roleSince, settings.downAfter + roleGrace(context)) }
+          if instance.info.role == .replica {
+            next.after(instance.info.roleSince, settings.downAfter + roleGrace(context))
+          }
           if let since = instance.member.idleSince, membership != nil { next.after(since, idleGrace(context)) }
           if let since = instance.down.rebootSince { next.after(since, settings.rebootDownAfter) }
           if let since = link.loss.refusedSince, membership != nil { next.after(since, SentinelTiming.refusalTimeout) }
@@ -96,19 +100,24 @@ extension MonitoredGroup {
         if !connection.isEstablished {
           now - connection.since > connectTimeout(context)
         } else {
-          now - connection.since > timing.minLinkReconnectPeriod && now - link.lastSubscriptionActivity > timing.publishPeriod * 3
+          now - connection.since > timing.minLinkReconnectPeriod
+            && now - link.lastSubscriptionActivity > timing.publishPeriod * 3
         }
       if isDead { context.closeSubscription(of: id) }
     }
   }
 
-  /// The time after which a connection attempt is repeated. TCP doubles its intervals, so it would notice a returning host much later.
+  /// The time after which a connection attempt is repeated. TCP doubles its intervals, so it would notice a returning
+  /// host much later.
   private func connectTimeout(_ context: SentinelContext) -> Int64 { context.timing.pingPeriod * 5 }
 
   /// A primary that reports the role of a replica is asked again every second, so this allows two more replies.
-  private func roleGrace(_ context: SentinelContext) -> Int64 { min(context.timing.infoPeriod, SentinelTiming.urgentInfoPeriod) * 2 }
+  private func roleGrace(_ context: SentinelContext) -> Int64 {
+    min(context.timing.infoPeriod, SentinelTiming.urgentInfoPeriod) * 2
+  }
 
-  /// How long a primary may report that it does not lead before it counts as down. This happens during another sentinel's failover.
+  /// How long a primary may report that it does not lead before it counts as down. This happens during another
+  /// sentinel's failover.
   private func idleGrace(_ context: SentinelContext) -> Int64 { min(settings.downAfter, context.timing.pingPeriod) }
 
   /// Requests INFO from the replicas when their primary seems to be gone, as the choice depends on recent offsets.
@@ -139,8 +148,8 @@ extension MonitoredGroup {
 
   // MARK: reports from other sentinels
 
-  /// Sends SENTINEL IS-MASTER-DOWN-BY-ADDR to the others. It asks whether they also consider the primary down and, during this sentinel's
-  /// failover, for their vote.
+  /// Sends SENTINEL IS-MASTER-DOWN-BY-ADDR to the others. It asks whether they also consider the primary down and,
+  /// during this sentinel's failover, for their vote.
   mutating func askOthers(isForced: Bool, _ context: inout SentinelContext) {
     let (now, period) = (context.now, context.timing.askPeriod)
     let isPlanned = seeksPlannedVotes(context)
@@ -156,8 +165,8 @@ extension MonitoredGroup {
         if now - sentinel.opinion.lastReply < period { continue }
         if let latest = sentinel.opinion.lastAsk, now - latest < period { continue }
       }
-      // Asks for a vote in the epoch of this failover, not in a later one of another sentinel. Otherwise votes for that epoch would count
-      // for this failover.
+      // Asks for a vote in the epoch of this failover, not in a later one of another sentinel. Otherwise votes for that
+      // epoch would count for this failover.
       var words = [
         "SENTINEL", "is-master-down-by-addr", context.announced(primary.address), "\(primary.address.port)",
         "\(failover?.epoch ?? context.currentEpoch)", isFailoverInProgress ? context.settings.myID : "*",
@@ -171,7 +180,8 @@ extension MonitoredGroup {
   /// Whether to ask for votes although the primary may be up.
   private func seeksPlannedVotes(_ context: SentinelContext) -> Bool {
     guard let failover, failover.phase == .election else { return false }
-    return failover.mode != .automatic && failover.mode.needsVotes(fencing: fences(context)) || stuckMember(context) != nil
+    return failover.mode != .automatic && failover.mode.needsVotes(fencing: fences(context))
+      || stuckMember(context) != nil
   }
 
   /// When a sentinel is asked again, or its statement expires.
@@ -179,7 +189,9 @@ extension MonitoredGroup {
     guard case .sentinel(let s) = ref else { return .max }
     var next = Earliest()
     let opinion = sentinels[s].opinion
-    if opinion.saysPrimaryIsDown || opinion.votedLeader != nil { next.after(opinion.lastReply, context.timing.askPeriod * 5) }
+    if opinion.saysPrimaryIsDown || opinion.votedLeader != nil {
+      next.after(opinion.lastReply, context.timing.askPeriod * 5)
+    }
     if primary.isSubjectivelyDown || seeksPlannedVotes(context), context.links[sentinels[s].link]?.isUsable == true {
       next.at(max(opinion.lastReply, opinion.lastAsk ?? .min), context.timing.askPeriod)
     }
@@ -188,7 +200,8 @@ extension MonitoredGroup {
 
   /// `[down, leader, epoch]`. Anything else is ignored, and the earlier statement expires.
   mutating func takePrimaryDownReply(_ value: RESPValue, _ s: Int, _ context: inout SentinelContext) {
-    guard let fields = value.elements, fields.count == 3, case .integer(let down) = fields[0], let leader = fields[1].text,
+    guard let fields = value.elements, fields.count == 3, case .integer(let down) = fields[0],
+      let leader = fields[1].text,
       case .integer(let epoch) = fields[2], epoch >= 0
     else { return }
     sentinels[s].opinion.lastReply = context.now

@@ -22,7 +22,8 @@ extension MonitoredGroup {
         forgotten = nil
       }
       for endpoint in report.replicas {
-        if !context.isAwaited(endpoint.host) || !context.names.wait(for: endpoint.host, .replica(endpoint, group: name)) {
+        if !context.isAwaited(endpoint.host) || !context.names.wait(for: endpoint.host, .replica(endpoint, group: name))
+        {
           discoverReplica(endpoint, &context)
         }
       }
@@ -46,7 +47,9 @@ extension MonitoredGroup {
   }
 
   mutating func discoverReplica(_ endpoint: ServerAddress, _ context: inout SentinelContext) {
-    guard let address = context.resolvedAddress(host: endpoint.host, port: endpoint.port), let added = addReplica(address, &context) else {
+    guard let address = context.resolvedAddress(host: endpoint.host, port: endpoint.port),
+      let added = addReplica(address, &context)
+    else {
       return
     }
     event(.notice, "+slave", added, &context)
@@ -94,25 +97,32 @@ extension MonitoredGroup {
     let replica = replicas[r]
     if failover?.phase.awaitsPromotion(of: replica.id) == true { return promotionSeen(.replica(r), &context) }
     guard failover?.phase.promoted != replica.id, !(fences(context) && replica.quorum != nil) else { return }
-    // Usually this is an old primary that has returned. Another sentinel's failover would look the same, so its hello gets time to arrive.
+    // Usually this is an old primary that has returned. Another sentinel's failover would look the same, so its hello
+    // gets time to arrive.
     let (now, wait) = (context.now, context.timing.publishPeriod * 4)
     let hasWaited: Bool = isUndisturbed(.replica(r), for: wait, now: now) && now - replica.info.roleSince > wait
     guard looksSane(context), hasWaited || isDeposed(replica, context) else { return }
-    if sendSlaveof(primary.address, to: .replica(r), &context) { event(.notice, "+convert-to-slave", .replica(r), &context) }
+    if sendSlaveof(primary.address, to: .replica(r), &context) {
+      event(.notice, "+convert-to-slave", .replica(r), &context)
+    }
   }
 
-  /// Whether the instance is the primary that the latest failover has replaced, and cannot have been promoted since: it has not been seen
-  /// as a replica, no later election is known, and a majority of the sentinels would have told of one.
+  /// Whether the instance is the primary that the latest failover has replaced, and cannot have been promoted since: it
+  /// has not been seen as a replica, no later election is known, and a majority of the sentinels would have told of
+  /// one.
   private func isDeposed(_ replica: MonitoredInstance, _ context: SentinelContext) -> Bool {
-    guard replica.id == election.deposed, replica.replication.primaryHost == nil, context.currentEpoch == configEpoch else { return false }
-    return sentinels.count { context.now - $0.opinion.lastHello <= context.timing.publishPeriod * 3 / 2 } + 1 >= votesNeeded
+    guard replica.id == election.deposed, replica.replication.primaryHost == nil, context.currentEpoch == configEpoch
+    else { return false }
+    return sentinels.count { context.now - $0.opinion.lastHello <= context.timing.publishPeriod * 3 / 2 } + 1
+      >= votesNeeded
   }
 
   private mutating func takeReplicaAsReplica(_ r: Int, _ context: inout SentinelContext) {
     let replica = replicas[r]
     correctPrimary(of: replica, r, &context)
     guard let target = promotedRef.map({ self[$0].address }) else { return }
-    if case .sent = replica.reconfiguration, let host = replica.replication.primaryHost, replica.replication.primaryPort == target.port,
+    if case .sent = replica.reconfiguration, let host = replica.replication.primaryHost,
+      replica.replication.primaryPort == target.port,
       context.isHost(host, of: target) == true
     {
       replicas[r].reconfiguration = .inProgress
@@ -128,19 +138,23 @@ extension MonitoredGroup {
   private mutating func correctPrimary(of replica: MonitoredInstance, _ r: Int, _ context: inout SentinelContext) {
     // The host of a replica without a primary is not a name that can be looked up.
     let port = replica.replication.primaryPort
-    let isRightHost = port == 0 ? false : replica.replication.primaryHost.map { context.isHost($0, of: primary.address) } ?? false
+    let isRightHost =
+      port == 0 ? false : replica.replication.primaryHost.map { context.isHost($0, of: primary.address) } ?? false
     guard port != primary.address.port || isRightHost == false else { return }
     let (now, wait) = (context.now, settings.failoverTimeout)
-    let hasWaited: Bool = isUndisturbed(.replica(r), for: wait, now: now) && now - replica.replication.changedSince > wait
+    let hasWaited: Bool =
+      isUndisturbed(.replica(r), for: wait, now: now) && now - replica.replication.changedSince > wait
     // After an election by the members, no sentinel's failover takes the other replicas along.
-    let isLeftBehind: Bool = context.settings.ownGroup.membersElect && replica.quorum == nil && now - primary.info.roleSince <= wait
+    let isLeftBehind: Bool =
+      context.settings.ownGroup.membersElect && replica.quorum == nil && now - primary.info.roleSince <= wait
     guard looksSane(context), !(fences(context) && replica.quorum != nil), hasWaited || isLeftBehind,
       sendSlaveof(primary.address, to: .replica(r), &context)
     else { return }
     event(.notice, "+fix-slave-config", .replica(r), &context)
   }
 
-  /// Whether replicas may be pointed to the primary: it is configured as one, has recently reported that role, and is up.
+  /// Whether replicas may be pointed to the primary: it is configured as one, has recently reported that role, and is
+  /// up.
   private func looksSane(_ context: SentinelContext) -> Bool {
     guard let received = primary.info.received else { return false }
     return primary.info.role == .primary && !primary.isSubjectivelyDown && !isObjectivelyDown

@@ -5,9 +5,12 @@ extension MonitoredGroup {
   /// Creates a configured group, with the state of earlier runs.
   init(_ master: SentinelConfiguration.Master, _ context: inout SentinelContext) {
     self.init(
-      name: master.name, address: context.address(host: master.host, port: master.port), settings: master.settings, &context)
+      name: master.name, address: context.address(host: master.host, port: master.port), settings: master.settings,
+      &context)
     if primary.address.ip.isEmpty, !context.settings.resolveHostnames {
-      context.log(.warning, "Master \(name) is at \(master.host), a host name that cannot be resolved with 'resolve-hostnames no'")
+      context.log(
+        .warning, "Master \(name) is at \(master.host), a host name that cannot be resolved with 'resolve-hostnames no'"
+      )
     }
     configEpoch = master.configEpoch
     election.leaderEpoch = master.leaderEpoch
@@ -20,19 +23,22 @@ extension MonitoredGroup {
 
   init(name: String, address: SentinelAddress, settings: GroupSettings, _ context: inout SentinelContext) {
     let primary = MonitoredInstance(
-      id: InstanceID(rawValue: context.makeID()), role: .primary, name: name, address: address, link: context.makeLink(for: name),
+      id: InstanceID(rawValue: context.makeID()), role: .primary, name: name, address: address,
+      link: context.makeLink(for: name),
       now: context.now)
     self.init(name: name, primary: primary, settings: settings)
   }
 
-  /// The index of the new replica. nil if the address is already known or is the primary's, or if there are too many replicas.
+  /// The index of the new replica. nil if the address is already known or is the primary's, or if there are too many
+  /// replicas.
   @discardableResult
   mutating func addReplica(_ address: SentinelAddress, _ context: inout SentinelContext) -> InstanceRef? {
     guard !primary.address.isSame(as: address), !replicas.contains(where: { $0.address.isSame(as: address) }),
       replicas.count < InfoReport.replicasMax
     else { return nil }
     let replica = MonitoredInstance(
-      id: InstanceID(rawValue: context.makeID()), role: .replica, name: context.announcedWithPort(address), address: address,
+      id: InstanceID(rawValue: context.makeID()), role: .replica, name: context.announcedWithPort(address),
+      address: address,
       link: context.makeLink(for: name), now: context.now)
     replicas.append(replica)
     touch()
@@ -49,7 +55,8 @@ extension MonitoredGroup {
   static let sentinelsMax = 512
 
   @discardableResult
-  mutating func addSentinel(_ address: SentinelAddress, runID: String, _ context: inout SentinelContext) -> InstanceRef? {
+  mutating func addSentinel(_ address: SentinelAddress, runID: String, _ context: inout SentinelContext) -> InstanceRef?
+  {
     guard !sentinels.contains(where: { $0.runID == runID }), sentinels.count < Self.sentinelsMax else { return nil }
     let link = context.links.share(sentinel: runID, with: name) ?? context.makeLink(for: name, sentinel: runID)
     var sentinel = MonitoredInstance(
@@ -84,7 +91,8 @@ extension MonitoredGroup {
   /// The group is no longer monitored.
   mutating func release(_ context: inout SentinelContext) { for ref in refs { releaseLink(of: self[ref], &context) } }
 
-  /// Removes everything learned at run time: replicas, the failover, connections and, unless `keepsSentinels` is set, the sentinels.
+  /// Removes everything learned at run time: replicas, the failover, connections and, unless `keepsSentinels` is set,
+  /// the sentinels.
   mutating func reset(keepsSentinels: Bool, _ context: inout SentinelContext) {
     for replica in replicas { releaseLink(of: replica, &context) }
     replicas = []
@@ -153,7 +161,8 @@ extension MonitoredGroup {
     event(level, type, describe(ref, context), &context)
   }
 
-  func event(_ level: LogLevel, _ type: String, _ ref: InstanceRef, _ suffix: String, _ context: inout SentinelContext) {
+  func event(_ level: LogLevel, _ type: String, _ ref: InstanceRef, _ suffix: String, _ context: inout SentinelContext)
+  {
     event(level, type, describe(ref, context) + suffix, &context)
   }
 

@@ -11,10 +11,12 @@ extension MonitoredGroup {
       if let info = value.bytes { return takeInfo(info, of: ref, &context) }
       logError(value, to: "INFO", from: ref, &context)
       // Asked again after a second, as an immediate retry would be refused, too.
-      self[ref].info.received = self[ref].info.received ?? context.now - context.timing.infoPeriod + context.timing.pingPeriod
+      self[ref].info.received =
+        self[ref].info.received ?? context.now - context.timing.infoPeriod + context.timing.pingPeriod
     case .hello:
       let timing = context.timing
-      self[ref].lastHelloSent = value.isError ? context.now - max(0, timing.publishPeriod - timing.pingPeriod) : context.now
+      self[ref].lastHelloSent =
+        value.isError ? context.now - max(0, timing.publishPeriod - timing.pingPeriod) : context.now
       logError(value, to: "PUBLISH", from: ref, &context)
     case .primaryDown(let about):
       if about == primary.id, case .sentinel(let s) = ref { takePrimaryDownReply(value, s, &context) }
@@ -42,7 +44,9 @@ extension MonitoredGroup {
     logError(value, to: "PING", from: ref, &context)
     // Members that elect wait for a busy leader, and the node stops a script at its own limit.
     guard !context.settings.ownGroup.membersElect else { return }
-    guard (value.text ?? "").hasPrefix("BUSY"), self[ref].isSubjectivelyDown, !self[ref].down.isScriptKillSent else { return }
+    guard (value.text ?? "").hasPrefix("BUSY"), self[ref].isSubjectivelyDown, !self[ref].down.isScriptKillSent else {
+      return
+    }
     self[ref].down.isScriptKillSent = send(["SCRIPT", "KILL"], to: ref, .unattended(what: "SCRIPT KILL"), &context)
   }
 

@@ -58,20 +58,26 @@ extension MonitoredGroup {
     }
   }
 
-  /// Primaries and replicas use the primary's password. Sentinels use their own, which by default is that of this sentinel's port.
+  /// Primaries and replicas use the primary's password. Sentinels use their own, which by default is that of this
+  /// sentinel's port.
   ///
-  /// A member's sentinel logs in as its node does. Another member's sentinel gets both logins, since one of an earlier version knows only
-  /// the first, and a refused AUTH changes nothing.
+  /// A member's sentinel logs in as its node does. Another member's sentinel gets both logins, since one of an earlier
+  /// version knows only the first, and a refused AUTH changes nothing.
   private func authentication(_ ref: InstanceRef, _ context: SentinelContext) -> [[[UInt8]]] {
     let shared = context.settings
-    func login(_ user: [UInt8]?, _ password: [UInt8]?) -> [[UInt8]]? { password.map { (user.map { [$0] } ?? []) + [$0] } }
+    func login(_ user: [UInt8]?, _ password: [UInt8]?) -> [[UInt8]]? {
+      password.map { (user.map { [$0] } ?? []) + [$0] }
+    }
     let logins: [[[UInt8]]?] =
       if ref.isNode {
         [login(settings.authUser, settings.authPass) ?? shared.memberLogin]
       } else if shared.sentinelPass != nil {
         [login(shared.sentinelUser, shared.sentinelPass)]
       } else {
-        [login(nil, shared.requirePass), shared.memberLogin == login(nil, shared.requirePass) ? nil : shared.memberLogin]
+        [
+          login(nil, shared.requirePass),
+          shared.memberLogin == login(nil, shared.requirePass) ? nil : shared.memberLogin,
+        ]
       }
     return logins.compactMap { $0.map { encoded(["AUTH"]) + $0 } }
   }
@@ -86,7 +92,9 @@ extension MonitoredGroup {
 
   /// Returns false if there is no connection.
   @discardableResult
-  func send(_ words: [String], to ref: InstanceRef, _ purpose: PendingReply.Purpose, _ context: inout SentinelContext) -> Bool {
+  func send(_ words: [String], to ref: InstanceRef, _ purpose: PendingReply.Purpose, _ context: inout SentinelContext)
+    -> Bool
+  {
     send(encoded(words), to: ref, purpose, &context)
   }
 
@@ -112,8 +120,10 @@ extension MonitoredGroup {
     let own = context.settings
     let address = currentAddress
     let hello = HelloMessage(
-      host: own.announceIP ?? connection.localHost, port: own.announcePort > 0 ? own.announcePort : own.port, runID: own.myID,
-      currentEpoch: context.currentEpoch, group: name, primaryHost: context.announced(address), primaryPort: address.port,
+      host: own.announceIP ?? connection.localHost, port: own.announcePort > 0 ? own.announcePort : own.port,
+      runID: own.myID,
+      currentEpoch: context.currentEpoch, group: name, primaryHost: context.announced(address),
+      primaryPort: address.port,
       configEpoch: configEpoch)
     send(["PUBLISH", HelloMessage.channel, hello.payload], to: ref, .hello, &context)
   }

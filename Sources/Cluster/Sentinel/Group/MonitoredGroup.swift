@@ -1,7 +1,8 @@
 /// A state machine for one monitored primary, with its replicas and the other sentinels that monitor it.
 ///
-/// `run` does everything that is due, and determines when it must run again. A group either monitors its primary or replaces it
-/// (`failover`, with the state of each phase). `SentinelContext` has the state that it shares with other groups.
+/// `run` does everything that is due, and determines when it must run again. A group either monitors its primary or
+/// replaces it (`failover`, with the state of each phase). `SentinelContext` has the state that it shares with other
+/// groups.
 package struct MonitoredGroup: Sendable {
   package let name: String
   var settings: GroupSettings
@@ -70,7 +71,8 @@ package struct MonitoredGroup: Sendable {
     context.touchedGroups.remove(name)
   }
 
-  /// Handles the connections of an instance, its periodic commands, and whether it is down. Returns when this is due again.
+  /// Handles the connections of an instance, its periodic commands, and whether it is down. Returns when this is due
+  /// again.
   private mutating func attend(_ ref: InstanceRef, _ context: inout SentinelContext) -> Int64 {
     connect(ref, &context)
     sendPeriodic(ref, &context)
@@ -98,8 +100,8 @@ package struct MonitoredGroup: Sendable {
     }
   }
 
-  /// Passes an instance to `body` without a copy. A copy from the subscript has a dozen references to count, which is too slow for checks
-  /// of every instance at every event.
+  /// Passes an instance to `body` without a copy. A copy from the subscript has a dozen references to count, which is
+  /// too slow for checks of every instance at every event.
   @inline(__always)
   func with<R>(_ ref: InstanceRef, _ body: (borrowing MonitoredInstance) -> R) -> R {
     switch ref {

@@ -11,8 +11,8 @@ package enum InstanceRole: Hashable, Sendable {
   }
 }
 
-/// Identifies an instance as long as it is known. One that was removed and found again gets another id, so that replies for the old one are
-/// not assigned to it.
+/// Identifies an instance as long as it is known. One that was removed and found again gets another id, so that replies
+/// for the old one are not assigned to it.
 package struct InstanceID: Hashable, Sendable {
   let rawValue: UInt64
 }
@@ -55,8 +55,8 @@ package struct MonitoredInstance: Sendable {
 
   package var isSubjectivelyDown: Bool { down.isDown }
 
-  /// The replica started empty and has never had a link to a primary since. (Redis counts such a replica's offset from 1.) It may be an old
-  /// primary that has lost its data, and was not ordered to follow the new one yet.
+  /// The replica started empty and has never had a link to a primary since. (Redis counts such a replica's offset from
+  /// 1.) It may be an old primary that has lost its data, and was not ordered to follow the new one yet.
   var isBlank: Bool {
     info.hasKeys == false
       && (info.role == .primary || !replication.isLinkUp && replication.linkDownTime < 0 && replication.offset <= 1)
@@ -70,7 +70,8 @@ struct SubjectiveDown: Sendable {
   var since: Int64?
   /// It is up, but counts as down because a failover was requested.
   var isByRequest = false
-  /// When the primary has restarted, if that was less than `master-reboot-down-after-period` ago, and it has not answered a ping since.
+  /// When the primary has restarted, if that was less than `master-reboot-down-after-period` ago, and it has not
+  /// answered a ping since.
   var rebootSince: Int64?
   /// The instance was busy with a script, and SCRIPT KILL was sent.
   var isScriptKillSent = false

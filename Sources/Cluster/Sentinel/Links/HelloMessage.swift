@@ -1,4 +1,5 @@
-/// The message that a sentinel publishes on `__sentinel__:hello` every two seconds. It has its own address and the primary's.
+/// The message that a sentinel publishes on `__sentinel__:hello` every two seconds. It has its own address and the
+/// primary's.
 ///
 /// `ip,port,runid,current_epoch,master_name,master_ip,master_port,master_config_epoch`
 package struct HelloMessage: Hashable, Sendable {
@@ -14,7 +15,8 @@ package struct HelloMessage: Hashable, Sendable {
   package var configEpoch: UInt64
 
   package init(
-    host: String, port: Int, runID: String, currentEpoch: UInt64, group: String, primaryHost: String, primaryPort: Int, configEpoch: UInt64
+    host: String, port: Int, runID: String, currentEpoch: UInt64, group: String, primaryHost: String, primaryPort: Int,
+    configEpoch: UInt64
   ) {
     self.host = host
     self.port = port
@@ -26,18 +28,23 @@ package struct HelloMessage: Hashable, Sendable {
     self.configEpoch = configEpoch
   }
 
-  /// nil unless all eight fields are valid. An epoch near the maximum is invalid, since the group could never raise its epoch again.
+  /// nil unless all eight fields are valid. An epoch near the maximum is invalid, since the group could never raise its
+  /// epoch again.
   package init?(_ payload: [UInt8]) {
     guard payload.count <= 1024 else { return nil }
-    let fields = payload.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false).map { String(decoding: $0, as: UTF8.self) }
-    guard fields.count == 8, let port = Int(fields[1]), let primaryPort = Int(fields[6]), let currentEpoch = SentinelEpoch.parse(fields[3]),
+    let fields = payload.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false).map {
+      String(decoding: $0, as: UTF8.self)
+    }
+    guard fields.count == 8, let port = Int(fields[1]), let primaryPort = Int(fields[6]),
+      let currentEpoch = SentinelEpoch.parse(fields[3]),
       let configEpoch = SentinelEpoch.parse(fields[7])
     else { return nil }
     guard (1...65535).contains(port), (1...65535).contains(primaryPort), Self.isWord(fields[0]), Self.isWord(fields[2]),
       Self.isWord(fields[5])
     else { return nil }
     self.init(
-      host: fields[0], port: port, runID: fields[2], currentEpoch: currentEpoch, group: fields[4], primaryHost: fields[5],
+      host: fields[0], port: port, runID: fields[2], currentEpoch: currentEpoch, group: fields[4],
+      primaryHost: fields[5],
       primaryPort: primaryPort, configEpoch: configEpoch)
   }
 
@@ -46,7 +53,9 @@ package struct HelloMessage: Hashable, Sendable {
     !text.isEmpty && text.utf8.count <= 255 && text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7f }
   }
 
-  package var payload: String { "\(host),\(port),\(runID),\(currentEpoch),\(group),\(primaryHost),\(primaryPort),\(configEpoch)" }
+  package var payload: String {
+    "\(host),\(port),\(runID),\(currentEpoch),\(group),\(primaryHost),\(primaryPort),\(configEpoch)"
+  }
 }
 
 package enum SentinelEpoch {

@@ -1,6 +1,7 @@
 package import TernWire
 
-/// The parts of an INFO reply that a sentinel needs. Malformed and unknown lines are skipped: INFO differs between versions.
+/// The parts of an INFO reply that a sentinel needs. Malformed and unknown lines are skipped: INFO differs between
+/// versions.
 package struct InfoReport: Hashable, Sendable {
   package var runID: String?
   /// `primary`, `replica`, or nil if the reply does not contain it.
@@ -41,19 +42,25 @@ package struct InfoReport: Hashable, Sendable {
     if info.sections.contains(where: { $0.name == "keyspace" }) { hasKeys = false }
     isTern = info["tern_version"] != nil
     for field in info.fields {
-      if field.name.hasPrefix("tern_") { quorumLines.take(field.name, field.value) } else { take(field.name, field.value) }
+      if field.name.hasPrefix("tern_") {
+        quorumLines.take(field.name, field.value)
+      } else {
+        take(field.name, field.value)
+      }
     }
     if quorumLines.isQuorum { quorum = quorumLines.report }
   }
 
-  /// Whether a line may be relevant, by its first two letters. This saves creating strings for nine of ten lines. All names in `take` must
-  /// begin with one of these pairs.
+  /// Whether a line may be relevant, by its first two letters. This saves creating strings for nine of ten lines. All
+  /// names in `take` must begin with one of these pairs.
   private static func mayMatter(_ line: ArraySlice<UInt8>) -> Bool {
     guard line.count > 2 else { return false }
     return switch (line[line.startIndex], line[line.startIndex + 1]) {
     case (UInt8(ascii: "#"), _), (UInt8(ascii: "r"), UInt8(ascii: "u")), (UInt8(ascii: "r"), UInt8(ascii: "o")),
-      (UInt8(ascii: "r"), UInt8(ascii: "e")), (UInt8(ascii: "m"), UInt8(ascii: "a")), (UInt8(ascii: "s"), UInt8(ascii: "l")),
-      (UInt8(ascii: "l"), UInt8(ascii: "o")), (UInt8(ascii: "d"), UInt8(ascii: "b")), (UInt8(ascii: "t"), UInt8(ascii: "e")):
+      (UInt8(ascii: "r"), UInt8(ascii: "e")), (UInt8(ascii: "m"), UInt8(ascii: "a")),
+      (UInt8(ascii: "s"), UInt8(ascii: "l")),
+      (UInt8(ascii: "l"), UInt8(ascii: "o")), (UInt8(ascii: "d"), UInt8(ascii: "b")),
+      (UInt8(ascii: "t"), UInt8(ascii: "e")):
       true
     default: false
     }
@@ -81,7 +88,8 @@ package struct InfoReport: Hashable, Sendable {
     case _ where name.hasPrefix("db") && value.hasPrefix("keys="): hasKeys = true
     default:
       let digits = name.utf8.dropFirst(5)
-      guard name.hasPrefix("slave"), !digits.isEmpty, digits.allSatisfy({ (48...57).contains($0) }), replicas.count < Self.replicasMax,
+      guard name.hasPrefix("slave"), !digits.isEmpty, digits.allSatisfy({ (48...57).contains($0) }),
+        replicas.count < Self.replicasMax,
         let endpoint = Self.endpoint(value)
       else { return }
       replicas.append(endpoint)
@@ -95,7 +103,11 @@ package struct InfoReport: Hashable, Sendable {
     var port: Int?
     if value.contains("ip=") {
       for field in fields {
-        if field.hasPrefix("ip=") { host = field.dropFirst(3) } else if field.hasPrefix("port=") { port = Int(field.dropFirst(5)) }
+        if field.hasPrefix("ip=") {
+          host = field.dropFirst(3)
+        } else if field.hasPrefix("port=") {
+          port = Int(field.dropFirst(5))
+        }
       }
     } else if fields.count >= 2 {
       host = fields[0]

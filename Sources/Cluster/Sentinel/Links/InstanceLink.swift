@@ -56,8 +56,8 @@ struct InstanceLink: Sendable {
   var subscription: Connection?
   var lastCommandsAttempt: Int64?
   var lastSubscriptionAttempt: Int64?
-  /// When the oldest unanswered ping was sent, or the connection was lost. It starts with the present time, so that an instance that never
-  /// answers times out, too. nil only while a connection is open and all pings are answered.
+  /// When the oldest unanswered ping was sent, or the connection was lost. It starts with the present time, so that an
+  /// instance that never answers times out, too. nil only while a connection is open and all pings are answered.
   var activePing: Int64?
   var lastPing: Int64?
   var lastAvailable: Int64
@@ -84,7 +84,8 @@ struct InstanceLink: Sendable {
   }
 
   mutating func noteRefusal(now: Int64) {
-    guard loss.wasUsable, commands?.isEstablished != true, subscription?.isEstablished != true, loss.refusedSince == nil else { return }
+    guard loss.wasUsable, commands?.isEstablished != true, subscription?.isEstablished != true, loss.refusedSince == nil
+    else { return }
     loss.refusedSince = now
   }
 
@@ -121,8 +122,8 @@ struct LinkLoss: Sendable {
   /// Since when the instance's host has refused connections. Nothing listens at the port, and no connection is left.
   var refusedSince: Int64?
 
-  /// The minimum time between two attempts to connect. It is short right after a loss: the port of a process that is ending can outlive its
-  /// connections by a few milliseconds, and only a refusal shows that the process is gone.
+  /// The minimum time between two attempts to connect. It is short right after a loss: the port of a process that is
+  /// ending can outlive its connections by a few milliseconds, and only a refusal shows that the process is gone.
   func retryPeriod(_ usual: Int64, now: Int64) -> Int64 {
     guard let since, refusedSince == nil, now - since < SentinelTiming.lossPeriod else { return usual }
     return min(usual, SentinelTiming.lossRetryPeriod)

@@ -18,7 +18,9 @@ struct LinkTable: Sendable {
     return id
   }
 
-  mutating func open(_ connection: SentinelConnectionID, of id: LinkID, _ purpose: SentinelConnectionPurpose, now: Int64) {
+  mutating func open(
+    _ connection: SentinelConnectionID, of id: LinkID, _ purpose: SentinelConnectionPurpose, now: Int64
+  ) {
     owners[connection] = id
     switch purpose {
     case .commands: links[id]?.commands = InstanceLink.Connection(id: connection, since: now)
@@ -32,7 +34,9 @@ struct LinkTable: Sendable {
   mutating func forget(_ connection: SentinelConnectionID, of id: LinkID, now: Int64) -> [PendingReply] {
     owners[connection] = nil
     for lost in [links[id]?.commands, links[id]?.subscription] {
-      if let lost, lost.id == connection, lost.isEstablished, now - lost.since > SentinelTiming.lossPeriod { links[id]?.loss.since = now }
+      if let lost, lost.id == connection, lost.isEstablished, now - lost.since > SentinelTiming.lossPeriod {
+        links[id]?.loss.since = now
+      }
     }
     if links[id]?.commands?.id == connection {
       let pending = links[id]?.commands?.pending ?? []
@@ -59,7 +63,8 @@ extension SentinelContext {
     emit(.connect(connection, host: address.ip, port: address.port, purpose: purpose, name: address.host))
   }
 
-  /// Returns the replies that will not arrive. Only those of primaries and replicas can matter: see `MonitoredGroup.abandon`.
+  /// Returns the replies that will not arrive. Only those of primaries and replicas can matter: see
+  /// `MonitoredGroup.abandon`.
   @discardableResult
   mutating func closeConnections(of id: LinkID) -> [PendingReply] {
     let lost = closeCommands(of: id)
@@ -89,7 +94,9 @@ extension SentinelContext {
 
   /// Returns false if there is no connection.
   mutating func send(_ arguments: [[UInt8]], on id: LinkID, _ reply: PendingReply) -> Bool {
-    guard let connection = links[id]?.commands, connection.isEstablished, connection.pending.count < InstanceLink.pendingMax else {
+    guard let connection = links[id]?.commands, connection.isEstablished,
+      connection.pending.count < InstanceLink.pendingMax
+    else {
       return false
     }
     links[id]?.commands?.pending.append(reply)

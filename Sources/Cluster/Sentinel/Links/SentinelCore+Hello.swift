@@ -2,19 +2,23 @@ import TernWire
 
 /// Handles hello messages of other sentinels.
 extension SentinelCore {
-  /// Handles a hello from a subscription, or from a PUBLISH on this sentinel's port. Invalid ones are ignored, since any client can
-  /// publish.
+  /// Handles a hello from a subscription, or from a PUBLISH on this sentinel's port. Invalid ones are ignored, since
+  /// any client can publish.
   mutating func takeHello(_ payload: [UInt8]) {
-    guard let hello = HelloMessage(payload), hello.runID != context.settings.myID, let g = groupIndex(hello.group) else { return }
+    guard let hello = HelloMessage(payload), hello.runID != context.settings.myID, let g = groupIndex(hello.group)
+    else { return }
     if let name = groups[g].awaitedName(in: hello, &context), context.names.wait(for: name, .hello(payload)) { return }
     guard let sentinel = meet(hello, g) else { return }
     groups[g].takeHello(hello, from: sentinel, &context)
   }
 
-  /// The position of the sentinel that sent the hello. A new sentinel is added, and one with a changed address is updated.
+  /// The position of the sentinel that sent the hello. A new sentinel is added, and one with a changed address is
+  /// updated.
   private mutating func meet(_ hello: HelloMessage, _ g: Int) -> InstanceRef? {
     let address = context.address(host: hello.host, port: hello.port)
-    if let s = groups[g].sentinels.firstIndex(where: { $0.runID == hello.runID && $0.address.isSame(as: address) }) { return .sentinel(s) }
+    if let s = groups[g].sentinels.firstIndex(where: { $0.runID == hello.runID && $0.address.isSame(as: address) }) {
+      return .sentinel(s)
+    }
     guard IPLiteral.canonical(hello.host) != nil || context.settings.resolveHostnames else {
       context.log(.warning, "Failed to resolve hostname '\(hello.host)'")
       return nil
@@ -30,7 +34,11 @@ extension SentinelCore {
       for other in groups.indices { _ = groups[other].removeSentinel(runID: obsolete, &context) }
     }
     guard let ref = groups[g].addSentinel(address, runID: hello.runID, &context) else { return nil }
-    if hasMoved { updateAddressElsewhere(of: hello.runID, to: address, g) } else { groups[g].event(.notice, "+sentinel", ref, &context) }
+    if hasMoved {
+      updateAddressElsewhere(of: hello.runID, to: address, g)
+    } else {
+      groups[g].event(.notice, "+sentinel", ref, &context)
+    }
     context.saveState()
     return ref
   }
@@ -46,7 +54,8 @@ extension SentinelCore {
       updated += 1
     }
     guard updated > 0, let s = groups[g].sentinels.firstIndex(where: { $0.runID == runID }) else { return }
-    groups[g].event(.notice, "+sentinel-address-update", .sentinel(s), " \(updated) additional matching instances", &context)
+    groups[g].event(
+      .notice, "+sentinel-address-update", .sentinel(s), " \(updated) additional matching instances", &context)
   }
 }
 
@@ -58,7 +67,9 @@ extension MonitoredGroup {
       $0.runID == hello.runID && $0.address.port == hello.port && $0.address.host.lowercased() == sender
     }
     if !isKnown, context.isAwaited(hello.host) { return hello.host }
-    guard hello.configEpoch > configEpoch, hello.primaryHost.lowercased() != primary.address.host.lowercased() else { return nil }
+    guard hello.configEpoch > configEpoch, hello.primaryHost.lowercased() != primary.address.host.lowercased() else {
+      return nil
+    }
     return context.isAwaited(hello.primaryHost) ? hello.primaryHost : nil
   }
 
@@ -71,7 +82,9 @@ extension MonitoredGroup {
   }
 
   /// The newer of two configurations wins.
-  private mutating func takeConfiguration(of hello: HelloMessage, from sentinel: InstanceRef, _ context: inout SentinelContext) {
+  private mutating func takeConfiguration(
+    of hello: HelloMessage, from sentinel: InstanceRef, _ context: inout SentinelContext
+  ) {
     guard hello.configEpoch > configEpoch else { return }
     // While a name is being looked up, nothing is decided. The same hello will arrive again.
     guard let isSameHost = context.isHost(hello.primaryHost, of: primary.address) else { return }
@@ -81,9 +94,12 @@ extension MonitoredGroup {
       return adoptPrimary(at: new, shownAs: hello.primaryHost, from: sentinel, &context)
     }
     configEpoch = hello.configEpoch
-    // Ends this sentinel's failover in a lower epoch. If it continued, its replica would replace the other primary under the other's epoch,
-    // and no later hello could correct that. A failover that still waits for votes cannot win an epoch that already has a primary.
-    if let failover, failover.epoch < hello.configEpoch || (failover.phase == .election && failover.epoch == hello.configEpoch) {
+    // Ends this sentinel's failover in a lower epoch. If it continued, its replica would replace the other primary
+    // under the other's epoch, and no later hello could correct that. A failover that still waits for votes cannot win
+    // an epoch that already has a primary.
+    if let failover,
+      failover.epoch < hello.configEpoch || (failover.phase == .election && failover.epoch == hello.configEpoch)
+    {
       context.log(.notice, "Failover of master \(name) given up: epoch \(hello.configEpoch) has a primary")
       self.failover = nil
     }
@@ -91,8 +107,9 @@ extension MonitoredGroup {
   }
 
   /// Another instance is the primary according to `ref`.
-  mutating func adoptPrimary(at new: SentinelAddress, shownAs host: String? = nil, from ref: InstanceRef, _ context: inout SentinelContext)
-  {
+  mutating func adoptPrimary(
+    at new: SentinelAddress, shownAs host: String? = nil, from ref: InstanceRef, _ context: inout SentinelContext
+  ) {
     let old = primary.address
     event(.warning, "+config-update-from", ref, &context)
     announceSwitch(to: new, shownAs: host, &context)

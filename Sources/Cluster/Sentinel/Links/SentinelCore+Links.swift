@@ -13,7 +13,9 @@ extension SentinelCore {
   }
 
   /// - Parameter isRefused: the instance's host is up, and nothing listens at the port
-  package mutating func connectFailed(_ connection: SentinelConnectionID, reason: String, isRefused: Bool = false, now: Int64) {
+  package mutating func connectFailed(
+    _ connection: SentinelConnectionID, reason: String, isRefused: Bool = false, now: Int64
+  ) {
     begin(now)
     let id = context.links.owner(of: connection)
     ended(connection, reason: reason)
@@ -31,7 +33,8 @@ extension SentinelCore {
     guard let id = context.links.owner(of: connection) else { return }
     if let (g, ref) = user(of: id) {
       let isCommands = context.links[id]?.commands?.id == connection
-      groups[g].event(.debug, isCommands ? "-cmd-link-reconnection" : "-pubsub-link-reconnection", ref, " #\(reason)", &context)
+      groups[g].event(
+        .debug, isCommands ? "-cmd-link-reconnection" : "-pubsub-link-reconnection", ref, " #\(reason)", &context)
     }
     forget(connection, of: id)
   }
@@ -49,7 +52,9 @@ extension SentinelCore {
   // MARK: replies
 
   private mutating func takeReply(_ value: RESPValue, _ id: LinkID) {
-    guard context.links[id]?.commands?.pending.isEmpty == false, let pending = context.links[id]?.commands?.pending.removeFirst() else {
+    guard context.links[id]?.commands?.pending.isEmpty == false,
+      let pending = context.links[id]?.commands?.pending.removeFirst()
+    else {
       // From here on, replies would be assigned to the wrong commands.
       let peer = user(of: id).map { groups[$0.group].describe($0.instance, context) } ?? "a peer"
       context.log(.warning, "Unexpected reply from \(peer); closing the connection")
@@ -89,7 +94,8 @@ extension SentinelCore {
     for name in context.links[id]?.users ?? [] { if let g = groupIndex(name) { groups[g].noteCompany(&context) } }
   }
 
-  /// A field in INFO's Sentinel section: this sentinel asks the members of a quorum for their promises before it promotes one.
+  /// A field in INFO's Sentinel section: this sentinel asks the members of a quorum for their promises before it
+  /// promotes one.
   static let kindField = "sentinel_tern_fencing"
 
   /// Handles what another sentinel knows about common groups.
@@ -103,37 +109,45 @@ extension SentinelCore {
     }
   }
 
-  /// A field in INFO's Sentinel section, followed by a number: the members of a group with a quorum, and the version of that list.
+  /// A field in INFO's Sentinel section, followed by a number: the members of a group with a quorum, and the version of
+  /// that list.
   static let membersField = "sentinel_tern_members"
 
   // MARK: messages
 
-  /// Handles messages of a subscription. `["message", channel, payload]` is a hello or a message of the primary. Everything else is a reply
-  /// from the setup of the connection.
+  /// Handles messages of a subscription. `["message", channel, payload]` is a hello or a message of the primary.
+  /// Everything else is a reply from the setup of the connection.
   private mutating func takeSubscribed(_ value: RESPValue, _ id: LinkID) {
     guard let fields = value.elements else {
       if case .error(let line) = value, let (g, ref) = user(of: id) {
         groups[g].event(.debug, "-pubsub-link-reconnection", ref, " #\(printable(line))", &context)
       }
-      // Without hello messages the instance is practically disconnected. It is shown as such until the password is correct.
+      // Without hello messages the instance is practically disconnected. It is shown as such until the password is
+      // correct.
       if case .error(let line) = value, Self.refusesSubscription(line) { context.closeSubscription(of: id) }
       return
     }
     let now = context.now
     context.links[id]?.lastSubscriptionActivity = now
-    guard fields.count == 3, fields[0].bytes == Array("message".utf8), fields[1].bytes == Array(HelloMessage.channel.utf8),
+    guard fields.count == 3, fields[0].bytes == Array("message".utf8),
+      fields[1].bytes == Array(HelloMessage.channel.utf8),
       let payload = fields[2].bytes
     else { return }
     let isResignation = payload.starts(with: Succession.resignationPrefix)
     guard isResignation || payload.starts(with: Succession.successorPrefix) else { return takeHello(payload) }
     for g in groups.indices where groups[g].primary.link == id {
-      if isResignation { groups[g].takeResignation(payload, &context) } else { groups[g].takeSuccessor(payload, &context) }
+      if isResignation {
+        groups[g].takeResignation(payload, &context)
+      } else {
+        groups[g].takeSuccessor(payload, &context)
+      }
     }
   }
 
   /// A refusal of the commands before SUBSCRIBE does no harm, as a user may lack permission to name its connection.
   private static func refusesSubscription(_ line: [UInt8]) -> Bool {
     let text = String(decoding: line, as: UTF8.self)
-    return text.hasPrefix("NOAUTH") || (text.hasPrefix("NOPERM") && (text.contains("'subscribe'") || text.contains("channel")))
+    return text.hasPrefix("NOAUTH")
+      || (text.hasPrefix("NOPERM") && (text.contains("'subscribe'") || text.contains("channel")))
   }
 }

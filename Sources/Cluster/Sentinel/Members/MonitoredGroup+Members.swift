@@ -12,10 +12,12 @@ extension MonitoredGroup {
       return ref != .primary
     }
     if quorum.state == .leader {
-      // The member in this process names the leader, by the address at which the others reach it. One node can have several.
+      // The member in this process names the leader, by the address at which the others reach it. One node can have
+      // several.
       if context.settings.ownGroup.membersElect, failover == nil { return ref != .primary }
       if quorum.epoch > configEpoch, !isMember(ref, context) { return true }
-      // An epoch has a single leader. The leader of the highest known epoch is the primary, whatever this sentinel assumed before.
+      // An epoch has a single leader. The leader of the highest known epoch is the primary, whatever this sentinel
+      // assumed before.
       if quorum.epoch > configEpoch || (quorum.epoch == configEpoch && ref != .primary && !isPromoted) {
         let isOurs = failover.map { $0.epoch > quorum.epoch } ?? false
         if !isOurs { adoptLeader(ref, quorum.epoch, &context) }
@@ -29,8 +31,8 @@ extension MonitoredGroup {
     return false
   }
 
-  /// A member leads a newer epoch than all known ones. A majority of the sentinels has chosen this leader, so it is the primary, even if
-  /// the sentinel that promoted it has disappeared.
+  /// A member leads a newer epoch than all known ones. A majority of the sentinels has chosen this leader, so it is the
+  /// primary, even if the sentinel that promoted it has disappeared.
   private mutating func adoptLeader(_ ref: InstanceRef, _ epoch: UInt64, _ context: inout SentinelContext) {
     if epoch > context.currentEpoch { raiseEpoch(to: epoch, &context) }
     configEpoch = epoch
@@ -45,22 +47,25 @@ extension MonitoredGroup {
     announceSoon(context)
   }
 
-  /// An election has succeeded and kept the primary, so the next one need not wait. This does not apply if it was held for a stuck member,
-  /// which other sentinels may still consider stuck.
+  /// An election has succeeded and kept the primary, so the next one need not wait. This does not apply if it was held
+  /// for a stuck member, which other sentinels may still consider stuck.
   mutating func forgetDelays() {
     guard !replicas.contains(where: { $0.member.stuckSince != nil }) else { return }
     election.latestAttempt = nil
   }
 
-  /// Orders a member that does not follow the leader to do so. The member refuses if it has promised a higher epoch since.
+  /// Orders a member that does not follow the leader to do so. The member refuses if it has promised a higher epoch
+  /// since.
   private mutating func healMember(_ r: Int, _ quorum: QuorumReport, _ context: inout SentinelContext) {
     guard !isFailoverInProgress, !primary.isSubjectivelyDown, let leader = primary.quorum, leader.state == .leader,
       leader.epoch == configEpoch, !context.settings.ownGroup.membersElect
     else { return }
-    // A member without a promise is new or has lost its disk. It cannot follow before it is fenced. If it is still to be added, the
-    // operator fences it, since a new epoch would not include it, and would cost the group its leader for nothing.
+    // A member without a promise is new or has lost its disk. It cannot follow before it is fenced. If it is still to
+    // be added, the operator fences it, since a new epoch would not include it, and would cost the group its leader for
+    // nothing.
     guard quorum.promise <= leader.epoch, quorum.promise > 0 else {
-      replicas[r].member.stuckSince = isMember(.replica(r), context) ? replicas[r].member.stuckSince ?? context.now : nil
+      replicas[r].member.stuckSince =
+        isMember(.replica(r), context) ? replicas[r].member.stuckSince ?? context.now : nil
       return
     }
     replicas[r].member.stuckSince = nil
@@ -70,8 +75,8 @@ extension MonitoredGroup {
     event(.notice, quorum.state == .leader ? "+convert-to-slave" : "+fix-slave-config", .replica(r), &context)
   }
 
-  /// A member that cannot follow before there is a new epoch. It has promised a higher one than the leader's in a failed round, or has no
-  /// promise.
+  /// A member that cannot follow before there is a new epoch. It has promised a higher one than the leader's in a
+  /// failed round, or has no promise.
   func stuckMember(_ context: SentinelContext) -> InstanceRef? {
     let wait = stuckWait(context)
     for r in replicas.indices {

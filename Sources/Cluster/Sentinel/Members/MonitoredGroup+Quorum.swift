@@ -19,12 +19,14 @@ extension MonitoredGroup {
     guard let endpoint = MemberNames.endpoint(name), endpoint.port == instance.address.port else { return false }
     let host = endpoint.host.lowercased()
     if host == instance.address.host.lowercased() || host == instance.address.ip { return true }
-    return !instance.address.ip.isEmpty && (IPLiteral.canonical(host) ?? context.names.ip(of: host)) == instance.address.ip
+    return !instance.address.ip.isEmpty
+      && (IPLiteral.canonical(host) ?? context.names.ip(of: host)) == instance.address.ip
   }
 
   // MARK: mixed clusters
 
-  /// An instance that prevents the guarantee: a member without a quorum, or a sentinel that fails over without asking for promises.
+  /// An instance that prevents the guarantee: a member without a quorum, or a sentinel that fails over without asking
+  /// for promises.
   private func companion(_ context: SentinelContext) -> String? {
     guard let membership else { return nil }
     for ref in nodes where with(ref, { $0.quorum == nil && $0.info.received != nil }) {
@@ -76,13 +78,15 @@ extension MonitoredGroup {
     }
   }
 
-  /// As in Raft, the newest data determine the members. If a leader did not bring a change to a majority, the next leader undoes it. That
-  /// leader has a higher history epoch, and may have the earlier list. Among data of the same leader, the last change counts.
+  /// As in Raft, the newest data determine the members. If a leader did not bring a change to a majority, the next
+  /// leader undoes it. That leader has a higher history epoch, and may have the earlier list. Among data of the same
+  /// leader, the last change counts.
   mutating func learnMembership(_ latest: ReportedMembership, _ context: inout SentinelContext) {
     if let membership {
       guard latest.place >= membership.place else { return }
       if latest.version != membership.version {
-        context.log(.notice, "Members of \(name) are now \(latest.names.joined(separator: " ")) (version \(latest.version))")
+        context.log(
+          .notice, "Members of \(name) are now \(latest.names.joined(separator: " ")) (version \(latest.version))")
       }
     }
     if membership != latest { context.saveState() }
@@ -100,8 +104,8 @@ extension MonitoredGroup {
     context.saveState()
   }
 
-  /// A leader holds replies until a quorum has the data, and a hello message is a write. Connections from before the node was known as a
-  /// member are changed now. A subscribed one accepts no commands, so it is opened again.
+  /// A leader holds replies until a quorum has the data, and a hello message is a write. Connections from before the
+  /// node was known as a member are changed now. A subscribed one accepts no commands, so it is opened again.
   private func stayUnheld(_ ref: InstanceRef, _ context: inout SentinelContext) {
     let id = link(of: ref)
     if context.links[id]?.commands?.isUnheld == false,
@@ -120,11 +124,15 @@ extension MonitoredGroup {
   /// Members that do not follow any primary are in no list of replicas. They can only be found by name.
   mutating func meetMembers(_ context: inout SentinelContext) {
     for name in membership?.names ?? [] where !nodes.contains(where: { isNamed(name, self[$0], context) }) {
-      guard let endpoint = MemberNames.endpoint(name), IPLiteral.canonical(endpoint.host) != nil || context.settings.resolveHostnames else {
+      guard let endpoint = MemberNames.endpoint(name),
+        IPLiteral.canonical(endpoint.host) != nil || context.settings.resolveHostnames
+      else {
         continue
       }
       let address = context.address(host: endpoint.host, port: endpoint.port)
-      guard !address.ip.isEmpty, !primary.address.isSame(as: address), let added = addReplica(address, &context) else { continue }
+      guard !address.ip.isEmpty, !primary.address.isSame(as: address), let added = addReplica(address, &context) else {
+        continue
+      }
       event(.notice, "+slave", added, &context)
       context.saveState()
     }
@@ -133,15 +141,17 @@ extension MonitoredGroup {
   // MARK: chances of a round
 
   /// Whether an answer can be expected. A primary that counts as down because it does not lead still answers.
-  func canAnswer(_ ref: InstanceRef, _ context: SentinelContext) -> Bool { canReach(ref, context) && !self[ref].info.isLoading }
+  func canAnswer(_ ref: InstanceRef, _ context: SentinelContext) -> Bool {
+    canReach(ref, context) && !self[ref].info.isLoading
+  }
 
   private func canReach(_ ref: InstanceRef, _ context: SentinelContext) -> Bool {
     guard let link = context.links[link(of: ref)], link.isUsable else { return false }
     return link.silence(now: context.now) <= settings.downAfter
   }
 
-  /// Why a round would end without a choice, with the names of the missing members; nil if it can succeed. Fencing takes the leader from
-  /// the group, so a round begins only if it can provide a new one.
+  /// Why a round would end without a choice, with the names of the missing members; nil if it can succeed. Fencing
+  /// takes the leader from the group, so a round begins only if it can provide a new one.
   func fenceObjection(_ context: SentinelContext) -> String? {
     guard let membership else { return nil }
     if membership.names.isEmpty { return "no member has reported the list of members" }
@@ -154,14 +164,17 @@ extension MonitoredGroup {
         continue
       }
       guard canAnswer(ref, context), let quorum = self[ref].quorum else {
-        reasons.append("\(name) \(self[ref].info.isLoading && canReach(ref, context) ? "is loading its data" : "is not reachable")")
+        reasons.append(
+          "\(name) \(self[ref].info.isLoading && canReach(ref, context) ? "is loading its data" : "is not reachable")")
         continue
       }
       reachable += 1
       if quorum.isTrusted { trusted += 1 } else { reasons.append("\(name) is untrusted") }
     }
     if trusted >= membership.members.answersNeeded || reachable == membership.names.count { return nil }
-    return "\(trusted) of \(membership.names.count) members are reachable and trusted, \(membership.members.answersNeeded) needed: "
+    return
+      "\(trusted) of \(membership.names.count) members are reachable and trusted, "
+      + "\(membership.members.answersNeeded) needed: "
       + reasons.joined(separator: "; ")
   }
 }

@@ -1,7 +1,7 @@
 package import TernQuorum
 
-/// The members of a group with `tern-durability quorum`, as last reported. They are saved. Otherwise a sentinel that restarts while no
-/// member is reachable would treat the group as one without a quorum, and might promote any replica.
+/// The members of a group with `tern-durability quorum`, as last reported. They are saved. Otherwise a sentinel that
+/// restarts while no member is reachable would treat the group as one without a quorum, and might promote any replica.
 package struct ReportedMembership: Hashable, Sendable {
   /// Without names if no member has reported them.
   package var members: QuorumMembership
@@ -25,7 +25,8 @@ package struct ReportedMembership: Hashable, Sendable {
 
   /// nil for anything but the output of `words`.
   init?(words: [String]) {
-    guard words.count == 4, let version = QuorumMembership.Version(words[0]), let historyEpoch = SentinelEpoch.parse(words[1]),
+    guard words.count == 4, let version = QuorumMembership.Version(words[0]),
+      let historyEpoch = SentinelEpoch.parse(words[1]),
       let copies = Int(words[2]), let members = QuorumMembership(version: version, copies: copies, list: words[3]),
       members.names.allSatisfy({ MemberNames.endpoint($0) != nil || MemberNames.isID($0) })
     else { return nil }

@@ -1,7 +1,8 @@
 package import TernQuorum
 import TernWire
 
-/// The sentinel in a member's process learns the leader and the instances from that member, and passes them on to clients.
+/// The sentinel in a member's process learns the leader and the instances from that member, and passes them on to
+/// clients.
 extension SentinelCore {
   package mutating func adopt(_ view: GroupView, ofMaster name: String, now: Int64) {
     guard let g = groupIndex(name) else { return }
@@ -42,10 +43,14 @@ extension MonitoredGroup {
     }
     for gone in old.sentinels where !view.sentinels.contains(gone) {
       let address: SentinelAddress = context.address(host: gone.host, port: gone.port)
-      for runID in sentinels.filter({ $0.address.isSame(as: address) }).compactMap(\.runID) { _ = removeSentinel(runID: runID, &context) }
+      for runID in sentinels.filter({ $0.address.isSame(as: address) }).compactMap(\.runID) {
+        _ = removeSentinel(runID: runID, &context)
+      }
     }
     for node in nodes {
-      if let added = addReplica(context.address(host: node.host, port: node.port), &context) { event(.notice, "+slave", added, &context) }
+      if let added = addReplica(context.address(host: node.host, port: node.port), &context) {
+        event(.notice, "+slave", added, &context)
+      }
     }
     for new in view.sentinels {
       let address: SentinelAddress = context.address(host: new.host, port: new.port)

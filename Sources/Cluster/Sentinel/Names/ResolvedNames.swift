@@ -10,8 +10,9 @@ struct ResolvedNames: Sendable {
     var isPending: Bool
   }
 
-  /// Input that cannot be handled before a name has been looked up, with or without success. If it were dropped, it would have to arrive
-  /// again. A replica in INFO would stay unknown for ten seconds, and could not replace a primary that goes down meanwhile.
+  /// Input that cannot be handled before a name has been looked up, with or without success. If it were dropped, it
+  /// would have to arrive again. A replica in INFO would stay unknown for ten seconds, and could not replace a primary
+  /// that goes down meanwhile.
   enum Matter: Sendable, Equatable {
     case command([[UInt8]], from: SentinelClientID)
     /// A replica in the INFO of a group's primary.
@@ -33,8 +34,8 @@ struct ResolvedNames: Sendable {
 
   func isPending(_ name: String) -> Bool { entries.contains { $0.name == name.lowercased() && $0.isPending } }
 
-  /// Whether to ask the driver for `name` now. An answer that is less than `validity` milliseconds old is sufficient. A failure is valid
-  /// for a second, as hosts and their names often start together.
+  /// Whether to ask the driver for `name` now. An answer that is less than `validity` milliseconds old is sufficient. A
+  /// failure is valid for a second, as hosts and their names often start together.
   mutating func mustAsk(_ name: String, validity: Int64, now: Int64) -> Bool {
     let name = name.lowercased()
     if let at = entries.firstIndex(where: { $0.name == name }) {

@@ -20,8 +20,8 @@ package struct SentinelAddress: Hashable, Sendable {
     port == other.port && ((ip == other.ip && !ip.isEmpty) || host.lowercased() == other.host.lowercased())
   }
 
-  /// The host for display and for other instances. An unresolved name stays a name, as an empty address could not be read back from the
-  /// saved configuration.
+  /// The host for display and for other instances. An unresolved name stays a name, as an empty address could not be
+  /// read back from the saved configuration.
   package func announced(asHostname: Bool) -> String { asHostname || ip.isEmpty ? host : ip }
 
   /// `host:port`, with brackets around an IPv6 address.
@@ -75,7 +75,9 @@ package enum IPLiteral {
         let bytes = word.split(separator: ".").compactMap { UInt16($0) }
         groups += [bytes[0] << 8 | bytes[1], bytes[2] << 8 | bytes[3]]
       } else {
-        guard (1...4).contains(part.count), part.allSatisfy({ $0 != UInt8(ascii: "+") }), let group = UInt16(word, radix: 16) else {
+        guard (1...4).contains(part.count), part.allSatisfy({ $0 != UInt8(ascii: "+") }),
+          let group = UInt16(word, radix: 16)
+        else {
           return nil
         }
         groups.append(group)

@@ -21,7 +21,8 @@ extension SentinelCore {
       case .command(let arguments, let client):
         let reply = execute(arguments)
         context.emit(.reply(client, reply))
-      case .replica(let endpoint, let group): if let g = groupIndex(group) { groups[g].discoverReplica(endpoint, &context) }
+      case .replica(let endpoint, let group):
+        if let g = groupIndex(group) { groups[g].discoverReplica(endpoint, &context) }
       case .hello(let payload): takeHello(payload)
       }
     }
@@ -35,13 +36,16 @@ extension SentinelCore {
     switch words[1].lowercased() {
     case "monitor":
       let name = words[3]
-      guard arguments.count == 6, Self.isWord(name), IPLiteral.canonical(name) == nil, context.names.ip(of: name) == nil else { return nil }
+      guard arguments.count == 6, Self.isWord(name), IPLiteral.canonical(name) == nil, context.names.ip(of: name) == nil
+      else { return nil }
       // Looked up again even after a recent failure, as the user may have fixed the cause.
       if context.names.mustAsk(name, validity: 0, now: context.now) { context.emit(.resolve(hostname: name)) }
       return name
     case "is-master-down-by-addr", "is-primary-down-by-addr":
       guard Self.isWord(words[2]), let port = Int(words[3]) else { return nil }
-      let isKnown = groups.contains { $0.primary.address.isSame(as: SentinelAddress(host: words[2], ip: "", port: port)) }
+      let isKnown = groups.contains {
+        $0.primary.address.isSame(as: SentinelAddress(host: words[2], ip: "", port: port))
+      }
       return !isKnown && context.isAwaited(words[2]) ? words[2] : nil
     default: return nil
     }

@@ -1,7 +1,8 @@
 internal import Synchronization
 package import TernEngine
 
-/// Sends commands to the servers of a cluster, or to a single server, over connections that all callers share. From any thread.
+/// Sends commands to the servers of a cluster, or to a single server, over connections that all callers share. From any
+/// thread.
 package final class ServerClient: Sendable {
   package enum Target: Hashable, Sendable {
     /// The primary that has the slot, or one of its replicas.
@@ -23,7 +24,10 @@ package final class ServerClient: Sendable {
   private let counter: Atomic<Int> = Atomic(0)
 
   /// - Parameter stop: ends the network's thread. It is called there, after the client was released.
-  package init(_ network: any ServerNetwork, _ seeds: [ServerAddress], execute: @escaping Executor, stop: @escaping @Sendable () -> Void) {
+  package init(
+    _ network: any ServerNetwork, _ seeds: [ServerAddress], execute: @escaping Executor,
+    stop: @escaping @Sendable () -> Void
+  ) {
     pool = ServerPool(network, seeds)
     subscriptions = ServerSubscriptions(pool)
     self.execute = execute
@@ -56,7 +60,9 @@ package final class ServerClient: Sendable {
     to topics: [ServerSubscriptions.Topic], _ hear: @escaping @Sendable (Int, ServerSubscriptions.Event) -> Void
   ) -> @Sendable () -> Void {
     let id: Int = nextNumber()
-    execute { [subscriptions] in for (i, topic) in topics.enumerated() { subscriptions.add(topic, id: id) { hear(i, $0) } } }
+    execute { [subscriptions] in
+      for (i, topic) in topics.enumerated() { subscriptions.add(topic, id: id) { hear(i, $0) } }
+    }
     return { [self] in execute { [subscriptions] in for topic in topics { subscriptions.remove(topic, id: id) } } }
   }
 
@@ -105,7 +111,9 @@ package final class ServerClient: Sendable {
         address = replica ?? shard.primary
       }
       guard let address else { return completion(.failure(.notSent("no server is known")), nil) }
-      pool.link(to: address, readsReplica: isReplica).send(bytes, replies: count, withinMilliseconds: limit) { completion($0, address) }
+      pool.link(to: address, readsReplica: isReplica).send(bytes, replies: count, withinMilliseconds: limit) {
+        completion($0, address)
+      }
     }
   }
 }

@@ -2,8 +2,8 @@ internal import TernEngine
 
 /// The channels and keys that a client listens to, over one further connection to each server. On the network's thread.
 ///
-/// `review` compares what is wanted with what each server was asked for, and asks for the rest. A lost connection, a slot that has moved
-/// and a failover all just forget the question, so that the next review repeats it.
+/// `review` compares what is wanted with what each server was asked for, and asks for the rest. A lost connection, a
+/// slot that has moved and a failover all just forget the question, so that the next review repeats it.
 package final class ServerSubscriptions: @unchecked Sendable {
   package enum Topic: Hashable, Sendable {
     /// Its messages reach all servers.
@@ -69,7 +69,9 @@ package final class ServerSubscriptions: @unchecked Sendable {
     guard now >= nextRefresh else { return }
     nextRefresh = now + 2_000_000_000
     // Shows that a connection works, over which nothing may have come for long.
-    for (_, link) in links.byAddress { link.send(RESPCommand.encode("PING"), replies: 1, withinMilliseconds: 15_000) { _ in } }
+    for (_, link) in links.byAddress {
+      link.send(RESPCommand.encode("PING"), replies: 1, withinMilliseconds: 15_000) { _ in }
+    }
     pool.refresh { [self] _ in for topic in interests.keys { review(topic) } }
   }
 
@@ -113,7 +115,9 @@ package final class ServerSubscriptions: @unchecked Sendable {
   }
 
   /// - Parameter completion: takes the server's error; not called if the connection is lost
-  private func ask(_ link: any ServerChannel, _ topic: Topic, joining: Bool, _ completion: @escaping @Sendable (String?) -> Void) {
+  private func ask(
+    _ link: any ServerChannel, _ topic: Topic, joining: Bool, _ completion: @escaping @Sendable (String?) -> Void
+  ) {
     let (prefix, name): (String, [UInt8])
     switch topic {
     case .channel(let channel): (prefix, name) = ("", channel)
@@ -121,12 +125,17 @@ package final class ServerSubscriptions: @unchecked Sendable {
     case .shardChannel(let channel): (prefix, name) = ("S", channel)
     case .key(let key):
       guard joining else { return }
-      let request: [UInt8] = RESPCommand.encode("CLIENT", "TRACKING", "ON") + RESPCommand.encode([Array("EXISTS".utf8), key])
-      return link.send(request, replies: 2, withinMilliseconds: 15_000) { if (try? $0.get()) != nil { completion(nil) } }
+      let request: [UInt8] =
+        RESPCommand.encode("CLIENT", "TRACKING", "ON") + RESPCommand.encode([Array("EXISTS".utf8), key])
+      return link.send(request, replies: 2, withinMilliseconds: 15_000) {
+        if (try? $0.get()) != nil { completion(nil) }
+      }
     }
-    // The server confirms by a push, so only PING has a reply. An error is one more, which leaves the connection out of step.
+    // The server confirms by a push, so only PING has a reply. An error is one more, which leaves the connection out of
+    // step.
     let command: [UInt8] = Array((prefix + (joining ? "SUBSCRIBE" : "UNSUBSCRIBE")).utf8)
-    link.send(RESPCommand.encode([command, name]) + RESPCommand.encode("PING"), replies: 1, withinMilliseconds: 15_000) { outcome in
+    link.send(RESPCommand.encode([command, name]) + RESPCommand.encode("PING"), replies: 1, withinMilliseconds: 15_000)
+    { outcome in
       if case .failure(.refused(let line)) = outcome { return completion(line) }
       guard let reply: RESPValue = try? outcome.get().first else { return }
       completion(reply.isError ? reply.text : nil)
@@ -153,8 +162,12 @@ package final class ServerSubscriptions: @unchecked Sendable {
     guard push.count > 1 else { return }
     let words: [[UInt8]] = push.dropFirst().map { $0.bytes ?? [] }
     func pass(to topic: Topic) {
-      guard words.count > 1, let interest: Interest = interests[topic], interest.link?.address == address else { return }
-      for listener in interest.listeners { listener.hear(.message(words[words.count - 1], channel: words[words.count - 2])) }
+      guard words.count > 1, let interest: Interest = interests[topic], interest.link?.address == address else {
+        return
+      }
+      for listener in interest.listeners {
+        listener.hear(.message(words[words.count - 1], channel: words[words.count - 2]))
+      }
     }
     switch push[0].text {
     case "message": pass(to: .channel(words[0]))
@@ -162,7 +175,9 @@ package final class ServerSubscriptions: @unchecked Sendable {
     case "smessage": pass(to: .shardChannel(words[0]))
     case "sunsubscribe":
       // The slot has left. Before the confirmation, this answers an earlier question.
-      guard let interest: Interest = interests[.shardChannel(words[0])], interest.isConfirmed, interest.link?.address == address else {
+      guard let interest: Interest = interests[.shardChannel(words[0])], interest.isConfirmed,
+        interest.link?.address == address
+      else {
         return
       }
       forget(.shardChannel(words[0]))

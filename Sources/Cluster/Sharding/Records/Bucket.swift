@@ -2,8 +2,8 @@ internal import TernEngine
 
 /// The slots of a Redis Cluster that hold records. They are spaced evenly, so each shard gets its share.
 ///
-/// A record and its index entries must be in one slot to change together, and a query must ask each such slot. All 16 384 would be too
-/// many for that. The number and the tags are part of the stored keys, and cannot change.
+/// A record and its index entries must be in one slot to change together, and a query must ask each such slot. All 16
+/// 384 would be too many for that. The number and the tags are part of the stored keys, and cannot change.
 package enum Bucket {
   /// Most numbers of shards divide it.
   package static let count: Int = 120
@@ -43,13 +43,16 @@ package enum Bucket {
 
   /// nil unless the name begins with the tag of a bucket.
   package static func split(_ name: [UInt8]) -> (bucket: Int, rest: ArraySlice<UInt8>)? {
-    guard name.starts(with: "{~".utf8), let end: Int = name.prefix(8).firstIndex(of: UInt8(ascii: "}")) else { return nil }
+    guard name.starts(with: "{~".utf8), let end: Int = name.prefix(8).firstIndex(of: UInt8(ascii: "}")) else {
+      return nil
+    }
     return numbers[Array(name[...end])].map { ($0, name[(end + 1)...]) }
   }
 
   package static func of(_ bytes: [UInt8]) -> Int { Int(bytes.withUnsafeBytes { XXH3.hash($0) } % UInt64(count)) }
 
-  /// Each block of `count` numbers has one in each bucket. Its hash rotates them, so that multiples of ten are spread, too.
+  /// Each block of `count` numbers has one in each bucket. Its hash rotates them, so that multiples of ten are spread,
+  /// too.
   package static func of(number: Int64) -> Int {
     let (block, place): (UInt64, UInt64) = UInt64(bitPattern: number).quotientAndRemainder(dividingBy: UInt64(count))
     return (Int(place) + rotation(block)) % count

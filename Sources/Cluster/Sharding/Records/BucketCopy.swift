@@ -3,8 +3,8 @@ internal import TernIndex
 
 /// The records that a collection has in one bucket at one moment.
 ///
-/// It gives a range the state that `stateOfRange` in `BucketScript` would have given it. So any query can run without a round trip, and
-/// its commit still only depends on its own range.
+/// It gives a range the state that `stateOfRange` in `BucketScript` would have given it. So any query can run without a
+/// round trip, and its commit still only depends on its own range.
 package final class BucketCopy {
   package typealias Record = (key: [UInt8], state: SlotCommit.State)
   private typealias Row = (entry: [UInt8], state: SlotCommit.State)
@@ -31,12 +31,17 @@ package final class BucketCopy {
     }
     if isDescending { found.reverse() }
     var text: [UInt8] = []
-    for (entry, state) in found { text += Array("\(entry.count) \(state.bytes.count) \(state.expiry) ".utf8) + entry + state.bytes }
-    return RangeRead.State(fingerprint: ServerScript.fingerprint(text), count: found.count, lastEntry: found.last?.entry ?? [])
+    for (entry, state) in found {
+      text += Array("\(entry.count) \(state.bytes.count) \(state.expiry) ".utf8) + entry + state.bytes
+    }
+    return RangeRead.State(
+      fingerprint: ServerScript.fingerprint(text), count: found.count, lastEntry: found.last?.entry ?? [])
   }
 
   private func rows(of record: Record) -> [Row] {
-    guard let placed: PlacedRecord = record.state.string?.withUnsafeBytes({ placement.place(record.key, $0) }) else { return [] }
+    guard let placed: PlacedRecord = record.state.string?.withUnsafeBytes({ placement.place(record.key, $0) }) else {
+      return []
+    }
     let tail: [UInt8] = placed.id + placed.name + [UInt8(truncatingIfNeeded: placed.name.count)]
     return Set(placed.heads).map { ($0 + tail, record.state) }
   }

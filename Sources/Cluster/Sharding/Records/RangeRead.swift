@@ -73,7 +73,9 @@ package struct RangeRead: Hashable, Sendable {
   }
 
   /// Whether it may have more entries than were read.
-  package func isCut(in state: State) -> Bool { if case .first(let limit) = extent { state.count >= limit } else { false } }
+  package func isCut(in state: State) -> Bool {
+    if case .first(let limit) = extent { state.count >= limit } else { false }
+  }
 
   package static func == (a: RangeRead, b: RangeRead) -> Bool { a.words == b.words }
 

@@ -65,7 +65,8 @@ package struct ClusterLayout: Sendable {
 /// tern:unindexed:ticket                exists while an id may have a hash tag: such a record stays in the tag's slot, without entries
 /// ```
 ///
-/// On a single server, or if its name has a hash tag, a collection is not *spread*: it has one bucket without a tag, and no claims.
+/// On a single server, or if its name has a hash tag, a collection is not *spread*: it has one bucket without a tag,
+/// and no claims.
 package struct RecordPlacement: Sendable {
   package let schema: any PlacedSchema
   package let isSpread: Bool
@@ -88,7 +89,9 @@ package struct RecordPlacement: Sendable {
   package var unindexedKey: [UInt8] { Array("tern:unindexed:\(layout.name)".utf8) }
 
   /// The value at `layoutKey`.
-  package var layoutText: String { isSpread ? "spread by " + (schema.clusterLayout.partitionName ?? "id") : "in one slot" }
+  package var layoutText: String {
+    isSpread ? "spread by " + (schema.clusterLayout.partitionName ?? "id") : "in one slot"
+  }
 
   // MARK: records, by the keys that they have on a node
 
@@ -116,7 +119,9 @@ package struct RecordPlacement: Sendable {
         }
       }
       let (fields, postings): (FieldValues, Postings) = try outcome.get()
-      if let field: Int = schema.clusterLayout.partitionField { place(&record, inPartition: fields.bytes(ofField: field)) }
+      if let field: Int = schema.clusterLayout.partitionField {
+        place(&record, inPartition: fields.bytes(ofField: field))
+      }
       postings.forEach { add($0, to: &record) }
     } catch {
       record.error = error
@@ -173,26 +178,33 @@ package struct RecordPlacement: Sendable {
     tag(bucket) + "tern:claim:\(layout.name):".utf8 + signature + ":".utf8 + values
   }
 
-  package func idClaim(_ key: [UInt8]) -> Claim { Claim(key: claimKey(home(of: key), Array("id".utf8), id(of: key) ?? []), index: nil) }
+  package func idClaim(_ key: [UInt8]) -> Claim {
+    Claim(key: claimKey(home(of: key), Array("id".utf8), id(of: key) ?? []), index: nil)
+  }
 
-  /// The index and the values of a claim's key, which is given without its tag; nil if it is not one of this collection.
+  /// The index and the values of a claim's key, which is given without its tag; nil if it is not one of this
+  /// collection.
   package func claim(named name: ArraySlice<UInt8>) -> (index: Int?, values: [UInt8])? {
     let prefix: [UInt8] = Array("tern:claim:\(layout.name):".utf8)
     guard name.starts(with: prefix) else { return nil }
     let rest: ArraySlice<UInt8> = name.dropFirst(prefix.count)
     if rest.starts(with: "id:".utf8) { return (nil, Array(rest.dropFirst(3))) }
-    return schema.clusterLayout.uniqueSignatures.first { rest.starts(with: $0.value) }.map { ($0.key, Array(rest.dropFirst(9))) }
+    return schema.clusterLayout.uniqueSignatures.first { rest.starts(with: $0.value) }.map {
+      ($0.key, Array(rest.dropFirst(9)))
+    }
   }
 }
 
-/// The value of a claim: the bucket of its record in three digits, a time in thirteen, and eleven random characters. The write that has
-/// taken the claim is refused after that time.
+/// The value of a claim: the bucket of its record in three digits, a time in thirteen, and eleven random characters.
+/// The write that has taken the claim is refused after that time.
 package struct ClaimToken: Hashable, Sendable {
   package let bytes: [UInt8]
 
   /// Without a time, it belongs to no write that is under way.
   package init(bucket: Int, deadline: Int64 = 0, random: UInt64 = 0) {
-    func padded(_ text: String, _ length: Int) -> String { String((String(repeating: "0", count: length) + text).suffix(length)) }
+    func padded(_ text: String, _ length: Int) -> String {
+      String((String(repeating: "0", count: length) + text).suffix(length))
+    }
     bytes = Array((padded("\(bucket)", 3) + padded("\(deadline)", 13) + padded(String(random, radix: 36), 11)).utf8)
   }
 
@@ -202,7 +214,9 @@ package struct ClaimToken: Hashable, Sendable {
 
   /// nil if a client has stored something else.
   package var bucket: Int? {
-    guard bytes.count == Self.length, let number: Int = Int(String(decoding: bytes.prefix(3), as: UTF8.self)) else { return nil }
+    guard bytes.count == Self.length, let number: Int = Int(String(decoding: bytes.prefix(3), as: UTF8.self)) else {
+      return nil
+    }
     return (0..<Bucket.count).contains(number) ? number : nil
   }
 }

@@ -24,7 +24,8 @@ package struct RecordWrite: Sendable {
   package let mode: Mode
   package let value: [UInt8]
   package let expiry: Expiry
-  /// The claims that were taken for this attempt, with `token`. The record must hold the others already, unless they are `given`.
+  /// The claims that were taken for this attempt, with `token`. The record must hold the others already, unless they
+  /// are `given`.
   package var taken: [RecordPlacement.Claim] = []
   package var given: [RecordPlacement.Claim] = []
   package var token: ClaimToken
@@ -48,7 +49,8 @@ package struct RecordWrite: Sendable {
       case .after(let milliseconds): ["PX", "\(milliseconds)"]
       case .at(let time): ["PXAT", "\(time)"]
       }
-    var words: [[UInt8]] = placement.names(of: record.bucket) + [placement.schema.clusterLayout.version, record.id, record.name]
+    var words: [[UInt8]] =
+      placement.names(of: record.bucket) + [placement.schema.clusterLayout.version, record.id, record.name]
     words += [Array(mode.rawValue.utf8), mode == .index ? ServerScript.fingerprint(value) : value]
     words += [hasRival ? placement.idClaim(record.key).key : [], token.bytes]
     words += ServerScript.counted(options.map { Array($0.utf8) })
@@ -98,7 +100,8 @@ package struct SlotCommit: Sendable {
   package var records: [RecordWrite] = []
   /// Commands that change keys of `seen`.
   package var effects: [[[UInt8]]] = []
-  /// Commands that change other keys, or single fields. Their former values are unknown, so these commands cannot be undone.
+  /// Commands that change other keys, or single fields. Their former values are unknown, so these commands cannot be
+  /// undone.
   package var additions: [[[UInt8]]] = []
   package var messages: [[[UInt8]]] = []
   /// Those that `effects` and `additions` change.
@@ -111,10 +114,14 @@ package struct SlotCommit: Sendable {
   package var hasCommands: Bool { !effects.isEmpty || !additions.isEmpty || !messages.isEmpty }
 
   /// The channels of messages that belong to a slot.
-  package var shardChannels: [[UInt8]] { messages.filter { $0.count > 1 && $0[0] == Array("SPUBLISH".utf8) }.map { $0[1] } }
+  package var shardChannels: [[UInt8]] {
+    messages.filter { $0.count > 1 && $0[0] == Array("SPUBLISH".utf8) }.map { $0[1] }
+  }
 
   private var arguments: [[UInt8]] {
-    var arguments: [[UInt8]] = [Array("commit".utf8), ServerScript.text(isQuestion ? 1 : 0), ServerScript.text(seen.count)]
+    var arguments: [[UInt8]] = [
+      Array("commit".utf8), ServerScript.text(isQuestion ? 1 : 0), ServerScript.text(seen.count),
+    ]
     for (place, state) in seen {
       arguments += ServerScript.counted([place.key] + (place.field.map { [$0] } ?? []))
       arguments += [ServerScript.fingerprint(state.bytes), ServerScript.text(state.expiry)]
@@ -131,15 +138,19 @@ package struct SlotCommit: Sendable {
   }
 
   package var call: ServerScript.Call {
-    let indexes: [[UInt8]] = records.map { $0.record.placement.indexKey($0.record.bucket) } + ranges.map(\.range.indexKey)
+    let indexes: [[UInt8]] =
+      records.map { $0.record.placement.indexKey($0.record.bucket) } + ranges.map(\.range.indexKey)
     var known: Set<[UInt8]> = []
     let named: [[UInt8]] = (indexes + seen.map(\.place.key) + keys).filter { known.insert($0).inserted }
-    // While its slot moves, one key is either here or there. But a command may remove it, and the next one would then be refused.
-    let isOneStep: Bool = indexes.isEmpty && named.count <= 1 && effects.count + additions.count <= 1 && shardChannels.isEmpty
+    // While its slot moves, one key is either here or there. But a command may remove it, and the next one would then
+    // be refused.
+    let isOneStep: Bool =
+      indexes.isEmpty && named.count <= 1 && effects.count + additions.count <= 1 && shardChannels.isEmpty
     guard !isOneStep, let first: [UInt8] = named.first ?? shardChannels.first else {
       return ServerScript.Call(BucketScript.script, keys: named, arguments)
     }
-    let tagged: [UInt8] = isForRedisCluster && !RecordPlacement.hasTag(first) ? Bucket.tag(inSlot: HashSlot.of(first)) : first
+    let tagged: [UInt8] =
+      isForRedisCluster && !RecordPlacement.hasTag(first) ? Bucket.tag(inSlot: HashSlot.of(first)) : first
     var call: ServerScript.Call = ServerScript.Call(BucketScript.script, inSlotOf: tagged, arguments)
     call.keys += named.filter { $0 != tagged }
     return call

@@ -1,7 +1,8 @@
-/// What may be removed or merged. The catalog must be of one source. Results are sorted, so that a simulated run can be repeated.
+/// What may be removed or merged. The catalog must be of one source. Results are sorted, so that a simulated run can be
+/// repeated.
 extension BackupCatalog {
-  /// The objects that no moment since `oldest` needs, and further old ones until the rest fits into `bytesMax` (0: no limit). The newest
-  /// snapshot and its log always stay. `base` is the oldest snapshot that stays.
+  /// The objects that no moment since `oldest` needs, and further old ones until the rest fits into `bytesMax` (0: no
+  /// limit). The newest snapshot and its log always stay. `base` is the oldest snapshot that stays.
   ///
   /// - Parameter present: later times come from a wrong clock
   package func obsolete(oldest: Int64, present: Int64, bytesMax: Int, plants: BackupPlants = []) -> (
@@ -35,7 +36,8 @@ extension BackupCatalog {
     }
   }
 
-  /// The last pieces of damaged snapshots that `verified` and its log make up for. Another process would take them for intact.
+  /// The last pieces of damaged snapshots that `verified` and its log make up for. Another process would take them for
+  /// intact.
   func spoiled(after verified: BackupObject) -> [BackupObject] {
     objects.keys.filter {
       $0.kind == .snapshot && $0.run.timeline == verified.run.timeline && $0.start >= verified.start && $0 != verified
@@ -43,18 +45,22 @@ extension BackupCatalog {
     }.sorted { $0.name < $1.name }
   }
 
-  /// Objects that no restore reads: earlier heartbeats and tokens, and the remains of uploads and snapshots that were never completed.
+  /// Objects that no restore reads: earlier heartbeats and tokens, and the remains of uploads and snapshots that were
+  /// never completed.
   ///
   /// - Parameters:
   ///   - run: the caller's, which is not writing a snapshot
   ///   - isSettled: earlier runs have had time to complete their uploads, and the store to list them
   package func leftovers(for run: BackupObject.Run, isSettled: Bool) -> [String] {
     func isOver(_ other: BackupObject.Run) -> Bool { isSettled && other.precedes(run) }
-    let completed: Set<[Int64]> = Set(objects.keys.filter { $0.kind == .snapshot }.map { [$0.run.generation, $0.firstTime] })
+    let completed: Set<[Int64]> = Set(
+      objects.keys.filter { $0.kind == .snapshot }.map { [$0.run.generation, $0.firstTime] })
     let parts: [BackupObject] = objects.keys.filter {
       $0.kind == .part && !completed.contains([$0.run.generation, $0.firstTime]) && ($0.run == run || isOver($0.run))
     }
-    let heartbeats: [BackupObject] = timelines.flatMap { timeline in timeline.heartbeats.dropLast().filter { $0 != timeline.tip } }
+    let heartbeats: [BackupObject] = timelines.flatMap { timeline in
+      timeline.heartbeats.dropLast().filter { $0 != timeline.tip }
+    }
     let tokens: [BackupObject] = objects.keys.filter { $0.kind == .token && $0 != newest?.tip?.token }
     let uploads: [String] = temporaries.filter { isOver($0.run) }.map { $0.name + BackupObject.temporarySuffix }
     return ((parts + heartbeats + tokens).map(\.name) + uploads).sorted()
@@ -76,8 +82,8 @@ extension BackupCatalog {
     return groups.filter { !$0.parts.isEmpty }
   }
 
-  /// Merged segments that still have some of their parts. The parts are removed once the merged segment has been read, so these may be cut
-  /// uploads, which would hide the loss of another part.
+  /// Merged segments that still have some of their parts. The parts are removed once the merged segment has been read,
+  /// so these may be cut uploads, which would hide the loss of another part.
   var unprovenMerges: [BackupObject] { covered.map(\.cover).filter { $0.form == .merged } }
 
   /// Groups of short, adjacent segments of one run. Each group should become one segment.
@@ -86,7 +92,9 @@ extension BackupCatalog {
     var groups: [[BackupObject]] = []
     for span in timelines.flatMap(\.spans) where !superfluous.contains(span.object) {
       let object: BackupObject = span.object
-      guard span.end == object.end, object.form == .plain, abs(now - object.lastTime) > 10_000, object.end - object.start < 1 << 20 else {
+      guard span.end == object.end, object.form == .plain, abs(now - object.lastTime) > 10_000,
+        object.end - object.start < 1 << 20
+      else {
         continue
       }
       let open: Int? = groups.lastIndex { $0.last?.run == object.run }

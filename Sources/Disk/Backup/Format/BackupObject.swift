@@ -26,7 +26,9 @@ package struct BackupObject: Hashable, Sendable {
 
     package func hash(into hasher: inout Hasher) { hasher.combine(generation) }
 
-    package func precedes(_ other: Run) -> Bool { (generation, epoch, timeline) < (other.generation, other.epoch, other.timeline) }
+    package func precedes(_ other: Run) -> Bool {
+      (generation, epoch, timeline) < (other.generation, other.epoch, other.timeline)
+    }
   }
 
   package enum Kind: String, Hashable, Sendable {
@@ -78,10 +80,13 @@ package struct BackupObject: Hashable, Sendable {
   }
 
   package init?(name: String) {
-    let words: [ArraySlice<UInt8>] = Array(name.utf8).split(separator: UInt8(ascii: "-"), omittingEmptySubsequences: false)
-    guard words.count == 11, words[0].elementsEqual("tern1".utf8), let dot = words[10].firstIndex(of: UInt8(ascii: ".")),
+    let words: [ArraySlice<UInt8>] = Array(name.utf8).split(
+      separator: UInt8(ascii: "-"), omittingEmptySubsequences: false)
+    guard words.count == 11, words[0].elementsEqual("tern1".utf8),
+      let dot = words[10].firstIndex(of: UInt8(ascii: ".")),
       let kind = Kind(rawValue: String(decoding: words[10][(dot + 1)...], as: UTF8.self)),
-      let source = String(validating: words[1], as: UTF8.self), let timeline = String(validating: words[2], as: UTF8.self)
+      let source = String(validating: words[1], as: UTF8.self),
+      let timeline = String(validating: words[2], as: UTF8.self)
     else { return nil }
     let numbers: [Int64] = (words[3..<10] + [words[10][..<dot]]).compactMap(Self.number)
     guard numbers.count == 8, numbers[3] <= numbers[4] else { return nil }
@@ -91,14 +96,18 @@ package struct BackupObject: Hashable, Sendable {
 
   /// Only as `name` writes it, and small enough for sums.
   private static func number(_ digits: ArraySlice<UInt8>) -> Int64? {
-    guard (1...18).contains(digits.count), digits.first != 48 || digits.count == 1, digits.allSatisfy({ (48...57).contains($0) }) else {
+    guard (1...18).contains(digits.count), digits.first != 48 || digits.count == 1,
+      digits.allSatisfy({ (48...57).contains($0) })
+    else {
       return nil
     }
     return digits.reduce(0) { $0 * 10 + Int64($1 - 48) }
   }
 
   /// A week's backup has ten thousand objects, which are compared every minute.
-  package func hash(into hasher: inout Hasher) { hasher.combine(run.generation &* 31 &+ end &* 1021 &+ firstTime &* 65_599 &+ part) }
+  package func hash(into hasher: inout Hasher) {
+    hasher.combine(run.generation &* 31 &+ end &* 1021 &+ firstTime &* 65_599 &+ part)
+  }
 
   package var name: String {
     "tern1-\(run.source)-\(run.timeline)-\(run.generation)-\(run.epoch)-\(run.fork)-\(start)-\(end)-\(firstTime)-\(lastTime)-\(part).\(kind)"
@@ -111,14 +120,17 @@ package struct BackupObject: Hashable, Sendable {
   /// Writers of format 3 leave no sign of life while nothing changes.
   var hasRegularWriter: Bool { kind == .heartbeat || isLog && part >= 4 }
 
-  /// The last heartbeat before a `Rest` has two different times. Earlier releases would take any other `part` for a release.
+  /// The last heartbeat before a `Rest` has two different times. Earlier releases would take any other `part` for a
+  /// release.
   package var isResting: Bool { kind == .heartbeat && firstTime < lastTime }
   /// The token of a resting heartbeat.
   var token: BackupObject { BackupObject(run, .token, offsets: (start, end), times: (firstTime, lastTime)) }
 
   /// All pieces of a snapshot, in order.
   package var pieces: some Sequence<BackupObject> {
-    (0...part).lazy.map { BackupObject(run, $0 == part ? .snapshot : .part, offsets: (start, end), times: (firstTime, lastTime), part: $0) }
+    (0...part).lazy.map {
+      BackupObject(run, $0 == part ? .snapshot : .part, offsets: (start, end), times: (firstTime, lastTime), part: $0)
+    }
   }
 
   /// The bytes to store. Writers keep `contents` far below the limit of `unpack`.
@@ -128,21 +140,25 @@ package struct BackupObject: Hashable, Sendable {
       bytes.withMemoryRebound(to: CChar.self) { output in
         contents.withUnsafeBytes {
           let input: UnsafePointer<CChar>? = $0.baseAddress?.assumingMemoryBound(to: CChar.self)
-          count = 4 + Int(LZ4_compress_default(input, output.baseAddress.map { $0 + 4 }, Int32(clamping: $0.count), room))
+          count =
+            4 + Int(LZ4_compress_default(input, output.baseAddress.map { $0 + 4 }, Int32(clamping: $0.count), room))
         }
       }
-      UnsafeMutableRawBufferPointer(bytes).storeBytes(of: UInt32(clamping: contents.count).littleEndian, as: UInt32.self)
+      UnsafeMutableRawBufferPointer(bytes).storeBytes(
+        of: UInt32(clamping: contents.count).littleEndian, as: UInt32.self)
     }
     withUnsafeBytes(of: checksum(bytes[...]).littleEndian) { bytes += $0 }
     return bytes
   }
 
   package func unpack(_ bytes: [UInt8]) throws(BackupError) -> [UInt8] {
-    let damaged: BackupError = BackupError("the backup's object \(name) is damaged, cut or foreign: its checksum is wrong", .damage)
+    let damaged: BackupError = BackupError(
+      "the backup's object \(name) is damaged, cut or foreign: its checksum is wrong", .damage)
     func number(at offset: Int) -> UInt32 {
       bytes.withUnsafeBytes { UInt32(littleEndian: $0.loadUnaligned(fromByteOffset: offset, as: UInt32.self)) }
     }
-    guard (8...2 * Self.contentBytesMax).contains(bytes.count), number(at: bytes.count - 4) == checksum(bytes.dropLast(4)),
+    guard (8...2 * Self.contentBytesMax).contains(bytes.count),
+      number(at: bytes.count - 4) == checksum(bytes.dropLast(4)),
       number(at: 0) <= Self.contentBytesMax
     else { throw damaged }
     let size: Int = Int(number(at: 0))
@@ -158,5 +174,7 @@ package struct BackupObject: Hashable, Sendable {
     return contents
   }
 
-  private func checksum(_ bytes: ArraySlice<UInt8>) -> UInt32 { bytes.withUnsafeBytes { XXHash32.hash($0, seed: XXHash32.hash(name)) } }
+  private func checksum(_ bytes: ArraySlice<UInt8>) -> UInt32 {
+    bytes.withUnsafeBytes { XXHash32.hash($0, seed: XXHash32.hash(name)) }
+  }
 }

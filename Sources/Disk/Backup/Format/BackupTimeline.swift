@@ -1,5 +1,5 @@
-/// The objects of one timeline that count. Without a quorum, a later run replaces what earlier ones have after its fork. The runs of a quorum
-/// only have committed writes, so they agree wherever they overlap.
+/// The objects of one timeline that count. Without a quorum, a later run replaces what earlier ones have after its
+/// fork. The runs of a quorum only have committed writes, so they agree wherever they overlap.
 package struct BackupTimeline: Sendable {
   /// An object up to `end`, which may be before its own.
   package struct Span: Hashable, Sendable {
@@ -16,7 +16,8 @@ package struct BackupTimeline: Sendable {
   package private(set) var spans: [Span] = []
   /// Oldest first.
   package private(set) var heartbeats: [BackupObject] = []
-  /// The object that reaches furthest. It changes at least every few seconds while somebody writes, unless it `isResting`.
+  /// The object that reaches furthest. It changes at least every few seconds while somebody writes, unless it
+  /// `isResting`.
   package private(set) var tip: BackupObject?
   /// Its first snapshot was never completed, so there is nothing to restore, and nothing has been lost.
   package let isUnfinished: Bool
@@ -29,7 +30,9 @@ package struct BackupTimeline: Sendable {
     name = newest.timeline
     run = newest
     let limits: [BackupObject.Run: Int64] = Self.limits(of: runs)
-    for object in usable.sorted(by: { ($0.start, $0.end, $0.firstTime, $0.part) < ($1.start, $1.end, $1.firstTime, $1.part) }) {
+    for object in usable.sorted(by: {
+      ($0.start, $0.end, $0.firstTime, $0.part) < ($1.start, $1.end, $1.firstTime, $1.part)
+    }) {
       let limit: Int64 = limits[object.run] ?? .max
       guard object.start < limit || object.start == limit && !object.isLog else { continue }
       switch object.kind {
@@ -62,8 +65,8 @@ package struct BackupTimeline: Sendable {
   /// The objects that may be cut uploads without anything after them saying so.
   var ends: [BackupObject] { snapshots + [tip, spans.max { $0.end < $1.end }?.object].compactMap(\.self) }
 
-  /// False if the writer stopped before its log had reached its newest snapshot. All later writes would depend on that snapshot alone,
-  /// which may never have been verified.
+  /// False if the writer stopped before its log had reached its newest snapshot. All later writes would depend on that
+  /// snapshot alone, which may never have been verified.
   var canBeContinued: Bool {
     guard let newest: BackupObject = snapshots.last else { return false }
     guard tip == newest, let previous: BackupObject = snapshots.dropLast().last else { return true }
@@ -73,7 +76,9 @@ package struct BackupTimeline: Sendable {
   /// From the first snapshot to the writer's last sign of life.
   package var times: ClosedRange<Int64>? {
     guard let first = snapshots.first?.firstTime else { return nil }
-    let last: [Int64?] = [tip?.lastTime, snapshots.last?.firstTime, spans.last { $0.end == $0.object.end }?.object.lastTime]
+    let last: [Int64?] = [
+      tip?.lastTime, snapshots.last?.firstTime, spans.last { $0.end == $0.object.end }?.object.lastTime,
+    ]
     return first...last.compactMap(\.self).reduce(first, max)
   }
 
@@ -110,7 +115,10 @@ package struct BackupTimeline: Sendable {
           period = span.object.firstTime...span.object.firstTime
         }
         // The times in a replaced segment's name may be those of writes that no longer count.
-        period = period.lowerBound...max(period.upperBound, span.end == span.object.end ? span.object.lastTime : span.object.firstTime)
+        period =
+          period
+          .lowerBound...max(
+            period.upperBound, span.end == span.object.end ? span.object.lastTime : span.object.firstTime)
         end = span.end
       }
       periods.append(period)

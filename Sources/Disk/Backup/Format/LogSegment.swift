@@ -55,7 +55,9 @@ package struct LogSegment: Hashable, Sendable {
     guard let end = contents.firstIndex(of: 10) else { throw malformed }
     let words: [Substring] = String(decoding: contents[..<end], as: UTF8.self).split(separator: " ")
     guard words.count >= 2 else { throw malformed }
-    self.init(origin: BackupOrigin(replid: String(words[0]), cluster: String(words[1])), marks: [], bytes: Array(contents[(end + 1)...]))
+    self.init(
+      origin: BackupOrigin(replid: String(words[0]), cluster: String(words[1])), marks: [],
+      bytes: Array(contents[(end + 1)...]))
     var mark: LogMark = LogMark(offset: 0, time: 0)
     for word in words.dropFirst(2) {
       let steps: [Int64] = word.split(separator: ":").compactMap { Int64($0) }

@@ -21,7 +21,9 @@ package enum Moment {
     }
     reader = whole
     if let midnight = reader.numericDate(), let time = reader.timeOfDay() {
-      guard !reader.rest.isEmpty else { throw BackupError("'\(given)' has no time zone: add Z for UTC, or an offset such as +01:00") }
+      guard !reader.rest.isEmpty else {
+        throw BackupError("'\(given)' has no time zone: add Z for UTC, or an offset such as +01:00")
+      }
       if let offset = reader.zone() { return midnight + time - offset }
     }
     reader = whole
@@ -29,7 +31,9 @@ package enum Moment {
       let local: Int64 = midnight + time
       if let offset = reader.zone() { return local - offset }
       // Around a change of daylight saving time, the offsets of the day before and after differ.
-      let offsets: Set<Int64> = Set([-1, 1].map { localOffset(local + $0 * 86_400_000) }).filter { localOffset(local - $0 * 1000) == $0 }
+      let offsets: Set<Int64> = Set([-1, 1].map { localOffset(local + $0 * 86_400_000) }).filter {
+        localOffset(local - $0 * 1000) == $0
+      }
       if reader.rest.isEmpty {
         guard offsets.count == 1, let offset = offsets.first else {
           throw BackupError("the clocks were changed at '\(given)': add a time zone, such as +01:00")
@@ -37,14 +41,17 @@ package enum Moment {
         return local - offset * 1000
       }
     }
-    throw BackupError("'\(given)' is not a time like 2026-12-26T10:00:00Z or '10m ago', or its zone is not Z, UTC or an offset")
+    throw BackupError(
+      "'\(given)' is not a time like 2026-12-26T10:00:00Z or '10m ago', or its zone is not Z, UTC or an offset")
   }
 
   /// Reads upper-case text. Results are milliseconds.
   private struct Reader {
     var rest: ArraySlice<UInt8>
 
-    private static let months: [String] = ["JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"]
+    private static let months: [String] = [
+      "JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC",
+    ]
 
     mutating func skip(_ texts: String...) -> Bool {
       guard let text = texts.first(where: { rest.starts(with: $0.utf8) }) else { return false }
@@ -72,7 +79,9 @@ package enum Moment {
 
     /// `2026-12-26T`
     mutating func numericDate() -> Int64? {
-      guard let year = number(digits: 4...4), skip("-"), let month = number(), skip("-"), let day = number(), skip("T", " ") else {
+      guard let year = number(digits: 4...4), skip("-"), let month = number(), skip("-"), let day = number(),
+        skip("T", " ")
+      else {
         return nil
       }
       return Self.midnight(year, month, day)
@@ -87,7 +96,8 @@ package enum Moment {
     }
 
     mutating func timeOfDay() -> Int64? {
-      guard let hour = number(), skip(":"), let minute = number(), let second = skip(":") ? number() : 0, hour < 24, minute < 60,
+      guard let hour = number(), skip(":"), let minute = number(), let second = skip(":") ? number() : 0, hour < 24,
+        minute < 60,
         second < 60
       else { return nil }
       return ((hour * 60 + minute) * 60 + second) * 1000 + fraction()
@@ -99,7 +109,8 @@ package enum Moment {
       _ = zone.skip(" ")
       if zone.skip("Z", "UTC", "GMT") { return zone.rest.isEmpty ? 0 : nil }
       let sign: Int64 = zone.rest.first == UInt8(ascii: "-") ? -1 : 1
-      guard zone.skip("+", "-"), let hours = zone.number(), let minutes = zone.skip(":") || !zone.rest.isEmpty ? zone.number() : 0,
+      guard zone.skip("+", "-"), let hours = zone.number(),
+        let minutes = zone.skip(":") || !zone.rest.isEmpty ? zone.number() : 0,
         zone.rest.isEmpty, hours < 24, minutes < 60
       else { return nil }
       return sign * (hours * 60 + minutes) * 60_000

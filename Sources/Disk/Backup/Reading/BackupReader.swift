@@ -7,8 +7,8 @@ package protocol RestoreSink: Sendable {
   func finish() throws(BackupError)
 }
 
-/// Reads the state of one moment, several objects at a time. The backup may be written meanwhile: after a failure, the reader lists the
-/// store again, and goes on with what it finds there.
+/// Reads the state of one moment, several objects at a time. The backup may be written meanwhile: after a failure, the
+/// reader lists the store again, and goes on with what it finds there.
 package final class BackupReader {
   package struct Outcome: Sendable {
     package let plan: RestorePlan
@@ -87,7 +87,9 @@ package final class BackupReader {
   }
 
   private func plan() throws(BackupError) {
-    var rest: [BackupTimeline.Span]? = position.flatMap { $0.plan.rest(in: catalog, pieces: $0.pieces, offset: $0.reached.offset) }
+    var rest: [BackupTimeline.Span]? = position.flatMap {
+      $0.plan.rest(in: catalog, pieces: $0.pieces, offset: $0.reached.offset)
+    }
     if rest == nil {
       let plan: RestorePlan = try RestorePlan(catalog, target)
       let start: LogMark = LogMark(offset: plan.snapshot.start, time: plan.snapshot.firstTime)
@@ -122,7 +124,8 @@ package final class BackupReader {
     guard let answer = fetched[span.object] ?? nil else { return }
     fetched.removeValue(forKey: span.object)
     work { [plan = position.plan, reached = position.reached] () throws(BackupError) -> LogMark in
-      let (bytes, end): (ArraySlice<UInt8>, LogMark) = try plan.bytes(of: span, stored: try answer.get(), after: reached)
+      let (bytes, end): (ArraySlice<UInt8>, LogMark) = try plan.bytes(
+        of: span, stored: try answer.get(), after: reached)
       try sink.take(bytes, of: span.object)
       return end
     } then: { [self] end in
@@ -138,7 +141,8 @@ package final class BackupReader {
 
   private func fetchAhead() {
     var bytes: Int = queue.prefix(max(0, requested)).reduce(0) { $0 &+ (catalog.objects[$1.object] ?? 0) }
-    while requested < width, bytes < width << 22 || requested == 0, let span = queue.dropFirst(max(0, requested)).first {
+    while requested < width, bytes < width << 22 || requested == 0, let span = queue.dropFirst(max(0, requested)).first
+    {
       requested += 1
       bytes &+= catalog.objects[span.object] ?? 0
       guard fetched.index(forKey: span.object) == nil else { continue }
@@ -150,7 +154,9 @@ package final class BackupReader {
     }
   }
 
-  private func work<Value: Sendable>(_ body: @escaping @Sendable () throws(BackupError) -> Value, then next: @escaping (Value) -> Void) {
+  private func work<Value: Sendable>(
+    _ body: @escaping @Sendable () throws(BackupError) -> Value, then next: @escaping (Value) -> Void
+  ) {
     isBusy = true
     place.calls.compute(body) { [self] answer in
       switch answer {
@@ -166,9 +172,13 @@ package final class BackupReader {
   }
 
   private func finish(_ position: Position) {
-    let damaged: [String] = catalog.damaged.filter { $0.run.timeline == position.plan.snapshot.run.timeline }.map(\.name).sorted()
-    let outcome: Outcome = Outcome(plan: position.plan, time: position.reached.time, tip: position.tip, damaged: damaged)
+    let damaged: [String] = catalog.damaged.filter { $0.run.timeline == position.plan.snapshot.run.timeline }.map(
+      \.name
+    ).sorted()
+    let outcome: Outcome = Outcome(
+      plan: position.plan, time: position.reached.time, tip: position.tip, damaged: damaged)
     isBusy = true
-    place.calls.compute({ [sink] () throws(BackupError) in try sink.finish() }, then: { [self] in completion($0.map { outcome }) })
+    place.calls.compute(
+      { [sink] () throws(BackupError) in try sink.finish() }, then: { [self] in completion($0.map { outcome }) })
   }
 }

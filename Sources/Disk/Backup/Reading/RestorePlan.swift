@@ -15,13 +15,15 @@ package struct RestoreTarget: Sendable {
   }
 }
 
-/// The snapshot and the length of log that make the state of one moment. It names no segments, since those may be merged meanwhile.
+/// The snapshot and the length of log that make the state of one moment. It names no segments, since those may be
+/// merged meanwhile.
 package struct RestorePlan: Sendable {
   package let snapshot: BackupObject
   /// The end of the last segment that is needed.
   package let end: Int64
   package let moment: Int64
-  /// The beginning of the rest, if the backup ends with one before the moment. Its writer may since have lost the store and taken writes.
+  /// The beginning of the rest, if the backup ends with one before the moment. Its writer may since have lost the store
+  /// and taken writes.
   package let unconfirmedAfter: Int64?
 
   package init(_ catalog: BackupCatalog, _ target: RestoreTarget) throws(BackupError) {
@@ -38,7 +40,9 @@ package struct RestorePlan: Sendable {
     let reached: Int64 = max(snapshot.firstTime, needed.last?.object.lastTime ?? 0)
     if reached < limit {
       if let next = chain.dropFirst(needed.count).first(where: { $0.object.form != .open }) {
-        guard next.object.form != .untimed else { throw catalog.refusal("the backup does not cover \(Moment.text(limit))") }
+        guard next.object.form != .untimed else {
+          throw catalog.refusal("the backup does not cover \(Moment.text(limit))")
+        }
       } else if let next = Self.resumption(of: timeline, after: chain.last?.end ?? snapshot.start) {
         let gap: String = "the backup lacks the log from offset \(chain.last?.end ?? snapshot.start) to \(next)\(cause)"
         throw BackupError("\(gap); --restore-to \(Moment.text(reached)) gives the last state before the gap", .gap)
@@ -55,12 +59,15 @@ package struct RestorePlan: Sendable {
     (timeline.spans.map(\.object) + timeline.snapshots + timeline.heartbeats).map(\.start).filter { $0 > end }.min()
   }
 
-  /// The objects that follow the first `pieces` of the snapshot and the log up to `offset`. nil if the store no longer has them.
+  /// The objects that follow the first `pieces` of the snapshot and the log up to `offset`. nil if the store no longer
+  /// has them.
   func rest(in catalog: BackupCatalog, pieces: Int, offset: Int64) -> [BackupTimeline.Span]? {
     guard let timeline = catalog.timelines.first(where: { $0.name == snapshot.run.timeline }),
       pieces > snapshot.part || timeline.snapshots.contains(snapshot)
     else { return nil }
-    var spans: [BackupTimeline.Span] = snapshot.pieces.dropFirst(pieces).map { BackupTimeline.Span(object: $0, end: snapshot.start) }
+    var spans: [BackupTimeline.Span] = snapshot.pieces.dropFirst(pieces).map {
+      BackupTimeline.Span(object: $0, end: snapshot.start)
+    }
     var reached: Int64 = offset
     for span in timeline.chain(from: offset) where reached < end {
       reached = min(end, span.end)
@@ -70,7 +77,9 @@ package struct RestorePlan: Sendable {
   }
 
   /// Verifies an object, and returns its bytes after `reached` that belong to the moment, and where they end.
-  func bytes(of span: BackupTimeline.Span, stored: [UInt8], after reached: LogMark) throws(BackupError) -> (ArraySlice<UInt8>, LogMark) {
+  func bytes(of span: BackupTimeline.Span, stored: [UInt8], after reached: LogMark) throws(BackupError) -> (
+    ArraySlice<UInt8>, LogMark
+  ) {
     let object: BackupObject = span.object
     guard object.kind != .part else { return (try object.unpack(stored)[...], reached) }
     let segment: LogSegment = try LogSegment(object, stored: stored)

@@ -1,4 +1,5 @@
-/// The requests that a state machine has made, and their time limits. Its driver takes them, runs them in any order, and brings the answers.
+/// The requests that a state machine has made, and their time limits. Its driver takes them, runs them in any order,
+/// and brings the answers.
 package final class BackupCalls {
   package typealias Completion<Value> = (Result<Value, BackupError>) -> Void
 
@@ -51,7 +52,9 @@ package final class BackupCalls {
     if isPossible { send(request, id) }
   }
 
-  func compute<Value: Sendable>(_ body: @escaping @Sendable () throws(BackupError) -> Value, then completion: @escaping Completion<Value>) {
+  func compute<Value: Sendable>(
+    _ body: @escaping @Sendable () throws(BackupError) -> Value, then completion: @escaping Completion<Value>
+  ) {
     let id: Int = wait(until: .max, expiry: .success(()), completion)
     send(.compute { () throws(BackupError) -> any Sendable in try body() }, id)
   }
@@ -82,10 +85,13 @@ package final class BackupCalls {
     proceed()
   }
 
-  private func wait<Value>(until deadline: Int64, expiry: BackupRequest.Answer, _ completion: @escaping Completion<Value>) -> Int {
+  private func wait<Value>(
+    until deadline: Int64, expiry: BackupRequest.Answer, _ completion: @escaping Completion<Value>
+  ) -> Int {
     lastID += 1
     waiting[lastID] = Call(deadline: deadline, expiry: expiry) { answer in
-      completion(answer.flatMap { ($0 as? Value).map { .success($0) } ?? .failure(BackupError("an answer has the wrong type")) })
+      completion(
+        answer.flatMap { ($0 as? Value).map { .success($0) } ?? .failure(BackupError("an answer has the wrong type")) })
     }
     return lastID
   }

@@ -1,4 +1,5 @@
-/// A store, and what this process has learnt about it. A listing alone is not enough: it may be late, and it shows cut uploads.
+/// A store, and what this process has learnt about it. A listing alone is not enough: it may be late, and it shows cut
+/// uploads.
 package final class BackupPlace {
   /// What an intact object other than a part says about its writer.
   struct Proof {
@@ -48,7 +49,9 @@ package final class BackupPlace {
     }
   }
 
-  private func examine(_ listing: [String: Int], _ listsPeriods: Bool, then completion: @escaping BackupCalls.Completion<BackupCatalog>) {
+  private func examine(
+    _ listing: [String: Int], _ listsPeriods: Bool, then completion: @escaping BackupCalls.Completion<BackupCatalog>
+  ) {
     let catalog: BackupCatalog = BackupCatalog(listing, damaged: damaged)
     let suspects: [BackupObject] = catalog.timelines.flatMap(\.ends) + (listsPeriods ? catalog.unprovenMerges : [])
     let doubtful: Set<BackupObject> = Set(suspects.filter { proofs[$0] == nil })
@@ -60,17 +63,24 @@ package final class BackupPlace {
     }
   }
 
-  func read(_ object: BackupObject, in catalog: BackupCatalog, then completion: @escaping BackupCalls.Completion<[UInt8]>) {
+  func read(
+    _ object: BackupObject, in catalog: BackupCatalog, then completion: @escaping BackupCalls.Completion<[UInt8]>
+  ) {
     let size: Int = catalog.objects[object] ?? 0
     calls.ask(.read(object.name), bytes: size) { (answer: Result<[UInt8], BackupError>) in
       // rclone takes an S3 object that it may not get for an empty folder, and succeeds.
       guard size > 0, (try? answer.get())?.isEmpty == true else { return completion(answer) }
-      completion(.failure(BackupError("the store lists \(object.name), but does not return it: check the right to get objects", .store)))
+      completion(
+        .failure(
+          BackupError("the store lists \(object.name), but does not return it: check the right to get objects", .store))
+      )
     }
   }
 
   /// Reads a segment, and remembers whether it is intact.
-  func prove(_ object: BackupObject, in catalog: BackupCatalog, then completion: @escaping BackupCalls.Completion<LogSegment>) {
+  func prove(
+    _ object: BackupObject, in catalog: BackupCatalog, then completion: @escaping BackupCalls.Completion<LogSegment>
+  ) {
     read(object, in: catalog) { [self] answer in
       do throws(BackupError) {
         let segment: LogSegment = try LogSegment(object, stored: try answer.get())
@@ -84,7 +94,9 @@ package final class BackupPlace {
   }
 
   /// Reads the parts of a snapshot, and remembers those that are damaged.
-  func proveParts(of snapshot: BackupObject, in catalog: BackupCatalog, then completion: @escaping (BackupError?) -> Void) {
+  func proveParts(
+    of snapshot: BackupObject, in catalog: BackupCatalog, then completion: @escaping (BackupError?) -> Void
+  ) {
     calls.forEach(
       snapshot.pieces.dropLast(), width: 2,
       { [self] part, done in

@@ -1,5 +1,6 @@
-/// Lists the store and reads a small object now and then, while the node does not lead. Otherwise a wrong key or a missing right would show
-/// only after a failover. A listing alone succeeds with any key if the names are not encrypted.
+/// Lists the store and reads a small object now and then, while the node does not lead. Otherwise a wrong key or a
+/// missing right would show only after a failover. A listing alone succeeds with any key if the names are not
+/// encrypted.
 final class StoreProbe {
   private let place: BackupPlace
   private var calls: BackupCalls { place.calls }
@@ -37,7 +38,8 @@ final class StoreProbe {
     }
   }
 
-  /// The last pieces of snapshots come first, because the leader keeps them longest. Then newer objects precede older ones.
+  /// The last pieces of snapshots come first, because the leader keeps them longest. Then newer objects precede older
+  /// ones.
   private static func samples(in catalog: BackupCatalog) -> ArraySlice<BackupObject> {
     func rank(_ object: BackupObject) -> (Int, Int64, Int64, String) {
       (object.kind == .snapshot ? 1 : 0, object.lastTime, object.part, object.kind.rawValue)
@@ -47,7 +49,9 @@ final class StoreProbe {
   }
 
   /// Stops at the first intact object.
-  private func read(_ samples: ArraySlice<BackupObject>, in catalog: BackupCatalog, failures: [BackupObject: BackupError]) {
+  private func read(
+    _ samples: ArraySlice<BackupObject>, in catalog: BackupCatalog, failures: [BackupObject: BackupError]
+  ) {
     sample = samples.first
     guard let object = samples.first else { return confirm(failures, in: catalog) }
     place.read(object, in: catalog) { [self] (answer: Result<[UInt8], BackupError>) in
@@ -62,13 +66,16 @@ final class StoreProbe {
     }
   }
 
-  /// A failure only counts if its object is still listed with the same size. Otherwise the leader has removed it, or was writing it.
+  /// A failure only counts if its object is still listed with the same size. Otherwise the leader has removed it, or
+  /// was writing it.
   private func confirm(_ failures: [BackupObject: BackupError], in catalog: BackupCatalog) {
     guard !failures.isEmpty else { return finish(nil, nextAfter: Self.periodWhileEmpty) }
     list { [self] (listing: [String: Int]) in
       let unchanged: BackupObject? = Self.samples(in: catalog).first { listing[$0.name] == catalog.objects[$0] }
       guard let unchanged, let cause = failures[unchanged] else { return finish(nil, nextAfter: Self.periodWhileEmpty) }
-      finish(BackupError("its objects cannot be read. If they are encrypted, check the key. The cause: \(cause)", cause.kind))
+      finish(
+        BackupError("its objects cannot be read. If they are encrypted, check the key. The cause: \(cause)", cause.kind)
+      )
     }
   }
 

@@ -1,5 +1,5 @@
-/// What a node's files have of a backup. It is kept beside them, since their replication ids do not reach back far enough, and since restored
-/// data have none.
+/// What a node's files have of a backup. It is kept beside them, since their replication ids do not reach back far
+/// enough, and since restored data have none.
 ///
 ///     <source>
 ///     claims
@@ -18,7 +18,9 @@ package struct BackupClaims: Hashable, Sendable {
 
     static let anyRun: Claim = Claim(timeline: "*", generation: 0, end: nil, histories: [])
 
-    func names(_ run: BackupObject.Run) -> Bool { timeline == "*" || (timeline, generation) == (run.timeline, run.generation) }
+    func names(_ run: BackupObject.Run) -> Bool {
+      timeline == "*" || (timeline, generation) == (run.timeline, run.generation)
+    }
     func isOpen(for loaded: Position) -> Bool { end == nil && (histories.contains(loaded.replid) || timeline == "*") }
   }
 
@@ -30,7 +32,8 @@ package struct BackupClaims: Hashable, Sendable {
 
   package init() {}
 
-  /// For a node that was restored while the backup ended with `tip`. Whoever asks for an earlier moment gives up the writes after it.
+  /// For a node that was restored while the backup ended with `tip`. Whoever asks for an earlier moment gives up the
+  /// writes after it.
   package init(restoredAt tip: BackupObject) {
     source = tip.run.source
     claims = [Claim(timeline: tip.run.timeline, generation: tip.run.generation, end: tip.end, histories: [])]
@@ -45,7 +48,9 @@ package struct BackupClaims: Hashable, Sendable {
     for words in lines.dropFirst(2).map({ $0.split(separator: " ") }) where words.count >= 3 {
       guard let generation = Int64(words[1]), words[2] == "open" || Int64(words[2]) != nil else { continue }
       claims.append(
-        Claim(timeline: String(words[0]), generation: generation, end: Int64(words[2]), histories: words[3...].map(String.init)))
+        Claim(
+          timeline: String(words[0]), generation: generation, end: Int64(words[2]),
+          histories: words[3...].map(String.init)))
     }
   }
 
@@ -57,7 +62,9 @@ package struct BackupClaims: Hashable, Sendable {
   }
 
   /// Whether these files have written the backup, so that it is worth asking `areOutdated`.
-  package func haveWritten(_ loaded: Position) -> Bool { claims.contains { $0.isOpen(for: loaded) && $0.timeline != "*" } }
+  package func haveWritten(_ loaded: Position) -> Bool {
+    claims.contains { $0.isOpen(for: loaded) && $0.timeline != "*" }
+  }
 
   /// Whether the backup has writes of this node that never reached its files.
   package func areOutdated(_ loaded: Position, by catalog: BackupCatalog) -> Bool {
@@ -72,7 +79,8 @@ package struct BackupClaims: Hashable, Sendable {
     claims = claims.compactMap { claim in
       guard claim.end == nil else { return hasFiles ? claim : nil }
       guard let loaded, claim.isOpen(for: loaded) else { return nil }
-      return Claim(timeline: claim.timeline, generation: claim.generation, end: loaded.offset, histories: [loaded.replid])
+      return Claim(
+        timeline: claim.timeline, generation: claim.generation, end: loaded.offset, histories: [loaded.replid])
     }
   }
 
@@ -89,7 +97,9 @@ package struct BackupClaims: Hashable, Sendable {
     if source != run.source { claims = [] }
     source = run.source
     let latest: ArraySlice<Claim> = claims.suffix(3).filter { $0.timeline != "*" }[...]
-    claims = claims.filter { claim in predecessor.map(claim.names) ?? (claim.timeline == "*") || latest.contains(claim) }
-    claims.append(Claim(timeline: run.timeline, generation: run.generation, end: nil, histories: histories.filter { !$0.isEmpty }))
+    claims = claims.filter { claim in predecessor.map(claim.names) ?? (claim.timeline == "*") || latest.contains(claim)
+    }
+    claims.append(
+      Claim(timeline: run.timeline, generation: run.generation, end: nil, histories: histories.filter { !$0.isEmpty }))
   }
 }

@@ -1,5 +1,6 @@
-/// A node's own record for its backup: when each transaction ended, and how much of the log must be kept. Every member has one, so that a
-/// new leader can add what the old one has not written. It is used under the node's lock, and never waits for the `BackupMachine`.
+/// A node's own record for its backup: when each transaction ended, and how much of the log must be kept. Every member
+/// has one, so that a new leader can add what the old one has not written. It is used under the node's lock, and never
+/// waits for the `BackupMachine`.
 package struct BackupJournal: Sendable {
   /// The next segment.
   struct Cut {
@@ -148,8 +149,11 @@ package struct BackupJournal: Sendable {
   func cut(after offset: Int64, upTo end: Int64, limit: Int64) -> Cut? {
     let index: Int = firstMark { $0.offset > offset }
     guard let first = marks.dropFirst(index).first, first.offset <= end else { return nil }
-    guard first.offset - offset <= limit else { return Cut(end: offset + limit, marks: [], times: (first.time, first.time), form: .open) }
-    let taken: [LogMark] = index == 0 ? [first] : Array(marks[index..<firstMark { $0.offset > min(end, offset + limit) }])
+    guard first.offset - offset <= limit else {
+      return Cut(end: offset + limit, marks: [], times: (first.time, first.time), form: .open)
+    }
+    let taken: [LogMark] =
+      index == 0 ? [first] : Array(marks[index..<firstMark { $0.offset > min(end, offset + limit) }])
     let last: LogMark = taken.last ?? first
     return Cut(end: last.offset, marks: taken, times: (first.time, last.time), form: index == 0 ? .untimed : .plain)
   }

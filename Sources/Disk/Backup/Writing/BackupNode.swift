@@ -54,8 +54,8 @@ package struct BackupTurn: Sendable {
   package var affordsSnapshot: Bool = true
   /// Milliseconds since 1970.
   package var now: Int64
-  /// Milliseconds of the monotonic clock, which `BackupNode.turn` reads together with `now`. `BackupCalls.steady` is older after a wait for
-  /// the node's lock.
+  /// Milliseconds of the monotonic clock, which `BackupNode.turn` reads together with `now`. `BackupCalls.steady` is
+  /// older after a wait for the node's lock.
   package var steady: Int64 = 0
   package var rules: BackupRules
 

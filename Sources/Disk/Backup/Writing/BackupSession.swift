@@ -32,7 +32,10 @@ final class BackupSession {
   var isOver: Bool = false
 
   /// - Parameter tip: nil for a new timeline
-  init(_ run: BackupObject.Run, _ turn: BackupTurn, era: Int, condition: Condition, continuing tip: BackupObject?, steady: Int64) {
+  init(
+    _ run: BackupObject.Run, _ turn: BackupTurn, era: Int, condition: Condition, continuing tip: BackupObject?,
+    steady: Int64
+  ) {
     self.run = run
     self.turn = turn
     self.era = era

@@ -1,5 +1,6 @@
-/// The slow work of one run: snapshots, verification, removing what is old, and merging short segments. Old snapshots are only removed after
-/// the newest one has been verified. A step that fails does not keep the later ones from making room.
+/// The slow work of one run: snapshots, verification, removing what is old, and merging short segments. Old snapshots
+/// are only removed after the newest one has been verified. A step that fails does not keep the later ones from making
+/// room.
 final class Keeper {
   private let node: any BackupNode
   private let place: BackupPlace
@@ -58,7 +59,9 @@ final class Keeper {
     if rules != last.rules { snapshots.hurry() }
     let growth: Int64 = rules.bytesMax > 0 ? min(Self.logBytesMax, Int64(rules.bytesMax / 4)) : Self.logBytesMax
     if rules != last.rules || session.cursor - last.cursor > growth { rounds.hurry() }
-    if needsSnapshot, snapshots.isDue(at: steady), rules == last.rules || !session.hasSnapshot, !isStopping || !session.hasSnapshot {
+    if needsSnapshot, snapshots.isDue(at: steady), rules == last.rules || !session.hasSnapshot,
+      !isStopping || !session.hasSnapshot
+    {
       last.rules = rules
       writeSnapshot()
     } else if rounds.isDue(at: steady), !isStopping {
@@ -83,7 +86,9 @@ final class Keeper {
   }
 
   private var latest: RestoreTarget { RestoreTarget(now: session.turn.now, source: session.run.source) }
-  private func plannedSnapshot(_ catalog: BackupCatalog) -> BackupObject? { (try? RestorePlan(catalog, latest))?.snapshot }
+  private func plannedSnapshot(_ catalog: BackupCatalog) -> BackupObject? {
+    (try? RestorePlan(catalog, latest))?.snapshot
+  }
 
   // MARK: snapshots
 
@@ -103,10 +108,13 @@ final class Keeper {
   }
 
   private func isSnapshotDue(_ catalog: BackupCatalog) -> Bool {
-    guard let newest = catalog.newest?.snapshots.last, min(session.cursor, changeEnd) > newest.start else { return false }
+    guard let newest = catalog.newest?.snapshots.last, min(session.cursor, changeEnd) > newest.start else {
+      return false
+    }
     let size: Int = newest.pieces.reduce(0) { $0 &+ (catalog.objects[$1] ?? 0) }
     let age: Int64 = rules.keepMilliseconds > 0 ? min(86_400_000, rules.keepMilliseconds / 2) : 86_400_000
-    return session.cursor - newest.start > max(Self.logBytesMax, 8 &* Int64(size)) || session.turn.now - newest.firstTime > age
+    return session.cursor - newest.start > max(Self.logBytesMax, 8 &* Int64(size))
+      || session.turn.now - newest.firstTime > age
       || rules.bytesMax > 0 && catalog.byteCount > max(rules.bytesMax, size &+ size / 2)
   }
 
@@ -138,25 +146,35 @@ final class Keeper {
   private func endRound(_ error: BackupError?) {
     isTidying = false
     let limits: [Int64] = [rules.keepMilliseconds / 4, rules.verifyMilliseconds].filter { $0 > 0 }
-    rounds.note(error, at: steady, nextAfter: max(1000, limits.reduce(isDormant ? Self.dormantRoundPeriod : Self.roundPeriod, min)))
+    rounds.note(
+      error, at: steady,
+      nextAfter: max(1000, limits.reduce(isDormant ? Self.dormantRoundPeriod : Self.roundPeriod, min)))
   }
 
   /// If the latest state cannot be restored, another snapshot is written.
-  private func verifyIfDue(_ catalog: BackupCatalog, then next: @escaping (_ doubt: BackupError?, _ hasRead: Bool) -> Void) {
+  private func verifyIfDue(
+    _ catalog: BackupCatalog, then next: @escaping (_ doubt: BackupError?, _ hasRead: Bool) -> Void
+  ) {
     let planned: BackupObject? = plannedSnapshot(catalog)
     let isFresh: Bool =
-      verified.map { $0.snapshot == planned && (rules.verifyMilliseconds == 0 || steady - $0.steady < rules.verifyMilliseconds) } ?? false
+      verified.map {
+        $0.snapshot == planned && (rules.verifyMilliseconds == 0 || steady - $0.steady < rules.verifyMilliseconds)
+      } ?? false
     guard !isFresh, catalog.newest != nil, !plants.has(.removesUnverified) else { return next(nil, false) }
     let check: any RestoreSink = node.beginCheck()
     let width: Int = session.turn.freeBytes < 8 * Self.freeBytesMin ? 1 : 4
-    reader = BackupReader(place, latest, width: width, into: plants.has(.verifiesSnapshotOnly) ? SnapshotOnly(check: check) : check) {
+    reader = BackupReader(
+      place, latest, width: width, into: plants.has(.verifiesSnapshotOnly) ? SnapshotOnly(check: check) : check
+    ) {
       [self] answer in
       guard reader.take() != nil else { return endRound(nil) }
       switch answer {
       case .success(let outcome):
         verified = (outcome.plan.snapshot, steady, session.turn.now)
         if let planned, outcome.plan.snapshot.firstTime < planned.firstTime {
-          node.say("The backup's newest snapshot is damaged. An earlier one makes up for it, and a new one follows.", isWarning: true)
+          node.say(
+            "The backup's newest snapshot is damaged. An earlier one makes up for it, and a new one follows.",
+            isWarning: true)
           needsSnapshot = true
         }
         next(nil, true)
@@ -177,9 +195,12 @@ final class Keeper {
     let now: Int64 = session.turn.now
     let expires: Bool = rules.keepMilliseconds > 0 && (isSettled || plants.has(.trustsClock))
     let (old, base): ([BackupObject], BackupObject?) = catalog.obsolete(
-      oldest: expires ? now - rules.keepMilliseconds : .min, present: now + 600_000, bytesMax: rules.bytesMax, plants: plants)
+      oldest: expires ? now - rules.keepMilliseconds : .min, present: now + 600_000, bytesMax: rules.bytesMax,
+      plants: plants)
     if plants.has(.removesUnverified) { return remove(old, from: catalog, doubt) }
-    guard let newest = verified?.snapshot, newest == catalog.newest?.snapshots.last else { return remove([], from: catalog, doubt) }
+    guard let newest = verified?.snapshot, newest == catalog.newest?.snapshots.last else {
+      return remove([], from: catalog, doubt)
+    }
     let spoiled: [BackupObject] = catalog.spoiled(after: newest)
     guard let base, base != newest, old.contains(where: { $0.kind == .snapshot }) else {
       return remove(old + spoiled, from: catalog, doubt)

@@ -6,8 +6,8 @@
 ///                                                ◀── removes the token, and waits
 ///     cannot read it: lists, and beats again ──▶ ──▶ sees that the writer is alive
 ///
-/// The same read notices a lost mount or a failing store, and costs much less than an upload or a listing. Earlier releases ignore the
-/// token, and take the heartbeat for an ordinary one.
+/// The same read notices a lost mount or a failing store, and costs much less than an upload or a listing. Earlier
+/// releases ignore the token, and take the heartbeat for an ordinary one.
 final class Rest {
   let heartbeat: BackupObject
   let beganAt: Int64

@@ -15,10 +15,18 @@ struct SegmentMerger {
     }
   }
 
-  private func removeParts(_ group: (cover: BackupObject, parts: [BackupObject]), _ done: @escaping (BackupError?) -> Void) {
-    guard place.proofs[group.cover] == nil, !plants.has(.trustsCover) else { return place.remove(group.parts.map(\.name), then: done) }
+  private func removeParts(
+    _ group: (cover: BackupObject, parts: [BackupObject]), _ done: @escaping (BackupError?) -> Void
+  ) {
+    guard place.proofs[group.cover] == nil, !plants.has(.trustsCover) else {
+      return place.remove(group.parts.map(\.name), then: done)
+    }
     place.prove(group.cover, in: catalog) { answer in
-      if let error = answer.failure { done(error.kind == .damage ? nil : error) } else { place.remove(group.parts.map(\.name), then: done) }
+      if let error = answer.failure {
+        done(error.kind == .damage ? nil : error)
+      } else {
+        place.remove(group.parts.map(\.name), then: done)
+      }
     }
   }
 
@@ -32,12 +40,16 @@ struct SegmentMerger {
       }
     } then: { error in
       let parts: [LogSegment] = group.compactMap { segments[$0] }
-      guard error == nil, session.isActive, let first = group.first, let last = group.last, let origin = parts.last?.origin else {
+      guard error == nil, session.isActive, let first = group.first, let last = group.last,
+        let origin = parts.last?.origin
+      else {
         return done(error?.kind == .damage ? nil : error)
       }
       let merged: BackupObject = BackupObject(
-        first.run, last.kind, offsets: (first.start, last.end), times: (first.firstTime, last.lastTime), part: place.newPart(.merged))
-      place.write(merged, LogSegment(origin: origin, marks: parts.flatMap(\.marks), bytes: parts.flatMap(\.bytes)), then: done)
+        first.run, last.kind, offsets: (first.start, last.end), times: (first.firstTime, last.lastTime),
+        part: place.newPart(.merged))
+      place.write(
+        merged, LogSegment(origin: origin, marks: parts.flatMap(\.marks), bytes: parts.flatMap(\.bytes)), then: done)
     }
   }
 }

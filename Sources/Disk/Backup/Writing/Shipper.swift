@@ -1,4 +1,5 @@
-/// Writes the committed log of one run, and a heartbeat whenever there is none. If the data stop changing, it begins a `Rest`.
+/// Writes the committed log of one run, and a heartbeat whenever there is none. If the data stop changing, it begins a
+/// `Rest`.
 final class Shipper {
   private let node: any BackupNode
   private let place: BackupPlace
@@ -6,7 +7,8 @@ final class Shipper {
   private let plants: BackupPlants
   private(set) var attempts: Attempts = Attempts(pauseMax: 5000)
   private(set) var isBusy: Bool = false
-  /// An upload has reached the end of a transaction. The log before that may be older than a restart, so its lag is unknown.
+  /// An upload has reached the end of a transaction. The log before that may be older than a restart, so its lag is
+  /// unknown.
   private(set) var hasReachedMark: Bool = false
   private var hasDrained: Bool = false
   private var lookedAt: Int64 = .min / 2
@@ -42,7 +44,9 @@ final class Shipper {
     let isUrgent: Bool = turn.committed - session.cursor >= turn.rules.segmentBytes || turn.fullSyncs != fullSyncs
     guard isUrgent || steady - lookedAt >= Self.period else { return }
     // After a longer pause, another node may have taken over.
-    guard let confirmedAt = session.confirmedAt, steady - confirmedAt < Takeover.silence - 1000 else { return confirm() }
+    guard let confirmedAt = session.confirmedAt, steady - confirmedAt < Takeover.silence - 1000 else {
+      return confirm()
+    }
     lookedAt = steady
     let hasSegment: Bool = ship(upTo: turn.committed, includesIdle: isUrgent || isSilent)
     if !hasSegment { fullSyncs = turn.fullSyncs }
@@ -56,7 +60,8 @@ final class Shipper {
     }
   }
 
-  /// After the node's turn, or at its stop: writes the rest. A primary without a quorum then tells its successor not to wait.
+  /// After the node's turn, or at its stop: writes the rest. A primary without a quorum then tells its successor not to
+  /// wait.
   func drain(upTo end: Int64) {
     guard !isBusy else { return }
     guard attempts.error == nil || !hasDrained else { return session.isOver = true }
@@ -99,7 +104,9 @@ final class Shipper {
 
   private func continueOrEnd(_ rest: Rest) {
     let turn: BackupTurn = session.turn
-    guard !rest.hasLostToken, turn.fullSyncs == fullSyncs, isIdle(upTo: turn.committed) else { return session.wake(at: steady) }
+    guard !rest.hasLostToken, turn.fullSyncs == fullSyncs, isIdle(upTo: turn.committed) else {
+      return session.wake(at: steady)
+    }
     idleEnd = turn.committed
     if turn.hasLease, turn.committed == turn.logEnd { idleUntil = turn.now - 1 }
     rest.readTokenIfDue(place.calls)
@@ -107,7 +114,8 @@ final class Shipper {
 
   private func isIdle(upTo end: Int64) -> Bool {
     let start: Int64 = max(session.cursor, idleEnd)
-    return end <= start || end - session.cursor < Rest.idleBytesMax && node.log(start..<end).map(node.changesNothing) == true
+    return end <= start
+      || end - session.cursor < Rest.idleBytesMax && node.log(start..<end).map(node.changesNothing) == true
   }
 
   // MARK: writing
@@ -115,7 +123,8 @@ final class Shipper {
   /// Returns false if there is no segment to write.
   private func ship(upTo end: Int64, includesIdle: Bool) -> Bool {
     let start: Int64 = session.cursor
-    guard var cut = node.journal({ $0.cut(after: start, upTo: end, limit: session.turn.rules.segmentBytes) }) ?? nil else { return false }
+    guard var cut = node.journal({ $0.cut(after: start, upTo: end, limit: session.turn.rules.segmentBytes) }) ?? nil
+    else { return false }
     let bytes: [UInt8]? = node.log(start..<cut.end)
     // The data may have been replaced meanwhile.
     guard node.journal(\.era) == session.era else { return true }
@@ -147,10 +156,13 @@ final class Shipper {
     return true
   }
 
-  /// A follower gives beats the time of the last write. That may be long before the timeline's last heartbeat, although no clock is wrong.
+  /// A follower gives beats the time of the last write. That may be long before the timeline's last heartbeat, although
+  /// no clock is wrong.
   private func redateIdleStart(of cut: inout BackupJournal.Cut, _ bytes: [UInt8]) {
     let stale: ArraySlice<LogMark> = cut.marks.prefix { $0.time < session.lastTime - BackupCatalog.clockTolerance }
-    guard let last = stale.last, node.changesNothing(Array(bytes.prefix(Int(last.offset - session.cursor)))) else { return }
+    guard let last = stale.last, node.changesNothing(Array(bytes.prefix(Int(last.offset - session.cursor)))) else {
+      return
+    }
     let time: Int64 = min(session.lastTime, cut.marks.dropFirst(stale.count).first?.time ?? session.turn.now)
     for index in stale.indices { cut.marks[index].time = time }
     cut.times = (time, max(time, cut.times.1))
@@ -167,7 +179,8 @@ final class Shipper {
   }
 
   private func beat(at time: Int64, part: Int64 = 0) {
-    write(BackupObject(session.run, .heartbeat, offsets: (session.cursor, session.cursor), times: (time, time), part: part))
+    write(
+      BackupObject(session.run, .heartbeat, offsets: (session.cursor, session.cursor), times: (time, time), part: part))
   }
 
   private func write(_ object: BackupObject, marks: [LogMark] = [], bytes: [UInt8] = []) {
@@ -183,7 +196,8 @@ final class Shipper {
       session.lastTime = max(session.lastTime, object.lastTime)
       session.wroteAt = beganAt
       if object.form != .open { hasReachedMark = true }
-      // Others only see the writes to a timeline that has a snapshot, but they cannot complete a snapshot of their own unseen.
+      // Others only see the writes to a timeline that has a snapshot, but they cannot complete a snapshot of their own
+      // unseen.
       session.confirmedAt = session.confirmedAt.map { max($0, beganAt) }
       session.isOver = object.isRelease
       node.journal { $0.reached(object.end, era: session.era) }

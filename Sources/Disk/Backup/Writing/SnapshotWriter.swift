@@ -1,5 +1,5 @@
-/// Writes one snapshot. It counts from its last piece on, which therefore waits until everything in it is committed, and until the place is
-/// known to be still this run's.
+/// Writes one snapshot. It counts from its last piece on, which therefore waits until everything in it is committed,
+/// and until the place is known to be still this run's.
 final class SnapshotWriter {
   private let place: BackupPlace
   private let session: BackupSession
@@ -28,7 +28,8 @@ final class SnapshotWriter {
   private func writePart() {
     guard session.isActive else { return completion(.success(nil)) }
     guard let snapshot else {
-      return completion(.failure(BackupError("there is too little memory to keep a snapshot while it is uploaded: add memory")))
+      return completion(
+        .failure(BackupError("there is too little memory to keep a snapshot while it is uploaded: add memory")))
     }
     place.calls.compute { [object] () throws(BackupError) -> [UInt8] in
       snapshot.nextPiece().map(object.pack) ?? []

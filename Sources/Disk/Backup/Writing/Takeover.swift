@@ -2,8 +2,9 @@ internal import TernWire
 
 /// Decides whether a node that leads may write to a place, and whether it continues the timeline there.
 ///
-/// The node must have every write that the backup has, and the last writer must have stopped. The leader of a quorum knows both. Any other
-/// node watches the place for a few seconds, since a writer leaves a heartbeat there. A writer in a `Rest` must be woken first.
+/// The node must have every write that the backup has, and the last writer must have stopped. The leader of a quorum
+/// knows both. Any other node watches the place for a few seconds, since a writer leaves a heartbeat there. A writer in
+/// a `Rest` must be woken first.
 final class Takeover {
   enum Verdict {
     case wait
@@ -52,7 +53,9 @@ final class Takeover {
   /// - Parameters:
   ///   - turn: as it is after the listing, with a lease. A later leader then sees at least as much.
   ///   - askedAt: when the listing was requested
-  func decide(_ whole: BackupCatalog, _ turn: BackupTurn, _ place: BackupPlace, askedAt: Int64) throws(BackupError) -> Verdict {
+  func decide(_ whole: BackupCatalog, _ turn: BackupTurn, _ place: BackupPlace, askedAt: Int64) throws(BackupError)
+    -> Verdict
+  {
     let known: String? = [claims.source, turn.origin.cluster].compactMap(\.self).first { whole.only($0).newest != nil }
     let catalog: BackupCatalog = (known ?? whole.newest?.run.source).map(whole.only) ?? whole
     guard whole.hasSnapshot, let newest = catalog.newest, let tip = newest.tip, let proof = place.proofs[tip] else {
@@ -66,11 +69,14 @@ final class Takeover {
     let isOwn: Bool = ownRuns.contains(tip.run)
     let isPromoted: Bool = turn.epoch == 0 && node.journal(\.hasFollowed) == true
     let relation: BackupRelation = relation(to: tip, proof, usesClaims: !isFellow && !isPromoted)
-    let override: String = "To make this node's data the latest state instead: CONFIG SET tern-backup-replaces \(newest.name)"
+    let override: String =
+      "To make this node's data the latest state instead: CONFIG SET tern-backup-replaces \(newest.name)"
     let ways: String = "Start with an empty directory and --restore, or choose another tern-backup-dir. \(override)"
     let watch: Watch = observe(tip, turn, isPromoted: isPromoted, now: place.calls.steady)
     let isForeign: Bool = relation == .unrelated && claims.source != tip.run.source
-    guard !isForeign else { return .refuse("its place has the backup of another node or cluster (\(tip.run.source)). \(ways)") }
+    guard !isForeign else {
+      return .refuse("its place has the backup of another node or cluster (\(tip.run.source)). \(ways)")
+    }
     let quiet: Int64 = askedAt - watch.changedAt
     let mustWatch: Bool = !isFellow && !isOwn && !plants.has(.ignoresLivingWriter)
     if mustWatch, watch.isRival, !(isPromoted && tip.isDemotion) {
@@ -93,13 +99,17 @@ final class Takeover {
       relation == .continues && newest.canBeContinued && hasPlausibleTime && node.journal(\.needsTimeline) == false
     // A new leader learns what is committed a little later.
     guard !continues || tip.end <= turn.committed else { return .wait }
-    return .begin(try begin(tip.run.source, catalog, turn, after: tip, isFellow: isFellow, isCertain: isOwn, continues: continues, place))
+    return .begin(
+      try begin(
+        tip.run.source, catalog, turn, after: tip, isFellow: isFellow, isCertain: isOwn, continues: continues, place))
   }
 
   private func relation(to tip: BackupObject, _ proof: BackupPlace.Proof, usesClaims: Bool) -> BackupRelation {
     var relation: BackupRelation = node.relation(to: tip, proof.origin)
     if usesClaims, relation == .unrelated || relation == .behind, let claim = claims.claim(to: tip) {
-      let renamed: BackupRelation? = claim.histories.first.map { node.relation(to: tip, BackupOrigin(replid: $0, cluster: "-")) }
+      let renamed: BackupRelation? = claim.histories.first.map {
+        node.relation(to: tip, BackupOrigin(replid: $0, cluster: "-"))
+      }
       // Format 3 does not say whose offsets they were.
       relation = renamed == .continues && claim.timeline != "*" ? .continues : .ahead
     }
@@ -122,11 +132,13 @@ final class Takeover {
   }
 
   private func begin(
-    _ source: String, _ catalog: BackupCatalog, _ turn: BackupTurn, after tip: BackupObject?, isFellow: Bool, isCertain: Bool = false,
+    _ source: String, _ catalog: BackupCatalog, _ turn: BackupTurn, after tip: BackupObject?, isFellow: Bool,
+    isCertain: Bool = false,
     continues: Bool = false, _ place: BackupPlace
   ) throws(BackupError) -> BackupSession {
     let latest: BackupObject.Run? = catalog.objects.keys.map(\.run).max { $0.precedes($1) }
-    // The listing may lack a run that has just begun. That of an earlier leader still comes first, and no other has the same number.
+    // The listing may lack a run that has just begun. That of an earlier leader still comes first, and no other has the
+    // same number.
     let epochs: Int64 = min(1 << 20, max(0, turn.epoch - (isFellow ? latest?.epoch ?? 0 : 0)))
     let highest: Int64 = max(latest?.generation ?? 0, ownRuns.last { $0.source == source }?.generation ?? 0)
     let continued: BackupObject? = continues ? tip : nil
@@ -139,7 +151,8 @@ final class Takeover {
     ownRuns = ownRuns.suffix(7) + [run]
     watch = nil
     let condition: BackupSession.Condition = isFellow || isCertain ? .none : .endsWith(tip)
-    return BackupSession(run, turn, era: node.journal(\.era) ?? 0, condition: condition, continuing: continued, steady: place.calls.steady)
+    return BackupSession(
+      run, turn, era: node.journal(\.era) ?? 0, condition: condition, continuing: continued, steady: place.calls.steady)
   }
 
   private func randomName() -> String { String(random.next() | 1 << 63, radix: 16) }

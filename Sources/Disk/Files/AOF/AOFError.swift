@@ -7,7 +7,8 @@ package struct AOFError: Error, Hashable, Sendable, CustomStringConvertible {
     case manifest(AOFManifest.Malformed)
     /// The manifest names a file that is not there.
     case missingFile
-    /// The last command of a file is incomplete, and may not be cut off (`aof-load-truncated no`, or not the last file).
+    /// The last command of a file is incomplete, and may not be cut off (`aof-load-truncated no`, or not the last
+    /// file).
     case truncated
     case malformed
     case rdb(RDBError)

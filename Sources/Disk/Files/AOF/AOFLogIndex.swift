@@ -1,14 +1,16 @@
 import Synchronization
 
-/// Maps each byte of the log to its place in the increments of the append-only file, so that replicas whose offset has left memory can be
-/// served from there.
+/// Maps each byte of the log to its place in the increments of the append-only file, so that replicas whose offset has
+/// left memory can be served from there.
 ///
-/// An increment contains the log's bytes in order, and between commands bytes that are not part of the log: the initial SELECT, and `#TS:`
-/// and `#TERN:` lines. So the index is a list of runs (log offset, place in the file, length). A run of blocks is verified as a
-/// whole when it is read, so that damage does not reach a replica. Increments that a rewrite supersedes
-/// disappear from the directory, but stay open and readable while a replica reads them, and beyond that up to `retainedBytesMax`.
+/// An increment contains the log's bytes in order, and between commands bytes that are not part of the log: the initial
+/// SELECT, and `#TS:` and `#TERN:` lines. So the index is a list of runs (log offset, place in the file, length). A run
+/// of blocks is verified as a whole when it is read, so that damage does not reach a replica. Increments that a rewrite
+/// supersedes disappear from the directory, but stay open and readable while a replica reads them, and beyond that up
+/// to `retainedBytesMax`.
 ///
-/// The thread that writes the log updates it, and any thread may read. The files are never accessed under the node's lock.
+/// The thread that writes the log updates it, and any thread may read. The files are never accessed under the node's
+/// lock.
 package final class AOFLogIndex: Sendable {
   /// A `#TS:` line each second makes one. When there are more, the oldest increments are forgotten.
   static let runsMax = 100_000
@@ -50,7 +52,8 @@ package final class AOFLogIndex: Sendable {
     ///
     /// - Parameter previous: if they are a block, the sum of the one before it
     package mutating func add(_ count: Int, at fileStart: Int, fileCount: Int, after previous: UInt32?) {
-      if let last = runs.last, last.fileStart + last.fileCount == fileStart, (last.previous == nil) == (previous == nil),
+      if let last = runs.last, last.fileStart + last.fileCount == fileStart,
+        (last.previous == nil) == (previous == nil),
         previous == nil || last.fileCount + fileCount <= AOFLogIndex.runBytesMax
       {
         runs[runs.count - 1].count += count
@@ -91,8 +94,8 @@ package final class AOFLogIndex: Sendable {
   /// Everything that was written before belongs to another log.
   package func reset() { state.withLock { ($0.increments, $0.verified) = ([], []) } }
 
-  /// Sets how much of the superseded files to keep for future replicas (`tern-repl-disk-backlog-size`), and the position of a replica that
-  /// is still reading.
+  /// Sets how much of the superseded files to keep for future replicas (`tern-repl-disk-backlog-size`), and the
+  /// position of a replica that is still reading.
   package func retain(bytesMax: Int64, from cursor: Int64?) {
     state.withLock { state in
       state.retainedBytesMax = bytesMax
@@ -142,7 +145,8 @@ package final class AOFLogIndex: Sendable {
     state.withLock { $0.increments.last { $0.name == name && offset < $0.logEnd }?.runs.last { $0.logStart <= offset } }
   }
 
-  /// The last increment now ends at `offset`. Its whole blocks end at `blocksEnd`, and `looseCount` bytes of the log follow them.
+  /// The last increment now ends at `offset`. Its whole blocks end at `blocksEnd`, and `looseCount` bytes of the log
+  /// follow them.
   func truncate(to offset: Int64, blocksEnd: Int, fileEnd: Int, looseCount: Int) {
     state.withLock { state in
       guard var last: Increment = state.increments.popLast() else { return }
@@ -168,8 +172,10 @@ package final class AOFLogIndex: Sendable {
         state.increments[i].isSuperseded = true
       }
       Self.prune(&state)
-      // A file must be open before its name disappears. If it cannot be opened, it is lost together with all earlier ones.
-      for i in state.increments.indices.reversed() where state.increments[i].isSuperseded && state.increments[i].file == nil {
+      // A file must be open before its name disappears. If it cannot be opened, it is lost together with all earlier
+      // ones.
+      for i in state.increments.indices.reversed()
+      where state.increments[i].isSuperseded && state.increments[i].file == nil {
         state.increments[i].file = try? fileSystem.open(state.increments[i].path, for: .read)
         if state.increments[i].file == nil {
           state.increments.removeFirst(i + 1)
@@ -198,12 +204,14 @@ package final class AOFLogIndex: Sendable {
   /// The log from `offset` on, as far as it can be read.
   package func readToEnd(from offset: Int64) -> [UInt8] {
     var log: [UInt8] = []
-    while let bytes: [UInt8] = try? read(from: offset + Int64(log.count), limit: 1 << 20), !bytes.isEmpty { log += bytes }
+    while let bytes: [UInt8] = try? read(from: offset + Int64(log.count), limit: 1 << 20), !bytes.isEmpty {
+      log += bytes
+    }
     return log
   }
 
-  /// Up to `limit` bytes of the log from `offset` on. Nil if the files have lost the offset, or are damaged there. Empty at their end and
-  /// after it: bytes can leave the node's memory while the writer is still appending them.
+  /// Up to `limit` bytes of the log from `offset` on. Nil if the files have lost the offset, or are damaged there.
+  /// Empty at their end and after it: bytes can leave the node's memory while the writer is still appending them.
   package func read(from offset: Int64, limit: Int) throws(FileSystemError) -> [UInt8]? {
     var place: (file: any OpenFile, run: Run, part: Range<Int>)?
     var failure: FileSystemError?
@@ -244,7 +252,9 @@ package final class AOFLogIndex: Sendable {
     var bytes: [UInt8]? = state.withLock { state in
       state.verified.firstIndex { $0.run == run && $0.file === file }.map { state.verified.remove(at: $0).bytes }
     }
-    if bytes == nil { bytes = LogBlock.contents(of: try file.bytes(at: run.fileStart, count: run.fileCount), after: previous) }
+    if bytes == nil {
+      bytes = LogBlock.contents(of: try file.bytes(at: run.fileStart, count: run.fileCount), after: previous)
+    }
     guard let bytes, bytes.count == run.count else { return nil }
     if part.upperBound < run.count { state.withLock { $0.verified = $0.verified.suffix(3) + [(run, file, bytes)] } }
     return Array(bytes[part])

@@ -1,10 +1,12 @@
 import TernWire
 
-/// The list of the files that an append only log consists of, in the form of Redis 7's `appendonly.aof.manifest`: one line a file,
+/// The list of the files that an append only log consists of, in the form of Redis 7's `appendonly.aof.manifest`: one
+/// line a file,
 ///
 ///     file appendonly.aof.2.base.rdb seq 2 type b
 ///
-/// The data is the base followed by the increments in order. History files were superseded by a rewrite and wait to be removed.
+/// The data is the base followed by the increments in order. History files were superseded by a rewrite and wait to be
+/// removed.
 package struct AOFManifest: Hashable, Sendable {
   package enum FileType: Character, Hashable, Sendable {
     case base = "b"
@@ -25,9 +27,14 @@ package struct AOFManifest: Hashable, Sendable {
 
     var line: String {
       let quoted = name.utf8.contains { byte in
-        byte <= 0x20 || byte >= 0x7f || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "'") || byte == UInt8(ascii: "\\")
+        byte <= 0x20 || byte >= 0x7f || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "'")
+          || byte == UInt8(ascii: "\\")
       }
-      return "file \(quoted || name.isEmpty ? QuotedArguments.quote(name.utf8) : name) seq \(sequence) type \(type.rawValue)\n"
+      return
+        """
+        file \(quoted || name.isEmpty ? QuotedArguments.quote(name.utf8) : name) seq \(sequence) type \
+        \(type.rawValue)\n
+        """
     }
   }
 
@@ -50,7 +57,8 @@ package struct AOFManifest: Hashable, Sendable {
 }
 
 extension AOFManifest {
-  /// The error in a manifest, in Redis's words; `description` is the text that Redis logs after `*** FATAL AOF MANIFEST FILE ERROR ***`.
+  /// The error in a manifest, in Redis's words; `description` is the text that Redis logs after
+  /// `*** FATAL AOF MANIFEST FILE ERROR ***`.
   package struct Malformed: Error, Hashable, Sendable, CustomStringConvertible {
     /// nil when the file as a whole is meant.
     package var lineNumber: Int?
@@ -88,7 +96,8 @@ extension AOFManifest {
       do throws(Reason) {
         try add(AOFManifest.parse(line))
       } catch {
-        throw Malformed(lineNumber: number, line: String(decoding: AOFManifest.trimmed(line), as: UTF8.self), reason: error.text)
+        throw Malformed(
+          lineNumber: number, line: String(decoding: AOFManifest.trimmed(line), as: UTF8.self), reason: error.text)
       }
     }
   }
@@ -98,14 +107,17 @@ extension AOFManifest {
 
   private static func trimmed(_ line: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
     let blanks = Array(" \t\r\n".utf8)
-    guard let first = line.firstIndex(where: { !blanks.contains($0) }), let last = line.lastIndex(where: { !blanks.contains($0) }) else {
+    guard let first = line.firstIndex(where: { !blanks.contains($0) }),
+      let last = line.lastIndex(where: { !blanks.contains($0) })
+    else {
       return []
     }
     return line[first...last]
   }
 
   private static func parse(_ line: ArraySlice<UInt8>) throws(Reason) -> File {
-    guard let arguments = QuotedArguments.split(trimmed(line)), arguments.count >= 6, arguments.count.isMultiple(of: 2) else {
+    guard let arguments = QuotedArguments.split(trimmed(line)), arguments.count >= 6, arguments.count.isMultiple(of: 2)
+    else {
       throw invalidFormat
     }
     var name: String?
@@ -117,7 +129,9 @@ extension AOFManifest {
       switch String(decoding: arguments[i], as: UTF8.self).lowercased() {
       case "file":
         // A path could lead out of the directory, and a rewrite removes the files that the manifest names.
-        if value.contains(UInt8(ascii: "/")) || value.contains(UInt8(ascii: "\\")) || value == [0x2e] || value == [0x2e, 0x2e] {
+        if value.contains(UInt8(ascii: "/")) || value.contains(UInt8(ascii: "\\")) || value == [0x2e]
+          || value == [0x2e, 0x2e]
+        {
           throw Reason(text: "File can't be a path, just a filename")
         }
         name = String(validating: value, as: UTF8.self)
@@ -127,7 +141,9 @@ extension AOFManifest {
       }
     }
     guard let name, !name.isEmpty, let sequence, sequence != 0, let type else { throw invalidFormat }
-    guard let type = FileType(rawValue: Character(Unicode.Scalar(type))) else { throw Reason(text: "Unknown AOF file type") }
+    guard let type = FileType(rawValue: Character(Unicode.Scalar(type))) else {
+      throw Reason(text: "Unknown AOF file type")
+    }
     return File(name: name, sequence: sequence, type: type)
   }
 

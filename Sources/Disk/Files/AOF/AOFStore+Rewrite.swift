@@ -1,6 +1,7 @@
 import Synchronization
 
-/// The new base of a rewrite. One thread writes it from a snapshot, while another continues to append to the log's new increment.
+/// The new base of a rewrite. One thread writes it from a snapshot, while another continues to append to the log's new
+/// increment.
 package final class AOFRewrite: Sendable {
   /// The temporary file.
   package let path: String
@@ -29,8 +30,8 @@ package final class AOFRewrite: Sendable {
   package var byteCount: Int { counts.withLock { $0.written } }
   var digest: FileDigest { counts.withLock { $0.digest } }
 
-  /// `autosyncByteCount` (`aof-rewrite-incremental-fsync`): syncing after this many bytes spreads the work, which would otherwise stall the
-  /// disk at the end. 0: never.
+  /// `autosyncByteCount` (`aof-rewrite-incremental-fsync`): syncing after this many bytes spreads the work, which would
+  /// otherwise stall the disk at the end. 0: never.
   package func write(_ bytes: UnsafeRawBufferPointer, autosyncByteCount: Int = 4 << 20) throws(FileSystemError) {
     try file.writeAll(bytes)
     let isSyncDue = counts.withLock { counts in
@@ -46,7 +47,8 @@ package final class AOFRewrite: Sendable {
     try bytes.withUnsafeBufferPointer { bytes throws(FileSystemError) in try write(UnsafeRawBufferPointer(bytes)) }
   }
 
-  /// Syncs and closes the file. The writing thread calls it, so that the log's thread need not wait for the disk in `finishRewrite`.
+  /// Syncs and closes the file. The writing thread calls it, so that the log's thread need not wait for the disk in
+  /// `finishRewrite`.
   package func seal() throws(FileSystemError) {
     if counts.withLock({ $0.isSealed }) { return }
     try file.sync()
@@ -62,16 +64,18 @@ package final class AOFRewrite: Sendable {
 ///     finishRewrite  rename the base; manifest: new base, new increment, the rest history    new base + new increment
 ///                    remove the history
 ///
-/// If there is nothing to continue from (no files, or files in doubt after a failed fsync), the new increment is not listed before the base
-/// is complete, since a log without its beginning must never be loaded. The old manifest stays valid until the end.
+/// If there is nothing to continue from (no files, or files in doubt after a failed fsync), the new increment is not
+/// listed before the base is complete, since a log without its beginning must never be loaded. The old manifest stays
+/// valid until the end.
 extension AOFStore {
-  /// `snapshotOffset` is the log's offset at the time of the snapshot: append everything before it before this call, and the rest
-  /// afterwards. `onServerStart` only affects the log messages.
+  /// `snapshotOffset` is the log's offset at the time of the snapshot: append everything before it before this call,
+  /// and the rest afterwards. `onServerStart` only affects the log messages.
   package mutating func beginRewrite(
     format: AOFManifest.BaseFormat, snapshotOffset: Int64, onServerStart: Bool = false
   ) throws(AOFError) -> AOFRewrite {
     guard rewrite == nil else {
-      throw AOFError(.misuse, file: configuration.manifestName, "Background append only file rewriting already in progress")
+      throw AOFError(
+        .misuse, file: configuration.manifestName, "Background append only file rewriting already in progress")
     }
     try requireNoSync()
     let goesOn = tail != nil && health.isTrusted
@@ -112,7 +116,8 @@ extension AOFStore {
       try? tail.file.close()
       if goesOn { sealing.closed.append(LogSeal.File(tail.increment, tail.digest)) }
     }
-    tail = Tail(increment: increment, file: incrementFile, digest: FileDigest(), isListed: goesOn, syncedOffset: snapshotOffset)
+    tail = Tail(
+      increment: increment, file: incrementFile, digest: FileDigest(), isListed: goesOn, syncedOffset: snapshotOffset)
     if !goesOn { index?.reset() }
     index?.open(name: increment.name, path: configuration.path(increment.name), byteCount: 0, logOffset: snapshotOffset)
     if !goesOn {
@@ -121,7 +126,8 @@ extension AOFStore {
       writtenOffset = snapshotOffset
       currentByteCount = 0
     }
-    notices.append(.notice("Creating AOF incr file \(increment.name) on \(onServerStart ? "server start" : "background rewrite")"))
+    notices.append(
+      .notice("Creating AOF incr file \(increment.name) on \(onServerStart ? "server start" : "background rewrite")"))
     let rewrite = AOFRewrite(path: path, format: format, increment: increment, file: base)
     self.rewrite = rewrite
     return rewrite
@@ -131,8 +137,8 @@ extension AOFStore {
     var extended = manifest
     extended.append(increment)
     if let error = try persist(extended) {
-      // Which manifest a power loss leaves is unknown: in one of them the old increment is the last file, in the other the new one is.
-      // Neither can be written on, and the new one's name must not be used again.
+      // Which manifest a power loss leaves is unknown: in one of them the old increment is the last file, in the other
+      // the new one is. Neither can be written on, and the new one's name must not be used again.
       manifest = extended
       health = .failed(error)
       throw AOFError(error, "Fail to fsync AOF directory \(configuration.directoryName)")
@@ -150,20 +156,24 @@ extension AOFStore {
     var isRenamed = false
     do throws(AOFError) {
       if tail.isListed, case .failed(let error) = health { throw failedBefore(error) }
-      try AOFStore.fs("Fail to fsync the temp AOF file \(FilePaths.name(of: rewrite.path))") { () throws(FileSystemError) in
+      try AOFStore.fs("Fail to fsync the temp AOF file \(FilePaths.name(of: rewrite.path))") {
+        () throws(FileSystemError) in
         try rewrite.seal()
         // From now on the increment is the only record of its content.
         if !tail.isListed { try tail.file.sync() }
       }
       let name = FilePaths.name(of: rewrite.path)
-      try AOFStore.fs("Error trying to rename the temporary AOF base file \(name) into \(base.name)") { () throws(FileSystemError) in
+      try AOFStore.fs("Error trying to rename the temporary AOF base file \(name) into \(base.name)") {
+        () throws(FileSystemError) in
         try fileSystem.rename(rewrite.path, to: configuration.path(base.name))
         isRenamed = true
         try fileSystem.syncDirectory(configuration.appendDirectory)
       }
       notices.append(.notice("Successfully renamed the temporary AOF base file \(name) into \(base.name)"))
       // After a cut, the old seal would take the new files for ones that have lost data.
-      if !tail.isListed, let old: LogSeal = sealing.latest, (historyEpoch, writtenOffset) < (old.historyEpoch, old.offset) {
+      if !tail.isListed, let old: LogSeal = sealing.latest,
+        (historyEpoch, writtenOffset) < (old.historyEpoch, old.offset)
+      {
         try AOFStore.fs { () throws(FileSystemError) in try removeSeal() }
       }
       var replaced = manifest
@@ -180,7 +190,8 @@ extension AOFStore {
     // A listed increment may have more than its last fsync has covered.
     record(
       tail.isListed
-        ? LogSeal(historyEpoch: historyEpoch, offset: tail.syncedOffset, files: sealing.closed + sealing.synced(tail.increment))
+        ? LogSeal(
+          historyEpoch: historyEpoch, offset: tail.syncedOffset, files: sealing.closed + sealing.synced(tail.increment))
         : presentSeal)
     if !tail.isListed {
       self.tail?.isListed = true
@@ -195,9 +206,11 @@ extension AOFStore {
     removeHistory()
   }
 
-  /// After the rewrite of a log that is not continued: the base stands alone, and increments are counted from 1 again, as in Redis.
+  /// After the rewrite of a log that is not continued: the base stands alone, and increments are counted from 1 again,
+  /// as in Redis.
   package mutating func endWithBase() throws(AOFError) {
-    guard let tail, tail.byteCount == 0, rewrite == nil, manifest.base != nil, manifest.increments == [tail.increment] else { return }
+    guard let tail, tail.byteCount == 0, rewrite == nil, manifest.base != nil, manifest.increments == [tail.increment]
+    else { return }
     var ended = manifest
     ended.increments = []
     ended.incrementSequence = 0

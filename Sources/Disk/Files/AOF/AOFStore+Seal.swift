@@ -1,4 +1,5 @@
-/// Keeps the seal up to date. If it cannot be written, less damage can be noticed, but nothing is lost: so the log goes on.
+/// Keeps the seal up to date. If it cannot be written, less damage can be noticed, but nothing is lost: so the log goes
+/// on.
 extension AOFStore {
   struct Sealing: Sendable {
     /// The files before the one that is being written, as in a manifest that is on disk for certain.
@@ -21,7 +22,8 @@ extension AOFStore {
       files: sealing.closed + (tail.map { [LogSeal.File($0.increment, $0.digest)] } ?? []))
   }
 
-  /// Takes the digests of the loaded files, and returns that of the last increment. Loading may have cut it since the audit.
+  /// Takes the digests of the loaded files, and returns that of the last increment. Loading may have cut it since the
+  /// audit.
   mutating func takeDigests(_ plan: AOFLoadPlan) throws(AOFError) -> FileDigest {
     var last: FileDigest = FileDigest()
     sealing.closed = []

@@ -1,8 +1,8 @@
 import TernWire
 
 extension AOFStore {
-  /// Reads the manifest. An `appendonly.aof` of Redis 6 or earlier, next to the directory, is moved into it and becomes the base, as in
-  /// Redis 7. Nothing else on disk changes.
+  /// Reads the manifest. An `appendonly.aof` of Redis 6 or earlier, next to the directory, is moved into it and becomes
+  /// the base, as in Redis 7. Nothing else on disk changes.
   package static func open(_ fileSystem: any FileSystem, _ configuration: Configuration) throws(AOFError) -> AOFStore {
     var store = AOFStore(fileSystem: fileSystem, configuration: configuration, manifest: AOFManifest())
     let directory = try fs { () throws(FileSystemError) in try fileSystem.status(of: configuration.appendDirectory) }
@@ -17,8 +17,11 @@ extension AOFStore {
   }
 
   /// Like `open`, for files that must not change.
-  package static func reading(_ fileSystem: any FileSystem, _ configuration: Configuration) throws(AOFError) -> AOFStore {
-    AOFStore(fileSystem: fileSystem, configuration: configuration, manifest: try readManifest(fileSystem, configuration) ?? AOFManifest())
+  package static func reading(_ fileSystem: any FileSystem, _ configuration: Configuration) throws(AOFError) -> AOFStore
+  {
+    AOFStore(
+      fileSystem: fileSystem, configuration: configuration,
+      manifest: try readManifest(fileSystem, configuration) ?? AOFManifest())
   }
 
   static func readManifest(
@@ -26,7 +29,8 @@ extension AOFStore {
   ) throws(AOFError) -> AOFManifest? {
     let path = configuration.path(configuration.manifestName)
     // Large enough for a million increments; a longer file is not a manifest.
-    let contents = try fs("Can't open the AOF manifest file \(configuration.manifestName)") { () throws(FileSystemError) in
+    let contents = try fs("Can't open the AOF manifest file \(configuration.manifestName)") {
+      () throws(FileSystemError) in
       try fileSystem.contents(of: path, byteCountMax: 64 << 20)
     }
     guard let contents else { return nil }
@@ -37,8 +41,8 @@ extension AOFStore {
     }
   }
 
-  /// Redis's three situations: no directory; a directory without a manifest; a manifest that names the old file as the only base, which
-  /// is not in the directory yet (the upgrade itself was interrupted between its two steps).
+  /// Redis's three situations: no directory; a directory without a manifest; a manifest that names the old file as the
+  /// only base, which is not in the directory yet (the upgrade itself was interrupted between its two steps).
   private mutating func upgradeIfNeeded() throws(AOFError) {
     let old = FilePaths.join(configuration.directory, configuration.fileName)
     let target = configuration.path(configuration.fileName)
@@ -58,9 +62,13 @@ extension AOFStore {
     var upgraded = AOFManifest()
     upgraded.base = base
     upgraded.baseSequence = 1
-    if let error = try persist(upgraded) { throw AOFError(error, "Fail to fsync AOF directory \(configuration.directoryName)") }
+    if let error = try persist(upgraded) {
+      throw AOFError(error, "Fail to fsync AOF directory \(configuration.directoryName)")
+    }
     manifest = upgraded
-    try AOFStore.fs("Error trying to move the old AOF file \(configuration.fileName) into dir \(configuration.directoryName)") {
+    try AOFStore.fs(
+      "Error trying to move the old AOF file \(configuration.fileName) into dir \(configuration.directoryName)"
+    ) {
       () throws(FileSystemError) in
       try fileSystem.rename(old, to: target)
       try fileSystem.syncDirectory(configuration.appendDirectory)
@@ -68,20 +76,25 @@ extension AOFStore {
     }
     notices.append(
       .notice(
-        "Successfully migrated an old-style AOF file (\(configuration.fileName)) into the AOF directory (\(configuration.directoryName))."))
+        """
+        Successfully migrated an old-style AOF file (\(configuration.fileName)) into the AOF directory \
+        (\(configuration.directoryName)).
+        """
+      ))
   }
 
-  /// The parent is synced even if the directory exists: its creator may have crashed before the entry was on disk, and Redis never syncs
-  /// it.
+  /// The parent is synced even if the directory exists: its creator may have crashed before the entry was on disk, and
+  /// Redis never syncs it.
   func createDirectory() throws(AOFError) {
-    try AOFStore.fs("Can't open or create append-only dir \(configuration.directoryName)") { () throws(FileSystemError) in
+    try AOFStore.fs("Can't open or create append-only dir \(configuration.directoryName)") {
+      () throws(FileSystemError) in
       try fileSystem.createDirectory(configuration.appendDirectory)
       try fileSystem.syncDirectory(configuration.directory.isEmpty ? "." : configuration.directory)
     }
   }
 
-  /// Writes the manifest. Throws if the old one is still in place; returns an error if the new one is in place but might not survive a
-  /// power failure.
+  /// Writes the manifest. Throws if the old one is still in place; returns an error if the new one is in place but
+  /// might not survive a power failure.
   func persist(_ manifest: AOFManifest) throws(AOFError) -> FileSystemError? {
     try AOFStore.fs("Error trying to write the temporary AOF manifest file \(configuration.temporaryManifestName)") {
       () throws(FileSystemError) in
@@ -122,7 +135,9 @@ extension AOFLoadPlan {
   package init(paths: [String], byteCounts: [Int]) {
     self.init(
       files: zip(paths, byteCounts).map { path, count in
-        File(name: FilePaths.name(of: path), path: path, isBase: path == paths.first, isLast: path == paths.last, byteCount: count)
+        File(
+          name: FilePaths.name(of: path), path: path, isBase: path == paths.first, isLast: path == paths.last,
+          byteCount: count)
       })
   }
 }
@@ -133,22 +148,26 @@ extension AOFStore {
     let named = manifest.files
     for (index, file) in named.enumerated() {
       let path = configuration.path(file.name)
-      let status = try AOFStore.fs("Unable to obtain the AOF file \(file.name) length. stat") { () throws(FileSystemError) in
+      let status = try AOFStore.fs("Unable to obtain the AOF file \(file.name) length. stat") {
+        () throws(FileSystemError) in
         try fileSystem.status(of: path)
       }
       guard let status, !status.isDirectory else {
         throw AOFError(
-          .missingFile, file: file.name, "Unable to obtain the AOF file \(file.name) length. stat: No such file or directory")
+          .missingFile, file: file.name,
+          "Unable to obtain the AOF file \(file.name) length. stat: No such file or directory")
       }
       files.append(
         AOFLoadPlan.File(
-          name: file.name, path: path, isBase: file.type == .base, isLast: index == named.count - 1, byteCount: status.byteCount))
+          name: file.name, path: path, isBase: file.type == .base, isLast: index == named.count - 1,
+          byteCount: status.byteCount))
     }
     return AOFLoadPlan(files: files)
   }
 
-  /// Opens the last increment for writing after the files were loaded, and syncs it, so that everything that was read survives. `logOffset`
-  /// is the log's offset at the end of the loaded data. Removes superseded files and leftovers of interrupted rewrites.
+  /// Opens the last increment for writing after the files were loaded, and syncs it, so that everything that was read
+  /// survives. `logOffset` is the log's offset at the end of the loaded data. Removes superseded files and leftovers of
+  /// interrupted rewrites.
   package mutating func startAppending(logOffset: Int64) throws(AOFError) {
     guard tail == nil, !manifest.isEmpty else {
       throw AOFError(
@@ -178,12 +197,15 @@ extension AOFStore {
       file = try createIncrement(increment)
       var extended = manifest
       extended.append(increment)
-      if let error = try persist(extended) { throw AOFError(error, "Fail to fsync AOF directory \(configuration.directoryName)") }
+      if let error = try persist(extended) {
+        throw AOFError(error, "Fail to fsync AOF directory \(configuration.directoryName)")
+      }
       manifest = extended
       notices.append(.notice("Creating AOF incr file \(increment.name) on server start"))
     }
     tail = Tail(increment: increment, file: file, digest: digest, isListed: true, syncedOffset: logOffset)
-    index?.open(name: increment.name, path: configuration.path(increment.name), byteCount: digest.byteCount, logOffset: logOffset)
+    index?.open(
+      name: increment.name, path: configuration.path(increment.name), byteCount: digest.byteCount, logOffset: logOffset)
     health = .healthy
     writtenOffset = logOffset
     syncedOffset = logOffset
@@ -194,9 +216,10 @@ extension AOFStore {
     removeHistory()
   }
 
-  /// Data that an fsync failed to write stays readable until the machine restarts, and the kernel considers it written, so later fsyncs
-  /// report success. A process that starts from such a file in that time must write the data again. An empty file next to it marks this.
-  /// The mark need not be on disk, since it disappears together with the kernel's memory.
+  /// Data that an fsync failed to write stays readable until the machine restarts, and the kernel considers it written,
+  /// so later fsyncs report success. A process that starts from such a file in that time must write the data again. An
+  /// empty file next to it marks this. The mark need not be on disk, since it disappears together with the kernel's
+  /// memory.
   static func noteDoubt(_ fileSystem: any FileSystem, _ path: String) {
     try? fileSystem.open(doubtPath(path), for: .replace).close()
   }
@@ -207,7 +230,8 @@ extension AOFStore {
   private mutating func writeAgainIfInDoubt(_ increment: AOFManifest.File) throws(AOFError) {
     let path = configuration.path(increment.name)
     let doubt = AOFStore.doubtPath(path)
-    let isWritten = try AOFStore.fs("Can't write the append-only file \(increment.name) again") { () throws(FileSystemError) in
+    let isWritten = try AOFStore.fs("Can't write the append-only file \(increment.name) again") {
+      () throws(FileSystemError) in
       guard try fileSystem.status(of: doubt) != nil else { return false }
       let temporary = configuration.path(configuration.temporaryBaseName)
       try fileSystem.copy(path, to: temporary)
@@ -251,18 +275,22 @@ extension AOFStore {
   private mutating func removeLeftovers() {
     guard let names = try? fileSystem.entries(of: configuration.appendDirectory) else { return }
     // Redis's temporary files do not show their owner: they may belong to another log, and still be in use.
-    let isShared = names.contains { $0.hasSuffix(".manifest") && !$0.hasPrefix("temp-") && $0 != configuration.manifestName }
+    let isShared = names.contains {
+      $0.hasSuffix(".manifest") && !$0.hasPrefix("temp-") && $0 != configuration.manifestName
+    }
     for name in names {
       let prefix = Configuration.temporaryPrefix
       let isOurs =
-        name == configuration.temporaryManifestName || FilePaths.isNumbered(name, between: prefix, and: ".\(configuration.fileName)")
+        name == configuration.temporaryManifestName
+        || FilePaths.isNumbered(name, between: prefix, and: ".\(configuration.fileName)")
         || !isShared && FilePaths.isNumbered(name, between: prefix, and: ".aof")
       guard isOurs, !manifest.files.contains(where: { $0.name == name }) else { continue }
       try? fileSystem.remove(configuration.path(name))
     }
   }
 
-  /// Removes superseded files, and then their entries. A failure costs disk space, not data: the next rewrite and the next start try again.
+  /// Removes superseded files, and then their entries. A failure costs disk space, not data: the next rewrite and the
+  /// next start try again.
   mutating func removeHistory() {
     guard !manifest.history.isEmpty, !configuration.keepsHistory else { return }
     var cleaned = manifest
@@ -271,7 +299,9 @@ extension AOFStore {
       notices.append(.notice("Removing the history file \(file.name) in the background"))
       do throws(FileSystemError) {
         let path = configuration.path(file.name)
-        for path in [path, AOFStore.doubtPath(path)] where try fileSystem.status(of: path) != nil { try fileSystem.remove(path) }
+        for path in [path, AOFStore.doubtPath(path)] where try fileSystem.status(of: path) != nil {
+          try fileSystem.remove(path)
+        }
       } catch {
         notices.append(.warning("\(error)"))
         cleaned.history.append(file)
@@ -280,7 +310,9 @@ extension AOFStore {
     do throws(AOFError) {
       let error = try persist(cleaned)
       manifest = cleaned
-      if let error { notices.append(.warning("Fail to fsync AOF directory \(configuration.directoryName): \(error.reason).")) }
+      if let error {
+        notices.append(.warning("Fail to fsync AOF directory \(configuration.directoryName): \(error.reason)."))
+      }
     } catch {
       notices.append(.warning("\(error)"))
     }

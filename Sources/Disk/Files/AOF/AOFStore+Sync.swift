@@ -19,13 +19,14 @@ package struct AOFSync: Sendable {
 }
 
 extension AOFStore {
-  /// Returns nil if there is nothing to sync, syncing is not allowed, or an fsync is already running: the kernel reports an error to only
-  /// one of two fsyncs of a file, and the success of the other would be false.
+  /// Returns nil if there is nothing to sync, syncing is not allowed, or an fsync is already running: the kernel
+  /// reports an error to only one of two fsyncs of a file, and the success of the other would be false.
   package mutating func beginSync() -> AOFSync? {
     guard !isSyncing, let tail, writtenOffset > tail.syncedOffset else { return nil }
     if case .failed = health, tail.isListed { return nil }
     isSyncing = true
-    return AOFSync(file: tail.file, fileName: tail.increment.name, offset: writtenOffset, seal: tail.isListed ? presentSeal : nil)
+    return AOFSync(
+      file: tail.file, fileName: tail.increment.name, offset: writtenOffset, seal: tail.isListed ? presentSeal : nil)
   }
 
   /// Takes the outcome of `AOFSync.run`. Throws when the sync failed; the store is `failed` from then on.
@@ -54,7 +55,8 @@ extension AOFStore {
     try finishSync(sync, sync.run())
   }
 
-  /// For `appendUncounted`: bytes that are not part of the log are not covered by its fsync until something follows them.
+  /// For `appendUncounted`: bytes that are not part of the log are not covered by its fsync until something follows
+  /// them.
   package mutating func syncUncounted() throws(AOFError) {
     try requireNoSync()
     guard let tail, tail.isListed, health.isTrusted else { return }

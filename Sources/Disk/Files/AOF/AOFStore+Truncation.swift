@@ -1,7 +1,8 @@
-/// Removes the end of the log, in time that does not depend on the size of the files. After a crash at any step, they load either the whole
-/// log or exactly the part that stays.
+/// Removes the end of the log, in time that does not depend on the size of the files. After a crash at any step, they
+/// load either the whole log or exactly the part that stays.
 ///
-///     1. List a new, empty increment. Only the last file loses an incomplete block at the start, so the old one may now end within a block.
+///     1. List a new, empty increment. Only the last file loses an incomplete block at the start, so the old one may
+///        now end within a block.
 ///     2. Store a seal that ends before that block, and so fits the old increment before and after the next step.
 ///     3. Truncate and sync the old increment.
 extension AOFStore {
@@ -14,7 +15,8 @@ extension AOFStore {
   ///   - offset: the end of a transaction
   ///   - epoch: the history epoch at that offset
   package mutating func truncate(to offset: Int64, historyEpoch epoch: UInt64) throws(AOFError) -> Bool {
-    guard let old: Tail = tail, old.isListed, rewrite == nil, health == .healthy, configuration.hasChecksums, !old.digest.hasLoose,
+    guard let old: Tail = tail, old.isListed, rewrite == nil, health == .healthy, configuration.hasChecksums,
+      !old.digest.hasLoose,
       manifest.increments.count < Self.incrementsMax,
       let end: LogEnd = try AOFStore.fs(nil, { () throws(FileSystemError) in try findEnd(at: offset, in: old) })
     else { return false }
@@ -28,7 +30,8 @@ extension AOFStore {
     defer { try? old.file.close() }
     var digest: FileDigest = old.digest.shortened(to: end.blocksEnd, sum: end.sum)
     try AOFStore.fs("Error truncating the AOF file \(old.increment.name)") { () throws(FileSystemError) in
-      try replaceSeal(by: LogSeal(historyEpoch: epoch, offset: offset, files: sealing.closed + [LogSeal.File(old.increment, digest)]))
+      try replaceSeal(
+        by: LogSeal(historyEpoch: epoch, offset: offset, files: sealing.closed + [LogSeal.File(old.increment, digest)]))
       try old.file.truncate(to: end.blocksEnd + end.rest.count)
       try old.file.sync()
     }
@@ -42,7 +45,9 @@ extension AOFStore {
     index?.truncate(to: offset, blocksEnd: end.blocksEnd, fileEnd: digest.byteCount, looseCount: end.restLogBytes)
     index?.open(name: increment.name, path: configuration.path(increment.name), byteCount: 0, logOffset: offset)
     record(presentSeal)
-    notices.append(.notice("Truncated the AOF \(old.increment.name) to \(digest.byteCount) bytes; it continues in \(increment.name)"))
+    notices.append(
+      .notice("Truncated the AOF \(old.increment.name) to \(digest.byteCount) bytes; it continues in \(increment.name)")
+    )
     return true
   }
 
@@ -59,13 +64,16 @@ extension AOFStore {
   /// nil if the offset is not in this increment, or the blocks around it are damaged.
   private func findEnd(at offset: Int64, in tail: Tail) throws(FileSystemError) -> LogEnd? {
     if offset == writtenOffset { return LogEnd(blocksEnd: tail.byteCount, sum: tail.digest.sum) }
-    guard let run: AOFLogIndex.Run = index?.run(at: offset, in: tail.increment.name), let previous: UInt32 = run.previous else {
+    guard let run: AOFLogIndex.Run = index?.run(at: offset, in: tail.increment.name),
+      let previous: UInt32 = run.previous
+    else {
       return nil
     }
     var end: LogEnd = LogEnd(blocksEnd: run.fileStart, sum: previous)
     var missing: Int = Int(offset - run.logStart)
     guard missing > 0 else { return end }
-    var bytes: ArraySlice<UInt8> = try fileSystem.open(tail.file.path, for: .read).bytes(at: run.fileStart, count: run.fileCount)[...]
+    var bytes: ArraySlice<UInt8> = try fileSystem.open(tail.file.path, for: .read).bytes(
+      at: run.fileStart, count: run.fileCount)[...]
     while missing > 0 {
       guard let (block, contents) = LogBlock.first(in: bytes, after: end.sum) else { return nil }
       guard contents.count <= missing else {

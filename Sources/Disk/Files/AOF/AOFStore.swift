@@ -1,10 +1,12 @@
 /// The files of an append only log in Redis 7's layout: a manifest, a base and increments, in a directory of their own.
 ///
-/// Order of calls: `open` (after it nothing new was created), `loadPlan` and the loading, then either `startAppending` or, when there
-/// is nothing on the disk, `beginRewrite` with an empty base. All calls block; they belong to the thread that writes the log. The base of a
-/// rewrite is written by another thread through `AOFRewrite`, and an fsync may run on a third through `AOFSync`.
+/// Order of calls: `open` (after it nothing new was created), `loadPlan` and the loading, then either `startAppending`
+/// or, when there is nothing on the disk, `beginRewrite` with an empty base. All calls block; they belong to the thread
+/// that writes the log. The base of a rewrite is written by another thread through `AOFRewrite`, and an fsync may run
+/// on a third through `AOFSync`.
 ///
-/// At any moment, even if the power fails, the files contain a prefix of the log that includes everything up to `syncedOffset`.
+/// At any moment, even if the power fails, the files contain a prefix of the log that includes everything up to
+/// `syncedOffset`.
 package struct AOFStore: Sendable {
   package struct Configuration: Sendable {
     /// `dir`
@@ -19,13 +21,15 @@ package struct AOFStore: Sendable {
     package var keepsHistory = false
     /// `tern-aof-checksums`: appends are blocks (`LogBlock`), and each fsync is recorded (`LogSeal`).
     package var hasChecksums: Bool = false
-    /// The seal is next to the log's directory, so that it notices when that is replaced or removed. For members of a quorum.
+    /// The seal is next to the log's directory, so that it notices when that is replaced or removed. For members of a
+    /// quorum.
     package var sealsOutside: Bool = false
     /// With checksums, blocks overwrite `LogFiller`. For members of a quorum that sync every write.
     package var fillsAhead: Bool = false
 
     package init(
-      directory: String, directoryName: String = "appendonlydir", fileName: String = "appendonly.aof", temporaryTag: String = "1",
+      directory: String, directoryName: String = "appendonlydir", fileName: String = "appendonly.aof",
+      temporaryTag: String = "1",
       keepsHistory: Bool = false
     ) {
       self.keepsHistory = keepsHistory
@@ -49,10 +53,11 @@ package struct AOFStore: Sendable {
 
   package enum Health: Hashable, Sendable {
     case healthy
-    /// The last append failed, and nothing of it is in the file. The same bytes may be appended again, when there is room.
+    /// The last append failed, and nothing of it is in the file. The same bytes may be appended again, when there is
+    /// room.
     case writeFailed(FileSystemError)
-    /// An fsync failed, or an incomplete append could not be cut off. The file's content is in doubt, and nothing may be appended. A
-    /// rewrite to new files resolves this.
+    /// An fsync failed, or an incomplete append could not be cut off. The file's content is in doubt, and nothing may
+    /// be appended. A rewrite to new files resolves this.
     case failed(FileSystemError)
   }
 
@@ -62,8 +67,8 @@ package struct AOFStore: Sendable {
     var file: any OpenFile
     var digest: FileDigest
     var byteCount: Int { digest.byteCount }
-    /// False while the manifest does not name it: a rewrite that begins from nothing, or from files in doubt, is not finished. Nothing in
-    /// it counts as synced until then.
+    /// False while the manifest does not name it: a rewrite that begins from nothing, or from files in doubt, is not
+    /// finished. Nothing in it counts as synced until then.
     var isListed: Bool
     /// The log's offset up to which a completed fsync has covered it.
     var syncedOffset: Int64
@@ -131,28 +136,35 @@ extension AOFStore {
     removeHistory()
   }
 
-  /// Appends bytes of the log, which must be whole transactions. On failure nothing of them is in the file, or the store has `failed`.
+  /// Appends bytes of the log, which must be whole transactions. On failure nothing of them is in the file, or the
+  /// store has `failed`.
   package mutating func append(_ bytes: UnsafeRawBufferPointer) throws(AOFError) {
     let (before, previous): (Int, UInt32) = (currentByteCount, tail?.digest.sum ?? 0)
     try write(bytes, isCounted: true)
     writtenOffset += Int64(bytes.count)
-    index?.appended(bytes.count, fileCount: currentByteCount - before, after: configuration.hasChecksums ? previous : nil)
+    index?.appended(
+      bytes.count, fileCount: currentByteCount - before, after: configuration.hasChecksums ? previous : nil)
   }
 
   package mutating func append(_ bytes: [UInt8]) throws(AOFError) {
     try bytes.withUnsafeBufferPointer { bytes throws(AOFError) in try append(UnsafeRawBufferPointer(bytes)) }
   }
 
-  /// Appends bytes that are in the file but not in the log, such as the SELECT that a new increment begins with, or a `#TS:` line.
+  /// Appends bytes that are in the file but not in the log, such as the SELECT that a new increment begins with, or a
+  /// `#TS:` line.
   package mutating func appendUncounted(_ bytes: [UInt8]) throws(AOFError) {
     let before: Int = currentByteCount
-    try bytes.withUnsafeBufferPointer { bytes throws(AOFError) in try write(UnsafeRawBufferPointer(bytes), isCounted: false) }
+    try bytes.withUnsafeBufferPointer { bytes throws(AOFError) in
+      try write(UnsafeRawBufferPointer(bytes), isCounted: false)
+    }
     index?.skipped(currentByteCount - before)
   }
 
   private mutating func write(_ bytes: UnsafeRawBufferPointer, isCounted: Bool) throws(AOFError) {
     if case .failed(let error) = health, tail?.isListed ?? true { throw failedBefore(error) }
-    guard let tail else { throw AOFError(.misuse, file: configuration.manifestName, "The append-only file is not open") }
+    guard let tail else {
+      throw AOFError(.misuse, file: configuration.manifestName, "The append-only file is not open")
+    }
     do throws(FileSystemError) {
       if configuration.hasChecksums, !bytes.isEmpty {
         let block: LogBlock = LogBlock(bytes, isCounted: isCounted, after: tail.digest.sum)
@@ -174,7 +186,9 @@ extension AOFStore {
   }
 
   /// Returns the length with the line. A short block is copied, which costs less than a second system call.
-  private mutating func write(_ block: LogBlock, _ bytes: UnsafeRawBufferPointer, to tail: Tail) throws(FileSystemError) -> Int {
+  private mutating func write(_ block: LogBlock, _ bytes: UnsafeRawBufferPointer, to tail: Tail) throws(FileSystemError)
+    -> Int
+  {
     let isShort: Bool = bytes.count <= 64 << 10
     var first: [UInt8] = []
     first.reserveCapacity(LogBlock.lineBytesMax + (isShort ? bytes.count : 0))
@@ -209,7 +223,9 @@ extension AOFStore {
   /// Before an increment is closed. If this fails, the lines stay in the file, where they do no harm.
   mutating func removeFiller() {
     guard let tail, let filling: Filling = tail.filling else { return }
-    if filling.byteCount == tail.byteCount || (try? tail.file.truncate(to: tail.byteCount)) != nil { self.tail?.filling = nil }
+    if filling.byteCount == tail.byteCount || (try? tail.file.truncate(to: tail.byteCount)) != nil {
+      self.tail?.filling = nil
+    }
   }
 
   /// Cuts off the remains of a failed write, so that the next command does not begin in the middle of another.
@@ -223,8 +239,8 @@ extension AOFStore {
       health = .failed(error)
       notices.append(
         .warning(
-          "Could not remove short write from the append-only file.  Tern may refuse to load the AOF the next time it starts.  "
-            + "ftruncate: \(truncation.reason)"
+          "Could not remove short write from the append-only file.  Tern may refuse to load the AOF the next time it "
+            + "starts.  ftruncate: \(truncation.reason)"
         ))
       // A listed file stays in doubt; an unlisted one will never be read, and its rewrite is over.
       if !tail.isListed { abortRewrite() }

@@ -1,4 +1,5 @@
-/// Compares the files of a log with their checksums and with the seal. It changes nothing, and may run while the log is written.
+/// Compares the files of a log with their checksums and with the seal. It changes nothing, and may run while the log is
+/// written.
 package struct LogAudit: Sendable {
   package struct Damage: Hashable, Sendable, CustomStringConvertible {
     package enum Kind: Hashable, Sendable {
@@ -41,7 +42,9 @@ package struct LogAudit: Sendable {
   /// Leaves out the filler of the last file, and a block that was being written over it.
   package func trimming(_ plan: AOFLoadPlan) -> AOFLoadPlan {
     var plan: AOFLoadPlan = plan
-    if let last: Int = plan.files.indices.last { plan.files[last].byteCountMax = digests[plan.files[last].name]?.byteCount ?? .max }
+    if let last: Int = plan.files.indices.last {
+      plan.files[last].byteCountMax = digests[plan.files[last].name]?.byteCount ?? .max
+    }
     return plan
   }
 
@@ -51,7 +54,9 @@ package struct LogAudit: Sendable {
     pace: @escaping (Int) -> Bool = { _ in true }
   ) throws(AOFError) {
     // The seal comes first: it is never ahead of the files.
-    if !ignoresSeal { seal = try AOFStore.fs { () throws(FileSystemError) in try LogSeal.read(fileSystem, configuration.sealPath) } }
+    if !ignoresSeal {
+      seal = try AOFStore.fs { () throws(FileSystemError) in try LogSeal.read(fileSystem, configuration.sealPath) }
+    }
     lastSeal = seal
     let manifest: AOFManifest = try AOFStore.readManifest(fileSystem, configuration) ?? AOFManifest()
     if manifest.baseSequence > seal?.files.first(where: { $0.type == .base })?.sequence ?? 0 { seal = nil }
@@ -62,12 +67,14 @@ package struct LogAudit: Sendable {
       damage = Damage(isGone ? .gone : .changed, file: configuration.manifestName, "is missing or names no file")
     } else if let lost = sealed.first(where: { file in !manifest.files.contains(where: file.names) }) {
       let name: String = "\(lost.type == .base ? "base" : "increment") \(lost.sequence)"
-      damage = Damage(.changed, file: configuration.manifestName, "does not name the \(name): it is damaged, or from another time")
+      damage = Damage(
+        .changed, file: configuration.manifestName, "does not name the \(name): it is damaged, or from another time")
     }
     for (index, file) in manifest.files.enumerated() where damage == nil {
       let record: LogSeal.File? = sealed.first { $0.names(file) }
       try AOFStore.fs { () throws(FileSystemError) in
-        try verify(fileSystem, configuration.path(file.name), file, record, isLast: index == manifest.files.count - 1, pace)
+        try verify(
+          fileSystem, configuration.path(file.name), file, record, isLast: index == manifest.files.count - 1, pace)
       }
       damage?.intactFiles = index
     }
@@ -77,11 +84,14 @@ package struct LogAudit: Sendable {
     _ fileSystem: any FileSystem, _ path: String, _ file: AOFManifest.File, _ record: LogSeal.File?, isLast: Bool,
     _ pace: @escaping (Int) -> Bool
   ) throws(FileSystemError) {
-    guard try fileSystem.status(of: path)?.isDirectory == false else { return damage = Damage(.missing, file: file.name, "is missing") }
+    guard try fileSystem.status(of: path)?.isDirectory == false else {
+      return damage = Damage(.missing, file: file.name, "is missing")
+    }
     let walk: LogFileWalk
     do throws(FileSystemError) {
       walk = try LogFileWalk(
-        try fileSystem.open(path, for: .read), isBase: file.type == .base, isLast: isLast, mark: record?.byteCount ?? 0, pace: pace)
+        try fileSystem.open(path, for: .read), isBase: file.type == .base, isLast: isLast, mark: record?.byteCount ?? 0,
+        pace: pace)
     } catch {
       // EIO
       guard error.operation == .read, error.code == 5 else { throw error }
@@ -93,26 +103,35 @@ package struct LogAudit: Sendable {
     if !isForeign, walk.intactByteCount < walk.digest.byteCount || walk.end != .whole || damage?.kind == .shortened {
       damage?.intactByteCount = walk.intactByteCount
     }
-    if isLast, case .torn(let at, let isCounted) = walk.end, damage == nil || !isCounted { torn = (file.name, at, isCounted) }
+    if isLast, case .torn(let at, let isCounted) = walk.end, damage == nil || !isCounted {
+      torn = (file.name, at, isCounted)
+    }
   }
 
   private static func damage(
     in walk: LogFileWalk, of file: AOFManifest.File, _ record: LogSeal.File?, isForeign: Bool, isLast: Bool
   ) -> Damage? {
     if isForeign { return Damage(.changed, file: file.name, "belongs to another log") }
-    if case .damaged(let at) = walk.end { return Damage(.changed, file: file.name, offset: at, "has a block with a wrong checksum") }
+    if case .damaged(let at) = walk.end {
+      return Damage(.changed, file: file.name, offset: at, "has a block with a wrong checksum")
+    }
     let size: Int = walk.digest.byteCount
     if let record, size < record.byteCount {
-      if walk.hasGap { return Damage(.changed, file: file.name, offset: size, "lacks a block that was on disk, and has later ones") }
+      if walk.hasGap {
+        return Damage(.changed, file: file.name, offset: size, "lacks a block that was on disk, and has later ones")
+      }
       let isPrefix: Bool = if case .malformed = walk.end { false } else { isLast && file.type != .base }
       return Damage(
-        isPrefix ? .shortened : .changed, file: file.name, offset: size, "had \(record.byteCount) bytes on disk, and has \(size)")
+        isPrefix ? .shortened : .changed, file: file.name, offset: size,
+        "had \(record.byteCount) bytes on disk, and has \(size)")
     }
     if let record, walk.markedValue != record.digest {
       let offset: Int = walk.intactByteCount < size ? walk.intactByteCount : 0
       return Damage(.changed, file: file.name, offset: offset, "differs from what was written to it")
     }
-    if case .malformed(let at) = walk.end { return Damage(.malformed, file: file.name, offset: at, "has bytes that are not a command") }
+    if case .malformed(let at) = walk.end {
+      return Damage(.malformed, file: file.name, offset: at, "has bytes that are not a command")
+    }
     return nil
   }
 }
@@ -151,8 +170,12 @@ extension AOFStore {
       let manifestPath: String = configuration.path(configuration.manifestName)
       let needed: [String] = kept.isEmpty ? [] : [manifestPath] + kept.files.map { configuration.path($0.name) }
       let paths: [String] = try configuration.paths(fileSystem).filter { !needed.contains($0) }
-      for path in paths.filter({ $0 == manifestPath }) + paths.filter({ $0 != manifestPath }) { try fileSystem.remove(path) }
-      if try fileSystem.status(of: configuration.appendDirectory) != nil { try fileSystem.syncDirectory(configuration.appendDirectory) }
+      for path in paths.filter({ $0 == manifestPath }) + paths.filter({ $0 != manifestPath }) {
+        try fileSystem.remove(path)
+      }
+      if try fileSystem.status(of: configuration.appendDirectory) != nil {
+        try fileSystem.syncDirectory(configuration.appendDirectory)
+      }
       try removeSeal()
     }
     manifest = kept
@@ -171,7 +194,9 @@ extension AOFStore.Configuration {
     guard try fileSystem.status(of: appendDirectory)?.isDirectory == true else { return [] }
     return try fileSystem.entries(of: appendDirectory).filter { name in
       name == fileName || name == manifestName
-        || [".base.rdb", ".base.aof", ".incr.aof"].contains { FilePaths.isNumbered(name, between: fileName + ".", and: $0) }
+        || [".base.rdb", ".base.aof", ".incr.aof"].contains {
+          FilePaths.isNumbered(name, between: fileName + ".", and: $0)
+        }
     }.map(path)
   }
 }

@@ -3,8 +3,9 @@
 ///     #=<length>:<sum><check>\r\n      bytes of the log follow
 ///     #~<length>:<sum><check>\r\n      bytes that are only in the file: a SELECT, a `#TS:` or `#TERN:` line
 ///
-/// The numbers are hexadecimal. The sum (8 digits) is the xxHash of the block, seeded with the sum before it, so that missing, repeated and
-/// foreign blocks are noticed. The check (2 digits) covers the line itself: a damaged length must not look like an incomplete last block.
+/// The numbers are hexadecimal. The sum (8 digits) is the xxHash of the block, seeded with the sum before it, so that
+/// missing, repeated and foreign blocks are noticed. The check (2 digits) covers the line itself: a damaged length must
+/// not look like an incomplete last block.
 package struct LogBlock: Hashable, Sendable {
   package let isCounted: Bool
   package let byteCount: Int
@@ -71,12 +72,17 @@ package struct LogBlock: Hashable, Sendable {
   }
 
   /// The block with which these bytes begin; nil if it is damaged.
-  static func first(in blocks: ArraySlice<UInt8>, after previous: UInt32) -> (block: LogBlock, contents: ArraySlice<UInt8>)? {
-    guard let end = blocks.prefix(lineBytesMax).firstIndex(of: 10), let block = LogBlock(line: blocks[..<end].dropLast()) else {
+  static func first(in blocks: ArraySlice<UInt8>, after previous: UInt32) -> (
+    block: LogBlock, contents: ArraySlice<UInt8>
+  )? {
+    guard let end = blocks.prefix(lineBytesMax).firstIndex(of: 10),
+      let block = LogBlock(line: blocks[..<end].dropLast())
+    else {
       return nil
     }
     let bytes: ArraySlice<UInt8> = blocks[(end + 1)...].prefix(block.byteCount)
-    return bytes.withUnsafeBytes { LogBlock($0, isCounted: block.isCounted, after: previous) } == block ? (block, bytes) : nil
+    return bytes.withUnsafeBytes { LogBlock($0, isCounted: block.isCounted, after: previous) } == block
+      ? (block, bytes) : nil
   }
 
   /// The contents of consecutive blocks; nil if one of them is damaged.
@@ -102,7 +108,8 @@ struct FileDigest: Sendable {
   private var loose: XXHash32 = XXHash32()
   /// The checksum of the last block.
   private(set) var sum: UInt32 = 0
-  /// The checksum of the first block, which names a random replication id. It tells a shortened file from a foreign one.
+  /// The checksum of the first block, which names a random replication id. It tells a shortened file from a foreign
+  /// one.
   private(set) var head: UInt32 = 0
   private(set) var hasLoose: Bool = false
 

@@ -1,9 +1,10 @@
-/// Reads one file of the log and verifies its blocks, without interpreting commands. Bytes outside of blocks are *loose*: Redis and earlier
-/// versions write nothing else.
+/// Reads one file of the log and verifies its blocks, without interpreting commands. Bytes outside of blocks are
+/// *loose*: Redis and earlier versions write nothing else.
 package struct LogFileWalk {
   package enum End: Hashable, Sendable {
     case whole
-    /// The file ends within the block whose line begins here, or `LogFiller` shows that nothing from here on is complete.
+    /// The file ends within the block whose line begins here, or `LogFiller` shows that nothing from here on is
+    /// complete.
     case torn(at: Int, isCounted: Bool)
     /// The block whose line begins here does not have its checksum.
     case damaged(at: Int)
@@ -35,7 +36,10 @@ package struct LogFileWalk {
   ///   - isBase: the file has no blocks
   ///   - isLast: the file may end in filler
   ///   - pace: is told the size of each read; returning false ends the walk with an error
-  package init(_ file: any OpenFile, isBase: Bool, isLast: Bool = false, mark: Int = 0, pace: @escaping (Int) -> Bool = { _ in true })
+  package init(
+    _ file: any OpenFile, isBase: Bool, isLast: Bool = false, mark: Int = 0,
+    pace: @escaping (Int) -> Bool = { _ in true }
+  )
     throws(FileSystemError)
   {
     self.file = file
@@ -100,18 +104,21 @@ package struct LogFileWalk {
   private mutating func isShortWrite(_ block: Range<Int>) throws(FileSystemError) -> Bool {
     guard block.upperBound < byteCount || LogFiller.canEnd(at: byteCount) else { return false }
     guard block.upperBound <= byteCount else {
-      // The previous block may have left only the filler's last line end. Any other block is torn because the file ends within it.
+      // The previous block may have left only the filler's last line end. Any other block is torn because the file ends
+      // within it.
       let rest: ArraySlice<UInt8> = try bytes(at: block.lowerBound, count: 3)
       return rest.count <= 2 && rest.last == 10
     }
-    for at in stride(from: LogFiller.lastDistinctOffset(ofBlockEndingAt: block.upperBound), to: byteCount, by: LogFiller.sectorBytes) {
+    for at in stride(
+      from: LogFiller.lastDistinctOffset(ofBlockEndingAt: block.upperBound), to: byteCount, by: LogFiller.sectorBytes)
+    {
       guard LogFiller.continues(with: try bytes(at: at, count: LogFiller.sectorBytes), at: at) else { return false }
     }
     return true
   }
 
-  /// Whether a block was cut after a command, and a later start has appended to it. Each start begins with an annotation, which no block of
-  /// the log contains. The chain of the next block shows whether that was really so.
+  /// Whether a block was cut after a command, and a later start has appended to it. Each start begins with an
+  /// annotation, which no block of the log contains. The chain of the next block shows whether that was really so.
   private mutating func isContinued(_ block: Range<Int>) throws(FileSystemError) -> Bool {
     var at: Int = block.lowerBound
     while at < block.upperBound {
@@ -122,23 +129,29 @@ package struct LogFileWalk {
     return false
   }
 
-  /// Where the command or annotation at `start` ends, which is beyond the file if it is incomplete; nil if it is malformed.
+  /// Where the command or annotation at `start` ends, which is beyond the file if it is incomplete; nil if it is
+  /// malformed.
   private mutating func endOfItem(at start: Int) throws(FileSystemError) -> Int? {
     var at: Int = start
     var missing: Int?
     while missing ?? 1 > 0 {
       let whole: ArraySlice<UInt8>? = try line(at: at)
       guard whole != nil || byteCount - at <= Self.lineBytesMax else { return nil }
-      let line: ArraySlice<UInt8> = if let whole { whole } else { Array(try bytes(at: at, count: Self.lineBytesMax))[...] }
+      let line: ArraySlice<UInt8> =
+        if let whole { whole } else { Array(try bytes(at: at, count: Self.lineBytesMax))[...] }
       if whole == nil, line.isEmpty { return .max }
       at += line.count + 1
       // A power failure leaves zeros.
       if missing == nil, line.first == UInt8(ascii: "#") { return line.contains(0) ? nil : at }
       let digits: ArraySlice<UInt8> = line.dropFirst().prefix { (48...57).contains($0) }
       let rest: ArraySlice<UInt8> = line.dropFirst(1 + digits.count)
-      guard line.first == UInt8(ascii: missing == nil ? "*" : "$"), rest == [13] || whole == nil && rest.isEmpty else { return nil }
+      guard line.first == UInt8(ascii: missing == nil ? "*" : "$"), rest == [13] || whole == nil && rest.isEmpty else {
+        return nil
+      }
       if whole == nil { return .max }
-      guard let number = UInt32(String(decoding: digits, as: UTF8.self)), missing != nil || number > 0 else { return nil }
+      guard let number = UInt32(String(decoding: digits, as: UTF8.self)), missing != nil || number > 0 else {
+        return nil
+      }
       if missing != nil {
         guard [13, 10].starts(with: try bytes(at: at + Int(number), count: 2)) else { return nil }
         at += Int(number) + 2
@@ -173,10 +186,14 @@ package struct LogFileWalk {
     let limit: Int = min(start + count, byteCount)
     if start < windowStart || limit > windowStart + window.count {
       let wanted: Int = min(Self.windowBytes, byteCount - start)
-      guard pace(wanted) else { throw FileSystemError(.read, path: file.path, code: 0, reason: "the check was cancelled") }
+      guard pace(wanted) else {
+        throw FileSystemError(.read, path: file.path, code: 0, reason: "the check was cancelled")
+      }
       window = try file.bytes(at: start, count: wanted)
       windowStart = start
-      guard window.count == wanted else { throw FileSystemError(.read, path: file.path, code: 0, reason: "the file has become shorter") }
+      guard window.count == wanted else {
+        throw FileSystemError(.read, path: file.path, code: 0, reason: "the file has become shorter")
+      }
     }
     return window[(start - windowStart)..<(limit - windowStart)]
   }

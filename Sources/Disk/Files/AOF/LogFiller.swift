@@ -1,15 +1,16 @@
-/// Lines of `#` after the last block of an increment, which later blocks overwrite. An fsync is faster if the file's size stays, and Redis
-/// skips such lines.
+/// Lines of `#` after the last block of an increment, which later blocks overwrite. An fsync is faster if the file's
+/// size stays, and Redis skips such lines.
 ///
 /// ```
 /// sectors   │ block  block  ######\r\n │ ########\r\n ########\r\n │ ########\r\n
 /// ```
 ///
-/// A block that fails its checksum is *torn*, not damaged, in two cases. After a power failure, one of its sectors still has filler, since a
-/// disk writes each sector whole or not at all. After a write that stopped early, its last byte and the rest of the file are still filler.
+/// A block that fails its checksum is *torn*, not damaged, in two cases. After a power failure, one of its sectors
+/// still has filler, since a disk writes each sector whole or not at all. After a write that stopped early, its last
+/// byte and the rest of the file are still filler.
 ///
-/// Filler ends in the middle of a sector, where nothing of a torn block can follow it: anything there was appended by another server.
-/// Only a file that consists of blocks gets filler.
+/// Filler ends in the middle of a sector, where nothing of a torn block can follow it: anything there was appended by
+/// another server. Only a file that consists of blocks gets filler.
 enum LogFiller {
   static let sectorBytes: Int = 512
   /// Each line ends at a multiple of this.
@@ -34,7 +35,9 @@ enum LogFiller {
   /// The filler for these offsets, if a block ends at the first.
   static func bytes(_ range: Range<Int>) -> [UInt8] {
     var bytes: [UInt8] = [UInt8](repeating: UInt8(ascii: "#"), count: range.count)
-    for end in stride(from: (range.lowerBound + 2) / lineBytes * lineBytes + lineBytes, through: range.upperBound, by: lineBytes) {
+    for end in stride(
+      from: (range.lowerBound + 2) / lineBytes * lineBytes + lineBytes, through: range.upperBound, by: lineBytes)
+    {
       bytes[end - 2 - range.lowerBound] = 13
       bytes[end - 1 - range.lowerBound] = 10
     }

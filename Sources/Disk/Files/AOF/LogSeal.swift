@@ -35,7 +35,11 @@ package struct LogSeal: Hashable, Sendable {
         add(separator)
         count += Decimal.write(number, to: start + count)
       }
-      if let epoch = Int64(exactly: historyEpoch) { count = Decimal.write(epoch, to: start) } else { "\(historyEpoch)".utf8.forEach(add) }
+      if let epoch = Int64(exactly: historyEpoch) {
+        count = Decimal.write(epoch, to: start)
+      } else {
+        "\(historyEpoch)".utf8.forEach(add)
+      }
       add(offset, after: UInt8(ascii: " "))
       for file in files {
         add(UInt8(ascii: " "))
@@ -50,7 +54,8 @@ package struct LogSeal: Hashable, Sendable {
   }
 
   static func read(_ fileSystem: any FileSystem, _ path: String) throws(FileSystemError) -> LogSeal? {
-    let lines: [ArraySlice<UInt8>] = try fileSystem.contents(of: path, byteCountMax: 4 * bytesMax)?.split(separator: 10) ?? []
+    let lines: [ArraySlice<UInt8>] =
+      try fileSystem.contents(of: path, byteCountMax: 4 * bytesMax)?.split(separator: 10) ?? []
     return lines.reversed().lazy.compactMap { LogSeal(line: String(decoding: $0, as: UTF8.self)) }.first
   }
 }
@@ -58,13 +63,16 @@ package struct LogSeal: Hashable, Sendable {
 extension LogSeal {
   private init?(line: String) {
     let words: [Substring] = line.split(separator: " ")
-    guard words.count >= 3, words.last.flatMap({ UInt32($0) }) == XXHash32.hash(words.dropLast().joined(separator: " ")),
+    guard words.count >= 3,
+      words.last.flatMap({ UInt32($0) }) == XXHash32.hash(words.dropLast().joined(separator: " ")),
       let epoch = UInt64(words[0]), let offset = Int64(words[1])
     else { return nil }
     self.init(historyEpoch: epoch, offset: offset, files: [])
     for word in words.dropFirst(2).dropLast() {
       let numbers: [Int64] = word.dropFirst().split(separator: ":").compactMap { Int64($0) }
-      guard let type = word.first.flatMap(AOFManifest.FileType.init), numbers.count == 4, numbers[1] >= 0 else { return nil }
+      guard let type = word.first.flatMap(AOFManifest.FileType.init), numbers.count == 4, numbers[1] >= 0 else {
+        return nil
+      }
       files.append(
         File(
           type: type, sequence: numbers[0], byteCount: Int(numbers[1]), digest: UInt32(truncatingIfNeeded: numbers[2]),
@@ -75,7 +83,8 @@ extension LogSeal {
 
 extension LogSeal.File {
   init(_ file: AOFManifest.File, _ digest: FileDigest) {
-    self.init(type: file.type, sequence: file.sequence, byteCount: digest.byteCount, digest: digest.value, head: digest.head)
+    self.init(
+      type: file.type, sequence: file.sequence, byteCount: digest.byteCount, digest: digest.value, head: digest.head)
   }
 
   func names(_ file: AOFManifest.File) -> Bool { file.type == type && file.sequence == sequence }

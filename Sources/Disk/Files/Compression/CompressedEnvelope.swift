@@ -31,7 +31,9 @@ package final class EnvelopeWriter: @unchecked Sendable {
   package init?() {
     preferences.frameInfo.blockChecksumFlag = LZ4F_blockChecksumEnabled
     preferences.frameInfo.blockSizeID = LZ4F_max256KB
-    guard LZ4F_isError(LZ4F_createCompressionContext(&context, UInt32(LZ4F_VERSION))) == 0, context != nil else { return nil }
+    guard LZ4F_isError(LZ4F_createCompressionContext(&context, UInt32(LZ4F_VERSION))) == 0, context != nil else {
+      return nil
+    }
   }
 
   deinit { LZ4F_freeCompressionContext(context) }
@@ -79,7 +81,8 @@ package final class EnvelopeWriter: @unchecked Sendable {
   }
 }
 
-/// Decompresses the frames after an envelope's header in pieces of limited size: a frame's content may be 255 times its size.
+/// Decompresses the frames after an envelope's header in pieces of limited size: a frame's content may be 255 times its
+/// size.
 package final class EnvelopeReader: @unchecked Sendable {
   private var context: OpaquePointer?
   private var input: [UInt8] = []
@@ -95,7 +98,9 @@ package final class EnvelopeReader: @unchecked Sendable {
 
   package init?(pieceBytes: Int = 256 << 10) {
     output = [UInt8](repeating: 0, count: pieceBytes)
-    guard LZ4F_isError(LZ4F_createDecompressionContext(&context, UInt32(LZ4F_VERSION))) == 0, context != nil else { return nil }
+    guard LZ4F_isError(LZ4F_createDecompressionContext(&context, UInt32(LZ4F_VERSION))) == 0, context != nil else {
+      return nil
+    }
   }
 
   deinit { LZ4F_freeDecompressionContext(context) }
@@ -124,7 +129,8 @@ package final class EnvelopeReader: @unchecked Sendable {
       guard LZ4F_isError(result) == 0 else { return .malformed(String(cString: LZ4F_getErrorName(result))) }
       start += consumed
       isAtFrameEnd = result == 0
-      // Zero is returned once, when the whole frame has been delivered. A call without more input would begin the next frame.
+      // Zero is returned once, when the whole frame has been delivered. A call without more input would begin the next
+      // frame.
       mayHoldMore = !isAtFrameEnd && produced == output.count
       if produced > 0 { return .bytes(output[..<produced]) }
       if consumed == 0 { break }

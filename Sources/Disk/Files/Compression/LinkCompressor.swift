@@ -1,12 +1,13 @@
 internal import CTernLZ4
 
-/// Compresses the live stream to one replica as Valkey 9.2 does: an envelope of kind 2, then one endless LZ4 frame, with linked blocks of
-/// at most 256 KB and a checksum after each. All input is sent at once; nothing waits for more.
+/// Compresses the live stream to one replica as Valkey 9.2 does: an envelope of kind 2, then one endless LZ4 frame,
+/// with linked blocks of at most 256 KB and a checksum after each. All input is sent at once; nothing waits for more.
 ///
 ///     'V' 'C' 'S' 1 1 0 2 | 04 22 4d 18, flags, header checksum | (length, block, xxHash of the block) …
 ///
-/// Blocks may be stored as they are (the length's highest bit). When a stream does not shrink, trying costs time for nothing: for a while,
-/// twice as long after each vain attempt, all blocks are stored, and then LZ4 is given the last 64 KB as its dictionary and tried again.
+/// Blocks may be stored as they are (the length's highest bit). When a stream does not shrink, trying costs time for
+/// nothing: for a while, twice as long after each vain attempt, all blocks are stored, and then LZ4 is given the last
+/// 64 KB as its dictionary and tried again.
 ///
 /// Used on one thread at a time.
 package final class LinkCompressor: @unchecked Sendable {
@@ -48,7 +49,8 @@ package final class LinkCompressor: @unchecked Sendable {
 
   package var isBypassing: Bool { bypassBytesLeft > 0 }
 
-  /// Appends the compressed form of `raw` to `output`; returns how many bytes of `raw` were stored without an attempt to compress them.
+  /// Appends the compressed form of `raw` to `output`; returns how many bytes of `raw` were stored without an attempt
+  /// to compress them.
   package func compress(_ raw: UnsafeRawBufferPointer, into output: inout [UInt8]) -> Int {
     if !hasBegun {
       hasBegun = true
@@ -110,7 +112,8 @@ package final class LinkCompressor: @unchecked Sendable {
     if capacity > 0 {
       size = Int(
         LZ4_compress_fast_continue(
-          stream, source.assumingMemoryBound(to: CChar.self), compressed.assumingMemoryBound(to: CChar.self), CInt(piece.count),
+          stream, source.assumingMemoryBound(to: CChar.self), compressed.assumingMemoryBound(to: CChar.self),
+          CInt(piece.count),
           CInt(capacity), 1))
     }
     guard size > 0 else {

@@ -1,4 +1,5 @@
-/// Delivers a primary's data: unchanged, or decompressed if it begins with an envelope. Use one for each RDB and one for each live stream.
+/// Delivers a primary's data: unchanged, or decompressed if it begins with an envelope. Use one for each RDB and one
+/// for each live stream.
 package final class LinkExpander: @unchecked Sendable {
   package enum Content: UInt8, Sendable {
     case rdb = 1
@@ -29,8 +30,8 @@ package final class LinkExpander: @unchecked Sendable {
   /// `body` has stopped `expand` early. The next call continues, also without new bytes.
   package var hasMore: Bool { if case .compressed(let reader) = state { reader.hasMore } else { false } }
 
-  /// Calls `body` with pieces of at most `pieceBytes`, as often as necessary: the content may be 255 times as long as the input.
-  /// `body` returns whether to continue.
+  /// Calls `body` with pieces of at most `pieceBytes`, as often as necessary: the content may be 255 times as long as
+  /// the input. `body` returns whether to continue.
   package func expand(_ bytes: UnsafeRawBufferPointer, _ body: (UnsafeRawBufferPointer) -> Bool) throws(Malformed) {
     switch state {
     case .plain: _ = body(bytes)
@@ -53,7 +54,9 @@ package final class LinkExpander: @unchecked Sendable {
       guard begin == CompressedEnvelope.header(content) else {
         throw Malformed(description: "an unreadable compression envelope: \(begin)")
       }
-      guard let reader = EnvelopeReader(pieceBytes: Self.pieceBytes) else { throw Malformed(description: "no memory for LZ4") }
+      guard let reader = EnvelopeReader(pieceBytes: Self.pieceBytes) else {
+        throw Malformed(description: "no memory for LZ4")
+      }
       state = .compressed(reader)
       try expand(UnsafeRawBufferPointer(rebasing: bytes.dropFirst(missing)), reader, body)
     }
@@ -69,7 +72,9 @@ package final class LinkExpander: @unchecked Sendable {
         guard piece.withUnsafeBytes(body) || !reader.hasMore else { return }
       case .needsMore:
         // A live stream has no end.
-        if content == .stream, reader.isAtFrameEnd { throw Malformed(description: "the LZ4 frame of the stream has ended") }
+        if content == .stream, reader.isAtFrameEnd {
+          throw Malformed(description: "the LZ4 frame of the stream has ended")
+        }
         return
       case .malformed(let reason): throw Malformed(description: "LZ4: \(reason)")
       }

@@ -1,5 +1,5 @@
-/// xxHash of 32 bits: the checksum of LZ4 frames, of the blocks of the append-only log, and of backups. The input may come in pieces.
-/// Source: https://github.com/Cyan4973/xxHash/blob/dev/doc/xxhash_spec.md
+/// xxHash of 32 bits: the checksum of LZ4 frames, of the blocks of the append-only log, and of backups. The input may
+/// come in pieces. Source: https://github.com/Cyan4973/xxHash/blob/dev/doc/xxhash_spec.md
 package struct XXHash32: Sendable {
   private static let prime1: UInt32 = 0x9E37_79B1
   private static let prime2: UInt32 = 0x85EB_CA77
@@ -44,7 +44,9 @@ package struct XXHash32: Sendable {
   }
 
   private mutating func hold(_ bytes: UnsafeRawPointer, _ count: Int, at offset: Int) {
-    withUnsafeMutablePointer(to: &held) { (UnsafeMutableRawPointer($0) + offset).copyMemory(from: bytes, byteCount: count) }
+    withUnsafeMutablePointer(to: &held) {
+      (UnsafeMutableRawPointer($0) + offset).copyMemory(from: bytes, byteCount: count)
+    }
   }
 
   /// Takes all complete stripes, and returns their length.
@@ -78,7 +80,9 @@ package struct XXHash32: Sendable {
         index += 4
       }
       while index < count {
-        hash = Self.rotate(hash &+ UInt32(bytes.load(fromByteOffset: index, as: UInt8.self)) &* Self.prime5, 11) &* Self.prime1
+        hash =
+          Self.rotate(hash &+ UInt32(bytes.load(fromByteOffset: index, as: UInt8.self)) &* Self.prime5, 11)
+          &* Self.prime1
         index += 1
       }
     }
@@ -94,5 +98,7 @@ package struct XXHash32: Sendable {
   private static func rotate(_ value: UInt32, _ count: UInt32) -> UInt32 { value &<< count | value &>> (32 &- count) }
 
   @inline(__always)
-  private static func word(_ bytes: UnsafeRawPointer) -> UInt32 { UInt32(littleEndian: bytes.loadUnaligned(as: UInt32.self)) }
+  private static func word(_ bytes: UnsafeRawPointer) -> UInt32 {
+    UInt32(littleEndian: bytes.loadUnaligned(as: UInt32.self))
+  }
 }

@@ -1,7 +1,7 @@
 import TernWire
 
-/// `tern-aside` in the data directory: files that a node no longer uses, but which may have the only copy of a write. Each occasion has a
-/// folder that is named after its time.
+/// `tern-aside` in the data directory: files that a node no longer uses, but which may have the only copy of a write.
+/// Each occasion has a folder that is named after its time.
 package struct AsideFolder: Sendable {
   private let fileSystem: any FileSystem
   private let directory: String
@@ -14,8 +14,8 @@ package struct AsideFolder: Sendable {
     self.bytesMax = bytesMax
   }
 
-  /// Links those of `paths` that exist into a new folder. The originals may then be replaced or removed, but not cut. Returns lines for the
-  /// log, none if there was no file.
+  /// Links those of `paths` that exist into a new folder. The originals may then be replaced or removed, but not cut.
+  /// Returns lines for the log, none if there was no file.
   package func keep(_ paths: [String], because reason: String, now: Int64) throws(FileSystemError) -> [AOFNotice] {
     let present: [String] = paths.filter { (try? fileSystem.status(of: $0))?.isDirectory == false }
     guard !present.isEmpty else { return [] }
@@ -27,10 +27,12 @@ package struct AsideFolder: Sendable {
     try fileSystem.createDirectory(folder)
     for path in present { try fileSystem.link(path, to: FilePaths.join(folder, FilePaths.name(of: path))) }
     for synced in [folder, directory, FilePaths.parent(of: directory)] { try fileSystem.syncDirectory(synced) }
-    return [.warning("The present files are kept in \(folder): \(reason)")] + prune(older, room: bytesMax - byteCount(of: folder))
+    return [.warning("The present files are kept in \(folder): \(reason)")]
+      + prune(older, room: bytesMax - byteCount(of: folder))
   }
 
-  /// Copies the end of a log to a file in `tails`, which keeps the latest ones. They never displace a folder with whole files.
+  /// Copies the end of a log to a file in `tails`, which keeps the latest ones. They never displace a folder with whole
+  /// files.
   package func keepTail(of log: AOFLogIndex, from start: Int64, now: Int64) throws(FileSystemError) -> [AOFNotice] {
     guard let bounds = log.bounds, start < bounds.end else { return [] }
     let folder: String = FilePaths.join(directory, "tails")
@@ -65,7 +67,9 @@ package struct AsideFolder: Sendable {
     return notices
   }
 
-  private func paths(in folder: String) -> [String] { ((try? fileSystem.entries(of: folder)) ?? []).map { FilePaths.join(folder, $0) } }
+  private func paths(in folder: String) -> [String] {
+    ((try? fileSystem.entries(of: folder)) ?? []).map { FilePaths.join(folder, $0) }
+  }
 
   private func byteCount(of folder: String) -> Int {
     paths(in: folder).reduce(0) { $0 + ((try? fileSystem.status(of: $1))?.byteCount ?? 0) }

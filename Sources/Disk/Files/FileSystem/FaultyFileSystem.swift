@@ -1,7 +1,7 @@
 import Synchronization
 
-/// Wraps a file system and injects failures: of the n-th operation, of all writes to a file, or of everything from a moment on. It counts
-/// all operations, so that a test can run a scenario once for each of them.
+/// Wraps a file system and injects failures: of the n-th operation, of all writes to a file, or of everything from a
+/// moment on. It counts all operations, so that a test can run a scenario once for each of them.
 package final class FaultyFileSystem<Base: FileSystem>: FileSystem {
   /// Called before each operation, with the number of operations before it.
   package typealias Plan = @Sendable (_ call: Int, _ operation: FileSystemError.Operation, _ path: String) -> FileFault?
@@ -71,10 +71,11 @@ package final class FaultyFileSystem<Base: FileSystem>: FileSystem {
 
 /// The effect of an injected fault on an operation.
 package enum FileFault: Hashable, Sendable {
-  /// The operation fails with this errno and does nothing. After a failed sync, the data stays readable, and the next power failure loses
-  /// it even if a later sync succeeds. Linux behaves like this, since it marks the pages clean.
+  /// The operation fails with this errno and does nothing. After a failed sync, the data stays readable, and the next
+  /// power failure loses it even if a later sync succeeds. Linux behaves like this, since it marks the pages clean.
   case error(Int32)
-  /// A write takes only this many bytes, and the next one on the same file fails for want of space. Other operations fail for it at once.
+  /// A write takes only this many bytes, and the next one on the same file fails for want of space. Other operations
+  /// fail for it at once.
   case shortWrite(Int)
   /// A sync fails with this errno, and its data disappears from the file at once: the pages were dropped.
   case droppedPages(Int32)
@@ -107,7 +108,9 @@ private final class FaultyFile<Base: FileSystem>: OpenFile {
 
   func write(_ bytes: UnsafeRawBufferPointer, at offset: Int?) throws(FileSystemError) -> Int {
     let fault = fileSystem.fault(.write, path)
-    if isFull.exchange(false, ordering: .acquiringAndReleasing) { throw FileSystemError(.write, path: path, linuxCode: 28) }
+    if isFull.exchange(false, ordering: .acquiringAndReleasing) {
+      throw FileSystemError(.write, path: path, linuxCode: 28)
+    }
     guard let fault else { return try file.write(bytes, at: offset) }
     guard case .shortWrite(let limit) = fault else { throw FileSystemError(.write, path: path, linuxCode: fault.code) }
     guard limit < bytes.count else { return try file.write(bytes, at: offset) }

@@ -1,5 +1,5 @@
-/// All disk operations of persistence. Each write, fsync, rename and lock in the data directory goes through this protocol, so that a
-/// simulator can interrupt a write, fail an fsync or cut the power at any of them.
+/// All disk operations of persistence. Each write, fsync, rename and lock in the data directory goes through this
+/// protocol, so that a simulator can interrupt a write, fail an fsync or cut the power at any of them.
 ///
 /// Calls block; the driver makes them on threads of their own, never under the node's lock.
 package protocol FileSystem: Sendable {
@@ -17,8 +17,9 @@ package protocol FileSystem: Sendable {
   func remove(_ path: String) throws(FileSystemError)
   /// Until a directory is synced, a power loss may undo the creations, renames and removals in it.
   func syncDirectory(_ path: String) throws(FileSystemError)
-  /// Takes an exclusive lock on the file `path`, which is created if missing and then names the `owner`. Returns nil at once if another
-  /// process or another node of this one has the lock. The lock ends with `release`, or with the process.
+  /// Takes an exclusive lock on the file `path`, which is created if missing and then names the `owner`. Returns nil at
+  /// once if another process or another node of this one has the lock. The lock ends with `release`, or with the
+  /// process.
   func lock(_ path: String, owner: String) throws(FileSystemError) -> (any FileLock)?
 }
 
@@ -56,8 +57,8 @@ package protocol OpenFile: AnyObject, Sendable {
   func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(FileSystemError) -> Int
   func byteCount() throws(FileSystemError) -> Int
   func truncate(to byteCount: Int) throws(FileSystemError)
-  /// Returns when everything written is on disk. After a failure the kernel may have dropped data, and a second successful call proves
-  /// nothing: treat the file as lost.
+  /// Returns when everything written is on disk. After a failure the kernel may have dropped data, and a second
+  /// successful call proves nothing: treat the file as lost.
   func sync() throws(FileSystemError)
   func close() throws(FileSystemError)
 }
@@ -75,7 +76,9 @@ extension OpenFile {
     var filled: Int = 0
     while filled < count {
       let got: Int = try bytes.withUnsafeMutableBufferPointer { bytes throws(FileSystemError) in
-        try read(into: UnsafeMutableRawBufferPointer(rebasing: UnsafeMutableRawBufferPointer(bytes)[filled...]), at: offset + filled)
+        try read(
+          into: UnsafeMutableRawBufferPointer(rebasing: UnsafeMutableRawBufferPointer(bytes)[filled...]),
+          at: offset + filled)
       }
       if got == 0 { break }
       filled += got
@@ -93,7 +96,9 @@ extension OpenFile {
   }
 
   package func writeAll(_ bytes: [UInt8], at offset: Int? = nil) throws(FileSystemError) {
-    try bytes.withUnsafeBufferPointer { bytes throws(FileSystemError) in try writeAll(UnsafeRawBufferPointer(bytes), at: offset) }
+    try bytes.withUnsafeBufferPointer { bytes throws(FileSystemError) in
+      try writeAll(UnsafeRawBufferPointer(bytes), at: offset)
+    }
   }
 }
 
@@ -131,10 +136,11 @@ extension FileSystem {
     return contents
   }
 
-  /// Gives `path` new contents in one step: a reader finds the old ones or the new ones, whole, whenever the power goes.
+  /// Gives `path` new contents in one step: a reader finds the old ones or the new ones, whole, whenever the power
+  /// goes.
   ///
-  /// Throws if the old contents are still in place. If only the last step failed, the new contents are in place, but a power failure may
-  /// restore the old ones; that error is returned.
+  /// Throws if the old contents are still in place. If only the last step failed, the new contents are in place, but a
+  /// power failure may restore the old ones; that error is returned.
   package func replaceContents(
     of path: String, with bytes: [UInt8], temporary: String
   ) throws(FileSystemError) -> FileSystemError? {

@@ -4,8 +4,8 @@ import Synchronization
 final class MemoryFile: LossyFile, @unchecked Sendable {
   let path: String
   private let access: FileAccess
-  /// Only used in `fileSystem.call`, which holds the lock. Everything else here is constant, except `isClosed`, which is guarded by the
-  /// lock, too.
+  /// Only used in `fileSystem.call`, which holds the lock. Everything else here is constant, except `isClosed`, which
+  /// is guarded by the lock, too.
   private let node: MemoryFileSystem.Node
   private let fileSystem: MemoryFileSystem
   private let epoch: Int
@@ -31,7 +31,9 @@ final class MemoryFile: LossyFile, @unchecked Sendable {
   }
 
   func write(_ bytes: UnsafeRawBufferPointer, at offset: Int?) throws(FileSystemError) -> Int {
-    guard access != .read, (offset != nil) == (access == .overwrite) else { throw MemoryFileSystem.error(.write, path, 9) }
+    guard access != .read, (offset != nil) == (access == .overwrite) else {
+      throw MemoryFileSystem.error(.write, path, 9)
+    }
     if bytes.isEmpty { return 0 }
     return try call(.write) { node in
       node.write(bytes, at: offset ?? node.bytes.count)

@@ -49,7 +49,9 @@ extension MemoryFileSystem {
       let from = try disk.place(path, .rename)
       let to = try disk.place(target, .rename)
       guard let node = from.directory.entries[from.name] else { throw MemoryFileSystem.error(.rename, path, 2) }
-      if let existing = to.directory.entries[to.name], existing.isDirectory { throw MemoryFileSystem.error(.rename, target, 21) }
+      if let existing = to.directory.entries[to.name], existing.isDirectory {
+        throw MemoryFileSystem.error(.rename, target, 21)
+      }
       from.directory.entries[from.name] = nil
       to.directory.entries[to.name] = node
     }

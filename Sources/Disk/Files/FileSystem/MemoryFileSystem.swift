@@ -1,17 +1,17 @@
 import Synchronization
 
-/// A disk in memory that loses data as a real one may. It keeps two versions of everything: the one that a process sees, and the one on
-/// disk. `sync` copies a file's bytes to disk, `syncDirectory` a directory's entries. `powerLoss` discards the rest, or parts of it in any
-/// order.
+/// A disk in memory that loses data as a real one may. It keeps two versions of everything: the one that a process
+/// sees, and the one on disk. `sync` copies a file's bytes to disk, `syncDirectory` a directory's entries. `powerLoss`
+/// discards the rest, or parts of it in any order.
 ///
-/// It is stricter than most real file systems (ext4 also syncs the entry of a new file together with the file): data that survives here
-/// survives there. It never fails by itself; wrap it in `FaultyFileSystem` for that.
+/// It is stricter than most real file systems (ext4 also syncs the entry of a new file together with the file): data
+/// that survives here survives there. It never fails by itself; wrap it in `FaultyFileSystem` for that.
 package final class MemoryFileSystem: FileSystem {
   /// How many of a file's bytes that were written but not synced reach the platter anyway, out of how many.
   package typealias Tear = (_ path: String, _ unsyncedByteCount: Int) -> Int
 
-  /// Whether an unsynced change of a name (it appeared, disappeared, or names another file) or of a file's length reaches the disk anyway.
-  /// A journal may write one change and not another.
+  /// Whether an unsynced change of a name (it appeared, disappeared, or names another file) or of a file's length
+  /// reaches the disk anyway. A journal may write one change and not another.
   package typealias Keep = (_ path: String) -> Bool
 
   /// Whether a block that `Tear` kept was not written although a later one was: it has its old bytes, or zeros.
@@ -19,8 +19,8 @@ package final class MemoryFileSystem: FileSystem {
 
   final class Node {
     private(set) var bytes: [UInt8] = []
-    /// The disk has this prefix of `bytes`, unless the file was cut below it; then it is `diverged`. So a log that is synced after each
-    /// append is not copied each time.
+    /// The disk has this prefix of `bytes`, unless the file was cut below it; then it is `diverged`. So a log that is
+    /// synced after each append is not copied each time.
     private(set) var durableByteCount = 0
     private var diverged: [UInt8]?
     /// The disk's bytes of the blocks of that prefix that were overwritten since, by their offsets.
@@ -36,8 +36,11 @@ package final class MemoryFileSystem: FileSystem {
       if offset > bytes.count { truncate(to: offset) }
       let blockBytes: Int = MemoryFileSystem.blockBytes
       if diverged == nil, offset < durableByteCount {
-        for start in stride(from: offset / blockBytes * blockBytes, to: min(offset + slice.count, durableByteCount), by: blockBytes)
-        where overwritten[start] == nil { overwritten[start] = Array(bytes[start..<min(start + blockBytes, durableByteCount)]) }
+        for start in stride(
+          from: offset / blockBytes * blockBytes, to: min(offset + slice.count, durableByteCount), by: blockBytes)
+        where overwritten[start] == nil {
+          overwritten[start] = Array(bytes[start..<min(start + blockBytes, durableByteCount)])
+        }
       }
       bytes.replaceSubrange(offset..<min(offset + slice.count, bytes.count), with: slice)
     }
@@ -100,7 +103,9 @@ package final class MemoryFileSystem: FileSystem {
       let keptCount: Int = tear(overwritten.count * blockBytes) / blockBytes
       for (number, (start, old)) in overwritten.sorted(by: { $0.key < $1.key }).enumerated() {
         let block: Range<Int> = start..<min(start + blockBytes, bytes.count)
-        if number >= keptCount || hole(block) { bytes.replaceSubrange(block, with: old + repeatElement(0, count: block.count - old.count)) }
+        if number >= keptCount || hole(block) {
+          bytes.replaceSubrange(block, with: old + repeatElement(0, count: block.count - old.count))
+        }
       }
     }
 
@@ -148,8 +153,8 @@ package final class MemoryFileSystem: FileSystem {
     return copy
   }
 
-  /// Discards everything unsynced, except what `tear` keeps of the ends of files (without the blocks that `hole` removes) and `keep` of the
-  /// directories. Closes all files and releases all locks.
+  /// Discards everything unsynced, except what `tear` keeps of the ends of files (without the blocks that `hole`
+  /// removes) and `keep` of the directories. Closes all files and releases all locks.
   package func powerLoss(tear: Tear = { _, _ in 0 }, keep: Keep = { _ in false }, hole: Hole = { _, _ in false }) {
     state.withLock { guarded in
       guarded.disk.epoch += 1
@@ -173,7 +178,9 @@ package final class MemoryFileSystem: FileSystem {
         node.durableEntries[name] = node.entries[name]
       }
       node.entries = node.durableEntries
-      for (name, child) in node.entries.sorted(by: { $0.key < $1.key }) { lose(child, path: path + "/" + name, tear, keep, hole) }
+      for (name, child) in node.entries.sorted(by: { $0.key < $1.key }) {
+        lose(child, path: path + "/" + name, tear, keep, hole)
+      }
       return
     }
     node.powerLoss(tear: { tear(path, $0) }, keepsCut: keep(path), hole: { hole(path, $0) })

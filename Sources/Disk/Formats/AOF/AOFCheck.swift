@@ -1,7 +1,7 @@
 package import TernEngine
 
-/// redis-check-aof: checks whether an append-only file, or all files of a manifest, can be loaded, reports what a repair would remove, and
-/// repairs.
+/// redis-check-aof: checks whether an append-only file, or all files of a manifest, can be loaded, reports what a
+/// repair would remove, and repairs.
 package struct AOFCheck {
   package enum Repair: Hashable, Sendable {
     case none
@@ -31,7 +31,8 @@ package struct AOFCheck {
   /// - Parameters:
   ///   - confirm: asks a question, and says whether the answer was yes
   package init(
-    _ fileSystem: any FileSystem, repair: Repair = .none, modules: [Module] = [], now: Int64, confirm: @escaping (String) -> Bool,
+    _ fileSystem: any FileSystem, repair: Repair = .none, modules: [Module] = [], now: Int64,
+    confirm: @escaping (String) -> Bool,
     _ say: @escaping (String) -> Void
   ) {
     self.fileSystem = fileSystem
@@ -138,7 +139,10 @@ package struct AOFCheck {
     }
     let rest = analysis.byteCount - analysis.good
     say(
-      "AOF analyzed: filename=\(name), size=\(analysis.byteCount), ok_up_to=\(analysis.good), ok_up_to_line=\(analysis.lines), diff=\(rest)"
+      """
+      AOF analyzed: filename=\(name), size=\(analysis.byteCount), ok_up_to=\(analysis.good), \
+      ok_up_to_line=\(analysis.lines), diff=\(rest)
+      """
     )
     guard rest > 0 || analysis.problem != nil else {
       say("\(kind) \(name) is valid")
@@ -153,7 +157,9 @@ package struct AOFCheck {
       say("Failed to truncate AOF \(name) because it is not the last file")
       return false
     }
-    say("This will shrink the AOF \(name) from \(analysis.byteCount) bytes, with \(rest) bytes, to \(analysis.good) bytes")
+    say(
+      "This will shrink the AOF \(name) from \(analysis.byteCount) bytes, with \(rest) bytes, to \(analysis.good) bytes"
+    )
     guard confirm("Continue? [y/N]: ") else {
       say("Aborting...")
       return false
@@ -200,7 +206,10 @@ package struct AOFCheck {
     try file.close()
     say("[info] \(analysis.problem ?? "The last command is incomplete")")
     say(
-      "[info] A repair would drop \(analysis.byteCount - analysis.good) bytes from offset \(offset) on, which begin with '\(printable(preview[..<count]))'"
+      """
+      [info] A repair would drop \(analysis.byteCount - analysis.good) bytes from offset \(offset) on, which begin \
+      with '\(printable(preview[..<count]))'
+      """
     )
   }
 
@@ -228,7 +237,9 @@ package struct AOFCheck {
           case .annotation: analysis.lines += 1
           case .timestamp(let seconds):
             analysis.lines += 1
-            if case .truncate(let timestamp) = repair, seconds > timestamp, analysis.cut == nil { analysis.cut = before }
+            if case .truncate(let timestamp) = repair, seconds > timestamp, analysis.cut == nil {
+              analysis.cut = before
+            }
           }
           continue
         }
@@ -243,14 +254,16 @@ package struct AOFCheck {
         let count: Int
         switch result {
         case .success(let value): count = value
-        case .failure(let error): throw AOFParser.Malformed(offset: offset, reason: "the file cannot be read: \(error.reason)")
+        case .failure(let error):
+          throw AOFParser.Malformed(offset: offset, reason: "the file cannot be read: \(error.reason)")
         }
         if count == 0 { break }
         read += count
         chunk.withUnsafeBytes { parser.append(UnsafeRawBufferPointer(rebasing: $0[..<count])) }
       }
       if case .truncated(let isInTransaction) = try parser.finish() {
-        analysis.problem = isInTransaction ? "Reached EOF before reading EXEC for MULTI" : "The last command is incomplete"
+        analysis.problem =
+          isInTransaction ? "Reached EOF before reading EXEC for MULTI" : "The last command is incomplete"
         if isInTransaction { say("\(hexadecimal(read)): Reached EOF before reading EXEC for MULTI") }
       }
     } catch {

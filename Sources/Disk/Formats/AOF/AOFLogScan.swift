@@ -2,13 +2,15 @@ internal import TernEngine
 
 /// Finds out, while the append only file is loaded, which part of which log its increments are.
 ///
-/// Each increment records this itself, after the SELECT that it may begin with, and again whenever the log gets another id:
+/// Each increment records this itself, after the SELECT that it may begin with, and again whenever the log gets another
+/// id:
 ///
 ///     #TERN:<replication id>:<offset>\r\n
 ///     #TERN:<replication id>:<history epoch>:<offset>\r\n      with `tern-durability quorum`
 ///
-/// All following bytes belong to the log from that offset on, except other lines with `#`, which Redis ignores. A file without such a line
-/// was written by another server; then nothing is known until the next one. An increment without any command continues the RDB before it.
+/// All following bytes belong to the log from that offset on, except other lines with `#`, which Redis ignores. A file
+/// without such a line was written by another server; then nothing is known until the next one. An increment without
+/// any command continues the RDB before it.
 package struct AOFLogScan: Sendable {
   package private(set) var increments: [AOFLogIndex.Increment] = []
   /// The id of the loaded data; nil if unknown.
@@ -23,7 +25,8 @@ package struct AOFLogScan: Sendable {
   private var base: (id: String?, epoch: UInt64, offset: Int64?) = (nil, 0, nil)
   /// Where the present run begins in the file.
   private var runStart = 0
-  /// The line just before the present run, if it announces a block; where it begins; and the sum of the block before it.
+  /// The line just before the present run, if it announces a block; where it begins; and the sum of the block before
+  /// it.
   private var block: (line: LogBlock, start: Int, previous: UInt32)?
   /// The checksum of the last complete block.
   private var sum: UInt32 = 0
@@ -42,16 +45,21 @@ package struct AOFLogScan: Sendable {
   package static func line(_ name: String, _ offset: Int64) -> [UInt8] { Array("#TERN:\(name):\(offset)\r\n".utf8) }
 
   /// The command that an increment must begin with, since each file is read from database 0 on.
-  package static func select(_ database: Int) -> [UInt8]? { database == 0 ? nil : RESPCommand.encode("SELECT", String(database)) }
+  package static func select(_ database: Int) -> [UInt8]? {
+    database == 0 ? nil : RESPCommand.encode("SELECT", String(database))
+  }
 
   /// The history epoch in such a name.
-  package static func epoch(in name: String) -> UInt64 { name.split(separator: ":").dropFirst().first.flatMap { UInt64($0) } ?? 0 }
+  package static func epoch(in name: String) -> UInt64 {
+    name.split(separator: ":").dropFirst().first.flatMap { UInt64($0) } ?? 0
+  }
 
   private static func parse(_ line: [UInt8]) -> (id: String, epoch: UInt64, offset: Int64)? {
     let text = String(decoding: line, as: UTF8.self)
     guard text.hasPrefix("#TERN:") else { return nil }
     let words = text.dropFirst(6).split(separator: ":", omittingEmptySubsequences: false)
-    guard (2...3).contains(words.count), words[0].utf8.count == 40, let offset = words.last.flatMap({ Int64($0) }), offset >= 0,
+    guard (2...3).contains(words.count), words[0].utf8.count == 40, let offset = words.last.flatMap({ Int64($0) }),
+      offset >= 0,
       offset < Int64.max / 4, let epoch = words.count == 3 ? UInt64(words[1]) : 0
     else { return nil }
     return (String(words[0]), epoch, offset)
@@ -90,7 +98,9 @@ package struct AOFLogScan: Sendable {
     case .transaction: if !isAnnounced, current != nil { forget() }
     case .endOfFile:
       endRun(at: position, next: position)
-      if current == nil, let id = base.id, let offset = base.offset, id.utf8.count == 40, (0..<Int64.max / 4).contains(offset) {
+      if current == nil, let id = base.id, let offset = base.offset, id.utf8.count == 40,
+        (0..<Int64.max / 4).contains(offset)
+      {
         replicationID = id
         historyEpoch = base.epoch
         self.offset = offset
@@ -135,7 +145,8 @@ package struct AOFLogScan: Sendable {
     historyEpoch = epoch
     self.offset = offset
     if increments.last?.name != current.name {
-      increments.append(AOFLogIndex.Increment(name: current.name, path: current.path, logOffset: offset, fileEnd: position))
+      increments.append(
+        AOFLogIndex.Increment(name: current.name, path: current.path, logOffset: offset, fileEnd: position))
     }
     isAnnounced = true
     runStart = position

@@ -1,13 +1,13 @@
 import TernEngine
 
-/// Reads the commands of one append only file as its bytes arrive: arrays of bulk strings, `#` lines (annotations) between them, and an RDB
-/// in front when the file begins with one.
+/// Reads the commands of one append only file as its bytes arrive: arrays of bulk strings, `#` lines (annotations)
+/// between them, and an RDB in front when the file begins with one.
 ///
-/// A transaction comes out whole, when its EXEC has been read: half of one must never be applied. `validByteCount` is where the last
-/// complete command (outside a transaction) ended, the place to cut a truncated file.
+/// A transaction comes out whole, when its EXEC has been read: half of one must never be applied. `validByteCount` is
+/// where the last complete command (outside a transaction) ended, the place to cut a truncated file.
 package struct AOFParser: Sendable {
-  /// Everything that a server has written can be read again, whatever `proto-max-bulk-len` is now. These are the limits of a server's
-  /// memory. A count or a length alone allocates nothing.
+  /// Everything that a server has written can be read again, whatever `proto-max-bulk-len` is now. These are the limits
+  /// of a server's memory. A count or a length alone allocates nothing.
   private static let bulkBytesMax = Engine.valueBytesMax
   private static let argumentsMax = Int(Int32.max)
   /// A `*…`, `$…` or `#…` line.
@@ -32,7 +32,8 @@ package struct AOFParser: Sendable {
     case complete
     /// The bytes from `validByteCount` on are the beginning of a command, or a transaction without its EXEC.
     case truncated(inTransaction: Bool)
-    /// The bytes from `validByteCount` on are the beginning of a `#` line: no data, but nothing may be appended to them.
+    /// The bytes from `validByteCount` on are the beginning of a `#` line: no data, but nothing may be appended to
+    /// them.
     case inAnnotation
   }
 
@@ -75,8 +76,8 @@ package struct AOFParser: Sendable {
   package private(set) var firstDamage: Int?
   package private(set) var damageCount = 0
 
-  /// - Parameter toleratesDamage: accepts harmless damage that Redis's loader accepts: a wrong byte in place of a CR or LF, bytes after a
-  ///   number, a MULTI within a transaction, an EXEC without one. Redis's checker does not.
+  /// - Parameter toleratesDamage: accepts harmless damage that Redis's loader accepts: a wrong byte in place of a CR or
+  ///   LF, bytes after a number, a MULTI within a transaction, an EXEC without one. Redis's checker does not.
   package init(rdbOptions: RDBReader.Options = .init(), toleratesDamage: Bool = false) {
     self.rdbOptions = rdbOptions
     self.toleratesDamage = toleratesDamage
@@ -107,8 +108,8 @@ package struct AOFParser: Sendable {
 
   package mutating func append(_ bytes: [UInt8]) { bytes.withUnsafeBytes { append($0) } }
 
-  /// Returns nil when more bytes are needed. With a `batch`, the content of an initial RDB goes there; the RDB has ended when something
-  /// other than `keys` or nil is returned.
+  /// Returns nil when more bytes are needed. With a `batch`, the content of an initial RDB goes there; the RDB has
+  /// ended when something other than `keys` or nil is returned.
   package mutating func next(_ batch: RDBBatch? = nil) throws(Malformed) -> Event? {
     if let failure { throw failure }
     do throws(Malformed) {
@@ -205,7 +206,8 @@ extension AOFParser {
     switch item {
     case .annotation(let line):
       if transaction == nil { validByteCount = offset }
-      guard line.starts(with: "#TS:".utf8), let seconds = Int64(String(decoding: line.dropFirst(4), as: UTF8.self)) else {
+      guard line.starts(with: "#TS:".utf8), let seconds = Int64(String(decoding: line.dropFirst(4), as: UTF8.self))
+      else {
         // Within a transaction it would precede the commands that it follows.
         return transaction == nil ? .annotation(line) : nil
       }
@@ -245,8 +247,8 @@ extension AOFParser {
     }
   }
 
-  /// Removes the next command or annotation from the buffer. Complete arguments are removed at once, so that a command of a million
-  /// arguments is not parsed again with each piece that arrives.
+  /// Removes the next command or annotation from the buffer. Complete arguments are removed at once, so that a command
+  /// of a million arguments is not parsed again with each piece that arrives.
   private mutating func nextItem() throws(Malformed) -> Item? {
     guard buffer.count - start >= neededByteCount else { return nil }
     neededByteCount = 1
@@ -254,7 +256,8 @@ extension AOFParser {
       if buffer[start] == UInt8(ascii: "#") {
         let begin = offset
         guard let line = try line(crlf: false) else { return nil }
-        // After zeros, which a power failure leaves, this may be the end of another line, with the bytes in between missing.
+        // After zeros, which a power failure leaves, this may be the end of another line, with the bytes in between
+        // missing.
         if line.contains(0) { throw Malformed(offset: begin, reason: "zeros in a line that begins with '#'") }
         annotationByteCount = offset - begin
         return .annotation(Array(line.last == 13 ? line.dropLast() : line))

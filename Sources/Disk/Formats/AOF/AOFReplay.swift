@@ -1,7 +1,7 @@
 import TernEngine
 
-/// Reads all files of an append-only log in order and in pieces, and returns what to apply. Between two calls it holds only the current
-/// file and the piece that is being parsed.
+/// Reads all files of an append-only log in order and in pieces, and returns what to apply. Between two calls it holds
+/// only the current file and the piece that is being parsed.
 package struct AOFReplay: Sendable {
   package enum Event: Hashable, Sendable {
     /// The next file begins.
@@ -10,8 +10,8 @@ package struct AOFReplay: Sendable {
     case rdb(RDBEvent)
     /// The batch is full and must be emptied.
     case keys
-    /// The whole current file was returned. The next call ends it, and may cut off an incomplete end; everything before must have been
-    /// applied without an error by then. Only with a batch.
+    /// The whole current file was returned. The next call ends it, and may cut off an incomplete end; everything before
+    /// must have been applied without an error by then. Only with a batch.
     case fileRead
     case command([[UInt8]])
     case transaction([[[UInt8]]])
@@ -46,7 +46,8 @@ package struct AOFReplay: Sendable {
   package var isReadOnly: Bool = false
 
   package init(
-    _ fileSystem: any FileSystem, _ plan: AOFLoadPlan, loadsTruncated: Bool = true, rdbOptions: RDBReader.Options = .init(),
+    _ fileSystem: any FileSystem, _ plan: AOFLoadPlan, loadsTruncated: Bool = true,
+    rdbOptions: RDBReader.Options = .init(),
     chunkByteCount: Int = 256 << 10
   ) {
     self.fileSystem = fileSystem
@@ -58,7 +59,9 @@ package struct AOFReplay: Sendable {
 
   package var bytesTotal: Int { plan.byteCount }
   /// The current file, and where in it the last command that was handed out ends.
-  package var position: (file: String, offset: Int) { current.map { ($0.file.name, $0.parser.validByteCount) } ?? ("", 0) }
+  package var position: (file: String, offset: Int) {
+    current.map { ($0.file.name, $0.parser.validByteCount) } ?? ("", 0)
+  }
 
   /// The length of the `timestamp` or `annotation` that was handed out last, with its end.
   package var annotationByteCount: Int { current?.parser.annotationByteCount ?? 0 }
@@ -76,7 +79,8 @@ package struct AOFReplay: Sendable {
     return openingNotice
   }
 
-  /// Returns nil after the last file. An error is final: everything returned so far is a prefix of the log, and must not be served.
+  /// Returns nil after the last file. An error is final: everything returned so far is a prefix of the log, and must
+  /// not be served.
   ///
   /// With a `batch`, the keys of an RDB go there. Any event other than `keys` comes after the batch's content.
   package mutating func next(_ batch: RDBBatch? = nil) throws(AOFError) -> Event? {
@@ -133,7 +137,8 @@ package struct AOFReplay: Sendable {
     guard nextIndex < plan.files.count else { return nil }
     let file = plan.files[nextIndex]
     nextIndex += 1
-    let handle = try AOFStore.fs("Fatal error: can't open the append log file \(file.name) for reading") { () throws(FileSystemError) in
+    let handle = try AOFStore.fs("Fatal error: can't open the append log file \(file.name) for reading") {
+      () throws(FileSystemError) in
       try fileSystem.open(file.path, for: .read)
     }
     current = Current(file: file, handle: handle, parser: AOFParser(rdbOptions: rdbOptions, toleratesDamage: true))
@@ -145,7 +150,8 @@ package struct AOFReplay: Sendable {
     let handle = current.handle
     let wasUntold = offset == 0
     let countMax: Int = current.file.byteCountMax - offset
-    let count = try AOFStore.fs("Unrecoverable error reading the append only file \(current.file.name)") { () throws(FileSystemError) in
+    let count = try AOFStore.fs("Unrecoverable error reading the append only file \(current.file.name)") {
+      () throws(FileSystemError) in
       try chunk.withUnsafeMutableBufferPointer { chunk throws(FileSystemError) in
         min(countMax, try handle.read(into: UnsafeMutableRawBufferPointer(chunk), at: offset))
       }
@@ -159,7 +165,9 @@ package struct AOFReplay: Sendable {
     bytesRead += count
     if wasUntold, chunk[..<count].starts(with: "REDIS".utf8) || chunk[..<count].starts(with: "VALKEY".utf8) {
       openingNotice =
-        .notice(isRDBName(current.file.name) ? "Reading RDB base file on AOF loading..." : "Reading RDB preamble from AOF file...")
+        .notice(
+          isRDBName(current.file.name)
+            ? "Reading RDB base file on AOF loading..." : "Reading RDB preamble from AOF file...")
     }
   }
 
@@ -180,25 +188,30 @@ package struct AOFReplay: Sendable {
     if let firstDamage = parser.firstDamage {
       notices.append(
         .warning(
-          "The AOF \(name) has \(parser.damageCount) damaged places that do not affect its data, the first at offset \(firstDamage). "
-            + "Look for the cause, and rewrite the file."))
+          "The AOF \(name) has \(parser.damageCount) damaged places that do not affect its data, the first at offset "
+            + "\(firstDamage). Look for the cause, and rewrite the file."))
     }
     let valid = parser.validByteCount
     if case .inAnnotation = end, current.file.isLast { return try cut(current.file, to: valid) }
     guard case .truncated(let inTransaction) = end else { return }
     if inTransaction { notices.append(.warning("Revert incomplete MULTI/EXEC transaction in AOF file \(name)")) }
     guard current.file.isLast else {
-      // Redis cuts the file and then refuses; the file is left alone here, since the refusal may be all the evidence there is.
+      // Redis cuts the file and then refuses; the file is left alone here, since the refusal may be all the evidence
+      // there is.
       throw AOFError(
         .truncated, file: name, offset: valid,
-        "Fatal error: the truncated file is not the last file: \(name) ends within a command that begins at offset \(valid)")
+        """
+        Fatal error: the truncated file is not the last file: \(name) ends within a command that begins at offset \
+        \(valid)
+        """
+      )
     }
     guard loadsTruncated else {
       throw AOFError(
         .truncated, file: name, offset: valid,
-        "Unexpected end of file reading the append only file \(name). You can: 1) Make a backup of your AOF file, then use "
-          + "./redis-check-aof --fix <filename.manifest>. 2) Alternatively you can set the 'aof-load-truncated' configuration option to yes "
-          + "and restart the server.")
+        "Unexpected end of file reading the append only file \(name). You can: 1) Make a backup of your AOF file, "
+          + "then use ./redis-check-aof --fix <filename.manifest>. 2) Alternatively you can set the "
+          + "'aof-load-truncated' configuration option to yes and restart the server.")
     }
     notices.append(.warning("!!! Warning: short read while loading the AOF file \(name)!!!"))
     notices.append(.warning("!!! Truncating the AOF \(name) at offset \(valid) !!!"))
@@ -222,11 +235,12 @@ extension AOFParser.Malformed {
     if let rdb {
       let what = file.name.hasSuffix(".rdb") ? "the RDB base file" : "the RDB preamble of the AOF file"
       return AOFError(
-        .rdb(rdb), file: file.name, offset: rdb.offset, "Error reading \(what) \(file.name), AOF loading aborted: \(rdb.message)")
+        .rdb(rdb), file: file.name, offset: rdb.offset,
+        "Error reading \(what) \(file.name), AOF loading aborted: \(rdb.message)")
     }
     return AOFError(
       .malformed, file: file.name, offset: offset,
-      "Bad file format reading the append only file \(file.name): make a backup of your AOF file, then use ./redis-check-aof --fix "
-        + "<filename.manifest>: \(reason)")
+      "Bad file format reading the append only file \(file.name): make a backup of your AOF file, then use "
+        + "./redis-check-aof --fix <filename.manifest>: \(reason)")
   }
 }

@@ -94,7 +94,9 @@ package struct CommandForm {
 
   // MARK: streams
 
-  private mutating func stream(_ stream: StreamView, _ key: UnsafeRawBufferPointer, _ flush: (inout CommandForm) -> Void) {
+  private mutating func stream(
+    _ stream: StreamView, _ key: UnsafeRawBufferPointer, _ flush: (inout CommandForm) -> Void
+  ) {
     stream.forEachEntry { entry in
       var fields = 0
       entry.forEachField { _, _ in fields += 1 }
@@ -127,7 +129,9 @@ package struct CommandForm {
     stream.forEachGroup { group($0, key, flush) }
   }
 
-  private mutating func group(_ group: StreamGroupView, _ key: UnsafeRawBufferPointer, _ flush: (inout CommandForm) -> Void) {
+  private mutating func group(
+    _ group: StreamGroupView, _ key: UnsafeRawBufferPointer, _ flush: (inout CommandForm) -> Void
+  ) {
     begin("XGROUP", 7)
     argument("CREATE")
     argument(key)

@@ -28,7 +28,9 @@ package enum EffectKeys {
       var seen: Set<Int> = []
       for reference in KeyReference.find(spec, first, views.count) where seen.insert(reference.index).inserted {
         found.all.append(Place(index: reference.index, database: database))
-        if !reference.flags.contains(.readOnly) { found.changed.append(Place(index: reference.index, database: database)) }
+        if !reference.flags.contains(.readOnly) {
+          found.changed.append(Place(index: reference.index, database: database))
+        }
       }
     }
     guard let other = otherDatabase(upper, words) else { return found }
@@ -48,7 +50,8 @@ package enum EffectKeys {
     switch upper {
     case "MOVE": return words.count > 2 ? number(words[2]) : nil
     case "COPY":
-      for i in words.indices.dropFirst(3) where String(decoding: words[i], as: UTF8.self).uppercased() == "DB" && i + 1 < words.count {
+      for i in words.indices.dropFirst(3)
+      where String(decoding: words[i], as: UTF8.self).uppercased() == "DB" && i + 1 < words.count {
         return number(words[i + 1])
       }
       return nil

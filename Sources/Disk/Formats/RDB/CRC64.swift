@@ -2,9 +2,10 @@ internal import TernEngine
 
 /// The checksum at the end of an RDB file: CRC-64 after Jones, reflected, without initial or final inversion.
 ///
-/// Long inputs are folded first if the processor can multiply polynomials (`PolynomialFold`). The rest, or everything, is processed eight
-/// bytes at a time ("slicing by 8"): table k gives the contribution of a byte that is followed by k more. A single table would cost a
-/// dependent load per byte, and the checksum would take longer than the rest of writing a file.
+/// Long inputs are folded first if the processor can multiply polynomials (`PolynomialFold`). The rest, or everything,
+/// is processed eight bytes at a time ("slicing by 8"): table k gives the contribution of a byte that is followed by k
+/// more. A single table would cost a dependent load per byte, and the checksum would take longer than the rest of
+/// writing a file.
 package struct CRC64: Hashable, Sendable {
   package private(set) var value: UInt64
 

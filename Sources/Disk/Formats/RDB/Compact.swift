@@ -38,7 +38,9 @@ struct CompactBytes {
   }
 
   @inline(never)
-  private func overrun(_ what: StaticString) -> CompactFailure { CompactFailure(position, "\(what) extends beyond the end") }
+  private func overrun(_ what: StaticString) -> CompactFailure {
+    CompactFailure(position, "\(what) extends beyond the end")
+  }
 
   @inline(__always)
   mutating func byte(_ what: StaticString) throws(CompactFailure) -> UInt8 { bytes[try take(1, what)] }
@@ -60,8 +62,8 @@ struct CompactBytes {
   }
 }
 
-/// A listpack: total bytes (32 bits), elements (16 bits, 65535: unknown), elements, 0xFF. Each element is followed by its own length,
-/// readable backwards.
+/// A listpack: total bytes (32 bits), elements (16 bits, 65535: unknown), elements, 0xFF. Each element is followed by
+/// its own length, readable backwards.
 /// Format: https://github.com/antirez/listpack/blob/master/listpack.md
 struct ListpackCursor {
   private var input: CompactBytes
@@ -71,9 +73,13 @@ struct ListpackCursor {
   static let headerBytes = 6
 
   init(_ bytes: UnsafeRawBufferPointer) throws(CompactFailure) {
-    guard bytes.count >= ListpackCursor.headerBytes + 1 else { throw CompactFailure(0, "a listpack has at least 7 bytes") }
+    guard bytes.count >= ListpackCursor.headerBytes + 1 else {
+      throw CompactFailure(0, "a listpack has at least 7 bytes")
+    }
     let total = UInt32(littleEndian: bytes.loadUnaligned(as: UInt32.self))
-    guard Int(total) == bytes.count else { throw CompactFailure(0, "its length is \(total) bytes, but there are \(bytes.count)") }
+    guard Int(total) == bytes.count else {
+      throw CompactFailure(0, "its length is \(total) bytes, but there are \(bytes.count)")
+    }
     guard bytes[bytes.count - 1] == 0xFF else { throw CompactFailure(bytes.count - 1, "the end mark is missing") }
     claimed = Int(UInt16(littleEndian: bytes.loadUnaligned(fromByteOffset: 4, as: UInt16.self)))
     input = CompactBytes(bytes, from: ListpackCursor.headerBytes, to: bytes.count - 1)
@@ -150,8 +156,8 @@ struct ListpackCursor {
   }
 }
 
-/// A ziplist: total bytes, offset of the last element (32 bits each), elements (16 bits, 65535: unknown), elements, 0xFF. Each element
-/// begins with the length of the one before it.
+/// A ziplist: total bytes, offset of the last element (32 bits each), elements (16 bits, 65535: unknown), elements,
+/// 0xFF. Each element begins with the length of the one before it.
 struct ZiplistCursor {
   private var input: CompactBytes
   private let claimed: Int
@@ -163,9 +169,13 @@ struct ZiplistCursor {
   static let headerBytes = 10
 
   init(_ bytes: UnsafeRawBufferPointer) throws(CompactFailure) {
-    guard bytes.count >= ZiplistCursor.headerBytes + 1 else { throw CompactFailure(0, "a ziplist has at least 11 bytes") }
+    guard bytes.count >= ZiplistCursor.headerBytes + 1 else {
+      throw CompactFailure(0, "a ziplist has at least 11 bytes")
+    }
     let total = UInt32(littleEndian: bytes.loadUnaligned(as: UInt32.self))
-    guard Int(total) == bytes.count else { throw CompactFailure(0, "its length is \(total) bytes, but there are \(bytes.count)") }
+    guard Int(total) == bytes.count else {
+      throw CompactFailure(0, "its length is \(total) bytes, but there are \(bytes.count)")
+    }
     guard bytes[bytes.count - 1] == 0xFF else { throw CompactFailure(bytes.count - 1, "the end mark is missing") }
     tail = Int(UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: 4, as: UInt32.self)))
     claimed = Int(UInt16(littleEndian: bytes.loadUnaligned(fromByteOffset: 8, as: UInt16.self)))
@@ -177,13 +187,17 @@ struct ZiplistCursor {
       guard claimed == 0xFFFF || claimed == count else {
         throw CompactFailure(8, "its count is \(claimed), but there are \(count) elements")
       }
-      guard tail == last ?? ZiplistCursor.headerBytes else { throw CompactFailure(4, "the offset of its last element is wrong") }
+      guard tail == last ?? ZiplistCursor.headerBytes else {
+        throw CompactFailure(4, "the offset of its last element is wrong")
+      }
       return nil
     }
     let start = input.position
     var length = Int(try input.byte("an element"))
     if length == 0xFE { length = Int(try input.littleEndian(UInt32.self, "an element")) }
-    guard length == previous else { throw CompactFailure(start, "the length of the previous element is \(previous), not \(length)") }
+    guard length == previous else {
+      throw CompactFailure(start, "the length of the previous element is \(previous), not \(length)")
+    }
     let element = try element()
     previous = input.position - start
     last = start
@@ -220,10 +234,13 @@ struct IntsetCursor {
   init(_ bytes: UnsafeRawBufferPointer) throws(CompactFailure) {
     guard bytes.count >= 8 else { throw CompactFailure(0, "an intset has at least 8 bytes") }
     width = Int(UInt32(littleEndian: bytes.loadUnaligned(as: UInt32.self)))
-    guard width == 2 || width == 4 || width == 8 else { throw CompactFailure(0, "its elements have \(width) bytes, not 2, 4 or 8") }
+    guard width == 2 || width == 4 || width == 8 else {
+      throw CompactFailure(0, "its elements have \(width) bytes, not 2, 4 or 8")
+    }
     let count = Int(UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: 4, as: UInt32.self)))
     guard count * width == bytes.count - 8 else {
-      throw CompactFailure(4, "its count is \(count) elements of \(width) bytes, but there are \(bytes.count - 8) bytes")
+      throw CompactFailure(
+        4, "its count is \(count) elements of \(width) bytes, but there are \(bytes.count - 8) bytes")
     }
     input = CompactBytes(bytes, from: 8, to: bytes.count)
   }
@@ -237,14 +254,16 @@ struct IntsetCursor {
       case 4: Int64(try input.littleEndian(Int32.self, "an element"))
       default: try input.littleEndian(Int64.self, "an element")
       }
-    if let previous, value <= previous { throw CompactFailure(start, "\(value) follows \(previous), but elements must ascend") }
+    if let previous, value <= previous {
+      throw CompactFailure(start, "\(value) follows \(previous), but elements must ascend")
+    }
     previous = value
     return .integer(value)
   }
 }
 
-/// A zipmap (hashes before Redis 2.6): fields (8 bits, 254 or more: unknown), then for each its length and bytes, its value's length, a
-/// count of unused bytes, the value's bytes, the unused ones; 0xFF.
+/// A zipmap (hashes before Redis 2.6): fields (8 bits, 254 or more: unknown), then for each its length and bytes, its
+/// value's length, a count of unused bytes, the value's bytes, the unused ones; 0xFF.
 struct ZipmapCursor {
   private var input: CompactBytes
   private let claimed: Int
@@ -259,7 +278,9 @@ struct ZipmapCursor {
 
   mutating func next() throws(CompactFailure) -> (field: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer)? {
     guard input.position < input.end else {
-      guard claimed >= 254 || claimed == count else { throw CompactFailure(0, "its count is \(claimed), but there are \(count) fields") }
+      guard claimed >= 254 || claimed == count else {
+        throw CompactFailure(0, "its count is \(claimed), but there are \(count) fields")
+      }
       return nil
     }
     let field = try input.slice(try length("a field"), "a field")

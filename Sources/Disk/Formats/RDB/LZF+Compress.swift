@@ -11,11 +11,11 @@ package enum LZF {
   static let matchMax = 264
 }
 
-/// An entry of the hash table has three bytes of text in its upper half, and their position in the lower one. So a single subtraction tells
-/// whether they are the same bytes, and near enough.
+/// An entry of the hash table has three bytes of text in its upper half, and their position in the lower one. So a
+/// single subtraction tells whether they are the same bytes, and near enough.
 ///
-/// The table is kept between strings, as clearing it would cost more than compressing a short one. Positions continue to count from call to
-/// call, with a gap that puts earlier strings out of reach.
+/// The table is kept between strings, as clearing it would cost more than compressing a short one. Positions continue
+/// to count from call to call, with a gap that puts earlier strings out of reach.
 package struct LZFCompressor: Sendable {
   private static let hashBits = 14
   /// Short strings use only the front of the table, which then stays in the first-level cache.
@@ -30,7 +30,8 @@ package struct LZFCompressor: Sendable {
 
   package init() {}
 
-  /// The number of bytes written to `output`, or nil when the compressed text does not fit it (the caller then stores the original).
+  /// The number of bytes written to `output`, or nil when the compressed text does not fit it (the caller then stores
+  /// the original).
   package mutating func compress(_ input: UnsafeRawBufferPointer, into output: UnsafeMutableRawBufferPointer) -> Int? {
     guard input.count >= 4, input.count <= LZFCompressor.inputBytesMax else { return nil }
     let first = claim(input.count)
@@ -44,7 +45,8 @@ package struct LZFCompressor: Sendable {
           position &+= 1
           continue
         }
-        guard output.literals(of: input, from: literals, to: position), output.match(length: match.length, distance: match.distance)
+        guard output.literals(of: input, from: literals, to: position),
+          output.match(length: match.length, distance: match.distance)
         else { return nil }
         position = LZFCompressor.index(input, behind: position, match.length, first, shift, table)
         literals = position
@@ -67,17 +69,20 @@ package struct LZFCompressor: Sendable {
   }
 
   @inline(__always)
-  mutating func withTable<R>(_ body: (UnsafeMutableBufferPointer<UInt64>) -> R) -> R { table.withUnsafeMutableBufferPointer { body($0) } }
+  mutating func withTable<R>(_ body: (UnsafeMutableBufferPointer<UInt64>) -> R) -> R {
+    table.withUnsafeMutableBufferPointer { body($0) }
+  }
 
   static func shift(_ count: Int) -> UInt32 {
     UInt32(32 - (count <= LZFCompressor.shortByteCount ? LZFCompressor.shortHashBits : LZFCompressor.hashBits))
   }
 
-  /// Returns the earlier occurrence of the bytes at `position`, if there is one, and records the new position. Four bytes must
-  /// be left.
+  /// Returns the earlier occurrence of the bytes at `position`, if there is one, and records the new position. Four
+  /// bytes must be left.
   @inline(__always)
   static func match(
-    _ input: UnsafeRawBufferPointer, at position: Int, _ first: UInt32, _ shift: UInt32, _ table: UnsafeMutableBufferPointer<UInt64>
+    _ input: UnsafeRawBufferPointer, at position: Int, _ first: UInt32, _ shift: UInt32,
+    _ table: UnsafeMutableBufferPointer<UInt64>
   ) -> (length: Int, distance: Int)? {
     guard let bytes = input.baseAddress else { return nil }
     let (slot, own): (Int, UInt64) = entry(bytes, position, first, shift)
@@ -101,7 +106,8 @@ package struct LZFCompressor: Sendable {
     return (length, position &- candidate)
   }
 
-  /// The places inside a match are candidates too; two of them find nearly all that all of them would. Returns where the match ends.
+  /// The places inside a match are candidates too; two of them find nearly all that all of them would. Returns where
+  /// the match ends.
   @inline(__always)
   static func index(
     _ input: UnsafeRawBufferPointer, behind position: Int, _ length: Int, _ first: UInt32, _ shift: UInt32,
@@ -120,9 +126,14 @@ package struct LZFCompressor: Sendable {
 
   /// The table's entry for a position, and its place.
   @inline(__always)
-  private static func entry(_ bytes: UnsafeRawPointer, _ position: Int, _ first: UInt32, _ shift: UInt32) -> (slot: Int, entry: UInt64) {
+  private static func entry(_ bytes: UnsafeRawPointer, _ position: Int, _ first: UInt32, _ shift: UInt32) -> (
+    slot: Int, entry: UInt64
+  ) {
     let three: UInt32 = UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: position, as: UInt32.self)) & 0xff_ffff
-    return (Int((three &* 0x9E37_79B1) &>> shift), UInt64(three) &<< 32 | UInt64(first &+ UInt32(truncatingIfNeeded: position)))
+    return (
+      Int((three &* 0x9E37_79B1) &>> shift),
+      UInt64(three) &<< 32 | UInt64(first &+ UInt32(truncatingIfNeeded: position))
+    )
   }
 }
 
@@ -152,11 +163,14 @@ struct LZFOutput {
   @inline(__always)
   mutating func literals(of input: UnsafeRawBufferPointer, from start: Int, to end: Int) -> Bool {
     let length: Int = end &- start
-    guard length <= 16, room > 16, input.count &- start >= 16 else { return literals(UnsafeRawBufferPointer(rebasing: input[start..<end])) }
+    guard length <= 16, room > 16, input.count &- start >= 16 else {
+      return literals(UnsafeRawBufferPointer(rebasing: input[start..<end]))
+    }
     // Always copies 16 bytes; later output overwrites the excess, or all of it if there are no literals.
     bytes[count] = UInt8(truncatingIfNeeded: length &- 1)
     bytes.storeBytes(
-      of: input.loadUnaligned(fromByteOffset: start, as: SIMD16<UInt8>.self), toByteOffset: count &+ 1, as: SIMD16<UInt8>.self)
+      of: input.loadUnaligned(fromByteOffset: start, as: SIMD16<UInt8>.self), toByteOffset: count &+ 1,
+      as: SIMD16<UInt8>.self)
     count &+= length &+ min(length, 1)
     return true
   }

@@ -9,14 +9,15 @@ extension LZF {
     case wrongLength
   }
 
-  /// The greatest possible expansion of `count` compressed bytes: three bytes give at most 264. A greater announced length is invalid, and
-  /// is refused before memory is allocated for it.
+  /// The greatest possible expansion of `count` compressed bytes: three bytes give at most 264. A greater announced
+  /// length is invalid, and is refused before memory is allocated for it.
   package static func expandedBytesMax(_ count: Int) -> Int {
     let (product, overflow) = (count / 3 + 1).multipliedReportingOverflow(by: matchMax)
     return overflow ? Int.max : product
   }
 
-  /// Fills `output` exactly; anything else is an error. Never accesses memory outside the two buffers, even for malformed input.
+  /// Fills `output` exactly; anything else is an error. Never accesses memory outside the two buffers, even for
+  /// malformed input.
   package static func decompress(
     _ input: UnsafeRawBufferPointer, into output: UnsafeMutableRawBufferPointer
   ) throws(Malformed) {
@@ -67,7 +68,8 @@ extension LZF {
       } else {
         // A copy may overlap itself (a run of one byte is a copy from one byte back), so it goes byte by byte.
         for i in written..<written &+ length {
-          target.storeBytes(of: target.load(fromByteOffset: i &- distance, as: UInt8.self), toByteOffset: i, as: UInt8.self)
+          target.storeBytes(
+            of: target.load(fromByteOffset: i &- distance, as: UInt8.self), toByteOffset: i, as: UInt8.self)
         }
       }
       written &+= length

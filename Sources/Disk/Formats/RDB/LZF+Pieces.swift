@@ -13,9 +13,11 @@ extension LZFCompressor {
 
   mutating func begin(_ input: UnsafeRawBufferPointer) -> LZFWalk { LZFWalk(first: claim(input.count)) }
 
-  /// Writes the next part of the output, and returns its length; 0 at the end. If the compressor is used for other texts in between, both
-  /// lose matches. So a text that is compressed twice (once to count) must not be interrupted.
-  mutating func next(_ input: UnsafeRawBufferPointer, _ walk: inout LZFWalk, into output: UnsafeMutableRawBufferPointer) -> Int {
+  /// Writes the next part of the output, and returns its length; 0 at the end. If the compressor is used for other
+  /// texts in between, both lose matches. So a text that is compressed twice (once to count) must not be interrupted.
+  mutating func next(_ input: UnsafeRawBufferPointer, _ walk: inout LZFWalk, into output: UnsafeMutableRawBufferPointer)
+    -> Int
+  {
     guard !walk.isOver else { return 0 }
     let shift = LZFCompressor.shift(input.count)
     return withTable { table in
@@ -24,7 +26,8 @@ extension LZFCompressor {
         // Literals are written in runs of 32 anyhow: full ones need not wait for the match that ends them.
         while walk.position - walk.literals >= LZF.literalsMax {
           guard output.room >= LZFCompressor.pieceBytesMin else { return output.count }
-          _ = output.literals(UnsafeRawBufferPointer(rebasing: input[walk.literals..<(walk.literals + LZF.literalsMax)]))
+          _ = output.literals(
+            UnsafeRawBufferPointer(rebasing: input[walk.literals..<(walk.literals + LZF.literalsMax)]))
           walk.literals += LZF.literalsMax
         }
         guard output.room >= LZFCompressor.pieceBytesMin else { return output.count }

@@ -9,7 +9,9 @@ package enum MissingModule {
 
   /// The end of a sentence about what needs the module.
   package static func advice(_ name: String) -> String {
-    let remedy: String? = known.first { $0.name == name }.map { ": add \($0.member) (product \($0.product)) to Node.Configuration.modules" }
+    let remedy: String? = known.first { $0.name == name }.map {
+      ": add \($0.member) (product \($0.product)) to Node.Configuration.modules"
+    }
     return "the module '\(name)', which this node does not have\(remedy ?? "")"
   }
 
@@ -24,7 +26,8 @@ package enum MissingModule {
   static func refusal(ofType id: UInt64, _ modules: [Module]) -> String {
     let what: String = "data of the module type '\(ModuleID.name(id))' in version \(id & 1023)"
     if ModuleID.name(id) == "ReJSON-RL", id & 1023 > 3 {
-      return "\(what): JSON documents of Redis 8.8 or later, which Tern cannot read. Samples/move-json.lua converts them"
+      return
+        "\(what): JSON documents of Redis 8.8 or later, which Tern cannot read. Samples/move-json.lua converts them"
     }
     guard let name = name(inFiles: ModuleID.name(id)), !modules.contains(where: { $0.name == name }) else {
       return "\(what), which Tern does not have"
@@ -49,8 +52,9 @@ extension CommandTable {
 
 /// Reads the definitions in an RDB into a staged keyspace.
 ///
-/// The keys are complete without definitions. So a file of Redis Stack loads on a node without the module, with a warning. A file of Tern
-/// does not, as the next save would lose the definitions; nor does a full sync, after which the replica would pass for a complete copy.
+/// The keys are complete without definitions. So a file of Redis Stack loads on a node without the module, with a
+/// warning. A file of Tern does not, as the next save would lose the definitions; nor does a full sync, after which the
+/// replica would pass for a complete copy.
 package struct DefinitionLoader {
   package enum Finding: Hashable {
     case warning(String)
@@ -63,7 +67,9 @@ package struct DefinitionLoader {
   private let modules: [Module]
   private let isFullSync: Bool
 
-  package init(_ modules: [Module], isFullSync: Bool = false) { (self.modules, self.isFullSync) = (modules, isFullSync) }
+  package init(_ modules: [Module], isFullSync: Bool = false) {
+    (self.modules, self.isFullSync) = (modules, isFullSync)
+  }
 
   /// Ignores events that have nothing to do with definitions.
   package func take(_ event: RDBEvent, into followers: inout [any KeyFollower]) -> Finding? {
@@ -71,30 +77,43 @@ package struct DefinitionLoader {
       return modules.contains { value.elementsEqual($0.name.utf8) } ? nil : .refusal(Self.lack(printable(value)))
     }
     guard case .moduleAux(let aux) = event, !aux.isEmpty else { return nil }
-    guard let format = modules.compactMap(\.definitions).first(where: { ModuleID.name($0.id) == aux.name }) else { return skip(aux) }
+    guard let format = modules.compactMap(\.definitions).first(where: { ModuleID.name($0.id) == aux.name }) else {
+      return skip(aux)
+    }
     do throws(CommandError) {
-      guard aux.id == format.id else { throw CommandError("they are in version \(aux.id & 1023), and Tern reads \(format.id & 1023)") }
+      guard aux.id == format.id else {
+        throw CommandError("they are in version \(aux.id & 1023), and Tern reads \(format.id & 1023)")
+      }
       guard let items = aux.items else { throw CommandError("they have more than \(ModuleAux.bytesMax) bytes") }
       // Later definitions replace earlier ones, as keys do with DEBUG RELOAD NOFLUSH.
       followers = followers.filter { format.items(of: [$0]).isEmpty } + (try format.followers(of: items))
       return nil
     } catch {
       return .warning(
-        "The RDB has search indexes ('\(aux.name)') that cannot be read: \(error.line). All keys are loaded, but the indexes are missing: "
-          + "create them again.")
+        "The RDB has search indexes ('\(aux.name)') that cannot be read: \(error.line). All keys are loaded, but the "
+          + "indexes are missing: create them again.")
     }
   }
 
-  private static func lack(_ module: String) -> String { "The RDB contains definitions that need \(MissingModule.advice(module))" }
+  private static func lack(_ module: String) -> String {
+    "The RDB contains definitions that need \(MissingModule.advice(module))"
+  }
 
   private func skip(_ aux: ModuleAux) -> Finding {
     if let module = MissingModule.name(inFiles: aux.name), aux.name == "ft_index0" {
       let warning: String =
-        "The RDB file has search indexes ('\(aux.name)'), which are left out. They need \(MissingModule.advice(module))."
+        """
+        The RDB file has search indexes ('\(aux.name)'), which are left out. They need \
+        \(MissingModule.advice(module)).
+        """
       return isFullSync ? .refusal(Self.lack(module)) : .warning(warning)
     }
-    if aux.name == "scdtype00" { return .warning("The RDB has dictionaries for spelling ('\(aux.name)'), which are left out.") }
-    if isFullSync { return .warning("The RDB has data of the module '\(aux.name)' beside the keys, which are left out.") }
+    if aux.name == "scdtype00" {
+      return .warning("The RDB has dictionaries for spelling ('\(aux.name)'), which are left out.")
+    }
+    if isFullSync {
+      return .warning("The RDB has data of the module '\(aux.name)' beside the keys, which are left out.")
+    }
     return .refusal("The RDB file contains AUX module data I can't load: no matching module '\(aux.name)'")
   }
 }

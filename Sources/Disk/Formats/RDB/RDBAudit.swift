@@ -5,7 +5,8 @@ package enum RDBAudit {
   /// Returns nil if the file is intact or missing. An intact file may still have types that cannot be loaded.
   ///
   /// - Parameter pace: is told the size of each read; returning false ends the audit without a result
-  package static func damage(in path: String, _ fileSystem: any FileSystem, pace: (Int) -> Bool = { _ in true }) throws(FileSystemError)
+  package static func damage(in path: String, _ fileSystem: any FileSystem, pace: (Int) -> Bool = { _ in true })
+    throws(FileSystemError)
     -> RDBError?
   {
     guard try fileSystem.status(of: path)?.isDirectory == false else { return nil }
@@ -21,7 +22,8 @@ package enum RDBAudit {
     // A file that ends with its checksum leaves no remainder. Others may be compressed, or have none.
     if sum.value == 0, !isEmpty { return nil }
     do throws(RDBFileLoader.Failure) {
-      var loader: RDBFileLoader? = try RDBFileLoader(fileSystem, path: path, options: .init(stringBytesMax: Engine.valueBytesMax))
+      var loader: RDBFileLoader? = try RDBFileLoader(
+        fileSystem, path: path, options: .init(stringBytesMax: Engine.valueBytesMax))
       var paced: Int = 0
       while try loader?.next() != nil, let read = loader?.bytesRead {
         guard read == paced || pace(read - paced) else { return nil }

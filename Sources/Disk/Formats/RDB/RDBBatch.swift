@@ -1,7 +1,7 @@
 package import TernEngine
 
-/// Part of an RDB, on its way to another thread. Keys of simple forms are in `keys`, decoded as far as that is possible without the
-/// keyspace. Everything else is an event, which remembers its place among the keys.
+/// Part of an RDB, on its way to another thread. Keys of simple forms are in `keys`, decoded as far as that is possible
+/// without the keyspace. Everything else is an event, which remembers its place among the keys.
 package final class RDBBatch: @unchecked Sendable {
   package let keys: LoadBatch
   private var others: [RDBEvent] = []

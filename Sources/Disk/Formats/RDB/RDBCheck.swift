@@ -43,7 +43,9 @@ package struct RDBCheck {
         return false
       }
       while let event = try loader.next() {
-        if offset == 0, loader.isCompressed { say("[info] The whole file is compressed (LZ4); offsets refer to the decompressed RDB") }
+        if offset == 0, loader.isCompressed {
+          say("[info] The whole file is compressed (LZ4); offsets refer to the decompressed RDB")
+        }
         if let error = refusal(of: event, at: offset) { throw .rdb(error, path: path) }
         offset = loader.consumedByteCount
         take(event, at: offset)
@@ -62,8 +64,11 @@ package struct RDBCheck {
 
   /// Why a node would not load the event, for lack of a module.
   func refusal(of event: RDBEvent, at offset: Int) -> RDBError? {
-    if case .key(let key) = event, case .module(let id, _) = key.value, !modules.flatMap(\.types).contains(where: { $0.id == id }) {
-      let reason: String = "The RDB contains, in key '\(printable(key.name))', \(MissingModule.refusal(ofType: id, modules))"
+    if case .key(let key) = event, case .module(let id, _) = key.value,
+      !modules.flatMap(\.types).contains(where: { $0.id == id })
+    {
+      let reason: String =
+        "The RDB contains, in key '\(printable(key.name))', \(MissingModule.refusal(ofType: id, modules))"
       return RDBError(.unsupportedType, offset: offset, reason)
     }
     var followers: [any KeyFollower] = []

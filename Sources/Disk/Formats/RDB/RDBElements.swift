@@ -1,7 +1,7 @@
 import TernEngine
 
-/// Elements of one value in a single buffer: a million elements must not be a million arrays. The value's type determines the parts of a
-/// record (`RDBValue`). Strings are preceded by their length (32 bits); numbers take 64 bits.
+/// Elements of one value in a single buffer: a million elements must not be a million arrays. The value's type
+/// determines the parts of a record (`RDBValue`). Strings are preceded by their length (32 bits); numbers take 64 bits.
 package struct RDBElements: Hashable, Sendable {
   /// The first `byteCount` bytes are used, and the rest is room.
   private var storage: [UInt8] = []
@@ -42,7 +42,9 @@ package struct RDBElements: Hashable, Sendable {
   private mutating func extend(by count: Int, _ write: (UnsafeMutableRawBufferPointer) -> Void) {
     if storage.count &- byteCount < count { storage.grow(keeping: byteCount, roomFor: count) }
     let start: Int = byteCount
-    storage.withUnsafeMutableBytes { write(UnsafeMutableRawBufferPointer(start: $0.baseAddress?.advanced(by: start), count: count)) }
+    storage.withUnsafeMutableBytes {
+      write(UnsafeMutableRawBufferPointer(start: $0.baseAddress?.advanced(by: start), count: count))
+    }
     byteCount &+= count
   }
 
@@ -78,7 +80,9 @@ package struct RDBElements: Hashable, Sendable {
 
   /// For a number that the file has after the strings of its record.
   mutating func replace(numberAt mark: Mark, with value: UInt64) {
-    storage.withUnsafeMutableBytes { $0.storeBytes(of: value.littleEndian, toByteOffset: mark.byteCount, as: UInt64.self) }
+    storage.withUnsafeMutableBytes {
+      $0.storeBytes(of: value.littleEndian, toByteOffset: mark.byteCount, as: UInt64.self)
+    }
   }
 
   /// Reads the run from its beginning. The bytes that it hands out are valid within `body`.
@@ -121,7 +125,9 @@ extension RDBElements {
   }
 
   /// The records of a hash: field, value, and when the field expires (ms since 1970; nil: never).
-  package func forEachField(_ body: (_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Int64?) -> Void) {
+  package func forEachField(
+    _ body: (_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Int64?) -> Void
+  ) {
     read { cursor in
       while !cursor.isAtEnd {
         let expiry = cursor.number(Int64.self)
@@ -176,7 +182,8 @@ package struct RDBStreamState: Hashable, Sendable {
   package var entriesAdded: UInt64?
 
   package init(
-    length: UInt64, lastID: RDBStreamID, firstID: RDBStreamID? = nil, maxDeletedID: RDBStreamID? = nil, entriesAdded: UInt64? = nil
+    length: UInt64, lastID: RDBStreamID, firstID: RDBStreamID? = nil, maxDeletedID: RDBStreamID? = nil,
+    entriesAdded: UInt64? = nil
   ) {
     self.length = length
     self.lastID = lastID

@@ -1,7 +1,7 @@
 package import TernEngine
 
-/// Writes one entry of a snapshot in pieces, and can pause after any of them. So a value with millions of elements, or with one element of
-/// 500 MB, needs no more memory than a small one, and is written as slowly as required.
+/// Writes one entry of a snapshot in pieces, and can pause after any of them. So a value with millions of elements, or
+/// with one element of 500 MB, needs no more memory than a small one, and is written as slowly as required.
 package struct RDBEntryWriter {
   private enum Item {
     case string(RDBStringWriter)
@@ -13,8 +13,9 @@ package struct RDBEntryWriter {
 
   private enum Stage {
     case list(ListWalk)
-    /// A value in one block that is written element by element: a set, since Redis 7.0 has no other small form of it (`step` 1), or a hash
-    /// whose fields expire, for readers that do not know its compact form (3: field, value, expiry).
+    /// A value in one block that is written element by element: a set, since Redis 7.0 has no other small form of it
+    /// (`step` 1), or a hash whose fields expire, for readers that do not know its compact form (3: field, value,
+    /// expiry).
     case packed(Listpack, offset: Int, step: Int)
     case set(TableWalk)
     /// `earliest`: of the fields that expire; nil: none does.
@@ -41,7 +42,9 @@ package struct RDBEntryWriter {
 
   /// Begins an entry. nil: it is small, and written already.
   package init?(_ entry: Entry, eviction: RDBEviction?, to writer: inout RDBWriter) {
-    if entry.keyCount <= RDBEntryWriter.wholeBytesMax, let bytes = entry.pieceBytes, bytes <= RDBEntryWriter.wholeBytesMax {
+    if entry.keyCount <= RDBEntryWriter.wholeBytesMax, let bytes = entry.pieceBytes,
+      bytes <= RDBEntryWriter.wholeBytesMax
+    {
       writer.entry(entry, eviction: eviction)
       return nil
     }
@@ -149,7 +152,8 @@ package struct RDBEntryWriter {
 
   private mutating func writeItem(_ writer: inout RDBWriter) {
     switch items[0] {
-    case .text(let text) where text.count > RDBEntryWriter.wholeBytesMax: items[0] = .string(RDBStringWriter(text, &writer))
+    case .text(let text) where text.count > RDBEntryWriter.wholeBytesMax:
+      items[0] = .string(RDBStringWriter(text, &writer))
     case .text(let text):
       writer.string(text)
       items.removeFirst()

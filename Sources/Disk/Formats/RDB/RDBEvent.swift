@@ -28,7 +28,8 @@ package struct ModuleAux: Hashable, Sendable {
   package var isEmpty: Bool { items?.allSatisfy { $0 == .unsigned(0) } ?? false }
 }
 
-/// A key, or, of a value that is large, a part of it: parts of one key follow each other, and `isLast` is set in the last.
+/// A key, or, of a value that is large, a part of it: parts of one key follow each other, and `isLast` is set in the
+/// last.
 package struct RDBKey: Hashable, Sendable {
   package var name: [UInt8]
   package var value: RDBValue
@@ -40,7 +41,8 @@ package struct RDBKey: Hashable, Sendable {
   package var isLast: Bool
 
   package init(
-    name: [UInt8], value: RDBValue, expireAt: Int64? = nil, eviction: RDBEviction? = nil, type: RDBType = .string, isLast: Bool = true
+    name: [UInt8], value: RDBValue, expireAt: Int64? = nil, eviction: RDBEviction? = nil, type: RDBType = .string,
+    isLast: Bool = true
   ) {
     self.name = name
     self.value = value

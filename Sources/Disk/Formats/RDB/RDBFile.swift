@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// Writes an RDB file so that its name always refers to a complete one: writes `temp-<n>.<name>` next to it, syncs, renames, and syncs the
-/// directory.
+/// Writes an RDB file so that its name always refers to a complete one: writes `temp-<n>.<name>` next to it, syncs,
+/// renames, and syncs the directory.
 package final class RDBFileSaver {
   package let path: String
   package let temporaryPath: String
@@ -13,12 +13,13 @@ package final class RDBFileSaver {
   private var envelope: EnvelopeWriter?
   private var isOver = false
 
-  /// `path` is `dir` and `dbfilename`. `number` is part of the temporary file's name, Redis puts the process id there; the file's own name is
-  /// too, as nodes of one process, and of several containers, may save into one directory. After each
-  /// `autosyncByteCount` bytes the file is synced (`rdb-save-incremental-fsync`), so that the end does not stall the disk; 0 for never.
-  /// `isCompressed`: `rdbcompression lz4`, the whole file in one LZ4 frame.
+  /// `path` is `dir` and `dbfilename`. `number` is part of the temporary file's name, Redis puts the process id there;
+  /// the file's own name is too, as nodes of one process, and of several containers, may save into one directory. After
+  /// each `autosyncByteCount` bytes the file is synced (`rdb-save-incremental-fsync`), so that the end does not stall
+  /// the disk; 0 for never. `isCompressed`: `rdbcompression lz4`, the whole file in one LZ4 frame.
   package init(
-    _ fileSystem: any FileSystem, path: String, number: Int, autosyncByteCount: Int = 4 << 20, isCompressed: Bool = false
+    _ fileSystem: any FileSystem, path: String, number: Int, autosyncByteCount: Int = 4 << 20,
+    isCompressed: Bool = false
   ) throws(FileSystemError) {
     self.fileSystem = fileSystem
     self.path = path
@@ -59,8 +60,8 @@ package final class RDBFileSaver {
     try writer.drain { bytes throws(FileSystemError) in try write(bytes) }
   }
 
-  /// Afterwards `path` is the new file. If this throws, the old one is still in place, unless only the last step failed: then the new one
-  /// is, but a power failure may restore the old one.
+  /// Afterwards `path` is the new file. If this throws, the old one is still in place, unless only the last step
+  /// failed: then the new one is, but a power failure may restore the old one.
   package func finish() throws(FileSystemError) {
     do throws(FileSystemError) {
       if let envelope {
@@ -143,7 +144,8 @@ package struct RDBFileLoader: Sendable {
     }
   }
 
-  /// Reads until the batch is full. Returns false at the end of the RDB. After an error, the batch contains what precedes it.
+  /// Reads until the batch is full. Returns false at the end of the RDB. After an error, the batch contains what
+  /// precedes it.
   package mutating func fill(_ batch: RDBBatch) throws(Failure) -> Bool {
     defer { batch.bytesRead = bytesRead }
     while true {
@@ -206,7 +208,9 @@ package struct RDBFileLoader: Sendable {
     while begin.count < CompressedEnvelope.rdbHeader.count {
       let count = try fill()
       guard count > 0 else {
-        throw .rdb(RDBError(.truncated, offset: bytesRead, "Unexpected EOF in the envelope of a compressed file"), path: file.path)
+        throw .rdb(
+          RDBError(.truncated, offset: bytesRead, "Unexpected EOF in the envelope of a compressed file"),
+          path: file.path)
       }
       begin = Array(begin + chunk[..<count])[...]
     }

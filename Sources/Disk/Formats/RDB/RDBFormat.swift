@@ -1,15 +1,16 @@
-/// Versions of the RDB format. Redis 7.0 writes 10; 7.2 and Valkey 7.2/8 write 11; Redis 7.4 to 8.4 write 12, 8.6 writes 13, 8.8 writes 14.
-/// Valkey 9.0 writes 80 after its own magic, 9.2 writes 81.
+/// Versions of the RDB format. Redis 7.0 writes 10; 7.2 and Valkey 7.2/8 write 11; Redis 7.4 to 8.4 write 12, 8.6
+/// writes 13, 8.8 writes 14. Valkey 9.0 writes 80 after its own magic, 9.2 writes 81.
 ///
-/// A version says which types a file may contain. Existing types never change, since a new form of a value gets a new type. So the reader
-/// accepts every version, and refuses unknown types.
+/// A version says which types a file may contain. Existing types never change, since a new form of a value gets a new
+/// type. So the reader accepts every version, and refuses unknown types.
 package enum RDBVersion {
   package static let written = 10
   /// The versions accepted after `REDIS`; the magic has room for four digits.
   package static let redis = 1...9999
   /// The versions accepted after `VALKEY`, which has three digits.
   package static let valkey = 80...999
-  /// The versions that RESTORE accepts: Redis's up to 79 and Valkey's up to 99. As in files, the type of the value decides.
+  /// The versions that RESTORE accepts: Redis's up to 79 and Valkey's up to 99. As in files, the type of the value
+  /// decides.
   package static func isOfPayload(_ version: Int) -> Bool { version < 100 }
   /// A payload has no magic.
   static func isOfValkey(_ version: Int) -> Bool { version >= valkey.lowerBound }

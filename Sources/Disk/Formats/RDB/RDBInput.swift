@@ -1,8 +1,8 @@
 import TernEngine
 
-/// A cursor over the received bytes. Every read is checked. If there are too few bytes, it throws `needsMore`, and the record is read again
-/// later. Records are short, or consist of a few strings of known length, so that is cheap. A value with many elements instead keeps those
-/// that it has read, and calls `commit`.
+/// A cursor over the received bytes. Every read is checked. If there are too few bytes, it throws `needsMore`, and the
+/// record is read again later. Records are short, or consist of a few strings of known length, so that is cheap. A
+/// value with many elements instead keeps those that it has read, and calls `commit`.
 struct RDBInput {
   let bytes: UnsafeRawBufferPointer
   /// The offset of `bytes[0]` in the RDB.
@@ -91,13 +91,16 @@ extension RDBInput {
   mutating func count() throws(RDBStop) -> Int {
     let start = offset
     let value = try length()
-    guard let count = Int(exactly: value) else { throw failure(.malformed, at: start, "the count \(value) in \(subject) is out of range") }
+    guard let count = Int(exactly: value) else {
+      throw failure(.malformed, at: start, "the count \(value) in \(subject) is out of range")
+    }
     return count
   }
 
   func checkedStringLength(_ value: UInt64, at start: Int) throws(RDBStop) -> Int {
     guard value <= UInt64(stringBytesMax) else {
-      throw failure(.malformed, at: start, "\(subject) has a length of \(value) bytes, above the limit of \(stringBytesMax)")
+      throw failure(
+        .malformed, at: start, "\(subject) has a length of \(value) bytes, above the limit of \(stringBytesMax)")
     }
     return Int(value)
   }
@@ -124,7 +127,9 @@ extension RDBInput {
     let count = try checkedStringLength(try length(), at: start)
     // Before waiting for the bytes: the contradiction is already visible.
     guard count <= LZF.expandedBytesMax(compressed) else {
-      throw failure(.malformed, at: start, "Invalid LZF compressed string: \(compressed) bytes cannot expand to \(count) in \(subject)")
+      throw failure(
+        .malformed, at: start,
+        "Invalid LZF compressed string: \(compressed) bytes cannot expand to \(count) in \(subject)")
     }
     let text = try slice(compressed)
     do {

@@ -1,4 +1,5 @@
-/// A string that is too long to be held whole: its bytes are handed out in parts as they arrive, expanded if they are compressed.
+/// A string that is too long to be held whole: its bytes are handed out in parts as they arrive, expanded if they are
+/// compressed.
 struct RDBLongString {
   /// Bytes, expanded.
   let total: Int
@@ -30,7 +31,8 @@ struct RDBLongString {
       }
       guard count <= LZF.expandedBytesMax(compressed) else {
         throw input.failure(
-          .malformed, at: start, "Invalid LZF compressed string: \(compressed) bytes cannot expand to \(count) in \(input.subject)")
+          .malformed, at: start,
+          "Invalid LZF compressed string: \(compressed) bytes cannot expand to \(count) in \(input.subject)")
       }
       total = count
       left = compressed

@@ -1,6 +1,7 @@
 package import TernEngine
 
-/// The kinds of items in the data of a module. Each item begins with its kind, so such data can be skipped without being understood.
+/// The kinds of items in the data of a module. Each item begins with its kind, so such data can be skipped without
+/// being understood.
 enum RDBModuleItem: UInt64 {
   case end, signed, unsigned, float, double, string
 }
@@ -61,7 +62,8 @@ struct RDBModuleDecoder {
       items.append(.string(count: longString?.total ?? short.count))
       add(short)
     case nil:
-      throw input.failure(.malformed, at: start, "The module data of '\(ModuleID.name(id))' contains a value of unknown kind \(number)")
+      throw input.failure(
+        .malformed, at: start, "The module data of '\(ModuleID.name(id))' contains a value of unknown kind \(number)")
     }
     return true
   }
@@ -76,18 +78,22 @@ struct RDBModuleDecoder {
     self.init(id: try input.length())
     let start: Int = input.offset
     guard try input.length() == RDBModuleItem.unsigned.rawValue else {
-      throw input.failure(.malformed, at: start, "The module data of '\(ModuleID.name(id))' does not begin with the time of saving")
+      throw input.failure(
+        .malformed, at: start, "The module data of '\(ModuleID.name(id))' does not begin with the time of saving")
     }
     _ = try input.length()
   }
 }
 
 extension RDBWriter {
-  /// Writes the stored followers, if there are any. Call this before the first database. Returns the modules that had some.
+  /// Writes the stored followers, if there are any. Call this before the first database. Returns the modules that had
+  /// some.
   package mutating func definitions(_ followers: [any KeyFollower], of modules: [Module]) -> [Module] {
     var written: [Module] = []
     for module in modules {
-      guard let format = module.definitions, case let items = format.items(of: followers), !items.isEmpty else { continue }
+      guard let format = module.definitions, case let items = format.items(of: followers), !items.isEmpty else {
+        continue
+      }
       aux(DefinitionLoader.requirementField, module.name)
       write(atMost: 1 + RDBOutput.lengthBytesMax) { output in
         output.byte(RDBOpcode.moduleAux.rawValue)
@@ -110,7 +116,9 @@ extension RDBWriter {
 
   /// Writes an item of a module's value, or for nil the end.
   mutating func moduleItem(_ item: ValueItem?) {
-    if case .piece(let bytes)? = item { return bytes.withUnsafeBytes { piece in write(atMost: piece.count) { $0.copy(piece) } } }
+    if case .piece(let bytes)? = item {
+      return bytes.withUnsafeBytes { piece in write(atMost: piece.count) { $0.copy(piece) } }
+    }
     write(atMost: 1 + RDBOutput.lengthBytesMax) { output in
       func begin(_ kind: RDBModuleItem) { output.length(kind.rawValue) }
       switch item {

@@ -76,8 +76,8 @@ struct RDBOutput {
   }
 }
 
-/// The value of a text that is a decimal integer of 32 bits in its only canonical form (no sign but `-`, no leading zero, no `-0`), so
-/// that the integer gives the very same text back.
+/// The value of a text that is a decimal integer of 32 bits in its only canonical form (no sign but `-`, no leading
+/// zero, no `-0`), so that the integer gives the very same text back.
 @inline(__always)
 func canonicalInt32(_ text: UnsafeRawBufferPointer) -> Int32? {
   guard text.count >= 1, text.count <= 11 else { return nil }

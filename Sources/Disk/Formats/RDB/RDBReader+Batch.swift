@@ -1,10 +1,10 @@
 internal import TernEngine
 
-/// Reading into batches. Keys of simple forms (strings, values that are stored in memory as in the file, small sets) go from the input into
-/// the batch without an allocation. Everything else, valid or not, is left to `next`.
+/// Reading into batches. Keys of simple forms (strings, values that are stored in memory as in the file, small sets) go
+/// from the input into the batch without an allocation. Everything else, valid or not, is left to `next`.
 extension RDBReader {
-  /// Reads the available input, as far as the batch has room. Returns false when more bytes are needed, or when the RDB has ended (see
-  /// `isEnded`).
+  /// Reads the available input, as far as the batch has room. Returns false when more bytes are needed, or when the RDB
+  /// has ended (see `isEnded`).
   package mutating func fill(_ batch: RDBBatch) throws(RDBError) -> Bool {
     guard try readMagic() else { return false }
     while !batch.isFull {
@@ -29,7 +29,8 @@ extension RDBReader {
     var headerOffset = pendingOffset
     let committed = buffer.withUnsafeBytes { bytes in
       var input = RDBInput(
-        bytes: UnsafeRawBufferPointer(rebasing: bytes[start...]), base: consumedByteCount, stringBytesMax: RDBReader.simpleBytesMax)
+        bytes: UnsafeRawBufferPointer(rebasing: bytes[start...]), base: consumedByteCount,
+        stringBytesMax: RDBReader.simpleBytesMax)
       while !batch.isFull {
         let offset = input.offset
         let mark = batch.byteCount
@@ -64,7 +65,8 @@ extension RDBReader {
 
   /// Reads the parts that precede a key's type. Returns false if it is another kind of record.
   @inline(__always)
-  private static func prefix(_ first: UInt8, _ input: inout RDBInput, _ header: inout KeyHeader) throws(RDBStop) -> Bool {
+  private static func prefix(_ first: UInt8, _ input: inout RDBInput, _ header: inout KeyHeader) throws(RDBStop) -> Bool
+  {
     switch first {
     case RDBOpcode.expireMilliseconds.rawValue: header.expireAt = try input.littleEndian(Int64.self)
     case RDBOpcode.expireSeconds.rawValue: header.expireAt = Int64(try input.littleEndian(Int32.self)) * 1000
@@ -113,14 +115,18 @@ extension RDBReader {
   }
 
   /// A small set or hash that is stored element by element.
-  private static func packed(_ type: RDBType, _ input: inout RDBInput, _ batch: LoadBatch) throws(RDBStop) -> LoadBatch.Form? {
+  private static func packed(_ type: RDBType, _ input: inout RDBInput, _ batch: LoadBatch) throws(RDBStop) -> LoadBatch
+    .Form?
+  {
     let count = try input.count()
     guard batch.packed.begin(type == .set ? .set : .hash, count: count) else { return nil }
     let mark = batch.byteCount
     for i in 0..<(type == .set ? count : 2 * count) {
       try input.text(into: batch)
       let text = batch.bytes(from: mark)
-      guard type == .set ? batch.packed.addMember(text) : batch.packed.addField(text, isName: i & 1 == 0) else { return nil }
+      guard type == .set ? batch.packed.addMember(text) : batch.packed.addField(text, isName: i & 1 == 0) else {
+        return nil
+      }
       batch.rollBack(to: mark)
     }
     guard let form = type == .set ? batch.packed.finishSet() : batch.packed.finishHash() else { return nil }

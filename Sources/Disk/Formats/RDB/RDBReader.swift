@@ -1,7 +1,8 @@
 import TernEngine
 
-/// Reads an RDB from a file or a socket while it arrives: `append` the bytes, and call `next` until it returns nil (more bytes are needed)
-/// or `.end`. It holds only unread input, so at most one value accumulates. A length field alone never makes it allocate.
+/// Reads an RDB from a file or a socket while it arrives: `append` the bytes, and call `next` until it returns nil
+/// (more bytes are needed) or `.end`. It holds only unread input, so at most one value accumulates. A length field
+/// alone never makes it allocate.
 ///
 /// After an error every further call throws the same error. When the bytes are over, `finish` says whether the RDB was.
 package struct RDBReader: Sendable {
@@ -101,7 +102,8 @@ package struct RDBReader: Sendable {
     checked = start
   }
 
-  /// Returns the bytes after the end of the RDB (the commands of an append-only file with a preamble), or any unread input.
+  /// Returns the bytes after the end of the RDB (the commands of an append-only file with a preamble), or any unread
+  /// input.
   package mutating func takeRemainder() -> [UInt8] {
     let rest = Array(buffer[start...])
     buffer = []
@@ -146,8 +148,8 @@ package struct RDBReader: Sendable {
     let missing = max(1, neededByteCount - bufferedByteCount)
     let error = RDBError(
       .truncated, offset: consumedByteCount,
-      "Unexpected EOF reading RDB: \(consumedByteCount + bufferedByteCount) bytes arrived, at least \(missing) more were expected "
-        + "for \(what())"
+      "Unexpected EOF reading RDB: \(consumedByteCount + bufferedByteCount) bytes arrived, at least \(missing) more "
+        + "were expected for \(what())"
     )
     state = .failed(error)
     throw error
@@ -160,7 +162,8 @@ package struct RDBReader: Sendable {
 }
 
 extension RDBReader {
-  /// Reads one record. nil: nothing to report yet (a prefix of a key was read, or bytes are missing; then `neededByteCount` has grown).
+  /// Reads one record. nil: nothing to report yet (a prefix of a key was read, or bytes are missing; then
+  /// `neededByteCount` has grown).
   private mutating func step() throws(RDBError) -> RDBEvent? {
     // An array's closures do not carry a typed error out, so the outcome travels as a value.
     enum Outcome {
@@ -170,7 +173,8 @@ extension RDBReader {
     let buffer = self.buffer
     let outcome: (Outcome, committed: Int, StaticString) = buffer.withUnsafeBytes { bytes in
       var input = RDBInput(
-        bytes: UnsafeRawBufferPointer(rebasing: bytes[start...]), base: consumedByteCount, stringBytesMax: options.stringBytesMax)
+        bytes: UnsafeRawBufferPointer(rebasing: bytes[start...]), base: consumedByteCount,
+        stringBytesMax: options.stringBytesMax)
       do throws(RDBStop) {
         let event = try record(&input)
         return (.event(event), input.committed, input.subject)
@@ -257,12 +261,15 @@ extension RDBReader {
       for _ in 0..<3 { _ = try input.length() }
     case .slotImportOrKeyMetadata:
       let what =
-        isValkey ? "a slot import in progress, which needs cluster support" : "a module's data about a key, but there are no modules"
+        isValkey
+        ? "a slot import in progress, which needs cluster support"
+        : "a module's data about a key, but there are no modules"
       throw input.failure(.unsupportedType, at: start, "The RDB contains \(what)")
     case .hashTemplate:
       if isValkey { throw unknownType(first, at: start, input) }
       throw input.failure(
-        .unsupportedType, at: start, "The RDB contains field names that hashes share, which only Redis after 8.8 can read")
+        .unsupportedType, at: start,
+        "The RDB contains field names that hashes share, which only Redis after 8.8 can read")
     case .moduleAux:
       input.subject = "module data"
       state = .moduleAux(try RDBModuleDecoder(aux: &input))
@@ -322,14 +329,17 @@ extension RDBReader {
   }
 
   private func event(_ key: KeyHeader, _ value: RDBValue, isLast: Bool) -> RDBEvent {
-    .key(RDBKey(name: key.name, value: value, expireAt: key.expireAt, eviction: key.eviction, type: key.type, isLast: isLast))
+    .key(
+      RDBKey(
+        name: key.name, value: value, expireAt: key.expireAt, eviction: key.eviction, type: key.type, isLast: isLast))
   }
 
   private func checkSupport(_ key: KeyHeader, at start: Int, _ input: inout RDBInput) throws(RDBStop) {
     let what: String
     switch key.type {
     case .modulePreGA: what = "data of a module in a pre-release format"
-    case .hashMetadataPreGA, .hashListpackTTLPreGA, .array, .hashTemplateListpack, .hashTemplateListpackReference, .hashTemplateArray,
+    case .hashMetadataPreGA, .hashListpackTTLPreGA, .array, .hashTemplateListpack, .hashTemplateListpackReference,
+      .hashTemplateArray,
       .hashTemplateArrayReference, .valkeyPathHash, .valkeySetTTL:
       what = key.type.name
     default: return
@@ -338,7 +348,9 @@ extension RDBReader {
   }
 
   /// Reads the data that a module stores beside the keys. Returns an event at their end.
-  private mutating func moduleAux(_ open: consuming RDBModuleDecoder, _ input: inout RDBInput) throws(RDBStop) -> RDBEvent? {
+  private mutating func moduleAux(_ open: consuming RDBModuleDecoder, _ input: inout RDBInput) throws(RDBStop)
+    -> RDBEvent?
+  {
     var decoder: RDBModuleDecoder = open
     var aux: ModuleAux?
     input.subject = "module data"
@@ -355,10 +367,12 @@ extension RDBReader {
     let valkey = text.starts(with: "VALKEY".utf8)
     guard redis || valkey else {
       throw input.failure(
-        .wrongMagic, at: 0, "Wrong signature trying to load DB from file: expected 'REDIS', found '\(printable(text.prefix(5)))'")
+        .wrongMagic, at: 0,
+        "Wrong signature trying to load DB from file: expected 'REDIS', found '\(printable(text.prefix(5)))'")
     }
     guard let number = Int(String(decoding: text[(redis ? 5 : 6)...], as: UTF8.self)), number >= 0 else {
-      throw input.failure(.wrongMagic, at: 5, "Wrong signature trying to load DB from file: '\(printable(text))' has no valid version")
+      throw input.failure(
+        .wrongMagic, at: 5, "Wrong signature trying to load DB from file: '\(printable(text))' has no valid version")
     }
     guard (redis ? RDBVersion.redis : RDBVersion.valkey).contains(number) else {
       throw input.failure(
@@ -387,7 +401,10 @@ extension RDBReader {
     guard stored == checksum.value else {
       throw input.failure(
         .checksumMismatch, at: input.offset - 8,
-        "RDB CRC error: Wrong RDB checksum expected: (\(String(stored, radix: 16))) but got (\(String(checksum.value, radix: 16))). Aborting now."
+        """
+        RDB CRC error: Wrong RDB checksum expected: (\(String(stored, radix: 16))) but got \
+        (\(String(checksum.value, radix: 16))). Aborting now.
+        """
       )
     }
     input.commit()

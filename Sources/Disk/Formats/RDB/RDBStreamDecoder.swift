@@ -71,7 +71,8 @@ struct RDBStreamDecoder {
 
   private static func id(_ bytes: UnsafeRawBufferPointer) -> RDBStreamID {
     RDBStreamID(
-      UInt64(bigEndian: bytes.loadUnaligned(as: UInt64.self)), UInt64(bigEndian: bytes.loadUnaligned(fromByteOffset: 8, as: UInt64.self)))
+      UInt64(bigEndian: bytes.loadUnaligned(as: UInt64.self)),
+      UInt64(bigEndian: bytes.loadUnaligned(fromByteOffset: 8, as: UInt64.self)))
   }
 
   private mutating func step(_ input: inout RDBInput) throws(RDBStop) {
@@ -136,7 +137,8 @@ struct RDBStreamDecoder {
   private mutating func producers(_ input: inout RDBInput) throws(RDBStop) {
     switch stage {
     case .producerSettings:
-      let settings = StreamIdempotence(seconds: Int(clamping: try input.length()), messagesMax: Int(clamping: try input.length()))
+      let settings = StreamIdempotence(
+        seconds: Int(clamping: try input.length()), messagesMax: Int(clamping: try input.length()))
       let count: UInt64 = try input.length()
       if settings != StreamIdempotence() { addRecord(StreamRecords.record(settings)) }
       stage = .producers(count)
@@ -158,14 +160,19 @@ struct RDBStreamDecoder {
   private mutating func addRecord(_ record: [UInt8]) {
     // A group cannot be continued after another one.
     guard !hasReservedGroup else { return }
-    if !hasRecords { add(.group(name: StreamRecords.producersGroup, lastID: RDBStreamID(.max, .max), entriesRead: -1), 0) }
+    if !hasRecords {
+      add(.group(name: StreamRecords.producersGroup, lastID: RDBStreamID(.max, .max), entriesRead: -1), 0)
+    }
     hasRecords = true
     add(.consumer(name: record, seenAt: 0, activeAt: nil), record.count)
   }
 
-  private mutating func ascend(_ id: RDBStreamID, _ what: StaticString, at start: Int, _ input: RDBInput) throws(RDBStop) {
+  private mutating func ascend(_ id: RDBStreamID, _ what: StaticString, at start: Int, _ input: RDBInput)
+    throws(RDBStop)
+  {
     if let last = lastPending, id <= last {
-      throw input.failure(.malformed, at: start, "\(what): \(id.milliseconds)-\(id.sequence) is duplicated or out of order")
+      throw input.failure(
+        .malformed, at: start, "\(what): \(id.milliseconds)-\(id.sequence) is duplicated or out of order")
     }
     lastPending = id
   }
@@ -187,7 +194,8 @@ struct RDBStreamDecoder {
     switch node {
     case .failure(let failure):
       throw input.failure(
-        .malformed, at: nodeStart, "Stream listpack integrity check failed: \(failure.reason) (byte \(failure.offset) of a listpack)")
+        .malformed, at: nodeStart,
+        "Stream listpack integrity check failed: \(failure.reason) (byte \(failure.offset) of a listpack)")
     case .success(let (check, listpack)):
       if let lastMaster, check.first ?? master <= lastMaster {
         throw input.failure(.malformed, at: start, "the stream's nodes are not in order")
@@ -210,7 +218,8 @@ struct RDBStreamDecoder {
     }
     let groups = try input.length()
     guard state.length == entries else {
-      throw input.failure(.malformed, at: start, "Stream length inconsistent with rax entries: \(state.length), not \(entries)")
+      throw input.failure(
+        .malformed, at: start, "Stream length inconsistent with rax entries: \(state.length), not \(entries)")
     }
     if let last = lastMaster, last > state.lastID {
       throw input.failure(.malformed, at: start, "the stream's last ID is lower than that of its last entry")
@@ -227,7 +236,9 @@ struct RDBStreamDecoder {
     if hasOffsets {
       // -1, for unknown, as a length of 64 bits.
       let value = Int64(bitPattern: try input.length())
-      guard value >= -1 else { throw input.failure(.malformed, at: start, "a group's count of read entries is \(value)") }
+      guard value >= -1 else {
+        throw input.failure(.malformed, at: start, "a group's count of read entries is \(value)")
+      }
       entriesRead = value
     }
     let pending = try input.length()
@@ -238,9 +249,10 @@ struct RDBStreamDecoder {
   }
 }
 
-/// The content of a stream's node. The listpack begins with the master entry: number of entries, deleted entries, fields, their names, 0.
-/// Each entry follows: flags, milliseconds and sequence relative to the node's ID, then the values if it has the master's fields, or else
-/// the number of fields, names and values; finally the number of these elements.
+/// The content of a stream's node. The listpack begins with the master entry: number of entries, deleted entries,
+/// fields, their names, 0. Each entry follows: flags, milliseconds and sequence relative to the node's ID, then the
+/// values if it has the master's fields, or else the number of fields, names and values; finally the number of these
+/// elements.
 struct StreamNodeCheck {
   /// Not deleted.
   private(set) var entries: UInt64 = 0
@@ -255,9 +267,13 @@ struct StreamNodeCheck {
     let live = try StreamNodeCheck.integer(&cursor)
     let deleted = try StreamNodeCheck.integer(&cursor)
     let fields = try StreamNodeCheck.integer(&cursor)
-    guard live >= 0, deleted >= 0, fields >= 0 else { throw CompactFailure(cursor.position, "the master entry has a negative count") }
+    guard live >= 0, deleted >= 0, fields >= 0 else {
+      throw CompactFailure(cursor.position, "the master entry has a negative count")
+    }
     try StreamNodeCheck.skip(fields, &cursor)
-    guard try StreamNodeCheck.integer(&cursor) == 0 else { throw CompactFailure(cursor.position, "the master entry has no end") }
+    guard try StreamNodeCheck.integer(&cursor) == 0 else {
+      throw CompactFailure(cursor.position, "the master entry has no end")
+    }
     let (total, overflow) = live.addingReportingOverflow(deleted)
     if overflow { throw CompactFailure(cursor.position, "the master entry has too great a count") }
     var left = total
@@ -265,11 +281,14 @@ struct StreamNodeCheck {
       left -= 1
       try entry(&cursor, master: master, fields: fields)
     }
-    guard entries == UInt64(live) else { throw CompactFailure(0, "the master entry counts \(live) entries, but there are \(entries)") }
+    guard entries == UInt64(live) else {
+      throw CompactFailure(0, "the master entry counts \(live) entries, but there are \(entries)")
+    }
     guard try cursor.next() == nil else { throw CompactFailure(cursor.position, "there is data after the last entry") }
   }
 
-  private mutating func entry(_ cursor: inout ListpackCursor, master: RDBStreamID, fields: Int64) throws(CompactFailure) {
+  private mutating func entry(_ cursor: inout ListpackCursor, master: RDBStreamID, fields: Int64) throws(CompactFailure)
+  {
     let start = cursor.position
     let flags = try StreamNodeCheck.integer(&cursor)
     let milliseconds = try StreamNodeCheck.integer(&cursor)

@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// Writes a long string in pieces: a copy of 500 MB in the buffer would be 500 MB more for each file and each replica that is written to.
-/// The bytes must stay where they are until the end.
+/// Writes a long string in pieces: a copy of 500 MB in the buffer would be 500 MB more for each file and each replica
+/// that is written to. The bytes must stay where they are until the end.
 struct RDBStringWriter {
   private enum Form {
     case plain(written: Int)
@@ -31,7 +31,8 @@ struct RDBStringWriter {
     }
   }
 
-  /// The length precedes the text, so the text is compressed twice, the first time only to count. Returns nil if it does not shrink.
+  /// The length precedes the text, so the text is compressed twice, the first time only to count. Returns nil if it
+  /// does not shrink.
   private static func compressedCount(_ text: UnsafeRawBufferPointer, _ writer: inout RDBWriter) -> Int? {
     guard text.count <= LZFCompressor.inputBytesMax else { return nil }
     var walk = writer.compressor.begin(text)

@@ -28,8 +28,8 @@ extension CollectionBuilder {
     }
   }
 
-  /// Adds a part of a value of the builder's type. Returns false if the part contradicts earlier ones (a duplicate member, an entry that is
-  /// pending for two consumers …); then discard the builder.
+  /// Adds a part of a value of the builder's type. Returns false if the part contradicts earlier ones (a duplicate
+  /// member, an entry that is pending for two consumers …); then discard the builder.
   package mutating func append(_ part: RDBValue) -> Bool {
     var isGood = true
     switch part {
@@ -90,7 +90,8 @@ extension StagedKeyspace {
   package func insert(_ key: RDBKey, into database: Int) -> Insertion {
     switch key.value {
     case .string(let bytes): insert(key.name, .bytes(bytes), expiry: key.expireAt, access: access(key), into: database)
-    case .integer(let value): insert(key.name, .integer(value), expiry: key.expireAt, access: access(key), into: database)
+    case .integer(let value):
+      insert(key.name, .integer(value), expiry: key.expireAt, access: access(key), into: database)
     case .stringPart(let part, let total):
       part.withUnsafeBytes { appendLongString($0, total: total) }
       guard key.isLast else { return .begun }
@@ -108,13 +109,15 @@ extension StagedKeyspace {
     guard let type = key.value.collectionType else { return .skippedEmpty }
     if builder == nil { builder = CollectionBuilder(for: key.value, engine) }
     if builder == nil, case .module(let id, _) = key.value {
-      return .corrupt("The RDB contains, in key '\(printable(key.name))', \(MissingModule.refusal(ofType: id, engine.table.modules))")
+      return .corrupt(
+        "The RDB contains, in key '\(printable(key.name))', \(MissingModule.refusal(ofType: id, engine.table.modules))")
     }
     guard builder?.append(key.value) == true else {
       builder?.discard()
       builder = nil
       return .corrupt(
-        corruption(key, type == .module ? "the value is not valid, or exceeds a limit" : "a duplicate or contradictory element"))
+        corruption(
+          key, type == .module ? "the value is not valid, or exceeds a limit" : "a duplicate or contradictory element"))
     }
     guard key.isLast else { return .begun }
     defer { builder = nil }

@@ -1,7 +1,8 @@
 /// Reads a key's value of any type and encoding.
 ///
-/// A value in one piece is read as a whole. A value with elements keeps those that it has read and calls `input.commit()` after each, so it
-/// never reads an element twice, however small the pieces of input are. A large value is returned in parts, so that little is held.
+/// A value in one piece is read as a whole. A value with elements keeps those that it has read and calls
+/// `input.commit()` after each, so it never reads an element twice, however small the pieces of input are. A large
+/// value is returned in parts, so that little is held.
 struct RDBValueDecoder {
   enum Part {
     case last(RDBValue)
@@ -62,7 +63,8 @@ struct RDBValueDecoder {
       if dividesStrings, let long = try RDBLongString(&input) { return try longString(long, &input) }
       return .last(try input.string())
 
-    case .listZiplist, .setIntset, .setListpack, .sortedSetZiplist, .sortedSetListpack, .hashZiplist, .hashListpack, .hashZipmap:
+    case .listZiplist, .setIntset, .setListpack, .sortedSetZiplist, .sortedSetListpack, .hashZiplist, .hashListpack,
+      .hashZipmap:
       try compact(&input)
       return .last(value())
     case .hashListpackTTL:
@@ -88,7 +90,8 @@ struct RDBValueDecoder {
       input.commit()
       return try module(RDBModuleDecoder(id: id), &input)
 
-    case .modulePreGA, .hashMetadataPreGA, .hashListpackTTLPreGA, .array, .hashTemplateListpack, .hashTemplateListpackReference,
+    case .modulePreGA, .hashMetadataPreGA, .hashListpackTTLPreGA, .array, .hashTemplateListpack,
+      .hashTemplateListpackReference,
       .hashTemplateArray, .hashTemplateArrayReference, .valkeyPathHash, .valkeySetTTL:
       throw input.failure(.unsupportedType, "values of this type cannot be loaded")
     }
@@ -196,7 +199,8 @@ struct RDBValueDecoder {
     try input.string(into: &elements)
     let start = input.offset
     let score =
-      type == .sortedSet2 ? Double(bitPattern: try input.littleEndian(UInt64.self)) : try RDBValueDecoder.textScore(&input)
+      type == .sortedSet2
+      ? Double(bitPattern: try input.littleEndian(UInt64.self)) : try RDBValueDecoder.textScore(&input)
     guard !score.isNaN else { throw input.failure(.malformed, at: start, "Zset with NAN score detected") }
     elements.replace(numberAt: record, with: score.bitPattern)
   }
@@ -210,7 +214,9 @@ struct RDBValueDecoder {
     case 253: return .nan
     case let count:
       let text = try input.slice(Int(count))
-      guard let score = RDBValueDecoder.score(text) else { throw input.failure(.malformed, at: start, "a score is not a number") }
+      guard let score = RDBValueDecoder.score(text) else {
+        throw input.failure(.malformed, at: start, "a score is not a number")
+      }
       return score
     }
   }
@@ -235,7 +241,8 @@ struct RDBValueDecoder {
     }
     guard let failure else { return }
     elements.rollBack(to: mark)
-    throw input.failure(.malformed, at: start, "integrity check failed: \(failure.reason) (byte \(failure.offset) of \(name))")
+    throw input.failure(
+      .malformed, at: start, "integrity check failed: \(failure.reason) (byte \(failure.offset) of \(name))")
   }
 
   private mutating func compact(_ input: inout RDBInput) throws(RDBStop) {
@@ -296,7 +303,9 @@ struct RDBValueDecoder {
         guard let value = try next(), let expiry = try next()?.integer else {
           throw CompactFailure(0, "the last field has no value or no expiry")
         }
-        guard expiry >= 0, UInt64(expiry) <= fieldExpiryMax else { throw CompactFailure(0, "the expiry of a field is out of range") }
+        guard expiry >= 0, UInt64(expiry) <= fieldExpiryMax else {
+          throw CompactFailure(0, "the expiry of a field is out of range")
+        }
         elements.append(number: expiry)
         elements.append(field)
         elements.append(value)

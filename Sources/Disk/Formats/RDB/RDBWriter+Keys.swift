@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Keys and their values. Each type has its own method; they share `record`, which writes the parts that precede a value.
+/// Keys and their values. Each type has its own method; they share `record`, which writes the parts that precede a
+/// value.
 extension RDBWriter {
   /// A key that holds a string. `expireAt` is in milliseconds since 1970.
   package mutating func string(

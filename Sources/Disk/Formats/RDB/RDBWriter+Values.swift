@@ -1,10 +1,10 @@
 package import TernEngine
 
-/// Writes values of every type from a snapshot's entries, in encodings that Redis 7.0 loads. There is none for hashes whose fields expire;
-/// these are written as in Redis 7.4.
+/// Writes values of every type from a snapshot's entries, in encodings that Redis 7.0 loads. There is none for hashes
+/// whose fields expire; these are written as in Redis 7.4.
 extension RDBWriter {
-  /// Called between the elements of a value to drain pending output, so that a value with millions of elements needs no more memory than a
-  /// small one.
+  /// Called between the elements of a value to drain pending output, so that a value with millions of elements needs no
+  /// more memory than a small one.
   package typealias Flush = (inout RDBWriter) -> Void
 
   package mutating func entry(_ entry: Entry, eviction: RDBEviction? = nil, flush: Flush = { _ in }) {

@@ -1,7 +1,8 @@
 import TernEngine
 
-/// Writes an RDB of version 10, which Redis 7.0 and later load (or of a later version, for fields that expire). Each call appends to a
-/// buffer, which the caller drains at any time (`pendingByteCount` is its size). Draining updates the checksum.
+/// Writes an RDB of version 10, which Redis 7.0 and later load (or of a later version, for fields that expire). Each
+/// call appends to a buffer, which the caller drains at any time (`pendingByteCount` is its size). Draining updates the
+/// checksum.
 ///
 /// The order of calls is the order in the file: `header`, for each database `selectDB` and its keys, `end`.
 package struct RDBWriter: Sendable {
@@ -30,7 +31,8 @@ package struct RDBWriter: Sendable {
 
   /// The fields in front of the data, as Redis 7.0 writes them and in its order.
   package struct Header: Sendable {
-    /// The position in the replication stream. A node that loads the file resumes there instead of asking for a full sync.
+    /// The position in the replication stream. A node that loads the file resumes there instead of asking for a full
+    /// sync.
     package struct Replication: Hashable, Sendable {
       package var streamDB: Int
       /// 40 hexadecimal digits.
@@ -55,7 +57,8 @@ package struct RDBWriter: Sendable {
     package var holdsFieldExpiries = false
 
     package init(
-      version: String = "7.0.15", createdAt: Int64, usedMemoryBytes: Int64, replication: Replication? = nil, isAOFBase: Bool = false
+      version: String = "7.0.15", createdAt: Int64, usedMemoryBytes: Int64, replication: Replication? = nil,
+      isAOFBase: Bool = false
     ) {
       self.version = version
       self.createdAt = createdAt
@@ -84,7 +87,8 @@ package struct RDBWriter: Sendable {
   package var producedByteCount: Int { drained + used }
 
   /// Passes the pending output to `body` and removes it. If `body` throws, the output stays and can be drained again.
-  package mutating func drain<Failure: Error>(_ body: (UnsafeRawBufferPointer) throws(Failure) -> Void) throws(Failure) {
+  package mutating func drain<Failure: Error>(_ body: (UnsafeRawBufferPointer) throws(Failure) -> Void) throws(Failure)
+  {
     guard used > 0 else { return }
     let count = used
     try storage.withUnsafeBufferPointer { bytes throws(Failure) in
@@ -121,8 +125,8 @@ package struct RDBWriter: Sendable {
     storage.withUnsafeBytes { checksum.update(UnsafeRawBufferPointer(rebasing: $0[..<count])) }
   }
 
-  /// Lets `body` write at most `byteCount` bytes at the end. One call per record, not per field: the uniqueness check of the array is
-  /// then paid once a key.
+  /// Lets `body` write at most `byteCount` bytes at the end. One call per record, not per field: the uniqueness check
+  /// of the array is then paid once a key.
   @inline(__always)
   mutating func write(atMost byteCount: Int, _ body: (inout RDBOutput) -> Void) {
     if used + byteCount > storage.count { storage.grow(keeping: used, roomFor: byteCount) }

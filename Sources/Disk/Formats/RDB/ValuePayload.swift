@@ -1,6 +1,7 @@
 package import TernEngine
 
-/// A single value, as DUMP returns it and RESTORE accepts it: type, value, version of the format (16 bits), CRC-64 of everything.
+/// A single value, as DUMP returns it and RESTORE accepts it: type, value, version of the format (16 bits), CRC-64 of
+/// everything.
 package enum ValuePayload {
   package enum Refusal: Error, Hashable, Sendable {
     /// Redis: `DUMP payload version or checksum are wrong`.
@@ -54,7 +55,8 @@ package enum ValuePayload {
 
   /// Returns the value of a payload with a valid footer. If it throws, nothing was changed.
   package static func decode(_ payload: UnsafeRawBufferPointer, _ engine: Engine) throws(Refusal) -> Value {
-    guard payload.count > footerBytes, let type = RDBType(stored: payload[0], inValkey: RDBVersion.isOfValkey(version(of: payload)))
+    guard payload.count > footerBytes,
+      let type = RDBType(stored: payload[0], inValkey: RDBVersion.isOfValkey(version(of: payload)))
     else { throw .malformed("unknown type") }
     let body = UnsafeRawBufferPointer(rebasing: payload[1..<(payload.count - footerBytes)])
     var input = RDBInput(bytes: body, base: 1, stringBytesMax: Engine.valueBytesMax)
@@ -80,7 +82,9 @@ package enum ValuePayload {
         }
       guard value.collectionType != nil else { return .string(value) }
       if builder == nil { builder = CollectionBuilder(for: value, engine) }
-      if builder == nil, case .module(let id, _) = value { throw .malformed(MissingModule.refusal(ofType: id, engine.table.modules)) }
+      if builder == nil, case .module(let id, _) = value {
+        throw .malformed(MissingModule.refusal(ofType: id, engine.table.modules))
+      }
       guard builder?.append(value) == true else {
         builder?.discard()
         throw .malformed("a duplicate or contradictory element")

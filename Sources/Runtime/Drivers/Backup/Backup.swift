@@ -23,7 +23,8 @@ final class Backup: Sendable {
     core { $0.startBackup(clock: core.now) }
     return BackgroundThread.run { [self] in
       let machine: BackupMachine = BackupMachine(
-        HostedBackupNode(core, file, index), claims, seed: UInt64.random(in: 0 ... .max), steady: FileClock.monotonicMilliseconds)
+        HostedBackupNode(core, file, index), claims, seed: UInt64.random(in: 0 ... .max),
+        steady: FileClock.monotonicMilliseconds)
       var deadline: Int64 = .max
       while machine.calls.steady < deadline {
         if deadline == .max, isStopping.isUp {
@@ -56,11 +57,14 @@ struct BackupClaimsFile: Sendable {
 
   init(_ fileSystem: any FileSystem, _ configuration: Configuration) {
     self.fileSystem = fileSystem
-    path = configuration.keepsData ? FilePaths.join(configuration.dataDirectory, ".\(configuration.dbfilename).backup") : nil
+    path =
+      configuration.keepsData ? FilePaths.join(configuration.dataDirectory, ".\(configuration.dbfilename).backup") : nil
   }
 
   func read() -> BackupClaims {
-    BackupClaims(text: String(decoding: path.flatMap { try? fileSystem.contents(of: $0, byteCountMax: 4096) } ?? [], as: UTF8.self))
+    BackupClaims(
+      text: String(decoding: path.flatMap { try? fileSystem.contents(of: $0, byteCountMax: 4096) } ?? [], as: UTF8.self)
+    )
   }
 
   func write(_ claims: BackupClaims) throws(BackupError) {

@@ -40,7 +40,9 @@ package final class BackupRunner: Sendable {
   }
 
   /// The same, for showing the periods that can be restored.
-  package func surveyPeriods() throws(BackupError) -> BackupCatalog { try run(limit: nil) { $0.survey(listsPeriods: true, then: $1) } }
+  package func surveyPeriods() throws(BackupError) -> BackupCatalog {
+    try run(limit: nil) { $0.survey(listsPeriods: true, then: $1) }
+  }
 
   /// Blocks.
   ///
@@ -63,11 +65,16 @@ package final class BackupRunner: Sendable {
       moved(done, total)
       guard elapsed - saidAt >= 3000 else { return }
       saidAt = elapsed
-      say(.notice, "Reading the backup: \(WorkProgress(done: Int64(done), total: Int64(total), milliseconds: elapsed).text)")
+      say(
+        .notice,
+        "Reading the backup: \(WorkProgress(done: Int64(done), total: Int64(total), milliseconds: elapsed).text)")
     }
     for name in outcome.damaged { say(.warning, "The backup's object \(name) is damaged or cut, and was passed over") }
     if let time = outcome.plan.unconfirmedAfter {
-      say(.warning, "The backup has been idle since \(Moment.text(time)). If its node could not reach it, later writes are missing.")
+      say(
+        .warning,
+        "The backup has been idle since \(Moment.text(time)). If its node could not reach it, later writes are missing."
+      )
     }
     return outcome
   }

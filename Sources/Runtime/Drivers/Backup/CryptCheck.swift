@@ -2,8 +2,8 @@ internal import TernBackup
 
 /// Tells an empty place from one that is encrypted with another key.
 ///
-/// rclone's `crypt` skips the names that it cannot decrypt, and older versions only mention them in the verbose log. With a wrong key, the
-/// backup's folder also has another name, so the evidence may be at the root of the remote.
+/// rclone's `crypt` skips the names that it cannot decrypt, and older versions only mention them in the verbose log.
+/// With a wrong key, the backup's folder also has another name, so the evidence may be at the root of the remote.
 struct CryptCheck {
   let rclone: Rclone
 
@@ -26,15 +26,21 @@ struct CryptCheck {
   }
 
   private func examine(_ folder: String) throws(BackupError) {
-    let listing: Rclone.Outcome = try rclone.attempt("lsf", [folder], options: ["--crypt-show-mapping"], isVerbose: true)
+    let listing: Rclone.Outcome = try rclone.attempt(
+      "lsf", [folder], options: ["--crypt-show-mapping"], isVerbose: true)
     let log: [Substring] = listing.log.split(separator: "\n")
     // One wrong key in 256 decrypts a name without an error, to random bytes.
     let hasNoise: Bool = listing.lines.contains { $0.unicodeScalars.contains("\u{FFFD}") }
-    if hasNoise || log.contains(where: Self.reportsForeignName) || log.contains(where: Self.reportsWrongSum) { throw Self.wrongKey }
-    guard listing.hasListed else { throw BackupError("rclone cannot list the remote to check its key: \(listing.ending)") }
+    if hasNoise || log.contains(where: Self.reportsForeignName) || log.contains(where: Self.reportsWrongSum) {
+      throw Self.wrongKey
+    }
+    guard listing.hasListed else {
+      throw BackupError("rclone cannot list the remote to check its key: \(listing.ending)")
+    }
   }
 
-  /// Any key decrypts a name that is only obfuscated. But its stored form begins with the sum of the true characters: `97.f` for `a`.
+  /// Any key decrypts a name that is only obfuscated. But its stored form begins with the sum of the true characters:
+  /// `97.f` for `a`.
   private static func reportsWrongSum(_ line: Substring) -> Bool {
     guard let middle: Range<String.Index> = line.firstRange(of: ": Encrypts to \"") else { return false }
     let name: Substring = line[..<middle.lowerBound].split(separator: " ").last ?? ""
@@ -54,12 +60,14 @@ struct CryptCheck {
   /// `vault:` for `vault:shop`, and for an alias of that.
   private static func root(of place: String, _ features: [Substring]) -> String {
     func value(_ key: String) -> Substring {
-      features.first { $0.contains("\"\(key)\": ") }?.split(separator: "\"", omittingEmptySubsequences: false).dropFirst(3).first ?? ""
+      features.first { $0.contains("\"\(key)\": ") }?.split(separator: "\"", omittingEmptySubsequences: false)
+        .dropFirst(3).first ?? ""
     }
     let name: Substring = value("Name").prefix { $0 != "{" }
     if !name.hasPrefix(":"), !place.hasPrefix(name + ",") { return name + ":" }
     // A connection string, whose values may have colons, too.
     let pathColons: Int = value("Root").count { $0 == ":" }
-    return place.split(separator: ":", omittingEmptySubsequences: false).dropLast(pathColons + 1).joined(separator: ":") + ":"
+    return place.split(separator: ":", omittingEmptySubsequences: false).dropLast(pathColons + 1).joined(separator: ":")
+      + ":"
   }
 }

@@ -1,7 +1,8 @@
 internal import TernBackup
 internal import TernFormats
 
-/// A snapshot and its log in two temporary files, so that nothing is loaded before everything is verified. One thread at a time uses it.
+/// A snapshot and its log in two temporary files, so that nothing is loaded before everything is verified. One thread
+/// at a time uses it.
 final class FetchedBackup: RestoreSink, @unchecked Sendable {
   let fileSystem: any FileSystem
   var outcome: BackupReader.Outcome?
@@ -29,7 +30,9 @@ final class FetchedBackup: RestoreSink, @unchecked Sendable {
   func take(_ bytes: ArraySlice<UInt8>, of object: BackupObject) throws(BackupError) {
     let index: Int = object.isLog ? 1 : 0
     try FolderStore.fs { () throws(FileSystemError) in
-      try bytes.withUnsafeBufferPointer { bytes throws(FileSystemError) in try files[index].writeAll(UnsafeRawBufferPointer(bytes)) }
+      try bytes.withUnsafeBufferPointer { bytes throws(FileSystemError) in
+        try files[index].writeAll(UnsafeRawBufferPointer(bytes))
+      }
     }
     byteCounts[index] += bytes.count
   }

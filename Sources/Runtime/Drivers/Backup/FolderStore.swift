@@ -17,7 +17,10 @@ package struct FolderStore: ObjectStore {
     guard !place.prefix(while: { $0 != "/" }).contains(":"), !place.hasPrefix("~") else {
       let remote: String = "Name an object store as rclone:REMOTE:PATH"
       throw BackupError(
-        "'\(place)' does not look like a folder. \(place.hasPrefix("~") ? "Give its whole path" : remote). If it is one, write './\(place)'"
+        """
+        '\(place)' does not look like a folder. \(place.hasPrefix("~") ? "Give its whole path" : remote). If it is \
+        one, write './\(place)'
+        """
       )
     }
     self.init(fileSystem, FilePaths.join(directory, place))
@@ -27,7 +30,9 @@ package struct FolderStore: ObjectStore {
     try Self.fs { () throws(FileSystemError) in
       guard try fileSystem.status(of: folder) != nil else { return [:] }
       var sizes: [String: Int] = [:]
-      for name in try fileSystem.entries(of: folder) { sizes[name] = try fileSystem.status(of: FilePaths.join(folder, name))?.byteCount }
+      for name in try fileSystem.entries(of: folder) {
+        sizes[name] = try fileSystem.status(of: FilePaths.join(folder, name))?.byteCount
+      }
       return sizes
     }
   }
@@ -46,7 +51,11 @@ package struct FolderStore: ObjectStore {
         try fileSystem.syncDirectory(FilePaths.parent(of: folder))
       }
       let path: String = FilePaths.join(folder, name)
-      if let error = try fileSystem.replaceContents(of: path, with: bytes, temporary: path + BackupObject.temporarySuffix) { throw error }
+      if let error = try fileSystem.replaceContents(
+        of: path, with: bytes, temporary: path + BackupObject.temporarySuffix)
+      {
+        throw error
+      }
     }
   }
 

@@ -17,7 +17,8 @@ final class HostedBackupNode: BackupNode {
 
   func turn() -> BackupTurn? {
     core.get(nil) { (node: NodeCore) -> BackupTurn? in
-      // Both clocks are read under the lock. Otherwise the wait for a long script would look like a step of the wall clock.
+      // Both clocks are read under the lock. Otherwise the wait for a long script would look like a step of the wall
+      // clock.
       let steady: Int64 = FileClock.monotonicMilliseconds
       var turn: BackupTurn? = node.backupTurn(now: core.now())
       turn?.steady = steady
@@ -51,8 +52,10 @@ final class HostedBackupNode: BackupNode {
     var parser: AOFParser = AOFParser()
     parser.append(log)
     while let event = try? parser.next() {
-      guard case .command(let words) = event, let name = words.first.map({ String(decoding: $0, as: UTF8.self).uppercased() }),
-        ["PUBLISH", "PING", "SELECT", "REPLCONF"].contains(name), words.dropFirst().first != Array(UserChange.channel.utf8)
+      guard case .command(let words) = event,
+        let name = words.first.map({ String(decoding: $0, as: UTF8.self).uppercased() }),
+        ["PUBLISH", "PING", "SELECT", "REPLCONF"].contains(name),
+        words.dropFirst().first != Array(UserChange.channel.utf8)
       else { return false }
     }
     return parser.validByteCount == log.count
@@ -67,7 +70,9 @@ final class HostedBackupNode: BackupNode {
   }
 
   func beginCheck() -> any RestoreSink {
-    let (databases, modules): (Int, NodeModules) = core.get((16, NodeModules())) { ($0.configuration.databases, $0.modules) }
+    let (databases, modules): (Int, NodeModules) = core.get((16, NodeModules())) {
+      ($0.configuration.databases, $0.modules)
+    }
     return RestoreCheck(databases: databases, modules: modules)
   }
 }
@@ -96,7 +101,9 @@ private final class EncodedSnapshot: BackupSnapshot, @unchecked Sendable {
 
   func nextPiece() -> [UInt8]? {
     var bytes: [UInt8] = []
-    while encoder?.isFinished == false, bytes.count < Self.pieceBytes { encoder?.next(atLeast: 256 << 10) { bytes.append(contentsOf: $0) } }
+    while encoder?.isFinished == false, bytes.count < Self.pieceBytes {
+      encoder?.next(atLeast: 256 << 10) { bytes.append(contentsOf: $0) }
+    }
     return bytes.isEmpty ? nil : bytes
   }
 }

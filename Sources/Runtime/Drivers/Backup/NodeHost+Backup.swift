@@ -10,7 +10,9 @@ package typealias StoreFinder = @Sendable (_ place: String) -> (any ObjectStore)
 /// Starts the backup, and prepares a restore.
 extension NodeHost {
   /// Relative paths start where the process was started.
-  private func store(at place: String, for directive: String, _ configuration: Configuration) throws(StartError) -> any ObjectStore {
+  private func store(at place: String, for directive: String, _ configuration: Configuration) throws(StartError)
+    -> any ObjectStore
+  {
     do throws(BackupError) {
       if let store = companions.findStore(place) ?? rcloneStore(at: place, configuration) { return store }
       return try FolderStore(fileSystem, typed: place, relativeTo: options.environment.currentDirectory)
@@ -21,15 +23,19 @@ extension NodeHost {
 
   private func rcloneStore(at place: String, _ configuration: Configuration) -> RcloneStore? {
     let directory: String = configuration.dataDirectory
-    if configuration.keepsData { return RcloneStore(place, fileSystem, temporaryDirectory: directory, owner: configuration.dbfilename) }
+    if configuration.keepsData {
+      return RcloneStore(place, fileSystem, temporaryDirectory: directory, owner: configuration.dbfilename)
+    }
     return RcloneStore(place, fileSystem, temporaryDirectory: RcloneStore.sharedTemporaryDirectory ?? directory)
   }
 
   func backupStore(_ configuration: Configuration) throws(StartError) -> (any ObjectStore)? {
-    configuration.backup.directory.isEmpty ? nil : try store(at: configuration.backup.directory, for: "tern-backup-dir", configuration)
+    configuration.backup.directory.isEmpty
+      ? nil : try store(at: configuration.backup.directory, for: "tern-backup-dir", configuration)
   }
 
-  func startBackup(to store: any ObjectStore, _ claims: BackupClaims, _ configuration: Configuration) throws(StartError) {
+  func startBackup(to store: any ObjectStore, _ claims: BackupClaims, _ configuration: Configuration) throws(StartError)
+  {
     if configuration.keepsData { (store as? RcloneStore)?.removeLeftovers() }
     // Its threads may outlive the node's end if the store hangs, so they keep the host.
     let started: Backup = Backup(access, store)
@@ -55,15 +61,20 @@ extension NodeHost {
 
   /// The same text for all spellings of a place, which need not exist yet.
   private func canonical(_ place: String) -> String {
-    guard companions.findStore(place) == nil, !place.hasPrefix("rclone:") else { return place.split(separator: "/").joined(separator: "/") }
-    let names: [Substring] = FilePaths.join(options.environment.currentDirectory, place).split(separator: "/").filter { $0 != "." }
+    guard companions.findStore(place) == nil, !place.hasPrefix("rclone:") else {
+      return place.split(separator: "/").joined(separator: "/")
+    }
+    let names: [Substring] = FilePaths.join(options.environment.currentDirectory, place).split(separator: "/").filter {
+      $0 != "."
+    }
     return names.reduce("/") { parent, name in
       let path: String = FilePaths.join(parent, String(name))
       return (try? SystemFile.realPath(path)) ?? path
     }
   }
 
-  /// A member that does not answer may have data, too. They are not lost: restored data belong to no epoch, and lose every election to others.
+  /// A member that does not answer may have data, too. They are not lost: restored data belong to no epoch, and lose
+  /// every election to others.
   private func livingMember(_ configuration: Configuration) -> String? {
     let others: [(host: String, port: Int)] = otherMembers(configuration)
     let answers: Mailbox<(member: String, info: String)> = Mailbox()
@@ -71,7 +82,8 @@ extension NodeHost {
       mainLoop.execute { [self] in
         PeerQuestion.ask(
           [["INFO", "replication"]], logins: configuration.memberLogin.map { [$0] } ?? [], host: host, port: port,
-          source: configuration.bindSourceAddress, identity: security.linkIdentity, withinMilliseconds: 2000, on: mainLoop
+          source: configuration.bindSourceAddress, identity: security.linkIdentity, withinMilliseconds: 2000,
+          on: mainLoop
         ) { answers.post(("\(host):\(port)", $0?.first?.text ?? "")) }
       }
     }

@@ -22,7 +22,8 @@ extension BackupSettings {
   }
 }
 
-/// Restoring loads the data into memory. The node then writes its first files from there, so an interrupted restore leaves none.
+/// Restoring loads the data into memory. The node then writes its first files from there, so an interrupted restore
+/// leaves none.
 extension PersistenceDriver {
   /// Returns what the data have of a backup.
   func loadOrRestore(_ configuration: Configuration, _ restoration: Restoration?) throws(StartError) -> BackupClaims {
@@ -41,10 +42,13 @@ extension PersistenceDriver {
     if restored == nil, !configuration.backup.restoresReadOnly {
       try load()
       let position: BackupClaims.Position? = core.get(nil, \.loadedPosition)
-      if let restoration, let position { restored = try restoreIfOutdated(position, claims, restoration, configuration) }
+      if let restoration, let position {
+        restored = try restoreIfOutdated(position, claims, restoration, configuration)
+      }
       if let restoration, let objection, restored == nil {
         core.log(
-          configuration.backup.restoreTo.isEmpty ? .notice : .warning, "Nothing is restored from \(restoration.place), since \(objection)")
+          configuration.backup.restoreTo.isEmpty ? .notice : .warning,
+          "Nothing is restored from \(restoration.place), since \(objection)")
       }
       claims.close(at: position, hasFiles: ownFile != nil)
     }
@@ -60,9 +64,10 @@ extension PersistenceDriver {
   /// A file that cannot be examined counts, so that loading reports it.
   private func ownFile(_ configuration: Configuration) -> String? {
     let files: AOFStore.Configuration = configuration.aofStore
-    return [configuration.rdbPath, files.path(files.manifestName), FilePaths.join(files.directory, files.fileName)].first { path in
-      do { return try fileSystem.status(of: path) != nil } catch { return true }
-    }
+    return [configuration.rdbPath, files.path(files.manifestName), FilePaths.join(files.directory, files.fileName)]
+      .first { path in
+        do { return try fileSystem.status(of: path) != nil } catch { return true }
+      }
   }
 
   private func saveRestored(_ configuration: Configuration) throws(StartError) {
@@ -74,7 +79,9 @@ extension PersistenceDriver {
   // MARK: an empty node
 
   /// A moment that cannot be read is an error now, and not only on the day when it is needed.
-  private func objection(_ restoration: Restoration, _ configuration: Configuration, ownFile: String?) throws(StartError) -> String? {
+  private func objection(_ restoration: Restoration, _ configuration: Configuration, ownFile: String?)
+    throws(StartError) -> String?
+  {
     do throws(BackupError) {
       _ = try configuration.backup.target(now: core.now())
     } catch {
@@ -91,7 +98,8 @@ extension PersistenceDriver {
       let target: RestoreTarget = try configuration.backup.target(now: core.now())
       let path: String? = (restoration.store as? FolderStore)?.folder
       let isFile: Bool = path.flatMap { try? fileSystem.status(of: $0) }?.isDirectory == false
-      let catalog: BackupCatalog? = isFile ? nil : try BackupRunner(restoration.store, isCancelled: isCancelled).survey()
+      let catalog: BackupCatalog? =
+        isFile ? nil : try BackupRunner(restoration.store, isCancelled: isCancelled).survey()
       if catalog?.newest == nil {
         if let path, try restoreFiles(at: path, configuration, isMomentWanted: target.moment != nil) {
           core.log(.notice, "Restored the data of \(path)")
@@ -115,20 +123,25 @@ extension PersistenceDriver {
 
   // MARK: outdated files
 
-  /// After a crash, or if the directory comes from a copy, a single node's own backup may be ahead of its files. Returns nil if it is not,
-  /// or if the store cannot be read: the backup then refuses these data later.
+  /// After a crash, or if the directory comes from a copy, a single node's own backup may be ahead of its files.
+  /// Returns nil if it is not, or if the store cannot be read: the backup then refuses these data later.
   private func restoreIfOutdated(
-    _ position: BackupClaims.Position, _ claims: BackupClaims, _ restoration: Restoration, _ configuration: Configuration
+    _ position: BackupClaims.Position, _ claims: BackupClaims, _ restoration: Restoration,
+    _ configuration: Configuration
   ) throws(StartError) -> BackupClaims? {
     let settings: BackupSettings = configuration.backup
-    guard restoration.isOwnBackup, settings.restoreTo.isEmpty, settings.restoreTimeline.isEmpty, settings.replaces.isEmpty,
+    guard restoration.isOwnBackup, settings.restoreTo.isEmpty, settings.restoreTimeline.isEmpty,
+      settings.replaces.isEmpty,
       configuration.ternDurability != .quorum, configuration.replicaof.address == nil, let source = claims.source,
       claims.haveWritten(position)
     else { return nil }
     let fetched: FetchedBackup
     do throws(BackupError) {
-      let catalog: BackupCatalog = try BackupRunner(restoration.store, isCancelled: isCancelled).survey(withinMilliseconds: 15_000)
-      guard claims.areOutdated(position, by: catalog.only(source)), restoration.livingMember() == nil else { return nil }
+      let catalog: BackupCatalog = try BackupRunner(restoration.store, isCancelled: isCancelled).survey(
+        withinMilliseconds: 15_000)
+      guard claims.areOutdated(position, by: catalog.only(source)), restoration.livingMember() == nil else {
+        return nil
+      }
       core.log(.warning, "The backup has later writes than this node's files, so it is restored")
       fetched = try fetch(RestoreTarget(now: core.now(), source: source), restoration, configuration)
     } catch {
@@ -148,22 +161,26 @@ extension PersistenceDriver {
     let log: AOFStore.Configuration = configuration.aofStore
     try FolderStore.fs { () throws(FileSystemError) in
       // The manifest goes first, so that an interruption leaves no log with missing files.
-      let all: [String] = [configuration.rdbPath, log.sealPath, log.path(log.manifestName)] + (try log.paths(fileSystem))
+      let all: [String] =
+        [configuration.rdbPath, log.sealPath, log.path(log.manifestName)] + (try log.paths(fileSystem))
       var paths: [String] = []
       for path in all where !paths.contains(path) { if try fileSystem.status(of: path) != nil { paths.append(path) } }
-      printNotices(try configuration.aside(fileSystem).keep(paths, because: "the backup has later writes", now: core.now()))
+      printNotices(
+        try configuration.aside(fileSystem).keep(paths, because: "the backup has later writes", now: core.now()))
       for path in paths { try fileSystem.remove(path) }
     }
   }
 
   // MARK: backups
 
-  private func fetch(_ target: RestoreTarget, _ restoration: Restoration, _ configuration: Configuration) throws(BackupError)
+  private func fetch(_ target: RestoreTarget, _ restoration: Restoration, _ configuration: Configuration)
+    throws(BackupError)
     -> FetchedBackup
   {
     let fetched: FetchedBackup =
       configuration.keepsData
-      ? FetchedBackup(fileSystem, FilePaths.join(configuration.dataDirectory, "temp-restore.\(configuration.dbfilename)"))
+      ? FetchedBackup(
+        fileSystem, FilePaths.join(configuration.dataDirectory, "temp-restore.\(configuration.dbfilename)"))
       : FetchedBackup(MemoryFileSystem(), "temp-restore")
     var announced: Int = -1
     fetched.outcome = try BackupRunner(restoration.store, isCancelled: isCancelled).read(target, into: fetched) {
@@ -178,11 +195,17 @@ extension PersistenceDriver {
     return fetched
   }
 
-  private func load(_ fetched: FetchedBackup, _ restoration: Restoration, _ configuration: Configuration) throws(BackupError)
+  private func load(_ fetched: FetchedBackup, _ restoration: Restoration, _ configuration: Configuration)
+    throws(BackupError)
     -> BackupClaims
   {
-    do throws(AOFError) { try replay(fetched.plan, configuration, from: fetched.fileSystem) } catch { throw BackupError(error.description) }
-    core.log(.notice, "Restored the backup in \(restoration.place). Its last change is from \(Moment.text(fetched.outcome?.time ?? 0)).")
+    do throws(AOFError) { try replay(fetched.plan, configuration, from: fetched.fileSystem) } catch {
+      throw BackupError(error.description)
+    }
+    core.log(
+      .notice,
+      "Restored the backup in \(restoration.place). Its last change is from \(Moment.text(fetched.outcome?.time ?? 0))."
+    )
     return fetched.outcome?.tip.map(BackupClaims.init(restoredAt:)) ?? BackupClaims()
   }
 }

@@ -9,9 +9,12 @@ extension PersistenceDriver {
   func restoreFiles(at path: String, _ configuration: Configuration, isMomentWanted: Bool) throws(BackupError) -> Bool {
     func has(_ path: String) -> Bool { (try? fileSystem.status(of: path))?.isDirectory == false }
     let logs: [AOFStore.Configuration] = [configuration.appenddirname, "appendonlydir", "."].flatMap { folder in
-      [configuration.appendfilename, "appendonly.aof"].map { AOFStore.Configuration(directory: path, directoryName: folder, fileName: $0) }
+      [configuration.appendfilename, "appendonly.aof"].map {
+        AOFStore.Configuration(directory: path, directoryName: folder, fileName: $0)
+      }
     }
-    let dump: String? = ([path] + [configuration.dbfilename, "dump.rdb"].map { FilePaths.join(path, $0) }).first(where: has)
+    let dump: String? = ([path] + [configuration.dbfilename, "dump.rdb"].map { FilePaths.join(path, $0) }).first(
+      where: has)
     let log: AOFStore.Configuration? = logs.first { has($0.path($0.manifestName)) }
     guard log != nil || dump != nil else { return false }
     guard !isMomentWanted else { throw BackupError("it has the files of a node, and --restore-to needs a backup") }
@@ -37,7 +40,9 @@ extension PersistenceDriver {
   }
 
   private func restoreSnapshot(_ path: String, _ configuration: Configuration) throws(StartError) {
-    guard let loader = try openRDB(configuration, at: path), let keys = LoadingKeys(core, .logBase, byteCount: loader.bytesTotal) else {
+    guard let loader = try openRDB(configuration, at: path),
+      let keys = LoadingKeys(core, .logBase, byteCount: loader.bytesTotal)
+    else {
       return
     }
     core { $0.beginLoading(totalBytes: Int64(loader.bytesTotal), now: core.now()) }

@@ -4,8 +4,8 @@ internal import TernNode
 
 /// Runs rclone, with the remotes of its configuration file or of the environment. Calls block.
 ///
-/// This may be the user's process, so it needs no pipes and no signal handlers. rclone gets a session of its own: Ctrl-C must not end the
-/// last upload.
+/// This may be the user's process, so it needs no pipes and no signal handlers. rclone gets a session of its own:
+/// Ctrl-C must not end the last upload.
 struct Rclone {
   struct Outcome {
     /// As waitpid(2) reports it.
@@ -24,7 +24,9 @@ struct Rclone {
   let scratch: String
 
   private static let millisecondsMax: Int64 = 1_800_000
-  private static let limits: [String] = ["--retries", "1", "--low-level-retries", "2", "--contimeout", "10s", "--timeout", "60s"]
+  private static let limits: [String] = [
+    "--retries", "1", "--low-level-retries", "2", "--contimeout", "10s", "--timeout", "60s",
+  ]
   private static let lostStatus: BackupError = BackupError(
     "the result of rclone is unknown. Either rclone was killed, or this program handles SIGCHLD and rclone could not "
       + "run through /bin/sh. Check that /bin/sh exists, and that the names of rclone's variables have only letters, "
@@ -35,11 +37,15 @@ struct Rclone {
   func run(_ command: String, _ operands: String..., options: [String] = []) throws(BackupError) -> Outcome {
     let outcome: Outcome = try attempt(command, operands, options: options, isVerbose: false)
     if command == "lsf" ? outcome.hasListed : outcome.status == 0 { return outcome }
-    guard outcome.status != 127 << 8 else { throw BackupError("rclone is not installed, or not in the PATH of this process") }
+    guard outcome.status != 127 << 8 else {
+      throw BackupError("rclone is not installed, or not in the PATH of this process")
+    }
     throw BackupError("rclone \(command) failed: \(Self.lastMessage(in: outcome.log) ?? outcome.ending)")
   }
 
-  func attempt(_ command: String, _ operands: [String], options: [String] = [], isVerbose: Bool) throws(BackupError) -> Outcome {
+  func attempt(_ command: String, _ operands: [String], options: [String] = [], isVerbose: Bool) throws(BackupError)
+    -> Outcome
+  {
     let (output, log): (PrivateFile, PrivateFile) = (try temporaryFile(), try temporaryFile())
     let level: String = isVerbose ? "DEBUG" : "ERROR"
     let flags: [String] = Self.limits + options + ["--ask-password=false", "--log-level", level]
@@ -89,7 +95,8 @@ struct Rclone {
     }
   }
 
-  /// A message of rclone begins with the date and the time, and may have several lines. The cause is at either end of it.
+  /// A message of rclone begins with the date and the time, and may have several lines. The cause is at either end of
+  /// it.
   private static func lastMessage(in text: String) -> String? {
     var words: [Substring] = []
     for line in text.split(whereSeparator: \.isNewline) where !line.contains("DEBUG :") {

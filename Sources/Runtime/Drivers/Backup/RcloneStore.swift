@@ -2,8 +2,8 @@ internal import Synchronization
 package import TernBackup
 package import TernFormats
 
-/// A backup in any store that rclone reaches: `rclone:REMOTE:PATH`. Each operation runs the program. The directives with such a place are
-/// immutable, so no client can cause that.
+/// A backup in any store that rclone reaches: `rclone:REMOTE:PATH`. Each operation runs the program. The directives
+/// with such a place are immutable, so no client can cause that.
 package final class RcloneStore: ObjectStore {
   private let remote: String
   private let fileSystem: any FileSystem
@@ -21,7 +21,9 @@ package final class RcloneStore: ObjectStore {
   /// - Parameter owner: tells the temporary files of nodes in one directory apart
   package init?(_ place: String, _ fileSystem: any FileSystem, temporaryDirectory: String, owner: String = "") {
     // rclone would take a path without a remote for a local one.
-    guard place.hasPrefix("rclone:/") || place.hasPrefix("rclone:") && place.dropFirst(7).contains(":") else { return nil }
+    guard place.hasPrefix("rclone:/") || place.hasPrefix("rclone:") && place.dropFirst(7).contains(":") else {
+      return nil
+    }
     remote = String(place.dropFirst(7))
     self.fileSystem = fileSystem
     rclone = Rclone(scratch: FilePaths.join(temporaryDirectory, "temp-rclone.\(owner)."))
@@ -30,7 +32,8 @@ package final class RcloneStore: ObjectStore {
   /// Removes the uploads that a crash has left. The owner must have locked its files.
   func removeLeftovers() {
     let (folder, stem): (String, String) = (FilePaths.parent(of: rclone.scratch), FilePaths.name(of: rclone.scratch))
-    for name in (try? fileSystem.entries(of: folder)) ?? [] where name.hasPrefix(stem) && !name.dropFirst(stem.count).contains(".") {
+    for name in (try? fileSystem.entries(of: folder)) ?? []
+    where name.hasPrefix(stem) && !name.dropFirst(stem.count).contains(".") {
       try? fileSystem.remove(FilePaths.join(folder, name))
     }
   }
@@ -77,5 +80,7 @@ package final class RcloneStore: ObjectStore {
     }
   }
 
-  private func path(_ name: String) -> String { remote.hasSuffix(":") || remote.hasSuffix("/") ? remote + name : remote + "/" + name }
+  private func path(_ name: String) -> String {
+    remote.hasSuffix(":") || remote.hasSuffix("/") ? remote + name : remote + "/" + name
+  }
 }

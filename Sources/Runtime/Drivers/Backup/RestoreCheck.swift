@@ -3,8 +3,9 @@ internal import TernEngine
 internal import TernFormats
 package import TernNode
 
-/// Tries whether a backup can be restored: it loads every key and runs every command in a scratch node. Whenever that has grown too large, it
-/// goes on with an empty one. From then on, a command may fail for want of its key, which would not stop a restore either.
+/// Tries whether a backup can be restored: it loads every key and runs every command in a scratch node. Whenever that
+/// has grown too large, it goes on with an empty one. From then on, a command may fail for want of its key, which would
+/// not stop a restore either.
 package final class RestoreCheck: RestoreSink, @unchecked Sendable {
   /// One thread at a time uses it.
   private final class Scratch: @unchecked Sendable {
@@ -14,7 +15,8 @@ package final class RestoreCheck: RestoreSink, @unchecked Sendable {
     init(_ configuration: Configuration, _ modules: NodeModules) {
       let now: Int64 = HostClock.system.wallMilliseconds()
       node = NodeCore(
-        configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)), modules: modules.renewed(),
+        configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)),
+        modules: modules.renewed(),
         random: SystemRandomNumberGenerator(), now: now, monotonicNanoseconds: { FileClock.monotonicNanoseconds() })
       node.beginLoading(totalBytes: 0, now: now)
       session = node.openLoader()
@@ -68,7 +70,9 @@ package final class RestoreCheck: RestoreSink, @unchecked Sendable {
   }
 
   package func finish() throws(BackupError) {
-    guard keys == nil, (try? parser.finish()) == .complete else { throw BackupError("the snapshot or the log is incomplete") }
+    guard keys == nil, (try? parser.finish()) == .complete else {
+      throw BackupError("the snapshot or the log is incomplete")
+    }
     if !keepsKeys { scratch = nil }
   }
 

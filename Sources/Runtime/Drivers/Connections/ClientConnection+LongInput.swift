@@ -2,9 +2,9 @@ internal import TernEngine
 
 /// Requests that are longer than a read.
 ///
-/// A long value is copied twice: by the system into `pending`, and by its command into the keyspace. The second copy is cheap as long as
-/// `pending` is in the processor's cache. So the connections of a loop share one buffer for requests that arrive whole, and a pipeline of
-/// them is read and executed one by one.
+/// A long value is copied twice: by the system into `pending`, and by its command into the keyspace. The second copy is
+/// cheap as long as `pending` is in the processor's cache. So the connections of a loop share one buffer for requests
+/// that arrive whole, and a pipeline of them is read and executed one by one.
 extension ClientConnection {
   /// The most that is read at once, so that one client does not delay the others.
   private static let restBytesMax = 2 << 20
@@ -13,8 +13,8 @@ extension ClientConnection {
   /// Longer requests do not fit into the cache anyway.
   private static let sharedBytes: ClosedRange<Int> = 32 << 10...256 << 10
 
-  /// Executes the pending requests, and reads the rest of long ones from the socket. The next read reports an end or an error of the
-  /// connection.
+  /// Executes the pending requests, and reads the rest of long ones from the socket. The next read reports an end or an
+  /// error of the connection.
   func readAndConsume(_ session: Session, began: Int64? = nil) {
     var left: Int = Self.restBytesMax
     var isMoreToRead: Bool

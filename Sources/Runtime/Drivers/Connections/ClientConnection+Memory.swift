@@ -15,8 +15,8 @@ struct NotedBuffers: Equatable {
   func isOutdated(unsent: Int) -> Bool { isOutdated || abs(unsent - self.unsent) >= Self.unsentStep }
 }
 
-/// The engine accounts for this memory (see `MemoryAccount`). A connection without unsent or unprocessed data holds none, so most batches
-/// have nothing to report.
+/// The engine accounts for this memory (see `MemoryAccount`). A connection without unsent or unprocessed data holds
+/// none, so most batches have nothing to report.
 extension ClientConnection {
   /// Reports the memory held here if it has changed. This may close the connection (`maxmemory-clients`).
   func noteBuffers() {
@@ -25,14 +25,18 @@ extension ClientConnection {
     guard held != noted else { return }
     noted = held
     watchRoom()
-    host.withCore { $0.engine.noteBuffers(of: session, input: held.input, capacity: held.capacity, unsent: held.unsent) }
+    host.withCore {
+      $0.engine.noteBuffers(of: session, input: held.input, capacity: held.capacity, unsent: held.unsent)
+    }
   }
 
-  /// Called under the lock before large replies are sent. If clients' memory is limited, they count immediately, as in Redis.
+  /// Called under the lock before large replies are sent. If clients' memory is limited, they count immediately, as in
+  /// Redis.
   func noteReplies(_ session: Session, _ core: NodeCore) {
     guard core.engine.settings.memory.clientsBytesMax > 0 else { return }
     noted.isOutdated = true
-    core.engine.noteBuffers(of: session, input: pending.count, capacity: pending.capacity, unsent: unsentBytes + taken.count)
+    core.engine.noteBuffers(
+      of: session, input: pending.count, capacity: pending.capacity, unsent: unsentBytes + taken.count)
   }
 
   /// All of it is consumed.

@@ -56,9 +56,11 @@ extension ClientConnection {
 
   // MARK: client-output-buffer-limit
 
-  /// Whether these replies and the unsent output exceed the client's limits. Then the connection closes, and none of them is sent.
+  /// Whether these replies and the unsent output exceed the client's limits. Then the connection closes, and none of
+  /// them is sent.
   private func isOverLimit() -> Bool {
-    guard let session, let limit = host.lock.withLock({ host.core.outputLimit(of: session) }), limit.hardBytes > 0 else { return false }
+    guard let session, let limit = host.lock.withLock({ host.core.outputLimit(of: session) }), limit.hardBytes > 0
+    else { return false }
     let bytes = taken.count + unsentBytes
     guard bytes > limit.hardBytes else { return false }
     taken.removeAll()

@@ -107,7 +107,9 @@ extension ClientConnection {
       return
     }
     // As in `pump`.
-    guard let isCompressed = host.lock.withLock({ host.core.tookFromDisk(session, &bytes, from: position) }) else { return }
+    guard let isCompressed = host.lock.withLock({ host.core.tookFromDisk(session, &bytes, from: position) }) else {
+      return
+    }
     write(bytes, upTo: position + Int64(bytes.count), isCompressed: isCompressed, session)
     pump()
   }

@@ -3,13 +3,14 @@ internal import TernNode
 
 /// One client's connection: passes requests to the core, and its replies to the client.
 ///
-/// Requests go to the `InputBatch`, which executes those of all connections together. Replies are sent with one system call. Nothing is
-/// allocated on this path: the two reply buffers are swapped.
+/// Requests go to the `InputBatch`, which executes those of all connections together. Replies are sent with one system
+/// call. Nothing is allocated on this path: the two reply buffers are swapped.
 ///
-/// All state belongs to the reactor's thread, except the content of `session`, which the lock guards. State that every read touches is
-/// exempt from exclusivity checks at run time.
+/// All state belongs to the reactor's thread, except the content of `session`, which the lock guards. State that every
+/// read touches is exempt from exclusivity checks at run time.
 final class ClientConnection: StreamSocket, @unchecked Sendable {
-  /// The most that is executed under the lock at once, so that a client with a long pipeline does not starve the others.
+  /// The most that is executed under the lock at once, so that a client with a long pipeline does not starve the
+  /// others.
   static let batchBytesMax = 64 << 10
   static let readBytes = 16 << 10
   /// The maximum input after a pipeline that waits until its client reads.
@@ -84,9 +85,11 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     if isClosing { flush() }
   }
 
-  private func openSession(_ address: ConnectionAddress, _ core: NodeCore, now: Int64) -> Result<Session, CommandError> {
+  private func openSession(_ address: ConnectionAddress, _ core: NodeCore, now: Int64) -> Result<Session, CommandError>
+  {
     let outcome = core.openSession(
-      address: address.remote, localAddress: address.local, isUnixSocket: address.isUnixSocket, isLoopback: address.isLoopback,
+      address: address.remote, localAddress: address.local, isUnixSocket: address.isUnixSocket,
+      isLoopback: address.isLoopback,
       certificate: cipher?.peerNames, now: now)
     if case .success(let session) = outcome {
       if let user = address.user, !core.admit(session, user, waitsForQuorum: address.waitsForQuorum) {
@@ -120,13 +123,15 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     reactor.execute { self.takeNextTurn() }
   }
 
-  /// One server runs a pipeline before it notices that the client has gone. A follower needs several round trips for it, and the first reply
-  /// resets the connection. So the session outlives its socket, as if only the sending side were closed, and the replies are dropped.
+  /// One server runs a pipeline before it notices that the client has gone. A follower needs several round trips for
+  /// it, and the first reply resets the connection. So the session outlives its socket, as if only the sending side
+  /// were closed, and the replies are dropped.
   private var hasRequestsForLeader: Bool {
     guard !isClosing, isBlocked || hasPending, !stream.isPrepared, let session else { return false }
     return host.lock.withLock {
       let engine: Engine = host.core.engine
-      return session.deferral != nil && session.origin == nil && (engine.gates.contains(.notLeader) || engine.pause.isForElection)
+      return session.deferral != nil && session.origin == nil
+        && (engine.gates.contains(.notLeader) || engine.pause.isForElection)
     }
   }
 
@@ -153,8 +158,8 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     if loop.batch.isFull { loop.batch.run(host, loop) }
   }
 
-  /// The client has closed its sending side. It may still read, so its requests are executed and answered. A replica that does this is
-  /// gone.
+  /// The client has closed its sending side. It may still read, so its requests are executed and answered. A replica
+  /// that does this is gone.
   private func inputEnded(_ count: Int) {
     guard count == 0, !stream.isPrepared else { return endIfOver(count) }
     if isGathered { loop.batch.run(host, loop) }
@@ -169,25 +174,28 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     let (wait, isHeld, isShortPause, scriptMilliseconds): (BlockedState?, Bool, Bool, Int) = host.lock.withLock {
       let engine: Engine = host.core.engine
       return (
-        session.blocked, session.held != nil || session.reply.count > 0, engine.pause.isForLag || engine.pause.isForElection,
+        session.blocked, session.held != nil || session.reply.count > 0,
+        engine.pause.isForLag || engine.pause.isForElection,
         engine.scripting.settings.busyMilliseconds
       )
     }
-    // A client that has gone looks the same. So it waits for nothing that may take for ever, and takes no element out of a list. Earlier
-    // replies may still wait for the quorum, and their release leads here again.
+    // A client that has gone looks the same. So it waits for nothing that may take for ever, and takes no element out
+    // of a list. Earlier replies may still wait for the quorum, and their release leads here again.
     switch wait {
     case .keys?, .wait(_, _, _, deadline: nil)?: isClosing = !isHeld
     case .host(NodeCore.endlessRelay)?: host.withCore { $0.relay?.inputEnded(of: session) }
     case .paused?: isClosing = !isShortPause && !isHeld
     case .host("script")?, .host(PendingRead.waitName)?:
-      reactor.schedule(inMilliseconds: Int64(scriptMilliseconds)) { [weak self] in if self?.isBlocked == true { self?.close() } }
+      reactor.schedule(inMilliseconds: Int64(scriptMilliseconds)) { [weak self] in
+        if self?.isBlocked == true { self?.close() }
+      }
     case .host?, .wait?: break
     case nil: isClosing = !isBlocked && !isHeld && !(hasPending && isOutputFull)
     }
   }
 
-  /// Answers a client that begins a TLS handshake on the port without TLS, and closes the connection. Returns the result of a read that
-  /// found nothing.
+  /// Answers a client that begins a TLS handshake on the port without TLS, and closes the connection. Returns the
+  /// result of a read that found nothing.
   func refuseTLS() -> Int {
     host.log(.notice, "A client wants TLS on the port without TLS (addr=\(session?.address ?? "?"))")
     taken.raw("-ERR This port does not accept TLS connections\r\n")
@@ -234,8 +242,8 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
       let now: Int64 = host.clock.wallMilliseconds()
       if now - (began ?? now) >= Engine.Input.turnMilliseconds { return yieldTurn() }
       began = began ?? now
-      // A request that is longer than a batch gets twice the requested space. Otherwise a request with many short arguments would be parsed
-      // again for each of them.
+      // A request that is longer than a batch gets twice the requested space. Otherwise a request with many short
+      // arguments would be parsed again for each of them.
       let limit = neededBytes > Self.batchBytesMax ? 2 * neededBytes : Self.batchBytesMax
       let bytes = pending.bytes
       let consumed = receive(session, UnsafeRawBufferPointer(rebasing: bytes.prefix(limit)), now: now)
@@ -280,8 +288,8 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     return consumed
   }
 
-  /// Called before the lock is released: the effects may return to this very connection (a command that the host answers at once), and must
-  /// find its replies in order and its state up to date. Returns the number of reply bytes.
+  /// Called before the lock is released: the effects may return to this very connection (a command that the host
+  /// answers at once), and must find its replies in order and its state up to date. Returns the number of reply bytes.
   private func endTurn(_ session: Session, _ core: NodeCore) -> Int {
     if session.held != nil { takeReleased(session, core) }
     let end = session.endTurn(output: taken)
@@ -348,7 +356,8 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   /// Its only input is in the batch.
   var isOnlyGathered: Bool { isGathered && isQuiet }
   private var isQuiet: Bool {
-    isOpen && !isReceiving && !isConsuming && !hasPending && !isBlocked && !isClosing && !isOutputFull && unsentBytes == 0
+    isOpen && !isReceiving && !isConsuming && !hasPending && !isBlocked && !isClosing && !isOutputFull
+      && unsentBytes == 0
       && taken.count == 0
   }
 
@@ -362,11 +371,13 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   /// For a pipeline that waits until its client reads. Small enough not to exceed the client's own limit.
   private var pendingBytesMax: Int { min(Self.inputBytesMax, host.limits.queryBytes / 2) }
 
-  /// Reading continues while a client is blocked: otherwise nothing would notice that it has disconnected. `client-query-buffer-limit`
-  /// and `blockedBytesMax` bound what it can send.
+  /// Reading continues while a client is blocked: otherwise nothing would notice that it has disconnected.
+  /// `client-query-buffer-limit` and `blockedBytesMax` bound what it can send.
   func watchInput() {
     guard isOpen else { return }
-    let hasRoom: Bool = isBlocked ? pending.count <= Self.blockedBytesMax : !isOutputFull && !isYielding || pending.count <= pendingBytesMax
+    let hasRoom: Bool =
+      isBlocked
+      ? pending.count <= Self.blockedBytesMax : !isOutputFull && !isYielding || pending.count <= pendingBytesMax
     let mayRead = !isClosing && !hasInputEnded && hasRoom
     watch(for: mayRead ? interest.union(.reading) : interest.subtracting(.reading))
   }

@@ -4,9 +4,9 @@ internal import TernNode
 
 /// An event loop with its share of the clients (`io-threads`).
 ///
-/// Most of the time of a short request goes to system calls. Loops make these in parallel, and take turns at the node's lock to execute
-/// what they have read. A connection stays on its loop. The first loop is the host's main loop, which also accepts connections, runs the
-/// timers and links, and carries out the effects of all loops.
+/// Most of the time of a short request goes to system calls. Loops make these in parallel, and take turns at the node's
+/// lock to execute what they have read. A connection stays on its loop. The first loop is the host's main loop, which
+/// also accepts connections, runs the timers and links, and carries out the effects of all loops.
 final class ClientLoop: @unchecked Sendable {
   let reactor: Reactor
   let isMain: Bool
@@ -26,8 +26,8 @@ final class ClientLoop: @unchecked Sendable {
   var connectionCount: Int { connections.load(ordering: .relaxed) }
   func countConnection(_ change: Int) { connections.add(change, ordering: .relaxed) }
 
-  /// The thread waits for the node's lock. It clears this only while it has the lock, so a thread that has the lock and reads true knows
-  /// that this loop stands still until it releases the lock.
+  /// The thread waits for the node's lock. It clears this only while it has the lock, so a thread that has the lock and
+  /// reads true knows that this loop stands still until it releases the lock.
   var isWaitingForLock: Bool {
     get { waitsForLock.load(ordering: .acquiring) }
     set { waitsForLock.store(newValue, ordering: .releasing) }
@@ -40,7 +40,8 @@ final class ClientLoop: @unchecked Sendable {
     if !isMain { engine.noteThreadedTurns(reads: reads, writes: writes) }
   }
 
-  /// On another thread, this returns the totals as of the previous call, since only the loop's own thread can measure them.
+  /// On another thread, this returns the totals as of the previous call, since only the loop's own thread can measure
+  /// them.
   func measure() -> Reactor.Totals {
     if reactor.isCurrent { return reactor.totals }
     reactor.execute { [self] in
@@ -50,7 +51,8 @@ final class ClientLoop: @unchecked Sendable {
     return totals.withLock { $0 }
   }
 
-  /// Starts up to `count` loops. There is always a main loop, even if it has failed; other loops that fail are left out.
+  /// Starts up to `count` loops. There is always a main loop, even if it has failed; other loops that fail are left
+  /// out.
   static func start(_ count: Int, usesPoll: Bool, clock: HostClock) -> [ClientLoop] {
     (0..<max(1, count)).compactMap { index in
       let reactor = Reactor(poller: usesPoll ? PollPoller() : nil, clock: clock)
@@ -58,7 +60,7 @@ final class ClientLoop: @unchecked Sendable {
     }
   }
 
-  /// The default of `io-threads` for a server. Saves, the append-only file and the system's network code need cores, too. Beyond four
-  /// loops, pipelined requests mostly wait for the lock.
+  /// The default of `io-threads` for a server. Saves, the append-only file and the system's network code need cores,
+  /// too. Beyond four loops, pipelined requests mostly wait for the lock.
   static func defaultCount(cores: Int) -> Int { max(1, min(4, cores / 4)) }
 }

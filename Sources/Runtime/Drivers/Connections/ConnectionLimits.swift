@@ -4,8 +4,8 @@ internal import TernNode
 
 /// Settings that connections read without the lock.
 final class ConnectionLimits: Sendable {
-  /// Once this many bytes of replies have accumulated, they are sent before more requests are executed. The system would have to provide
-  /// and clear larger buffers for each batch.
+  /// Once this many bytes of replies have accumulated, they are sent before more requests are executed. The system
+  /// would have to provide and clear larger buffers for each batch.
   static let togetherBytesMax = 64 << 10
   private static let turnReplyBytesMax = 1 << 20
 
@@ -26,7 +26,8 @@ final class ConnectionLimits: Sendable {
     let limits = configuration.clientOutputBufferLimits
     let normal = Int(clamping: limits.normal.hardBytes)
     outputBytesValue.store(Self.lowest(normal, Int(clamping: limits.pubsub.hardBytes)) ?? .max, ordering: .relaxed)
-    togetherBytesValue.store(Self.lowest(normal, configuration.clientMemoryMax) ?? Self.togetherBytesMax, ordering: .relaxed)
+    togetherBytesValue.store(
+      Self.lowest(normal, configuration.clientMemoryMax) ?? Self.togetherBytesMax, ordering: .relaxed)
     keepaliveSecondsValue.store(configuration.tcpKeepalive, ordering: .relaxed)
     clientsValue.store(configuration.maxclients, ordering: .relaxed)
     level.store(LogLevel.allCases.firstIndex(of: configuration.loglevel) ?? 0, ordering: .relaxed)
@@ -48,8 +49,9 @@ final class ConnectionLimits: Sendable {
   /// With less output, no client can exceed its `client-output-buffer-limit`.
   var outputBytes: Int { outputBytesValue.load(ordering: .relaxed) }
 
-  /// The number of reply bytes after which the first ones are sent. If clients have a limit for unsent output, the replies to one read
-  /// count as a whole, as in Redis. Otherwise the size of the system's buffers would decide which client exceeds the limit.
+  /// The number of reply bytes after which the first ones are sent. If clients have a limit for unsent output, the
+  /// replies to one read count as a whole, as in Redis. Otherwise the size of the system's buffers would decide which
+  /// client exceeds the limit.
   var togetherBytes: Int { togetherBytesValue.load(ordering: .relaxed) }
 
   /// The part of these that one turn of the lock may produce.

@@ -3,15 +3,18 @@ internal import TernNode
 
 /// Collects what the connections of a loop receive in one pass, and executes it together.
 ///
-/// Executing each read by itself would take the lock, read the clock and start with cold caches every time. So all ready sockets are read
-/// into one buffer. Then one turn of the lock executes everything, with its keys prefetched (`Engine.execute`), and the replies are sent.
+/// Executing each read by itself would take the lock, read the clock and start with cold caches every time. So all
+/// ready sockets are read into one buffer. Then one turn of the lock executes everything, with its keys prefetched
+/// (`Engine.execute`), and the replies are sent.
 ///
-/// All state is the reactor's thread's, and touched for every read: no access to it overlaps another, which is not checked at run time.
+/// All state is the reactor's thread's, and touched for every read: no access to it overlaps another, which is not
+/// checked at run time.
 final class InputBatch: @unchecked Sendable {
   /// Bounds a turn of the lock, together with `Engine.Input.turnMilliseconds`.
   static let bytesMax = 64 << 10
   static let clientsMax = 128
-  /// A longer read ends the pass: it is enough work for one turn of the lock, and its client should not wait for others.
+  /// A longer read ends the pass: it is enough work for one turn of the lock, and its client should not wait for
+  /// others.
   private static let promptBytes = 8 << 10
 
   private let bytes = UnsafeMutableRawPointer.allocate(byteCount: InputBatch.bytesMax, alignment: 64)
@@ -38,7 +41,9 @@ final class InputBatch: @unchecked Sendable {
     }
     let count = client.take(bytes + byteCount, ClientConnection.readBytes)
     guard count > 0 else { return count }
-    if (bytes + byteCount).load(as: UInt8.self) == Handshake.recordType, !client.host.lock.withLock({ session.skipsInput }) {
+    if (bytes + byteCount).load(as: UInt8.self) == Handshake.recordType,
+      !client.host.lock.withLock({ session.skipsInput })
+    {
       return client.refuseTLS()
     }
     // `clients` retains the connection, and thereby its session, until `run` has finished.
@@ -49,7 +54,8 @@ final class InputBatch: @unchecked Sendable {
     return count
   }
 
-  /// A script is running for long, under the lock. Answers the clients whose requests were read together with it, or wait for it.
+  /// A script is running for long, under the lock. Answers the clients whose requests were read together with it, or
+  /// wait for it.
   func answerBesideScript(_ host: NodeHost) {
     let core = host.core
     // Replies to what was executed before the script may have to wait for the log.
@@ -57,7 +63,8 @@ final class InputBatch: @unchecked Sendable {
     for i in 0..<clients.count where clients[i].isOnlyGathered {
       let session = inputs[i].session
       if core.isMemberLink(session) { continue }
-      guard session.held == nil, session.reply.count == 0 || mayShowEarlier, core.engine.executeBesideScript(inputs + i) else { continue }
+      guard session.held == nil, session.reply.count == 0 || mayShowEarlier, core.engine.executeBesideScript(inputs + i)
+      else { continue }
       clients[i].sendBesideScript(session, core.engine)
       if inputs[i].consumed == inputs[i].count { clients[i].leaveBatch() }
     }
@@ -85,7 +92,9 @@ final class InputBatch: @unchecked Sendable {
     host.writeLog(upTo: answered)
     // Send the replies first: the next request may be a long script.
     var isMorePending = false
-    for i in 0..<count { if clients[i].hasPending { isMorePending = true } else { clients[i].executionEnded(began: now) } }
+    for i in 0..<count {
+      if clients[i].hasPending { isMorePending = true } else { clients[i].executionEnded(began: now) }
+    }
     if isMorePending { for i in 0..<count where clients[i].hasPending { clients[i].executionEnded(began: now) } }
     clients.removeAll(keepingCapacity: true)
     byteCount = 0

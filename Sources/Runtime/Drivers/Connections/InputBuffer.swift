@@ -1,15 +1,16 @@
 /// Received bytes that the core has not consumed yet. They enter at the end and leave at the beginning.
 ///
-/// The buffer's size counts towards `maxmemory-clients`, so an announced argument gets the space that it needs, not the next power of two.
+/// The buffer's size counts towards `maxmemory-clients`, so an announced argument gets the space that it needs, not the
+/// next power of two.
 struct InputBuffer: ~Copyable {
   /// A request that arrives in two parts is usually short. A smaller buffer would soon have to grow.
   static let capacityMin = 16 << 10
-  /// The maximum space that is reserved for an announced length. Beyond that the buffer grows with the data, since a client may announce
-  /// more than it sends.
+  /// The maximum space that is reserved for an announced length. Beyond that the buffer grows with the data, since a
+  /// client may announce more than it sends.
   private static let announcedMax = 4 << 20
   private static let growthMax = 1 << 20
-  /// The interval between calls of `age` while there is a buffer, and the number of calls without input after which it is freed. Together
-  /// these are two seconds, as in Redis.
+  /// The interval between calls of `age` while there is a buffer, and the number of calls without input after which it
+  /// is freed. Together these are two seconds, as in Redis.
   static let agingMilliseconds: Int64 = 250
   private static let idleAgeMax = 8
 
@@ -62,7 +63,8 @@ struct InputBuffer: ~Copyable {
     }
     let wanted = end + more
     let reserve =
-      announced >= count + more ? min(start + announced, max(Self.announcedMax, 2 * wanted)) : wanted + min(wanted / 4, Self.growthMax)
+      announced >= count + more
+      ? min(start + announced, max(Self.announcedMax, 2 * wanted)) : wanted + min(wanted / 4, Self.growthMax)
     return resize(to: max(Self.capacityMin, reserve))
   }
 
@@ -85,8 +87,8 @@ struct InputBuffer: ~Copyable {
 
   mutating func removeAll() { (start, end) = (0, 0) }
 
-  /// Frees space that recent requests did not need, and all of it if there were none. Allocating it again for every long request would cost
-  /// more than the request, as the system clears each page.
+  /// Frees space that recent requests did not need, and all of it if there were none. Allocating it again for every
+  /// long request would cost more than the request, as the system clears each page.
   mutating func age() {
     idleAge += 1
     if idleAge >= Self.idleAgeMax {

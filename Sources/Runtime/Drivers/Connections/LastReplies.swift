@@ -23,7 +23,9 @@ final class LastReplies: Sendable {
       }
       replies.open.subtract(1, ordering: .releasing)
     }
-    for _ in 0..<millisecondsMax where replies.open.load(ordering: .acquiring) > 0 { HostThread.sleep(microseconds: 1000) }
+    for _ in 0..<millisecondsMax where replies.open.load(ordering: .acquiring) > 0 {
+      HostThread.sleep(microseconds: 1000)
+    }
   }
 
   private func flush(_ client: ClientConnection, waitsForReader: Bool) {

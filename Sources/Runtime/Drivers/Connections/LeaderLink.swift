@@ -1,10 +1,12 @@
 package import TernEngine
 internal import TernNode
 
-/// A program's connections to a primary without a relay, such as a Redis or an earlier release, and to former ones. Used on the main loop.
+/// A program's connections to a primary without a relay, such as a Redis or an earlier release, and to former ones.
+/// Used on the main loop.
 ///
-/// A request whose caller has given up may still arrive. It must not overwrite what the caller writes next. On the same connection it cannot;
-/// before another one is used, a new generation of connections supersedes all earlier ones (`Origin`).
+/// A request whose caller has given up may still arrive. It must not overwrite what the caller writes next. On the same
+/// connection it cannot; before another one is used, a new generation of connections supersedes all earlier ones
+/// (`Origin`).
 final class LeaderLinks: @unchecked Sendable {
   /// Requests with the same target share a connection.
   private struct Target: Hashable {
@@ -27,7 +29,8 @@ final class LeaderLinks: @unchecked Sendable {
   private static let lastRepliesMilliseconds: Int64 = 500
 
   private var links: [Target: ServerLink] = [:]
-  /// Links that take no new requests, and end after their last reply. An abandoned one also ends after `lastRepliesMilliseconds`.
+  /// Links that take no new requests, and end after their last reply. An abandoned one also ends after
+  /// `lastRepliesMilliseconds`.
   private var leaving: [(link: ServerLink, isAbandoned: Bool)] = []
   private let chain: PrimaryChain = PrimaryChain()
   private var isClosed = false
@@ -38,7 +41,10 @@ final class LeaderLinks: @unchecked Sendable {
   var isEmpty: Bool { links.isEmpty && leaving.isEmpty }
 
   /// Returns the connection on which the request must be sent; nil if the node is stopping.
-  func link(for request: LinkRequest, _ host: NodeHost, _ address: ServerAddress, _ kind: ForwardedCommands.Durability, _ database: Int)
+  func link(
+    for request: LinkRequest, _ host: NodeHost, _ address: ServerAddress, _ kind: ForwardedCommands.Durability,
+    _ database: Int
+  )
     -> ServerLink?
   {
     guard !isClosed else { return nil }
@@ -89,14 +95,16 @@ final class LeaderLinks: @unchecked Sendable {
         return .notSent("\(target.address) is not the leader: its role is \(role)")
       }
     ]
-    // Sent once per connection. If it were sent with each request and refused, the following commands would run on database 0.
+    // Sent once per connection. If it were sent with each request and refused, the following commands would run on
+    // database 0.
     if target.database != 0 { greetings.append(.required("SELECT", "\(target.database)")) }
     switch target.kind {
     case .plain: break
     case .asynchronous: greetings.append(.optional("CLIENT", "DURABILITY", "ASYNC"))
     case .quorum: greetings.append(.required("CLIENT", "DURABILITY", "QUORUM"))
     case .disk:
-      // This connection has written nothing, so the command returns at once, and shows whether there is an append-only file.
+      // This connection has written nothing, so the command returns at once, and shows whether there is an append-only
+      // file.
       greetings.append(.required("WAITAOF", "1", "0", "1"))
       // An error is accepted, since the user may lack the permission to read the setting.
       greetings.append(
@@ -113,8 +121,8 @@ final class LeaderLinks: @unchecked Sendable {
     link.retire()
   }
 
-  /// Called at every tick. A former leader may have vanished silently: a power failure, a partition or a suspended process closes no
-  /// connection.
+  /// Called at every tick. A former leader may have vanished silently: a power failure, a partition or a suspended
+  /// process closes no connection.
   func follow(_ place: NodeCore.LeaderPlace, _ host: NodeHost) {
     for (link, _) in leaving where !link.isAwaited { link.close("nobody waits for its replies") }
     // The leader may turn out to be the same.
@@ -123,7 +131,9 @@ final class LeaderLinks: @unchecked Sendable {
     if case .at(let name, let port) = place {
       let primary = ServerAddress(host: name, port: port)
       leader = chain.leader(of: primary)
-      if leader != primary, (Array(links.values) + leaving.map(\.link)).contains(where: \.isAwaited) { doubt(primary, host) }
+      if leader != primary, (Array(links.values) + leaving.map(\.link)).contains(where: \.isAwaited) {
+        doubt(primary, host)
+      }
     } else {
       chain.close()
     }
@@ -136,7 +146,9 @@ final class LeaderLinks: @unchecked Sendable {
       let reason = "\(link.address) is no longer the leader"
       link.dropUnsent(reason)
       if !link.isOver {
-        link.reactor.schedule(inMilliseconds: Self.lastRepliesMilliseconds) { link.close("\(reason), and did not answer") }
+        link.reactor.schedule(inMilliseconds: Self.lastRepliesMilliseconds) {
+          link.close("\(reason), and did not answer")
+        }
       }
     }
   }
@@ -153,18 +165,22 @@ final class LeaderLinks: @unchecked Sendable {
 extension NodeHost {
   var leaderAccess: ServerAccess {
     let (login, source) = withCore { ($0.primaryLogin, $0.configuration.bindSourceAddress) }
-    var access = ServerAccess(name: "tern-forward", user: login?.user, password: login?.password, identity: security.linkIdentity)
+    var access = ServerAccess(
+      name: "tern-forward", user: login?.user, password: login?.password, identity: security.linkIdentity)
     access.source = source
     return access
   }
 
-  /// Sends commands to another node over a shared connection, and returns their replies. `completion` is called once, on any thread.
+  /// Sends commands to another node over a shared connection, and returns their replies. `completion` is called once,
+  /// on any thread.
   package func forward(
     _ commands: ForwardedCommands, to address: ServerAddress, withinMilliseconds limit: Int64,
     _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
   ) -> LinkRequest {
     let request = LinkRequest(commands.bytes, replies: commands.count) { [self] outcome in
-      if PrimaryChain.isDoubtful(outcome), !companions.hasStopped { mainLoop.execute { self.effects.leaderLinks.doubt(address, self) } }
+      if PrimaryChain.isDoubtful(outcome), !companions.hasStopped {
+        mainLoop.execute { self.effects.leaderLinks.doubt(address, self) }
+      }
       completion(outcome)
     }
     let stopped = companions.hasStopped
@@ -174,7 +190,8 @@ extension NodeHost {
     }
     mainLoop.execute { [self] in
       guard !request.isOver else { return }
-      guard let link = effects.leaderLinks.link(for: request, self, address, commands.durability, commands.database) else {
+      guard let link = effects.leaderLinks.link(for: request, self, address, commands.durability, commands.database)
+      else {
         return request.finish(.failure(.notSent("the node is stopping")))
       }
       link.send(request, withinMilliseconds: limit, else: "the leader at \(link.address) did not answer in time")

@@ -21,8 +21,8 @@ final class MigrationConnection: @unchecked Sendable {
   }
 }
 
-/// Keeps the connections of MIGRATE for a while, as Redis does. Tools move keys one by one, and would use up the local ports with a new
-/// connection for each. Used on the main loop.
+/// Keeps the connections of MIGRATE for a while, as Redis does. Tools move keys one by one, and would use up the local
+/// ports with a new connection for each. Used on the main loop.
 final class IdleMigrationConnections: @unchecked Sendable {
   private static let idleMillisecondsMax: Int64 = 10_000
   private static let countMax: Int = 64
@@ -33,7 +33,9 @@ final class IdleMigrationConnections: @unchecked Sendable {
     let port: Int
     let authentication: [[UInt8]]
 
-    init(_ migration: Migration) { (host, port, authentication) = (migration.host, migration.port, migration.authentication) }
+    init(_ migration: Migration) {
+      (host, port, authentication) = (migration.host, migration.port, migration.authentication)
+    }
   }
 
   private var idle: [Target: (connection: MigrationConnection, timer: ReactorTimer)] = [:]

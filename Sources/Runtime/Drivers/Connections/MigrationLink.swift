@@ -2,8 +2,8 @@ internal import TernEngine
 internal import TernNode
 
 extension NodeHost {
-  /// The network part of MIGRATE: a background thread encodes the values, unless they are short, and the main loop sends them and reads the
-  /// replies. No other client waits.
+  /// The network part of MIGRATE: a background thread encodes the values, unless they are short, and the main loop
+  /// sends them and reads the replies. No other client waits.
   func migrate(_ migration: Migration) {
     let encode: @Sendable () -> Void = { [self] in
       let (bytes, sent) = migration.request(now: clock.wallMilliseconds())
@@ -52,7 +52,8 @@ private final class MigrationLink: @unchecked Sendable {
   private func connect() {
     let limit = migration.timeoutMilliseconds
     Connector.connect(
-      host.mainLoop, to: migration.host, port: migration.port, as: host.security.migrationIdentity, withinMilliseconds: limit
+      host.mainLoop, to: migration.host, port: migration.port, as: host.security.migrationIdentity,
+      withinMilliseconds: limit
     ) { [self] in
       switch $0 {
       // Redis connects without waiting, and so reports this error when it writes.

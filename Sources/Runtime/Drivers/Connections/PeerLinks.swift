@@ -21,7 +21,9 @@ package final class PeerLinks: @unchecked Sendable {
 
   func perform(_ effect: PeerEffect, _ host: NodeHost) {
     guard !isClosed else { return }
-    if case .send(let link, let bytes) = effect, link == unsent?.link { return unsent?.bytes.append(contentsOf: bytes) ?? () }
+    if case .send(let link, let bytes) = effect, link == unsent?.link {
+      return unsent?.bytes.append(contentsOf: bytes) ?? ()
+    }
     flush()
     switch effect {
     case .open(let link, let address): connect(link, to: address, host)
@@ -47,7 +49,8 @@ package final class PeerLinks: @unchecked Sendable {
     let audience: BusyWatch.Audience = host.lock.withLock {
       host.core.quorum?.busyTime.ownWorkAt = { watch.workedAt.load(ordering: .relaxed) }
       return BusyWatch.Audience(
-        addresses: view.nodes, login: host.core.configuration.memberLogin, source: host.core.configuration.bindSourceAddress)
+        addresses: view.nodes, login: host.core.configuration.memberLogin,
+        source: host.core.configuration.bindSourceAddress)
     }
     watch.audience.withLock { $0 = audience }
   }
@@ -63,7 +66,8 @@ package final class PeerLinks: @unchecked Sendable {
     sockets[link] = .some(nil)
     let source: String? = host.lock.withLock { host.core.configuration.bindSourceAddress }
     Connector.connect(
-      host.mainLoop, to: address.host, port: address.port, from: source, as: host.security.linkIdentity, withinMilliseconds: 3000
+      host.mainLoop, to: address.host, port: address.port, from: source, as: host.security.linkIdentity,
+      withinMilliseconds: 3000
     ) { [self] in
       guard sockets[link] != nil else { return }
       switch $0 {
@@ -86,7 +90,9 @@ package final class PeerLinks: @unchecked Sendable {
   private func ended(_ link: PeerLinkID, _ error: SystemError?, _ host: NodeHost) {
     sockets[link] = nil
     let now: Int64 = host.clock.wallMilliseconds()
-    let rejection: String? = error.map(\.description).flatMap { $0.contains("certificate") || $0.contains("unknown ca") ? $0 : nil }
+    let rejection: String? = error.map(\.description).flatMap {
+      $0.contains("certificate") || $0.contains("unknown ca") ? $0 : nil
+    }
     host.withCore { $0.peerEnded(link: link, isRefused: error == .refused, rejection: rejection, now: now) }
   }
 
@@ -94,7 +100,8 @@ package final class PeerLinks: @unchecked Sendable {
   private func run(_ check: DirectoryCheck, _ host: NodeHost) {
     _ = host.effects.quorumStore.run {
       let problem: String? = check.run(
-        on: host.fileSystem, isWritable: SystemFile.isWritable(check.directory), room: SystemFile.room(in: check.directory))
+        on: host.fileSystem, isWritable: SystemFile.isWritable(check.directory),
+        room: SystemFile.room(in: check.directory))
       host.withCore { check.finish(problem: problem, $0) }
     }
   }
@@ -126,7 +133,9 @@ package final class PeerLinks: @unchecked Sendable {
     }
     guard let finder else { return lookUp(names, nil) }
     finder { entries, problem in
-      let malformed: String? = entries.first { JoinList.address($0, port: port) == nil }.map { "'\(printable($0.utf8))' is not an address" }
+      let malformed: String? = entries.first { JoinList.address($0, port: port) == nil }.map {
+        "'\(printable($0.utf8))' is not an address"
+      }
       lookUp(entries.compactMap { JoinList.address($0, port: port) }, problem ?? malformed)
     }
   }
@@ -137,7 +146,9 @@ package final class PeerLinks: @unchecked Sendable {
     var problem: String?
     for name in names {
       do throws(SystemError) {
-        addresses += try SocketAddress.resolve(name.host, port: name.port).compactMap(\.ip).map { ServerAddress(host: $0, port: name.port) }
+        addresses += try SocketAddress.resolve(name.host, port: name.port).compactMap(\.ip).map {
+          ServerAddress(host: $0, port: name.port)
+        }
       } catch {
         if error.code == 0, names.count > 1 { addresses.append(name) } else { problem = "\(name.host): \(error)" }
       }

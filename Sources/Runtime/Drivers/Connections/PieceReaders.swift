@@ -1,8 +1,10 @@
-/// Coordinates the readers of a snapshot's pieces. As long as fast readers wait for slow ones, each piece is encoded only once.
+/// Coordinates the readers of a snapshot's pieces. As long as fast readers wait for slow ones, each piece is encoded
+/// only once.
 ///
-/// A new piece displaces the oldest. If a reader still needs that one, the others wait for it: at most a second per piece, and in total at
-/// most a second and half of the time since the beginning. So a slow replica can at most double the time of the others, and one that does
-/// not read at all costs them a second. A reader that falls behind encodes its pieces for itself.
+/// A new piece displaces the oldest. If a reader still needs that one, the others wait for it: at most a second per
+/// piece, and in total at most a second and half of the time since the beginning. So a slow replica can at most double
+/// the time of the others, and one that does not read at all costs them a second. A reader that falls behind encodes
+/// its pieces for itself.
 struct PieceReaders {
   enum Way: Equatable {
     /// The position among the kept pieces.
@@ -22,8 +24,8 @@ struct PieceReaders {
   private var count = 0
   /// The next piece of each reader that uses the shared ones.
   private var positions: [Int64: Int] = [:]
-  /// Readers that encode for themselves. Their pieces may end elsewhere (`save-rate-limit` applies to the shared ones), so the numbers have
-  /// no meaning here.
+  /// Readers that encode for themselves. Their pieces may end elsewhere (`save-rate-limit` applies to the shared ones),
+  /// so the numbers have no meaning here.
   private var strays: Set<Int64> = []
   private var waited: Int64 = 0
   private var waitsSince: Int64?
@@ -61,7 +63,8 @@ struct PieceReaders {
     let since = waitsSince ?? now
     waitsSince = since
     let left = min(
-      PieceReaders.pieceWaitMax - (now - since), PieceReaders.pieceWaitMax + (now - startedAt) / 2 - waited - (now - since))
+      PieceReaders.pieceWaitMax - (now - since),
+      PieceReaders.pieceWaitMax + (now - startedAt) / 2 - waited - (now - since))
     if left > 0 { return left }
     positions = positions.filter { $0.value > first }
     endWait(now)

@@ -1,7 +1,8 @@
 internal import TernEngine
 internal import TernNode
 
-/// Finds the leader of a plain replica whose primary follows another server, by asking each for its ROLE. Used on the main loop.
+/// Finds the leader of a plain replica whose primary follows another server, by asking each for its ROLE. Used on the
+/// main loop.
 ///
 /// A wrong answer does no harm, since each link to a leader checks the role again.
 final class PrimaryChain: @unchecked Sendable {
@@ -13,12 +14,16 @@ final class PrimaryChain: @unchecked Sendable {
   private var links: [ServerAddress: ServerLink] = [:]
   private var isSearching: Bool = false
 
-  func leader(of primary: ServerAddress) -> ServerAddress { found.flatMap { $0.primary == primary ? $0.leader : nil } ?? primary }
+  func leader(of primary: ServerAddress) -> ServerAddress {
+    found.flatMap { $0.primary == primary ? $0.leader : nil } ?? primary
+  }
 
   /// Whether the request may have gone to a server that does not lead.
   static func isDoubtful(_ outcome: Result<[RESPValue], LeaderLinkFailure>) -> Bool {
     guard case .success(let replies) = outcome else { return true }
-    return replies.contains { reply in reply.isError && ["READONLY", "NOLEADER"].contains { reply.text?.hasPrefix($0) == true } }
+    return replies.contains { reply in
+      reply.isError && ["READONLY", "NOLEADER"].contains { reply.text?.hasPrefix($0) == true }
+    }
   }
 
   func search(from primary: ServerAddress, _ host: NodeHost) {
@@ -29,7 +34,9 @@ final class PrimaryChain: @unchecked Sendable {
   }
 
   func close(besides kept: [ServerAddress] = []) {
-    for address in links.keys where !kept.contains(address) { links.removeValue(forKey: address)?.close("it is no longer needed") }
+    for address in links.keys where !kept.contains(address) {
+      links.removeValue(forKey: address)?.close("it is no longer needed")
+    }
   }
 
   private func ask(_ address: ServerAddress, after replicas: [ServerAddress], _ host: NodeHost) {

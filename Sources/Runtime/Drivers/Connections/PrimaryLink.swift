@@ -27,10 +27,12 @@ final class PrimaryLink: @unchecked Sendable {
 
   func connect() {
     let configuration = host.withCore { $0.configuration }
-    // The core has its own timeout and reports its own reason. This one only limits how long the system keeps a dead connection.
+    // The core has its own timeout and reports its own reason. This one only limits how long the system keeps a dead
+    // connection.
     let limit = (Int64(configuration.replTimeout) + 5) * 1000
     Connector.connect(
-      host.mainLoop, to: name, port: port, from: configuration.bindSourceAddress, as: host.security.linkIdentity, withinMilliseconds: limit
+      host.mainLoop, to: name, port: port, from: configuration.bindSourceAddress, as: host.security.linkIdentity,
+      withinMilliseconds: limit
     ) { [self] in
       guard !isClosed else { return }
       let now = host.clock.wallMilliseconds()
@@ -90,7 +92,8 @@ final class PrimaryLink: @unchecked Sendable {
       host.mainLoop.execute { self.continueInput() }
       break
     }
-    // A member has acknowledged these bytes, so they should outlive its process. Another thread would take longer to wake.
+    // A member has acknowledged these bytes, so they should outlive its process. Another thread would take longer to
+    // wake.
     if awaited > .min { host.writeLog(upTo: awaited) } else if isLogged { host.persistence?.logAdvanced() }
   }
 

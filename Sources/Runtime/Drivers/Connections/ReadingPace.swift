@@ -1,13 +1,14 @@
 /// Decides whether the rest of a pipeline waits until its client has read some of the replies.
 ///
-/// A client that reads while it sends is served as fast as it reads, so that few of its replies are in memory. But a client may also send
-/// all its requests before it reads the first reply. If the server waited for such a client, both would wait for ever. So once a client has
-/// read nothing for a while, all its requests are executed until it catches up. Then only `client-output-buffer-limit` and
-/// `maxmemory-clients` limit its replies.
+/// A client that reads while it sends is served as fast as it reads, so that few of its replies are in memory. But a
+/// client may also send all its requests before it reads the first reply. If the server waited for such a client, both
+/// would wait for ever. So once a client has read nothing for a while, all its requests are executed until it catches
+/// up. Then only `client-output-buffer-limit` and `maxmemory-clients` limit its replies.
 struct ReadingPace {
   /// The pipeline waits when this many bytes of replies are unsent. Requests need less memory.
   static let unsentBytesMax = 2 << 20
-  /// The number of checks without progress before the client counts as one that reads later; see `ClientConnection.checkOutput`.
+  /// The number of checks without progress before the client counts as one that reads later; see
+  /// `ClientConnection.checkOutput`.
   static let looksMax = 2
 
   private enum State {

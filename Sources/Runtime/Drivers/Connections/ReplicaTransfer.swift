@@ -2,8 +2,8 @@ internal import TernEngine
 internal import TernFormats
 internal import TernNode
 
-/// A full sync to one replica. All replicas of a snapshot share its pieces. The next piece is encoded while the previous one is being sent,
-/// and no thread waits for a slow replica.
+/// A full sync to one replica. All replicas of a snapshot share its pieces. The next piece is encoded while the
+/// previous one is being sent, and no thread waits for a slow replica.
 final class ReplicaTransfer: @unchecked Sendable {
   private static let piecesInFlightMax = 2
 
@@ -35,7 +35,9 @@ final class ReplicaTransfer: @unchecked Sendable {
   func start() { client.onLoop { _ in self.next() } }
 
   private func next() {
-    guard !isOver, failure == nil, !isWaiting, !isEncoded, piecesInFlight < ReplicaTransfer.piecesInFlightMax else { return }
+    guard !isOver, failure == nil, !isWaiting, !isEncoded, piecesInFlight < ReplicaTransfer.piecesInFlightMax else {
+      return
+    }
     isWaiting = true
     pieces.piece(index, of: transfer.session.id, behind: before) { piece in
       // Never called directly, as the stack would grow with every piece that is already encoded.

@@ -3,10 +3,10 @@ internal import TernNode
 
 /// The RDB of one snapshot in pieces, encoded once for all replicas that are being synced from it.
 ///
-/// The first replica that needs a piece has it encoded; the others find it here. A few megabytes of pieces are kept, and fast replicas wait
-/// a little for slow ones (`PieceReaders`). If a replica's next piece is already gone, it encodes for itself from there on, since each
-/// piece comes with the encoder's state after it. So it does not keep memory from being freed. `save-rate-limit` applies to the shared
-/// pieces; a replica that far behind is slower anyway.
+/// The first replica that needs a piece has it encoded; the others find it here. A few megabytes of pieces are kept,
+/// and fast replicas wait a little for slow ones (`PieceReaders`). If a replica's next piece is already gone, it
+/// encodes for itself from there on, since each piece comes with the encoder's state after it. So it does not keep
+/// memory from being freed. `save-rate-limit` applies to the shared pieces; a replica that far behind is slower anyway.
 final class SnapshotPieces: @unchecked Sendable {
   struct Piece: @unchecked Sendable {
     let bytes: [UInt8]
@@ -99,8 +99,10 @@ final class SnapshotPieces: @unchecked Sendable {
     limiter.setLimit(limit)
     let least = limit == 0 ? SnapshotPieces.pieceBytes : limiter.pieceBytes
     BackgroundPace.next(&encoder, atLeast: least, delayMicroseconds: delayMicroseconds) { bytes.append(contentsOf: $0) }
-    // Waits before sending to keep the output below the limit. The pieces are small then, and no thread sleeps for long.
-    BackgroundPace.sleep(nanoseconds: limiter.wait(bytes: encoder.byteCount, now: HostClock.system.monotonicNanoseconds()))
+    // Waits before sending to keep the output below the limit. The pieces are small then, and no thread sleeps for
+    // long.
+    BackgroundPace.sleep(
+      nanoseconds: limiter.wait(bytes: encoder.byteCount, now: HostClock.system.monotonicNanoseconds()))
     let piece = Piece(bytes: bytes, after: encoder.checkpoint)
     lock.lock()
     kept.append(piece)
@@ -120,7 +122,9 @@ final class SnapshotPieces: @unchecked Sendable {
   private func encode(_ before: RDBEncoder) -> Piece {
     var encoder = before
     var bytes: [UInt8] = []
-    BackgroundPace.next(&encoder, atLeast: SnapshotPieces.pieceBytes, delayMicroseconds: delayMicroseconds) { bytes.append(contentsOf: $0) }
+    BackgroundPace.next(&encoder, atLeast: SnapshotPieces.pieceBytes, delayMicroseconds: delayMicroseconds) {
+      bytes.append(contentsOf: $0)
+    }
     return Piece(bytes: bytes, after: encoder.checkpoint)
   }
 }

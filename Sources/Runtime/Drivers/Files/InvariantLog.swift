@@ -1,16 +1,18 @@
 internal import Synchronization
 internal import TernQuorum
 
-/// Reports this process's violated invariants to the test that has started it, in the file that `TERN_INVARIANT_LOG` names.
+/// Reports this process's violated invariants to the test that has started it, in the file that `TERN_INVARIANT_LOG`
+/// names.
 ///
-/// Each line is written at once, even under a node's lock, since the test may kill the process at any moment. A trap would look like one of
-/// the test's own faults, from which the cluster recovers.
+/// Each line is written at once, even under a node's lock, since the test may kill the process at any moment. A trap
+/// would look like one of the test's own faults, from which the cluster recovers.
 enum InvariantLog {
   private static let written: Mutex<Set<String>> = Mutex([])
 
   /// Does nothing without the variable, or in a plain release build.
   static func install() {
-    guard QuorumPlants.areCompiledIn, let path: String = CurrentProcess.variable("TERN_INVARIANT_LOG"), !path.isEmpty else { return }
+    guard QuorumPlants.areCompiledIn, let path: String = CurrentProcess.variable("TERN_INVARIANT_LOG"), !path.isEmpty
+    else { return }
     Invariants.watchProcess { append($0, to: path) }
   }
 

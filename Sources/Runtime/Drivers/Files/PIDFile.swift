@@ -18,7 +18,11 @@ package struct PIDFile {
   /// - Parameter hasServed: if false, the previous content is restored
   package func remove(hasServed: Bool) {
     guard SystemFile.beginning(of: path) == text else { return }
-    if !hasServed, let former, !former.isEmpty { try? Self.write(former, to: path) } else { try? SystemFile.remove(path) }
+    if !hasServed, let former, !former.isEmpty {
+      try? Self.write(former, to: path)
+    } else {
+      try? SystemFile.remove(path)
+    }
   }
 
   private static func write(_ text: String, to path: String) throws(SystemError) {

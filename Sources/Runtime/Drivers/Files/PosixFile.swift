@@ -37,19 +37,28 @@ final class PosixFile: OpenFile {
 
   func write(_ bytes: UnsafeRawBufferPointer, at offset: Int?) throws(FileSystemError) -> Int {
     bytes.isEmpty
-      ? 0 : try PosixFileSystem.check(.write, path) { () throws(SystemError) in try Descriptor.write(descriptor.value, bytes, at: offset) }
+      ? 0
+      : try PosixFileSystem.check(.write, path) { () throws(SystemError) in
+        try Descriptor.write(descriptor.value, bytes, at: offset)
+      }
   }
 
   func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(FileSystemError) -> Int {
-    try PosixFileSystem.check(.read, path) { () throws(SystemError) in try Descriptor.read(descriptor.value, into: buffer, at: offset) }
+    try PosixFileSystem.check(.read, path) { () throws(SystemError) in
+      try Descriptor.read(descriptor.value, into: buffer, at: offset)
+    }
   }
 
   func byteCount() throws(FileSystemError) -> Int {
-    try PosixFileSystem.check(.status, path) { () throws(SystemError) in try Descriptor.status(of: descriptor.value).byteCount }
+    try PosixFileSystem.check(.status, path) { () throws(SystemError) in
+      try Descriptor.status(of: descriptor.value).byteCount
+    }
   }
 
   func truncate(to byteCount: Int) throws(FileSystemError) {
-    try PosixFileSystem.check(.truncate, path) { () throws(SystemError) in try Descriptor.truncate(descriptor.value, to: byteCount) }
+    try PosixFileSystem.check(.truncate, path) { () throws(SystemError) in
+      try Descriptor.truncate(descriptor.value, to: byteCount)
+    }
   }
 
   func sync() throws(FileSystemError) {

@@ -1,11 +1,14 @@
 package import TernFormats
 
-/// The disk, accessed with POSIX calls. Files are close-on-exec, since notification scripts of a sentinel must not inherit them.
+/// The disk, accessed with POSIX calls. Files are close-on-exec, since notification scripts of a sentinel must not
+/// inherit them.
 package struct PosixFileSystem: FileSystem {
   private let elsewhere: @Sendable (@escaping @Sendable () -> Void) -> Bool
 
   /// - Parameter elsewhere: runs long operations on another thread; false if it cannot
-  package init(elsewhere: @escaping @Sendable (@escaping @Sendable () -> Void) -> Bool = { _ in false }) { self.elsewhere = elsewhere }
+  package init(elsewhere: @escaping @Sendable (@escaping @Sendable () -> Void) -> Bool = { _ in false }) {
+    self.elsewhere = elsewhere
+  }
 
   package func open(_ path: String, for access: FileAccess) throws(FileSystemError) -> any OpenFile {
     let opening: SystemFile.Opening =
@@ -15,13 +18,16 @@ package struct PosixFileSystem: FileSystem {
       case .replace: .replace
       case .overwrite: .readAndWrite
       }
-    return PosixFile(path: path, descriptor: try Self.check(.open, path) { () throws(SystemError) in try SystemFile.open(path, opening) })
+    return PosixFile(
+      path: path,
+      descriptor: try Self.check(.open, path) { () throws(SystemError) in try SystemFile.open(path, opening) })
   }
 
   package func status(of path: String) throws(FileSystemError) -> FileStatus? {
     do throws(SystemError) {
       let status: SystemFile.Status = try SystemFile.status(of: path)
-      return FileStatus(byteCount: status.byteCount, isDirectory: status.kind == .directory, identity: status.changeMark)
+      return FileStatus(
+        byteCount: status.byteCount, isDirectory: status.kind == .directory, identity: status.changeMark)
     } catch {
       if error.code == Errno.notFound { return nil }
       throw Self.error(.status, path, error)
@@ -49,8 +55,8 @@ package struct PosixFileSystem: FileSystem {
     if (try? SystemFile.link(path, to: target)) == nil { try copy(path, to: target) }
   }
 
-  /// The last user of a file waits until its blocks are freed, which takes a second for several gigabytes. So long files are closed on
-  /// another thread.
+  /// The last user of a file waits until its blocks are freed, which takes a second for several gigabytes. So long
+  /// files are closed on another thread.
   package func remove(_ path: String) throws(FileSystemError) {
     let isLong: Bool = (try? status(of: path)).map { !$0.isDirectory && $0.byteCount > 1 << 20 } ?? false
     let descriptor: Int32? = isLong ? try? SystemFile.open(path, .readAtOnce) : nil

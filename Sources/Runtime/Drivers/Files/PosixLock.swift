@@ -15,7 +15,9 @@ extension PosixFileSystem {
     do throws(SystemError) {
       let excludesProcesses: Bool = try Descriptor.lock(file.value)
       // This is only a hint for the next process that is refused. A full disk must not prevent the start.
-      if (try? Descriptor.truncate(file.value, to: 0)) != nil { try? Descriptor.writeAll(file.value, Array(owner.utf8)) }
+      if (try? Descriptor.truncate(file.value, to: 0)) != nil {
+        try? Descriptor.writeAll(file.value, Array(owner.utf8))
+      }
       return PosixLock(descriptor: file, identity: identity, excludesProcesses: excludesProcesses)
     } catch {
       PosixLock.held.withLock { _ = $0.remove(identity) }
@@ -29,7 +31,9 @@ extension PosixFileSystem {
       return try SystemFile.open(path, .readAndWrite)
     } catch {
       // Another user's file of an earlier run can be locked without being written.
-      guard Errno.forbidsWriting(error.code), let descriptor: Int32 = try? SystemFile.open(path, .read) else { throw error }
+      guard Errno.forbidsWriting(error.code), let descriptor: Int32 = try? SystemFile.open(path, .read) else {
+        throw error
+      }
       return descriptor
     }
   }

@@ -1,7 +1,7 @@
 internal import TernFormats
 
-/// The file of a Unix socket. Unlike a port, it remains when its server is killed, and another process can replace it while it is in use.
-/// So a server checks it before it binds, and removes only its own file.
+/// The file of a Unix socket. Unlike a port, it remains when its server is killed, and another process can replace it
+/// while it is in use. So a server checks it before it binds, and removes only its own file.
 struct SocketFile: Equatable, Sendable {
   let path: String
   /// The inode is not reused as long as the socket is open.
@@ -9,7 +9,8 @@ struct SocketFile: Equatable, Sendable {
 
   /// The socket at this path; nil if there is none.
   init?(_ path: String) {
-    guard let status: SystemFile.Status = try? SystemFile.status(of: path, followsLink: false), status.kind == .socket else { return nil }
+    guard let status: SystemFile.Status = try? SystemFile.status(of: path, followsLink: false), status.kind == .socket
+    else { return nil }
     self.path = path
     identity = status.identity
   }

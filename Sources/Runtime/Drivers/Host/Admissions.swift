@@ -1,7 +1,8 @@
 internal import TernEngine
 internal import TernNode
 
-/// The log level of failed handshakes. Only one per second is logged at `notice`, so that port scans do not fill the log.
+/// The log level of failed handshakes. Only one per second is logged at `notice`, so that port scans do not fill the
+/// log.
 struct RefusedHandshakes {
   private static let pauseMilliseconds: Int64 = 1000
   private var nextNotice = Int64.min
@@ -14,8 +15,8 @@ struct RefusedHandshakes {
   }
 }
 
-/// Turns accepted connections into clients, and divides them among the event loops. Used on the main loop, or by the `BusyService` while
-/// that loop stands still.
+/// Turns accepted connections into clients, and divides them among the event loops. Used on the main loop, or by the
+/// `BusyService` while that loop stands still.
 final class Admissions: @unchecked Sendable {
   private unowned let host: NodeHost
   let busyService: BusyService = BusyService()
@@ -41,7 +42,8 @@ final class Admissions: @unchecked Sendable {
       client.open(address, host.core, now: host.core.engine.now)
       busyService.add(client)
     } else {
-      // Sessions are opened here and not on their loops, so that their ids and `maxclients` follow the order of arrival.
+      // Sessions are opened here and not on their loops, so that their ids and `maxclients` follow the order of
+      // arrival.
       let now: Int64 = host.clock.wallMilliseconds()
       arriving = (client, address)
       host.withCore { openArriving($0, now: now) }
@@ -49,7 +51,8 @@ final class Admissions: @unchecked Sendable {
     client.onLoop { $0.start() }
   }
 
-  /// The main loop is the last one to stop. It also takes the connections that will be refused, to close them as fast as it accepts them.
+  /// The main loop is the last one to stop. It also takes the connections that will be refused, to close them as fast
+  /// as it accepts them.
   private var leastUsedLoop: ClientLoop {
     if host.effects.ticker.isStopped || isFull { return host.loops[0] }
     return host.loops.min { $0.connectionCount < $1.connectionCount } ?? host.loops[0]
@@ -64,7 +67,8 @@ final class Admissions: @unchecked Sendable {
 
   /// Starts the TLS handshake with a client, which gets a session if that succeeds.
   func shakeHands(_ descriptor: Int32, _ address: ConnectionAddress) {
-    // Handshakes have the same limit as clients, but are counted separately. A client beyond `maxclients` gets its error after it.
+    // Handshakes have the same limit as clients, but are counted separately. A client beyond `maxclients` gets its
+    // error after it.
     guard handshakes < host.limits.clients, let cipher = host.security.serverIdentity?.accept() else {
       Descriptor.close(descriptor)
       return host.soon { core in

@@ -2,14 +2,17 @@ internal import Synchronization
 internal import TernEngine
 internal import TernNode
 
-/// Answers other clients while a script runs for long, and with it an event loop's thread and the node's lock are taken.
+/// Answers other clients while a script runs for long, and with it an event loop's thread and the node's lock are
+/// taken.
 ///
-/// The script's interpreter calls this regularly, on its own thread and under the lock. Nobody else could use the lock meanwhile, so it may
-/// query sockets here, which is forbidden elsewhere. It serves only connections that have no state in the process, looks at their input
-/// before it reads it, and reads only what it can answer at once. The rest stays in the socket until the script has ended, as if it had
-/// just arrived. New connections are accepted, since SCRIPT KILL usually comes on one.
+/// The script's interpreter calls this regularly, on its own thread and under the lock. Nobody else could use the lock
+/// meanwhile, so it may query sockets here, which is forbidden elsewhere. It serves only connections that have no state
+/// in the process, looks at their input before it reads it, and reads only what it can answer at once. The rest stays
+/// in the socket until the script has ended, as if it had just arrived. New connections are accepted, since SCRIPT KILL
+/// usually comes on one.
 ///
-/// Other event loops are made to wait for the lock. They stand still then until the script ends, so their clients are served from here, too.
+/// Other event loops are made to wait for the lock. They stand still then until the script ends, so their clients are
+/// served from here, too.
 ///
 /// Nothing else happens on the node meanwhile, so nobody sees half a script.
 final class BusyService {
@@ -18,7 +21,8 @@ final class BusyService {
   /// Checks take at most a tenth of the script's time, and are at least a millisecond apart.
   private static let pauseNanosecondsMin: Int64 = 1_000_000
 
-  /// The thread that is answering clients; 0 for none. Only that thread looks for its own number, so no memory ordering is needed.
+  /// The thread that is answering clients; 0 for none. Only that thread looks for its own number, so no memory ordering
+  /// is needed.
   private let servingThread = Atomic<UInt>(0)
   /// The script's loop, followed by those that wait for the lock.
   private var loops: [ClientLoop] = []
@@ -113,13 +117,18 @@ final class BusyService {
     nextLook = now + max(Self.pauseNanosecondsMin, 9 * (now - started))
   }
 
-  /// Ticks do this otherwise. INFO, in the script or right after it, must not show the process as it was before the script.
+  /// Ticks do this otherwise. INFO, in the script or right after it, must not show the process as it was before the
+  /// script.
   private func measure(_ core: NodeCore, now: Int64) {
     nextMeasurement = now + 100_000_000
     let usage: ProcessUsage = ProcessUsage.current()
-    (core.process.cpu.user, core.process.cpu.system, core.process.memory) = (usage.cpu.user, usage.cpu.system, usage.memory)
+    (core.process.cpu.user, core.process.cpu.system, core.process.memory) = (
+      usage.cpu.user, usage.cpu.system, usage.memory
+    )
     for session in core.engine.sessions.values where session.gates.contains(.replica) {
-      if let client = session.connection, isHeld(client.loop), Sockets.hasHungUp(client.descriptor) { session.gates.insert(.hungUp) }
+      if let client = session.connection, isHeld(client.loop), Sockets.hasHungUp(client.descriptor) {
+        session.gates.insert(.hungUp)
+      }
     }
   }
 
@@ -128,8 +137,8 @@ final class BusyService {
     i >= listeners.count && !watched.isIgnored(i) && clients[i - listeners.count].holdsInput
   }
 
-  /// Returns false if the rest must wait for the event loop after the script: the end of the connection, or a request that cannot be
-  /// answered now.
+  /// Returns false if the rest must wait for the event loop after the script: the end of the connection, or a request
+  /// that cannot be answered now.
   private func answer(_ client: ClientConnection, _ engine: Engine) -> Bool {
     guard client.isClean, let session = client.session else { return false }
     return withUnsafeTemporaryAllocation(byteCount: Self.requestBytesMax, alignment: 16) { room in

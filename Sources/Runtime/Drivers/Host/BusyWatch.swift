@@ -2,8 +2,8 @@ internal import Synchronization
 internal import TernEngine
 internal import TernNode
 
-/// Sends a member's `BusySignal` while a long command keeps its main loop from ticking. It has a thread and connections of its own, and never
-/// takes the node's lock.
+/// Sends a member's `BusySignal` while a long command keeps its main loop from ticking. It has a thread and connections
+/// of its own, and never takes the node's lock.
 ///
 /// It is silent unless a `WorkSample` shows work, so a leader that hangs is replaced after the election timeout.
 final class BusyWatch: @unchecked Sendable {
@@ -75,7 +75,8 @@ final class BusyWatch: @unchecked Sendable {
   private func makeLink(to address: ServerAddress, _ audience: Audience) -> ServerLink {
     var access: ServerAccess = ServerAccess(name: "", identity: host.security.linkIdentity)
     access.source = audience.source
-    return ServerLink(reactor, address, access, greetings: audience.login.map { [.required([Array("AUTH".utf8)] + $0)] } ?? [])
+    return ServerLink(
+      reactor, address, access, greetings: audience.login.map { [.required([Array("AUTH".utf8)] + $0)] } ?? [])
   }
 
   private func closeLinks() {

@@ -1,5 +1,5 @@
-/// The services beside a node's core, each on threads of its own, and whether the host has begun or stopped. One lock guards both, so that
-/// nothing starts after the stop. From any thread.
+/// The services beside a node's core, each on threads of its own, and whether the host has begun or stopped. One lock
+/// guards both, so that nothing starts after the stop. From any thread.
 package final class Companions: @unchecked Sendable {
   package let mirror: MirrorDriver = MirrorDriver()
   package let logFollower: LogFollower = LogFollower()

@@ -3,8 +3,9 @@ internal import Synchronization
 
 /// The lock of a node's core.
 ///
-/// With one event loop it is a plain mutex. Several loops often find it taken, but only for some microseconds, which is less than sleeping
-/// and being woken would take. So they try for a moment before they sleep. So do threads of the program.
+/// With one event loop it is a plain mutex. Several loops often find it taken, but only for some microseconds, which is
+/// less than sleeping and being woken would take. So they try for a moment before they sleep. So do threads of the
+/// program.
 ///
 /// Taking the lock also waits for the threads that read without it.
 struct CoreLock: ~Copyable, @unchecked Sendable {
@@ -15,7 +16,8 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   private let mutex = HostLock()
   /// The thread that has taken the mutex with `reserve`; 0 for none.
   private let reserver: Atomic<UInt> = Atomic(0)
-  /// The thread that has last taken the lock, and the number of its clock. Only a thread itself can safely ask for that number.
+  /// The thread that has last taken the lock, and the number of its clock. Only a thread itself can safely ask for that
+  /// number.
   private let ownerThread: Atomic<UInt> = Atomic(0)
   private let ownerClock: Atomic<Int64> = Atomic(ThreadClock().number)
   private let isContested: Bool
@@ -31,7 +33,8 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   /// The processor time of the thread that has last taken the lock. Any thread may ask.
   var owner: ThreadClock { ThreadClock(number: ownerClock.load(ordering: .relaxed)) }
 
-  /// Closures, which may compute for long, always call this: a new thread can have the number of one that has just ended.
+  /// Closures, which may compute for long, always call this: a new thread can have the number of one that has just
+  /// ended.
   @inline(never)
   func setOwner(_ thread: UInt) {
     ownerThread.store(thread, ordering: .relaxed)
@@ -39,7 +42,9 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   }
 
   @inline(__always)
-  private func noteOwner(_ thread: UInt) { if _slowPath(ownerThread.load(ordering: .relaxed) != thread) { setOwner(thread) } }
+  private func noteOwner(_ thread: UInt) {
+    if _slowPath(ownerThread.load(ordering: .relaxed) != thread) { setOwner(thread) }
+  }
 
   @inline(__always)
   func lock() {
@@ -81,8 +86,9 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
     return false
   }
 
-  /// For a reader. Returns false, without the lock, if the keyspace was opened to readers while it waited. Otherwise those that are already
-  /// waiting would close it again each time. It also returns false if the lock is taken and `mayWait` returns false.
+  /// For a reader. Returns false, without the lock, if the keyspace was opened to readers while it waited. Otherwise
+  /// those that are already waiting would close it again each time. It also returns false if the lock is taken and
+  /// `mayWait` returns false.
   @inline(__always)
   func lockUnlessShared(on thread: UInt, if mayWait: () -> Bool) -> Bool {
     guard mutex.tryLock() || (mayWait() && contend(isReader: true)) else { return false }
@@ -92,7 +98,8 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
     return false
   }
 
-  /// Takes the mutex if it becomes free within a moment. The thread's next attempt to lock then succeeds at once. `endReservation` must follow.
+  /// Takes the mutex if it becomes free within a moment. The thread's next attempt to lock then succeeds at once.
+  /// `endReservation` must follow.
   func reserve(spins: Bool = true) -> Bool {
     for _ in 0..<(spins ? Self.attemptsMax : 1) {
       if mutex.tryLock() {

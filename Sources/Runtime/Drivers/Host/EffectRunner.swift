@@ -1,8 +1,8 @@
 internal import TernEngine
 internal import TernNode
 
-/// Carries out the core's effects, and owns the links and queues that they need. Used on the main loop and without the lock; the constant
-/// parts state their own rules.
+/// Carries out the core's effects, and owns the links and queues that they need. Used on the main loop and without the
+/// lock; the constant parts state their own rules.
 package final class EffectRunner: @unchecked Sendable {
   private unowned let host: NodeHost
   package let ticker: Ticker
@@ -29,8 +29,8 @@ package final class EffectRunner: @unchecked Sendable {
     ticker = Ticker(host)
   }
 
-  /// Carries out all effects, and serves the sessions that have output, are to be closed or may continue. On the main loop only, which
-  /// keeps the effects in order.
+  /// Carries out all effects, and serves the sessions that have output, are to be closed or may continue. On the main
+  /// loop only, which keeps the effects in order.
   func drain() {
     // An effect may cause others. The outermost call carries them out after the earlier ones.
     guard !isDraining else {
@@ -143,7 +143,8 @@ package final class EffectRunner: @unchecked Sendable {
       var encoder = RDBEncoder(job, version: host.options.identity.compatibleVersion)
       var bytes: Int64 = 0
       while !encoder.isFinished {
-        // The replicas may have disconnected. A peer that reconnects a thousand times a second must not occupy the threads.
+        // The replicas may have disconnected. A peer that reconnects a thousand times a second must not occupy the
+        // threads.
         guard host.withCore({ $0.isSnapshotWanted(group: group) }) else { break }
         encoder.next(atLeast: 256 << 10) { bytes += Int64($0.count) }
       }
@@ -161,7 +162,9 @@ package final class EffectRunner: @unchecked Sendable {
       }
       return
     }
-    let (delay, room): (Int, Int) = host.withCore { ($0.configuration.rdbKeySaveDelay, $0.memoryBudget.syncPieceBytesMax) }
+    let (delay, room): (Int, Int) = host.withCore {
+      ($0.configuration.rdbKeySaveDelay, $0.memoryBudget.syncPieceBytesMax)
+    }
     snapshotPieces = snapshotPieces.filter { $0.value.pieces != nil }
     let pieces =
       snapshotPieces[transfer.group]?.pieces
@@ -170,8 +173,8 @@ package final class EffectRunner: @unchecked Sendable {
     ReplicaTransfer(host, client, transfer, pieces).start()
   }
 
-  /// DEBUG SLEEP: a server becomes unresponsive, like a busy Redis. An embedded node only delays the client, as it must not block the
-  /// program.
+  /// DEBUG SLEEP: a server becomes unresponsive, like a busy Redis. An embedded node only delays the client, as it must
+  /// not block the program.
   func installDebugHooks() {
     let isServerProcess = host.options.isServerProcess
     host.core.engine.settings.sleepStandsStill = isServerProcess
@@ -200,7 +203,8 @@ package final class EffectRunner: @unchecked Sendable {
 
   private func crash(_ reason: String) {
     if reason == "DEBUG ASSERT" { host.log(.warning, "=== ASSERTION FAILED ===") }
-    let prefix = host.options.isServerProcess ? "The process ends" : "Ignored, since the node is embedded in another program"
+    let prefix =
+      host.options.isServerProcess ? "The process ends" : "Ignored, since the node is embedded in another program"
     host.log(.warning, "\(prefix): \(reason)")
     guard host.options.isServerProcess else { return }
     let isFault: Bool = reason == "DEBUG SEGFAULT"
@@ -220,7 +224,9 @@ package final class EffectRunner: @unchecked Sendable {
     }
     // The next command may be the one that takes too long.
     if names.contains("watchdog-period") { host.options.restartWatchdog(configuration.watchdogPeriod) }
-    if names.contains(where: { $0.hasPrefix("mirror-") }) { host.elsewhere { [host] in host.companions.mirror.update(host) } }
+    if names.contains(where: { $0.hasPrefix("mirror-") }) {
+      host.elsewhere { [host] in host.companions.mirror.update(host) }
+    }
     if names.contains("maxclients") { DescriptorLimit.raise(for: configuration.maxclients, loops: host.loops.count) }
   }
 }

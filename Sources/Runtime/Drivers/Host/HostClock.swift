@@ -1,7 +1,7 @@
 /// The clocks behind the machines. Wall time is for expiry and logs, and may jump. Monotonic time is for durations.
 ///
-/// A node gets its clock when it is created, and its loops, sentinel and services use the same one. Only code that measures or paces the
-/// processor's work reads `system` directly.
+/// A node gets its clock when it is created, and its loops, sentinel and services use the same one. Only code that
+/// measures or paces the processor's work reads `system` directly.
 package struct HostClock: Sendable {
   /// Nil: the system's clocks.
   package let virtual: VirtualTime?
@@ -17,14 +17,15 @@ package struct HostClock: Sendable {
     virtual == nil ? SystemClock.wall.milliseconds : virtualMilliseconds()
   }
 
-  /// Like `wallMilliseconds`, but up to a few milliseconds late (the kernel's last tick), and several times cheaper where the system has
-  /// such a clock.
+  /// Like `wallMilliseconds`, but up to a few milliseconds late (the kernel's last tick), and several times cheaper
+  /// where the system has such a clock.
   @inline(__always)
   package func coarseWallMilliseconds() -> Int64 {
     virtual == nil ? SystemClock.coarseWall.milliseconds : virtualMilliseconds()
   }
 
-  /// Also counts while the machine is suspended. Otherwise a leader that was suspended would still believe in its lease.
+  /// Also counts while the machine is suspended. Otherwise a leader that was suspended would still believe in its
+  /// lease.
   @inline(__always)
   package func monotonicNanoseconds() -> Int64 {
     virtual == nil ? SystemClock.steady.nanoseconds : virtualNanoseconds()
@@ -36,8 +37,8 @@ package struct HostClock: Sendable {
     return { virtual.nanoseconds }
   }
 
-  /// The system's time for durations of many milliseconds, to within a few: several times cheaper than `monotonicNanoseconds` where the
-  /// system has such a clock. Do not compare the two.
+  /// The system's time for durations of many milliseconds, to within a few: several times cheaper than
+  /// `monotonicNanoseconds` where the system has such a clock. Do not compare the two.
   @inline(__always)
   package static func coarseMonotonicNanoseconds() -> Int64 {
     SystemClock.coarseSteady.nanoseconds

@@ -16,7 +16,8 @@ final class LeaseWatch: @unchecked Sendable {
   private var links: [ServerAddress: ServerLink] = [:]
 
   init(
-    _ lease: BusyLease, _ reactor: Reactor, addresses: @escaping () -> [ServerAddress], makeLink: @escaping (ServerAddress) -> ServerLink
+    _ lease: BusyLease, _ reactor: Reactor, addresses: @escaping () -> [ServerAddress],
+    makeLink: @escaping (ServerAddress) -> ServerLink
   ) {
     self.lease = lease
     self.reactor = reactor
@@ -29,7 +30,9 @@ final class LeaseWatch: @unchecked Sendable {
   /// Goes on until the reactor stops.
   func watch() {
     let left: Int64 = lease.dueTime - now
-    reactor.schedule(inMilliseconds: left > 0 ? min(left, Self.idleMilliseconds) : Self.pauseMilliseconds) { self.watch() }
+    reactor.schedule(inMilliseconds: left > 0 ? min(left, Self.idleMilliseconds) : Self.pauseMilliseconds) {
+      self.watch()
+    }
     guard left <= 0 else { return }
     for address in addresses() where links[address] == nil {
       links[address] = makeLink(address)
@@ -51,5 +54,7 @@ final class LeaseWatch: @unchecked Sendable {
     }
   }
 
-  private func close(_ address: ServerAddress) { links.removeValue(forKey: address)?.close("this member is no longer busy") }
+  private func close(_ address: ServerAddress) {
+    links.removeValue(forKey: address)?.close("this member is no longer busy")
+  }
 }

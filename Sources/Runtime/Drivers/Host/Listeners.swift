@@ -25,7 +25,8 @@ package struct ListenError: Error, Sendable, CustomStringConvertible {
 
   package var description: String {
     switch subject {
-    case .port(let port, let address): "Could not create server TCP listening socket \(address):\(port): bind: \(reason)"
+    case .port(let port, let address):
+      "Could not create server TCP listening socket \(address):\(port): bind: \(reason)"
     case .unixSocket(let path): "Failed opening Unix socket: bind: \(path): \(reason)"
     case .certificates: "Failed to configure TLS: \(reason)"
     }
@@ -81,8 +82,8 @@ package final class Listeners: @unchecked Sendable {
     return ports
   }
 
-  /// Returns the bound port. That is `port` even without a listener, as for redis-server: `bind ""` names no address, and all optional ones
-  /// may be missing.
+  /// Returns the bound port. That is `port` even without a listener, as for redis-server: `bind ""` names no address,
+  /// and all optional ones may be missing.
   private func listen(
     on port: Int, isEncrypted: Bool, _ configuration: Configuration, _ opened: inout [ListeningSocket]
   ) throws(ListenError) -> Int {
@@ -113,8 +114,12 @@ package final class Listeners: @unchecked Sendable {
   ) throws(ListenError) -> ListeningSocket {
     do throws(SystemError) {
       // Uses the first address of a name, like Redis.
-      guard let address = try SocketAddress.resolve(ip, port: port).first else { throw SystemError(Errno.addressNotAvailable) }
-      return try listen(at: address, isEncrypted: isEncrypted, configuration) { ConnectionAddress(remote: $1, local: .local(of: $0)) }
+      guard let address = try SocketAddress.resolve(ip, port: port).first else {
+        throw SystemError(Errno.addressNotAvailable)
+      }
+      return try listen(at: address, isEncrypted: isEncrypted, configuration) {
+        ConnectionAddress(remote: $1, local: .local(of: $0))
+      }
     } catch {
       throw ListenError(.port(port, address: shown), error)
     }
@@ -130,7 +135,9 @@ package final class Listeners: @unchecked Sendable {
       }
       opened.append(socket)
       if let group = configuration.unixsocketgroup { try SystemFile.setGroup(of: full, to: group) }
-      if configuration.unixsocketperm != 0 { try? SystemFile.setPermissions(of: full, to: UInt32(configuration.unixsocketperm)) }
+      if configuration.unixsocketperm != 0 {
+        try? SystemFile.setPermissions(of: full, to: UInt32(configuration.unixsocketperm))
+      }
     } catch {
       throw ListenError(.unixSocket(full), error)
     }
@@ -140,7 +147,8 @@ package final class Listeners: @unchecked Sendable {
     at address: SocketAddress, isEncrypted: Bool, _ configuration: Configuration,
     _ describe: @escaping (Int32, SocketAddress) -> ConnectionAddress
   ) throws(SystemError) -> ListeningSocket {
-    let socket = try ListeningSocket(host.mainLoop, address, backlog: configuration.tcpBacklog) { [unowned self] descriptor, remote in
+    let socket = try ListeningSocket(host.mainLoop, address, backlog: configuration.tcpBacklog) {
+      [unowned self] descriptor, remote in
       let address = describe(descriptor, remote)
       if isEncrypted { return admissions.shakeHands(descriptor, address) }
       admissions.admitClient(descriptor, address)
@@ -153,12 +161,15 @@ package final class Listeners: @unchecked Sendable {
     return socket
   }
 
-  /// CONFIG SET of ports, addresses or certificates. Existing connections stay. If the new ones cannot be used, the old ones are kept.
+  /// CONFIG SET of ports, addresses or certificates. Existing connections stay. If the new ones cannot be used, the old
+  /// ones are kept.
   func relisten(_ change: NodeEffect.Relisten) {
     let configuration = host.withCore { $0.configuration }
     let change = UncheckedTransfer(change)
     host.inBackground { [self, host] in
-      let succeeded = changeLock.withLock { adopt(configuration, instead: change.value.old, changed: change.value.changed) }
+      let succeeded = changeLock.withLock {
+        adopt(configuration, instead: change.value.old, changed: change.value.changed)
+      }
       let now = host.clock.wallMilliseconds()
       // Before the reply: from then on, no password may travel as it did before.
       if change.value.changed.contains("tls-cluster") { host.companions.mirror.update(host) }
@@ -173,7 +184,8 @@ package final class Listeners: @unchecked Sendable {
       switch changeLock.withLock({ host.security.renew(configuration) }) {
       case .unchanged: break
       case .done: host.log(.notice, "The TLS certificates have changed, and are used for new connections from now on")
-      case .failed(let reason): host.log(.warning, "The TLS certificates have changed, but the new ones cannot be used: \(reason)")
+      case .failed(let reason):
+        host.log(.warning, "The TLS certificates have changed, but the new ones cannot be used: \(reason)")
       }
     }
   }
@@ -191,7 +203,9 @@ package final class Listeners: @unchecked Sendable {
   }
 
   private func relisten(_ configuration: Configuration, instead old: Configuration, _ choice: PortChoice) -> Bool {
-    func isReplaced(_ socket: ListeningSocket) -> Bool { !socket.isUnixSocket && (socket.isEncrypted ? choice.tls : choice.plain) }
+    func isReplaced(_ socket: ListeningSocket) -> Bool {
+      !socket.isUnixSocket && (socket.isEncrypted ? choice.tls : choice.plain)
+    }
     let all = sockets
     let former = all.filter(isReplaced)
     var opened: [ListeningSocket] = []
@@ -225,7 +239,9 @@ package final class Listeners: @unchecked Sendable {
     let new = ports ?? old.ports
     host.withCore { core in
       core.setListeningPorts(
-        ListeningPorts(plain: choice.plain ? new.plain : core.process.ports.plain, tls: choice.tls ? new.tls : core.process.ports.tls))
+        ListeningPorts(
+          plain: choice.plain ? new.plain : core.process.ports.plain, tls: choice.tls ? new.tls : core.process.ports.tls
+        ))
     }
     lock.withLock { open = all.filter { !isReplaced($0) } + opened }
     return succeeded

@@ -3,7 +3,8 @@ internal import TernNode
 
 /// Long read-only scripts run on a snapshot, each on its own thread, so that only their callers wait.
 final class LongReads: @unchecked Sendable {
-  /// Further scripts wait until one has ended. Each thread has an interpreter, which may use the memory of `tern-script-memory-limit`.
+  /// Further scripts wait until one has ended. Each thread has an interpreter, which may use the memory of
+  /// `tern-script-memory-limit`.
   private static let threadsMax = 4
 
   private let lock: HostLock = HostLock()
@@ -34,7 +35,9 @@ final class LongReads: @unchecked Sendable {
   }
 
   private func run(_ node: CoreAccess, _ commands: [CommandSpec]) {
-    let (renames, clock) = (node.get(Configuration()) { $0.configuration }.renamedCommands, HostClock.system.monotonicReader)
+    let (renames, clock) = (
+      node.get(Configuration()) { $0.configuration }.renamedCommands, HostClock.system.monotonicReader
+    )
     let table = CommandTable(Scripting.snapshotCommands(commands), renames: renames)
     while let (read, epoch) = nextRead() {
       let outcome = read.run(table, monotonicNanoseconds: clock)

@@ -12,7 +12,8 @@ extension NodeHost {
 /// Paces the encoder of a full sync: it yields to event loops, and tests slow it down with `rdb-key-save-delay`.
 enum BackgroundPace {
   static func next<Failure: Error>(
-    _ encoder: inout RDBEncoder, atLeast bytes: Int, delayMicroseconds: Int, _ body: (UnsafeRawBufferPointer) throws(Failure) -> Void
+    _ encoder: inout RDBEncoder, atLeast bytes: Int, delayMicroseconds: Int,
+    _ body: (UnsafeRawBufferPointer) throws(Failure) -> Void
   ) throws(Failure) {
     guard delayMicroseconds != 0 else {
       var yieldPoint: YieldPoint = YieldPoint()

@@ -24,14 +24,18 @@ extension NodeHost {
   /// A list with one entry that stands for all instances would make each of them a store of its own. Blocks.
   func refuseSharedName(_ configuration: Configuration) throws(StartError) {
     guard !configuration.discovers, configuration.isMember,
-      configuration.ternMembers.names.count == 1, let own = configuration.ternMembers.names.first.flatMap(MemberNames.endpoint),
+      configuration.ternMembers.names.count == 1,
+      let own = configuration.ternMembers.names.first.flatMap(MemberNames.endpoint),
       let found = try? SocketAddress.resolve(own.host, port: 0)
     else { return }
     let others: [SocketAddress] = found.filter { !$0.isOfThisHost }
-    guard others.contains(where: { other in found.contains { $0.isIPv6 == other.isIPv6 && $0.ip != other.ip } }) else { return }
+    guard others.contains(where: { other in found.contains { $0.isIPv6 == other.isIPv6 && $0.ip != other.ip } }) else {
+      return
+    }
     throw StartError(
-      "tern-members: \(own.host) stands for several machines (\(found.compactMap(\.ip).joined(separator: ", "))), and each would be a store "
-        + "of its own. Use 'tern-join \(own.host)', or in Swift 'cluster: .discovering(\"\(own.host)\")'")
+      "tern-members: \(own.host) stands for several machines (\(found.compactMap(\.ip).joined(separator: ", "))), "
+        + "and each would be a store of its own. Use 'tern-join \(own.host)', or in Swift 'cluster: "
+        + ".discovering(\"\(own.host)\")'")
   }
 
   /// A node without a quorum would change the data, and the member would vouch for them when it returns. Blocks.

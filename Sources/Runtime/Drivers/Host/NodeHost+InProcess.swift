@@ -5,21 +5,25 @@ internal import TernNode
 package enum InProcessUser: Hashable, Sendable {
   /// The default user's, as every new connection. It may have to log in.
   case newcomer
-  /// A user who has logged in before. The password may have changed since, so its hash (`PasswordHash`) is checked again.
+  /// A user who has logged in before. The password may have changed since, so its hash (`PasswordHash`) is checked
+  /// again.
   case user(name: [UInt8], passwordHash: [UInt8])
   /// All rights.
   case server
 }
 
-/// Client connections for other parts of the process that use RESP. They need no port, and appear in CLIENT LIST like any other.
+/// Client connections for other parts of the process that use RESP. They need no port, and appear in CLIENT LIST like
+/// any other.
 extension NodeHost {
-  /// Opens a connection, and returns the descriptor of the caller's end, which does not block. A user who may not log in gets an error as
-  /// the first reply, and the connection is closed.
+  /// Opens a connection, and returns the descriptor of the caller's end, which does not block. A user who may not log
+  /// in gets an error as the first reply, and the connection is closed.
   ///
   /// - Parameters:
   ///   - address: shown by CLIENT LIST
   ///   - waitsForQuorum: as other clients do. Otherwise a follower answers from its own data, also without a leader.
-  package func connectInProcess(from address: String, as user: InProcessUser, waitsForQuorum: Bool) throws(SystemError) -> Int32 {
+  package func connectInProcess(from address: String, as user: InProcessUser, waitsForQuorum: Bool) throws(SystemError)
+    -> Int32
+  {
     guard companions.isOpen else { throw .closed }
     let (own, other): (Int32, Int32) = try Sockets.pair()
     var origin = ConnectionAddress(inProcess: address, user)
@@ -52,7 +56,9 @@ private struct LoginRules {
   var isOn: Bool { contains("on") }
   var needsNoPassword: Bool { contains("nopass") }
   var hasPassword: Bool { words.contains { $0.first == UInt8(ascii: "#") } }
-  func accepts(hash: [UInt8]) -> Bool { words.contains { $0.first == UInt8(ascii: "#") && $0.dropFirst().elementsEqual(hash) } }
+  func accepts(hash: [UInt8]) -> Bool {
+    words.contains { $0.first == UInt8(ascii: "#") && $0.dropFirst().elementsEqual(hash) }
+  }
   private func contains(_ word: String) -> Bool { words.contains { $0.elementsEqual(word.utf8) } }
 }
 

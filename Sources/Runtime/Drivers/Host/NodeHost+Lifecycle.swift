@@ -8,8 +8,8 @@ extension NodeHost {
   package func start() throws(ListenError) {
     let configuration = withCore { $0.configuration }
     if let failure = mainLoop.failure { throw ListenError(.port(configuration.port, address: "*"), failure) }
-    // This must precede the first client. Otherwise a client that connects before `load` would see an empty dataset, and its writes would
-    // be lost.
+    // This must precede the first client. Otherwise a client that connects before `load` would see an empty dataset,
+    // and its writes would be lost.
     if persistence != nil { withCore { $0.beginLoading(totalBytes: 0, now: clock.wallMilliseconds()) } }
     DescriptorLimit.raiseToUsualDefault()
     companions.begin()
@@ -18,7 +18,9 @@ extension NodeHost {
     }
     try listeners.listen(configuration)
     if let warning = withCore(\.status.openPortWarning) { log(.warning, warning) }
-    mainLoop.execute { self.effects.ticker.schedule(atLatest: self.clock.wallMilliseconds() + Ticker.periodMilliseconds) }
+    mainLoop.execute {
+      self.effects.ticker.schedule(atLatest: self.clock.wallMilliseconds() + Ticker.periodMilliseconds)
+    }
   }
 
   /// Loads the data from disk. Then the node follows its primary, if it has one. Blocks.
@@ -36,10 +38,13 @@ extension NodeHost {
     companions.mirror.update(self)
   }
 
-  /// Handles SIGTERM and similar signals. If `save` is nil, the save points decide. A second signal changes nothing, unless it `insists`.
+  /// Handles SIGTERM and similar signals. If `save` is nil, the save points decide. A second signal changes nothing,
+  /// unless it `insists`.
   package func requestShutdown(save: Bool?, now skipsWait: Bool, force: Bool, insists: Bool = false) {
     let now = clock.wallMilliseconds()
-    withoutLongScripts { $0.beginShutdown(save: save, now: skipsWait, force: force, insists: insists, session: nil, at: now) }
+    withoutLongScripts {
+      $0.beginShutdown(save: save, now: skipsWait, force: force, insists: insists, session: nil, at: now)
+    }
   }
 
   /// Like `withCore`, but stops a script that has been running for long instead of waiting for it.

@@ -5,10 +5,11 @@ package import TernNode
 
 /// Calls of the embedding program, on its own threads.
 ///
-/// `enterCore` and `exitCore` are two calls instead of one with a closure, as a closure would cross modules unspecialised: that costs more
-/// than the rest of a GET.
+/// `enterCore` and `exitCore` are two calls instead of one with a closure, as a closure would cross modules
+/// unspecialised: that costs more than the rest of a GET.
 extension NodeHost {
-  /// Whether the thread is within a call of the node, so that it would wait for itself if it took the lock. Only a thread itself may ask.
+  /// Whether the thread is within a call of the node, so that it would wait for itself if it took the lock. Only a
+  /// thread itself may ask.
   @inline(__always)
   package func isInUse(by thread: UInt) -> Bool {
     holder.load(ordering: .relaxed) == thread || lock.sharedReads.includes(thread) || gate.isReading(thread)
@@ -42,8 +43,8 @@ extension NodeHost {
   package func reserveLock(spins: Bool = true) -> Bool { lock.reserve(spins: spins) }
   package func endReservation() { lock.endReservation() }
 
-  /// How many milliseconds a writing call waits while a disk or a replica is too far behind. Clients wait until it has caught up, but
-  /// threads of the program must not be held that long.
+  /// How many milliseconds a writing call waits while a disk or a replica is too far behind. Clients wait until it has
+  /// caught up, but threads of the program must not be held that long.
   package static let lagPauses: [UInt32] = [1, 2, 4, 8, 16, 32]
   /// The longest `Pause.Purpose.turn`.
   package static let turnMillisecondsMax: Int64 = 3000
@@ -73,8 +74,9 @@ extension NodeHost {
     for pause in Self.lagPauses where core.delaysWriters(awaitingQuorum: false) { sleep(milliseconds: pause) }
   }
 
-  /// Takes the lock for one operation on database 0 that changes everything or nothing. The caller must not block, and must call
-  /// `endOperation` on the same thread. Returns nil if the operation cannot run; `beginRefusableOperation` finds out why.
+  /// Takes the lock for one operation on database 0 that changes everything or nothing. The caller must not block, and
+  /// must call `endOperation` on the same thread. Returns nil if the operation cannot run; `beginRefusableOperation`
+  /// finds out why.
   ///
   /// Every `get` and `set` calls these two, so they do only what most calls need.
   ///
@@ -146,7 +148,8 @@ extension NodeHost {
     case locked(Database)
   }
 
-  /// Begins to read one key of database 0, without the lock if that is possible now. Returns nil if the read needs `beginOperation`.
+  /// Begins to read one key of database 0, without the lock if that is possible now. Returns nil if the read needs
+  /// `beginOperation`.
   ///
   /// - Parameter type: see `SharedKeyspace.find`
   package func beginRead(_ key: UnsafeRawBufferPointer, _ type: ValueType?) -> Read? {
@@ -189,10 +192,13 @@ extension NodeHost {
     return record.pointee.flags.isHostWrite
   }
 
-  /// Returns whether a command of the embedding program writes, and whether it may wait. Like `writes`, it needs no lock.
+  /// Returns whether a command of the embedding program writes, and whether it may wait. Like `writes`, it needs no
+  /// lock.
   ///
   /// - Throws: an error if the command or its arguments are invalid
-  package func traits(_ arguments: UnsafeBufferPointer<ArgumentView>) throws(CommandError) -> (writes: Bool, waits: Bool) {
+  package func traits(_ arguments: UnsafeBufferPointer<ArgumentView>) throws(CommandError) -> (
+    writes: Bool, waits: Bool
+  ) {
     let flags = try core.engine.hostCommand(arguments).pointee.flags
     return (flags.isHostWrite, flags.contains(.blocking))
   }
@@ -206,8 +212,8 @@ extension NodeHost {
     mainLoop.execute { self.withCore(body) }
   }
 
-  /// Reads the log from `offset` on from the append-only file, on a background thread. Returns no bytes if the file is briefly behind the
-  /// log, and nil if it does not reach back that far or the host has ended.
+  /// Reads the log from `offset` on from the append-only file, on a background thread. Returns no bytes if the file is
+  /// briefly behind the log, and nil if it does not reach back that far or the host has ended.
   ///
   /// - Throws: errors of the file system
   package func readLogFile(from offset: Int64, limit: Int) async throws -> [UInt8]? {

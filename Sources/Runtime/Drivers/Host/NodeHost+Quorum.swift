@@ -74,12 +74,14 @@ extension NodeHost {
     }
   }
 
-  /// All files are written and synced. If they contain everything that was acknowledged, this is recorded, so that the next start is
-  /// trusted.
+  /// All files are written and synced. If they contain everything that was acknowledged, this is recorded, so that the
+  /// next start is trusted.
   func endQuorum() {
     effects.quorumStore.end()
     let now = clock.wallMilliseconds()
     guard let bytes = withCore({ $0.quorumEnd(now: now) }) else { return }
-    if let failure = writeQuorumState(bytes, quorumStatePath) { log(.warning, "Cannot record the clean shutdown: \(failure)") }
+    if let failure = writeQuorumState(bytes, quorumStatePath) {
+      log(.warning, "Cannot record the clean shutdown: \(failure)")
+    }
   }
 }

@@ -16,13 +16,15 @@ extension NodeHost {
     if let failure { throw StartError("Aborting Redis startup because of ACL errors: \(failure)") }
   }
 
-  /// ACL SAVE and LOAD, called under the lock. As with CONFIG REWRITE, a command within MULTI does not wait, and a failure is logged.
+  /// ACL SAVE and LOAD, called under the lock. As with CONFIG REWRITE, a command within MULTI does not wait, and a
+  /// failure is logged.
   private func run(_ command: AccessControl.FileCommand, _ call: Call) {
     let waits: Bool = !call.engine.isExecutingTransaction
     if waits { call.engine.block(call.session, .host("acl file")) } else { call.reply.ok() }
     let reference = UncheckedTransfer(call.session)
     inBackground { [self] in
-      let failure: String? = command == .save ? writeUsers() : readUsers { load($1, into: $0, for: reference.value, waits: waits) }
+      let failure: String? =
+        command == .save ? writeUsers() : readUsers { load($1, into: $0, for: reference.value, waits: waits) }
       if let failure { log(.warning, "ACL \(command == .save ? "SAVE" : "LOAD") failed: \(failure)") }
       guard waits, command == .save || failure != nil else { return }
       let now = clock.wallMilliseconds()
@@ -34,7 +36,9 @@ extension NodeHost {
   private func load(_ contents: [UInt8], into core: NodeCore, for caller: TernEngine.Session, waits: Bool) {
     core.loadUserFile(contents, caller: caller, now: clock.wallMilliseconds()) { [unowned core] failure in
       if let failure { core.order(.log(.warning, "ACL LOAD failed: \(failure.trimmingPrefix("ERR "))")) }
-      if waits, case .host? = caller.blocked { core.engine.unblock(caller) { if let failure { $0.error(failure) } else { $0.ok() } } }
+      if waits, case .host? = caller.blocked {
+        core.engine.unblock(caller) { if let failure { $0.error(failure) } else { $0.ok() } }
+      }
     }
   }
 

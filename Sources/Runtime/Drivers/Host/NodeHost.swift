@@ -3,10 +3,11 @@ package import TernEngine
 internal import TernFormats
 package import TernNode
 
-/// One node with sockets, files and a clock: owns the `NodeCore` and its lock, passes events to it, and carries out its effects.
+/// One node with sockets, files and a clock: owns the `NodeCore` and its lock, passes events to it, and carries out its
+/// effects.
 ///
-/// Locking: the core is only used while `lock` is held, and no system call is made under it. Effects are carried out on the main loop only,
-/// in their order, whichever thread caused them.
+/// Locking: the core is only used while `lock` is held, and no system call is made under it. Effects are carried out on
+/// the main loop only, in their order, whichever thread caused them.
 package final class NodeHost: @unchecked Sendable {
   package struct Options: Sendable {
     /// The process belongs to this node alone, so DEBUG SLEEP and DEBUG SEGFAULT may affect all of it.
@@ -92,8 +93,10 @@ package final class NodeHost: @unchecked Sendable {
     mainLoop = loops[0].reactor
     lock = CoreLock(loops)
     core = NodeCore(
-      configuration: configuration, identity: options.identity, commands: options.commands.own, modules: options.commands.modules,
-      random: SystemRandomNumberGenerator(), now: options.clock.wallMilliseconds(), monotonicNanoseconds: options.clock.monotonicReader)
+      configuration: configuration, identity: options.identity, commands: options.commands.own,
+      modules: options.commands.modules,
+      random: SystemRandomNumberGenerator(), now: options.clock.wallMilliseconds(),
+      monotonicNanoseconds: options.clock.monotonicReader)
     engine = .passUnretained(core.engine)
     core.process.environment = options.environment
     core.process.isDedicated = options.isServerProcess
@@ -104,7 +107,9 @@ package final class NodeHost: @unchecked Sendable {
     security = options.encryption.shared ?? HostSecurity(options.tls, isAlwaysNeeded: options.choosesTLSPort)
     core.engine.setTurnReplyBytesMax(limits.turnReplyBytes)
     for loop in loops {
-      loop.reactor.execute { [self] in loop.reactor.afterReading = { [unowned self, unowned loop] in loop.batch.run(self, loop) } }
+      loop.reactor.execute { [self] in
+        loop.reactor.afterReading = { [unowned self, unowned loop] in loop.batch.run(self, loop) }
+      }
     }
     effects.installDebugHooks()
     listeners.admissions.busyService.install(self)
@@ -113,11 +118,14 @@ package final class NodeHost: @unchecked Sendable {
     if !options.isServerProcess, options.hasFiles { NestedLocks.add(self) }
     if let warning { log(.warning, warning) }
     if loops.count < wantedLoops {
-      log(.warning, "Only \(loops.count) of \(wantedLoops) io-threads have started: the system has no more threads or open files")
+      log(
+        .warning,
+        "Only \(loops.count) of \(wantedLoops) io-threads have started: the system has no more threads or open files")
     }
     guard options.hasFiles else { return }
     persistence = PersistenceDriver(
-      withCore: { [unowned self] body in withCore(body) }, fileSystem: fileSystem, log: { [unowned self] in log($0, $1) },
+      withCore: { [unowned self] body in withCore(body) }, fileSystem: fileSystem,
+      log: { [unowned self] in log($0, $1) },
       clock: clock)
   }
 
@@ -163,8 +171,9 @@ package final class NodeHost: @unchecked Sendable {
     if isDrainScheduled || !call.isUnderWay { lock.unlock() } else { leaveAndDrain() }
   }
 
-  /// Like `leave`, after commands of clients. Their replies must follow their effects: a client that has its answer from CONFIG SET relies
-  /// on the setting. So other loops wait here for the main loop. They need not wait for the stream to replicas, which most writes have.
+  /// Like `leave`, after commands of clients. Their replies must follow their effects: a client that has its answer
+  /// from CONFIG SET relies on the setting. So other loops wait here for the main loop. They need not wait for the
+  /// stream to replicas, which most writes have.
   func leaveBeforeReplies(on loop: ClientLoop) {
     guard !loop.isMain, core.hasEffectsBesidesStreams else { return leave() }
     lock.unlock()
@@ -172,7 +181,9 @@ package final class NodeHost: @unchecked Sendable {
   }
 
   /// The part of the host that work on other threads needs. It keeps the host alive.
-  var access: CoreAccess { CoreAccess({ [self] body in withCore(body) }, log: { [self] in log($0, $1) }, clock: clock, now: nil) }
+  var access: CoreAccess {
+    CoreAccess({ [self] body in withCore(body) }, log: { [self] in log($0, $1) }, clock: clock, now: nil)
+  }
 
   /// Before replies are sent, the writes that they acknowledge go to the append-only file.
   @inline(__always)
@@ -185,7 +196,11 @@ package final class NodeHost: @unchecked Sendable {
 
   @inline(never)
   private func write(_ persistence: PersistenceDriver, upTo offset: Int64) {
-    if mainLoop.isCurrent { effects.postponed { persistence.writeLog(upTo: offset) } } else { persistence.writeLog(upTo: offset) }
+    if mainLoop.isCurrent {
+      effects.postponed { persistence.writeLog(upTo: offset) }
+    } else {
+      persistence.writeLog(upTo: offset)
+    }
   }
 
   /// Runs `body` on the event loop's thread, soon.
@@ -202,7 +217,8 @@ package final class NodeHost: @unchecked Sendable {
   package func log(_ level: LogLevel, _ text: String) {
     guard level >= limits.logLevel else { return }
     let repeats: RepeatedLines? = limits.logLevel >= .notice ? companions.repeatedLines : nil
-    let line: String? = if let repeats { repeats.admit(text, now: clock.monotonicNanoseconds() / 1_000_000) } else { text }
+    let line: String? =
+      if let repeats { repeats.admit(text, now: clock.monotonicNanoseconds() / 1_000_000) } else { text }
     guard let line else { return }
     options.log.log(level, logRole, line)
     companions.logFollower.log(level, line)

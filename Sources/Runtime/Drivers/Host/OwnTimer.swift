@@ -1,8 +1,10 @@
 internal import Synchronization
 
-/// A timer that needs neither a node's loops, which a long script holds up, nor the program's pool. All timers of the process share one thread.
+/// A timer that needs neither a node's loops, which a long script holds up, nor the program's pool. All timers of the
+/// process share one thread.
 package struct OwnTimer: Sendable {
-  /// Most long timers are cancelled within moments. They are collected for a while, so that these never wake the thread.
+  /// Most long timers are cancelled within moments. They are collected for a while, so that these never wake the
+  /// thread.
   private final class Deferred: Sendable {
     enum Phase {
       case collected(deadline: Int64, body: @Sendable () -> Void)
@@ -17,12 +19,15 @@ package struct OwnTimer: Sendable {
     func schedule(on reactor: Reactor) {
       phase.withLock { phase in
         guard case .collected(let deadline, let body) = phase else { return }
-        phase = .scheduled(reactor.schedule(inMilliseconds: milliseconds(deadline - reactor.clock.monotonicNanoseconds()), body))
+        phase = .scheduled(
+          reactor.schedule(inMilliseconds: milliseconds(deadline - reactor.clock.monotonicNanoseconds()), body))
       }
     }
 
     func cancel(on reactor: Reactor) {
-      if case .scheduled(let timer) = phase.withLock({ exchange(&$0, with: .cancelled) }) { reactor.execute { timer.cancel() } }
+      if case .scheduled(let timer) = phase.withLock({ exchange(&$0, with: .cancelled) }) {
+        reactor.execute { timer.cancel() }
+      }
     }
   }
 
@@ -40,10 +45,16 @@ package struct OwnTimer: Sendable {
       cancel = { virtual.cancel(alarm) }
     } else if let reactor: Reactor = Self.runningReactor() {
       let timer = Deferred(.collected(deadline: reactor.clock.monotonicNanoseconds() + nanoseconds, body: body))
-      if Self.milliseconds(nanoseconds) > Self.collectionMilliseconds { Self.collect(timer, reactor) } else { timer.schedule(on: reactor) }
+      if Self.milliseconds(nanoseconds) > Self.collectionMilliseconds {
+        Self.collect(timer, reactor)
+      } else {
+        timer.schedule(on: reactor)
+      }
       cancel = { timer.cancel(on: reactor) }
     } else {
-      let task: Task<Void, Never> = Task.detached { if (try? await Task.sleep(for: .nanoseconds(nanoseconds))) != nil { body() } }
+      let task: Task<Void, Never> = Task.detached {
+        if (try? await Task.sleep(for: .nanoseconds(nanoseconds))) != nil { body() }
+      }
       cancel = { task.cancel() }
     }
   }

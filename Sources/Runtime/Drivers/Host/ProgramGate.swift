@@ -1,9 +1,10 @@
 internal import Synchronization
 
-/// Decides which of the program's threads may call the node: none unless it serves, and none from within a read closure. Such a call would
-/// see another moment than the closure's.
+/// Decides which of the program's threads may call the node: none unless it serves, and none from within a read
+/// closure. Such a call would see another moment than the closure's.
 ///
-/// Each reading thread marks a cache line of its own. One that finds none is not noticed, which cannot cause a deadlock.
+/// Each reading thread marks a cache line of its own. One that finds none is not noticed, which cannot cause a
+/// deadlock.
 package struct ProgramGate: ~Copyable, @unchecked Sendable {
   private static let slotCount: Int = 64
   private static let slotsTried: Int = 4
@@ -25,7 +26,9 @@ package struct ProgramGate: ~Copyable, @unchecked Sendable {
   }
 
   @inline(__always)
-  var admitsCaller: Bool { admitsAll.load(ordering: .relaxed) || isServing.load(ordering: .relaxed) && !hasSlot(HostThread.current) }
+  var admitsCaller: Bool {
+    admitsAll.load(ordering: .relaxed) || isServing.load(ordering: .relaxed) && !hasSlot(HostThread.current)
+  }
 
   private static func position(of thread: UInt, _ attempt: Int) -> Int {
     ((SharedReads.home(of: thread) &+ attempt) & (slotCount - 1)) &* stride
@@ -49,7 +52,8 @@ package struct ProgramGate: ~Copyable, @unchecked Sendable {
 
   @inline(never)
   private func hasSlot(_ thread: UInt) -> Bool {
-    for attempt in 0..<Self.slotsTried where slots[Self.position(of: thread, attempt)].load(ordering: .relaxed) == thread { return true }
+    for attempt in 0..<Self.slotsTried
+    where slots[Self.position(of: thread, attempt)].load(ordering: .relaxed) == thread { return true }
     return false
   }
 }

@@ -2,19 +2,21 @@ internal import CTern
 internal import Synchronization
 package import TernEngine
 
-/// Lets threads of the embedding program read side by side while nobody needs the node's lock. The idea is that of BRAVO (Dice and Kogan,
-/// 2019): a reader announces itself in a cache line of its own, so readers do not slow each other down.
+/// Lets threads of the embedding program read side by side while nobody needs the node's lock. The idea is that of
+/// BRAVO (Dice and Kogan, 2019): a reader announces itself in a cache line of its own, so readers do not slow each
+/// other down.
 ///
-/// The holder of the lock opens the keyspace to readers when it releases the lock after some reads. The next holder closes it,
-/// and waits until all readers have left. So no reader is ever inside while the lock's holder works:
+/// The holder of the lock opens the keyspace to readers when it releases the lock after some reads. The next holder
+/// closes it, and waits until all readers have left. So no reader is ever inside while the lock's holder works:
 ///
-/// - A reader marks its slot as used, takes it, and then checks the phase. The holder changes the phase, and then checks the used slots.
-///   All of these are sequentially consistent, so either the reader sees the new phase and leaves, or the holder sees the reader and waits.
-/// - A reader sees all earlier writes, as it reads the phase that was stored after them. The holder sees a reader's counters, as it reads
-///   the slot that was released after them.
+/// - A reader marks its slot as used, takes it, and then checks the phase. The holder changes the phase, and then
+///   checks the used slots. All of these are sequentially consistent, so either the reader sees the new phase and
+///   leaves, or the holder sees the reader and waits.
+/// - A reader sees all earlier writes, as it reads the phase that was stored after them. The holder sees a reader's
+///   counters, as it reads the slot that was released after them.
 ///
-/// While writes are rare, a single write of the program only pauses the readers: it opens the keyspace again itself, and they wait for that
-/// without touching the lock.
+/// While writes are rare, a single write of the program only pauses the readers: it opens the keyspace again itself,
+/// and they wait for that without touching the lock.
 ///
 /// A handle; its owner calls `destroy`.
 struct SharedReads {
@@ -62,12 +64,14 @@ struct SharedReads {
     var misses: Int64 = 0
   }
 
-  /// The first line has `Control` and the keyspace, the second `Opening`, and each further one a `Slot` and its `Counts`. Atomics share no
-  /// structure with plain values, since Swift counts a change of one property as a change of the whole.
+  /// The first line has `Control` and the keyspace, the second `Opening`, and each further one a `Slot` and its
+  /// `Counts`. Atomics share no structure with plain values, since Swift counts a change of one property as a change of
+  /// the whole.
   private let control: UnsafeMutablePointer<Control>
 
   init() {
-    let memory = UnsafeMutableRawPointer.allocate(byteCount: (2 + Self.slotCount) * Self.lineBytes, alignment: Self.lineBytes)
+    let memory = UnsafeMutableRawPointer.allocate(
+      byteCount: (2 + Self.slotCount) * Self.lineBytes, alignment: Self.lineBytes)
     control = memory.bindMemory(to: Control.self, capacity: 1)
     control.initialize(to: Control())
     UnsafeMutableRawPointer(control + 1).initializeMemory(as: SharedKeyspace?.self, to: nil)
@@ -132,7 +136,8 @@ struct SharedReads {
     return isOpen
   }
 
-  /// The first slot that a thread tries. Threads are numbered by the addresses of their stacks, which Fibonacci hashing spreads evenly.
+  /// The first slot that a thread tries. Threads are numbered by the addresses of their stacks, which Fibonacci hashing
+  /// spreads evenly.
   @inline(__always)
   static func home(of thread: UInt) -> Int { Int(truncatingIfNeeded: (UInt64(thread) &* 0x9e37_79b9_7f4a_7c15) &>> 58) }
 
@@ -142,7 +147,9 @@ struct SharedReads {
   @inline(__always)
   func begin(_ key: UnsafeRawBufferPointer, _ type: ValueType?, thread: UInt, clock: () -> Int64) -> SharedRead? {
     guard let slot: UnsafeMutablePointer<Slot> = takeSlot(thread) else { return nil }
-    if _slowPath(control.pointee.phase.load(ordering: .sequentiallyConsistent) != .open), !reenter(slot, thread) { return nil }
+    if _slowPath(control.pointee.phase.load(ordering: .sequentiallyConsistent) != .open), !reenter(slot, thread) {
+      return nil
+    }
     switch keyspace.pointee?.find(key, type, clock: clock) {
     case .found(let entry)?:
       counts(of: slot).pointee.hits &+= 1
@@ -156,12 +163,14 @@ struct SharedReads {
     }
   }
 
-  /// Lets a writer pass, since taking the lock would close the keyspace once more. The slot is released if this returns false.
+  /// Lets a writer pass, since taking the lock would close the keyspace once more. The slot is released if this returns
+  /// false.
   @inline(never)
   private func reenter(_ slot: UnsafeMutablePointer<Slot>, _ thread: UInt) -> Bool {
     repeat {
       slot.pointee.store(0, ordering: .releasing)
-      guard awaitReopening(), slot.pointee.compareExchange(expected: 0, desired: thread, ordering: .sequentiallyConsistent).exchanged
+      guard awaitReopening(),
+        slot.pointee.compareExchange(expected: 0, desired: thread, ordering: .sequentiallyConsistent).exchanged
       else { return false }
     } while control.pointee.phase.load(ordering: .sequentiallyConsistent) != .open
     return true
@@ -177,7 +186,8 @@ struct SharedReads {
       if control.pointee.usedSlots.load(ordering: .sequentiallyConsistent) & bit == 0 {
         control.pointee.usedSlots.bitwiseOr(bit, ordering: .sequentiallyConsistent)
       }
-      let (isTaken, owner) = slot(index).pointee.compareExchange(expected: 0, desired: thread, ordering: .sequentiallyConsistent)
+      let (isTaken, owner) = slot(index).pointee.compareExchange(
+        expected: 0, desired: thread, ordering: .sequentiallyConsistent)
       if isTaken { return slot(index) }
       if owner == thread { return nil }
     }
@@ -190,7 +200,9 @@ struct SharedReads {
 
   @inline(never)
   private func hasSlot(_ thread: UInt) -> Bool {
-    (0..<Self.slotsTried).contains { slot((Self.home(of: thread) &+ $0) & (Self.slotCount - 1)).pointee.load(ordering: .relaxed) == thread }
+    (0..<Self.slotsTried).contains {
+      slot((Self.home(of: thread) &+ $0) & (Self.slotCount - 1)).pointee.load(ordering: .relaxed) == thread
+    }
   }
 
   // MARK: the lock's holder
@@ -215,7 +227,8 @@ struct SharedReads {
 
   /// This must be the first step after the lock is taken.
   ///
-  /// - Parameter reopens: the caller will call `open` if it finds `isPaused` at its end. If it does not, readers only lose time.
+  /// - Parameter reopens: the caller will call `open` if it finds `isPaused` at its end. If it does not, readers only
+  ///   lose time.
   @inline(__always)
   func close(reopens: Bool = false) {
     guard control.pointee.phase.load(ordering: .relaxed) != .closed else { return }
@@ -280,9 +293,11 @@ struct SharedReads {
       control.pointee.phase.store(formerPhase, ordering: .releasing)
       return false
     }
-    opening.pointee.credit = max(0, min(opening.pointee.credit &+ hits &+ misses &- Self.worthwhileReads, Self.creditMax))
+    opening.pointee.credit = max(
+      0, min(opening.pointee.credit &+ hits &+ misses &- Self.worthwhileReads, Self.creditMax))
     let wasWorthwhile: Bool = opening.pointee.credit > 0
-    opening.pointee.delay = wasWorthwhile ? Self.delays.lowerBound : min(2 * opening.pointee.delay, Self.delays.upperBound)
+    opening.pointee.delay =
+      wasWorthwhile ? Self.delays.lowerBound : min(2 * opening.pointee.delay, Self.delays.upperBound)
     if !reopens || !wasWorthwhile { control.pointee.phase.store(.closed, ordering: .relaxed) }
     return true
   }

@@ -3,8 +3,8 @@ internal import TernNode
 
 /// Runs reads on snapshots, such as searches and KEYS of a large database, so that only their callers wait.
 ///
-/// They have threads of their own, as saves and full syncs must not wait for them. There are several even on one core, so that a slow read
-/// does not delay all others, and only a few, as each snapshot keeps overwritten data in memory.
+/// They have threads of their own, as saves and full syncs must not wait for them. There are several even on one core,
+/// so that a slow read does not delay all others, and only a few, as each snapshot keeps overwritten data in memory.
 final class SnapshotReaders: Sendable {
   private static let retryMilliseconds: Int64 = 5
 

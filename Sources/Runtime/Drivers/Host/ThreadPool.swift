@@ -22,7 +22,9 @@ final class ThreadPool: @unchecked Sendable {
     }
     waiting.append(work)
     // If the system has no more threads, the work waits for one of the pool's or for the next call.
-    if threads.count < threadsMax, threads.count - busyCount < waiting.count, let thread = BackgroundThread({ self.run() }) {
+    if threads.count < threadsMax, threads.count - busyCount < waiting.count,
+      let thread = BackgroundThread({ self.run() })
+    {
       threads.append(thread)
     }
     lock.unlock(setting: true)
@@ -42,7 +44,8 @@ final class ThreadPool: @unchecked Sendable {
     }
   }
 
-  /// Cancels work that has not begun, and returns when the rest is done. Call this once, and not on one of the pool's threads.
+  /// Cancels work that has not begun, and returns when the rest is done. Call this once, and not on one of the pool's
+  /// threads.
   func end() {
     lock.lock()
     isOver = true

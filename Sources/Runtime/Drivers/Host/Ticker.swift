@@ -32,12 +32,16 @@ package final class Ticker: @unchecked Sendable {
     return latest == 0 ? 0 : (host.clock.monotonicNanoseconds() - latest) / 1_000_000
   }
 
-  /// For liveness probes, on any thread and without the lock: the node has ticked or answered clients within five seconds.
-  package var isAlive: Bool { min(silence, (host.clock.monotonicNanoseconds() - servedAt.load(ordering: .relaxed)) / 1_000_000) < 5000 }
+  /// For liveness probes, on any thread and without the lock: the node has ticked or answered clients within five
+  /// seconds.
+  package var isAlive: Bool {
+    min(silence, (host.clock.monotonicNanoseconds() - servedAt.load(ordering: .relaxed)) / 1_000_000) < 5000
+  }
 
   func noteServiceBesideScript() { servedAt.store(host.clock.monotonicNanoseconds(), ordering: .relaxed) }
 
-  /// Calls `body` under the lock now, and ten times a second until `removeHandler`. It must be quick, and call nothing of the host.
+  /// Calls `body` under the lock now, and ten times a second until `removeHandler`. It must be quick, and call nothing
+  /// of the host.
   package func addHandler(_ body: @escaping @Sendable (NodeCore) -> Void) -> Int {
     host.lock.withLock {
       lastHandler += 1
@@ -51,7 +55,9 @@ package final class Ticker: @unchecked Sendable {
 
   /// Called on any thread after a command that may have set a deadline without any effects.
   package func checkDeadline() {
-    guard host.mainLoop.isCurrent else { return host.mainLoop.execute { [host] in host.effects.ticker.checkDeadline() } }
+    guard host.mainLoop.isCurrent else {
+      return host.mainLoop.execute { [host] in host.effects.ticker.checkDeadline() }
+    }
     if let deadline = host.lock.withLock({ host.core.nextDeadline }) { schedule(atLatest: deadline) }
   }
 
@@ -66,14 +72,17 @@ package final class Ticker: @unchecked Sendable {
     due = deadline
     let delay = max(0, deadline - host.clock.wallMilliseconds())
     // A wall clock that was set back must not delay the tick.
-    timer = host.mainLoop.schedule(inMilliseconds: min(delay, Self.periodMilliseconds)) { [host] in host.effects.ticker.tick() }
+    timer = host.mainLoop.schedule(inMilliseconds: min(delay, Self.periodMilliseconds)) { [host] in
+      host.effects.ticker.tick()
+    }
   }
 
   private func measuredUsage(now: Int64) -> ProcessUsage {
     var usage = ProcessUsage.current()
     let totals: [Reactor.Totals] = host.loops.map { $0.measure() }
     loopUsage.note(
-      passes: totals.reduce(0) { $0 &+ $1.passes }, busyNanoseconds: totals.reduce(0) { $0 &+ $1.busyNanoseconds }, now: now)
+      passes: totals.reduce(0) { $0 &+ $1.passes }, busyNanoseconds: totals.reduce(0) { $0 &+ $1.busyNanoseconds },
+      now: now)
     usage.cpu.eventLoop = loopUsage
     return usage
   }
@@ -110,12 +119,15 @@ package final class Ticker: @unchecked Sendable {
       host.options.restartWatchdog(watchdogPeriod)
       if hasIdlePages { purger.start(host) }
       if let usage { trimmer.tick(usage.memory, host) }
-      if host.options.encryption.shared == nil, host.security.isCheckDue(now: now) { host.listeners.renewCertificates() }
+      if host.options.encryption.shared == nil, host.security.isCheckDue(now: now) {
+        host.listeners.renewCertificates()
+      }
     }
     tickedAt.store(host.clock.monotonicNanoseconds(), ordering: .relaxed)
     host.limits.isReplica = isReplica
     if let leader { host.effects.leaderLinks.follow(leader, host) }
-    // The periodic wake-up lets the AOF thread notice new settings, and plan the sync of what other threads have written.
+    // The periodic wake-up lets the AOF thread notice new settings, and plan the sync of what other threads have
+    // written.
     if hasLogged || isPeriodic { host.persistence?.logAdvanced() }
     // A deadline that was just handled but has not changed must not make the loop spin.
     schedule(atLatest: min(nextPeriodicTick, max(next ?? .max, now + 1)))

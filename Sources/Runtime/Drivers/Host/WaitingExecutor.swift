@@ -1,7 +1,7 @@
 internal import Synchronization
 
-/// Runs asynchronous code on the thread that waits for its result. The shared threads of Swift's tasks may all be blocked by the very call
-/// that needs the result, such as `Node.start`.
+/// Runs asynchronous code on the thread that waits for its result. The shared threads of Swift's tasks may all be
+/// blocked by the very call that needs the result, such as `Node.start`.
 package final class WaitingExecutor: TaskExecutor {
   private let jobs: Mailbox<UnownedJob> = Mailbox()
   private let isWaiting: Mutex<Bool> = Mutex(true)
@@ -17,7 +17,9 @@ package final class WaitingExecutor: TaskExecutor {
   }
 
   /// Returns nil, and cancels the task, if it takes longer than that.
-  package static func wait<Value: Sendable>(milliseconds: Int64, for body: @escaping @Sendable () async -> Value) -> Value? {
+  package static func wait<Value: Sendable>(milliseconds: Int64, for body: @escaping @Sendable () async -> Value)
+    -> Value?
+  {
     let executor: WaitingExecutor = WaitingExecutor()
     let outcome: Outcome<Value> = Outcome()
     let deadline: Int64 = FileClock.monotonicMilliseconds + milliseconds

@@ -84,7 +84,9 @@ final class AOFAppender {
     files.isUnsynced = true
     files.isUnreported = true
     files.solvedIfHealthy()
-    if files.settings.reportsWrites, let offset = files.inspect({ $0.writtenOffset }) { core { $0.aofWritten(upTo: offset) } }
+    if files.settings.reportsWrites, let offset = files.inspect({ $0.writtenOffset }) {
+      core { $0.aofWritten(upTo: offset) }
+    }
     return true
   }
 
@@ -93,7 +95,9 @@ final class AOFAppender {
     guard let cut: Truncation = core.get(nil, { $0.pendingTruncation }) else { return false }
     syncer.awaitSync()
     do throws(AOFError) {
-      guard try files.store?.truncate(to: cut.end.offset, historyEpoch: cut.end.historyEpoch) == true else { return false }
+      guard try files.store?.truncate(to: cut.end.offset, historyEpoch: cut.end.historyEpoch) == true else {
+        return false
+      }
     } catch {
       core.log(.warning, "\(error.message). The append-only file is rewritten instead.")
       return false
@@ -107,8 +111,9 @@ final class AOFAppender {
     return true
   }
 
-  /// Records in the increment which part of which log follows, at its beginning and when the log has a new name. After a restart, replicas
-  /// are served from there. The log before the change is a part of the new one, so the record may come early, but not late.
+  /// Records in the increment which part of which log follows, at its beginning and when the log has a new name. After
+  /// a restart, replicas are served from there. The log before the change is a part of the new one, so the record may
+  /// come early, but not late.
   func announce() throws(AOFError) {
     guard files.isOpen else { return }
     if let select = pendingSelect {

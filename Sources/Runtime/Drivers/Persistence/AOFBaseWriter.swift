@@ -45,13 +45,19 @@ enum AOFBaseWriter {
   }
 
   /// `aof-use-rdb-preamble no`: writes commands.
-  private static func writeCommands(_ job: RDBJob, _ base: AOFRewrite, _ timestamp: Int64?, _ pace: SavePace) throws(Failure) {
+  private static func writeCommands(_ job: RDBJob, _ base: AOFRewrite, _ timestamp: Int64?, _ pace: SavePace)
+    throws(Failure)
+  {
     var form = CommandForm()
     if let timestamp { form.bytes += Array("#TS:\(timestamp)\r\n".utf8) }
-    for library in job.functions { RESPCommand.encode([Array("FUNCTION".utf8), Array("LOAD".utf8), library], into: &form.bytes) }
+    for library in job.functions {
+      RESPCommand.encode([Array("FUNCTION".utf8), Array("LOAD".utf8), library], into: &form.bytes)
+    }
     form.bytes += job.usersCommand
     // A file begins in database 0.
-    for command in job.modules.definitions(of: job.snapshot.derived.followers) { RESPCommand.encode(command, into: &form.bytes) }
+    for command in job.modules.definitions(of: job.snapshot.derived.followers) {
+      RESPCommand.encode(command, into: &form.bytes)
+    }
     var failure: Failure?
     var keys = 0
     var written = 0

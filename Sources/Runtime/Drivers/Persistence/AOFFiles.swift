@@ -3,8 +3,8 @@ internal import TernFormats
 internal import TernNode
 internal import TernReplication
 
-/// The open files of the append-only log and their health, which appending, syncing and rewriting share. Like those parts, it is guarded by
-/// the `turnLock` of `AOFWriter`.
+/// The open files of the append-only log and their health, which appending, syncing and rewriting share. Like those
+/// parts, it is guarded by the `turnLock` of `AOFWriter`.
 final class AOFFiles {
   /// The configuration at the last check.
   struct Settings {
@@ -79,14 +79,17 @@ final class AOFFiles {
     settings.fsync = AppendFsync(of: node)
     settings.reportsWrites = node.quorum != nil && settings.fsync != .always
     settings.timestamps = node.configuration.aofTimestampEnabled
-    settings.spareDiskOnRewrite = node.configuration.noAppendfsyncOnRewrite && (node.aof.isRewriting || node.persistence.isSaving)
+    settings.spareDiskOnRewrite =
+      node.configuration.noAppendfsyncOnRewrite && (node.aof.isRewriting || node.persistence.isSaving)
     settings.usesPreamble = node.configuration.aofUseRdbPreamble
     settings.keepsHistory = node.configuration.aofDisableAutoGc
     eagerness.follow(settings.fsync)
   }
 
   func readLogID(_ node: NodeCore) {
-    let name: (history: ReplicationID, epoch: UInt64?) = (node.history.replid, node.quorum?.historyEpoch(at: node.aof.cursor))
+    let name: (history: ReplicationID, epoch: UInt64?) = (
+      node.history.replid, node.quorum?.historyEpoch(at: node.aof.cursor)
+    )
     if namedLog.map({ $0 != name }) ?? true { (namedLog, logID) = (name, node.logID) }
   }
 
@@ -99,7 +102,9 @@ final class AOFFiles {
   ///
   /// - Parameter syncStart: when the sync that has just ended began, by `FileClock`
   func report(syncStart: Int64? = nil) {
-    guard let store = inspect({ (synced: $0.syncedOffset, bytes: $0.currentByteCount, baseBytes: $0.rewriteBaseByteCount) }) else { return }
+    guard
+      let store = inspect({ (synced: $0.syncedOffset, bytes: $0.currentByteCount, baseBytes: $0.rewriteBaseByteCount) })
+    else { return }
     let syncMicroseconds: Int64? = syncStart.map { (FileClock.monotonicNanoseconds() - $0) / 1000 }
     isUnreported = false
     let failure = recovery.failure
@@ -124,7 +129,8 @@ final class AOFFiles {
   /// Schedules new files: at once the first time, then at growing intervals.
   func restartLater() {
     guard recovery.restartAt == nil else { return }
-    let delay: Int64 = recovery.restartFailures == 0 ? 0 : min(60_000, 1000 << Int64(min(recovery.restartFailures - 1, 6)))
+    let delay: Int64 =
+      recovery.restartFailures == 0 ? 0 : min(60_000, 1000 << Int64(min(recovery.restartFailures - 1, 6)))
     recovery.restartFailures += 1
     recovery.restartAt = core.steady() + delay
   }

@@ -16,8 +16,8 @@ final class AOFRewriter {
     let outcome: Outcome<String?>
   }
 
-  /// When to begin a rewrite: immediately, or after a sync. Replies wait during the change of files, so the old increment should have
-  /// little left to sync.
+  /// When to begin a rewrite: immediately, or after a sync. Replies wait during the change of files, so the old
+  /// increment should have little left to sync.
   enum Request { case ordered, synced }
 
   /// Writes the bases.
@@ -34,7 +34,8 @@ final class AOFRewriter {
   private var core: CoreAccess { files.core }
 
   init(
-    _ files: AOFFiles, _ appender: AOFAppender, _ syncer: AOFSyncer, _ worker: Worker, _ mailbox: Mailbox<AOFWriter.Message>,
+    _ files: AOFFiles, _ appender: AOFAppender, _ syncer: AOFSyncer, _ worker: Worker,
+    _ mailbox: Mailbox<AOFWriter.Message>,
     _ fileSystem: any FileSystem, _ locks: DataFileLocks, isStepped: Bool
   ) {
     (self.files, self.appender, self.syncer) = (files, appender, syncer)
@@ -82,7 +83,8 @@ final class AOFRewriter {
     let bounds = files.index.bounds
     core {
       $0.aofStarted(
-        currentBytes: files.store?.currentByteCount ?? 0, baseBytes: files.store?.rewriteBaseByteCount ?? 0, now: core.now())
+        currentBytes: files.store?.currentByteCount ?? 0, baseBytes: files.store?.rewriteBaseByteCount ?? 0,
+        now: core.now())
       // Must precede any replica that asks to resume from these files.
       files.noteIndex(bounds, $0)
     }
@@ -92,7 +94,9 @@ final class AOFRewriter {
   /// Creates a base with the data in memory: none, or those of an RDB file.
   private func createFirstFiles(_ offset: Int64) throws(AOFError) {
     let format: AOFManifest.BaseFormat = files.settings.usesPreamble ? .rdb : .resp
-    guard let base = try files.store?.beginRewrite(format: format, snapshotOffset: offset, onServerStart: true) else { return }
+    guard let base = try files.store?.beginRewrite(format: format, snapshotOffset: offset, onServerStart: true) else {
+      return
+    }
     var job: RDBJob?
     var version = ""
     core {
@@ -109,7 +113,8 @@ final class AOFRewriter {
     try files.store?.finishRewrite(base)
   }
 
-  /// `appendonly` was switched on, the data were replaced, or the files are unreliable. Creates new files from the data in memory.
+  /// `appendonly` was switched on, the data were replaced, or the files are unreliable. Creates new files from the data
+  /// in memory.
   func begin() {
     files.recovery.restartAt = nil
     files.recovery.retryAt = nil
@@ -163,8 +168,8 @@ final class AOFRewriter {
     }
   }
 
-  /// Runs file operations that delay writes. Unless `appendfsync always` holds them anyway, replies wait until their writes are in the
-  /// file.
+  /// Runs file operations that delay writes. Unless `appendfsync always` holds them anyway, replies wait until their
+  /// writes are in the file.
   private func changeFiles(_ body: () -> Void) {
     core { $0.aofFilesChange() }
     // Threads that have not seen this yet wait for the AOF thread, though not for long.
@@ -181,8 +186,8 @@ final class AOFRewriter {
     }
   }
 
-  /// BGREWRITEAOF while the append-only file is off. Writes a base and a manifest with the present data, and an empty increment.
-  /// `appendonly yes` replaces them, and a start with it loads them.
+  /// BGREWRITEAOF while the append-only file is off. Writes a base and a manifest with the present data, and an empty
+  /// increment. `appendonly yes` replaces them, and a start with it loads them.
   func rewriteDetached() {
     guard rewrite == nil, files.recovery.restartAt == nil else { return }
     var begun: RDBJob?
@@ -195,7 +200,9 @@ final class AOFRewriter {
       begun = $0.beginDetachedAOFRewrite(now: core.now())
     }
     guard let job = begun else { return }
-    guard locks(configuration) else { return rewriteOver(job, "another server uses the append-only file", isDetached: true) }
+    guard locks(configuration) else {
+      return rewriteOver(job, "another server uses the append-only file", isDetached: true)
+    }
     do throws(AOFError) {
       var fresh = try AOFStore.open(fileSystem, configuration.aofStore)
       let format: AOFManifest.BaseFormat = files.settings.usesPreamble ? .rdb : .resp
@@ -228,7 +235,8 @@ final class AOFRewriter {
       }
       if !isFresh {
         guard files.pending.isEmpty || appender.append() else {
-          throw AOFError(.failedBefore, file: files.store?.currentFileName ?? "", files.recovery.failure ?? "cannot write the log")
+          throw AOFError(
+            .failedBefore, file: files.store?.currentFileName ?? "", files.recovery.failure ?? "cannot write the log")
         }
       }
       let format: AOFManifest.BaseFormat = files.settings.usesPreamble ? .rdb : .resp
@@ -238,8 +246,8 @@ final class AOFRewriter {
       appender.lastTimestamp = 0
       files.printNotices()
       start(job, base, version, isFresh: isFresh)
-      // Each file is read from database 0 on, but a replica's stream may have selected another one. If the disk does not accept this entry
-      // now, the rewrite is cancelled, and the increment stays, as nothing may precede the entry.
+      // Each file is read from database 0 on, but a replica's stream may have selected another one. If the disk does
+      // not accept this entry now, the rewrite is cancelled, and the increment stays, as nothing may precede the entry.
       appender.pendingSelect = AOFLogScan.select(job.streamDatabase)
       try appender.announce()
     } catch {
@@ -251,11 +259,13 @@ final class AOFRewriter {
   private func start(_ job: RDBJob, _ base: AOFRewrite, _ version: String, isFresh: Bool, isDetached: Bool = false) {
     let isCancelled = Flag()
     let outcome = Outcome<String?>()
-    rewrite = Rewrite(job: job, base: base, isFresh: isFresh, isDetached: isDetached, isCancelled: isCancelled, outcome: outcome)
+    rewrite = Rewrite(
+      job: job, base: base, isFresh: isFresh, isDetached: isDetached, isCancelled: isCancelled, outcome: outcome)
     core.log(.notice, "Background append only file rewriting started")
     let timestamp = files.settings.timestamps ? core.now() / 1000 : nil
     worker.run { [core, mailbox] in
-      outcome.set(AOFBaseWriter.write(job, to: base, version: version, timestamp: timestamp, isCancelled: isCancelled, core))
+      outcome.set(
+        AOFBaseWriter.write(job, to: base, version: version, timestamp: timestamp, isCancelled: isCancelled, core))
       mailbox.post(.wake)
     }
   }
@@ -310,24 +320,28 @@ final class AOFRewriter {
       files.printNotices()
       files.store = nil
       return core {
-        $0.aofRewriteFinished(job, failure: failure, isUnwanted: isUnwanted, syncedOffset: 0, canGoOn: true, now: core.now())
+        $0.aofRewriteFinished(
+          job, failure: failure, isUnwanted: isUnwanted, syncedOffset: 0, canGoOn: true, now: core.now())
       }
     }
     let canGoOn = files.isAppending && files.store?.health.isFailed == false
     core {
       $0.aofRewriteFinished(
-        job, failure: failure, isUnwanted: isUnwanted, syncedOffset: files.store?.syncedOffset ?? 0, canGoOn: canGoOn, now: core.now())
+        job, failure: failure, isUnwanted: isUnwanted, syncedOffset: files.store?.syncedOffset ?? 0, canGoOn: canGoOn,
+        now: core.now())
     }
     // The disk has failed during the rewrite. As in `failed`, writes are refused until new files are complete.
-    if let failure, files.store?.health.isFailed == true, files.recovery.failure == nil { files.recovery.failure = failure }
+    if let failure, files.store?.health.isFailed == true, files.recovery.failure == nil {
+      files.recovery.failure = failure
+    }
     files.report()
     if failure != nil, !canGoOn { files.restartLater() }
   }
 
   // MARK: end
 
-  /// The node stops before its first files are complete. Redis then answers SHUTDOWN with an error, since with `appendonly yes` in the
-  /// configuration, the next start would find no files and begin empty.
+  /// The node stops before its first files are complete. Redis then answers SHUTDOWN with an error, since with
+  /// `appendonly yes` in the configuration, the next start would find no files and begin empty.
   func completeFreshFiles() {
     if files.recovery.restartAt != nil { begin() }
     guard let rewrite, rewrite.isFresh else { return }

@@ -25,8 +25,8 @@ final class AOFSyncer {
     self.mailbox = mailbox
   }
 
-  /// With `everysec`, at most a second or two may be lost. Appending continues during the fsync. Like Redis, the writer counts an fsync
-  /// that takes longer than two seconds, and does not wait for it.
+  /// With `everysec`, at most a second or two may be lost. Appending continues during the fsync. Like Redis, the writer
+  /// counts an fsync that takes longer than two seconds, and does not wait for it.
   func syncIfDue(awaitsRewrite: Bool) {
     if let sync = underWay {
       if sync.outcome.poll != nil {
@@ -67,7 +67,10 @@ final class AOFSyncer {
     delayedSyncNotedAt = now
     core.log(
       .notice,
-      "Asynchronous AOF fsync is taking too long (disk is busy?). Writing the AOF buffer without waiting for fsync to complete, this may slow down the server."
+      """
+      Asynchronous AOF fsync is taking too long (disk is busy?). Writing the AOF buffer without waiting for fsync \
+      to complete, this may slow down the server.
+      """
     )
     core { $0.aofSyncDelayed() }
   }

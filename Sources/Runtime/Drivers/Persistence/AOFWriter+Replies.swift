@@ -10,11 +10,11 @@ final class WrittenOffset: Sendable {
   func set(_ offset: Int64) { value.store(offset, ordering: .releasing) }
 }
 
-/// Like Redis, threads write the log before they send replies. So the system has every acknowledged write, and a killed process loses
-/// nothing, whatever `appendfsync` is, as long as the disk keeps up.
+/// Like Redis, threads write the log before they send replies. So the system has every acknowledged write, and a killed
+/// process loses nothing, whatever `appendfsync` is, as long as the disk keeps up.
 ///
-/// A disk may delay a write, especially during a sync. Redis then postpones the write for up to two seconds, but still replies. Here the
-/// AOF thread writes, and replies wait only briefly.
+/// A disk may delay a write, especially during a sync. Redis then postpones the write for up to two seconds, but still
+/// replies. Here the AOF thread writes, and replies wait only briefly.
 extension AOFWriter {
   /// Whether threads that send replies write the log, or wait for the AOF thread. Shared by all threads.
   final class Eagerness: Sendable {
@@ -65,16 +65,18 @@ extension AOFWriter {
     }
   }
 
-  /// Returns when the log up to `offset` is in the file, or after waiting some milliseconds for the disk. Any thread calls this before it
-  /// sends replies, without the node's lock.
+  /// Returns when the log up to `offset` is in the file, or after waiting some milliseconds for the disk. Any thread
+  /// calls this before it sends replies, without the node's lock.
   func writeBeforeReplies(upTo offset: Int64) {
     guard files.eagerness.isUp(core.steady) else { return ring() }
     for attempt in 0..<40 {
-      // The AOF thread's turns are short, but on a busy machine others may run first. A disk is not worth waiting for longer than two
-      // milliseconds.
+      // The AOF thread's turns are short, but on a busy machine others may run first. A disk is not worth waiting for
+      // longer than two milliseconds.
       if attempt == 20, files.eagerness.isSyncing { break }
       if attempt > 0 { FileClock.sleep(microseconds: attempt < 20 ? 50 : 500) }
-      if files.written.covers(offset) || turnLock.withLockIfAvailable({ _ in writeAtOnce(upTo: offset) }) == true { return }
+      if files.written.covers(offset) || turnLock.withLockIfAvailable({ _ in writeAtOnce(upTo: offset) }) == true {
+        return
+      }
       if attempt == 0 { ring() }
     }
     files.eagerness.threadIsBusy()
@@ -89,7 +91,10 @@ extension AOFWriter {
     guard files.eagerness.isWorthTelling(core.steady()) else { return }
     core.log(
       .notice,
-      "Writing the append-only file takes too long (is the disk busy?). Until it recovers, replies are sent before their writes are in the file."
+      """
+      Writing the append-only file takes too long (is the disk busy?). Until it recovers, replies are sent before \
+      their writes are in the file.
+      """
     )
   }
 
@@ -97,7 +102,8 @@ extension AOFWriter {
   private func writeAtOnce(upTo offset: Int64) -> Bool {
     // While a file is being synced, a write to it may have to wait.
     if syncer.underWay != nil { return false }
-    guard files.isAppending, files.settings.fsync != .always, files.recovery.failure == nil, files.recovery.retryAt == nil,
+    guard files.isAppending, files.settings.fsync != .always, files.recovery.failure == nil,
+      files.recovery.retryAt == nil,
       files.recovery.restartAt == nil, !isEnding
     else {
       ring()

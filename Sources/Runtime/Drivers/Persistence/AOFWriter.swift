@@ -3,11 +3,11 @@ internal import TernEngine
 internal import TernFormats
 internal import TernNode
 
-/// The thread that makes the append-only file follow the log. In each turn it handles its messages, and lets `AOFAppender`, `AOFSyncer` and
-/// `AOFRewriter` do their work.
+/// The thread that makes the append-only file follow the log. In each turn it handles its messages, and lets
+/// `AOFAppender`, `AOFSyncer` and `AOFRewriter` do their work.
 ///
-/// Everything but `post`, `adopt`, `end` and `writeBeforeReplies` runs on that thread. `turnLock` guards the state; it is never taken under
-/// the node's lock.
+/// Everything but `post`, `adopt`, `end` and `writeBeforeReplies` runs on that thread. `turnLock` guards the state; it
+/// is never taken under the node's lock.
 final class AOFWriter: @unchecked Sendable {
   enum Message: Sendable {
     /// Check the log, the settings, and the work of other threads.
@@ -36,7 +36,8 @@ final class AOFWriter: @unchecked Sendable {
   private(set) var isEnding = false
 
   init?(
-    _ core: CoreAccess, _ fileSystem: any FileSystem, _ doorbell: Doorbell, _ written: WrittenOffset, _ locks: DataFileLocks,
+    _ core: CoreAccess, _ fileSystem: any FileSystem, _ doorbell: Doorbell, _ written: WrittenOffset,
+    _ locks: DataFileLocks,
     isStepped: Bool = false
   ) {
     self.core = core
@@ -107,8 +108,12 @@ final class AOFWriter: @unchecked Sendable {
   }
 
   private func nextMessages(withinMilliseconds limit: Int64?) -> [Message] {
-    guard let time: VirtualTime = core.clock.virtual, let limit, limit > 0 else { return mailbox.wait(milliseconds: limit) }
-    let alarm: VirtualTime.Alarm = time.setAlarm(atNanoseconds: time.nanoseconds + limit * 1_000_000) { self.post(.wake) }
+    guard let time: VirtualTime = core.clock.virtual, let limit, limit > 0 else {
+      return mailbox.wait(milliseconds: limit)
+    }
+    let alarm: VirtualTime.Alarm = time.setAlarm(atNanoseconds: time.nanoseconds + limit * 1_000_000) {
+      self.post(.wake)
+    }
     defer { time.cancel(alarm) }
     return mailbox.wait(milliseconds: nil)
   }
@@ -132,7 +137,8 @@ final class AOFWriter: @unchecked Sendable {
     case .flush(let outcome):
       appender.drain()
       syncer.syncNow()
-      outcome.set(files.isAppending && files.pending.isEmpty && files.recovery.failure == nil && rewriter.rewrite == nil)
+      outcome.set(
+        files.isAppending && files.pending.isEmpty && files.recovery.failure == nil && rewriter.rewrite == nil)
     case .adopt(let store, let database, let outcome): outcome.set(rewriter.adopted(store, database: database))
     case .end:
       isEnding = true
@@ -152,7 +158,8 @@ final class AOFWriter: @unchecked Sendable {
     files.printNotices()
   }
 
-  /// How long the thread may sleep, in milliseconds; nil until it is woken. Opens the doorbell when the whole log has been taken.
+  /// How long the thread may sleep, in milliseconds; nil until it is woken. Opens the doorbell when the whole log has
+  /// been taken.
   private func sleepMilliseconds() -> Int64? {
     var until: Int64?
     func atLatest(_ time: Int64) { until = min(until ?? time, time) }

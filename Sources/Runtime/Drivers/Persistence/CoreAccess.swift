@@ -14,7 +14,10 @@ struct CoreAccess: Sendable {
   let clock: HostClock
 
   /// - Parameter now: replaces both times of `clock`
-  init(_ enter: @escaping WithCore, log: @escaping @Sendable (LogLevel, String) -> Void, clock: HostClock, now: (@Sendable () -> Int64)?) {
+  init(
+    _ enter: @escaping WithCore, log: @escaping @Sendable (LogLevel, String) -> Void, clock: HostClock,
+    now: (@Sendable () -> Int64)?
+  ) {
     self.clock = clock
     self.enter = enter
     self.log = log
@@ -31,9 +34,9 @@ struct CoreAccess: Sendable {
     return value
   }
 
-  /// Runs `body` repeatedly under the lock until it returns false, and releases the lock twice per millisecond. That alone does not help
-  /// waiting threads, since a thread that releases a mutex usually gets it back before they have woken up. So there is also a real pause
-  /// every ten milliseconds.
+  /// Runs `body` repeatedly under the lock until it returns false, and releases the lock twice per millisecond. That
+  /// alone does not help waiting threads, since a thread that releases a mutex usually gets it back before they have
+  /// woken up. So there is also a real pause every ten milliseconds.
   func inSlices(_ body: (NodeCore) -> Bool) {
     var goesOn = true
     while goesOn {

@@ -2,8 +2,8 @@ internal import TernEngine
 internal import TernFormats
 internal import TernNode
 
-/// Locks for the files that this node writes. Two processes that write the same files would destroy them. Servers whose files have
-/// different names may share a directory, as Debian's redis-server@.service does.
+/// Locks for the files that this node writes. Two processes that write the same files would destroy them. Servers whose
+/// files have different names may share a directory, as Debian's redis-server@.service does.
 ///
 /// A part stays locked until the node ends: after `CONFIG SET dir` the append-only file is still in the old directory.
 final class DataFileLocks: @unchecked Sendable {
@@ -28,7 +28,9 @@ final class DataFileLocks: @unchecked Sendable {
 
   /// Does nothing if this node already has the lock.
   func lock(_ part: Part, _ configuration: Configuration) throws(StartError) {
-    guard !configuration.backup.restoresReadOnly else { throw StartError("A node with tern-restore-read-only writes no files") }
+    guard !configuration.backup.restoresReadOnly else {
+      throw StartError("A node with tern-restore-read-only writes no files")
+    }
     let directory = configuration.dataDirectory
     let names = part.names(configuration)
     let path = FilePaths.join(directory, ".\(names.joined(separator: ".")).lock")
@@ -54,9 +56,13 @@ final class DataFileLocks: @unchecked Sendable {
       return held.isEmpty
     }
     // Removes the incomplete file of a save that the end of its process interrupted.
-    if part == .snapshot, let name = names.first { try? RDBFileSaver.removeLeftovers(fileSystem, of: FilePaths.join(directory, name)) }
+    if part == .snapshot, let name = names.first {
+      try? RDBFileSaver.removeLeftovers(fileSystem, of: FilePaths.join(directory, name))
+    }
     if isFirst, !lock.excludesProcesses {
-      core.log(.warning, "The file system of \(directory) does not support locks, so another process could write the same files.")
+      core.log(
+        .warning,
+        "The file system of \(directory) does not support locks, so another process could write the same files.")
     }
   }
 

@@ -95,8 +95,8 @@ final class LoadSemaphore: @unchecked Sendable {
   }
 }
 
-/// A thread that reads and decodes ahead of the thread that fills the tables. Batches circulate: empty ones go to the reader, full ones
-/// come back. So memory is bounded, however large the file is.
+/// A thread that reads and decodes ahead of the thread that fills the tables. Batches circulate: empty ones go to the
+/// reader, full ones come back. So memory is bounded, however large the file is.
 final class LoadAhead<Item: Sendable>: @unchecked Sendable {
   private let pipe: LoadPipe<Item>
   private var thread: BackgroundThread?

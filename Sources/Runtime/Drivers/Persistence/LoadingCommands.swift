@@ -35,7 +35,9 @@ final class LoadingCommands {
     core.get(0) { node in (0..<node.engine.databaseCount).reduce(0) { $0 + node.engine.database($1).count } }
   }
 
-  func takeCheckpoint(at offset: Int64) { if let session { core { $0.takeLoadedCheckpoint(at: offset, loader: session.session) } } }
+  func takeCheckpoint(at offset: Int64) {
+    if let session { core { $0.takeLoadedCheckpoint(at: offset, loader: session.session) } }
+  }
 
   func close() {
     keys?.discard()
@@ -72,7 +74,9 @@ final class LoadingCommands {
         if let session, file.byteCount > 0 { core { _ in session.session.databaseIndex = 0 } }
         i += 1
       case .endOfFile(let name):
-        core.log(.notice, "DB loaded from \(isBase ? "base" : "incr") file \(name): \(FileClock.seconds(since: fileStarted)) seconds")
+        core.log(
+          .notice,
+          "DB loaded from \(isBase ? "base" : "incr") file \(name): \(FileClock.seconds(since: fileStarted)) seconds")
         i += 1
       case .rdb, .keys, .fileRead, .timestamp, .annotation: i += 1
       }

@@ -83,7 +83,9 @@ final class LoadingKeys {
       return stop == .reached && progress.index < batch.count
     }
     guard stop == .duplicate else { return }
-    throw duplicate(batch.keys.name(at: progress.index), batch.keys.database(at: progress.index), batch.keys.offset(at: progress.index))
+    throw duplicate(
+      batch.keys.name(at: progress.index), batch.keys.database(at: progress.index),
+      batch.keys.offset(at: progress.index))
   }
 
   private func duplicate(_ name: [UInt8], _ database: Int, _ offset: Int) -> Failure {
@@ -105,7 +107,10 @@ final class LoadingKeys {
       guard index < node.databaseCount else {
         throw Failure(
           reason:
-            "FATAL: Data file was created with a server configured to handle more than \(node.databaseCount) databases (it selects \(index)).",
+            """
+            FATAL: Data file was created with a server configured to handle more than \(node.databaseCount) \
+            databases (it selects \(index)).
+            """,
           offset: offset)
       }
       database = index
@@ -164,7 +169,9 @@ final class LoadingKeys {
     switch name {
     case "redis-ver", "valkey-ver": core.log(.notice, "Loading RDB produced by version \(text)")
     case "ctime":
-      if let created = Decimal.parse(value) { core.log(.notice, "RDB age \(max(0, core.now() / 1000 - created)) seconds") }
+      if let created = Decimal.parse(value) {
+        core.log(.notice, "RDB age \(max(0, core.now() / 1000 - created)) seconds")
+      }
     case "used-mem":
       if let bytes = Decimal.parse(value), bytes >= 0 {
         let hundredths = bytes / 10_486  // of a MB
@@ -180,7 +187,8 @@ final class LoadingKeys {
     }
   }
 
-  /// The node adopts the file's history before the first key. Expired keys are omitted, and their removal is added to the log that follows.
+  /// The node adopts the file's history before the first key. Expired keys are omitted, and their removal is added to
+  /// the log that follows.
   private func adopt() {
     guard !isAdopted else { return }
     isAdopted = true

@@ -18,7 +18,8 @@ final class LoadingProgress {
     loggedAt = startedAt
   }
 
-  /// - Parameter commands: the number of commands of an append-only file since the last call; nil for the keys of a snapshot
+  /// - Parameter commands: the number of commands of an append-only file since the last call; nil for the keys of a
+  ///   snapshot
   func moved(to bytes: Int, keys: Int, commands: Int? = nil) {
     delay(commands ?? max(0, keys - self.keys))
     self.keys = keys
@@ -29,7 +30,8 @@ final class LoadingProgress {
     }
     guard now - loggedAt >= LoadingProgress.logEveryNanoseconds else { return }
     loggedAt = now
-    let progress = WorkProgress(done: Int64(bytes), total: Int64(totalBytes), milliseconds: (now - startedAt) / 1_000_000)
+    let progress = WorkProgress(
+      done: Int64(bytes), total: Int64(totalBytes), milliseconds: (now - startedAt) / 1_000_000)
     core.log(.notice, "Loading: \(progress.text), \(keys) keys")
   }
 

@@ -13,7 +13,8 @@ extension PersistenceDriver {
       } else {
         threads?.saver.run { self.setAside(log: false, because: reason) }
       }
-    case .setAsideTail(let start): if let aof = threads?.aof { aof.post(.run { self.setAsideTail(from: start, aof.files) }) }
+    case .setAsideTail(let start):
+      if let aof = threads?.aof { aof.post(.run { self.setAsideTail(from: start, aof.files) }) }
     case .files(let bytesPerSecond):
       guard !inspect({ self.checkFiles(bytesPerSecond: bytesPerSecond) }) else { return }
       core { $0.filesChecked(log: nil, snapshot: nil, failure: "there is no thread for it", now: core.now()) }
@@ -36,7 +37,9 @@ extension PersistenceDriver {
   }
 
   private func checkFiles(bytesPerSecond: Int) {
-    let (configuration, hasLog): (Configuration, Bool) = core.get((Configuration(), false)) { ($0.configuration, $0.aof.isOn) }
+    let (configuration, hasLog): (Configuration, Bool) = core.get((Configuration(), false)) {
+      ($0.configuration, $0.aof.isOn)
+    }
     var limiter: RateLimiter = RateLimiter()
     limiter.setLimit(bytesPerSecond)
     var total: Int = 0

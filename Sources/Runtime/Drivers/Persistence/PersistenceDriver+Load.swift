@@ -2,11 +2,12 @@ internal import TernEngine
 internal import TernFormats
 internal import TernNode
 
-/// Loading at the start. One thread reads, decompresses, checks and decodes (`LoadAhead`). The thread that called `loadAtStart` inserts the
-/// results under the node's lock, which it releases twice per millisecond so that PING and INFO are answered.
+/// Loading at the start. One thread reads, decompresses, checks and decodes (`LoadAhead`). The thread that called
+/// `loadAtStart` inserts the results under the node's lock, which it releases twice per millisecond so that PING and
+/// INFO are answered.
 extension PersistenceDriver {
-  /// Batches that circulate between the two threads. Loading needs no other memory than these and the data itself, whatever the file's
-  /// size.
+  /// Batches that circulate between the two threads. Loading needs no other memory than these and the data itself,
+  /// whatever the file's size.
   private static let batchCount = 6
 
   private enum FileItem: Sendable {
@@ -20,7 +21,8 @@ extension PersistenceDriver {
     return empty
   }
 
-  private func repair<Value>(_ configuration: Configuration, _ body: (inout DataRepair) throws(AOFError) -> Value) throws(StartError)
+  private func repair<Value>(_ configuration: Configuration, _ body: (inout DataRepair) throws(AOFError) -> Value)
+    throws(StartError)
     -> Value
   {
     var repair: DataRepair = DataRepair(fileSystem, configuration, now: core.now())
@@ -46,7 +48,8 @@ extension PersistenceDriver {
       keys.discard()
       guard error.offset != nil else { throw error }
       throw StartError(
-        "\(error.message) Nothing was changed. A way out: \(configuration.restoreAdvice)", file: error.file, offset: error.offset)
+        "\(error.message) Nothing was changed. A way out: \(configuration.restoreAdvice)", file: error.file,
+        offset: error.offset)
     }
     keys.finish()
     core.log(.notice, "DB loaded from disk: \(FileClock.seconds(since: started)) seconds")
@@ -106,7 +109,8 @@ extension PersistenceDriver {
   static func startError(_ failure: RDBFileLoader.Failure) -> StartError {
     switch failure {
     case .fileSystem(let error): StartError("Fatal error loading the DB: \(error.reason). Exiting.", file: error.path)
-    case .rdb(let error, let path): StartError("Fatal error loading the DB: \(error.message). Exiting.", file: path, offset: error.offset)
+    case .rdb(let error, let path):
+      StartError("Fatal error loading the DB: \(error.message). Exiting.", file: path, offset: error.offset)
     }
   }
 
@@ -114,9 +118,12 @@ extension PersistenceDriver {
 
   /// Returns the step that lets the writer continue the files. Until then they can still be given up.
   func loadAOF(_ configuration: Configuration) throws(StartError) -> () throws(StartError) -> Void {
-    var store: AOFStore = try repair(configuration) { repair throws(AOFError) in try repair.openLog(configuration.aofStore) }
+    var store: AOFStore = try repair(configuration) { repair throws(AOFError) in
+      try repair.openLog(configuration.aofStore)
+    }
     printNotices(store.takeNotices())
-    // Redis starts empty here, and users have lost data by switching `appendonly` on in the configuration of a server with an RDB file.
+    // Redis starts empty here, and users have lost data by switching `appendonly` on in the configuration of a server
+    // with an RDB file.
     if store.isEmpty, let status = try? fileSystem.status(of: configuration.rdbPath), !status.isDirectory {
       core.log(.notice, "There is no append-only file yet. It begins with the data of \(configuration.rdbPath).")
       try loadRDB(configuration)
@@ -130,7 +137,8 @@ extension PersistenceDriver {
     if let id = scan.log.replicationID {
       core {
         $0.adoptLoggedHistory(
-          epoch: scan.log.historyEpoch, id: id, start: scan.log.start, offset: scan.log.offset, streamDatabase: scan.databaseIndex)
+          epoch: scan.log.historyEpoch, id: id, start: scan.log.start, offset: scan.log.offset,
+          streamDatabase: scan.databaseIndex)
       }
     }
     return { [self, store, log = scan.log, database = scan.databaseIndex] () throws(StartError) in
@@ -139,7 +147,9 @@ extension PersistenceDriver {
         core { $0.adoptLoadedCheckpoints(log, log: bytes) }
       }
       // The writer continues from the end of the log, and nothing can be logged while the node is loading.
-      do throws(AOFError) { try aof?.adopt(store, database: log.replicationID == nil ? 0 : database) } catch { throw StartError(error) }
+      do throws(AOFError) { try aof?.adopt(store, database: log.replicationID == nil ? 0 : database) } catch {
+        throw StartError(error)
+      }
     }
   }
 
@@ -160,7 +170,9 @@ extension PersistenceDriver {
   ///   - other: has files that stay as they are
   ///   - limit: the offset of the log at which to stop
   @discardableResult
-  func replay(_ plan: AOFLoadPlan, _ configuration: Configuration, from other: (any FileSystem)? = nil, upTo limit: Int64 = .max)
+  func replay(
+    _ plan: AOFLoadPlan, _ configuration: Configuration, from other: (any FileSystem)? = nil, upTo limit: Int64 = .max
+  )
     throws(AOFError) -> (
       log: AOFLogScan, databaseIndex: Int
     )
@@ -168,12 +180,15 @@ extension PersistenceDriver {
     var scan: AOFLogScan = core.get(nil) { other == nil ? $0.checkpointScan(for: plan) : nil } ?? AOFLogScan()
     let started = FileClock.monotonicNanoseconds()
     core { $0.beginLoading(totalBytes: Int64(plan.byteCount), now: core.now()) }
-    var replay = AOFReplay(other ?? fileSystem, plan, loadsTruncated: configuration.aofLoadTruncated, rdbOptions: configuration.rdbReader)
+    var replay = AOFReplay(
+      other ?? fileSystem, plan, loadsTruncated: configuration.aofLoadTruncated, rdbOptions: configuration.rdbReader)
     replay.isReadOnly = other != nil
     let loading = LoadingCommands(core, byteCount: plan.byteCount)
     let progress = LoadingProgress(core, totalBytes: plan.byteCount)
     let empty = makeBatches()
-    let reading = LoadAhead<LogItem> { [replay, scan] put in PersistenceDriver.read(replay, scan, upTo: limit, empty, put) }
+    let reading = LoadAhead<LogItem> { [replay, scan] put in
+      PersistenceDriver.read(replay, scan, upTo: limit, empty, put)
+    }
     guard let reading else {
       loading.close()
       throw AOFError(.misuse, file: "", "Fatal: cannot create the thread that reads the append-only file")
@@ -244,7 +259,10 @@ extension PersistenceDriver {
 
     while true {
       let position = replay.position
-      if let offset: Int64 = scan.mark(position: position.offset), !flush(position) || !put(.checkpoint(offset: offset)) { return }
+      if let offset: Int64 = scan.mark(position: position.offset), !flush(position) || !put(.checkpoint(offset: offset))
+      {
+        return
+      }
       let event: AOFReplay.Event?
       do throws(AOFError) {
         event = scan.stops(at: limit, position: position.offset) ? nil : try replay.next(batch)

@@ -2,7 +2,8 @@ internal import TernEngine
 internal import TernFormats
 internal import TernNode
 
-/// The file work of a member that rejoins. It runs on the thread of the append-only file, so the files do not change meanwhile.
+/// The file work of a member that rejoins. It runs on the thread of the append-only file, so the files do not change
+/// meanwhile.
 extension PersistenceDriver {
   func reloadLog(upTo end: Int64, _ files: AOFFiles) {
     let configuration: Configuration = core.get(Configuration()) { $0.configuration }

@@ -2,8 +2,8 @@ internal import TernEngine
 internal import TernFormats
 internal import TernNode
 
-/// DEBUG RELOAD and DEBUG LOADAOF, on the saver's thread. The node counts as loading meanwhile, so that no client writes between the save
-/// and the load.
+/// DEBUG RELOAD and DEBUG LOADAOF, on the saver's thread. The node counts as loading meanwhile, so that no client
+/// writes between the save and the load.
 extension PersistenceDriver {
   private struct ReloadFailure: Error { let reply: String }
 
@@ -103,11 +103,15 @@ extension PersistenceDriver {
     guard let job = beginReload() else { return }
     defer { core { $0.engine.release(job.snapshot) } }
     // If the append-only file is off, its files are from the last BGREWRITEAOF, or from the time when it was on.
-    guard !isOn || aof.flush() else { throw ReloadFailure(reply: "ERR cannot write the append-only file, check server logs.") }
+    guard !isOn || aof.flush() else {
+      throw ReloadFailure(reply: "ERR cannot write the append-only file, check server logs.")
+    }
     let configuration = core.get(Configuration()) { $0.configuration }
     do throws(AOFError) {
       let store = try AOFStore.open(fileSystem, configuration.aofStore)
-      if store.isEmpty { throw AOFError(.missingFile, file: configuration.aofStore.manifestName, "There is no append-only file to load") }
+      if store.isEmpty {
+        throw AOFError(.missingFile, file: configuration.aofStore.manifestName, "There is no append-only file to load")
+      }
       let plan = try store.loadPlan()
       core { $0.engine.install($0.engine.stageKeyspace()) }
       try replay(plan, configuration)

@@ -21,8 +21,10 @@ extension PersistenceDriver {
     try locks.lock(.snapshot, configuration)
     do throws(FileSystemError) {
       let isWrapped = configuration.rdbcompression == .lz4
-      let saver = try RDBFileSaver(fileSystem, path: configuration.rdbPath, number: FileClock.processID, isCompressed: isWrapped)
-      var encoder = RDBEncoder(job, version: core.get("") { $0.process.identity.compatibleVersion }, isWrapped: isWrapped)
+      let saver = try RDBFileSaver(
+        fileSystem, path: configuration.rdbPath, number: FileClock.processID, isCompressed: isWrapped)
+      var encoder = RDBEncoder(
+        job, version: core.get("") { $0.process.identity.compatibleVersion }, isWrapped: isWrapped)
       let pace = SavePace(core, .rdb, keysTotal: job.snapshot.keyCount, isCancelled, job.isCancelled)
       defer { pace.close() }
       while !encoder.isFinished {

@@ -4,7 +4,8 @@ internal import TernNode
 
 /// Saves the data as a mirror's switch has left them, on the saver's thread.
 extension PersistenceDriver {
-  /// Returns the path of the file, or nil if the node was told to keep no files. The file of an earlier switch goes to `tern-aside`.
+  /// Returns the path of the file, or nil if the node was told to keep no files. The file of an earlier switch goes to
+  /// `tern-aside`.
   func saveSwitch() throws(FileSystemError) -> String? {
     let configuration: Configuration = core.get(Configuration()) { $0.configuration }
     guard configuration.keepsData || configuration.givenDirectives.contains("dir"),
@@ -18,10 +19,13 @@ extension PersistenceDriver {
     let saver: RDBFileSaver = try RDBFileSaver(fileSystem, path: path, number: FileClock.processID)
     var encoder: RDBEncoder = RDBEncoder(job, version: core.get("") { $0.process.identity.compatibleVersion })
     while !encoder.isFinished {
-      guard !isCancelled.isUp else { throw FileSystemError(.write, path: path, code: 0, reason: "the server is shutting down") }
+      guard !isCancelled.isUp else {
+        throw FileSystemError(.write, path: path, code: 0, reason: "the server is shutting down")
+      }
       try encoder.next(atLeast: 256 << 10) { bytes throws(FileSystemError) in try saver.write(bytes) }
     }
-    printNotices(try configuration.aside(fileSystem).keep([path], because: "the mirror has switched again", now: core.now()))
+    printNotices(
+      try configuration.aside(fileSystem).keep([path], because: "the mirror has switched again", now: core.now()))
     try saver.finish()
     return path
   }

@@ -4,11 +4,12 @@ package import TernEngine
 package import TernFormats
 package import TernNode
 
-/// The blocking part of a node's persistence: loads the data at the start, saves RDB files, and makes the append-only file follow the log.
-/// Carries out the file effects of `NodeCore`, each on its own thread, and reports back under the node's lock.
-///
-/// Order of calls: `loadAtStart`, then `handle` and `logAdvanced` from any thread, then `shutdown` once. None may be made under the
+/// The blocking part of a node's persistence: loads the data at the start, saves RDB files, and makes the append-only
+/// file follow the log. Carries out the file effects of `NodeCore`, each on its own thread, and reports back under the
 /// node's lock.
+///
+/// Order of calls: `loadAtStart`, then `handle` and `logAdvanced` from any thread, then `shutdown` once. None may be
+/// made under the node's lock.
 package final class PersistenceDriver: @unchecked Sendable {
   let core: CoreAccess
   let fileSystem: any FileSystem
@@ -32,14 +33,16 @@ package final class PersistenceDriver: @unchecked Sendable {
   }
 
   /// - Parameters:
-  ///   - withCore: runs its argument once with the core, under the node's lock, and returns; afterwards the host carries out the effects.
-  ///     Must not wait for a thread that may itself wait for this driver.
+  ///   - withCore: runs its argument once with the core, under the node's lock, and returns; afterwards the host
+  ///     carries out the effects. Must not wait for a thread that may itself wait for this driver.
   ///   - log: prints a line
   ///   - now: milliseconds since 1970
-  ///   - isStepped: uses no threads: `step` does everything in the order of the calls, so that a run can be repeated exactly
+  ///   - isStepped: uses no threads: `step` does everything in the order of the calls, so that a run can be repeated
+  ///     exactly
   package init(
     withCore: @escaping @Sendable ((NodeCore) -> Void) -> Void, fileSystem: any FileSystem,
-    log: @escaping @Sendable (LogLevel, String) -> Void, clock: HostClock = .system, now: (@Sendable () -> Int64)? = nil,
+    log: @escaping @Sendable (LogLevel, String) -> Void, clock: HostClock = .system,
+    now: (@Sendable () -> Int64)? = nil,
     isStepped: Bool = false
   ) {
     core = CoreAccess(withCore, log: log, clock: clock, now: now)
@@ -65,10 +68,12 @@ package final class PersistenceDriver: @unchecked Sendable {
       // Must come first, as writes that are executed now would be in no file.
       core { $0.beginLoading(totalBytes: 0, now: core.now()) }
       try startThreads()
-      // As with Redis, several servers without persistence may start in one directory. A server with an append-only file writes snapshots
-      // on request.
+      // As with Redis, several servers without persistence may start in one directory. A server with an append-only
+      // file writes snapshots on request.
       if configuration.appendonly { try locks.lock(.log, configuration) }
-      if configuration.appendonly || !configuration.savePoints.points.isEmpty { try locks.lock(.snapshot, configuration) }
+      if configuration.appendonly || !configuration.savePoints.points.isEmpty {
+        try locks.lock(.snapshot, configuration)
+      }
       if configuration.ternDurability == .quorum { try locks.lock(.promises, configuration) }
       claims = try loadOrRestore(configuration, restoration)
       core { $0.finishLoading(now: core.now()) }
@@ -179,8 +184,8 @@ package final class PersistenceDriver: @unchecked Sendable {
     }
   }
 
-  /// The log may have grown. Call this after commands were executed, without the lock. It costs an atomic load if the thread that writes
-  /// the append-only file is awake or off.
+  /// The log may have grown. Call this after commands were executed, without the lock. It costs an atomic load if the
+  /// thread that writes the append-only file is awake or off.
   package func logAdvanced() {
     // The doorbell is only open if there is a thread to wake.
     if doorbell.isSilent { return }
@@ -196,14 +201,14 @@ package final class PersistenceDriver: @unchecked Sendable {
   @inline(__always)
   package func owesLog(upTo offset: Int64) -> Bool { !written.covers(offset) }
 
-  /// Like `logAdvanced`, for threads that are about to send replies. When it returns, the log up to `offset` is in the append-only file,
-  /// though perhaps not synced. If the disk delays writes, it does not wait for that.
+  /// Like `logAdvanced`, for threads that are about to send replies. When it returns, the log up to `offset` is in the
+  /// append-only file, though perhaps not synced. If the disk delays writes, it does not wait for that.
   package func writeLog(upTo offset: Int64) {
     if isStepped { logAdvanced() } else { aof?.writeBeforeReplies(upTo: offset) }
   }
 
-  /// Writes and syncs the whole log, ends the threads and releases the files. Cancels saves that are under way. Blocks. A second call does
-  /// nothing.
+  /// Writes and syncs the whole log, ends the threads and releases the files. Cancels saves that are under way. Blocks.
+  /// A second call does nothing.
   package func shutdown() {
     isCancelled.raise()
     loadLock.withLock {}
@@ -221,8 +226,8 @@ package final class PersistenceDriver: @unchecked Sendable {
   }
 }
 
-/// Whether the AOF thread has to be woken for new log bytes. The thread checks the log after it opens the door, under the node's lock. So
-/// it sees everything that was appended by threads that found the door shut.
+/// Whether the AOF thread has to be woken for new log bytes. The thread checks the log after it opens the door, under
+/// the node's lock. So it sees everything that was appended by threads that found the door shut.
 final class Doorbell: Sendable {
   /// True if the thread is awake, or does not append.
   private let silent = Atomic(true)

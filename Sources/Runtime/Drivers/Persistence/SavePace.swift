@@ -1,8 +1,8 @@
 import TernEngine
 internal import TernNode
 
-/// Keeps the speed of a save below `save-rate-limit`, and reports its progress to the node, for INFO, and every few seconds to the log.
-/// Used on the thread that writes.
+/// Keeps the speed of a save below `save-rate-limit`, and reports its progress to the node, for INFO, and every few
+/// seconds to the log. Used on the thread that writes.
 final class SavePace {
   private static let lookEveryNanoseconds: Int64 = 100_000_000
   private static let logEveryNanoseconds: Int64 = 5_000_000_000
@@ -89,6 +89,7 @@ final class SavePace {
     progress.bytes = bytes
     let milliseconds = (FileClock.monotonicNanoseconds() - startedAt) / 1_000_000
     let work = WorkProgress(done: Int64(keys), total: Int64(keys), milliseconds: milliseconds, bytes: Int64(bytes))
-    core.log(.notice, "\(progress.kind == .rdb ? "RDB" : "Base of the append-only file"): \(keys) keys, \(work.summary)")
+    core.log(
+      .notice, "\(progress.kind == .rdb ? "RDB" : "Base of the append-only file"): \(keys) keys, \(work.summary)")
   }
 }

@@ -11,7 +11,8 @@ package enum ConfigurationFiles {
     var environment = ConfigurationEnvironment()
     environment.product = product
     environment.currentDirectory = currentDirectory()
-    environment.enterDirectory = { path, current throws(ConfigurationReason) in try enter(FilePaths.join(current, path)) }
+    environment.enterDirectory = { path, current throws(ConfigurationReason) in try enter(FilePaths.join(current, path))
+    }
     environment.load = { pattern, directory throws(ConfigurationReason) in try load(pattern, in: directory) }
     environment.readStandardInput = { _ throws(ConfigurationReason) in try read("stdin", Descriptor.standardInput) }
     let commandNames: Set<String> = Set(modules.nodeCommands.map { "\($0.name)" })
@@ -37,12 +38,18 @@ package enum ConfigurationFiles {
     }
   }
 
-  private static func load(_ pattern: String, in directory: String) throws(ConfigurationReason) -> [ConfigurationEnvironment.Source] {
-    guard pattern.utf8.contains(where: { $0 == UInt8(ascii: "*") || $0 == UInt8(ascii: "?") || $0 == UInt8(ascii: "[") }) else {
+  private static func load(_ pattern: String, in directory: String) throws(ConfigurationReason)
+    -> [ConfigurationEnvironment.Source]
+  {
+    guard
+      pattern.utf8.contains(where: { $0 == UInt8(ascii: "*") || $0 == UInt8(ascii: "?") || $0 == UInt8(ascii: "[") })
+    else {
       return [(pattern, try readFile(pattern, FilePaths.join(directory, pattern)))]
     }
     var sources: [ConfigurationEnvironment.Source] = []
-    for path in SystemFile.paths(matching: FilePaths.join(directory, pattern)) { sources.append((path, try readFile(path, path))) }
+    for path in SystemFile.paths(matching: FilePaths.join(directory, pattern)) {
+      sources.append((path, try readFile(path, path)))
+    }
     return sources
   }
 
@@ -74,10 +81,13 @@ package enum ConfigurationFiles {
   }
 
   /// CONFIG REWRITE. Returns the reason of a failure. Blocks.
-  package static func rewrite(_ path: String, for configuration: Configuration, environment: ConfigurationEnvironment, modules: NodeModules)
+  package static func rewrite(
+    _ path: String, for configuration: Configuration, environment: ConfigurationEnvironment, modules: NodeModules
+  )
     -> String?
   {
-    let file: ConfigurationFile = ConfigurationFile(environment: environment, commands: modules.nodeCommands, isSentinel: false)
+    let file: ConfigurationFile = ConfigurationFile(
+      environment: environment, commands: modules.nodeCommands, isSentinel: false)
     return rewrite(path: path) { old throws(ConfigurationReason) in try file.text(of: configuration, old: old) }
   }
 
@@ -134,7 +144,9 @@ package enum ConfigurationFiles {
   /// Creates a directory and its missing parents. Returns the reason of a failure.
   package static func createDirectory(_ path: String) -> String? {
     let parent = FilePaths.parent(of: path)
-    if parent != ".", parent != "/", parent != path, (try? SystemFile.status(of: parent)) == nil, let reason = createDirectory(parent) {
+    if parent != ".", parent != "/", parent != path, (try? SystemFile.status(of: parent)) == nil,
+      let reason = createDirectory(parent)
+    {
       return reason
     }
     do throws(FileSystemError) {

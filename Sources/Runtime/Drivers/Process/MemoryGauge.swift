@@ -1,7 +1,8 @@
 internal import Synchronization
 internal import TernNode
 
-/// Measures the process's memory as the kernel counts it. A container may be resized while it runs, so its limit is read again.
+/// Measures the process's memory as the kernel counts it. A container may be resized while it runs, so its limit is
+/// read again.
 final class MemoryGauge: Sendable {
   static let shared: MemoryGauge = MemoryGauge()
   /// The control group takes several files to read.
@@ -37,7 +38,9 @@ final class MemoryGauge: Sendable {
 
   private func readGroup(ownBytes: Int, now: Int64) {
     dueAt.store(now + Self.periodNanoseconds, ordering: .relaxed)
-    let group: ControlGroupMemory? = ControlGroupMemory.current(root: root).flatMap { $0.limit < Machine.physicalBytes ? $0 : nil }
+    let group: ControlGroupMemory? = ControlGroupMemory.current(root: root).flatMap {
+      $0.limit < Machine.physicalBytes ? $0 : nil
+    }
     limit.store(group?.limit ?? Machine.physicalBytes, ordering: .relaxed)
     foreign.store(max(0, (group?.anonymous ?? 0) - ownBytes), ordering: .relaxed)
   }

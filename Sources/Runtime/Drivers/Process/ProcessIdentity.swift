@@ -4,7 +4,8 @@ package import TernNode
 package enum ProcessIdentity {
   package static func make(configurationFile: String) -> NodeCore.Identity {
     var identity: NodeCore.Identity = NodeCore.Identity(
-      runID: randomHex(bytes: 16) + machineMark, processID: Int(CurrentProcess.id), operatingSystem: Machine.operatingSystem,
+      runID: randomHex(bytes: 16) + machineMark, processID: Int(CurrentProcess.id),
+      operatingSystem: Machine.operatingSystem,
       executable: CurrentProcess.executablePath ?? "", configurationFile: configurationFile)
     identity.multiplexer = KernelPoller.name
     return identity

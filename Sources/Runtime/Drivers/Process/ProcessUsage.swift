@@ -10,7 +10,8 @@ package struct ProcessUsage {
     let usage: (userSeconds: Double, systemSeconds: Double, peakBytes: Int, residentBytes: Int) = CurrentProcess.usage
     result.cpu.user = usage.userSeconds
     result.cpu.system = usage.systemSeconds
-    result.memory = MemoryGauge.shared.measure(residentBytes: usage.residentBytes, now: FileClock.monotonicNanoseconds())
+    result.memory = MemoryGauge.shared.measure(
+      residentBytes: usage.residentBytes, now: FileClock.monotonicNanoseconds())
     result.memory.peakBytes = usage.peakBytes
     return result
   }

@@ -1,6 +1,7 @@
 internal import Synchronization
 
-/// Keeps a retry loop from flooding the log. A line that keeps coming is logged three times, and then once a minute with a count.
+/// Keeps a retry loop from flooding the log. A line that keeps coming is logged three times, and then once a minute
+/// with a count.
 ///
 /// Each attempt logs several lines, so comparing a line with the previous one would not be enough.
 package final class RepeatedLines: Sendable {

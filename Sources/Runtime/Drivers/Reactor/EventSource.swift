@@ -55,7 +55,8 @@ class EventSource: @unchecked Sendable {
 
   // MARK: for subclasses
 
-  /// The descriptor is ready, perhaps for more than it is watched for: errors and closed connections are always reported.
+  /// The descriptor is ready, perhaps for more than it is watched for: errors and closed connections are always
+  /// reported.
   func isReady(_ readiness: Readiness) {}
   /// Whether input has been read from the descriptor, but not yet received.
   var holdsInput: Bool { false }

@@ -1,14 +1,15 @@
 /// Decides whether a reactor lets requests gather before its next pass, and how long.
 ///
-/// A server that is faster than its clients wakes up for each socket separately, and finds the next one ready as soon as it sleeps again.
-/// With many busy sockets it is better to wait a moment and serve several at once, as network cards do with interrupt moderation. That
-/// saves a seventh of the processor time of a short request.
+/// A server that is faster than its clients wakes up for each socket separately, and finds the next one ready as soon
+/// as it sleeps again. With many busy sockets it is better to wait a moment and serve several at once, as network cards
+/// do with interrupt moderation. That saves a seventh of the processor time of a short request.
 ///
-/// The wait is short: one microsecond for each busy socket, which is a tenth of the time needed to serve them, and at most 50 µs. There is
-/// no wait with few sockets, with so little traffic that nothing would arrive meanwhile, or when passes have enough to do anyway.
+/// The wait is short: one microsecond for each busy socket, which is a tenth of the time needed to serve them, and at
+/// most 50 µs. There is no wait with few sockets, with so little traffic that nothing would arrive meanwhile, or when
+/// passes have enough to do anyway.
 ///
-/// On a busy machine a sleeping thread may wake up milliseconds late. Gathering then pauses for a hundred times that delay, so
-/// that delays take at most a hundredth of the time.
+/// On a busy machine a sleeping thread may wake up milliseconds late. Gathering then pauses for a hundred times that
+/// delay, so that delays take at most a hundredth of the time.
 struct Gathering {
   private static let windowEvents = 128
   private static let crowdMin = 16

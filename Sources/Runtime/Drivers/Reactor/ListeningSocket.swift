@@ -12,7 +12,8 @@ final class ListeningSocket: EventSource, @unchecked Sendable {
   var isEncrypted = false
   /// The file of a unix socket, which is removed with it.
   var file: SocketFile?
-  /// While this holds, a pass accepts one connection. Refused ones are closed between passes, so a burst cannot use up the descriptors.
+  /// While this holds, a pass accepts one connection. Refused ones are closed between passes, so a burst cannot use up
+  /// the descriptors.
   var isFull: () -> Bool = { false }
   private let accepted: (Int32, SocketAddress) -> Void
   private let refused: (SystemError) -> Void

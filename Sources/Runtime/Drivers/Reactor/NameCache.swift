@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// Looks up names on other threads, one lookup for each name at a time. If the name servers are slow or down, the previous answer is used,
-/// so that a failover does not depend on them. Used on the reactor's thread.
+/// Looks up names on other threads, one lookup for each name at a time. If the name servers are slow or down, the
+/// previous answer is used, so that a failover does not depend on them. Used on the reactor's thread.
 final class NameCache: @unchecked Sendable {
   typealias Completion = (Result<[SocketAddress], SystemError>) -> Void
 
@@ -19,11 +19,15 @@ final class NameCache: @unchecked Sendable {
     let isNew: Bool = lookups[name] == nil
     lookups[name, default: ([], false)].waiters.append(completion)
     if known[name] != nil {
-      reactor.schedule(inMilliseconds: lookups[name]?.isOverdue == true ? 0 : Self.timeoutMilliseconds) { self.useKnown(name) }
+      reactor.schedule(inMilliseconds: lookups[name]?.isOverdue == true ? 0 : Self.timeoutMilliseconds) {
+        self.useKnown(name)
+      }
     }
     guard isNew else { return }
     let isBegun: Bool = BackgroundThread.run { [self] in
-      let result: Result<[SocketAddress], SystemError> = Result { () throws(SystemError) in try SocketAddress.resolve(host, port: port) }
+      let result: Result<[SocketAddress], SystemError> = Result { () throws(SystemError) in
+        try SocketAddress.resolve(host, port: port)
+      }
       reactor.execute { self.finish(name, result) }
     }
     if !isBegun { reactor.execute { self.finish(name, .failure(SystemError(Int32(SystemError.again)))) } }

@@ -3,10 +3,11 @@ internal import TernEngine
 
 /// An event loop: one thread that waits for sockets, and runs immediate and delayed tasks.
 ///
-/// Each pass serves the ready sockets, calls `afterReading` once, and then runs tasks in their order, and timers that are due.
+/// Each pass serves the ready sockets, calls `afterReading` once, and then runs tasks in their order, and timers that
+/// are due.
 ///
-/// Tern has its own event loop because it is a large part of the cost of a short request: the same handlers on SwiftNIO's channels took a
-/// quarter of the processor time of a GET.
+/// Tern has its own event loop because it is a large part of the cost of a short request: the same handlers on
+/// SwiftNIO's channels took a quarter of the processor time of a GET.
 final class Reactor: @unchecked Sendable {
   /// The maximum number of sockets in a pass. Others wait for the next one.
   private static let readyMax = 256
@@ -30,8 +31,8 @@ final class Reactor: @unchecked Sendable {
   private var timerCount: UInt64 = 0
   /// Indexed by descriptor.
   private var sources: ContiguousArray<EventSource?> = []
-  /// No descriptor is closed while sockets are being served. Otherwise the system could reuse its number, and an old event would be
-  /// assigned to a new connection.
+  /// No descriptor is closed while sockets are being served. Otherwise the system could reuse its number, and an old
+  /// event would be assigned to a new connection.
   private var isServing = false
   private var closed: [Int32] = []
   /// A buffer for input that is processed immediately.
@@ -113,7 +114,8 @@ final class Reactor: @unchecked Sendable {
     return timer
   }
 
-  /// Stops the thread after it has finished its tasks, and closes all sockets. Blocks; do not call it on the reactor's thread.
+  /// Stops the thread after it has finished its tasks, and closes all sockets. Blocks; do not call it on the reactor's
+  /// thread.
   func stop() {
     lock.lock()
     isOver = true
@@ -127,7 +129,8 @@ final class Reactor: @unchecked Sendable {
 
   // MARK: sockets
 
-  /// Registers `source` for events of its descriptor. Like all methods of this section, call it on the reactor's thread.
+  /// Registers `source` for events of its descriptor. Like all methods of this section, call it on the reactor's
+  /// thread.
   func add(_ source: EventSource) {
     let place = Int(source.descriptor)
     guard place >= 0 else { return }
@@ -148,8 +151,8 @@ final class Reactor: @unchecked Sendable {
     if isServing { closed.append(descriptor) } else { Descriptor.close(descriptor) }
   }
 
-  /// Serves a source in the next pass as if its descriptor were readable. Encrypted connections need this, because the system does not
-  /// report input that has already been read from the descriptor.
+  /// Serves a source in the next pass as if its descriptor were readable. Encrypted connections need this, because the
+  /// system does not report input that has already been read from the descriptor.
   func serveAgain(_ source: EventSource) {
     guard !source.isServedAgain else { return }
     source.isServedAgain = true
@@ -165,8 +168,8 @@ final class Reactor: @unchecked Sendable {
     }
   }
 
-  /// Whether a handshake may continue in this pass. Only one may: its arithmetic takes up to a millisecond, and a thousand clients that
-  /// connect at once must not keep the others waiting.
+  /// Whether a handshake may continue in this pass. Only one may: its arithmetic takes up to a millisecond, and a
+  /// thousand clients that connect at once must not keep the others waiting.
   func takesHandshakeTurn() -> Bool {
     guard handshakePass != passes else { return false }
     handshakePass = passes
@@ -201,7 +204,9 @@ final class Reactor: @unchecked Sendable {
         wakePipe?.linger(nanoseconds: pause)
         gathering.noteWait(due: due, now: clock.monotonicNanoseconds())
       }
-      count = milliseconds > 0 && clock.virtual != nil ? waitInVirtualTime(ready) : poller.wait(milliseconds: milliseconds, ready)
+      count =
+        milliseconds > 0 && clock.virtual != nil
+        ? waitInVirtualTime(ready) : poller.wait(milliseconds: milliseconds, ready)
       passes &+= 1
       isServing = true
       for i in 0..<count {

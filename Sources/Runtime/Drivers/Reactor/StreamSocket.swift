@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// A connected stream socket. It queues output that the system does not accept immediately. Used on the reactor's thread.
+/// A connected stream socket. It queues output that the system does not accept immediately. Used on the reactor's
+/// thread.
 class StreamSocket: EventSource, @unchecked Sendable {
   /// The maximum output in a pass, so that a fast peer does not delay the others.
   private static let passBytesMax = 2 << 20
@@ -62,7 +63,8 @@ class StreamSocket: EventSource, @unchecked Sendable {
 
   deinit { for piece in output { piece.free() } }
 
-  /// Receives up to `count` bytes. Like `Sockets.receive`, returns their number, 0 at the end of the connection, or a negative error number.
+  /// Receives up to `count` bytes. Like `Sockets.receive`, returns their number, 0 at the end of the connection, or a
+  /// negative error number.
   @inline(__always)
   final func take(_ room: UnsafeMutableRawPointer?, _ count: Int) -> Int {
     if cipher != nil { return takeSealed(UnsafeMutableRawBufferPointer(start: room, count: count)) }
@@ -101,8 +103,8 @@ class StreamSocket: EventSource, @unchecked Sendable {
     watch(for: interest.union(.writing))
   }
 
-  /// Sends `bytes` after the queued output. `whenSent` is called when the system has taken them, or with the reason why it never will;
-  /// possibly within this call.
+  /// Sends `bytes` after the queued output. `whenSent` is called when the system has taken them, or with the reason why
+  /// it never will; possibly within this call.
   final func send(_ bytes: [UInt8], whenSent: ((SystemError?) -> Void)? = nil) {
     guard isUsable else {
       whenSent?(failure ?? .closed)
@@ -180,7 +182,8 @@ class StreamSocket: EventSource, @unchecked Sendable {
   final var isQueueEmpty: Bool { output.isEmpty }
   final var isUsable: Bool { isOpen && failure == nil }
 
-  /// Calls `body` with up to `limit` bytes of the first piece. Returns nil if that is encrypted already, or if the queue is empty.
+  /// Calls `body` with up to `limit` bytes of the first piece. Returns nil if that is encrypted already, or if the
+  /// queue is empty.
   final func withFirstPlainBytes<R>(atMost limit: Int, _ body: (UnsafeRawBufferPointer) -> R) -> R? {
     guard let piece = output.first, !piece.isSealed else { return nil }
     return piece.withRest { body(UnsafeRawBufferPointer(rebasing: $0.prefix(limit))) }

@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// The beginning of an encrypted connection. A client gets a session, and a link is used, only after the handshake. Until then a connection
-/// costs little memory, and its time and the number of such connections are limited.
+/// The beginning of an encrypted connection. A client gets a session, and a link is used, only after the handshake.
+/// Until then a connection costs little memory, and its time and the number of such connections are limited.
 final class Handshake: EventSource, @unchecked Sendable {
   /// How long a client may take.
   static let clientMilliseconds: Int64 = 10_000
@@ -109,8 +109,8 @@ final class Handshake: EventSource, @unchecked Sendable {
     completion(.success(given))
   }
 
-  /// Reports the failure at once, but closes the connection later: closing a socket with unread input would discard the alert before the
-  /// other side has read it.
+  /// Reports the failure at once, but closes the connection later: closing a socket with unread input would discard the
+  /// alert before the other side has read it.
   private func fail(_ reason: String) {
     guard let completion else { return }
     self.completion = nil

@@ -2,7 +2,8 @@ internal import Synchronization
 internal import TernFormats
 internal import TernNode
 
-/// The certificates that a host uses for new connections, and their renewal. Open connections keep the certificates that they started with.
+/// The certificates that a host uses for new connections, and their renewal. Open connections keep the certificates
+/// that they started with.
 final class HostSecurity: Sendable {
   private struct State: Sendable {
     var identity: (any TLSIdentity)?
@@ -11,7 +12,9 @@ final class HostSecurity: Sendable {
     var stamps: [FileStamp?] = []
     var nextCheck: Int64 = 0
 
-    func client(toMember: Bool) -> TLSClient? { identity.map { TLSClient($0, checksNames: settings.checksName(ofMember: toMember)) } }
+    func client(toMember: Bool) -> TLSClient? {
+      identity.map { TLSClient($0, checksNames: settings.checksName(ofMember: toMember)) }
+    }
   }
 
   private let library: (any TLSLibrary)?
@@ -31,7 +34,8 @@ final class HostSecurity: Sendable {
   /// For MIGRATE and the mirror, which connect to servers outside the group.
   var migrationIdentity: TLSClient? { state.withLock { $0.settings.cluster ? $0.client(toMember: false) : nil } }
 
-  /// Reads the certificates if the configuration needs any. Returns the reason if that fails, and then changes nothing. Blocks.
+  /// Reads the certificates if the configuration needs any. Returns the reason if that fails, and then changes nothing.
+  /// Blocks.
   func load(_ configuration: Configuration) -> String? {
     guard configuration.usesTLS || isAlwaysNeeded else {
       state.withLock { $0 = State() }
@@ -42,8 +46,11 @@ final class HostSecurity: Sendable {
     // Before they are read: a change in between is seen as a renewal.
     let stamps = Self.stamps(configuration.tls, in: directory)
     do throws(TLSError) {
-      let identity = try library.identity(configuration.tls, serves: configuration.tlsPort != 0 || isAlwaysNeeded, in: directory)
-      state.withLock { $0 = State(identity: identity, settings: configuration.tls, stamps: stamps, nextCheck: $0.nextCheck) }
+      let identity = try library.identity(
+        configuration.tls, serves: configuration.tlsPort != 0 || isAlwaysNeeded, in: directory)
+      state.withLock {
+        $0 = State(identity: identity, settings: configuration.tls, stamps: stamps, nextCheck: $0.nextCheck)
+      }
       return nil
     } catch {
       return error.description

@@ -19,7 +19,8 @@ package struct TLSError: Error, Sendable, CustomStringConvertible {
 
 /// Certificates and rules. A connection keeps the identity with which it started.
 package protocol TLSIdentity: Sendable {
-  /// Makes the state of a connection from a client. Returns nil if memory is exhausted, or if the identity does not serve.
+  /// Makes the state of a connection from a client. Returns nil if memory is exhausted, or if the identity does not
+  /// serve.
   func accept() -> (any SecureStream)?
   /// Makes the state of a connection to a server. Returns nil if memory is exhausted.
   func connect(to server: TLSServer) -> (any SecureStream)?
@@ -29,19 +30,22 @@ package enum TLSSide: Sendable { case client, server }
 
 /// Turns the bytes of one connection into encrypted records and back, without I/O.
 ///
-/// Every call can produce records for the peer, not only `seal`: handshake messages, alerts, key updates. It appends them to `records`, and
-/// they must be sent in that order.
+/// Every call can produce records for the peer, not only `seal`: handshake messages, alerts, key updates. It appends
+/// them to `records`, and they must be sent in that order.
 package protocol SecureStream: AnyObject {
-  /// Whether `open` can return bytes, or the end of the connection, without further input. The caller must not wait for the socket then.
+  /// Whether `open` can return bytes, or the end of the connection, without further input. The caller must not wait for
+  /// the socket then.
   var holdsInput: Bool { get }
   /// The names in the peer's certificate, after the handshake. Nil without a certificate that the authority has signed.
   var peerNames: CertificateNames? { get }
 
   func shakeHands(_ received: UnsafeRawBufferPointer, records: ReplyBuffer) -> HandshakeStep
   /// Decrypts as much as fits into `room`, and keeps the rest of `received`.
-  func open(_ received: UnsafeRawBufferPointer, into room: UnsafeMutableRawBufferPointer, records: ReplyBuffer) -> OpenedInput
+  func open(_ received: UnsafeRawBufferPointer, into room: UnsafeMutableRawBufferPointer, records: ReplyBuffer)
+    -> OpenedInput
   /// Like `open`, but the next call returns the same bytes again.
-  func peek(_ received: UnsafeRawBufferPointer, into room: UnsafeMutableRawBufferPointer, records: ReplyBuffer) -> OpenedInput
+  func peek(_ received: UnsafeRawBufferPointer, into room: UnsafeMutableRawBufferPointer, records: ReplyBuffer)
+    -> OpenedInput
   /// Returns false if the connection can no longer be used.
   func seal(_ bytes: UnsafeRawBufferPointer, records: ReplyBuffer) -> Bool
   /// Announces the end of the connection to the peer (`close_notify`).

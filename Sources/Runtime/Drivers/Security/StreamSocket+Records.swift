@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Encryption for a socket. Callers receive and send plain bytes, and the output queue follows the same rules as without encryption.
+/// Encryption for a socket. Callers receive and send plain bytes, and the output queue follows the same rules as
+/// without encryption.
 extension StreamSocket {
   /// The most that is encrypted at once. The rest of a long reply is encrypted when the system accepts more output.
   private static let sealedBytesMax = 256 << 10
@@ -26,7 +27,8 @@ extension StreamSocket {
       }
       let records = reactor.records
       let opened =
-        peeks ? cipher.peek(received, into: room, records: records) : cipher.open(received, into: room, records: records)
+        peeks
+        ? cipher.peek(received, into: room, records: records) : cipher.open(received, into: room, records: records)
       if records.count > 0 { pass(records) }
       // The system does not report this input again.
       if cipher.holdsInput { reactor.serveAgain(self) }
@@ -73,9 +75,12 @@ extension StreamSocket {
     keepRecords(records, sent: sent)
   }
 
-  /// Encrypts the first piece of the queue, or its beginning, unless that is encrypted already. Returns false if it fails.
+  /// Encrypts the first piece of the queue, or its beginning, unless that is encrypted already. Returns false if it
+  /// fails.
   final func sealFirstPiece() -> Bool {
-    let count = withFirstPlainBytes(atMost: Self.sealedBytesMax) { rest in rest.isEmpty || seal(rest) != nil ? rest.count : -1 }
+    let count = withFirstPlainBytes(atMost: Self.sealedBytesMax) { rest in
+      rest.isEmpty || seal(rest) != nil ? rest.count : -1
+    }
     guard let count else { return true }
     if count >= 0 { replaceFirst(count, with: reactor.records) }
     return count >= 0

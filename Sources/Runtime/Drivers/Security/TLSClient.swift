@@ -2,8 +2,9 @@
 package struct TLSClient: Sendable {
   private let identity: any TLSIdentity
   private let checksNames: Bool
-  /// Names that are also accepted when an IP address is dialled: the name that a sentinel has resolved, or the hosts by which a cluster was
-  /// configured. Its servers often announce addresses, and show a certificate for the cluster's name.
+  /// Names that are also accepted when an IP address is dialled: the name that a sentinel has resolved, or the hosts by
+  /// which a cluster was configured. Its servers often announce addresses, and show a certificate for the cluster's
+  /// name.
   var aliases: [String] = []
 
   package init(_ identity: any TLSIdentity, checksNames: Bool) {
@@ -16,7 +17,8 @@ package struct TLSClient: Sendable {
     let hosts: [String] = Self.isAddress(host) ? [host] + aliases.filter { !Self.isAddress($0) } : [host]
     // Neither SNI nor a certificate has the final dot of an absolute name.
     let names: [String] = hosts.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
-    return identity.connect(to: TLSServer(name: names.first { !Self.isAddress($0) }, acceptedNames: checksNames ? names : []))
+    return identity.connect(
+      to: TLSServer(name: names.first { !Self.isAddress($0) }, acceptedNames: checksNames ? names : []))
   }
 
   private static func isAddress(_ host: String) -> Bool { SocketAddress.numeric(host, port: 0) != nil }

@@ -4,11 +4,11 @@ internal import TernNode
 internal import TernQuorum
 internal import TernSentinel
 
-/// Runs a sentinel in a node's process, and decides whether the node leads when it starts. Uses the node's main loop, except where a method
-/// blocks.
+/// Runs a sentinel in a node's process, and decides whether the node leads when it starts. Uses the node's main loop,
+/// except where a method blocks.
 ///
-/// With `tern-durability quorum` a node starts idle, and is fenced into an epoch by the members or the sentinels. Otherwise the node asks the other
-/// members before it leads (`ClusterBootstrap`), and is a replica until then.
+/// With `tern-durability quorum` a node starts idle, and is fenced into an epoch by the members or the sentinels.
+/// Otherwise the node asks the other members before it leads (`ClusterBootstrap`), and is a replica until then.
 final class ClusterMember: @unchecked Sendable {
   private unowned let node: NodeHost
   private let settings: ClusterSettings
@@ -70,7 +70,9 @@ final class ClusterMember: @unchecked Sendable {
     if watched.masters.isEmpty { watched.masters = declared }
     guard let master = watched.masters.first else { return nil }
     let primary = ServerAddress(host: master.host, port: master.port)
-    saved = watched.myID == nil ? nil : members.contains(primary) ? .init(primary: primary, configEpoch: master.configEpoch) : nil
+    saved =
+      watched.myID == nil
+      ? nil : members.contains(primary) ? .init(primary: primary, configEpoch: master.configEpoch) : nil
     if !members.contains(primary), let first = members.first {
       // The saved primary is no longer in the list.
       watched.masters[0].host = first.host
@@ -85,13 +87,19 @@ final class ClusterMember: @unchecked Sendable {
     sentinel = SentinelHost(configuration: port, sentinel: watched, state: file, options: options, onExit: { _ in })
     // Members of a quorum wait for their sentinels, and report why these do not elect a leader.
     if !decidesItself {
-      sentinel.onRefusal = (settings.name, { [unowned node] reason in node.withCore { if !$0.membersElect { $0.clusterWait = reason } } })
+      sentinel.onRefusal = (
+        settings.name, { [unowned node] reason in node.withCore { if !$0.membersElect { $0.clusterWait = reason } } }
+      )
     }
   }
 
-  private static func setAside(_ path: String, _ error: StartError, _ configuration: Configuration, _ node: NodeHost) -> Bool {
+  private static func setAside(_ path: String, _ error: StartError, _ configuration: Configuration, _ node: NodeHost)
+    -> Bool
+  {
     let aside: AsideFolder = configuration.aside(node.fileSystem)
-    guard let notices = try? aside.keep([path], because: error.message, now: node.clock.wallMilliseconds()) else { return false }
+    guard let notices = try? aside.keep([path], because: error.message, now: node.clock.wallMilliseconds()) else {
+      return false
+    }
     for notice in notices { node.log(.warning, notice.text) }
     return (try? node.fileSystem.remove(path)) != nil
   }
@@ -103,7 +111,8 @@ final class ClusterMember: @unchecked Sendable {
     if decidesItself, let first = others.first {
       let now = node.clock.wallMilliseconds()
       hasData = node.withCore { $0.hasData }
-      // As a replica the node accepts no writes. Until the answers are there it follows any other member, which sends data only if it leads.
+      // As a replica the node accepts no writes. Until the answers are there it follows any other member, which sends
+      // data only if it leads.
       node.withCore { $0.replicate(first.host, first.port, requestedBy: nil, now: now) }
       node.mainLoop.execute { self.ask() }
     }
@@ -115,7 +124,9 @@ final class ClusterMember: @unchecked Sendable {
     guard !isOver else { return }
     let admission: NodeCore.Admission = node.withCore { $0.admission }
     sentinel.node.withCore { $0.adopt(admission) }
-    let (login, requirePass): ([[UInt8]]?, [UInt8]?) = (admission.configuration.memberLogin, admission.configuration.requirepass)
+    let (login, requirePass): ([[UInt8]]?, [UInt8]?) = (
+      admission.configuration.memberLogin, admission.configuration.requirepass
+    )
     sentinel.laterEvent { $0.adopt(login: login, requirePass: requirePass, now: $1) }
   }
 
@@ -145,7 +156,9 @@ final class ClusterMember: @unchecked Sendable {
       if left == 0 { self.take(bootstrap.decide(answers)) }
     }
     if others.isEmpty { return take(bootstrap.decide([])) }
-    let (login, requirePass): ([[UInt8]]?, [UInt8]?) = node.withCore { ($0.configuration.memberLogin, $0.configuration.requirepass) }
+    let (login, requirePass): ([[UInt8]]?, [UInt8]?) = node.withCore {
+      ($0.configuration.memberLogin, $0.configuration.requirepass)
+    }
     for (i, other) in others.enumerated() {
       ask(
         other, port: other.port + settings.portDistance, logins: [requirePass.map { [$0] }, login],
@@ -162,14 +175,17 @@ final class ClusterMember: @unchecked Sendable {
   }
 
   private func ask(
-    _ other: ServerAddress, port: Int, logins: [[[UInt8]]?], _ commands: [[String]], _ completion: @escaping ([RESPValue]?) -> Void
+    _ other: ServerAddress, port: Int, logins: [[[UInt8]]?], _ commands: [[String]],
+    _ completion: @escaping ([RESPValue]?) -> Void
   ) {
     PeerQuestion.ask(
       commands, logins: logins.compactMap(\.self), host: other.host, port: port, source: sentinel.sourceAddress,
-      identity: node.security.linkIdentity, withinMilliseconds: Self.questionMilliseconds, on: node.mainLoop, completion)
+      identity: node.security.linkIdentity, withinMilliseconds: Self.questionMilliseconds, on: node.mainLoop, completion
+    )
   }
 
-  /// During a failover a sentinel shows the new epoch together with the old primary; only the address is the new primary's.
+  /// During a failover a sentinel shows the new epoch together with the old primary; only the address is the new
+  /// primary's.
   private static func view(_ replies: [RESPValue]) -> ClusterBootstrap.View? {
     guard replies.count == 2, let fields = replies[0].elements, !replies[0].isError else { return nil }
     var values: [String: String] = [:]

@@ -1,8 +1,8 @@
 internal import TernEngine
 internal import TernNode
 
-/// The users in a sentinel's separate state file: `user …` as they are, and `configured user …` as the configuration described them at that
-/// time. Each user is the words after `user`.
+/// The users in a sentinel's separate state file: `user …` as they are, and `configured user …` as the configuration
+/// described them at that time. Each user is the words after `user`.
 struct SavedUsers {
   private var present: [[[UInt8]]] = []
   private var configured: [[[UInt8]]] = []
@@ -25,11 +25,13 @@ struct SavedUsers {
   var text: [UInt8] {
     guard present != configured else { return [] }
     let lines: [String] =
-      present.map(ConfigurationRewrite.line(ofUser:)) + configured.map { "configured " + ConfigurationRewrite.line(ofUser: $0) }
+      present.map(ConfigurationRewrite.line(ofUser:))
+      + configured.map { "configured " + ConfigurationRewrite.line(ofUser: $0) }
     return lines.flatMap { Array($0.utf8) + [10] }
   }
 
-  /// A user that the configuration describes differently now follows the configuration, and all others this file. nil if it has no users.
+  /// A user that the configuration describes differently now follows the configuration, and all others this file. nil
+  /// if it has no users.
   func merged(into current: [[[UInt8]]]) -> [[[UInt8]]]? {
     guard !present.isEmpty else { return nil }
     let edited: Set<[UInt8]> = Set(Set(current).symmetricDifference(configured).compactMap(\.first))

@@ -1,7 +1,8 @@
 internal import TernEngine
 internal import TernNode
 
-/// The command table of a sentinel: the engine's commands about connections and pub/sub, and those that `SentinelCore` answers.
+/// The command table of a sentinel: the engine's commands about connections and pub/sub, and those that `SentinelCore`
+/// answers.
 enum SentinelCommands {
   static let all: [CommandSpec] = {
     // `SentinelCore` answers these: they mean something else on a data node.
@@ -13,14 +14,17 @@ enum SentinelCommands {
 
   private static let sentinel = CommandSpec(
     "SENTINEL", arity: -2, flags: [.admin, .sentinel, .onlySentinel], group: .sentinel, since: "2.8.4",
-    summary: "Queries and controls a sentinel.", complexity: "Depends on subcommand.", subcommands: SentinelSubcommands.all)
+    summary: "Queries and controls a sentinel.", complexity: "Depends on subcommand.",
+    subcommands: SentinelSubcommands.all)
   private static let publish = CommandSpec(
     "PUBLISH", arity: 3, flags: [.pubsub, .loading, .stale, .fast, .sentinel], group: .pubsub, since: "2.0.0",
     summary: "Accepts a hello message of another sentinel.", complexity: "O(1)",
     arguments: [CommandArgument("channel", .string), CommandArgument("message", .string)], handler: forward)
   private static let role = CommandSpec(
-    "ROLE", arity: 1, flags: [.noScript, .loading, .stale, .fast, .sentinel], categories: [.admin, .dangerous], group: .server,
-    since: "2.8.12", summary: "Shows that this is a sentinel, and the masters that it monitors.", complexity: "O(N)", handler: forward)
+    "ROLE", arity: 1, flags: [.noScript, .loading, .stale, .fast, .sentinel], categories: [.admin, .dangerous],
+    group: .server,
+    since: "2.8.12", summary: "Shows that this is a sentinel, and the masters that it monitors.", complexity: "O(N)",
+    handler: forward)
   private static let info = CommandSpec(
     "INFO", arity: -1, flags: [.loading, .stale, .sentinel], categories: [.dangerous], group: .server, since: "1.0.0",
     summary: "Shows statistics of this sentinel, by section.", complexity: "O(1)",

@@ -2,8 +2,9 @@ package import TernEngine
 package import TernNode
 package import TernSentinel
 
-/// Connects a `SentinelCore` to sockets, a clock and a file. Its port is a `NodeHost` with a sentinel's commands. Commands that the core must
-/// answer are passed on to it, and wait until the state that their reply depends on is on disk.
+/// Connects a `SentinelCore` to sockets, a clock and a file. Its port is a `NodeHost` with a sentinel's commands.
+/// Commands that the core must answer are passed on to it, and wait until the state that their reply depends on is on
+/// disk.
 ///
 /// The core runs on the host's main loop. Only its state file is written on another thread.
 package final class SentinelHost: @unchecked Sendable {

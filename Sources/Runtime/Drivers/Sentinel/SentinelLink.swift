@@ -59,7 +59,8 @@ final class SentinelLink: @unchecked Sendable {
     Sockets.setNoDelay(socket.descriptor, true)
     self.socket = socket
     socket.start(
-      received: { [self] in received($0) }, ended: { [self] in ended($0?.description ?? "Server closed the connection") })
+      received: { [self] in received($0) },
+      ended: { [self] in ended($0?.description ?? "Server closed the connection") })
     let address = SocketAddress.local(of: socket.descriptor)?.ip ?? ""
     host.event { $0.connected(id, localHost: address, now: $1) }
   }

@@ -1,7 +1,7 @@
 internal import TernSentinel
 
-/// Runs notification scripts. Used on the main loop. It polls for the end of each script, since waiting for any child would also reap those
-/// of the embedding program.
+/// Runs notification scripts. Used on the main loop. It polls for the end of each script, since waiting for any child
+/// would also reap those of the embedding program.
 final class SentinelScripts: @unchecked Sendable {
   private unowned let host: SentinelHost
   private var running: [(id: SentinelScriptID, processID: Int32)] = []

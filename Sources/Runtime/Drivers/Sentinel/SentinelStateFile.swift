@@ -6,12 +6,14 @@ package import TernSentinel
 
 /// The file in which a sentinel keeps its votes, its epochs and the instances that it knows.
 ///
-/// `tern-sentinel-state file` uses the configuration file itself and rewrites it as redis-sentinel does. `own` uses a separate file in `dir`, so that
-/// the user's file stays untouched. `auto` uses the configuration file as long as that works. It changes to the separate file when a rewrite fails
-/// (a file that is mounted singly into a container looks writable, but cannot be replaced), or if a master is described in an included file.
+/// `tern-sentinel-state file` uses the configuration file itself and rewrites it as redis-sentinel does. `own` uses a
+/// separate file in `dir`, so that the user's file stays untouched. `auto` uses the configuration file as long as that
+/// works. It changes to the separate file when a rewrite fails (a file that is mounted singly into a container looks
+/// writable, but cannot be replaced), or if a master is described in an included file.
 ///
-/// A start reads both, as an earlier run may have used the other (`SentinelSavedState` has the rules). The separate file is removed as soon as the
-/// configuration file has its contents. So where both exist, the separate file is the later one.
+/// A start reads both, as an earlier run may have used the other (`SentinelSavedState` has the rules). The separate
+/// file is removed as soon as the configuration file has its contents. So where both exist, the separate file is the
+/// later one.
 package final class SentinelStateFile: Sendable {
   enum Place: Hashable, Sendable {
     case configuration(String)
@@ -90,20 +92,26 @@ package final class SentinelStateFile: Sendable {
   /// Whether `write` takes users.
   var keepsUsers: Bool { state.withLock { $0.environment != nil } }
 
-  /// Merges the users of an earlier run into the configuration, and saves users from now on. A change by ACL SETUSER or DELUSER stays until
-  /// the same user is changed in the configuration. With an `aclfile`, users are kept there instead.
-  package func restoreUsers(into configuration: inout Configuration, environment: ConfigurationEnvironment) throws(StartError) {
+  /// Merges the users of an earlier run into the configuration, and saves users from now on. A change by ACL SETUSER or
+  /// DELUSER stays until the same user is changed in the configuration. With an `aclfile`, users are kept there
+  /// instead.
+  package func restoreUsers(into configuration: inout Configuration, environment: ConfigurationEnvironment)
+    throws(StartError)
+  {
     guard configuration.aclfile.isEmpty else { return }
     let configured: [[[UInt8]]] = Self.usersFile(environment).access(of: configuration).allLines
     state.withLock { ($0.configuredUsers, $0.environment) = (configured, environment) }
-    if let text = try read(), let users = SavedUsers(text: text).merged(into: configured) { configuration.users = users }
+    if let text = try read(), let users = SavedUsers(text: text).merged(into: configured) {
+      configuration.users = users
+    }
   }
 
   private static func usersFile(_ environment: ConfigurationEnvironment) -> ConfigurationFile {
     ConfigurationFile(environment: environment, commands: SentinelCommands.all, isSentinel: true)
   }
 
-  /// A master that is described in an included file stays there: repeated in the including file, it would no longer follow the user's changes.
+  /// A master that is described in an included file stays there: repeated in the including file, it would no longer
+  /// follow the user's changes.
   private func leaveIncludedMasters(_ configuration: SentinelConfiguration) {
     guard fallsBack, case .configuration(let path) = place,
       let text = try? files.contents(of: path, byteCountMax: ConfigurationFiles.bytesMax),
@@ -156,8 +164,8 @@ package final class SentinelStateFile: Sendable {
     return ConfigurationFiles.rewrite(path: own, files: files, permissions: 0o600) { _ in text }
   }
 
-  /// The configuration file now has the contents of the separate file, and will be newer. Removes the separate file, so that a later start
-  /// does not prefer it.
+  /// The configuration file now has the contents of the separate file, and will be newer. Removes the separate file, so
+  /// that a later start does not prefer it.
   private func removeLeftover(_ warn: (String) -> Void) {
     let leftover = state.withLock { $0.leftover }
     guard leftover != .absent else { return }

@@ -4,8 +4,8 @@ package import TernMirror
 internal import TernNode
 package import TernSharding
 
-/// Runs the mirror that `mirror-to` asks for. Its `MirrorMachine` has an event loop of its own, so that clients do not wait while values are
-/// encoded, and so that it may wait for the disk.
+/// Runs the mirror that `mirror-to` asks for. Its `MirrorMachine` has an event loop of its own, so that clients do not
+/// wait while values are encoded, and so that it may wait for the disk.
 package final class MirrorDriver: @unchecked Sendable {
   /// The directives that a mirror is made from.
   private struct Settings: Equatable {
@@ -24,7 +24,9 @@ package final class MirrorDriver: @unchecked Sendable {
     func withCore<Value>(_ body: (NodeCore) throws -> Value) rethrows -> Value { try host.withCore(body) }
     func hasLed(until time: Int64) -> Bool { host.withCore { $0.status.hasLed(until: time) } }
     func soon(_ body: @escaping @Sendable () -> Void) { reactor.execute(body) }
-    func readLogFile(from offset: Int64, limit: Int) -> [UInt8]? { try? host.persistence?.logIndex?.read(from: offset, limit: limit) }
+    func readLogFile(from offset: Int64, limit: Int) -> [UInt8]? {
+      try? host.persistence?.logIndex?.read(from: offset, limit: limit)
+    }
     func log(_ level: LogLevel, _ text: String) { host.log(level, text) }
 
     func saveSnapshot(_ completion: @escaping @Sendable (Result<String?, ServerFailure>) -> Void) {
@@ -85,8 +87,11 @@ package final class MirrorDriver: @unchecked Sendable {
   ///
   /// - Parameter server: one that `MOVED` has named
   package static func client(of host: NodeHost, knowing server: ServerAddress) -> ServerClient {
-    let (configuration, known): (Configuration, [String]) = host.withCore { ($0.configuration, $0.engine.relocation?.addresses ?? []) }
-    let seeds: [ServerAddress] = ((try? ServerAddress.list(configuration.mirrorTo)) ?? []) + known.compactMap { ServerAddress($0) }
+    let (configuration, known): (Configuration, [String]) = host.withCore {
+      ($0.configuration, $0.engine.relocation?.addresses ?? [])
+    }
+    let seeds: [ServerAddress] =
+      ((try? ServerAddress.list(configuration.mirrorTo)) ?? []) + known.compactMap { ServerAddress($0) }
     return ServerClient([server] + seeds, access(as: "tern-client", configuration, host))
   }
 
@@ -110,7 +115,8 @@ package final class MirrorDriver: @unchecked Sendable {
   }
 
   package func switchOver(
-    withinMilliseconds limit: Int64, isForced: Bool, _ completion: @escaping @Sendable (Result<MirrorSwitch, ServerFailure>) -> Void
+    withinMilliseconds limit: Int64, isForced: Bool,
+    _ completion: @escaping @Sendable (Result<MirrorSwitch, ServerFailure>) -> Void
   ) {
     withMachine(completion) { $0.switchOver(withinMilliseconds: limit, isForced: isForced, completion) }
   }
@@ -119,11 +125,14 @@ package final class MirrorDriver: @unchecked Sendable {
     withinMilliseconds limit: Int64, holdingMilliseconds hold: Int64, acceptsLoss: Bool,
     _ completion: @escaping @Sendable (Result<Int64, ServerFailure>) -> Void
   ) {
-    withMachine(completion) { $0.returnHere(withinMilliseconds: limit, holdingMilliseconds: hold, acceptsLoss: acceptsLoss, completion) }
+    withMachine(completion) {
+      $0.returnHere(withinMilliseconds: limit, holdingMilliseconds: hold, acceptsLoss: acceptsLoss, completion)
+    }
   }
 
   /// Serves clients here again without the target, with what has come from there, and ends the mirror.
-  package func abandonTarget(_ host: NodeHost, _ completion: @escaping @Sendable (Result<Void, ServerFailure>) -> Void) {
+  package func abandonTarget(_ host: NodeHost, _ completion: @escaping @Sendable (Result<Void, ServerFailure>) -> Void)
+  {
     host.elsewhere { [self] in
       guard host.withCore({ $0.ownWriteRefusal == nil }) else {
         return completion(.failure(ServerFailure(description: "this member does not lead: ask the leader")))
@@ -133,11 +142,15 @@ package final class MirrorDriver: @unchecked Sendable {
         core.setMirror(to: "", user: nil, password: nil)
         return true
       }
-      guard hasSwitched else { return completion(.failure(ServerFailure(description: "clients are served here; nothing has to return"))) }
+      guard hasSwitched else {
+        return completion(.failure(ServerFailure(description: "clients are served here; nothing has to return")))
+      }
       // This comes first, as a mirror would send them there again.
       update(host)
       host.withCore { $0.relocate(to: nil, abandons: true, now: host.clock.wallMilliseconds()) }
-      host.log(.warning, "Clients are served here again, without the servers that they were sent to. These may have newer data.")
+      host.log(
+        .warning,
+        "Clients are served here again, without the servers that they were sent to. These may have newer data.")
       completion(.success(()))
     }
   }

@@ -1,12 +1,16 @@
 package import TernEngine
 
-/// A `ServerLink` without a greeting, for the samples, which have no reactor. From any thread. The connection closes with this object.
+/// A `ServerLink` without a greeting, for the samples, which have no reactor. From any thread. The connection closes
+/// with this object.
 package final class ServerConnection: Sendable {
   private static let reactor: Reactor = Reactor()
   private let link: ServerLink
 
   /// Connects at the first request. The closures are called on another thread.
-  package init(_ address: ServerAddress, onPush: @escaping @Sendable ([RESPValue]) -> Void, onEnd: @escaping @Sendable (String) -> Void) {
+  package init(
+    _ address: ServerAddress, onPush: @escaping @Sendable ([RESPValue]) -> Void,
+    onEnd: @escaping @Sendable (String) -> Void
+  ) {
     var access = ServerAccess(name: "")
     access.connectMilliseconds = .max
     link = ServerLink(Self.reactor, address, access, greetings: [])
@@ -27,7 +31,9 @@ package final class ServerConnection: Sendable {
       link.close(failure.reason)
       completion(result, true)
     }
-    Self.reactor.execute { [link] in link.send(request, withinMilliseconds: limit, else: "\(link.address) did not answer in time") }
+    Self.reactor.execute { [link] in
+      link.send(request, withinMilliseconds: limit, else: "\(link.address) did not answer in time")
+    }
   }
 
   package func close() { Self.reactor.execute { [link] in link.close("the connection to \(link.address) was closed") } }

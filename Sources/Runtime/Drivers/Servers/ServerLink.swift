@@ -24,8 +24,8 @@ package struct ServerAccess: Sendable {
   }
 }
 
-/// A connection to another server, which all requests share: they go out as they come, and replies come in their order. Every client in
-/// this project that waits for replies is built on it, except MIGRATE's. Used on the reactor's thread.
+/// A connection to another server, which all requests share: they go out as they come, and replies come in their order.
+/// Every client in this project that waits for replies is built on it, except MIGRATE's. Used on the reactor's thread.
 final class ServerLink: @unchecked Sendable {
   typealias Completion = @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
 
@@ -35,7 +35,9 @@ final class ServerLink: @unchecked Sendable {
     /// Returns why the connection is useless, if the reply shows that.
     let check: (RESPValue) -> LeaderLinkFailure?
 
-    static func required(_ words: [[UInt8]]) -> Greeting { Greeting(words: words) { $0.isError ? .refused($0.text ?? "") : nil } }
+    static func required(_ words: [[UInt8]]) -> Greeting {
+      Greeting(words: words) { $0.isError ? .refused($0.text ?? "") : nil }
+    }
     static func required(_ words: String...) -> Greeting { required(words.map { Array($0.utf8) }) }
 
     /// For a command that some servers do not support.
@@ -43,8 +45,10 @@ final class ServerLink: @unchecked Sendable {
 
     /// Switches to RESP3, logs in, and names the connection.
     static func hello(_ access: ServerAccess) -> Greeting {
-      let login: [[UInt8]] = access.password.map { [Array("AUTH".utf8), access.user ?? Array("default".utf8), $0] } ?? []
-      return required([Array("HELLO".utf8), Array("3".utf8)] + login + [Array("SETNAME".utf8), Array(access.name.utf8)])
+      let login: [[UInt8]] =
+        access.password.map { [Array("AUTH".utf8), access.user ?? Array("default".utf8), $0] } ?? []
+      return required(
+        [Array("HELLO".utf8), Array("3".utf8)] + login + [Array("SETNAME".utf8), Array(access.name.utf8)])
     }
   }
 
@@ -80,7 +84,8 @@ final class ServerLink: @unchecked Sendable {
 
   /// Connects at the first request.
   init(
-    _ reactor: Reactor, _ address: ServerAddress, _ access: ServerAccess, greetings: [Greeting], limits: RESPReplyParser.Limits = .trusted
+    _ reactor: Reactor, _ address: ServerAddress, _ access: ServerAccess, greetings: [Greeting],
+    limits: RESPReplyParser.Limits = .trusted
   ) {
     self.reactor = reactor
     self.address = address
@@ -125,7 +130,9 @@ final class ServerLink: @unchecked Sendable {
   /// Sets a timer for the request, so the link needs no `checkTime`.
   ///
   /// - Parameter reason: why the request has failed if the limit is reached
-  func send(_ request: LinkRequest, withinMilliseconds limit: Int64, else reason: @escaping @autoclosure @Sendable () -> String) {
+  func send(
+    _ request: LinkRequest, withinMilliseconds limit: Int64, else reason: @escaping @autoclosure @Sendable () -> String
+  ) {
     request.timer = reactor.schedule(inMilliseconds: limit) { request.giveUp(reason()) }
     enqueue(request, limit)
   }
@@ -168,7 +175,9 @@ final class ServerLink: @unchecked Sendable {
       return close("\(address) has not answered for \(access.silenceMilliseconds / 1000) s")
     }
     // The callers' reactions may end this connection.
-    for request in sent[firstSent...].filter({ now >= $0.deadline && !$0.isOver }) { request.giveUp("\(address) did not answer in time") }
+    for request in sent[firstSent...].filter({ now >= $0.deadline && !$0.isOver }) {
+      request.giveUp("\(address) did not answer in time")
+    }
     dropUnsent("\(address) did not answer in time") { now >= $0.deadline }
   }
 
@@ -189,7 +198,8 @@ final class ServerLink: @unchecked Sendable {
         Sockets.setKeepalive(socket.descriptor)
         self.socket = socket
         heardAt = reactor.clock.monotonicNanoseconds()
-        socket.start(received: { [self] in received($0) }, ended: { [self] _ in close("\(address) has closed the connection") })
+        socket.start(
+          received: { [self] in received($0) }, ended: { [self] _ in close("\(address) has closed the connection") })
         if greetings.isEmpty { scheduleSend() } else { greet(greetings) }
       }
     }
@@ -246,7 +256,9 @@ final class ServerLink: @unchecked Sendable {
       return
     }
     guard greetings.isEmpty else {
-      if let failure: LeaderLinkFailure = greetings.removeFirst().check(reply) { return close(refusal: failure, failure.reason) }
+      if let failure: LeaderLinkFailure = greetings.removeFirst().check(reply) {
+        return close(refusal: failure, failure.reason)
+      }
       return scheduleSend()
     }
     guard firstSent < sent.count else { return close("\(address) sent an unexpected reply") }

@@ -18,7 +18,8 @@ package enum SingleQuestion {
     let outcome: Outcome<Result<RESPValue, Malformed>> = Outcome()
     loop.execute {
       PeerQuestion.ask(
-        [words], logins: configuration.memberLogin.map { [$0] } ?? [], host: address.host, port: address.port, source: nil,
+        [words], logins: configuration.memberLogin.map { [$0] } ?? [], host: address.host, port: address.port,
+        source: nil,
         identity: security.linkIdentity, withinMilliseconds: 5000, on: loop
       ) { outcome.set($0?.first.map { .success($0) } ?? .failure(Malformed("there is no answer"))) }
     }

@@ -19,7 +19,9 @@ struct SocketNetwork: ServerNetwork {
 
   var monotonicNanoseconds: Int64 { reactor.clock.monotonicNanoseconds() }
 
-  func schedule(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void) { reactor.schedule(inMilliseconds: delay, body) }
+  func schedule(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void) {
+    reactor.schedule(inMilliseconds: delay, body)
+  }
 
   func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerChannel {
     ServerLink(reactor, address, access, readsReplica: readsReplica)

@@ -12,7 +12,8 @@ struct CSVTable {
   /// The columns that `--ignore` names.
   private let ignored: Set<String>
 
-  /// Takes the row and the delimiter that give the most known names. A single one below other rows of a table is only a value.
+  /// Takes the row and the delimiter that give the most known names. A single one below other rows of a table is only a
+  /// value.
   init?(findingHeaderIn head: [UInt8], fields: [String], options: TransferOptions) {
     let known: [String] = fields + options.renames.map(\.column)
     func isKnown(_ name: String) -> Bool { RowText.field(for: name, among: known) != nil }
@@ -23,7 +24,9 @@ struct CSVTable {
       for _ in 0...Self.titleRowsMax {
         guard let cells: [RowScanner.Cell] = try? scanner.nextRow(delimiter: delimiter) else { continue }
         let names: [[UInt8]] = cells.map { Array(RowText.trimmed($0.text[...])) }
-        let score: Int = Set(names).count { (1...200).contains($0.count) && isKnown(String(decoding: $0, as: UTF8.self)) }
+        let score: Int = Set(names).count {
+          (1...200).contains($0.count) && isKnown(String(decoding: $0, as: UTF8.self))
+        }
         if score > best.score, score > 1 || !isInTable { best = (score, delimiter, scanner.line, names) }
         if names.count(where: { !$0.isEmpty }) > 1 { isInTable = true }
       }
@@ -65,7 +68,8 @@ struct CSVTable {
   /// An object whose values are strings or null.
   func json(of cells: [RowScanner.Cell], line: Int) throws(Malformed) -> [UInt8] {
     guard keys.dropFirst(cells.count).allSatisfy(\.isEmpty) else {
-      throw Malformed("line \(line): the row has \(cells.count) columns, but the header in line \(headerLine) has \(keys.count)")
+      throw Malformed(
+        "line \(line): the row has \(cells.count) columns, but the header in line \(headerLine) has \(keys.count)")
     }
     var json: [UInt8] = []
     json.reserveCapacity(cells.reduce(2) { $0 + $1.text.count + 24 })

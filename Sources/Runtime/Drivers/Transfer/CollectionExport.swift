@@ -31,7 +31,8 @@ package struct CollectionExport {
     }
   }
 
-  /// From a backup that has been read. Without the program's types, every JSON object under the collection's prefix counts as a record.
+  /// From a backup that has been read. Without the program's types, every JSON object under the collection's prefix
+  /// counts as a record.
   ///
   /// - Parameter time: by which records have expired, in milliseconds since 1970
   package init(_ options: TransferOptions, from backup: RestoreCheck, at time: Int64) throws(Malformed) {
@@ -40,25 +41,30 @@ package struct CollectionExport {
     let prefix: [UInt8] = Array("\(options.collection):".utf8)
     var entries: [Entry] = []
     backup.keptKeys?.forEach { entry in
-      guard entry.keyBytes.starts(with: prefix), !entry.isExpired(at: time), case .bytes(let value)? = entry.string else { return }
+      guard entry.keyBytes.starts(with: prefix), !entry.isExpired(at: time), case .bytes(let value)? = entry.string
+      else { return }
       if value.first(where: { $0 > .space }) == UInt8(ascii: "{") { entries.append(entry) }
     }
     guard !entries.isEmpty else { throw Malformed("the backup has no records of '\(options.collection)' at that time") }
     // This gives positive integers their order.
     entries.sort { a, b in
-      a.keyBytes.count == b.keyBytes.count ? a.keyBytes.lexicographicallyPrecedes(b.keyBytes) : a.keyBytes.count < b.keyBytes.count
+      a.keyBytes.count == b.keyBytes.count
+        ? a.keyBytes.lexicographicallyPrecedes(b.keyBytes) : a.keyBytes.count < b.keyBytes.count
     }
     visit = { body in
       defer { withExtendedLifetime(backup) {} }
       for entry in entries {
-        let line: [UInt8] = RowText.line(of: entry.withStringBytes { Array($0) }, namesVersion: true, expiry: entry.expiry)
+        let line: [UInt8] = RowText.line(
+          of: entry.withStringBytes { Array($0) }, namesVersion: true, expiry: entry.expiry)
         try body(Array(entry.keyBytes), line, entries.count)
       }
     }
   }
 
   /// Returns the number of records.
-  package func run(write: ([UInt8]) throws -> Void, progress: (Pass, _ records: Int, _ total: Int) -> Void) throws -> Int {
+  package func run(write: ([UInt8]) throws -> Void, progress: (Pass, _ records: Int, _ total: Int) -> Void) throws
+    -> Int
+  {
     let columns: [String]? = options.format == .csv ? try columns { progress(.findingColumns, $0, $1) } : nil
     let table: CSVWriter? = columns.map { CSVWriter(columns: $0, isPlain: options.isPlain) }
     var output: [UInt8] = table?.header ?? []
@@ -91,12 +97,16 @@ package struct CollectionExport {
   private func visitWanted(_ body: Visitor) throws {
     guard !options.ids.isEmpty else { return try visit(body) }
     // PostgreSQL and Swift print UUIDs in different cases.
-    func folded(_ id: String) -> String { id.utf8.count == 36 && id.allSatisfy { $0.isHexDigit || $0 == "-" } ? id.lowercased() : id }
+    func folded(_ id: String) -> String {
+      id.utf8.count == 36 && id.allSatisfy { $0.isHexDigit || $0 == "-" } ? id.lowercased() : id
+    }
     var missing: Set<String> = Set(options.ids.map(folded))
     try visit { key, line, _ in
       let id = String(decoding: key.dropFirst(options.collection.utf8.count + 1), as: UTF8.self)
       if missing.remove(folded(id)) != nil { try body(key, line, options.ids.count) }
     }
-    if let id: String = missing.min() { throw Malformed("there is no record '\(options.collection):\(id)' at that time") }
+    if let id: String = missing.min() {
+      throw Malformed("there is no record '\(options.collection):\(id)' at that time")
+    }
   }
 }

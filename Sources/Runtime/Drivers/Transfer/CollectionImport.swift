@@ -2,9 +2,10 @@ internal import TernEngine
 
 /// Sends a file to RECORDS IMPORT, in batches.
 ///
-/// A position is a number of rows and a hash of them. The server stores it with each batch, and takes only the batch that continues from
-/// there. So batches can be sent ahead and sent again, and a later run skips exactly the rows that were committed. The import is named after
-/// its first row, which lets it continue from a pipe, on another machine, and after a bad row was corrected.
+/// A position is a number of rows and a hash of them. The server stores it with each batch, and takes only the batch
+/// that continues from there. So batches can be sent ahead and sent again, and a later run skips exactly the rows that
+/// were committed. The import is named after its first row, which lets it continue from a pipe, on another machine, and
+/// after a bad row was corrected.
 package struct CollectionImport {
   private struct Position {
     var rows: Int = 0
@@ -49,10 +50,13 @@ package struct CollectionImport {
   /// The rows that earlier runs have committed.
   package private(set) var resumedRows: Int = 0
   package private(set) var headerLine: Int = 1
-  /// The columns of `--rename` and `--ignore` that no row has had so far. Lines of JSON have no header to check them against.
+  /// The columns of `--rename` and `--ignore` that no row has had so far. Lines of JSON have no header to check them
+  /// against.
   package private(set) var absentColumns: [String] = []
 
-  package init(_ options: TransferOptions, to server: any TransferServer, progress: @escaping (_ rows: Int, _ bytes: Int) -> Void) {
+  package init(
+    _ options: TransferOptions, to server: any TransferServer, progress: @escaping (_ rows: Int, _ bytes: Int) -> Void
+  ) {
     self.options = options
     self.server = server
     self.progress = progress
@@ -110,7 +114,8 @@ package struct CollectionImport {
     let named: [String] = options.renames.map(\.column)
     guard let table else { return absentColumns = named }
     guard let absent: String = named.first(where: { !table.columns.contains($0) }) else { return }
-    throw Malformed("the header in line \(table.headerLine) has no column '\(absent)', only \(table.columns.joined(separator: ", "))")
+    throw Malformed(
+      "the header in line \(table.headerLine) has no column '\(absent)', only \(table.columns.joined(separator: ", "))")
   }
 
   private mutating func pass(_ row: [UInt8]) {
@@ -128,9 +133,12 @@ package struct CollectionImport {
       row = try file.next()
     }
     guard !isAtMark || number("gone") > 0 else { return }
-    let cause: String = isAtMark ? "its last record has been deleted since" : "this file does not begin with the same rows"
+    let cause: String =
+      isAtMark ? "its last record has been deleted since" : "this file does not begin with the same rows"
     mark = .null
-    throw Malformed("an unfinished import has stored \(resumedRows) rows, but \(cause): add --restart, and perhaps --existing replace")
+    throw Malformed(
+      "an unfinished import has stored \(resumedRows) rows, but \(cause): add --restart, and perhaps --existing replace"
+    )
   }
 
   private mutating func sendBatch(of file: any ImportRows, from row: inout [UInt8]?) throws -> Flight {
@@ -173,7 +181,9 @@ package struct CollectionImport {
       let flight: Flight = flights.removeFirst()
       let result: Result<RESPValue, LeaderLinkFailure> = flight.wait()
       mark = try server.reply(to: flight.request, first: result)
-      if result.isTemporaryFailure { for index in flights.indices { flights[index].wait = server.send(flights[index].request) } }
+      if result.isTemporaryFailure {
+        for index in flights.indices { flights[index].wait = server.send(flights[index].request) }
+      }
       findRepeatedIDs(inLines: flight.lines)
       progress(committedRows, flight.fileOffset)
     }

@@ -57,7 +57,8 @@ struct RowScanner {
       let quotedCount: Int = cell.text.count
       let end: UInt8? = try copy(to: &cell.text, until: delimiter)
       if cell.isQuoted, cell.text.count > quotedCount {
-        throw Malformed("line \(line): column \(cells.count + 1) has text after its closing quote; write a quote within quotes twice")
+        throw Malformed(
+          "line \(line): column \(cells.count + 1) has text after its closing quote; write a quote within quotes twice")
       }
       cells.append(cell)
       if end == delimiter { continue }
@@ -112,7 +113,9 @@ struct RowScanner {
   private mutating func copy(to text: inout [UInt8], until stop: UInt8) throws -> UInt8? {
     while try hasMore() {
       var end: Int = position
-      while end < chunk.count, case let byte = chunk[end], byte != stop, byte != .lineFeed, byte != .carriageReturn { end += 1 }
+      while end < chunk.count, case let byte = chunk[end], byte != stop, byte != .lineFeed, byte != .carriageReturn {
+        end += 1
+      }
       text += chunk[position..<end]
       position = min(end + 1, chunk.count)
       if end < chunk.count { return chunk[end] }

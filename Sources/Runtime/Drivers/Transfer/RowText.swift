@@ -11,7 +11,8 @@ package enum RowText {
   package static let bytesMax: Int = 4 << 20
   package static let tooLong: String = "the row is far longer than a record may be, which is 1 MB"
 
-  /// The position of the field that a column means. `Created At` and `created_at` mean `createdAt`, and `author_id` may mean `author`.
+  /// The position of the field that a column means. `Created At` and `created_at` mean `createdAt`, and `author_id` may
+  /// mean `author`.
   package static func field(for column: String, among fields: [String]) -> Int? {
     func folded(_ name: String) -> String { name.lowercased().filter { $0.isLetter || $0.isNumber } }
     if let exact: Int = fields.firstIndex(of: column) { return exact }
@@ -54,7 +55,9 @@ package enum RowText {
       line.insert(contentsOf: "\(line.contains(.quote) ? "," : "")\"\(name)\":\(value)".utf8, at: line.count - 1)
     }
     if namesVersion, !members(of: line).contains(where: { $0.name == versionName }) { add(versionName, "1") }
-    if let expiry { add(expiryName, "\"\(moment(CivilTime(milliseconds: expiry), fraction: padded(expiry % 1000, 3)))\"") }
+    if let expiry {
+      add(expiryName, "\"\(moment(CivilTime(milliseconds: expiry), fraction: padded(expiry % 1000, 3)))\"")
+    }
     return line
   }
 
@@ -64,7 +67,8 @@ package enum RowText {
   package static func moment(_ time: CivilTime, fraction: String) -> String {
     let second: Int64 = time.millisecondOfDay / 1000
     let clock: String = "\(padded(second / 3600, 2)):\(padded(second / 60 % 60, 2)):\(padded(second % 60, 2))"
-    return "\(padded(time.year, 4))-\(padded(time.month, 2))-\(padded(time.day, 2))T\(clock)\(fraction.isEmpty ? "" : ".")\(fraction)Z"
+    return
+      "\(padded(time.year, 4))-\(padded(time.month, 2))-\(padded(time.day, 2))T\(clock)\(fraction.isEmpty ? "" : ".")\(fraction)Z"
   }
 
   private static func padded(_ number: Int64, _ width: Int) -> String {
@@ -134,7 +138,9 @@ package enum RowText {
       text += rest[..<start]
       rest = rest[start...]
       var units: [UInt16] = []
-      while rest.starts(with: "\\u".utf8), let unit = UInt16(String(decoding: rest.dropFirst(2).prefix(4), as: UTF8.self), radix: 16) {
+      while rest.starts(with: "\\u".utf8),
+        let unit = UInt16(String(decoding: rest.dropFirst(2).prefix(4), as: UTF8.self), radix: 16)
+      {
         units.append(unit)
         rest = rest.dropFirst(6)
       }

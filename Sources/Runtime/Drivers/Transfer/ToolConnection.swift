@@ -27,7 +27,9 @@ extension TransferServer {
     guard case .success(let refusal) = result, refusal.text?.hasPrefix("READONLY") == true,
       case .success(let role) = send(RESPCommand.encode("ROLE"))()
     else { return nil }
-    guard let parts: [RESPValue] = role.elements else { throw Malformed("this instance does not lead, and refuses ROLE: name the leader") }
+    guard let parts: [RESPValue] = role.elements else {
+      throw Malformed("this instance does not lead, and refuses ROLE: name the leader")
+    }
     guard parts.count > 2, let host: String = parts[1].text, let port: Int64 = parts[2].integerValue else { return nil }
     return ServerAddress(host: host, port: Int(port))
   }
@@ -51,7 +53,8 @@ extension Result<RESPValue, LeaderLinkFailure> {
     case .failure: return true
     case .success(let reply):
       let codes: [String] = [
-        "READONLY", "LOADING", "MASTERDOWN", "NOLEADER", "NOQUORUM", "PAUSED", "INDEXING", "UNCERTAIN", "TRYAGAIN", "BUSY",
+        "READONLY", "LOADING", "MASTERDOWN", "NOLEADER", "NOQUORUM", "PAUSED", "INDEXING", "UNCERTAIN", "TRYAGAIN",
+        "BUSY",
       ]
       return reply.isError && codes.contains { reply.text?.hasPrefix($0) == true }
     }
@@ -61,7 +64,12 @@ extension Result<RESPValue, LeaderLinkFailure> {
     let reply: RESPValue = try mapError { Malformed($0.reason) }.get()
     guard reply.isError, let line: String = reply.text else { return reply }
     if line.hasPrefix("ERR unknown command") || line.hasPrefix("ERR unknown subcommand") {
-      throw Malformed("the server and its leader must be instances of the Swift program that declares the collection, with this release")
+      throw Malformed(
+        """
+        the server and its leader must be instances of the Swift program that declares the collection, with this \
+        release
+        """
+      )
     }
     throw Malformed(line.hasPrefix("ERR ") ? String(line.dropFirst(4)) : line)
   }
@@ -80,14 +88,17 @@ package final class ToolConnection: TransferServer {
   package init(to address: ServerAddress, _ configuration: Configuration, tls: (any TLSLibrary)?) throws(Malformed) {
     let security: HostSecurity? = tls.map { HostSecurity($0, isAlwaysNeeded: false) }
     if let problem: String = security?.load(configuration) { throw Malformed(problem) }
-    guard let loop: Reactor = ClientLoop.start(1, usesPoll: false, clock: .system).first?.reactor, loop.failure == nil else {
+    guard let loop: Reactor = ClientLoop.start(1, usesPoll: false, clock: .system).first?.reactor, loop.failure == nil
+    else {
       throw Malformed("the system has no more threads or open files")
     }
     self.loop = loop
     self.address = address
-    mayNeedCertificate = configuration.tls.replication && configuration.tls.certFile == nil && configuration.tls.clientCertFile == nil
+    mayNeedCertificate =
+      configuration.tls.replication && configuration.tls.certFile == nil && configuration.tls.clientCertFile == nil
     access = ServerAccess(
-      name: "tern-transfer", user: configuration.masteruser, password: configuration.masterauth, identity: security?.linkIdentity)
+      name: "tern-transfer", user: configuration.masteruser, password: configuration.masterauth,
+      identity: security?.linkIdentity)
     link = ServerLink(loop, address, access)
   }
 
@@ -99,17 +110,21 @@ package final class ToolConnection: TransferServer {
   package func send(_ request: [UInt8]) -> () -> Result<RESPValue, LeaderLinkFailure> {
     let outcome: Outcome<Result<RESPValue, LeaderLinkFailure>> = Outcome()
     let pending = LinkRequest(request, replies: 1) { outcome.set($0.map { $0.first ?? .null }) }
-    loop.execute { [link] in link.send(pending, withinMilliseconds: 120_000, else: "\(link.address) did not answer in time") }
+    loop.execute { [link] in
+      link.send(pending, withinMilliseconds: 120_000, else: "\(link.address) did not answer in time")
+    }
     return { self.addingHint(to: outcome.wait()) }
   }
 
-  /// A server that requires a certificate fails the handshake of TLS 1.2. With TLS 1.3, it closes the connection after the handshake.
+  /// A server that requires a certificate fails the handshake of TLS 1.2. With TLS 1.3, it closes the connection after
+  /// the handshake.
   private func addingHint(to result: Result<RESPValue, LeaderLinkFailure>) -> Result<RESPValue, LeaderLinkFailure> {
     if case .success = result { mayNeedCertificate = false }
     guard mayNeedCertificate, case .failure(.notSent(let reason)) = result,
       reason.contains("closed the connection") || reason.contains("handshake failure")
     else { return result }
-    return .failure(.notSent("\(reason). The server may require a client certificate: add --tls-cert-file and --tls-key-file"))
+    return .failure(
+      .notSent("\(reason). The server may require a client certificate: add --tls-cert-file and --tls-key-file"))
   }
 
   package func reconnect(to leader: ServerAddress?) {

@@ -53,7 +53,8 @@ package struct TransferOptions {
     while let option: String = rest.popFirst() {
       func value(among choices: [String] = []) throws(Malformed) -> String {
         guard let word: String = rest.popFirst(), choices.isEmpty || choices.contains(word) else {
-          throw Malformed("\(option) needs \(choices.isEmpty ? "a value" : "one of " + choices.joined(separator: ", "))")
+          throw Malformed(
+            "\(option) needs \(choices.isEmpty ? "a value" : "one of " + choices.joined(separator: ", "))")
         }
         return word
       }
@@ -125,7 +126,8 @@ package struct TransferOptions {
     return [field, comparison, rest[comparison.endIndex...].drop(while: \.isWhitespace)].map(String.init)
   }
 
-  /// The parser of directives would report an unknown name as an error in a configuration file, which the user has not written.
+  /// The parser of directives would report an unknown name as an error in a configuration file, which the user has not
+  /// written.
   private static func checkDirective(_ option: String, isImport: Bool) throws(Malformed) {
     // One argument may have both the name and the value.
     let name: String = String(option.dropFirst(2).prefix(while: { $0 != " " }))

@@ -2,8 +2,8 @@ package import TernEngine
 
 /// Applies `maxclients`, and keeps room for the other members of a quorum and for probes.
 ///
-/// A new connection does not show who has opened it. So a full member admits a few more as `SurplusSession`s, which can only identify
-/// themselves. The links of members do not count as clients, but the clients that they forward do.
+/// A new connection does not show who has opened it. So a full member admits a few more as `SurplusSession`s, which can
+/// only identify themselves. The links of members do not count as clients, but the clients that they forward do.
 final class ClientLimit: NodePart {
   private static let surplusMax: Int = 32
 

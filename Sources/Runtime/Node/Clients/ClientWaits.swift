@@ -48,7 +48,9 @@ final class ClientWaits: NodePart {
         return true
       }
       let present: Copies = copies(offset, local != nil)
-      guard present.reach(local: local, replicas: replicas) || deadline.map({ now >= $0 }) ?? false else { return false }
+      guard present.reach(local: local, replicas: replicas) || deadline.map({ now >= $0 }) ?? false else {
+        return false
+      }
       engine.unblock(session, present.write)
       return true
     }

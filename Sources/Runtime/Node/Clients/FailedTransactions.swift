@@ -2,8 +2,9 @@ internal import TernEngine
 
 /// Closes connections that stay silent after their EXEC has failed for want of a leader or a quorum.
 ///
-/// phpredis takes that error for the head of an array, and waits for the elements until its timeout. A closed connection ends that wait. It
-/// must not replace the error or follow it at once, since ioredis and redis-py repeat commands whose replies they have not read.
+/// phpredis takes that error for the head of an array, and waits for the elements until its timeout. A closed
+/// connection ends that wait. It must not replace the error or follow it at once, since ioredis and redis-py repeat
+/// commands whose replies they have not read.
 final class FailedTransactions: NodePart {
   private static let silentTicks: Int = 5
 

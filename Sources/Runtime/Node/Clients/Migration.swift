@@ -6,7 +6,8 @@ package struct Migration: @unchecked Sendable {
   let sessionID: Int64
   let snapshot: Snapshot
   let databaseIndex: Int
-  /// Each key with its entry in the snapshot. A later change replaces the entry, so a different entry means a changed key.
+  /// Each key with its entry in the snapshot. A later change replaces the entry, so a different entry means a changed
+  /// key.
   let items: [(name: [UInt8], entry: Entry)]
   package let host: String
   package let port: Int
@@ -22,7 +23,9 @@ package struct Migration: @unchecked Sendable {
   package var isShort: Bool {
     var bytesLeft: Int = 4096
     return items.allSatisfy { item in
-      guard let bytes: Int = item.entry.type == .string ? item.entry.stringCount : item.entry.flatBytes?.count else { return false }
+      guard let bytes: Int = item.entry.type == .string ? item.entry.stringCount : item.entry.flatBytes?.count else {
+        return false
+      }
       bytesLeft -= 64 + item.name.count + bytes
       return bytesLeft >= 0
     }
@@ -31,7 +34,8 @@ package struct Migration: @unchecked Sendable {
   /// The number of replies to the prologue.
   package var prologueCount: Int { (authentication.isEmpty ? 0 : 1) + 1 }
 
-  /// Sent before the values. If the target refuses it, nothing else is sent, as the values would go to the wrong database.
+  /// Sent before the values. If the target refuses it, nothing else is sent, as the values would go to the wrong
+  /// database.
   package var prologue: [UInt8] {
     var bytes: [UInt8] = []
     if !authentication.isEmpty { RESPCommand.encode([Array("AUTH".utf8)] + authentication, into: &bytes) }
@@ -50,7 +54,9 @@ package struct Migration: @unchecked Sendable {
         guard expiry > now else { continue }
         ttl = expiry - now
       }
-      var command = [Array("RESTORE".utf8), item.name, Array(String(ttl).utf8), ValuePayload.encode(item.entry, with: &writer)]
+      var command = [
+        Array("RESTORE".utf8), item.name, Array(String(ttl).utf8), ValuePayload.encode(item.entry, with: &writer),
+      ]
       if replaces { command.append(Array("REPLACE".utf8)) }
       RESPCommand.encode(command, into: &bytes)
       sent.append(i)
@@ -74,13 +80,17 @@ package struct Migration: @unchecked Sendable {
     case .answered(let indices, let reason):
       taken = indices
       if let reason { error = "ERR Target instance replied with error: \(reason)" }
-    case .interrupted(let indices, let what): (taken, error) = (indices, "IOERR error or timeout \(what) target instance")
+    case .interrupted(let indices, let what):
+      (taken, error) = (indices, "IOERR error or timeout \(what) target instance")
     case .unreachable(let what): error = "IOERR error or timeout \(what) target instance"
     }
     if !copies, let kept = remove(taken, from: engine, isReplica: isReplica) {
       error =
         error
-        ?? "ERR Key '\(kept)' was changed while it was migrated: the target has the previous value, and this node keeps the current one"
+          ?? """
+          ERR Key '\(kept)' was changed while it was migrated: the target has the previous value, and this node \
+          keeps the current one
+          """
     }
     engine.release(snapshot)
     if let session = engine.sessions[sessionID], case .host? = session.blocked {

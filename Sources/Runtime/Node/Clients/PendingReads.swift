@@ -2,8 +2,9 @@ internal import TernEngine
 
 /// The reads on snapshots whose clients are waiting.
 ///
-/// Their replies are held like those of other commands that have waited: on a leader until the log is committed (`Holding.holdOutput`), and
-/// on a follower until the leader has confirmed it (`RelayFollower.holdReads`). The log then includes all that the snapshot had.
+/// Their replies are held like those of other commands that have waited: on a leader until the log is committed
+/// (`Holding.holdOutput`), and on a follower until the leader has confirmed it (`RelayFollower.holdReads`). The log
+/// then includes all that the snapshot had.
 final class PendingReads: NodePart {
   private var bySession: [Int64: PendingRead] = [:]
 
@@ -15,18 +16,23 @@ final class PendingReads: NodePart {
     effects.append(.readOnSnapshot(pending))
   }
 
-  func cancel(for session: Session) { if !bySession.isEmpty { bySession.removeValue(forKey: session.id)?.isCancelled.raise() } }
+  func cancel(for session: Session) {
+    if !bySession.isEmpty { bySession.removeValue(forKey: session.id)?.isCancelled.raise() }
+  }
 
   /// Returns the session if it still waits for this read.
   fileprivate func end(_ read: PendingRead) -> Session? {
     guard bySession[read.sessionID] === read else { return nil }
     bySession[read.sessionID] = nil
-    guard let session = engine.sessions[read.sessionID], case .host(PendingRead.waitName)? = session.blocked else { return nil }
+    guard let session = engine.sessions[read.sessionID], case .host(PendingRead.waitName)? = session.blocked else {
+      return nil
+    }
     return session
   }
 }
 
-/// One read on a snapshot. A driver calls `open`, `run` and `close`, in one thread at a time, until `close` returns true.
+/// One read on a snapshot. A driver calls `open`, `run` and `close`, in one thread at a time, until `close` returns
+/// true.
 package final class PendingRead: @unchecked Sendable {
   /// The state of its blocked session.
   package static let waitName: String = "snapshot"
@@ -57,7 +63,8 @@ package final class PendingRead: @unchecked Sendable {
 
   deinit { reply.destroy() }
 
-  /// Takes the snapshot, under the lock. A read that waits for a thread has none, as that would keep overwritten data in memory.
+  /// Takes the snapshot, under the lock. A read that waits for a thread has none, as that would keep overwritten data
+  /// in memory.
   package func open(in node: NodeCore, now: Int64) {
     guard !isCancelled.isUp else { return }
     node.setTime(now)
@@ -92,7 +99,9 @@ package final class PendingRead: @unchecked Sendable {
     guard let session = node.reads.end(self) else { return true }
     // Unsent replies to earlier commands count for the limit, too.
     if !node.cutsOff(session, replyOf: excessBytes ?? session.reply.count + reply.count) {
-      if excessBytes != nil { outcome = .failure(CommandError("ERR the reply exceeds the client's output buffer limit")) }
+      if excessBytes != nil {
+        outcome = .failure(CommandError("ERR the reply exceeds the client's output buffer limit"))
+      }
       read.answer(session, in: node.engine, outcome.map { _ in reply }, nanoseconds: nanoseconds)
     }
     node.afterEvent()

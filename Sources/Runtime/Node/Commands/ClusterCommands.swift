@@ -6,15 +6,18 @@ enum ClusterCommands {
   static let specs: [CommandSpec] = [
     CommandSpec(
       "NODES", arity: 2, flags: [.noScript, .stale, .loading], group: .server, since: "7.0.0",
-      summary: "Lists the instances of the cluster with their roles.", complexity: "O(N) with N being the number of instances",
+      summary: "Lists the instances of the cluster with their roles.",
+      complexity: "O(N) with N being the number of instances",
       handler: nodes),
     CommandSpec(
-      "HANDOVER", arity: -2, flags: [.admin, .noScript, .stale, .noMulti, .noAsyncLoading], categories: [.dangerous], group: .server,
+      "HANDOVER", arity: -2, flags: [.admin, .noScript, .stale, .noMulti, .noAsyncLoading], categories: [.dangerous],
+      group: .server,
       since: "7.0.0", summary: "Makes another voter the leader.", complexity: "O(1)",
       arguments: [CommandArgument("member", .string, optional: true)], handler: handOver),
     CommandSpec(
       "DOCTOR", arity: 2, flags: [.noScript, .stale, .loading], group: .server, since: "7.0.0",
-      summary: "Says whether the cluster is safe, and what to do if not.", complexity: "O(N) with N being the number of instances",
+      summary: "Says whether the cluster is safe, and what to do if not.",
+      complexity: "O(N) with N being the number of instances",
       handler: doctor),
     CommandSpec(
       "READY", arity: -2, flags: [.noScript, .stale, .loading, .fast], group: .server, since: "7.0.0",
@@ -24,19 +27,25 @@ enum ClusterCommands {
 
   static let help: [String] = [
     "NODES", "    List the instances with their ids, addresses, zones and roles.", "HANDOVER [<id-or-address>]",
-    "    Make another voter the leader. No write is lost.", "DOCTOR", "    Say whether the cluster is safe, and what to do if not.",
+    "    Make another voter the leader. No write is lost.", "DOCTOR",
+    "    Say whether the cluster is safe, and what to do if not.",
     "READY [STRICT]",
-    "    For probes: fails while this node loads, catches up or stops. STRICT: also while it waits for other instances to start.",
+    """
+        For probes: fails while this node loads, catches up or stops. STRICT: also while it waits for other \
+    instances to start.
+    """,
   ]
 
   private static func nodes(_ call: Call) throws(CommandError) {
     guard let members = call.node.clusterReport?.members else {
-      throw CommandError("ERR the members of this node do not elect by themselves; TERN MEMBERS lists those of a quorum")
+      throw CommandError(
+        "ERR the members of this node do not elect by themselves; TERN MEMBERS lists those of a quorum")
     }
     call.reply.array(members.count)
     for member in members {
       let fields: [(String, String)] = [
-        ("id", member.name), ("address", member.address?.description ?? ""), ("zone", member.zone), ("role", member.role.rawValue),
+        ("id", member.name), ("address", member.address?.description ?? ""), ("zone", member.zone),
+        ("role", member.role.rawValue),
         ("up", member.isUp ? "1" : "0"),
       ]
       call.reply.fields(fields)
@@ -45,7 +54,8 @@ enum ClusterCommands {
 
   private static func handOver(_ call: Call) throws(CommandError) {
     guard call.count <= 3 else { throw .syntax }
-    try QuorumCommands.enqueue(call, .order(.handOver(to: call.count == 3 ? try QuorumCommands.memberText(call, 2) : nil)))
+    try QuorumCommands.enqueue(
+      call, .order(.handOver(to: call.count == 3 ? try QuorumCommands.memberText(call, 2) : nil)))
   }
 
   private static func doctor(_ call: Call) throws(CommandError) {
@@ -55,13 +65,17 @@ enum ClusterCommands {
 
   private static func ready(_ call: Call) throws(CommandError) {
     guard call.count == 2 || call.count == 3 && call.is(2, "STRICT") else { throw .syntax }
-    if let reason = call.node.status.unreadiness(isStrict: call.count == 3) { throw CommandError("NOTREADY \(oneLine(reason))") }
+    if let reason = call.node.status.unreadiness(isStrict: call.count == 3) {
+      throw CommandError("NOTREADY \(oneLine(reason))")
+    }
     call.reply.ok()
   }
 
   /// `REPLCONF TERN-PEER key=value …`. The reply comes after the next step.
   static func takeStatus(_ call: Call) throws(CommandError) {
-    guard call.node.configuration.membersElect else { throw CommandError("ERR this node leaves its elections to sentinels") }
+    guard call.node.configuration.membersElect else {
+      throw CommandError("ERR this node leaves its elections to sentinels")
+    }
     guard let coordination = call.node.coordination, call.node.quorum?.isReady == true else {
       throw CommandError("LOADING this member is starting")
     }
@@ -74,7 +88,9 @@ enum ClusterCommands {
       return call.reply.ok()
     }
     let words: [String] = (2..<call.count).map { call.text($0) }
-    if let error = coordination.coordinator.received(words, from: call.session.peerHost, at: ownHost) { throw CommandError(error) }
+    if let error = coordination.coordinator.received(words, from: call.session.peerHost, at: ownHost) {
+      throw CommandError(error)
+    }
     try QuorumCommands.enqueue(call, .status)
   }
 

@@ -7,31 +7,39 @@ enum ConfigurationCommands {
 
   static let all: [CommandSpec] = [
     CommandSpec(
-      "CONFIG", arity: -2, flags: [], group: .server, since: "2.0.0", summary: "A container for configuration commands.",
+      "CONFIG", arity: -2, flags: [], group: .server, since: "2.0.0",
+      summary: "A container for configuration commands.",
       complexity: "Depends on subcommand.",
       subcommands: [
         CommandSpec(
-          "GET", arity: -3, flags: flags, group: .server, since: "2.0.0", summary: "The values of the settings that match.",
+          "GET", arity: -3, flags: flags, group: .server, since: "2.0.0",
+          summary: "The values of the settings that match.",
           complexity: "O(N) when N is the number of configuration parameters provided",
           history: [.init("7.0.0", "Added the ability to pass multiple pattern parameters in one call")],
           arguments: [CommandArgument("parameter", .string, multiple: true)], handler: get),
         CommandSpec(
-          "SET", arity: -4, flags: flags, group: .server, since: "2.0.0", summary: "Changes settings, all of them or none.",
+          "SET", arity: -4, flags: flags, group: .server, since: "2.0.0",
+          summary: "Changes settings, all of them or none.",
           complexity: "O(N) when N is the number of configuration parameters provided",
           history: [.init("7.0.0", "Added the ability to set multiple parameters in one call.")],
           tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
           arguments: [
             CommandArgument(
-              "data", .block([CommandArgument("parameter", .string), CommandArgument("value", .string)]), multiple: true)
+              "data", .block([CommandArgument("parameter", .string), CommandArgument("value", .string)]), multiple: true
+            )
           ], handler: set),
         CommandSpec(
-          "REWRITE", arity: 2, flags: flags, group: .server, since: "2.8.0", summary: "Brings the configuration file up to date.",
+          "REWRITE", arity: 2, flags: flags, group: .server, since: "2.8.0",
+          summary: "Brings the configuration file up to date.",
           complexity: "O(1)", tips: ["request_policy:all_nodes", "response_policy:all_succeeded"], handler: rewrite),
         CommandSpec(
-          "RESETSTAT", arity: 2, flags: flags, group: .server, since: "2.0.0", summary: "Sets the statistics back to zero.",
-          complexity: "O(1)", tips: ["request_policy:all_nodes", "response_policy:all_succeeded"], handler: resetStatistics),
+          "RESETSTAT", arity: 2, flags: flags, group: .server, since: "2.0.0",
+          summary: "Sets the statistics back to zero.",
+          complexity: "O(1)", tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
+          handler: resetStatistics),
         CommandSpec(
-          "HELP", arity: 2, flags: [.loading, .stale], group: .server, since: "5.0.0", summary: "Lists the subcommands.",
+          "HELP", arity: 2, flags: [.loading, .stale], group: .server, since: "5.0.0",
+          summary: "Lists the subcommands.",
           complexity: "O(1)",
           handler: help),
       ])
@@ -58,14 +66,16 @@ enum ConfigurationCommands {
       }
       if node.quorum?.configuration.acknowledgesDisk == true, !change.configuration.acknowledgesDisk {
         let name = change.changes("appendonly") ? "appendonly" : "appendfsync"
-        throw ConfigurationSetError.failed(name, "this member's acknowledgements mean 'on disk' until it is started without")
+        throw ConfigurationSetError.failed(
+          name, "this member's acknowledgements mean 'on disk' until it is started without")
       }
       if node.users != nil, change.changes("requirepass"),
         let problem: String = LockoutCheck(access: node.engine.access).problem(withPasswordOf: change.configuration)
       {
         throw ConfigurationSetError.failed("requirepass", problem)
       }
-      let waits = change.changed.contains { Directive.concernsListeners($0.name) } && !call.engine.isExecutingTransaction
+      let waits =
+        change.changed.contains { Directive.concernsListeners($0.name) } && !call.engine.isExecutingTransaction
       node.adopt(change.configuration, changed: change.changed.map(\.name), for: waits ? call.session : nil)
       if waits { return call.engine.block(call.session, .host("config set")) }
     } catch {

@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// The subcommands of DEBUG that need more than the engine: RELOAD, LOADAOF, CHANGE-REPL-ID, SLEEP, and those that end the process.
+/// The subcommands of DEBUG that need more than the engine: RELOAD, LOADAOF, CHANGE-REPL-ID, SLEEP, and those that end
+/// the process.
 enum DebugCommands {
   static func sleep(_ engine: Engine, _ session: Session, microseconds: Int64) {
     guard let node = engine.delegate as? NodeCore else { return }
@@ -48,7 +49,9 @@ enum DebugCommands {
     let crash = call.count == 2 ? crashes.first { call.is(1, $0) } : nil
     let isGraceful = call.is(1, "RESTART")
     guard crash != nil || (isGraceful || call.is(1, "CRASH-AND-RECOVER")) && call.count <= 3 else { return false }
-    guard call.node.process.isDedicated else { throw CommandError("ERR this process is not the server's alone, and no command ends it") }
+    guard call.node.process.isDedicated else {
+      throw CommandError("ERR this process is not the server's alone, and no command ends it")
+    }
     let delay = try call.count == 3 ? max(0, call.integer(2)) : 0
     if let crash {
       call.engine.block(call.session, .host("debug crash"))

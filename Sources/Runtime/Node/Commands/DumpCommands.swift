@@ -10,7 +10,8 @@ extension DumpCommands {
       var writer: RDBWriter = RDBWriter()
       return call.reply.bulk(ValuePayload.encode(entry, with: &writer))
     }
-    call.reply.bulk(call.node.persistence.payload(of: entry, compresses: call.node.configuration.rdbcompression.compressesStrings))
+    call.reply.bulk(
+      call.node.persistence.payload(of: entry, compresses: call.node.configuration.rdbcompression.compressesStrings))
   }
 
   private struct Options {
@@ -41,7 +42,9 @@ extension DumpCommands {
         i += 1
       } else if call.is(i, "FREQ"), hasMore, options.idleSeconds == nil {
         let frequency = try call.integer(i + 1)
-        guard frequency >= 0, frequency <= 255 else { throw CommandError("ERR Invalid FREQ value, must be >= 0 and <= 255") }
+        guard frequency >= 0, frequency <= 255 else {
+          throw CommandError("ERR Invalid FREQ value, must be >= 0 and <= 255")
+        }
         options.frequency = frequency
         i += 1
       } else {
@@ -81,8 +84,11 @@ extension DumpCommands {
       ttl = overflow ? .max : time
     }
     let expiry: Int64? = ttl > 0 ? ttl : nil
-    // The new value has already expired, so the key is only removed. On a replica, and while a log is loaded, it stays until a DEL arrives.
-    if let expiry, expiry <= engine.now, engine.expiresKeys, call.session.gates.isDisjoint(with: [.primaryLink, .loader]) {
+    // The new value has already expired, so the key is only removed. On a replica, and while a log is loaded, it stays
+    // until a DEL arrives.
+    if let expiry, expiry <= engine.now, engine.expiresKeys,
+      call.session.gates.isDisjoint(with: [.primaryLink, .loader])
+    {
       if case .collection(let collection) = value { engine.discard(collection) }
       database.remove(key)
       return call.reply.ok()

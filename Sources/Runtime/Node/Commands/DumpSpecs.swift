@@ -19,8 +19,12 @@ enum DumpCommands {
     "RESTORE", arity: -4, flags: [.write, .denyOOM],
     keys: [.one([.overwrite, .update])],
     categories: [.keyspace, .dangerous], group: .generic, since: "2.6.0",
-    summary: "Makes a key from a serialized value.", complexity: "O(N) in the size of the value; O(N log N) for a sorted set",
-    history: [.init("3.0.0", "Option `REPLACE`."), .init("5.0.0", "Option `ABSTTL`."), .init("5.0.0", "Options `IDLETIME` and `FREQ`.")],
+    summary: "Makes a key from a serialized value.",
+    complexity: "O(N) in the size of the value; O(N log N) for a sorted set",
+    history: [
+      .init("3.0.0", "Option `REPLACE`."), .init("5.0.0", "Option `ABSTTL`."),
+      .init("5.0.0", "Options `IDLETIME` and `FREQ`."),
+    ],
     arguments: [
       .key,
       CommandArgument("ttl", .integer),
@@ -46,10 +50,12 @@ enum DumpCommands {
     keys: [
       .one([.readWrite, .access, .delete], at: 3),
       KeySpec(
-        [.readWrite, .access, .delete, .incomplete], begin: .keyword("KEYS", startFrom: -2), find: .range(last: -1, step: 1, limit: 0)),
+        [.readWrite, .access, .delete, .incomplete], begin: .keyword("KEYS", startFrom: -2),
+        find: .range(last: -1, step: 1, limit: 0)),
     ],
     categories: [.keyspace, .dangerous], group: .generic, since: "2.6.0",
-    summary: "Moves keys to another server.", complexity: "That of `DUMP`, `DEL` and `RESTORE`, and the transfer of the bytes",
+    summary: "Moves keys to another server.",
+    complexity: "That of `DUMP`, `DEL` and `RESTORE`, and the transfer of the bytes",
     history: [
       .init("3.0.0", "Options `COPY` and `REPLACE`."),
       .init("3.0.6", "Option `KEYS`."),
@@ -81,7 +87,8 @@ enum DumpCommands {
               CommandArgument("password", .string),
             ]), token: "AUTH2", since: "6.0.0"),
         ]), optional: true),
-      CommandArgument("keys", .key, token: "KEYS", keySpec: 1, since: "3.0.6", display: "key", optional: true, multiple: true),
+      CommandArgument(
+        "keys", .key, token: "KEYS", keySpec: 1, since: "3.0.6", display: "key", optional: true, multiple: true),
     ],
     handler: migrate)
 }

@@ -2,7 +2,9 @@ internal import TernEngine
 
 /// The MEMORY command.
 enum MemoryCommands {
-  private static let tips: [StaticString] = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"]
+  private static let tips: [StaticString] = [
+    "nondeterministic_output", "request_policy:all_shards", "response_policy:special",
+  ]
 
   static let all: [CommandSpec] = [
     CommandSpec(
@@ -10,13 +12,16 @@ enum MemoryCommands {
       complexity: "Depends on subcommand.",
       subcommands: [
         CommandSpec(
-          "DOCTOR", arity: 2, flags: [], group: .server, since: "4.0.0", summary: "Explains the use of memory in words.",
+          "DOCTOR", arity: 2, flags: [], group: .server, since: "4.0.0",
+          summary: "Explains the use of memory in words.",
           complexity: "O(1)", tips: tips, handler: doctor),
         CommandSpec(
-          "HELP", arity: 2, flags: [.loading, .stale], group: .server, since: "4.0.0", summary: "Lists the subcommands.",
+          "HELP", arity: 2, flags: [.loading, .stale], group: .server, since: "4.0.0",
+          summary: "Lists the subcommands.",
           complexity: "O(1)", handler: help),
         CommandSpec(
-          "MALLOC-STATS", arity: 2, flags: [], group: .server, since: "4.0.0", summary: "Returns statistics of the memory allocator.",
+          "MALLOC-STATS", arity: 2, flags: [], group: .server, since: "4.0.0",
+          summary: "Returns statistics of the memory allocator.",
           complexity: "O(1)", tips: tips, handler: allocator),
         CommandSpec(
           "PURGE", arity: 2, flags: [], group: .server, since: "4.0.0",
@@ -116,12 +121,15 @@ enum MemoryCommands {
     var findings: [String] = []
     if use.peak > used * 3 / 2 {
       findings.append(
-        "At its peak the server used \(InfoBuilder.human(use.peak)), and now \(InfoBuilder.human(used)): the pages of then are kept for "
-          + "use, so the process looks larger than its data.")
+        "At its peak the server used \(InfoBuilder.human(use.peak)), and now \(InfoBuilder.human(used)): the pages "
+          + "of then are kept for use, so the process looks larger than its data.")
     }
-    if use.clients > 50 << 20 { findings.append("Client buffers take \(InfoBuilder.human(use.clients)): see CLIENT LIST.") }
+    if use.clients > 50 << 20 {
+      findings.append("Client buffers take \(InfoBuilder.human(use.clients)): see CLIENT LIST.")
+    }
     if use.lateLog > 10 << 20 {
-      findings.append("The log is kept \(InfoBuilder.human(use.lateLog)) beyond its backlog, for replicas or a disk that are slow.")
+      findings.append(
+        "The log is kept \(InfoBuilder.human(use.lateLog)) beyond its backlog, for replicas or a disk that are slow.")
     }
     if engine.retiredBytes > used / 4 {
       findings.append("Snapshots under way keep \(InfoBuilder.human(engine.retiredBytes)) of replaced data.")
@@ -132,11 +140,12 @@ enum MemoryCommands {
 
   static func allocator(_ call: Call) throws(CommandError) {
     call.reply.verbatim(
-      "Slabs of 12 to 4096 bytes on mapped regions: \(call.engine.usedBytes) bytes in use, of them \(call.engine.retiredBytes) held by "
-        + "snapshots only.\n")
+      "Slabs of 12 to 4096 bytes on mapped regions: \(call.engine.usedBytes) bytes in use, of them "
+        + "\(call.engine.retiredBytes) held by snapshots only.\n")
   }
 
-  /// Frees flushed data and the data of old snapshots at once, rather than in steps. Compaction follows in the background.
+  /// Frees flushed data and the data of old snapshots at once, rather than in steps. Compaction follows in the
+  /// background.
   static func purge(_ call: Call) throws(CommandError) {
     call.engine.reclaim(steps: 100_000)
     call.engine.compactor.start()
@@ -145,9 +154,11 @@ enum MemoryCommands {
 
   static func help(_ call: Call) throws(CommandError) {
     let forms: [(StaticString, StaticString)] = [
-      ("DOCTOR", "Explains the use of memory in words."), ("MALLOC-STATS", "Returns statistics of the memory allocator."),
+      ("DOCTOR", "Explains the use of memory in words."),
+      ("MALLOC-STATS", "Returns statistics of the memory allocator."),
       ("PURGE", "Frees memory that is waiting to be freed."), ("STATS", "Returns how memory is used."),
-      ("USAGE <key> [SAMPLES <count>]", "Estimates the bytes that a key and its value take."), ("HELP", "Prints this help."),
+      ("USAGE <key> [SAMPLES <count>]", "Estimates the bytes that a key and its value take."),
+      ("HELP", "Prints this help."),
     ]
     call.reply.array(1 + forms.count * 2)
     call.reply.simple("MEMORY <subcommand> [<arg> [value] [opt] ...]. Subcommands are:")

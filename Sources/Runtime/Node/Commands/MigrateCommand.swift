@@ -1,8 +1,8 @@
 internal import TernEngine
 
 extension DumpCommands {
-  /// Redis serves no clients while it moves keys. Here the driver sends a snapshot of them while other clients are served. At the end, a
-  /// key is removed only if it has not changed.
+  /// Redis serves no clients while it moves keys. Here the driver sends a snapshot of them while other clients are
+  /// served. At the end, a key is removed only if it has not changed.
   static func migrate(_ call: Call) throws(CommandError) {
     var copies = false
     var replaces = false
@@ -51,8 +51,10 @@ extension DumpCommands {
     call.engine.block(call.session, .host("migrate"))
     let migration: Migration = Migration(
       sessionID: call.session.id, snapshot: snapshot, databaseIndex: database.index, items: items, host: call.text(1),
-      port: Int(Decimal.parse(call[2].buffer) ?? 0), target: target, timeoutMilliseconds: timeout <= 0 ? 1000 : min(timeout, 1 << 40),
-      copies: copies, replaces: replaces, authentication: authentication, compression: node.configuration.rdbcompression.compressesStrings)
+      port: Int(Decimal.parse(call[2].buffer) ?? 0), target: target,
+      timeoutMilliseconds: timeout <= 0 ? 1000 : min(timeout, 1 << 40),
+      copies: copies, replaces: replaces, authentication: authentication,
+      compression: node.configuration.rdbcompression.compressesStrings)
     node.effects.append(.migrate(migration))
   }
 }

@@ -5,7 +5,8 @@ internal import TernServerCommands
 /// The command table of a node: the engine's families and the node's own.
 package enum NodeCommands {
   package static let all: [CommandSpec] = [
-    EngineCommands.all, Modules.commands, AdministrationCommands.all, DumpCommands.all, ReplicationCommands.all, PersistenceCommands.all,
+    EngineCommands.all, Modules.commands, AdministrationCommands.all, DumpCommands.all, ReplicationCommands.all,
+    PersistenceCommands.all,
     ConfigurationCommands.all, InfoCommands.all, MemoryCommands.all, QuorumCommands.all,
   ].flatMap { $0 }
 

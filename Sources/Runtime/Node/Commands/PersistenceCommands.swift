@@ -5,26 +5,34 @@ enum PersistenceCommands {
   static let all: [CommandSpec] = [
     CommandSpec(
       "SAVE", arity: 1, flags: [.admin, .noScript, .noAsyncLoading, .noMulti], group: .server, since: "1.0.0",
-      summary: "Writes the RDB file, and answers when it is on the disk.", complexity: "O(N) where N is the number of keys", handler: save),
+      summary: "Writes the RDB file, and answers when it is on the disk.",
+      complexity: "O(N) where N is the number of keys", handler: save),
     CommandSpec(
       "BGSAVE", arity: -1, flags: [.admin, .noScript, .noAsyncLoading], group: .server, since: "1.0.0",
       summary: "Starts to write the RDB file from a snapshot.", complexity: "O(1)",
       history: [.init("3.2.2", "Added the `SCHEDULE` option.")],
-      arguments: [CommandArgument("schedule", .pureToken, token: "SCHEDULE", since: "3.2.2", optional: true)], handler: backgroundSave),
+      arguments: [CommandArgument("schedule", .pureToken, token: "SCHEDULE", since: "3.2.2", optional: true)],
+      handler: backgroundSave),
     CommandSpec(
       "BGREWRITEAOF", arity: 1, flags: [.admin, .noScript, .noAsyncLoading], group: .server, since: "1.0.0",
       summary: "Starts to rewrite the append-only file from a snapshot.", complexity: "O(1)", handler: rewrite),
     CommandSpec(
-      "LASTSAVE", arity: 1, flags: [.loading, .stale, .fast], categories: [.admin, .dangerous], group: .server, since: "1.0.0",
-      summary: "The time of the last successful save.", complexity: "O(1)", tips: ["nondeterministic_output"], handler: lastSave),
+      "LASTSAVE", arity: 1, flags: [.loading, .stale, .fast], categories: [.admin, .dangerous], group: .server,
+      since: "1.0.0",
+      summary: "The time of the last successful save.", complexity: "O(1)", tips: ["nondeterministic_output"],
+      handler: lastSave),
     CommandSpec(
-      "SHUTDOWN", arity: -1, flags: [.admin, .noScript, .loading, .stale, .noMulti, .allowBusy, .sentinel], group: .server, since: "1.0.0",
-      summary: "Saves as asked, and ends the server.", complexity: "O(N) when saving, where N is the number of keys; otherwise O(1)",
+      "SHUTDOWN", arity: -1, flags: [.admin, .noScript, .loading, .stale, .noMulti, .allowBusy, .sentinel],
+      group: .server, since: "1.0.0",
+      summary: "Saves as asked, and ends the server.",
+      complexity: "O(N) when saving, where N is the number of keys; otherwise O(1)",
       history: [.init("7.0.0", "Added the `NOW`, `FORCE` and `ABORT` modifiers.")],
       arguments: [
         CommandArgument(
           "save-selector",
-          .oneOf([CommandArgument("nosave", .pureToken, token: "NOSAVE"), CommandArgument("save", .pureToken, token: "SAVE")]),
+          .oneOf([
+            CommandArgument("nosave", .pureToken, token: "NOSAVE"), CommandArgument("save", .pureToken, token: "SAVE"),
+          ]),
           optional: true),
         CommandArgument("now", .pureToken, token: "NOW", since: "7.0.0", optional: true),
         CommandArgument("force", .pureToken, token: "FORCE", since: "7.0.0", optional: true),
@@ -57,8 +65,8 @@ enum PersistenceCommands {
   static func rewrite(_ call: Call) throws(CommandError) {
     let node = call.node
     if node.aof.isRewriting { throw CommandError("ERR Background append only file rewriting already in progress") }
-    // As in Redis, a save and a rewrite do not run at the same time, since both would slow down writes to the log. A transaction ends
-    // first.
+    // As in Redis, a save and a rewrite do not run at the same time, since both would slow down writes to the log. A
+    // transaction ends first.
     if node.persistence.isSavingInBackground || call.engine.isExecutingTransaction {
       node.aof.rewriting.isScheduled = true
       return call.reply.simple("Background append only file rewriting scheduled")

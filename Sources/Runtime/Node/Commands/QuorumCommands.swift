@@ -2,20 +2,22 @@ internal import TernEngine
 import TernQuorum
 internal import TernReplication
 
-/// The TERN command, with which sentinels and operators fence, promote and direct the members of a quorum, and the handshake between
-/// members.
+/// The TERN command, with which sentinels and operators fence, promote and direct the members of a quorum, and the
+/// handshake between members.
 enum QuorumCommands {
   private static let flags: CommandFlags = [.admin, .noScript, .stale, .noMulti, .noAsyncLoading]
   private static let epoch = CommandArgument("epoch", .integer)
 
   static let all: [CommandSpec] = [
     CommandSpec(
-      "TERN", arity: -2, flags: [], group: .server, since: "7.0.0", summary: "Holds the commands of 'tern-durability quorum'.",
+      "TERN", arity: -2, flags: [], group: .server, since: "7.0.0",
+      summary: "Holds the commands of 'tern-durability quorum'.",
       complexity: "Depends on subcommand.",
       subcommands: [
         CommandSpec(
           "FENCE", arity: -3, flags: flags, categories: [.dangerous], group: .server, since: "7.0.0",
-          summary: "Promises not to follow a leader of a lower epoch, and returns the position of the data.", complexity: "O(1)",
+          summary: "Promises not to follow a leader of a lower epoch, and returns the position of the data.",
+          complexity: "O(1)",
           arguments: [epoch, CommandArgument("released", .integer, token: "RELEASED", optional: true)], handler: fence),
         CommandSpec(
           "PREPARE", arity: 3, flags: flags, categories: [.dangerous], group: .server, since: "7.0.0",
@@ -25,7 +27,8 @@ enum QuorumCommands {
           "PROMOTE", arity: 6, flags: flags, categories: [.dangerous], group: .server, since: "7.0.0",
           summary: "Makes this member the leader of the epoch.", complexity: "O(1)",
           arguments: [
-            epoch, CommandArgument("history-epoch", .integer), CommandArgument("offset", .integer), CommandArgument("boots", .integer),
+            epoch, CommandArgument("history-epoch", .integer), CommandArgument("offset", .integer),
+            CommandArgument("boots", .integer),
           ], handler: promote),
         CommandSpec(
           "FOLLOW", arity: 5, flags: flags, categories: [.dangerous], group: .server, since: "7.0.0",
@@ -33,14 +36,17 @@ enum QuorumCommands {
           arguments: [epoch, CommandArgument("host", .string), CommandArgument("port", .integer)], handler: follow),
         CommandSpec(
           "MEMBERS", arity: -2, flags: flags, categories: [.dangerous], group: .server, since: "7.0.0",
-          summary: "Lists the members, or makes the leader change them by one.", complexity: "O(N) with N being the number of members",
+          summary: "Lists the members, or makes the leader change them by one.",
+          complexity: "O(N) with N being the number of members",
           arguments: [
             CommandArgument(
               "change",
               .oneOf([
-                CommandArgument("add", .block([CommandArgument("add", .pureToken, token: "ADD"), CommandArgument("member", .string)])),
                 CommandArgument(
-                  "remove", .block([CommandArgument("remove", .pureToken, token: "REMOVE"), CommandArgument("member", .string)])),
+                  "add", .block([CommandArgument("add", .pureToken, token: "ADD"), CommandArgument("member", .string)])),
+                CommandArgument(
+                  "remove",
+                  .block([CommandArgument("remove", .pureToken, token: "REMOVE"), CommandArgument("member", .string)])),
               ]), optional: true)
           ], handler: members),
         CommandSpec(
@@ -52,7 +58,8 @@ enum QuorumCommands {
           "STATUS", arity: 2, flags: [.noScript, .stale, .loading], group: .server, since: "7.0.0",
           summary: "Returns this member's role, position and promise.", complexity: "O(1)", handler: status),
         CommandSpec(
-          "HELP", arity: 2, flags: [.loading, .stale], group: .server, since: "7.0.0", summary: "Lists the subcommands.",
+          "HELP", arity: 2, flags: [.loading, .stale], group: .server, since: "7.0.0",
+          summary: "Lists the subcommands.",
           complexity: "O(1)", handler: help),
       ] + ClusterCommands.specs + SafetyCommands.specs)
   ]
@@ -85,7 +92,9 @@ enum QuorumCommands {
 
   static func members(_ call: Call) throws(CommandError) {
     guard let quorum = call.node.quorum else { throw asynchronous }
-    if call.count == 2 { return call.reply.lines((quorum.machine?.membership ?? QuorumMembership(quorum.configuration)).names) }
+    if call.count == 2 {
+      return call.reply.lines((quorum.machine?.membership ?? QuorumMembership(quorum.configuration)).names)
+    }
     guard call.count == 4, call.is(2, "ADD") || call.is(2, "REMOVE") else { throw .syntax }
     let name: String = try memberText(call, 3)
     try enqueue(call, .order(call.is(2, "ADD") ? .add(name) : .remove(name)))
@@ -95,7 +104,9 @@ enum QuorumCommands {
   static func memberText(_ call: Call, _ index: Int) throws(CommandError) -> String {
     let text: String = call.text(index).lowercased()
     if MemberNames.isID(text) { return text }
-    do throws(ConfigurationReason) { return try MemberList.checked(Array(text.utf8)) } catch { throw CommandError("ERR \(error)") }
+    do throws(ConfigurationReason) { return try MemberList.checked(Array(text.utf8)) } catch {
+      throw CommandError("ERR \(error)")
+    }
   }
 
   static func status(_ call: Call) throws(CommandError) {
@@ -111,15 +122,25 @@ enum QuorumCommands {
         "FENCE <epoch> [RELEASED <led-epoch>]",
         "    Promise the epoch, stop leading or following, and return the position of the data. RELEASED: the leader",
         "    of that epoch has given up its role, so there is no need to wait until its lease expires.",
-        "PROMOTE <epoch> <history-epoch> <offset> <boots>", "    Lead the epoch, if the data have not changed since FENCE.",
+        "PROMOTE <epoch> <history-epoch> <offset> <boots>",
+        "    Lead the epoch, if the data have not changed since FENCE.",
         "FOLLOW <epoch> <host> <port>", "    Follow the leader of the epoch.", "MEMBERS [ADD|REMOVE <id-or-address>]",
         "    Who the members are; the leader adds one that follows it, or removes one, and answers when",
         "    enough of the new members have the change.",
         "MEMBER", "    Does nothing. A user who may call it may join as a member, like the user in 'masteruser'.",
         "MIRROR [SWITCH [TIMEOUT <milliseconds>] [FORCE]|RETURN [HOLD <milliseconds>] [ACCEPTLOSS]|RETURN FORCE]",
-        "    Shows the progress of the copy on another server or a cluster ('mirror-to'). SWITCH pauses writes, sends the",
-        "    rest, compares both sides, and redirects clients; FORCE ignores the obstacles in the status. RETURN serves",
-        "    clients here again, with what they have written there; for HOLD, writes there wait. It needs ACCEPTLOSS if",
+        """
+            Shows the progress of the copy on another server or a cluster ('mirror-to'). SWITCH pauses writes, \
+        sends the
+        """,
+        """
+            rest, compares both sides, and redirects clients; FORCE ignores the obstacles in the status. RETURN \
+        serves
+        """,
+        """
+            clients here again, with what they have written there; for HOLD, writes there wait. It needs \
+        ACCEPTLOSS if
+        """,
         "    the target may have lost data. RETURN FORCE does without the target, which is lost, and ends the mirror.",
         "STATUS", "    Returns this member's role, position and promise.",
         "    (PREPARE, FENCE, PROMOTE and FOLLOW are for sentinels. Members that elect refuse them from others.)",
@@ -159,7 +180,8 @@ enum QuorumCommands {
 
   // MARK: parts
 
-  static let asynchronous = CommandError("ERR this node's tern-durability is async: it takes no part in elections by fence")
+  static let asynchronous = CommandError(
+    "ERR this node's tern-durability is async: it takes no part in elections by fence")
 
   /// Runs the command after the current batch: see `QuorumRequests.commands`.
   static func enqueue(
@@ -168,12 +190,15 @@ enum QuorumCommands {
     guard let quorum = call.node.quorum else { throw asynchronous }
     guard quorum.isReady else { throw CommandError("LOADING this member's start is not on its disk yet") }
     let isInTransaction = call.engine.isExecutingTransaction
-    guard !isInTransaction || isTransactional else { throw CommandError("ERR Command not allowed inside a transaction") }
+    guard !isInTransaction || isTransactional else {
+      throw CommandError("ERR Command not allowed inside a transaction")
+    }
     if isInTransaction { call.reply.ok() } else { call.engine.block(call.session, .host("tern")) }
     quorum.requests.commands.append((call.session.id, command, isAnswered: isInTransaction))
   }
 
-  private static func number(_ call: Call, _ index: Int, _ name: String, min: Int64 = 0) throws(CommandError) -> UInt64 {
+  private static func number(_ call: Call, _ index: Int, _ name: String, min: Int64 = 0) throws(CommandError) -> UInt64
+  {
     let error = CommandError("ERR \(name) is not an integer or out of range")
     let value = try call.integer(index, or: error)
     guard value >= min else { throw error }

@@ -9,22 +9,26 @@ enum ReplicationCommands {
       .oneOf([
         CommandArgument("host-port", .block([CommandArgument("host", .string), CommandArgument("port", .integer)])),
         CommandArgument(
-          "no-one", .block([CommandArgument("no", .pureToken, token: "NO"), CommandArgument("one", .pureToken, token: "ONE")])),
+          "no-one",
+          .block([CommandArgument("no", .pureToken, token: "NO"), CommandArgument("one", .pureToken, token: "ONE")])),
       ]))
   ]
 
   static let all: [CommandSpec] = [
     CommandSpec(
-      "REPLICAOF", arity: 3, flags: [.admin, .noScript, .stale, .noAsyncLoading], categories: [.dangerous], group: .server,
+      "REPLICAOF", arity: 3, flags: [.admin, .noScript, .stale, .noAsyncLoading], categories: [.dangerous],
+      group: .server,
       since: "5.0.0", summary: "Makes this node a replica of another, or a primary again (NO ONE).", complexity: "O(1)",
       arguments: addressOrNobody, handler: replicaOf),
     CommandSpec(
-      "SLAVEOF", arity: 3, flags: [.admin, .noScript, .stale, .noAsyncLoading], categories: [.dangerous], group: .server,
+      "SLAVEOF", arity: 3, flags: [.admin, .noScript, .stale, .noAsyncLoading], categories: [.dangerous],
+      group: .server,
       since: "1.0.0", summary: "The old spelling of REPLICAOF.", complexity: "O(1)",
       deprecated: .init(since: "5.0.0", replacedBy: "`REPLICAOF`"),
       arguments: addressOrNobody, handler: replicaOf),
     CommandSpec(
-      "REPLCONF", arity: -1, flags: [.admin, .noScript, .loading, .stale, .allowBusy, .systemCommand], group: .server, since: "3.0.0",
+      "REPLCONF", arity: -1, flags: [.admin, .noScript, .loading, .stale, .allowBusy, .systemCommand], group: .server,
+      since: "3.0.0",
       summary: "Reports a replica's properties and position to its primary.", complexity: "O(1)", handler: replconf),
     CommandSpec(
       "PSYNC", arity: -3, flags: [.admin, .noScript, .noAsyncLoading, .noMulti], group: .server, since: "2.8.0",
@@ -34,8 +38,10 @@ enum ReplicationCommands {
       "SYNC", arity: 1, flags: [.admin, .noScript, .noAsyncLoading, .noMulti], group: .server, since: "1.0.0",
       summary: "Requests all data, followed by the stream of writes.", complexity: "", handler: sync),
     CommandSpec(
-      "ROLE", arity: 1, flags: [.noScript, .loading, .stale, .fast, .sentinel], categories: [.admin, .dangerous], group: .server,
-      since: "2.8.12", summary: "Returns the node's replication role and its counterparts.", complexity: "O(1)", handler: role),
+      "ROLE", arity: 1, flags: [.noScript, .loading, .stale, .fast, .sentinel], categories: [.admin, .dangerous],
+      group: .server,
+      since: "2.8.12", summary: "Returns the node's replication role and its counterparts.", complexity: "O(1)",
+      handler: role),
     CommandSpec(
       "WAIT", arity: 3, flags: [.blocking], categories: [.connection], group: .generic, since: "3.0.0",
       summary: "Waits until replicas hold the writes made so far.", complexity: "O(1)",
@@ -43,10 +49,12 @@ enum ReplicationCommands {
       arguments: [CommandArgument("numreplicas", .integer), CommandArgument("timeout", .integer)], handler: wait),
     CommandSpec(
       "WAITAOF", arity: 4, flags: [.blocking], categories: [.connection], group: .generic, since: "7.2.0",
-      summary: "Waits until the append-only files of this node and of replicas hold the writes made so far on disk.", complexity: "O(1)",
+      summary: "Waits until the append-only files of this node and of replicas hold the writes made so far on disk.",
+      complexity: "O(1)",
       tips: ["request_policy:all_shards", "response_policy:agg_min"],
       arguments: [
-        CommandArgument("numlocal", .integer), CommandArgument("numreplicas", .integer), CommandArgument("timeout", .integer),
+        CommandArgument("numlocal", .integer), CommandArgument("numreplicas", .integer),
+        CommandArgument("timeout", .integer),
       ], handler: waitAOF),
     failoverSpec,
   ]
@@ -92,9 +100,12 @@ enum ReplicationCommands {
     if call.count == 5, call.is(1, "TERN-BEAT"), node.quorum != nil { return try node.takeHeartbeatAnswer(call) }
     if call.count >= 4, call.is(1, "TERN-HOLD"), node.quorum != nil { return try node.takeHolderMessage(call) }
     let id = Int(call.session.id)
-    let isOwnOption: Bool = node.quorum != nil && call.count > 1 && call[1].count > 5 && !call.session.gates.contains(.replica)
+    let isOwnOption: Bool =
+      node.quorum != nil && call.count > 1 && call[1].count > 5 && !call.session.gates.contains(.replica)
     if isOwnOption, try node.relay?.leader.take(call) == true { return }
-    if isOwnOption, call.count == 3, call.is(1, "TERN-USERS"), let users = node.users { return try users.takeFile(call) }
+    if isOwnOption, call.count == 3, call.is(1, "TERN-USERS"), let users = node.users {
+      return try users.takeFile(call)
+    }
     let isStatus: Bool = isOwnOption && call.is(1, "TERN-PEER")
     let isLease: Bool = isOwnOption && call.is(1, "TERN-LEASE")
     let speaksAsMember: Bool = node.quorum != nil && call.count > 1 && call.is(1, "TERN-MEMBER")
@@ -117,22 +128,32 @@ enum ReplicationCommands {
     let arguments = (1..<call.count).map { call.bytes($0) }
     if let refusal = call.node.emptyStartRefusal(arguments, of: call.session) { throw refusal }
     if call.count > 3, call.is(3, "FAILOVER"), call.node.offersQuorum {
-      throw CommandError("ERR PSYNC FAILOVER changes the primary without a vote, which 'tern-durability quorum' does not allow")
+      throw CommandError(
+        "ERR PSYNC FAILOVER changes the primary without a vote, which 'tern-durability quorum' does not allow")
     }
     func ask(_ words: [[UInt8]]) -> [DownstreamAction] {
       begin(call) { node, id, pending in
         node.downstream.psync(
-          id, words, address: call.session.peerHost, hasPendingOutput: pending, history: &node.history, log: node.logBounds,
+          id, words, address: call.session.peerHost, hasPendingOutput: pending, history: &node.history,
+          log: node.logBounds,
           now: node.steadyTime)
       }
     }
     // After a promotion at the primary's request, the rest is an ordinary handshake.
-    if call.count > 3, call.is(3, "FAILOVER"), !ask(arguments).contains(where: { if case .promote = $0 { true } else { false } }) { return }
+    if call.count > 3, call.is(3, "FAILOVER"),
+      !ask(arguments).contains(where: { if case .promote = $0 { true } else { false } })
+    {
+      return
+    }
     let offset: Int64 = max(0, Decimal.parse(call.bytes(2)) ?? 0) - 1
-    let mayContinue: Bool = try admit(call, offset: offset) && call.node.users?.mayContinue(Int(call.session.id), from: offset) != false
+    let mayContinue: Bool =
+      try admit(call, offset: offset) && call.node.users?.mayContinue(Int(call.session.id), from: offset) != false
     // A member knows more former ids of its log than Redis's one.
     let isFormerID: Bool = call.node.quorum?.ancestry.continues(ReplicationID(arguments[0]), upTo: offset) == true
-    _ = ask(mayContinue ? [isFormerID ? call.node.history.replid.utf8 : arguments[0], arguments[1]] : [Array("?".utf8), Array("-1".utf8)])
+    _ = ask(
+      mayContinue
+        ? [isFormerID ? call.node.history.replid.utf8 : arguments[0], arguments[1]]
+        : [Array("?".utf8), Array("-1".utf8)])
   }
 
   private static func admit(_ call: Call, offset: Int64) throws(CommandError) -> Bool {
@@ -144,7 +165,8 @@ enum ReplicationCommands {
     _ = try admit(call, offset: -1)
     begin(call) { node, id, pending in
       node.downstream.sync(
-        id, address: call.session.peerHost, hasPendingOutput: pending, history: &node.history, log: node.logBounds, now: node.steadyTime)
+        id, address: call.session.peerHost, hasPendingOutput: pending, history: &node.history, log: node.logBounds,
+        now: node.steadyTime)
     }
   }
 
@@ -154,7 +176,8 @@ enum ReplicationCommands {
     let id = Int(call.session.id)
     node.replicas.add(call.session)
     call.engine.effects.commit()
-    // Other clients may have written in this turn. Notify everything that waits for the log to grow before the machine learns the new end.
+    // Other clients may have written in this turn. Notify everything that waits for the log to grow before the machine
+    // learns the new end.
     node.afterCommands()
     let actions = ask(node, id, call.reply.count > 0)
     if let replica = node.downstream.replica(id) {
@@ -182,7 +205,11 @@ enum ReplicationCommands {
   static func wait(_ call: Call) throws(CommandError) {
     if call.node.isReplica {
       throw CommandError(
-        "ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a replica is configured to be writable (which is not the default) writes to replicas are just local and are not propagated."
+        """
+        ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a replica is \
+        configured to be writable (which is not the default) writes to replicas are just local and are not \
+        propagated.
+        """
       )
     }
     let replicas = Int(try call.integer(1, or: .notInteger))
@@ -198,7 +225,10 @@ enum ReplicationCommands {
     let deadline = try call.deadline(milliseconds: 3)
     if call.node.isReplica {
       throw CommandError(
-        "ERR WAITAOF cannot be used with replica instances. Please also note that writes to replicas are just local and are not propagated."
+        """
+        ERR WAITAOF cannot be used with replica instances. Please also note that writes to replicas are just local \
+        and are not propagated.
+        """
       )
     }
     if local > 0, !call.node.configuration.appendonly { throw CommandError(ClientWaits.waitsWithoutFile) }
@@ -207,7 +237,9 @@ enum ReplicationCommands {
 
   private static func wait(_ call: Call, local: Int?, replicas: Int, deadline: Int64?) throws(CommandError) {
     let node = call.node
-    if let epoch = node.leadingEpoch, call.session.deferral?.ties.hasLostWrites(in: epoch, node.quorum?.ancestry.lineage) == true {
+    if let epoch = node.leadingEpoch,
+      call.session.deferral?.ties.hasLostWrites(in: epoch, node.quorum?.ancestry.lineage) == true
+    {
       return try call.closeForLostState()
     }
     // Within EXEC, all effects stay one unit.

@@ -22,7 +22,8 @@ enum SafetyCommands {
 
   static let help: [String] = [
     "CHECK", "    Verify the files, compare the members' data, repair what differs, and return the result.",
-    "RECOVER [FORCE]", "    After the majority is lost for good: say what may be lost. FORCE continues with this member alone.", "DISCARD",
+    "RECOVER [FORCE]",
+    "    After the majority is lost for good: say what may be lost. FORCE continues with this member alone.", "DISCARD",
     "    On a member with tern_alarm: set its data aside, and follow the leader.",
   ]
 

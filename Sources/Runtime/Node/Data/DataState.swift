@@ -13,18 +13,19 @@ internal import TernQuorum
 ///                                └ beginReload ─▶ reloading ─ endReplay ──┘
 /// ```
 ///
-/// A rollback or a reload that fails ends in `dropped`. A sync that fails leaves `unloaded` and `dropped` as they are: the first then
-/// reloads, and the second waits for the next sync.
+/// A rollback or a reload that fails ends in `dropped`. A sync that fails leaves `unloaded` and `dropped` as they are:
+/// the first then reloads, and the second waits for the next sync.
 ///
-/// The log's offset stays while memory is empty, so the node still looks up to date. Three rules keep that from losing data:
+/// The log's offset stays while memory is empty, so the node still looks up to date. Three rules keep that from losing
+/// data:
 ///
 /// 1. While `lacksData`, nothing is served, and no file is written from memory.
 /// 2. While `isOnlyInFiles`, a member votes with the position of its files, but is not promoted (quorum rule 17).
 /// 3. Unless the `files` match, their synced offset belongs to other data, and is not reported to the quorum.
 ///
-/// To add a transition, give it a method and a `DataTransition`, a row in `DataStateTests`, and seeds that reach it. In a state that does
-/// not allow it, it must violate an invariant and change nothing. This type only decides. `NodeCore+Data.swift` resets the other parts of
-/// the node, and states the invariants between them and this state.
+/// To add a transition, give it a method and a `DataTransition`, a row in `DataStateTests`, and seeds that reach it. In
+/// a state that does not allow it, it must violate an invariant and change nothing. This type only decides.
+/// `NodeCore+Data.swift` resets the other parts of the node, and states the invariants between them and this state.
 enum DataState<Sync> {
   /// Memory has the data up to the end of the log.
   case complete(Files)
@@ -41,7 +42,8 @@ enum DataState<Sync> {
   /// A member loads its own files again.
   case reloading(upTo: QuorumPosition, LoadingState)
 
-  /// Whether the append-only file has followed the last replacement of the data. `AOFState` knows whether it is on and healthy.
+  /// Whether the append-only file has followed the last replacement of the data. `AOFState` knows whether it is on and
+  /// healthy.
   enum Files: Equatable {
     case matching
     case awaitingRewrite
@@ -93,7 +95,9 @@ enum DataState<Sync> {
   /// nil while clients are served.
   var progress: LoadingState? {
     switch self {
-    case .loading(let progress, _), .unloaded(_, let progress), .dropped(_, let progress, _), .reloading(_, let progress): progress
+    case .loading(let progress, _), .unloaded(_, let progress), .dropped(_, let progress, _),
+      .reloading(_, let progress):
+      progress
     case .receiving(_, let progress, _): progress
     case .complete, .rollingBack: nil
     }
@@ -101,7 +105,8 @@ enum DataState<Sync> {
 
   var files: Files {
     switch self {
-    case .complete(let files), .loading(_, let files), .receiving(_, _, let files), .dropped(_, _, let files), .rollingBack(let files):
+    case .complete(let files), .loading(_, let files), .receiving(_, _, let files), .dropped(_, _, let files),
+      .rollingBack(let files):
       files
     case .unloaded, .reloading: .matching
     }
@@ -148,7 +153,8 @@ enum DataState<Sync> {
     switch self {
     case .complete, .loading: enter(.receiving(sync, progress ?? shown, files), by: .beginSync)
     case .dropped(nil, let progress, _): enter(.dropped(sync, progress, files), by: .beginSync)
-    case .receiving, .dropped, .unloaded, .rollingBack, .reloading: invariant(false, "a full sync waits for other syncs and for replays")
+    case .receiving, .dropped, .unloaded, .rollingBack, .reloading:
+      invariant(false, "a full sync waits for other syncs and for replays")
     }
   }
 
@@ -158,7 +164,8 @@ enum DataState<Sync> {
     case .receiving: enter(.complete(files), by: .abandonSync)
     case .unloaded(.some, let progress): enter(.unloaded(nil, progress), by: .abandonSync)
     case .dropped(.some, let progress, _): enter(.dropped(nil, progress, files), by: .abandonSync)
-    case .complete, .loading, .unloaded, .dropped, .rollingBack, .reloading: invariant(false, "only a full sync that has begun fails")
+    case .complete, .loading, .unloaded, .dropped, .rollingBack, .reloading:
+      invariant(false, "only a full sync that has begun fails")
     }
   }
 
@@ -172,20 +179,24 @@ enum DataState<Sync> {
   mutating func unload(_ progress: LoadingState) {
     switch self {
     case .complete(.matching), .receiving(_, _, .matching), .unloaded: enter(.unloaded(sync, progress), by: .unload)
-    case .complete, .receiving, .loading, .dropped, .rollingBack, .reloading: invariant(false, "data are left only to files that have them")
+    case .complete, .receiving, .loading, .dropped, .rollingBack, .reloading:
+      invariant(false, "data are left only to files that have them")
     }
   }
 
   mutating func drop(_ progress: LoadingState) {
     switch self {
     case .receiving, .rollingBack, .reloading: enter(.dropped(sync, progress, files), by: .drop)
-    case .complete, .loading, .unloaded, .dropped: invariant(false, "data are dropped only for a full sync or after a failed replay")
+    case .complete, .loading, .unloaded, .dropped:
+      invariant(false, "data are dropped only for a full sync or after a failed replay")
     }
   }
 
   /// The node was promoted, and goes on empty.
   mutating func acceptLoss() {
-    guard case .dropped(nil, _, _) = self else { return invariant(false, "a node goes on empty only if its data cannot return") }
+    guard case .dropped(nil, _, _) = self else {
+      return invariant(false, "a node goes on empty only if its data cannot return")
+    }
     enter(.complete(.awaitingRewrite), by: .acceptLoss)
   }
 
@@ -197,7 +208,9 @@ enum DataState<Sync> {
   }
 
   mutating func beginReload(upTo end: QuorumPosition) {
-    guard case .unloaded(nil, let progress) = self else { return invariant(false, "a reload begins with empty memory and no full sync") }
+    guard case .unloaded(nil, let progress) = self else {
+      return invariant(false, "a reload begins with empty memory and no full sync")
+    }
     enter(.reloading(upTo: end, progress), by: .beginReload)
   }
 
@@ -213,7 +226,9 @@ enum DataState<Sync> {
   mutating func outdateFiles() { setFiles(.awaitingRewrite, by: .outdateFiles) }
 
   mutating func requestTruncation(_ truncation: Truncation) {
-    guard case .complete(.matching) = self else { return invariant(false, "only files that had the data are truncated") }
+    guard case .complete(.matching) = self else {
+      return invariant(false, "only files that had the data are truncated")
+    }
     setFiles(.awaitingTruncation(truncation), by: .requestTruncation)
   }
 
@@ -229,7 +244,8 @@ enum DataState<Sync> {
     case .loading(let progress, _): enter(.loading(progress, files), by: transition)
     case .receiving(let sync, let progress, _): enter(.receiving(sync, progress, files), by: transition)
     case .dropped(let sync, let progress, _): enter(.dropped(sync, progress, files), by: transition)
-    case .unloaded, .reloading, .rollingBack: invariant(false, "files stay as they are during a replay, and while they are the only copy")
+    case .unloaded, .reloading, .rollingBack:
+      invariant(false, "files stay as they are during a replay, and while they are the only copy")
     }
   }
 

@@ -5,7 +5,8 @@ internal import TernReplication
 
 /// The one way to replace a node's data, and the one way to free them. `DataState` says when each may happen.
 ///
-/// A part that remembers an offset, a snapshot or anything else about the data is reset in `replaceData`, never by one of its callers.
+/// A part that remembers an offset, a snapshot or anything else about the data is reset in `replaceData`, never by one
+/// of its callers.
 extension NodeCore {
   /// nil while clients are served.
   package var loading: LoadingState? { data.progress }
@@ -138,11 +139,16 @@ extension NodeCore {
   /// What holds between events.
   func checkDataInvariants() {
     invariant(!data.repeatsCommands || data.isOnlyInFiles, "a rollback ends within its event")
-    invariant(!data.lacksData || isReplica && !isConnectedToPrimary, "a node without its data neither leads nor applies a stream")
-    invariant(!data.lacksData || !engine.gates.isDisjoint(with: [.loading, .stale, .notLeader]), "a node without its data serves nothing")
+    invariant(
+      !data.lacksData || isReplica && !isConnectedToPrimary,
+      "a node without its data neither leads nor applies a stream")
+    invariant(
+      !data.lacksData || !engine.gates.isDisjoint(with: [.loading, .stale, .notLeader]),
+      "a node without its data serves nothing")
     invariant(!data.isFreed || syncs.rejoining.checkpoints.start == .max, "no checkpoint holds freed data")
     invariant(data.files == .matching || !aof.isCurrent, "files of replaced data are not continued")
     invariant(pendingTruncation == nil || aof.files == .outdated, "nothing is appended before a truncation")
-    invariant(engine.log.startOffset <= pendingTruncation?.end.offset ?? .max, "the log after a truncation stays in memory")
+    invariant(
+      engine.log.startOffset <= pendingTruncation?.end.offset ?? .max, "the log after a truncation stays in memory")
   }
 }

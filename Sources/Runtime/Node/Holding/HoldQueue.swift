@@ -7,8 +7,8 @@ package enum WriteOutcome: Hashable, Sendable {
   case uncertain(String)
 }
 
-/// Entries that wait for the log to become durable, ordered by offset and so by time. The next one is always in front, whatever the
-/// number of entries.
+/// Entries that wait for the log to become durable, ordered by offset and so by time. The next one is always in front,
+/// whatever the number of entries.
 struct HoldQueue {
   enum Item {
     case output(Session, HeldOutput.Part)
@@ -37,7 +37,9 @@ struct HoldQueue {
   }
 
   /// When the entry that `next` would return began to wait.
-  func start(upTo offset: Int64) -> Int64? { first < entries.count && entries[first].offset <= offset ? entries[first].since : nil }
+  func start(upTo offset: Int64) -> Int64? {
+    first < entries.count && entries[first].offset <= offset ? entries[first].since : nil
+  }
 
   /// The next entry that depends on nothing after `offset`.
   mutating func next(upTo offset: Int64) -> Item? {
@@ -58,7 +60,8 @@ struct HoldQueue {
     return entries[first].item
   }
 
-  /// The next entry that has waited since `time` or longer. Output stays in the queue, as its push messages may still be waiting.
+  /// The next entry that has waited since `time` or longer. Output stays in the queue, as its push messages may still
+  /// be waiting.
   mutating func nextExpired(_ time: Int64) -> Item? {
     nextToExpire = max(nextToExpire, first)
     guard nextToExpire < entries.count, entries[nextToExpire].since <= time else { return nil }

@@ -7,8 +7,8 @@ final class Holding: NodePart {
   private let replicas: ReplicaConnections
   let failedTransactions: FailedTransactions
   let plainReads: PlainReads
-  /// Replies that depend on log bytes after this offset are held. It follows `CommitPoint.committed` on a leader, and the disk on a primary
-  /// with `appendfsync always`. Otherwise it is `.max`.
+  /// Replies that depend on log bytes after this offset are held. It follows `CommitPoint.committed` on a leader, and
+  /// the disk on a primary with `appendfsync always`. Otherwise it is `.max`.
   @exclusivity(unchecked) var releasedOffset: Int64 = .max
   /// The number of sessions that have `held`.
   @exclusivity(unchecked) private(set) var sessions = 0
@@ -16,7 +16,8 @@ final class Holding: NodePart {
   @exclusivity(unchecked) var limits: OutputBufferLimits = OutputBufferLimits()
   /// The part at the end of the log that only has this node's own PINGs and GETACKs, which nothing depends on.
   @exclusivity(unchecked) var ownTail: Range<Int64> = -1 ..< -1
-  /// The numbers of keys at a committed place in the log. INFO must answer at once, even without a quorum, so it is not held like a read.
+  /// The numbers of keys at a committed place in the log. INFO must answer at once, even without a quorum, so it is not
+  /// held like a read.
   @exclusivity(unchecked) private var shownCounts: [KeyCounts]?
   /// Taken while later writes were waiting. They are shown when those are committed.
   @exclusivity(unchecked) private var nextCounts: (offset: Int64, counts: [KeyCounts])?
@@ -31,8 +32,8 @@ final class Holding: NodePart {
   /// Read after every batch of commands, so it is only two words.
   @inline(__always) var isOn: Bool { releasedOffset != .max || sessions > 0 }
 
-  /// The released part of held output. It comes before the session's reply buffer, which may only be sent if `session.held` is nil
-  /// afterwards.
+  /// The released part of held output. It comes before the session's reply buffer, which may only be sent if
+  /// `session.held` is nil afterwards.
   func takeReleased(of session: Session) -> [UInt8] {
     guard let held = session.held else { return [] }
     let bytes = held.takeReady()
@@ -58,7 +59,8 @@ final class Holding: NodePart {
 
   // MARK: holding
 
-  /// Precedes `holdOutput` on a leader with a lease. Reads that have seen no uncommitted change then only wait for earlier replies.
+  /// Precedes `holdOutput` on a leader with a lease. Reads that have seen no uncommitted change then only wait for
+  /// earlier replies.
   func exemptReads(_ inputs: UnsafeMutableBufferPointer<Engine.Input>, _ changes: RecentChanges) {
     var woken: Set<Int64>?
     for input in inputs where input.session.hasRunRead && !input.session.isAsynchronous {
@@ -92,11 +94,13 @@ final class Holding: NodePart {
 
   /// Holds output that depends on a part of the log that is not durable yet.
   func holdOutput(
-    _ inputs: UnsafeMutableBufferPointer<Engine.Input>?, written: Int64, lacksLease: Bool, skipsReads: Bool, _ clock: Int64
+    _ inputs: UnsafeMutableBufferPointer<Engine.Input>?, written: Int64, lacksLease: Bool, skipsReads: Bool,
+    _ clock: Int64
   ) -> Outcome {
     let isPending = written > releasedOffset
-    // Without a lease there may be another leader. A commit of something written after the read proves that there was none. Earlier writes
-    // do not prove it: after a suspension, a leader may receive acknowledgements that are older than its successor.
+    // Without a lease there may be another leader. A commit of something written after the read proves that there was
+    // none. Earlier writes do not prove it: after a suspension, a leader may receive acknowledgements that are older
+    // than its successor.
     let offset = lacksLease ? engine.log.endOffset + 1 : written
     var outcome = Outcome()
     for i in 0..<(inputs?.count ?? 0) {
@@ -120,7 +124,8 @@ final class Holding: NodePart {
         }
         let mustWait = isPending && (wasWaiting || listens(session)) || lacksLease && wasWaiting
         let isHeld = hold(
-          session, if: mustWait && !session.isAsynchronous, offset: wasWaiting ? offset : written, isPush: !wasWaiting, clock)
+          session, if: mustWait && !session.isAsynchronous, offset: wasWaiting ? offset : written, isPush: !wasWaiting,
+          clock)
         if isHeld, lacksLease, wasWaiting { outcome.asksForBarrier = true }
         if wasWaiting, !session.gates.contains(.blocked) { session.forgetCommands() }
       }
@@ -130,7 +135,9 @@ final class Holding: NodePart {
 
   private func noteUnawaited(by session: Session, upTo offset: Int64, _ outcome: inout Outcome) {
     outcome.hasUnawaitedWrite = true
-    if let epoch: UInt64 = engine.deferring.leadingEpoch { session.deferral?.ties.noteUnawaitedWrite(epoch: epoch, offset: offset) }
+    if let epoch: UInt64 = engine.deferring.leadingEpoch {
+      session.deferral?.ties.noteUnawaitedWrite(epoch: epoch, offset: offset)
+    }
   }
 
   /// Holds the messages that writes after the offset `committed` have caused.
@@ -247,11 +254,13 @@ final class Holding: NodePart {
   }
 
   private func noteFailure(of part: HeldOutput.Part, _ session: Session) {
-    if !part.isPush, !part.bytes.isEmpty, session.lastCommand?.pointee.fullName == "exec" { failedTransactions.note(session) }
+    if !part.isPush, !part.bytes.isEmpty, session.lastCommand?.pointee.fullName == "exec" {
+      failedTransactions.note(session)
+    }
   }
 
-  /// Nothing that waits will become durable here. Every held reply is replaced by an error. Messages are not delivered, and subscribers
-  /// that miss some are disconnected, so that they notice.
+  /// Nothing that waits will become durable here. Every held reply is replaced by an error. Messages are not delivered,
+  /// and subscribers that miss some are disconnected, so that they notice.
   func failAll(_ line: String) {
     var listeners: [Session] = []
     for item in queue.removeAll() {
@@ -301,22 +310,28 @@ final class Holding: NodePart {
   }
 
   /// Not NOLEADER, which promises that nothing has run: the replies may include that of a SELECT.
-  private static let unconfirmedReadText: String = "UNCERTAIN no quorum has confirmed the data that were read; try again"
+  private static let unconfirmedReadText: String =
+    "UNCERTAIN no quorum has confirmed the data that were read; try again"
   static let timeoutText = "UNCERTAIN the write was not acknowledged by a quorum in time; it may or may not survive"
 
-  /// With `appendfsync always`, the disk has failed to store writes. Redis exits in this case, so that no client gets an acknowledgement.
-  /// An embedded node must not end the process. It closes the connections without sending the replies, which looks the same to clients.
+  /// With `appendfsync always`, the disk has failed to store writes. Redis exits in this case, so that no client gets
+  /// an acknowledgement. An embedded node must not end the process. It closes the connections without sending the
+  /// replies, which looks the same to clients.
   func disconnectAll() {
     guard !queue.isEmpty else { return }
     let waiting = queue.removeAll()
     log(
       .warning,
-      "Can't recover from AOF write error when the AOF fsync policy is 'always': \(sessions) clients are disconnected without an answer, and writes are refused until the disk takes them."
+      """
+      Can't recover from AOF write error when the AOF fsync policy is 'always': \(sessions) clients are \
+      disconnected without an answer, and writes are refused until the disk takes them.
+      """
     )
     for item in waiting {
       switch item {
       case .output(let session, _): if session.held != nil { cutOff(session) }
-      case .write(let completion): completion(.uncertain("UNCERTAIN the disk did not take the write; it may or may not survive"))
+      case .write(let completion):
+        completion(.uncertain("UNCERTAIN the disk did not take the write; it may or may not survive"))
       case .done: break
       }
     }

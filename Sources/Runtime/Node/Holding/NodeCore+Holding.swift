@@ -18,13 +18,15 @@ extension NodeCore {
   package func takeReleased(of session: Session) -> [UInt8] { holding.takeReleased(of: session) }
   package func takeOutput(of session: Session) -> [UInt8] { holding.takeOutput(of: session) }
 
-  /// The end of the log without trailing messages to replicas (PING, GETACK, beats of a leader), as no reply depends on those.
+  /// The end of the log without trailing messages to replicas (PING, GETACK, beats of a leader), as no reply depends on
+  /// those.
   var dataEnd: Int64 {
     let tail = quorum?.leadership.beats ?? holding.ownTail
     return tail.upperBound == engine.log.endOffset ? tail.lowerBound : engine.log.endOffset
   }
 
-  /// Called after every event. Holds replies, and messages to others, that depend on a part of the log that is not durable yet.
+  /// Called after every event. Holds replies, and messages to others, that depend on a part of the log that is not
+  /// durable yet.
   func holdOutput(_ inputs: UnsafeMutableBufferPointer<Engine.Input>?) {
     engine.tracking.sendBroadcasts()
     if backup.isOn, leads { stampLog() }
@@ -32,7 +34,9 @@ extension NodeCore {
     let skipsReads: Bool = quorum?.plants.has(.answersReadsAtOnce) ?? false
     if leads, quorum?.hasHolders == true { holdEarlyReplies(inputs) }
     // A new leader's `releasedOffset` precedes all changes until its marker is committed.
-    if let inputs, leads, dataEnd > holding.releasedOffset, !lacksLease(clock) { holding.exemptReads(inputs, program.snapshots.changes) }
+    if let inputs, leads, dataEnd > holding.releasedOffset, !lacksLease(clock) {
+      holding.exemptReads(inputs, program.snapshots.changes)
+    }
     let written: Int64 = dataEnd
     let outcome: Holding.Outcome = holding.holdOutput(
       inputs, written: written, lacksLease: lacksLease(clock), skipsReads: skipsReads, clock)
@@ -40,7 +44,8 @@ extension NodeCore {
     if outcome.hasUnawaitedWrite { noteUnawaitedWrite(upTo: written) }
   }
 
-  /// A follower may have applied writes that the leader has not committed yet. Messages that they caused wait for the commit.
+  /// A follower may have applied writes that the leader has not committed yet. Messages that they caused wait for the
+  /// commit.
   func holdMessages() {
     guard let quorum, !isMixed else { return }
     engine.tracking.sendBroadcasts()
@@ -66,7 +71,8 @@ extension NodeCore {
     holding.release(upTo: offset)
   }
 
-  /// Reports when the embedding program's latest write or read is durable, which is immediately if no durability is promised.
+  /// Reports when the embedding program's latest write or read is durable, which is immediately if no durability is
+  /// promised.
   ///
   /// - Parameter deadline: in `steadyTime`. Then the outcome is uncertain, or earlier if the quorum's timeout ends.
   package func awaitDurability(until deadline: Int64 = .max, _ completion: @escaping (WriteOutcome) -> Void) {
@@ -95,7 +101,8 @@ extension NodeCore {
     holding.fileIsWritten(for: session, durable: followsCommit ? quorum?.point.committed ?? -1 : holding.releasedOffset)
   }
 
-  /// With `appendfsync always`, acknowledged writes are on disk. While the disk fails, writes are refused at once, so replies are not held.
+  /// With `appendfsync always`, acknowledged writes are on disk. While the disk fails, writes are refused at once, so
+  /// replies are not held.
   func updateHolding() {
     if quorum != nil { return updateQuorumHolding() }
     guard aof.isOn, aof.lastWriteSucceeded, !isReplica else { return release(upTo: .max) }

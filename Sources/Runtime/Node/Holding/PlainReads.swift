@@ -193,8 +193,10 @@ final class PlainReads: NodePart {
 
   /// SORT_RO has a second key spec for its patterns. A command of the program, and a search, can read any key.
   private static func isPlain(_ command: UnsafeMutablePointer<CommandRecord>) -> Bool {
-    command.pointee.flags.contains(.readonly) && command.pointee.flags.isDisjoint(with: otherFlags) && !command.pointee.hasSubcommands
-      && command.pointee.custom == nil && !command.pointee.spec.categories.contains(.search) && command.pointee.spec.keys.count == 1
+    command.pointee.flags.contains(.readonly) && command.pointee.flags.isDisjoint(with: otherFlags)
+      && !command.pointee.hasSubcommands
+      && command.pointee.custom == nil && !command.pointee.spec.categories.contains(.search)
+      && command.pointee.spec.keys.count == 1
       && command.pointee.spec.keys[0].flags.isDisjoint(with: [.notKey, .incomplete])
   }
 }

@@ -2,9 +2,9 @@ internal import TernEngine
 
 /// The change feeds of the embedding program. Like replicas, they are cursors on the log.
 ///
-/// After the first feed is opened, the node writes a log and keeps at least `retainedBytes` of it, so that a feed can continue from a known
-/// position. A feed that lags further reads from the append-only file, as far as that is kept for replicas, and then gets `tooOld`. Feeds
-/// never delay writers, and the log and the files stay bounded.
+/// After the first feed is opened, the node writes a log and keeps at least `retainedBytes` of it, so that a feed can
+/// continue from a known position. A feed that lags further reads from the append-only file, as far as that is kept for
+/// replicas, and then gets `tooOld`. Feeds never delay writers, and the log and the files stay bounded.
 package final class ChangeFeeds: NodePart {
   private struct Feed {
     var cursor: Int64
@@ -65,7 +65,8 @@ package final class ChangeFeeds: NodePart {
   /// Reports that `count` bytes after `offset` were read from the append-only file for this feed. Returns false if the
   /// feed has moved or its history was replaced.
   func tookFromDisk(_ id: Int, from offset: Int64, count: Int) -> Bool {
-    guard let feed = feeds[id], !feed.isBroken, feed.cursor == offset, offset + Int64(count) <= engine.log.endOffset else {
+    guard let feed = feeds[id], !feed.isBroken, feed.cursor == offset, offset + Int64(count) <= engine.log.endOffset
+    else {
       return false
     }
     feeds[id]?.cursor = offset + Int64(count)
@@ -99,7 +100,8 @@ package struct LogPosition: Hashable, Sendable {
 package enum FeedRead: Sendable {
   /// Bytes from the cursor up to `end`. `replid` is the present name of their history.
   case bytes([UInt8], end: Int64, replid: String)
-  /// The bytes are no longer in memory. Read at most `limit` from the append-only file, outside the lock, and call `feedTookFromDisk`.
+  /// The bytes are no longer in memory. Read at most `limit` from the append-only file, outside the lock, and call
+  /// `feedTookFromDisk`.
   case disk(from: Int64, limit: Int)
   /// The feed has reached the end.
   case nothing

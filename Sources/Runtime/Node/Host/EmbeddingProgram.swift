@@ -23,9 +23,11 @@ package struct EmbeddingProgram {
   package var obstacles: (any ObstacleSource)?
   /// Called after a mirror has sent the clients to its target.
   package var onSwitch: (@Sendable (Engine) -> Void)?
-  /// What would fail on a mirror's target, a sentence for each. A switch that is not forced is refused while there is any. Called under the
-  /// node's lock, for each request of the mirror's status and twice in a switch.
-  package var mirrorObstacles: (Engine) -> [String] = { ($0.delegate as? NodeCore).map { MirrorObstacles($0).lines } ?? [] }
+  /// What would fail on a mirror's target, a sentence for each. A switch that is not forced is refused while there is
+  /// any. Called under the node's lock, for each request of the mirror's status and twice in a switch.
+  package var mirrorObstacles: (Engine) -> [String] = {
+    ($0.delegate as? NodeCore).map { MirrorObstacles($0).lines } ?? []
+  }
   /// Whether the mirror's target is a single server; nil until this node's own mirror has asked it.
   package var isTargetUnsharded: Bool?
 

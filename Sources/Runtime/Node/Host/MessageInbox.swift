@@ -1,10 +1,11 @@
 internal import Synchronization
 
-/// The messages of one subscription of the embedding program. The node fills it under its lock, and tasks empty it without that lock.
+/// The messages of one subscription of the embedding program. The node fills it under its lock, and tasks empty it
+/// without that lock.
 ///
-/// A message arrives before its transaction is in the log. It then gets the log's offset (`stamp`), and becomes ready when the log is
-/// committed up to there (`release`). The limits count all messages, ready or not. Beyond them the oldest are dropped, and a gap takes
-/// their place.
+/// A message arrives before its transaction is in the log. It then gets the log's offset (`stamp`), and becomes ready
+/// when the log is committed up to there (`release`). The limits count all messages, ready or not. Beyond them the
+/// oldest are dropped, and a gap takes their place.
 package final class MessageInbox: Sendable {
   package enum Item: Sendable {
     case message([UInt8], channel: [UInt8])
@@ -104,7 +105,8 @@ package final class MessageInbox: Sendable {
   /// Returns whether entries still wait.
   func release(upTo committed: Int64) -> Bool {
     change { state in
-      state.readyCount += state.entries.dropFirst(state.readyCount).prefix { $0.offset.map { $0 <= committed } ?? false }.count
+      state.readyCount +=
+        state.entries.dropFirst(state.readyCount).prefix { $0.offset.map { $0 <= committed } ?? false }.count
       return state.readyCount < state.entries.count
     }
   }
@@ -137,10 +139,13 @@ package final class MessageInbox: Sendable {
   /// The next item, if one is ready.
   package func take() -> Item? { state.withLock { $0.gap.take() ?? ($0.readyCount > 0 ? $0.removeFirst() : nil) } }
 
-  /// Calls `wake` once, when an item is ready or the inbox has ended. This may be immediately, or under the node's lock.
+  /// Calls `wake` once, when an item is ready or the inbox has ended. This may be immediately, or under the node's
+  /// lock.
   package func notify(_ wake: @escaping @Sendable () -> Void) { change { $0.wakes.append(wake) } }
 }
 
 extension MessageInbox.Item {
-  fileprivate var bytes: Int { if case .message(let message, let channel) = self { message.count + channel.count } else { 0 } }
+  fileprivate var bytes: Int {
+    if case .message(let message, let channel) = self { message.count + channel.count } else { 0 }
+  }
 }

@@ -3,11 +3,12 @@ internal import TernReplication
 
 /// Work on behalf of the embedding program: transactions, function libraries, and commands that the driver answers.
 extension NodeCore {
-  /// Runs one transaction of the embedding program on the caller's thread. Its effects are one unit, and no client sees a part of it. With
-  /// `isUndoable`, an error thrown by `body` undoes it. Writes that a client could not make, on a read-only replica or with a failing disk,
-  /// are refused before `body` runs.
+  /// Runs one transaction of the embedding program on the caller's thread. Its effects are one unit, and no client sees
+  /// a part of it. With `isUndoable`, an error thrown by `body` undoes it. Writes that a client could not make, on a
+  /// read-only replica or with a failing disk, are refused before `body` runs.
   package func transact<R, Failure: Error>(
-    writes: Bool, isUndoable: Bool, awaitsQuorum: Bool = false, needsMemory: Bool = true, now: Int64, _ body: (Engine) throws(Failure) -> R
+    writes: Bool, isUndoable: Bool, awaitsQuorum: Bool = false, needsMemory: Bool = true, now: Int64,
+    _ body: (Engine) throws(Failure) -> R
   ) throws -> R {
     if let refusal = beginTransaction(
       writes: writes, isUndoable: isUndoable, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory, now: now)
@@ -25,11 +26,16 @@ extension NodeCore {
     return result
   }
 
-  /// Begins a transaction, or returns the reason for a refusal. `commitTransaction` or `rollBackTransaction` must follow.
-  package func beginTransaction(writes: Bool, isUndoable: Bool, awaitsQuorum: Bool = false, needsMemory: Bool = true, now: Int64)
+  /// Begins a transaction, or returns the reason for a refusal. `commitTransaction` or `rollBackTransaction` must
+  /// follow.
+  package func beginTransaction(
+    writes: Bool, isUndoable: Bool, awaitsQuorum: Bool = false, needsMemory: Bool = true, now: Int64
+  )
     -> CommandError?
   {
-    if let refusal = hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory, now: now) { return refusal }
+    if let refusal = hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory, now: now) {
+      return refusal
+    }
     engine.programCalls &+= 1
     engine.beginHostTransaction(isUndoable: writes && isUndoable)
     return nil
@@ -57,7 +63,9 @@ extension NodeCore {
   }
 
   /// Why the embedding program cannot read or write now; nil if it can. See `Engine.hostRefusal`.
-  package func hostRefusal(writes: Bool, awaitsQuorum: Bool = false, needsMemory: Bool = true, now: Int64) -> CommandError? {
+  package func hostRefusal(writes: Bool, awaitsQuorum: Bool = false, needsMemory: Bool = true, now: Int64)
+    -> CommandError?
+  {
     setTime(now)
     if writes, engine.writersLag, aof.isFollowing {
       let lag = engine.log.endOffset - aof.cursor
@@ -66,12 +74,14 @@ extension NodeCore {
       }
     }
     if quorum != nil || SnapshotSource(engine).recordsChanges { willRunCommands() }
-    guard let refusal = engine.hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory) else { return nil }
+    guard let refusal = engine.hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory) else {
+      return nil
+    }
     return quorum?.explain(refusal) ?? refusal
   }
 
-  /// Whether a write of the embedding program has to wait: for a slow disk or replica, or for a new lease if it does not wait for the
-  /// quorum. In the latter case, this requests the lease.
+  /// Whether a write of the embedding program has to wait: for a slow disk or replica, or for a new lease if it does
+  /// not wait for the quorum. In the latter case, this requests the lease.
   package func delaysWriters(awaitingQuorum: Bool) -> Bool {
     if engine.writersLag { return true }
     guard engine.gates.contains(.noLease), !awaitingQuorum else { return false }
@@ -105,18 +115,21 @@ extension NodeCore {
     return nil
   }
 
-  /// Call this when the data are loaded, as loading replaces all libraries. Returns an error if a library cannot be added.
+  /// Call this when the data are loaded, as loading replaces all libraries. Returns an error if a library cannot be
+  /// added.
   package func use(hostLibraries sources: [[UInt8]]) -> CommandError? {
     program.libraries.sources = sources
     return loadHostLibraries()
   }
 
-  /// Adds missing libraries to the data if this node leads and can write. Returns an error if one cannot be added, for example when another
-  /// library has a function with the same name.
+  /// Adds missing libraries to the data if this node leads and can write. Returns an error if one cannot be added, for
+  /// example when another library has a function with the same name.
   private func loadHostLibraries() -> CommandError? {
     guard !isReplica, loading == nil, engine.hostRefusal(writes: true) == nil else { return nil }
     program.libraries.areLoaded = true
-    do throws(CommandError) { try HostLibraries.loadMissing(program.libraries.sources, in: engine) } catch { return error }
+    do throws(CommandError) { try HostLibraries.loadMissing(program.libraries.sources, in: engine) } catch {
+      return error
+    }
     afterEvent()
     return nil
   }
@@ -131,7 +144,8 @@ extension NodeCore {
 
   // MARK: commands that the driver answers
 
-  /// Passes a command to the driver, which answers it. Later requests of the client wait for the reply. Not for use in transactions.
+  /// Passes a command to the driver, which answers it. Later requests of the client wait for the reply. Not for use in
+  /// transactions.
   package static func forward(_ call: Call) {
     call.session.gates.insert(.blocked)
     call.session.blocked = .host("command")
@@ -148,19 +162,23 @@ extension NodeCore {
   package func completeHostWait(_ session: Session, failure: String?, now: Int64) {
     setTime(now)
     // Within MULTI the client does not wait for this reply, and may be waiting for another one.
-    if case .host? = session.blocked { engine.unblock(session) { if let failure { $0.error(failure) } else { $0.ok() } } }
+    if case .host? = session.blocked {
+      engine.unblock(session) { if let failure { $0.error(failure) } else { $0.ok() } }
+    }
     afterEvent()
   }
 
   /// A script on a snapshot has ended.
   ///
-  /// - Parameter epoch: `readEpoch` when the script began. In a later epoch, another leader may have undone what the script
-  ///   has read.
+  /// - Parameter epoch: `readEpoch` when the script began. In a later epoch, another leader may have undone what the
+  ///   script has read.
   package func complete(_ read: LongRead, _ outcome: LongRead.Outcome, epoch: UInt64?, now: Int64) {
     setTime(now)
     let isOutdated = readEpoch != epoch
     engine.complete(
-      read, isOutdated ? .reply(Array("-NOLEADER the epoch changed while the script was running; run it again\r\n".utf8)) : outcome)
+      read,
+      isOutdated
+        ? .reply(Array("-NOLEADER the epoch changed while the script was running; run it again\r\n".utf8)) : outcome)
     afterEvent()
   }
 

@@ -25,12 +25,15 @@ extension NodeCore {
     if position.replid == "\(history.replid)" { return true }
     if quorum?.ancestry.continues(ReplicationID(position.replid), upTo: position.offset) == true { return true }
     // `secondReplidOffset` is the number of the first byte that only the new history has.
-    return !history.replid2.isNone && position.replid == "\(history.replid2)" && position.offset < history.secondReplidOffset
+    return !history.replid2.isNone && position.replid == "\(history.replid2)"
+      && position.offset < history.secondReplidOffset
   }
 
   /// Why the embedding program cannot wait for the disk now; nil if it can.
   package var diskRefusal: CommandError? {
-    guard aof.isOn else { return CommandError("ERR this node cannot wait for the disk, because it has no append only file") }
+    guard aof.isOn else {
+      return CommandError("ERR this node cannot wait for the disk, because it has no append only file")
+    }
     return configuration.appendfsync == .no ? Self.neverSyncs : nil
   }
 
@@ -68,28 +71,33 @@ extension NodeCore {
   /// nil without a log, or if no log can contain the position.
   func decision(on position: LogPosition) -> PartialResyncDecision? {
     guard engine.log.isActive, position.offset >= 0, position.offset < .max else { return nil }
-    let bounds = LogBounds(start: engine.log.startOffset, end: engine.log.endOffset, diskStart: downstream.onDisk?.start)
+    let bounds = LogBounds(
+      start: engine.log.startOffset, end: engine.log.endOffset, diskStart: downstream.onDisk?.start)
     let isIncluded: Bool = includes(HistoryPosition(replid: position.replid, offset: position.offset))
     return history.partialResyncDecision(
-      requestedID: isIncluded ? history.replid.utf8 : Array(position.replid.utf8), requestedOffset: position.offset + 1, log: bounds)
+      requestedID: isIncluded ? history.replid.utf8 : Array(position.replid.utf8), requestedOffset: position.offset + 1,
+      log: bounds)
   }
 
-  /// Whether a position that `openFeed` has not found may still arrive. This node follows another one, which may be ahead, or may know the
-  /// history under a name that has not arrived here.
+  /// Whether a position that `openFeed` has not found may still arrive. This node follows another one, which may be
+  /// ahead, or may know the history under a name that has not arrived here.
   package func mayComeTo(_ position: LogPosition) -> Bool {
     guard leaderPlace != .here, position.offset >= 0, position.offset < .max else { return false }
     if case .full(.tooOld)? = decision(on: position) { return false }
     return true
   }
 
-  /// The end of what feeds may deliver. With a quorum, this is the last change that no failover can undo. A follower uses the commit offset
-  /// that its leader last reported.
+  /// The end of what feeds may deliver. With a quorum, this is the last change that no failover can undo. A follower
+  /// uses the commit offset that its leader last reported.
   private var tellableEnd: Int64 {
     min(engine.log.endOffset, isMixed ? .max : quorum?.point.committed ?? holding.releasedOffset)
   }
 
-  /// Whether no failover can undo the data at `position`, which this node once had. Returns nil if one has replaced them.
-  package func hasCommitted(_ position: HistoryPosition) -> Bool? { includes(position) ? position.offset <= tellableEnd : nil }
+  /// Whether no failover can undo the data at `position`, which this node once had. Returns nil if one has replaced
+  /// them.
+  package func hasCommitted(_ position: HistoryPosition) -> Bool? {
+    includes(position) ? position.offset <= tellableEnd : nil
+  }
 
   package func readFeed(_ id: Int, limit: Int) -> FeedRead {
     // After a cut, the files report their bounds only with their next write. Until then, the feed simply tries them.
@@ -112,7 +120,8 @@ extension NodeCore {
 
   // MARK: subscriptions
 
-  /// Passes committed messages to the program. A follower asks its leader about the others, which is faster than the next beat.
+  /// Passes committed messages to the program. A follower asks its leader about the others, which is faster than the
+  /// next beat.
   ///
   /// - Parameter stamps: no unit is open, so new messages have their place in the log
   package func deliverMessages(stamps: Bool = true) {

@@ -42,7 +42,8 @@ package final class PositionWaits: NodePart {
     }
   }
 
-  /// Each is called once, when the log has grown, more of it is committed, or the history has changed. It then checks the position itself.
+  /// Each is called once, when the log has grown, more of it is committed, or the history has changed. It then checks
+  /// the position itself.
   @exclusivity(unchecked) private(set) var wakes: [@Sendable () -> Void] = []
   private var disk: [Disk] = []
   private var limited: [Limited] = []
@@ -107,7 +108,8 @@ package final class PositionWaits: NodePart {
     disk = []
     for wait in waiting {
       wait.completion(
-        wait.offset <= durable ?? .min ? .durable : .uncertain("UNCERTAIN the node ended; the write may or may not be on its disk"))
+        wait.offset <= durable ?? .min
+          ? .durable : .uncertain("UNCERTAIN the node ended; the write may or may not be on its disk"))
     }
   }
 }

@@ -2,9 +2,10 @@ internal import TernEngine
 
 /// The subscriptions of the embedding program.
 ///
-/// A client's messages are held by `Holding`, which disconnects the client when the leader changes. These subscriptions must last, so they
-/// follow the rule of the change feeds: a message waits until its place in the log is committed, under whichever leader. If a full sync
-/// replaces the log first, the message is dropped and the subscriber gets a gap (rule 10).
+/// A client's messages are held by `Holding`, which disconnects the client when the leader changes. These subscriptions
+/// must last, so they follow the rule of the change feeds: a message waits until its place in the log is committed,
+/// under whichever leader. If a full sync replaces the log first, the message is dropped and the subscriber gets a gap
+/// (rule 10).
 package final class ProgramSubscriptions: NodePart {
   static let sentinelChannel: [UInt8] = Array("__sentinel__:hello".utf8)
 
@@ -21,7 +22,8 @@ package final class ProgramSubscriptions: NodePart {
 
   package func add(_ inbox: MessageInbox) {
     let isPattern: Bool = inbox.isPattern
-    let session: Session = engine.pubsub.addListener(to: inbox.names, isPattern ? .pattern : .channel) { [unowned self] message, channel in
+    let session: Session = engine.pubsub.addListener(to: inbox.names, isPattern ? .pattern : .channel) {
+      [unowned self] message, channel in
       // A pattern such as `*` is not meant for what sentinels say to each other.
       if isPattern, channel == Self.sentinelChannel { return }
       append(.message(message, channel: channel), to: inbox)

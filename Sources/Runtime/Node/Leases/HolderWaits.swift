@@ -1,5 +1,5 @@
-/// Replies that need no commit, but must wait until all holders of read leases have the log up to an offset (rule 20). A lease runs out, so
-/// each wait ends.
+/// Replies that need no commit, but must wait until all holders of read leases have the log up to an offset (rule 20).
+/// A lease runs out, so each wait ends.
 struct HolderWaits {
   private var waits: [(offset: Int64, completion: () -> Void)] = []
 

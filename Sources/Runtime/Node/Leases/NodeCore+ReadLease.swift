@@ -6,9 +6,11 @@ package import TernReplication
 extension NodeCore {
   /// A member that leaves, or that does not apply its stream, would only delay the writers.
   private var mayHoldLease: Bool {
-    guard let quorum, quorum.usesReadLeases, quorum.readLease.clockMargin != nil, let link: RelayLink = relay?.follower.current
+    guard let quorum, quorum.usesReadLeases, quorum.readLease.clockMargin != nil,
+      let link: RelayLink = relay?.follower.current
     else { return false }
-    return link.offersLeases && link.stream == upstream.link && isConnectedToPrimary && stream.held.pieces.isEmpty && !shutdown.isUnderWay
+    return link.offersLeases && link.stream == upstream.link && isConnectedToPrimary && stream.held.pieces.isEmpty
+      && !shutdown.isUnderWay
   }
 
   /// nil unless this member follows.
@@ -39,13 +41,15 @@ extension NodeCore {
     return RESPCommand.encode("REPLCONF", "TERN-HOLD", "ASK", String(engine.log.endOffset), String(clock), "IDS")
   }
 
-  /// The commands before it have run, but are neither in the log nor in a snapshot. So `applyLeaseNotices` does the rest.
+  /// The commands before it have run, but are neither in the log nor in a snapshot. So `applyLeaseNotices` does the
+  /// rest.
   func readLeaseNotice(_ call: Call) throws(CommandError) {
     guard let quorum else { return }
     stream.hasHeartbeats = true
     let (committed, milliseconds): (Int64, Int64) = (try call.integer(2), try call.integer(5))
     let order: LeaseNotice.Order =
-      milliseconds > 0 ? .grant(askedAt: try call.integer(4), milliseconds: milliseconds) : milliseconds < 0 ? .recall : .none
+      milliseconds > 0
+      ? .grant(askedAt: try call.integer(4), milliseconds: milliseconds) : milliseconds < 0 ? .recall : .none
     let standing: LeaseStanding = LeaseStanding(rawValue: try call.integer(3)) ?? .disabled
     quorum.takeReport(committed: committed)
     if order != .none || standing != .held {
@@ -65,7 +69,8 @@ extension NodeCore {
   }
 
   func endReadLease() {
-    guard let quorum, quorum.readLease.link != nil, case let clock = steadyTime, let link: Int = quorum.readLease.giveUp(now: clock)
+    guard let quorum, quorum.readLease.link != nil, case let clock = steadyTime,
+      let link: Int = quorum.readLease.giveUp(now: clock)
     else { return }
     program.snapshots.board.endFollowerLease()
     // The log may have been cut, so it names no offset.
@@ -77,7 +82,9 @@ extension NodeCore {
     guard let quorum, let link: Int = quorum.readLease.link else { return }
     guard link == upstream.link, mayHoldLease else { return endReadLease() }
     let (received, clock): (Int64, Int64) = (engine.log.endOffset, steadyTime)
-    guard quorum.readLease.takeReport(received: received, acknowledged: quorum.following.lastAcknowledgement.offset, now: clock)
+    guard
+      quorum.readLease.takeReport(
+        received: received, acknowledged: quorum.following.lastAcknowledgement.offset, now: clock)
     else { return }
     effects.append(.sendPrimary(link: link, RESPCommand.encode("REPLCONF", "TERN-HOLD", "GOT", String(received))))
   }

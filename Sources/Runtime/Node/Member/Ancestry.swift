@@ -19,7 +19,9 @@ struct Ancestry {
 
   /// For an RDB file.
   func text(settled: Int64) -> String? {
-    lineage.map { "\($0.text) \(settled)" + replids.sorted { $0.key < $1.key }.map { " \($0.key)=\($0.value)" }.joined() }
+    lineage.map {
+      "\($0.text) \(settled)" + replids.sorted { $0.key < $1.key }.map { " \($0.key)=\($0.value)" }.joined()
+    }
   }
 
   init(text: String = "") {
@@ -40,7 +42,9 @@ struct Ancestry {
 
   /// Whether the log had this id up to `offset`. The caller compares the offset with the end of the log.
   func continues(_ replid: ReplicationID?, upTo offset: Int64) -> Bool {
-    replids.contains { $0.value == replid && lineage?.continues(QuorumPosition(historyEpoch: $0.key, offset: offset)) == true }
+    replids.contains {
+      $0.value == replid && lineage?.continues(QuorumPosition(historyEpoch: $0.key, offset: offset)) == true
+    }
   }
 
   /// Where the data can be continued by `leader`. Nothing is cut that is known to be committed.
@@ -59,7 +63,9 @@ struct Ancestry {
 extension QuorumNode {
   var ancestryText: String? { ancestry.text(settled: point.settled) }
 
-  func fork(ofDataUpTo end: QuorumPosition) -> QuorumPosition? { ancestry.fork(ofDataUpTo: end, settled: point.settled) }
+  func fork(ofDataUpTo end: QuorumPosition) -> QuorumPosition? {
+    ancestry.fork(ofDataUpTo: end, settled: point.settled)
+  }
 
   /// The data were replaced by others, with this origin.
   func adopt(_ new: Ancestry) {

@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// `REPLCONF TERN-PEER busy=<run>`: the sign of life of a member whose lock is held by a long command. The driver sends it to the other
-/// instances, without the lock, ten times a second. Earlier releases answer with an error.
+/// `REPLCONF TERN-PEER busy=<run>`: the sign of life of a member whose lock is held by a long command. The driver sends
+/// it to the other instances, without the lock, ten times a second. Earlier releases answer with an error.
 package enum BusySignal {
   private static let prefix: String = "busy="
 

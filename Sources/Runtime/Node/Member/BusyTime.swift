@@ -1,5 +1,5 @@
-/// When this member or another voter was lately busy with a long command or a large write. Timeouts leave that time out, since nobody has
-/// failed.
+/// When this member or another voter was lately busy with a long command or a large write. Timeouts leave that time
+/// out, since nobody has failed.
 ///
 /// Times are milliseconds of the steady clock.
 package struct BusyTime {
@@ -23,7 +23,9 @@ package struct BusyTime {
   mutating func tick(now: Int64) {
     if let span = ownSpan(now: now) { add(span) }
     tickedAt = now
-    if let oldest = spans.first, now - oldest.upperBound > 2 * millisecondsMax || spans.count > 64 { spans.removeFirst() }
+    if let oldest = spans.first, now - oldest.upperBound > 2 * millisecondsMax || spans.count > 64 {
+      spans.removeFirst()
+    }
   }
 
   /// Another voter says that it is busy.
@@ -35,14 +37,18 @@ package struct BusyTime {
   /// Called at each tick. Returns whether these bytes explain a delay.
   mutating func note(uncommittedBytes bytes: Int64, now: Int64) -> Bool {
     backlogSince = bytes < Self.largeBytes ? nil : backlogSince ?? now
-    guard let backlogSince, now - backlogSince < min(bytes / Self.bytesPerMillisecond, millisecondsMax) else { return false }
+    guard let backlogSince, now - backlogSince < min(bytes / Self.bytesPerMillisecond, millisecondsMax) else {
+      return false
+    }
     noteSign(now: now)
     return true
   }
 
   /// The time since the last tick, as far as it went into work.
   private func ownSpan(now: Int64) -> Range<Int64>? {
-    guard now - tickedAt > Self.signMilliseconds, case let workedAt = ownWorkAt(), workedAt > tickedAt else { return nil }
+    guard now - tickedAt > Self.signMilliseconds, case let workedAt = ownWorkAt(), workedAt > tickedAt else {
+      return nil
+    }
     return tickedAt..<min(now, workedAt + Self.signMilliseconds)
   }
 

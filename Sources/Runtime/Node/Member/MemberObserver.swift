@@ -18,7 +18,8 @@ struct MemberObserver {
   /// Looks for reasons why the node could not vote or take writes. Called at each tick.
   mutating func examine(_ node: NodeCore) {
     let (engine, configuration): (Engine, Configuration) = (node.engine, node.configuration)
-    let maySkipSyncs: Bool = configuration.appendfsync == .no || configuration.noAppendfsyncOnRewrite || node.aof.isRewriting
+    let maySkipSyncs: Bool =
+      configuration.appendfsync == .no || configuration.noAppendfsyncOnRewrite || node.aof.isRewriting
     let stored: Int64 = maySkipSyncs ? node.aof.writtenOffset : node.aof.syncedOffset
     if !node.aof.isCurrent || stored >= min(diskTarget.offset, engine.log.endOffset) {
       diskTarget = (engine.log.endOffset, node.steadyTime)
@@ -94,7 +95,8 @@ struct MemberObserver {
     let movedAt: Int64? = node.upstream.lastIO ?? node.upstream.transferProgress?.movedAt
     local.hasStreamMoved = movedAt != nil && movedAt != seen.movedAt
     // The next beat comes after a long command, or after this node's own pause.
-    let isBusy: Bool = local.hasStreamMoved && (node.upstream.isSyncing || !node.stream.pending.isEmpty || !node.stream.unlogged.isEmpty)
+    let isBusy: Bool =
+      local.hasStreamMoved && (node.upstream.isSyncing || !node.stream.pending.isEmpty || !node.stream.unlogged.isEmpty)
     let isHeldUp: Bool = node.upstream.isLoading || !node.stream.held.pieces.isEmpty
     local.hasHeardLeader = isBusy || isHeldUp || node.upstream.isConnected && progress > seen.progress
     let isOwnTurn: Bool = node.upstream.awaitsAdmission || node.upstream.isSyncing && node.hasUnappliedInput

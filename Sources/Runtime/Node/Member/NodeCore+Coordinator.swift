@@ -36,7 +36,8 @@ extension NodeCore {
   /// See `Coordinator.linkEnded`.
   package func peerEnded(link: PeerLinkID, isRefused: Bool, rejection: String? = nil, now: Int64) {
     switch link {
-    case .coordinator(let id): peerEvent(now) { coordination?.coordinator.linkEnded(id, isRefused: isRefused, rejection: rejection) }
+    case .coordinator(let id):
+      peerEvent(now) { coordination?.coordinator.linkEnded(id, isRefused: isRefused, rejection: rejection) }
     case .relay(let id): peerEvent(now) { relay?.follower.linkEnded(id) }
     }
   }
@@ -63,11 +64,15 @@ extension NodeCore {
 
   var coordinationDeadline: Int64? { quorum?.isReady == true ? coordination?.nextStep : nil }
 
-  func advanceCoordination() { if let coordination, steadyTime >= coordination.nextStep { coordination.nextStep = .min } }
+  func advanceCoordination() {
+    if let coordination, steadyTime >= coordination.nextStep { coordination.nextStep = .min }
+  }
 
   /// Lets the coordinator act if anything has happened that concerns it.
   func coordinate() {
-    guard let coordination, coordination.nextStep == .min, !coordination.isStepping, quorum?.isReady == true else { return }
+    guard let coordination, coordination.nextStep == .min, !coordination.isStepping, quorum?.isReady == true else {
+      return
+    }
     coordination.isStepping = true
     coordination.preflight.advance(self)
     // Handovers can follow each other within one tick.
@@ -106,7 +111,9 @@ extension NodeCore {
       stepQuorum { $0.fence(epoch, released: released, now: steadyTime, request: request) }
     case .promote(let epoch, let answer):
       let request: QuorumRequest = quorum.requests.open(for: .coordinator(epoch: epoch))
-      stepQuorum { $0.promote(epoch, answer.position, boots: answer.boots, isLoading: data.isOnlyInFiles, request: request) }
+      stepQuorum {
+        $0.promote(epoch, answer.position, boots: answer.boots, isLoading: data.isOnlyInFiles, request: request)
+      }
     case .follow(let epoch, let address):
       let hasLed: Bool = coordination.hasLed || leads
       coordination.hasLed = false
@@ -134,7 +141,8 @@ extension NodeCore {
     }
   }
 
-  /// A stopping member can win its own handover when the others stop, too. It must not run writes that nobody is left to commit.
+  /// A stopping member can win its own handover when the others stop, too. It must not run writes that nobody is left
+  /// to commit.
   private func reviewElectionPause() {
     let mayBeAlone: Bool = leads && shutdown.phase != .none && quorum?.committed == nil
     if coordination?.isDraining == false, !mayBeAlone { engine.endPause(.election) }
@@ -144,7 +152,8 @@ extension NodeCore {
 
   /// Clients that use sentinels ask for the leader only when they connect.
   private func dismissClients() {
-    for session in engine.sessions.inOrder where session.deferral != nil && !session.isAsynchronous && session.held == nil {
+    for session in engine.sessions.inOrder
+    where session.deferral != nil && !session.isAsynchronous && session.held == nil {
       let isOwn: Bool = session.name.starts(with: "tern-".utf8) || session.libraryName.starts(with: "tern-".utf8)
       guard !isOwn, session.blocked == nil, session.reply.count == 0, !replicas.contains(session) else { continue }
       engine.kill(session)
@@ -170,7 +179,9 @@ extension NodeCore {
     func id(_ text: String) -> MemberName { coordination?.coordinator.member(called: text) ?? text }
     switch order {
     case .add(let text):
-      if let refusal: String = coordination?.coordinator.refusal(toSeat: id(text)) { return completion("ERR \(refusal)") }
+      if let refusal: String = coordination?.coordinator.refusal(toSeat: id(text)) {
+        return completion("ERR \(refusal)")
+      }
       change(.add(id(text)), of: id(text), completion)
     case .remove(let text) where id(text) == quorum.configuration.own && membersElect:
       // Its successor removes it.
@@ -182,7 +193,8 @@ extension NodeCore {
     }
   }
 
-  private func change(_ change: QuorumMembership.Change, of name: MemberName, _ completion: @escaping (String?) -> Void) {
+  private func change(_ change: QuorumMembership.Change, of name: MemberName, _ completion: @escaping (String?) -> Void)
+  {
     guard let machine = quorum?.machine else { return }
     switch machine.membership(after: change, now: steadyTime) {
     case .failure(let refusal): completion(refusal.text)
@@ -196,7 +208,9 @@ extension NodeCore {
   @discardableResult
   func handOver(to name: MemberName?, _ completion: @escaping (String?) -> Void) -> Bool {
     let refusal: String? =
-      if let coordination { coordination.coordinator.handOver(to: name) } else { "the sentinels hold the elections: use SENTINEL FAILOVER" }
+      if let coordination { coordination.coordinator.handOver(to: name) } else {
+        "the sentinels hold the elections: use SENTINEL FAILOVER"
+      }
     if let refusal {
       completion("ERR \(refusal)")
       return false
@@ -213,7 +227,9 @@ extension NodeCore {
     guard let machine = quorum?.machine, machine.mayChangeMembers else { return }
     let old: QuorumMembership = machine.membership
     let version: QuorumMembership.Version = .init(epoch: machine.epoch, number: old.version.number + 1)
-    append(QuorumMembership(version: version, names: old.names + (former.map { [$0] } ?? []), copies: old.copies)) { _ in }
+    append(QuorumMembership(version: version, names: old.names + (former.map { [$0] } ?? []), copies: old.copies)) {
+      _ in
+    }
   }
 
   /// nil unless the members elect.

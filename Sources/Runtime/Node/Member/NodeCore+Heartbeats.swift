@@ -7,8 +7,8 @@ internal import TernReplication
 ///     REPLCONF TERN-BEAT end time committed leaseEnd        in the stream, between two transactions
 ///     REPLCONF TERN-BEAT end time hasReplicas               the answer, which grants a lease
 ///
-/// `end` is that of the leader's log, and the times are those of its steady clock. A *beat* in the log follows only new commits, so that
-/// the files know what is committed (rule 12). Members of earlier releases get beats all the time.
+/// `end` is that of the leader's log, and the times are those of its steady clock. A *beat* in the log follows only new
+/// commits, so that the files know what is committed (rule 12). Members of earlier releases get beats all the time.
 extension NodeCore {
   /// Also that of a `LeaseNotice`.
   private static let heartbeatPrefix: [UInt8] = Array("*6\r\n$8\r\nREPLCONF\r\n$9\r\nTERN-".utf8)
@@ -28,7 +28,9 @@ extension NodeCore {
   func sendHeartbeats() {
     guard let quorum else { return }
     let members: [Int] = quorum.leadership.members.keys.sorted()
-    if quorum.point.needsBeat(dataEnd: dataEnd) || members.contains(where: { downstream.needsLoggedBeats($0) }) { appendBeat() }
+    if quorum.point.needsBeat(dataEnd: dataEnd) || members.contains(where: { downstream.needsLoggedBeats($0) }) {
+      appendBeat()
+    }
     for id in members { perform(downstream.scheduleHeartbeat(for: id)) }
   }
 
@@ -36,15 +38,20 @@ extension NodeCore {
   func takeHeartbeat(for id: Int) -> (bytes: [UInt8], upTo: Int64)? {
     let (notice, end): ([UInt8], Int64) = (takeLeaseNotice(for: id), downstream.logEnd)
     guard let quorum, downstream.takeHeartbeat(for: id) else { return notice.isEmpty ? nil : (notice, end) }
-    let committed: Int64 = quorum.plants.has(.tellsStoredOffset) ? quorum.machine?.storedByQuorum ?? -1 : quorum.point.committed
+    let committed: Int64 =
+      quorum.plants.has(.tellsStoredOffset) ? quorum.machine?.storedByQuorum ?? -1 : quorum.point.committed
     return (
-      notice + RESPCommand.encode("REPLCONF", "TERN-BEAT", "\(end)", "\(steadyTime)", "\(committed)", "\(max(reportedLeaseEnd, -1))"), end
+      notice
+        + RESPCommand.encode(
+          "REPLCONF", "TERN-BEAT", "\(end)", "\(steadyTime)", "\(committed)", "\(max(reportedLeaseEnd, -1))"), end
     )
   }
 
   func takeHeartbeatAnswer(_ call: Call) throws(CommandError) {
     let id: Int = Int(call.session.id)
-    guard let quorum, let member: MemberName = quorum.leadership.members[id] else { throw ReplicationCommands.notMember }
+    guard let quorum, let member: MemberName = quorum.leadership.members[id] else {
+      throw ReplicationCommands.notMember
+    }
     let end: Int64 = try call.integer(2)
     let time: Int64 = try call.integer(3)
     downstream.heartbeatAnswered(by: id, hasReplicas: try call.integer(4) != 0)

@@ -11,14 +11,16 @@ extension NodeCore {
     guard let quorum else { return }
     quorum.relay = Relay(self)
     if configuration.discovers {
-      engine.access.authority = SharedUsers(engine, effects, MemberStanding(self), program.snapshots.changes) { [unowned self] in
+      engine.access.authority = SharedUsers(engine, effects, MemberStanding(self), program.snapshots.changes) {
+        [unowned self] in
         upstream.configuration.usersDigest = $0
       }
     }
     enter(.idle)
   }
 
-  /// Call this when the data are loaded. `stored` comes from `QuorumState.decode`, or is nil without a file: the node has no past.
+  /// Call this when the data are loaded. `stored` comes from `QuorumState.decode`, or is nil without a file: the node
+  /// has no past.
   ///
   /// - Parameter name: the member's id from that file, with discovery
   package func startQuorum(_ stored: QuorumPromise?, as name: MemberName? = nil, now: Int64) {
@@ -27,7 +29,9 @@ extension NodeCore {
     engine.effects.commit()
     let stored: QuorumPromise? = quorum.reconcile(
       stored, as: name, formerMembers: configuration.discovers ? configuration.ternMembers.names : [])
-    if let text = quorum.loaded.replid, let id = ReplicationID(Array(text.utf8)), history.replid != id, quorum.loaded.isPositionKnown {
+    if let text = quorum.loaded.replid, let id = ReplicationID(Array(text.utf8)), history.replid != id,
+      quorum.loaded.isPositionKnown
+    {
       history = ReplicationHistory(replid: id)
     }
     startLogging()
@@ -47,7 +51,9 @@ extension NodeCore {
     beginCoordination()
     stepQuorum { $0.started(now: steadyTime) }
     #if TERN_PLANTED_BUGS
-      if quorum.plants.has(.resumesLeadership), let epoch = quorum.plantedEpoch { stepQuorum { $0.resumeLeadership(epoch) } }
+      if quorum.plants.has(.resumesLeadership), let epoch = quorum.plantedEpoch {
+        stepQuorum { $0.resumeLeadership(epoch) }
+      }
     #endif
     updateGates()
     updateHolding()
@@ -69,7 +75,8 @@ extension NodeCore {
     afterEvent()
   }
 
-  /// The process is about to exit, and the files are synced. Returns the state that makes the next start trusted; nil if it cannot be.
+  /// The process is about to exit, and the files are synced. Returns the state that makes the next start trusted; nil
+  /// if it cannot be.
   package func quorumEnd(now: Int64) -> [UInt8]? {
     setTime(now)
     guard let quorum else { return nil }
@@ -178,7 +185,9 @@ extension NodeCore {
     logGrew()
   }
 
-  func appendMarker(_ epoch: UInt64) { if let quorum { appendMessage(quorum.marker(epoch, history.replid), on: QuorumNode.epochChannel) } }
+  func appendMarker(_ epoch: UInt64) {
+    if let quorum { appendMessage(quorum.marker(epoch, history.replid), on: QuorumNode.epochChannel) }
+  }
 
   func quorumLogGrew() {
     quorum?.markers.noteLogEnd(engine.log.endOffset)
@@ -194,7 +203,8 @@ extension NodeCore {
     logGrew()
   }
 
-  /// A read was executed without a lease and waits for a later entry to be committed. One beat per millisecond is enough for all reads.
+  /// A read was executed without a lease and waits for a later entry to be committed. One beat per millisecond is
+  /// enough for all reads.
   func askForBarrier(_ clock: Int64) {
     guard let quorum else { return }
     guard clock > quorum.leadership.barrierAt else { return quorum.leadership.needsBarrier = true }
@@ -217,7 +227,9 @@ extension NodeCore {
 
   /// Reports the synced offset of the append-only file, if it has the current data.
   func noteSynced() {
-    guard quorum != nil, configuration.appendonly, aof.isOn, aof.files != .outdated, data.files == .matching else { return }
+    guard quorum != nil, configuration.appendonly, aof.isOn, aof.files != .outdated, data.files == .matching else {
+      return
+    }
     stepQuorum { $0.logSynced(to: aof.syncedOffset) }
   }
 

@@ -6,7 +6,8 @@ internal import TernReplication
 extension NodeCore {
   // MARK: follower
 
-  func welcomed(_ link: Int, _ epoch: UInt64, _ leaderEnd: Int64, _ lease: Int64, isLearner: Bool, _ lineage: Lineage?) {
+  func welcomed(_ link: Int, _ epoch: UInt64, _ leaderEnd: Int64, _ lease: Int64, isLearner: Bool, _ lineage: Lineage?)
+  {
     guard let quorum else { return }
     // The machine refuses a deposed leader.
     if epoch >= quorum.machine?.promise.epoch ?? 0, let objection = quorum.objection(toLeaderWith: lineage) {
@@ -17,7 +18,9 @@ extension NodeCore {
     let budget: MemoryBudget = memoryBudget
     quorum.following.pressure.linkBegan(budget, logEnd: engine.log.endOffset, leaderEnd: leaderEnd)
     let request = quorum.requests.open(for: .handshake(link: link))
-    stepQuorum { $0.welcomed(epoch: epoch, leaderEnd: leaderEnd, leaseMilliseconds: lease, isLearner: isLearner, request: request) }
+    stepQuorum {
+      $0.welcomed(epoch: epoch, leaderEnd: leaderEnd, leaseMilliseconds: lease, isLearner: isLearner, request: request)
+    }
   }
 
   func metStranger(_ link: Int, _ reply: String) {
@@ -28,7 +31,9 @@ extension NodeCore {
       quorum.refusals.latest = "\(name) should lead but does not support epochs (\(reply)): it is not followed"
       return perform(upstream.turnedAway(link: link, reason: quorum.refusals.latest ?? "", now: steadyTime))
     }
-    guard !data.isOnlyInFiles else { return perform(upstream.turnedAway(link: link, reason: "this member is loading", now: steadyTime)) }
+    guard !data.isOnlyInFiles else {
+      return perform(upstream.turnedAway(link: link, reason: "this member is loading", now: steadyTime))
+    }
     followInMixedCompany("the primary \(name) does not support epochs (\(reply))")
     updateGates()
     perform(upstream.admitted(link: link, now: steadyTime))
@@ -44,7 +49,8 @@ extension NodeCore {
 
   /// `REPLCONF ACK` was taken.
   func noteAcknowledgement(_ id: Int) {
-    guard let name = quorum?.memberName(id), let replica = inPlace(&downstream, { $0.replica(id) }), replica.isOnline else { return }
+    guard let name = quorum?.memberName(id), let replica = inPlace(&downstream, { $0.replica(id) }), replica.isOnline
+    else { return }
     let offset = replica.acknowledged
     quorum?.machine?.note(received: offset, on: id)
     stepQuorum { $0.acknowledged(name, offset, now: steadyTime) }
@@ -72,8 +78,11 @@ extension NodeCore {
     guard let quorum else { return }
     switch command {
     case .prepare, .fence, .promote, .follow:
-      // The last save has begun. Later changes would be missing in it, and a promise that is not on disk would make the shutdown unclean.
-      guard !shutdown.isUnderWay else { return engine.unblock(session) { $0.error("ERR this member is shutting down") } }
+      // The last save has begun. Later changes would be missing in it, and a promise that is not on disk would make the
+      // shutdown unclean.
+      guard !shutdown.isUnderWay else {
+        return engine.unblock(session) { $0.error("ERR this member is shutting down") }
+      }
     default: break
     }
     switch command {
@@ -82,7 +91,9 @@ extension NodeCore {
       stepQuorum { $0.prepare(epoch, request: request) }
     case .fence(let epoch, let released):
       // A fence ends mixed company.
-      if isMixed, epoch > quorum.machine?.promise.epoch ?? 0 { stepQuorum { _ in [.standDown(reason: "fenced by a sentinel of Tern's")] } }
+      if isMixed, epoch > quorum.machine?.promise.epoch ?? 0 {
+        stepQuorum { _ in [.standDown(reason: "fenced by a sentinel of Tern's")] }
+      }
       let request = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.fence(epoch, released: released, now: steadyTime, request: request) }
     case .promote(let epoch, let position, let boots):
@@ -123,7 +134,9 @@ extension NodeCore {
     case .replicaOf(let host, let port):
       let isSame = upstream.isReplica(of: host, port)
       followWithoutEpoch(host, port, session.address)
-      if !isAnswered { engine.unblock(session) { $0.simple(isSame ? "OK Already connected to specified master" : "OK") } }
+      if !isAnswered {
+        engine.unblock(session) { $0.simple(isSame ? "OK Already connected to specified master" : "OK") }
+      }
     case .replicaOfNobody:
       leadWithoutEpoch(session.address)
       if !isAnswered { engine.unblock(session) { $0.ok() } }
@@ -137,7 +150,13 @@ extension NodeCore {
     engine.effects.commit()
     afterCommands()
     engine.log.append(RESPCommand.encode("PUBLISH", QuorumNode.membersChannel, membership.text))
-    log(.warning, "Members are now \(membership.names.joined(separator: " ")) (\(membership.copies) copies), version \(membership.version)")
+    log(
+      .warning,
+      """
+      Members are now \(membership.names.joined(separator: " ")) (\(membership.copies) copies), version \
+      \(membership.version)
+      """
+    )
     holding.wait(for: engine.log.endOffset, since: steadyTime) {
       if case .uncertain(let text) = $0 { completion(text) } else { completion(nil) }
     }
@@ -147,7 +166,9 @@ extension NodeCore {
 
   /// Answers a waiting session with an error or OK, if it is still open then.
   private func answering(_ session: Session) -> (String?) -> Void {
-    { [unowned self, id = session.id] failure in quorum?.answer(session: id) { if let failure { $0.error(failure) } else { $0.ok() } } }
+    { [unowned self, id = session.id] failure in
+      quorum?.answer(session: id) { if let failure { $0.error(failure) } else { $0.ok() } }
+    }
   }
 
   // MARK: markers
@@ -157,11 +178,14 @@ extension NodeCore {
     guard let quorum else { return }
     if channel.elementsEqual(QuorumNode.beatChannel.utf8) {
       guard let committed = Decimal.parse(message) else { return }
-      return session.gates.contains(.primaryLink) ? quorum.takeReport(committed: committed) : quorum.point.settle(upTo: committed)
+      return session.gates.contains(.primaryLink)
+        ? quorum.takeReport(committed: committed) : quorum.point.settle(upTo: committed)
     }
     if channel.elementsEqual(Relay.writerChannel.utf8) { return relay?.follower.noteWriter(message) ?? () }
     if channel.elementsEqual(UserChange.channel.utf8) { return users?.noteEntry(message, from: session) ?? () }
-    if channel.elementsEqual(WriteSignature.receiptChannel.utf8) { return relay?.lostReplies.noteReceipt(message) ?? () }
+    if channel.elementsEqual(WriteSignature.receiptChannel.utf8) {
+      return relay?.lostReplies.noteReceipt(message) ?? ()
+    }
     if channel.elementsEqual(Self.timeChannel.utf8) {
       if !configuration.backup.directory.isEmpty { noteStamp(message) }
       return
@@ -180,7 +204,8 @@ extension NodeCore {
     guard channel.elementsEqual(QuorumNode.epochChannel.utf8) else { return }
     let words = String(decoding: message, as: UTF8.self).split(separator: " ").map(String.init)
     guard words.count >= 2, let epoch = UInt64(words[0]), epoch <= UInt64(Int64.max) else { return }
-    quorum.ancestry.noteMarker(of: epoch, ReplicationID(words[1]), words.count > 2 && !isMixed ? Lineage(words[2]) : nil)
+    quorum.ancestry.noteMarker(
+      of: epoch, ReplicationID(words[1]), words.count > 2 && !isMixed ? Lineage(words[2]) : nil)
     if session.gates.contains(.loader) {
       quorum.loaded.epoch = epoch
       quorum.loaded.replid = words[1]
@@ -214,7 +239,8 @@ extension NodeCore {
   /// The identity of the cluster that the data are from.
   package var clusterID: String? { quorum?.ancestry.lineage?.cluster }
 
-  /// The log was once on disk up to here. If the loaded data end before that, they are from another time or another member.
+  /// The log was once on disk up to here. If the loaded data end before that, they are from another time or another
+  /// member.
   package func noteSealed(_ position: QuorumPosition) { quorum?.loaded.sealed = position }
 
   /// `TERN DISCARD`. Returns false if there is no alarm.

@@ -23,7 +23,9 @@ extension QuorumNode {
     // A promise is stored before any data of its epoch, so this file is from another time.
     if stored?.epoch ?? .max < loaded.epoch { stored = nil }
     if let sealed = loaded.sealed, sealed > QuorumPosition(historyEpoch: loaded.epoch, offset: engine.log.endOffset) {
-      log(.warning, "This member has lost data: its log once reached offset \(sealed.offset) of epoch \(sealed.historyEpoch).")
+      log(
+        .warning,
+        "This member has lost data: its log once reached offset \(sealed.offset) of epoch \(sealed.historyEpoch).")
       stored?.owe(sealed)
     }
     // Files without an offset may be from another time.
@@ -38,14 +40,16 @@ extension QuorumNode {
       plants: plants)
     self.machine = machine
     point.adopt(settled: loaded.point.settled)
-    let doubt: String = stored == nil ? "this node is new" : "this node has not caught up yet, or may have lost acknowledged writes"
+    let doubt: String =
+      stored == nil ? "this node is new" : "this node has not caught up yet, or may have lost acknowledged writes"
     let trust: String = machine.isTrusted ? "trusted" : "not trusted: \(doubt)"
     let members: QuorumMembership = machine.membership
-    let group: String = members.names.isEmpty ? "" : " of \(members.names.count) (a write needs \(members.copies) of them)"
+    let group: String =
+      members.names.isEmpty ? "" : " of \(members.names.count) (a write needs \(members.copies) of them)"
     log(
       .notice,
-      "Member \(configuration.own)\(group) has promised epoch \(machine.promise.epoch); its data are of epoch \(machine.historyEpoch), "
-        + "offset \(machine.logEnd), \(trust). It waits for an election.")
+      "Member \(configuration.own)\(group) has promised epoch \(machine.promise.epoch); its data are of epoch "
+        + "\(machine.historyEpoch), offset \(machine.logEnd), \(trust). It waits for an election.")
   }
 
   /// An auxiliary field of an RDB file that is being loaded.
@@ -72,7 +76,9 @@ extension QuorumNode {
     let isAlone: Bool = machine.map { $0.membership.names.count == 1 && $0.membership.version == .configured } ?? false
     let lineage: Lineage? =
       epoch == 0 || isAlone
-      ? nil : Lineage(continuing: ancestry.lineage, epoch: epoch, data: data, random: "\(ReplicationID.random(using: &random))")
+      ? nil
+      : Lineage(
+        continuing: ancestry.lineage, epoch: epoch, data: data, random: "\(ReplicationID.random(using: &random))")
     ancestry.noteMarker(of: epoch, replid, lineage)
     ancestry.alarm = nil
     return "\(epoch) \(replid)" + (lineage.map { " " + $0.text } ?? "")
@@ -104,13 +110,20 @@ extension QuorumNode {
     guard leadership.members[id] == nil,
       refusals.notedReplicas.insert(replica.shownAddress).inserted, refusals.notedReplicas.count < 64
     else { return }
-    log(.warning, "Replica \(replica.name) has not introduced itself as a member of the quorum: it is served, and counts for nothing.")
+    log(
+      .warning,
+      """
+      Replica \(replica.name) has not introduced itself as a member of the quorum: it is served, and counts for \
+      nothing.
+      """
+    )
   }
 
   /// How long a client waits for the quorum or the leader. The time in which a member was busy does not count.
   func timeout(at clock: Int64) -> Int64 { busyTime.stretch(configuration.timeoutMilliseconds, now: clock) }
 
-  /// Called at each tick of a leader or a connected follower. Returns whether a large write is on its way to the quorum.
+  /// Called at each tick of a leader or a connected follower. Returns whether a large write is on its way to the
+  /// quorum.
   ///
   /// - Parameter arriving: the size of the incomplete command or transaction in the stream
   func noteBacklog(arriving: Int) -> Bool {
@@ -141,7 +154,10 @@ extension QuorumNode {
   func noteUnacknowledged(_ count: Int, atEnd reason: String) {
     guard count > 0 else { return }
     let text =
-      "\(count) held replies were not acknowledged when this node stopped leading (\(reason)): their writes may or may not survive"
+      """
+      \(count) held replies were not acknowledged when this node stopped leading (\(reason)): their writes may or \
+      may not survive
+      """
     refusals.unacknowledgedAtEnd = text
     refusals.unacknowledgedReplies += count
     log(.warning, text)
@@ -150,12 +166,14 @@ extension QuorumNode {
   func noteUnacknowledged(_ count: Int) {
     guard count > 0, let machine else { return }
     let text =
-      "\(count) replies were not acknowledged by \(machine.membership.copies) of \(machine.membership.names.count) members within "
-      + "\(configuration.timeoutMilliseconds) ms: the log ends at \(machine.logEnd), committed up to \(max(point.settled, 0)), "
-      + "the others have \(machine.progressText)"
+      "\(count) replies were not acknowledged by \(machine.membership.copies) of \(machine.membership.names.count) "
+      + "members within \(configuration.timeoutMilliseconds) ms: the log ends at \(machine.logEnd), committed up to "
+      + "\(max(point.settled, 0)), the others have \(machine.progressText)"
     refusals.latest = text
     refusals.unacknowledgedReplies += count
-    guard refusals.unacknowledgedLoggedAt == .min || steadyTime - refusals.unacknowledgedLoggedAt >= 60_000 else { return }
+    guard refusals.unacknowledgedLoggedAt == .min || steadyTime - refusals.unacknowledgedLoggedAt >= 60_000 else {
+      return
+    }
     refusals.unacknowledgedLoggedAt = steadyTime
     log(.warning, text)
   }
@@ -251,5 +269,7 @@ extension QuorumNode {
     return answer
   }
 
-  func answer(session id: Int64, _ body: (ReplyBuffer) -> Void) { if let session = engine.sessions[id] { engine.unblock(session, body) } }
+  func answer(session id: Int64, _ body: (ReplyBuffer) -> Void) {
+    if let session = engine.sessions[id] { engine.unblock(session, body) }
+  }
 }

@@ -80,7 +80,9 @@ package final class QuorumNode: NodePart {
 
   func adopt(_ new: Configuration) {
     if !new.replicaIgnoreMaxmemory, !refusals.hasNotedEviction {
-      log(.warning, "replica-ignore-maxmemory no is ignored: a member of a quorum must have all keys, so only the leader evicts")
+      log(
+        .warning,
+        "replica-ignore-maxmemory no is ignored: a member of a quorum must have all keys, so only the leader evicts")
     }
     refusals.hasNotedEviction = !new.replicaIgnoreMaxmemory
     configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
@@ -136,7 +138,8 @@ package struct Refusals {
   package internal(set) var latest: String?
   /// Writes that the end of a leadership left unacknowledged. Later refusals do not replace this text.
   var unacknowledgedAtEnd: String?
-  /// Replies that got UNCERTAIN instead of an acknowledgement, since the start. Those to one batch of commands count as one.
+  /// Replies that got UNCERTAIN instead of an acknowledgement, since the start. Those to one batch of commands count as
+  /// one.
   var unacknowledgedReplies = 0
   var unacknowledgedLoggedAt: Int64 = .min
   /// Addresses of replicas that are not members, since each is logged once.
@@ -157,7 +160,8 @@ package struct Refusals {
   }
 }
 
-/// The positions of the latest epoch markers in the log. A file that ends before a marker belongs to the previous epoch.
+/// The positions of the latest epoch markers in the log. A file that ends before a marker belongs to the previous
+/// epoch.
 struct EpochMarkers {
   /// The oldest first. `end` is `.max` until the marker is in the log.
   private var markers: [(end: Int64, epochBefore: UInt64)] = []

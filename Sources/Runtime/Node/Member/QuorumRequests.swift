@@ -26,8 +26,8 @@ struct QuorumRequests {
     case coordinator(epoch: UInt64)
   }
 
-  /// Commands that arrived in the middle of a batch. They run after it, when its replies are held. Otherwise a leader that steps down might
-  /// release some of them.
+  /// Commands that arrived in the middle of a batch. They run after it, when its replies are held. Otherwise a leader
+  /// that steps down might release some of them.
   var commands: [(sessionID: Int64, command: Command, isAnswered: Bool)] = []
   var isExecuting = false
   /// The promise that the driver is storing.

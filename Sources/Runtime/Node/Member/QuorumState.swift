@@ -3,9 +3,10 @@ internal import TernFormats
 package import TernQuorum
 package import TernReplication
 
-/// The file with a member's promise, `tern-quorum.state` in `dir`. Each change replaces it. The last line is a CRC64 of the others, as a
-/// changed digit could lower a promise without being noticed. Version 3 adds the line `owed`, and is only written with it: earlier releases
-/// must not start on files that have lost data, and can on all others. The line `roster` is only written with discovery.
+/// The file with a member's promise, `tern-quorum.state` in `dir`. Each change replaces it. The last line is a CRC64 of
+/// the others, as a changed digit could lower a promise without being noticed. Version 3 adds the line `owed`, and is
+/// only written with it: earlier releases must not start on files that have lost data, and can on all others. The line
+/// `roster` is only written with discovery.
 package enum QuorumState {
   package static let fileName = "tern-quorum.state"
   package static let bytesMax = 64 << 10
@@ -15,12 +16,16 @@ package enum QuorumState {
   }
 
   static func encode(_ promise: QuorumPromise, member: MemberName) -> [UInt8] {
-    var lines = [versions[promise.owed == nil ? 0 : 1], "member \(member)", "promise \(promise.epoch)", "boots \(promise.boots)"]
+    var lines = [
+      versions[promise.owed == nil ? 0 : 1], "member \(member)", "promise \(promise.epoch)", "boots \(promise.boots)",
+    ]
     lines.append("disk \(promise.acknowledgesDisk ? 1 : 0)")
     if promise.isLearner { lines.append("learner 1") }
     if let roster = promise.roster { lines.append("roster \(roster.text)") }
     if let owed = promise.owed { lines.append("owed \(owed.historyEpoch) \(owed.offset)") }
-    if let clean = promise.cleanEnd { lines.append("clean \(clean.replid) \(clean.offset)" + (clean.formerID.map { " \($0)" } ?? "")) }
+    if let clean = promise.cleanEnd {
+      lines.append("clean \(clean.replid) \(clean.offset)" + (clean.formerID.map { " \($0)" } ?? ""))
+    }
     let bytes = Array((lines.joined(separator: "\n") + "\n").utf8)
     return bytes + end(of: bytes)
   }
@@ -36,11 +41,14 @@ package enum QuorumState {
 
   private static let endByteCount = end(of: []).count
 
-  static func isIntact(_ bytes: [UInt8]) -> Bool { bytes.suffix(endByteCount) == end(of: Array(bytes.dropLast(endByteCount)))[...] }
+  static func isIntact(_ bytes: [UInt8]) -> Bool {
+    bytes.suffix(endByteCount) == end(of: Array(bytes.dropLast(endByteCount)))[...]
+  }
 
   /// The member that an intact file belongs to.
   package static func member(in bytes: [UInt8]) -> MemberName? {
-    guard isIntact(bytes), let line = bytes.split(separator: 10).first(where: { $0.starts(with: "member ".utf8) }) else { return nil }
+    guard isIntact(bytes), let line = bytes.split(separator: 10).first(where: { $0.starts(with: "member ".utf8) })
+    else { return nil }
     return String(decoding: line.dropFirst(7), as: UTF8.self)
   }
 
@@ -51,7 +59,8 @@ package enum QuorumState {
     }
     let body = Array(bytes.dropLast(endByteCount))
     guard isIntact(bytes) else {
-      throw Malformed(description: "its \(bytes.count) bytes do not end with their checksum: it is truncated or damaged")
+      throw Malformed(
+        description: "its \(bytes.count) bytes do not end with their checksum: it is truncated or damaged")
     }
     var promise = QuorumPromise()
     var seen: Set<String> = []
@@ -63,7 +72,9 @@ package enum QuorumState {
       switch (name, words.count) {
       case ("tern-quorum", 2): break
       case ("member", 2):
-        if words[1] != member { throw Malformed(description: "it is of the member \(words[1]), and this one is \(member)") }
+        if words[1] != member {
+          throw Malformed(description: "it is of the member \(words[1]), and this one is \(member)")
+        }
       case ("promise", 2): promise.epoch = try number(words[1], malformed())
       case ("boots", 2): promise.boots = try number(words[1], malformed())
       case ("disk", 2): promise.acknowledgesDisk = words[1] == "1"
@@ -74,9 +85,12 @@ package enum QuorumState {
         else { throw malformed() }
         promise.roster = roster
       case ("owed", 3):
-        promise.owed = .init(historyEpoch: try number(words[1], malformed()), offset: Int64(try number(words[2], malformed())))
+        promise.owed = .init(
+          historyEpoch: try number(words[1], malformed()), offset: Int64(try number(words[2], malformed())))
       case ("clean", 3...4):
-        guard let id = ReplicationID(Array(words[1].utf8)), let offset = Int64(words[2]), offset >= 0 else { throw malformed() }
+        guard let id = ReplicationID(Array(words[1].utf8)), let offset = Int64(words[2]), offset >= 0 else {
+          throw malformed()
+        }
         let former = words.count > 3 ? ReplicationID(Array(words[3].utf8)) : nil
         guard words.count == 3 || former != nil else { throw malformed() }
         promise.cleanEnd = .init(replid: id, formerID: former, offset: offset)

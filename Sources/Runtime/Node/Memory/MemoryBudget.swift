@@ -1,9 +1,11 @@
 internal import TernQuorum
 
-/// What a node may do with its present memory, and why writers wait: a function of one `MemorySample`, without state or I/O.
+/// What a node may do with its present memory, and why writers wait: a function of one `MemorySample`, without state or
+/// I/O.
 ///
-/// The kernel kills a process at its limit. All members apply the same writes, so they would get there together. `maxmemory` bounds only
-/// the data. This bounds the rest: old values that snapshots hold, log that waits for a reader, and requests on their way.
+/// The kernel kills a process at its limit. All members apply the same writes, so they would get there together.
+/// `maxmemory` bounds only the data. This bounds the rest: old values that snapshots hold, log that waits for a reader,
+/// and requests on their way.
 ///
 /// ```
 /// `ProcessMemory.chargedBytes`, as a share of the limit
@@ -13,15 +15,17 @@ internal import TernQuorum
 /// ```
 ///
 /// Rules for a change:
-/// 1. Writers wait only for something that ends without them and frees memory. Fullness alone never stops them: the program may own the
-///    memory, and DEL is a write, too.
+/// 1. Writers wait only for something that ends without them and frees memory. Fullness alone never stops them: the
+///    program may own the memory, and DEL is a write, too.
 /// 2. Only ticks measure the process. Whatever is allowed between two ticks must fit above the threshold.
 /// 3. A follower cannot refuse writes. It asks its leader to wait, or stops reading; `SavePressure` chooses.
-/// 4. Unless memory is short, `writesTooFast` and `holdsStream` are false. Paths that run for each command rely on that to skip the sample.
+/// 4. Unless memory is short, `writesTooFast` and `holdsStream` are false. Paths that run for each command rely on that
+///    to skip the sample.
 /// 5. The limit may change at any tick, so callers do not keep answers. An unknown limit restricts nothing.
 ///
-/// `NodeCore+Memory.swift` takes the sample and pauses writers. A new `Reason` needs a step in `Operations+Memory.swift` of the simulator,
-/// and a row in Troubleshooting.md. After changing a number, run `Tests/long.sh memory`, which measures real processes.
+/// `NodeCore+Memory.swift` takes the sample and pauses writers. A new `Reason` needs a step in
+/// `Operations+Memory.swift` of the simulator, and a row in Troubleshooting.md. After changing a number, run
+/// `Tests/long.sh memory`, which measures real processes.
 package struct MemoryBudget: Sendable {
   /// Why writers wait. The first that applies is reported. INFO and the metrics show the raw values.
   package enum Reason: String, CoveredCase {
@@ -60,12 +64,16 @@ package struct MemoryBudget: Sendable {
   func checkInvariants() {
     let waitsForMemory: Bool = wait != nil && wait != .slowDisk
     let hasWorkToAwait: Bool =
-      sample.isSaving || sample.servesFullSync || sample.hasFullFollower || sample.unwrittenBytes > 0 || sample.loggedBytes > 0
+      sample.isSaving || sample.servesFullSync || sample.hasFullFollower || sample.unwrittenBytes > 0
+      || sample.loggedBytes > 0
     invariant(!waitsForMemory || sample.role == .leader, "only a leader makes writers wait for memory")
-    invariant(!waitsForMemory || isShort || wait == .followerSave, "writers wait only for a member that is short of memory")
+    invariant(
+      !waitsForMemory || isShort || wait == .followerSave, "writers wait only for a member that is short of memory")
     invariant(hasWorkToAwait || wait == nil && !holdsStream, "fullness alone stops neither writers nor the stream")
     invariant(isShort || !writesTooFast && !holdsStream && !asksWritersToWait, "a member with room slows nothing down")
-    invariant(!saveOverfills || asksWritersToWait || holdsStream, "a member whose save overfills it stops the writers or its stream")
+    invariant(
+      !saveOverfills || asksWritersToWait || holdsStream,
+      "a member whose save overfills it stops the writers or its stream")
   }
 
   // MARK: levels
@@ -76,11 +84,15 @@ package struct MemoryBudget: Sendable {
   private var estimate: Int { max(charged, sample.account.usedBytes + sample.process.foreignBytes) }
 
   private static func isShort(_ bytes: Int, of limit: Int) -> Bool { limit > 0 && bytes > limit / 4 * 3 }
-  package static func isShort(_ process: ProcessMemory) -> Bool { isShort(process.chargedBytes, of: process.systemBytes) }
+  package static func isShort(_ process: ProcessMemory) -> Bool {
+    isShort(process.chargedBytes, of: process.systemBytes)
+  }
 
   var isShort: Bool { Self.isShort(sample.process) }
   private var isShortMember: Bool { isShort && sample.role != .single }
-  private func isNearlyFull(reusable: Int = 0) -> Bool { isShortMember && charged - reusable > limit / 100 * Self.nearlyFullPercent }
+  private func isNearlyFull(reusable: Int = 0) -> Bool {
+    isShortMember && charged - reusable > limit / 100 * Self.nearlyFullPercent
+  }
   private func percent(_ bytes: Int) -> Int { limit < 100 ? 0 : bytes / (limit / 100) }
 
   // MARK: writers
@@ -100,7 +112,8 @@ package struct MemoryBudget: Sendable {
     }
   }
 
-  /// If not, writers wait for a member's full sync, other replicas must try again, and the backup takes its snapshot later.
+  /// If not, writers wait for a member's full sync, other replicas must try again, and the backup takes its snapshot
+  /// later.
   var affordsSnapshots: Bool { limit == 0 || charged <= limit / 10 * 9 || sample.account.retiredBytes <= limit / 16 }
 
   /// If not, a comparison of the members' data gives up its snapshot. Writers never wait for one.
@@ -124,7 +137,9 @@ package struct MemoryBudget: Sendable {
 
   var asksWritersToWait: Bool { saveOverfills && !sample.isBehind }
   /// It applies nothing more of its leader's log for now.
-  var holdsStream: Bool { logOverfills || isShortMember && sample.isBehind && (saveOverfills || sample.loggedBytes > stepBytes) }
+  var holdsStream: Bool {
+    logOverfills || isShortMember && sample.isBehind && (saveOverfills || sample.loggedBytes > stepBytes)
+  }
   /// The old data leave no room for those of a full sync.
   var heapOverfills: Bool { Self.isShort(sample.account.heapBytes, of: limit) }
 
@@ -142,7 +157,8 @@ package struct MemoryBudget: Sendable {
   var affordsLargeCheckpoints: Bool { !Self.isShort(estimate, of: limit) }
   /// The log for change feeds, the mirror and the backup; nil if only their own limits apply.
   var readerLogBytesMax: Int? { isShort ? limit / 32 : nil }
-  /// The encoded pieces that the replicas of one full sync share. They grow while writers wait, so they must fit above the threshold.
+  /// The encoded pieces that the replicas of one full sync share. They grow while writers wait, so they must fit above
+  /// the threshold.
   package var syncPieceBytesMax: Int { share(128) }
   /// A replica that lags by more is served from the files.
   var replicaLogBytesMax: Int { min(16 << 20, share(128)) }

@@ -12,7 +12,8 @@ extension NodeCore {
   package var memoryBudget: MemoryBudget {
     var sample = MemorySample(process.memory)
     sample.account = MemorySample.Account(
-      usedBytes: engine.usedMemory, heapBytes: engine.usedBytes, retiredBytes: engine.retiredBytes, sparedBytes: engine.sparedBytes,
+      usedBytes: engine.usedMemory, heapBytes: engine.usedBytes, retiredBytes: engine.retiredBytes,
+      sparedBytes: engine.sparedBytes,
       dataBytes: engine.usedMemory - engine.uncountedMemory, maxmemory: Int(clamping: configuration.maxmemory))
     if aof.isFollowing, aof.writeFailure == nil { sample.unwrittenBytes = Int(engine.log.endOffset - aof.cursor) }
     if !isReplica { sample.unwrittenBytesMax = Int(aof.lagBytesMax) }
@@ -38,7 +39,8 @@ extension NodeCore {
     let budget: MemoryBudget = memoryBudget
     let othersCanCommit: Bool = budget.saveOverfills && coordination?.coordinator.othersCanCommit == true
     quorum?.following.pressure.tick(
-      budget, logEnd: engine.log.endOffset, hasHeldInput: !stream.held.pieces.isEmpty, othersCanCommit: othersCanCommit, now: steadyTime)
+      budget, logEnd: engine.log.endOffset, hasHeldInput: !stream.held.pieces.isEmpty, othersCanCommit: othersCanCommit,
+      now: steadyTime)
     reviewWriters()
   }
 
@@ -47,13 +49,16 @@ extension NodeCore {
     if memoryBudget.wait == .fullSync { cancelDispensableSyncs() }
     let budget: MemoryBudget = memoryBudget
     budget.checkInvariants()
-    invariant(!budget.sample.areWritersWaiting || housekeeping.writerWaits.reason != nil, "writers wait only for a recorded reason")
+    invariant(
+      !budget.sample.areWritersWaiting || housekeeping.writerWaits.reason != nil,
+      "writers wait only for a recorded reason")
     if let reason: MemoryBudget.Reason = budget.wait {
       pauseWriters(for: reason, budget)
     } else {
       engine.endPause(.budget, logBytesMax: budget.loggedBytesMax)
       // The writers that have waited may have used up this tick's share.
-      let next: MemoryBudget.Reason? = engine.pause.isOn(.budget) ? memoryBudget.wait ?? housekeeping.writerWaits.reason ?? .writeRate : nil
+      let next: MemoryBudget.Reason? =
+        engine.pause.isOn(.budget) ? memoryBudget.wait ?? housekeeping.writerWaits.reason ?? .writeRate : nil
       housekeeping.writerWaits.note(next, now: steadyTime)
     }
   }
@@ -64,14 +69,17 @@ extension NodeCore {
     guard !budget.sample.areWritersWaiting else { return }
     if reason == .slowDisk {
       let lag: Int = budget.sample.unwrittenBytes
-      log(.warning, "The disk takes less than is written: \(lag) bytes wait for the append only file, and so do writers now.")
+      log(
+        .warning,
+        "The disk takes less than is written: \(lag) bytes wait for the append only file, and so do writers now.")
     } else {
       housekeeping.warnOfWaitingWriters(for: reason, steadyTime: steadyTime)
     }
     engine.startPause(.budget, until: .max, allCommands: false)
   }
 
-  /// The sync of a member must end for the cluster to be safe, so writers wait for it while it moves. Any other replica has to try again.
+  /// The sync of a member must end for the cluster to be safe, so writers wait for it while it moves. Any other replica
+  /// has to try again.
   private func cancelDispensableSyncs() {
     for replica in downstream.replicas where replica.group != nil {
       let hasStalled: Bool = replica.transferSilence(now: steadyTime) > SavePressure.stallMilliseconds

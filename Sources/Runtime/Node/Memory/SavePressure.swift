@@ -2,8 +2,8 @@ internal import TernQuorum
 
 /// Chooses what a follower does when a save or a rewrite overfills it. Times are steady milliseconds.
 ///
-/// Members rewrite their logs at about the same time, so they would run out of memory together. A follower therefore asks the leader to
-/// make writers wait. If the others turn out to have room, it falls behind instead.
+/// Members rewrite their logs at about the same time, so they would run out of memory together. A follower therefore
+/// asks the leader to make writers wait. If the others turn out to have room, it falls behind instead.
 struct SavePressure {
   /// Enough for two followers to learn of each other's pressure, so that only one falls behind.
   private static let graceMilliseconds: Int64 = 1000
@@ -39,6 +39,10 @@ struct SavePressure {
   /// For the doctor.
   func defect(now: Int64) -> String? {
     guard isLasting(now: now) else { return nil }
-    return "has no memory for writes until it has saved its data, so \(isBehind ? "it falls behind" : "writers wait"). Give it more"
+    return
+      """
+      has no memory for writes until it has saved its data, so \(isBehind ? "it falls behind" : "writers wait"). \
+      Give it more
+      """
   }
 }

@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Records why the `MemoryBudget` has made writers wait, for INFO, the metrics and the doctor. Times are steady milliseconds.
+/// Records why the `MemoryBudget` has made writers wait, for INFO, the metrics and the doctor. Times are steady
+/// milliseconds.
 struct WriterWaits {
   /// Pauses come in series, and the doctor should also see those between two of its rounds.
   private static let recentMilliseconds: Int64 = 2000
@@ -27,7 +28,9 @@ struct WriterWaits {
     let purpose: Pause.Purpose? = Pause.Purpose.allCases.first(where: pause.isOn)
     let name: String? = purpose == .budget ? reason?.rawValue : purpose.map { "\($0)" }
     info.field("tern_writers_wait", name ?? "no")
-    for reason in MemoryBudget.Reason.allCases { info.field(reason.infoField, decimals: Double(milliseconds[reason] ?? 0) / 1000) }
+    for reason in MemoryBudget.Reason.allCases {
+      info.field(reason.infoField, decimals: Double(milliseconds[reason] ?? 0) / 1000)
+    }
   }
 }
 

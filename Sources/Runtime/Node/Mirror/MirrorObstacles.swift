@@ -11,8 +11,8 @@ package protocol ObstacleSource: AnyObject, Sendable {
 
 /// Collects what would fail after a mirror's switch, from the programs of all instances.
 ///
-/// Each instance keeps its own obstacles in memory, and repeats them in its status. So any leader knows them, and they end with the process
-/// whose code has them.
+/// Each instance keeps its own obstacles in memory, and repeats them in its status. So any leader knows them, and they
+/// end with the process whose code has them.
 struct MirrorObstacles {
   private let node: NodeCore
 
@@ -31,7 +31,8 @@ struct MirrorObstacles {
       report.add(gap: "the calls of other instances are unknown: only members that elect their own leader report them")
     }
     // Only a mirror that has led has asked the target.
-    let isUnsharded: Bool = node.program.isTargetUnsharded ?? node.coordination?.coordinator.seesUnshardedTarget ?? false
+    let isUnsharded: Bool =
+      node.program.isTargetUnsharded ?? node.coordination?.coordinator.seesUnshardedTarget ?? false
     return report.lines(isRedisCluster: !isUnsharded)
   }
 

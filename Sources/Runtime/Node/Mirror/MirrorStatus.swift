@@ -54,19 +54,23 @@ package struct MirrorStatus: Hashable, Sendable {
   package var keysRefused = 0
   /// Commands that the target refuses, and that the mirror works without.
   package var forbidden: [String] = []
-  /// Why a switch must be forced. The mirror names the target's obstacles, and `NodeCore.mirrorStatus` adds the program's.
+  /// Why a switch must be forced. The mirror names the target's obstacles, and `NodeCore.mirrorStatus` adds the
+  /// program's.
   package var obstacles: [String] = []
   package var handover: Handover = Handover()
 
   package init() {}
 
   /// The target has everything that is here.
-  package var isInStep: Bool { phase == .following && lagBytes == 0 && keysWaiting == 0 && keysRefused == 0 && commandsOpen == 0 }
+  package var isInStep: Bool {
+    phase == .following && lagBytes == 0 && keysWaiting == 0 && keysRefused == 0 && commandsOpen == 0
+  }
 
   package var fields: [(name: String, value: String)] {
     var fields: [(String, String)] = [
       ("state", phase.rawValue), ("target", target), ("keys_copied", "\(keysCopied)"), ("keys_total", "\(keysTotal)"),
-      ("seconds_left", "\(secondsLeft ?? (phase == .copying || phase == .connecting ? -1 : 0))"), ("lag_bytes", "\(lagBytes)"),
+      ("seconds_left", "\(secondsLeft ?? (phase == .copying || phase == .connecting ? -1 : 0))"),
+      ("lag_bytes", "\(lagBytes)"),
       ("keys_waiting", "\(keysWaiting)"), ("commands_open", "\(commandsOpen)"), ("commands_sent", "\(commandsSent)"),
       ("keys_refused", "\(keysRefused)"), ("obstacles", "\(obstacles.count)"),
     ]

@@ -18,7 +18,8 @@ extension NodeCore {
   /// Tells the program whether to note its calls.
   func reviewObstacles() { program.obstacles?.setNoting(MirrorObstacles(self).isNoting) }
 
-  /// nil without a mirror. The lag is computed from the present end of the log, so that a mirror without the last write never looks complete.
+  /// nil without a mirror. The lag is computed from the present end of the log, so that a mirror without the last write
+  /// never looks complete.
   package var mirrorStatus: MirrorStatus? {
     guard var status: MirrorStatus = mirror else { return nil }
     if let read: Int64 = status.readOffset { status.lagBytes = max(0, engine.log.endOffset - read) }
@@ -33,8 +34,8 @@ extension NodeCore {
     configuration.mirrorAuth = password
   }
 
-  /// Sends clients to the servers that have the data now, or serves them here again (nil). Ends the pause of writes, and removes
-  /// the record of the previous switch.
+  /// Sends clients to the servers that have the data now, or serves them here again (nil). Ends the pause of writes,
+  /// and removes the record of the previous switch.
   ///
   /// - Parameter abandons: remembers that the target was given up, so that no later mirror sends clients there again
   package func relocate(to relocation: Relocation?, abandons: Bool = false, now: Int64) {
@@ -104,10 +105,13 @@ extension NodeCore {
   /// Writes a key as it is on another server, or removes it. The node may be closed to clients.
   ///
   /// - Parameter payload: as returned by DUMP; nil if the key does not exist
-  package func restore(_ key: [UInt8], in database: Int = 0, _ payload: [UInt8]?, expiry: Int64, now: Int64) throws(CommandError) {
+  package func restore(_ key: [UInt8], in database: Int = 0, _ payload: [UInt8]?, expiry: Int64, now: Int64)
+    throws(CommandError)
+  {
     guard let payload else { return _ = try execute(forMirror: [Array("DEL".utf8), key], in: database, now: now) }
     let options = ["REPLACE", "ABSTTL"].map { Array($0.utf8) }
-    try execute(forMirror: [Array("RESTORE".utf8), key, Array(String(expiry).utf8), payload] + options, in: database, now: now)
+    try execute(
+      forMirror: [Array("RESTORE".utf8), key, Array(String(expiry).utf8), payload] + options, in: database, now: now)
   }
 
   /// Executes a command past the gates, like one of the data that are loaded at the start. Returns the reply.
@@ -118,7 +122,9 @@ extension NodeCore {
     if let refusal: CommandError = ownWriteRefusal { throw refusal }
     let session = mirrorSession ?? engine.openOwnSession(address: "mirror")
     mirrorSession = session
-    guard (0..<engine.databaseCount).contains(database) else { throw CommandError("ERR this node has no database \(database)") }
+    guard (0..<engine.databaseCount).contains(database) else {
+      throw CommandError("ERR this node has no database \(database)")
+    }
     session.databaseIndex = database
     session.gates.insert(.loader)
     session.reply.removeAll()

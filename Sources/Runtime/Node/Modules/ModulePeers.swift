@@ -2,17 +2,20 @@ internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// Keeps the writes of an optional module from replicas that may lack it. Such a replica would skip them, and still acknowledge them.
+/// Keeps the writes of an optional module from replicas that may lack it. Such a replica would skip them, and still
+/// acknowledge them.
 ///
-/// Tern names its modules in the handshake. Redis does not, and Redis Stack has the same handshake as a Redis without modules. So a Redis
-/// proves that it has a module by loading an RDB with the module's data. Otherwise it refuses that RDB, and names the module itself.
+/// Tern names its modules in the handshake. Redis does not, and Redis Stack has the same handshake as a Redis without
+/// modules. So a Redis proves that it has a module by loading an RDB with the module's data. Otherwise it refuses that
+/// RDB, and names the module itself.
 ///
 ///     event                                 Tern without the module          Redis without a proof
 ///     a write of the module                 is disconnected                  is disconnected; during a full sync, at its end
 ///     PSYNC from before such a write        gets a full sync                 gets a full sync
 ///     PSYNC while the data need it          is refused                       gets the RDB, which is its proof
 ///
-/// While a voter without the module is connected, the leader refuses the write instead. So a rolling upgrade cannot cost the quorum.
+/// While a voter without the module is connected, the leader refuses the write instead. So a rolling upgrade cannot
+/// cost the quorum.
 final class ModulePeers: NodePart {
   /// One bit for each module, by its position.
   typealias Mask = UInt64
@@ -27,15 +30,16 @@ final class ModulePeers: NodePart {
     var missed: Mask?
   }
 
-  /// Values are not counted by type. So the data count as having some for this long after the last sign, which spares a replica that would
-  /// refuse them a full sync each second.
+  /// Values are not counted by type. So the data count as having some for this long after the last sign, which spares a
+  /// replica that would refuse them a full sync each second.
   private static let presenceMilliseconds: Int64 = 30_000
 
   private let modules: [Module]
   private var peers: [Peer] = []
   /// The modules that were written since the last PSYNC of a peer.
   private var written: Mask = 0
-  /// For each module: the log has none of its writes after `offset`, apart from `written`; and when its data were last seen.
+  /// For each module: the log has none of its writes after `offset`, apart from `written`; and when its data were last
+  /// seen.
   private var uses: [(offset: Int64, seenAt: Int64)]
   /// By the name of a Redis: the modules that it has if it has loaded the RDB of this offset.
   private var proofs: [String: (modules: Mask, offset: Int64)] = [:]
@@ -48,10 +52,13 @@ final class ModulePeers: NodePart {
     super.init(engine, effects)
   }
 
-  private func mask(where isIncluded: (Int) -> Bool) -> Mask { modules.indices.reduce(0) { isIncluded($1) ? $0 | 1 << $1 : $0 } }
+  private func mask(where isIncluded: (Int) -> Bool) -> Mask {
+    modules.indices.reduce(0) { isIncluded($1) ? $0 | 1 << $1 : $0 }
+  }
 
   private func names(_ mask: Mask) -> String {
-    "the module " + modules.indices.filter { mask >> $0 & 1 == 1 }.map { "'\(modules[$0].name)'" }.joined(separator: " and ")
+    "the module "
+      + modules.indices.filter { mask >> $0 & 1 == 1 }.map { "'\(modules[$0].name)'" }.joined(separator: " and ")
   }
 
   // MARK: writes
@@ -61,8 +68,12 @@ final class ModulePeers: NodePart {
     func guarded(_ spec: CommandSpec) -> CommandSpec {
       var changed: CommandSpec = spec
       changed.subcommands = spec.subcommands.map(guarded)
-      guard spec.flags.contains(.write), let number = modules.all.firstIndex(where: { $0 == spec.module }) else { return changed }
-      changed.handler = { [handler = spec.handler] call throws(CommandError) in try call.node.modulePeers.write(number, call, handler) }
+      guard spec.flags.contains(.write), let number = modules.all.firstIndex(where: { $0 == spec.module }) else {
+        return changed
+      }
+      changed.handler = { [handler = spec.handler] call throws(CommandError) in
+        try call.node.modulePeers.write(number, call, handler)
+      }
       return changed
     }
     return modules.commands.map(guarded)
@@ -73,7 +84,9 @@ final class ModulePeers: NodePart {
     // The type of module values, and the mark of a length of 64 bits.
     guard call[3].count > 10, call[3].buffer.starts(with: [7, 0x81]) else { return try handler(call) }
     let id: UInt64 = UInt64(bigEndian: call[3].buffer.loadUnaligned(fromByteOffset: 2, as: UInt64.self))
-    guard let number = modules.firstIndex(where: { $0.types.contains { $0.id == id } }) else { return try handler(call) }
+    guard let number = modules.firstIndex(where: { $0.types.contains { $0.id == id } }) else {
+      return try handler(call)
+    }
     try write(number, call, handler)
   }
 
@@ -87,8 +100,10 @@ final class ModulePeers: NodePart {
   private func refuseForVoter(_ bit: Mask, _ node: NodeCore) throws(CommandError) {
     guard node.leads, let quorum = node.quorum else { return }
     for peer in peers where peer.isTern && peer.unproven & bit != 0 {
-      guard let member = quorum.leadership.members[peer.id], quorum.machine?.membership.names.contains(member) == true else { continue }
-      throw CommandError("ERR the member at \(peer.name) does not have \(names(bit)): upgrade it, or add the module, before you use it")
+      guard let member = quorum.leadership.members[peer.id], quorum.machine?.membership.names.contains(member) == true
+      else { continue }
+      throw CommandError(
+        "ERR the member at \(peer.name) does not have \(names(bit)): upgrade it, or add the module, before you use it")
     }
   }
 
@@ -98,7 +113,11 @@ final class ModulePeers: NodePart {
     uses[number].seenAt = steadyTime
     for i in peers.indices.reversed() where peers[i].unproven & bit != 0 {
       // Its RDB may yet be the proof. Under steady writes, no other one could be completed.
-      if !peers[i].isTern, let missed = peers[i].missed { peers[i].missed = missed | bit } else { drop(at: i, for: bit, node) }
+      if !peers[i].isTern, let missed = peers[i].missed {
+        peers[i].missed = missed | bit
+      } else {
+        drop(at: i, for: bit, node)
+      }
     }
   }
 
@@ -107,7 +126,10 @@ final class ModulePeers: NodePart {
     let reason: String =
       peer.isTern
       ? "it does not have \(names(lacking)), which a write has used"
-      : "a write has used \(names(lacking)), which it may not have. It needs a full sync, and refuses that if it lacks the module"
+      : """
+      a write has used \(names(lacking)), which it may not have. It needs a full sync, and refuses that if it \
+      lacks the module
+      """
     log(.warning, "Replica \(peer.name) is disconnected: \(reason).")
     node.perform(node.downstream.drop(peer.id, now: steadyTime))
   }
@@ -120,12 +142,16 @@ final class ModulePeers: NodePart {
   func admit(_ session: Session, offset: Int64, _ downstream: DownstreamMachine) throws(CommandError) -> Bool {
     let id: Int = Int(session.id)
     guard downstream.replica(id) == nil, downstream.isServer(id) else { return true }
-    let (name, isTern): (String, Bool) = (downstream.candidateName(id, address: session.peerHost), downstream.isTern(id))
+    let (name, isTern): (String, Bool) = (
+      downstream.candidateName(id, address: session.peerHost), downstream.isTern(id)
+    )
     if isTern || offset < proofs[name]?.offset ?? 0 { proofs[name] = nil }
     let unproven: Mask = mask { !downstream.hasModule(modules[$0].name, id) } & ~(proofs[name]?.modules ?? 0)
     forget(session)
     guard unproven != 0 else { return true }
-    for i in uses.indices { uses[i].offset = written >> i & 1 == 1 ? engine.log.endOffset : min(uses[i].offset, engine.log.endOffset) }
+    for i in uses.indices {
+      uses[i].offset = written >> i & 1 == 1 ? engine.log.endOffset : min(uses[i].offset, engine.log.endOffset)
+    }
     written = 0
     let needed: Mask = unproven & mask(where: isPresent)
     if isTern, needed != 0 {
@@ -161,7 +187,9 @@ final class ModulePeers: NodePart {
     let (peer, sent): (Peer, Mask) = (peers[index], mask { contents?.hasData(of: modules[$0]) == true })
     for i in uses.indices where sent >> i & 1 == 1 { uses[i].seenAt = steadyTime }
     if peer.unproven & sent != 0 {
-      log(.notice, "The RDB for replica \(peer.name) needs \(names(peer.unproven & sent)). A replica without that refuses it.")
+      log(
+        .notice,
+        "The RDB for replica \(peer.name) needs \(names(peer.unproven & sent)). A replica without that refuses it.")
     }
     guard isComplete, !peer.isTern else { return }
     (peers[index].unproven, peers[index].missed) = (peer.unproven & ~sent, nil)

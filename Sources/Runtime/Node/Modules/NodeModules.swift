@@ -23,7 +23,8 @@ package struct NodeModules: Sendable {
 
   /// A node without files that holds values of this one, and has no use for search indexes.
   package func scratchCore(
-    databases: Int = 1, random: some RandomNumberGenerator & Sendable, now: Int64, clock: @escaping @Sendable () -> Int64
+    databases: Int = 1, random: some RandomNumberGenerator & Sendable, now: Int64,
+    clock: @escaping @Sendable () -> Int64
   ) -> NodeCore {
     var configuration = Configuration()
     configuration.databases = databases
@@ -31,7 +32,8 @@ package struct NodeModules: Sendable {
     configuration.savePoints = SavePoints([])
     return NodeCore(
       configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)),
-      commands: NodeCommands.all + commands.filter { $0.module?.definitions == nil }, random: random, now: now, monotonicNanoseconds: clock)
+      commands: NodeCommands.all + commands.filter { $0.module?.definitions == nil }, random: random, now: now,
+      monotonicNanoseconds: clock)
   }
 }
 
@@ -45,7 +47,9 @@ extension [CommandSpec] {
 
 extension [Module] {
   /// The commands that create the stored followers among these, in database 0.
-  package func definitions(of followers: [any KeyFollower]) -> [[[UInt8]]] { flatMap { $0.definitions?.commands(of: followers) ?? [] } }
+  package func definitions(of followers: [any KeyFollower]) -> [[[UInt8]]] {
+    flatMap { $0.definitions?.commands(of: followers) ?? [] }
+  }
 }
 
 extension Engine {

@@ -9,8 +9,8 @@ internal import TernQuorum
 package struct AOFState {
   package enum Phase: Hashable, Sendable {
     case off
-    /// `appendonly` was switched on, and the first base is being written. The log is already kept for the files, but they guarantee nothing
-    /// yet.
+    /// `appendonly` was switched on, and the first base is being written. The log is already kept for the files, but
+    /// they guarantee nothing yet.
     case starting
     case on
   }
@@ -128,7 +128,8 @@ package struct AOFState {
     files = .renewed
   }
 
-  /// The rewritten files contain everything up to `end`. They are current unless the data were replaced after their snapshot.
+  /// The rewritten files contain everything up to `end`. They are current unless the data were replaced after their
+  /// snapshot.
   mutating func rewritten(upTo end: Int64) {
     guard files != .outdated else { return }
     switch phase {

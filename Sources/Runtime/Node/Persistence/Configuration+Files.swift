@@ -17,18 +17,25 @@ extension Configuration {
   /// - Parameter tag: part of the names of temporary files
   package func logFiles(tag: String) -> AOFStore.Configuration {
     var files: AOFStore.Configuration = .init(
-      directory: dataDirectory, directoryName: appenddirname, fileName: appendfilename, temporaryTag: tag, keepsHistory: aofDisableAutoGc)
+      directory: dataDirectory, directoryName: appenddirname, fileName: appendfilename, temporaryTag: tag,
+      keepsHistory: aofDisableAutoGc)
     files.hasChecksums = ternAofChecksums
     files.sealsOutside = hasFellowMembers
     files.fillsAhead = hasFellowMembers && appendfsync == .always
     return files
   }
 
-  package func aside(_ fileSystem: any FileSystem) -> AsideFolder { AsideFolder(fileSystem, in: dataDirectory, bytesMax: ternAsideSize) }
+  package func aside(_ fileSystem: any FileSystem) -> AsideFolder {
+    AsideFolder(fileSystem, in: dataDirectory, bytesMax: ternAsideSize)
+  }
 
   /// For a node that refuses damaged files.
   package var restoreAdvice: String {
     let place: String = Credentials.hidden(in: backup.directory)
-    return "move the data files away and start with '--restore \(place.isEmpty ? "FOLDER' from a backup or a copy" : "\(place)'")"
+    return
+      """
+      move the data files away and start with '--restore \
+      \(place.isEmpty ? "FOLDER' from a backup or a copy" : "\(place)'")
+      """
   }
 }

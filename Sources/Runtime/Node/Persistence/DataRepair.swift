@@ -5,8 +5,9 @@ package import TernReplication
 
 /// Checks a node's files before they are loaded.
 ///
-/// A member of a quorum records that it has lost data, sets the damaged files aside, keeps what is intact, and gets the rest from its
-/// leader. Each step can be interrupted and repeated. A single node has nobody to ask, and refuses to start.
+/// A member of a quorum records that it has lost data, sets the damaged files aside, keeps what is intact, and gets the
+/// rest from its leader. Each step can be interrupted and repeated. A single node has nobody to ask, and refuses to
+/// start.
 package struct DataRepair {
   private let fileSystem: any FileSystem
   private let configuration: Configuration
@@ -25,7 +26,8 @@ package struct DataRepair {
     self.fileSystem = fileSystem
     self.configuration = configuration
     let stored: [UInt8]? =
-      configuration.discovers ? try? fileSystem.contents(of: configuration.quorumStatePath, byteCountMax: QuorumState.bytesMax) : nil
+      configuration.discovers
+      ? try? fileSystem.contents(of: configuration.quorumStatePath, byteCountMax: QuorumState.bytesMax) : nil
     own = stored.flatMap(QuorumState.member(in:)) ?? configuration.quorumMachine?.own
     member = configuration.hasFellowMembers ? own : nil
     self.now = now
@@ -50,9 +52,16 @@ package struct DataRepair {
     var damage: LogAudit.Damage? = audit.damage
     // A seal has vouched for the base, or else its own checksum must. That also says where the damage is.
     var baseError: RDBError?
-    if let base = store.manifest.base, base.name.hasSuffix(".rdb"), damage?.file == base.name || audit.seal == nil && member != nil {
-      baseError = try AOFStore.fs { () throws(FileSystemError) in try RDBAudit.damage(in: files.path(base.name), fileSystem) }
-      if let baseError { damage = LogAudit.Damage(.changed, file: base.name, offset: baseError.offset, "is damaged: \(baseError.message)") }
+    if let base = store.manifest.base, base.name.hasSuffix(".rdb"),
+      damage?.file == base.name || audit.seal == nil && member != nil
+    {
+      baseError = try AOFStore.fs { () throws(FileSystemError) in
+        try RDBAudit.damage(in: files.path(base.name), fileSystem)
+      }
+      if let baseError {
+        damage = LogAudit.Damage(
+          .changed, file: base.name, offset: baseError.offset, "is damaged: \(baseError.message)")
+      }
     }
     if let damage, member != nil {
       try repair(&store, damage, owed: sealed)
@@ -65,29 +74,40 @@ package struct DataRepair {
   }
 
   /// Returns if a single node may go on.
-  private mutating func accept(_ damage: LogAudit.Damage, _ store: inout AOFStore, _ baseError: RDBError?) throws(AOFError) {
+  private mutating func accept(_ damage: LogAudit.Damage, _ store: inout AOFStore, _ baseError: RDBError?)
+    throws(AOFError)
+  {
     switch damage.kind {
     // Loading reports these in Redis's words.
     case .malformed, .missing: return
     case .gone: notices.append(.warning("The files of the append-only log have been removed since the last start"))
     case .shortened where configuration.aofLoadTruncated:
-      notices.append(.warning("!!! Warning: \(damage). Writes are lost. It is loaded anyway because aof-load-truncated is enabled !!!"))
+      notices.append(
+        .warning(
+          "!!! Warning: \(damage). Writes are lost. It is loaded anyway because aof-load-truncated is enabled !!!"))
     case .shortened, .changed:
-      let unsealed: LogAudit? = baseError == nil ? try? LogAudit(fileSystem, store.configuration, ignoresSeal: true) : nil
+      let unsealed: LogAudit? =
+        baseError == nil ? try? LogAudit(fileSystem, store.configuration, ignoresSeal: true) : nil
       let isWhole: Bool = unsealed.map { $0.damage == nil && $0.torn == nil } ?? false
       if isWhole, damage.kind == .changed, store.manifest.base != nil {
         let finding: String =
-          "The append only files have been replaced or changed since this node wrote them: \(damage.file) \(damage.reason)"
+          """
+          The append only files have been replaced or changed since this node wrote them: \(damage.file) \
+          \(damage.reason)
+          """
         let advice: String = "If you have put them there, remove \(store.configuration.sealPath) to accept them"
         throw refusal(AOFError(.malformed, file: damage.file, offset: damage.offset, "\(finding). \(advice)"))
       }
-      let remark: String = isWhole ? ". If you have replaced the files, remove \(store.configuration.sealPath) to accept them" : ""
+      let remark: String =
+        isWhole ? ". If you have replaced the files, remove \(store.configuration.sealPath) to accept them" : ""
       let lead: String =
         baseError != nil
         ? "Error reading the RDB base file"
-        : damage.kind == .shortened ? "Unexpected end of file reading the append only file" : "The append only file is damaged:"
+        : damage.kind == .shortened
+          ? "Unexpected end of file reading the append only file" : "The append only file is damaged:"
       let code: AOFError.Code = baseError.map { .rdb($0) } ?? (damage.kind == .shortened ? .truncated : .malformed)
-      throw refusal(AOFError(code, file: damage.file, offset: damage.offset, "\(lead) \(damage.file) \(damage.reason)\(remark)"))
+      throw refusal(
+        AOFError(code, file: damage.file, offset: damage.offset, "\(lead) \(damage.file) \(damage.reason)\(remark)"))
     }
     try AOFStore.fs { () throws(FileSystemError) in try store.removeSeal() }
   }
@@ -97,13 +117,16 @@ package struct DataRepair {
     if torn.isCounted {
       guard configuration.aofLoadTruncated else {
         throw refusal(
-          AOFError(.truncated, file: torn.file, offset: torn.offset, "Unexpected end of file reading the append only file \(torn.file)"))
+          AOFError(
+            .truncated, file: torn.file, offset: torn.offset,
+            "Unexpected end of file reading the append only file \(torn.file)"))
       }
       notices.append(.warning("!!! Warning: short read while loading the AOF file \(torn.file)!!!"))
       notices.append(.warning("!!! Truncating the AOF \(torn.file) at offset \(torn.offset) !!!"))
       notices.append(.warning("AOF \(torn.file) loaded anyway because aof-load-truncated is enabled"))
     }
-    try AOFStore.fs("Error truncating the AOF file \(torn.file)") { () throws(FileSystemError) in try store.cut(torn.file, to: torn.offset)
+    try AOFStore.fs("Error truncating the AOF file \(torn.file)") { () throws(FileSystemError) in
+      try store.cut(torn.file, to: torn.offset)
     }
   }
 
@@ -115,7 +138,9 @@ package struct DataRepair {
     return refusal
   }
 
-  private mutating func repair(_ store: inout AOFStore, _ damage: LogAudit.Damage, owed: QuorumPosition?) throws(AOFError) {
+  private mutating func repair(_ store: inout AOFStore, _ damage: LogAudit.Damage, owed: QuorumPosition?)
+    throws(AOFError)
+  {
     let paths: [String] = try AOFStore.fs { () throws(FileSystemError) in try store.configuration.paths(fileSystem) }
     try giveUp(paths + [store.configuration.sealPath], because: "\(damage)", owed: owed)
     try store.keepIntactPart(before: damage)
@@ -128,17 +153,20 @@ package struct DataRepair {
   package mutating func checkSnapshot() throws(AOFError) {
     guard member != nil else { return }
     let path: String = configuration.rdbPath
-    guard let error = try AOFStore.fs(nil, { () throws(FileSystemError) in try RDBAudit.damage(in: path, fileSystem) }) else { return }
+    guard let error = try AOFStore.fs(nil, { () throws(FileSystemError) in try RDBAudit.damage(in: path, fileSystem) })
+    else { return }
     try giveUp([path], because: "\(configuration.dbfilename) is damaged: \(error)", owed: nil)
     try AOFStore.fs { () throws(FileSystemError) in try fileSystem.remove(path) }
   }
 
   /// - Parameter owed: how far the files went, if that is known
   private mutating func giveUp(_ paths: [String], because reason: String, owed: QuorumPosition?) throws(AOFError) {
-    notices.append(.warning("This member has lost data: \(reason). It is not trusted until it has caught up with a leader."))
+    notices.append(
+      .warning("This member has lost data: \(reason). It is not trusted until it has caught up with a leader."))
     var promise: QuorumPromise = try readPromise() ?? QuorumPromise()
     // Without a record, only a later leader is known to have everything.
-    let recorded: QuorumPosition? = owed ?? promise.cleanEnd.map { QuorumPosition(historyEpoch: promise.epoch, offset: $0.offset) }
+    let recorded: QuorumPosition? =
+      owed ?? promise.cleanEnd.map { QuorumPosition(historyEpoch: promise.epoch, offset: $0.offset) }
     promise.owe(recorded ?? QuorumPosition(historyEpoch: promise.epoch + 1, offset: 0))
     try AOFStore.fs("Can't repair this member's files") { () throws(FileSystemError) in
       if let member, !plants.has(.trustsRepaired) { try store(promise, member) }
@@ -155,7 +183,8 @@ package struct DataRepair {
     var promise: QuorumPromise? = try promiseUnlessCopied()
     // Without a seal, nothing shows that the log has become shorter.
     if member != nil, !configuration.ternAofChecksums { promise?.distrustFiles() }
-    let isMountedAgain: Bool = BootRecord(fileSystem, configuration).flatMap { present?.showsNewMount(since: $0) } ?? false
+    let isMountedAgain: Bool =
+      BootRecord(fileSystem, configuration).flatMap { present?.showsNewMount(since: $0) } ?? false
     if isMountedAgain, let member, var distrusted: QuorumPromise = promise, distrusted.cleanEnd == nil {
       let event: String = "This member's volume has been mounted again after a crash, and may be an older snapshot."
       notices.append(.warning("\(event) It is not trusted until it has caught up with a leader."))
@@ -168,13 +197,15 @@ package struct DataRepair {
     return promise
   }
 
-  /// A directory that was restored from a copy may be older than what the member has acknowledged, although its files agree with each
-  /// other. An empty file that never changes gives the copy away: its time of change cannot be copied.
+  /// A directory that was restored from a copy may be older than what the member has acknowledged, although its files
+  /// agree with each other. An empty file that never changes gives the copy away: its time of change cannot be copied.
   private mutating func promiseUnlessCopied() throws(AOFError) -> QuorumPromise? {
     var promise: QuorumPromise? = try readPromise()
     let anchor: String = FilePaths.join(configuration.dataDirectory, "tern-quorum.anchor")
     let origin: String = FilePaths.join(configuration.dataDirectory, "tern-quorum.origin")
-    guard let member, (try? fileSystem.status(of: configuration.dataDirectory))?.identity.isEmpty == false else { return promise }
+    guard let member, (try? fileSystem.status(of: configuration.dataDirectory))?.identity.isEmpty == false else {
+      return promise
+    }
     // If the disk is full, the next start tries again.
     try? AOFStore.fs { () throws(FileSystemError) in
       if try fileSystem.status(of: anchor) == nil { try fileSystem.open(anchor, for: .append).close() }
@@ -183,7 +214,12 @@ package struct DataRepair {
       guard recorded != identity else { return }
       if recorded != nil, var distrusted = promise {
         notices.append(
-          .warning("This member's directory has been copied or restored. It is not trusted until it has caught up with a leader."))
+          .warning(
+            """
+            This member's directory has been copied or restored. It is not trusted until it has caught up with a \
+            leader.
+            """
+          ))
         distrusted.cleanEnd = nil
         distrusted.distrustFiles()
         promise = distrusted
@@ -197,12 +233,15 @@ package struct DataRepair {
   /// Records that the files are in doubt.
   private func store(_ promise: QuorumPromise, _ member: MemberName) throws(FileSystemError) {
     let path: String = configuration.quorumStatePath
-    if let error = try fileSystem.replaceContents(of: path, with: QuorumState.encode(promise, member: member), temporary: path + ".tmp") {
+    if let error = try fileSystem.replaceContents(
+      of: path, with: QuorumState.encode(promise, member: member), temporary: path + ".tmp")
+    {
       throw error
     }
   }
 
-  /// Returns nil for a member without a past. A damaged file is set aside: the member then follows nobody before it is fenced again.
+  /// Returns nil for a member without a past. A damaged file is set aside: the member then follows nobody before it is
+  /// fenced again.
   private mutating func readPromise() throws(AOFError) -> QuorumPromise? {
     guard let own else { return nil }
     let path: String = configuration.quorumStatePath
@@ -214,8 +253,11 @@ package struct DataRepair {
       return try QuorumState.decode(bytes, member: own)
     } catch {
       guard !QuorumState.isIntact(bytes) else {
-        let advice: String = "To start from a copy of another member's directory, give this one an empty directory and --restore COPY"
-        throw AOFError(.malformed, file: path, offset: 0, "Fatal: the file of this member's promises cannot be used: \(error). \(advice)")
+        let advice: String =
+          "To start from a copy of another member's directory, give this one an empty directory and --restore COPY"
+        throw AOFError(
+          .malformed, file: path, offset: 0,
+          "Fatal: the file of this member's promises cannot be used: \(error). \(advice)")
       }
       let reason: String = "\(QuorumState.fileName) is damaged: \(error)"
       try AOFStore.fs { () throws(FileSystemError) in

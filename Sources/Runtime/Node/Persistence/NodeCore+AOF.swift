@@ -31,19 +31,22 @@ extension NodeCore {
     trimLog()
   }
 
-  /// Appends log bytes from the AOF's cursor on to `buffer`, and advances the cursor. Returns whether they end with a complete
-  /// transaction. If not, the next call continues; should the files be given up meanwhile, it empties the buffer.
+  /// Appends log bytes from the AOF's cursor on to `buffer`, and advances the cursor. Returns whether they end with a
+  /// complete transaction. If not, the next call continues; should the files be given up meanwhile, it empties the
+  /// buffer.
   package func takeAOFBytes(into buffer: inout [UInt8], limit: Int) -> Bool {
     if let isComplete = aof.take(into: &buffer, limit: limit, engine) { return isComplete }
-    // The log keeps everything after the cursor. If bytes are missing nevertheless, start new files rather than leave a gap.
+    // The log keeps everything after the cursor. If bytes are missing nevertheless, start new files rather than leave a
+    // gap.
     aofBroke("the log no longer reaches back to offset \(aof.cursor)")
     effects.append(.startAOF)
     buffer.removeAll()
     return true
   }
 
-  /// If the disk accepts no data, the log stays in memory. A primary then refuses writes, but published messages and a replica's stream
-  /// continue. Beyond a limit, the node gives up the files, and starts new ones when there is space again.
+  /// If the disk accepts no data, the log stays in memory. A primary then refuses writes, but published messages and a
+  /// replica's stream continue. Beyond a limit, the node gives up the files, and starts new ones when there is space
+  /// again.
   package var isAOFTooFarBehind: Bool {
     guard isReplica else { return engine.log.endOffset - aof.cursor > 2 * aof.lagBytesMax }
     let most = downstream.configuration.lagHardBytesMax
@@ -52,8 +55,8 @@ extension NodeCore {
 
   package var hasAOFBytes: Bool { aof.isFollowing && aof.cursor < engine.log.endOffset }
 
-  /// The append-only file must reach this offset before present replies may be sent; `.min` without a file. Replies after `heldFrom` are
-  /// held in any case.
+  /// The append-only file must reach this offset before present replies may be sent; `.min` without a file. Replies
+  /// after `heldFrom` are held in any case.
   @inline(__always)
   package var answeredOffset: Int64 {
     aof.isOn && aof.files == .current ? min(engine.log.endOffset, aof.heldFrom ?? .max) : .min
@@ -66,8 +69,8 @@ extension NodeCore {
     updateHolding()
   }
 
-  /// The new files contain everything that the old ones did. Returns false if the log has grown since, unless nothing can be written. Then
-  /// replies continue to wait.
+  /// The new files contain everything that the old ones did. Returns false if the log has grown since, unless nothing
+  /// can be written. Then replies continue to wait.
   package func aofFilesChanged(canWrite: Bool, now: Int64) -> Bool {
     setTime(now)
     engine.effects.commit()
@@ -92,8 +95,8 @@ extension NodeCore {
   /// An fsync has taken more than two seconds.
   package func aofSyncDelayed() { aof.delayedSyncs += 1 }
 
-  /// BGREWRITEAOF while the append-only file is off: returns a snapshot for files that will not be continued, or nil if the file was
-  /// switched on since, or the data were freed.
+  /// BGREWRITEAOF while the append-only file is off: returns a snapshot for files that will not be continued, or nil if
+  /// the file was switched on since, or the data were freed.
   package func beginDetachedAOFRewrite(now: Int64) -> RDBJob? {
     setTime(now)
     // Switching it on writes all data as well.
@@ -107,10 +110,11 @@ extension NodeCore {
     return makeJob(isAOFBase: true)
   }
 
-  /// Returns a snapshot for a rewrite, which the later log continues. If the present files can be continued, `rest` gets the log up to the
-  /// snapshot. Otherwise `isFresh` is true, and the snapshot begins new files.
+  /// Returns a snapshot for a rewrite, which the later log continues. If the present files can be continued, `rest`
+  /// gets the log up to the snapshot. Otherwise `isFresh` is true, and the snapshot begins new files.
   ///
-  /// Returns nil if the data were freed after the rewrite was ordered, since an empty base would replace their only copy.
+  /// Returns nil if the data were freed after the rewrite was ordered, since an empty base would replace their only
+  /// copy.
   package func beginAOFRewrite(rest: inout [UInt8], now: Int64) -> (job: RDBJob, isFresh: Bool)? {
     setTime(now)
     guard !data.lacksData else {
@@ -220,8 +224,8 @@ extension NodeCore {
     effects.append(.rewriteAOF)
   }
 
-  /// Called when more of the log is on disk, and when the append-only file is switched on or off. Answers waiting clients, and reports the
-  /// new offset to this node's primary if it asked for that.
+  /// Called when more of the log is on disk, and when the append-only file is switched on or off. Answers waiting
+  /// clients, and reports the new offset to this node's primary if it asked for that.
   func syncedOffsetChanged() {
     let synced = aof.isOn && aof.syncedOffset >= 0 ? aof.syncedOffset : nil
     if synced != upstream.fsyncedOffset { perform(upstream.fsynced(to: synced, now: steadyTime)) }

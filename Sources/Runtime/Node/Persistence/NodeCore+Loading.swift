@@ -22,7 +22,8 @@ extension NodeCore {
 
   /// DEBUG RELOAD has read a file. Returns whether its keys may take the place of those in `job`.
   ///
-  /// - Parameter isSame: the file was saved from `job`. Otherwise it may contain anything, and the log does not reflect it.
+  /// - Parameter isSame: the file was saved from `job`. Otherwise it may contain anything, and the log does not reflect
+  ///   it.
   package func acceptReload(of job: RDBJob, isSame: Bool) -> Bool {
     guard !data.lacksData, engine.log.endOffset == job.snapshot.logOffset else { return false }
     if !isSame { replaceData(by: .unlogged) }
@@ -65,8 +66,8 @@ extension NodeCore {
     updateGates()
   }
 
-  /// Called at the start, before clients are served. Writes that a replica accepted as a primary would be lost, or would make its data
-  /// differ.
+  /// Called at the start, before clients are served. Writes that a replica accepted as a primary would be lost, or
+  /// would make its data differ.
   package func followConfiguredPrimary(now: Int64) {
     guard quorum == nil, !upstream.isReplica, let source = configuration.replicaof.address else { return }
     replicate(source.host, source.port, requestedBy: nil, now: now)
@@ -85,10 +86,12 @@ extension NodeCore {
   package func load(_ arguments: [[UInt8]], _ session: Session, file: String = "") -> String? {
     if data.repeatsCommands, LoggedCommand.isOnlyMessage(arguments) { return nil }
     syncs.rejoining.checkpoints.limitLoaded(engine)
-    return LoggedCommand.execute(arguments, session, engine, effects, file: file, panics: configuration.propagationErrorBehavior == .panic)
+    return LoggedCommand.execute(
+      arguments, session, engine, effects, file: file, panics: configuration.propagationErrorBehavior == .panic)
   }
 
-  /// A key in a loaded RDB has expired, and a primary skips it. Replicas that continue the saved history have it, so they need a DEL.
+  /// A key in a loaded RDB has expired, and a primary skips it. Replicas that continue the saved history have it, so
+  /// they need a DEL.
   package func dropExpired(_ name: [UInt8], database: Int) {
     guard engine.effects.isRecording else { return }
     engine.effects.begin(database, 2, "DEL")

@@ -33,9 +33,11 @@ extension NodeCore {
       aof.rewriting.retiredBytes = progress.retiredBytesMax
     }
     // Saves for which a client, a shutdown or a start waits have no speed limit.
-    let isAwaited = loading != nil || shutdown.isUnderWay || progress.kind == .rdb && persistence.current?.waiters.isEmpty == false
+    let isAwaited =
+      loading != nil || shutdown.isUnderWay || progress.kind == .rdb && persistence.current?.waiters.isEmpty == false
     return isAwaited || memoryBudget.saveOverfills
-      ? SavePacing() : SavePacing(bytesPerSecondMax: configuration.saveRateLimit, keyDelayMicroseconds: configuration.rdbKeySaveDelay)
+      ? SavePacing()
+      : SavePacing(bytesPerSecondMax: configuration.saveRateLimit, keyDelayMicroseconds: configuration.rdbKeySaveDelay)
   }
 
   /// The save or rewrite has ended.
@@ -91,10 +93,11 @@ extension NodeCore {
     process.cpu.eventLoop.reset()
   }
 
-  /// FLUSHALL was executed, perhaps within a transaction. If there are save points, Redis replaces the file before it replies, so that the
-  /// removed data cannot return after a crash. Here a thread writes the file, and the reply waits.
+  /// FLUSHALL was executed, perhaps within a transaction. If there are save points, Redis replaces the file before it
+  /// replies, so that the removed data cannot return after a crash. Here a thread writes the file, and the reply waits.
   func keyspaceFlushed(by session: Session) {
-    // While a log is loaded, it continues. The last snapshot before a shutdown is complete, and the log continues after it.
+    // While a log is loaded, it continues. The last snapshot before a shutdown is complete, and the log continues after
+    // it.
     guard loading == nil, !shutdown.isLastSave, persistence.noteFlush() else { return }
     if holding.holdForFile(session) { persistence.waitForFlush(session) }
   }

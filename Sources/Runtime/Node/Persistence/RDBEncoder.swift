@@ -46,7 +46,9 @@ package struct RDBEncoder {
     writer.options.fieldExpiries = job.fieldExpiries
     var header = RDBWriter.Header(
       version: version, createdAt: job.snapshot.time / 1000, usedMemoryBytes: job.usedMemoryBytes,
-      replication: job.replicationID.map { .init(streamDB: max(0, job.streamDatabase), id: $0, offset: job.snapshot.logOffset) },
+      replication: job.replicationID.map {
+        .init(streamDB: max(0, job.streamDatabase), id: $0, offset: job.snapshot.logOffset)
+      },
       isAOFBase: job.isAOFBase)
     header.holdsFieldExpiries = job.snapshot.holdsFieldExpiries && !job.excludesData
     writer.header(header)
@@ -64,10 +66,15 @@ package struct RDBEncoder {
   var logOffset: Int64 { job.snapshot.logOffset }
 
   /// Whether the part that was encoded needs the module.
-  func hasData(of module: Module) -> Bool { definers.contains(module) || module.types.contains { types.contains(ObjectIdentifier($0)) } }
+  func hasData(of module: Module) -> Bool {
+    definers.contains(module) || module.types.contains { types.contains(ObjectIdentifier($0)) }
+  }
 
-  /// Encodes at least `bytes` bytes, or up to the end, and passes them on. The last value may exceed the limit moderately.
-  package mutating func next<Failure: Error>(atLeast bytes: Int, _ body: (UnsafeRawBufferPointer) throws(Failure) -> Void) throws(Failure) {
+  /// Encodes at least `bytes` bytes, or up to the end, and passes them on. The last value may exceed the limit
+  /// moderately.
+  package mutating func next<Failure: Error>(
+    atLeast bytes: Int, _ body: (UnsafeRawBufferPointer) throws(Failure) -> Void
+  ) throws(Failure) {
     while !isFinished, writer.pendingByteCount < bytes { step(until: bytes) }
     try writer.drain(body)
   }
@@ -122,7 +129,8 @@ package struct RDBEncoder {
     case .idleTimes:
       let clock = UInt32(truncatingIfNeeded: job.snapshot.time / 1000)
       return .idle(seconds: UInt64((clock &- entry.access) & 0x00ff_ffff))
-    case .frequencies(let decayMinutes): return .frequency(entry.frequency(at: job.snapshot.time, decayMinutes: decayMinutes))
+    case .frequencies(let decayMinutes):
+      return .frequency(entry.frequency(at: job.snapshot.time, decayMinutes: decayMinutes))
     }
   }
 }

@@ -1,5 +1,5 @@
-/// Computes the pauses that keep a writer below a speed limit. After a break, a tenth of a second's worth may be written at once. A longer
-/// break allows no more than that, so that it does not cause a flood.
+/// Computes the pauses that keep a writer below a speed limit. After a break, a tenth of a second's worth may be
+/// written at once. A longer break allows no more than that, so that it does not cause a flood.
 package struct RateLimiter: Sendable {
   /// Bytes per second; 0 is no limit.
   private var limit = 0

@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// Snapshots that are encoded outside the lock, for files and for full syncs. The replicas of a group share a snapshot. It is released when
-/// the group is complete and the last transfer has ended.
+/// Snapshots that are encoded outside the lock, for files and for full syncs. The replicas of a group share a snapshot.
+/// It is released when the group is complete and the last transfer has ended.
 struct SnapshotJobs {
   private struct Group {
     let job: RDBJob

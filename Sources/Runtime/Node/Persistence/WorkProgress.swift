@@ -33,14 +33,18 @@ package struct WorkProgress: Hashable, Sendable {
 
   /// `42.0%, 210.0 MB at 105.0 MB/s, about 3 seconds left`.
   package var text: String {
-    var text = "\(Self.tenths(percent))%, \(Self.tenths(Double(bytes) / 1e6)) MB at \(Self.tenths(megabytesPerSecond)) MB/s"
+    var text =
+      "\(Self.tenths(percent))%, \(Self.tenths(Double(bytes) / 1e6)) MB at \(Self.tenths(megabytesPerSecond)) MB/s"
     if let secondsLeft { text += ", about \(secondsLeft) \(secondsLeft == 1 ? "second" : "seconds") left" }
     return text
   }
 
   /// `210.0 MB in 2.0 seconds (105.0 MB/s)`.
   package var summary: String {
-    "\(Self.tenths(Double(bytes) / 1e6)) MB in \(Self.tenths(Double(milliseconds) / 1000)) seconds (\(Self.tenths(megabytesPerSecond)) MB/s)"
+    """
+    \(Self.tenths(Double(bytes) / 1e6)) MB in \(Self.tenths(Double(milliseconds) / 1000)) seconds \
+    (\(Self.tenths(megabytesPerSecond)) MB/s)
+    """
   }
 
   package static func tenths(_ value: Double) -> String {

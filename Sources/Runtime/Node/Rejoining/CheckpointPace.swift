@@ -1,8 +1,8 @@
 /// Decides when a member takes its next checkpoint, and when it gives them up.
 ///
 /// After each checkpoint, writes must copy the blocks that they change. So large copies postpone the next one: after
-/// `SETBIT` on a string of 256 MB, it waits for 15 MB of log or 25 seconds. A replaced leader that has no usable checkpoint cannot
-/// undo its uncommitted writes in memory, and loads its own files again.
+/// `SETBIT` on a string of 256 MB, it waits for 15 MB of log or 25 seconds. A replaced leader that has no usable
+/// checkpoint cannot undo its uncommitted writes in memory, and loads its own files again.
 struct CheckpointPace {
   /// The member at one tick.
   struct Sample {
@@ -53,7 +53,8 @@ struct CheckpointPace {
   /// Whether checkpoints that need the log from `start` on hold too much memory.
   func holdsTooMuch(from start: Int64, isMemoryShort: Bool) -> Bool {
     let logged: Int = Int(present.logEnd - start)
-    return isMemoryShort ? max(logged, present.retiredBytes - taken.retiredBytes) > Self.allowance : logged > Self.logBytesMax
+    return isMemoryShort
+      ? max(logged, present.retiredBytes - taken.retiredBytes) > Self.allowance : logged > Self.logBytesMax
   }
 
   mutating func didTake() { (taken, copiedBytes) = (present, 0) }

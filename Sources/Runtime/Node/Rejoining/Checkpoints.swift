@@ -33,7 +33,9 @@ final class Checkpoints {
     removeLoaded(engine)
   }
 
-  func removeLoaded(_ engine: Engine) { for checkpoint in exchange(&loaded, with: []) { engine.release(checkpoint.point.snapshot) } }
+  func removeLoaded(_ engine: Engine) {
+    for checkpoint in exchange(&loaded, with: []) { engine.release(checkpoint.point.snapshot) }
+  }
 
   func keepLoaded(last count: Int) {
     kept = loaded.suffix(count)
@@ -59,10 +61,13 @@ final class Checkpoints {
     pace.note(
       .init(time: node.steadyTime, logEnd: end, usedBytes: engine.usedBytes, retiredBytes: engine.retiredBytes),
       hasCheckpoint: !kept.isEmpty)
-    guard quorum.ancestry.lineage != nil, node.configuration.hasFellowMembers, !node.isMixed, node.loading == nil, !node.isReceivingSync
+    guard quorum.ancestry.lineage != nil, node.configuration.hasFellowMembers, !node.isMixed, node.loading == nil,
+      !node.isReceivingSync
     else { return removeAll(engine) }
     while shouldDropOldest(node, committed: quorum.point.settled) { engine.release(kept.removeFirst().point.snapshot) }
-    guard pace.isAffordable, pace.isDue || kept.last.map({ source.delaysCompaction($0.point.snapshot) }) != false else { return }
+    guard pace.isAffordable, pace.isDue || kept.last.map({ source.delaysCompaction($0.point.snapshot) }) != false else {
+      return
+    }
     // A snapshot of the same data still holds the memory that was freed after it was taken.
     guard kept.count < 2, start != end || engine.retiredBytes > 0 else { return }
     pace.didTake()

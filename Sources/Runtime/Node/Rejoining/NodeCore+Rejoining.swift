@@ -2,7 +2,8 @@ internal import TernEngine
 package import TernQuorum
 internal import TernReplication
 
-/// Takes a member back to the last offset that it shares with its new leader, so that it continues without a full sync (rule 17).
+/// Takes a member back to the last offset that it shares with its new leader, so that it continues without a full sync
+/// (rule 17).
 ///
 ///     nothing to cut ───────────────────────────────┐
 ///     a checkpoint before the fork ─▶ Rollback ─────┼─▶ PSYNC from the fork
@@ -10,7 +11,9 @@ internal import TernReplication
 ///
 /// The append-only file is then cut at the same offset (`Truncation`).
 extension NodeCore {
-  private var memberPosition: QuorumPosition { QuorumPosition(historyEpoch: quorum?.historyEpoch ?? 0, offset: engine.log.endOffset) }
+  private var memberPosition: QuorumPosition {
+    QuorumPosition(historyEpoch: quorum?.historyEpoch ?? 0, offset: engine.log.endOffset)
+  }
 
   /// The end of what this member shares with the leader that has welcomed it; nil if the markers do not tell.
   package var fork: QuorumPosition? { syncs.divergence == nil ? quorum?.fork(ofDataUpTo: memberPosition) : nil }
@@ -37,7 +40,8 @@ extension NodeCore {
     else { return .install }
     guard lacksQuorum else { return .awaitCommit }
     return .discard(
-      reason: "this member has no quorum, and its last writes may not be committed", isUnwanted: aof.rewriting.isAutomatic)
+      reason: "this member has no quorum, and its last writes may not be committed",
+      isUnwanted: aof.rewriting.isAutomatic)
   }
 
   /// The promise for the leader on this link is on disk.
@@ -55,7 +59,9 @@ extension NodeCore {
     case .loading, .receiving, .unloaded, .dropped, .rollingBack, .reloading: return
     }
     guard let link: Int = syncs.rejoining.link, link == upstream.link, upstream.awaitsData else { return }
-    if data.isComplete, let fork, fork.offset < engine.log.endOffset, !rollBack(to: fork), aof.rewriting.baseOffset <= fork.offset {
+    if data.isComplete, let fork, fork.offset < engine.log.endOffset, !rollBack(to: fork),
+      aof.rewriting.baseOffset <= fork.offset
+    {
       switch fileReadiness {
       case .complete: return reload(upTo: fork)
       case .busy: return
@@ -105,7 +111,8 @@ extension NodeCore {
   package func reloaded(upTo offset: Int64, database: Int, failure: String?, now: Int64) {
     guard case .reloading(let end, _) = data else { return }
     setTime(now)
-    endReplay(failure: failure ?? (offset == end.offset ? nil : "its files end at offset \(offset) instead of \(end.offset)"))
+    endReplay(
+      failure: failure ?? (offset == end.offset ? nil : "its files end at offset \(offset) instead of \(end.offset)"))
     finishLoading(now: now)
     if data.isComplete, offset < engine.log.endOffset { cut(at: end, database: database, mayUndoWrites: true) }
     advanceRejoining()
@@ -132,13 +139,17 @@ extension NodeCore {
 
   /// The data are those of `fork` again.
   private func cut(at fork: QuorumPosition, database: Int, mayUndoWrites: Bool) {
-    log(.notice, "Removed the last \(engine.log.endOffset - fork.offset) bytes of the log, which the new leader does not have")
+    log(
+      .notice,
+      "Removed the last \(engine.log.endOffset - fork.offset) bytes of the log, which the new leader does not have")
     syncs.rejoining.cuts += 1
     if mayUndoWrites { effects.append(.inspect(.setAsideTail(from: fork.offset))) }
     replaceData(by: .cut(at: fork, database: database, mayUndoWrites: mayUndoWrites))
   }
 
-  package var pendingTruncation: Truncation? { if case .awaitingTruncation(let truncation) = data.files { truncation } else { nil } }
+  package var pendingTruncation: Truncation? {
+    if case .awaitingTruncation(let truncation) = data.files { truncation } else { nil }
+  }
 
   /// The files now end at the fork. Returns false if the data were replaced again meanwhile.
   package func aofTruncated(_ truncation: Truncation, now: Int64) -> Bool {

@@ -35,7 +35,9 @@ struct Rollback {
     return failure ?? (isComplete ? nil : "no command of its log ends at offset \(offset)")
   }
 
-  private static func name(of command: [[UInt8]]) -> String { String(decoding: command.first ?? [], as: UTF8.self).uppercased() }
+  private static func name(of command: [[UInt8]]) -> String {
+    String(decoding: command.first ?? [], as: UTF8.self).uppercased()
+  }
 
   /// Whether the range consists of whole commands, and `body` returns true for all but MULTI and EXEC.
   private static func allCommands(in range: Range<Int64>, of engine: Engine, _ body: ([[UInt8]]) -> Bool) -> Bool {

@@ -1,4 +1,5 @@
-/// The facts that the follower's end of the relay reads. A replayed command can change them, so they are not passed as values.
+/// The facts that the follower's end of the relay reads. A replayed command can change them, so they are not passed as
+/// values.
 protocol FollowerContext: AnyObject {
   var now: Int64 { get }
   var runID: String { get }

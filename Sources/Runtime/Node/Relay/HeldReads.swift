@@ -2,8 +2,8 @@ internal import TernEngine
 
 /// Replies of a follower that have seen more of the log than is known to be committed.
 ///
-/// If no leader confirms them, they become NOLEADER, which promises that nothing was applied. So only the replies of reads are held here,
-/// and all others of the same pipeline follow them unchanged.
+/// If no leader confirms them, they become NOLEADER, which promises that nothing was applied. So only the replies of
+/// reads are held here, and all others of the same pipeline follow them unchanged.
 final class HeldReads: NodePart {
   private let holding: Holding
   private var queue: HoldQueue = HoldQueue()
@@ -20,7 +20,9 @@ final class HeldReads: NodePart {
   /// - Parameter isCommitted: the whole log is committed
   func hold(isCommitted: Bool) {
     for session in engine.sessions.touched {
-      guard let deferral = session.deferral, let last: Deferral.Replies = deferral.stretches.last?.replies else { continue }
+      guard let deferral = session.deferral, let last: Deferral.Replies = deferral.stretches.last?.replies else {
+        continue
+      }
       // A read that waits, such as XREAD or KEYS, has its reply later. It must find an empty buffer.
       let isUnanswered: Bool = last != .final && session.gates.contains(.blocked)
       if !isCommitted || isUnanswered, session.reply.count > 0 { take(deferral, of: session, isCommitted: isCommitted) }

@@ -1,6 +1,7 @@
 package import TernEngine
 
-/// A request of a follower's program to its leader. It takes the same way as those of the follower's clients. Used under the node's lock.
+/// A request of a follower's program to its leader. It takes the same way as those of the follower's clients. Used
+/// under the node's lock.
 package final class ProgramCall: @unchecked Sendable {
   package enum Request: Sendable {
     case commands(ForwardedCommands)
@@ -93,7 +94,8 @@ final class ProgramCalls: NodePart {
     return session
   }
 
-  /// Ends the session's call. Returns whether the session is kept for another one. That needs a success, as it may still be in a queue otherwise.
+  /// Ends the session's call. Returns whether the session is kept for another one. That needs a success, as it may
+  /// still be in a queue otherwise.
   func end(_ session: Session, failure: LeaderLinkFailure?) -> Bool {
     guard let call: ProgramCall = calls.removeValue(forKey: session.id) else { return false }
     let replies: [UInt8] = Array(session.reply.bytes)

@@ -10,7 +10,8 @@ struct ReadQuestions {
     case position(leaderTime: Int64?)
   }
 
-  /// TERN-READ, which is answered after a commit. One is open at a time, and all reads that arrive meanwhile share the next.
+  /// TERN-READ, which is answered after a commit. One is open at a time, and all reads that arrive meanwhile share the
+  /// next.
   var position: (readers: [Session], at: Int64)?
   /// TERN-COMMITTED, which is answered at once, for `PlainReads`. The numbers are those of `SnapshotPublisher.counts`.
   var plain: [(number: Int64, readers: [Session], at: Int64)] = []

@@ -1,6 +1,7 @@
 package import TernEngine
 
-/// Lets a follower answer every client (rule 14). It has one connection to its leader besides the stream, for all of its clients:
+/// Lets a follower answer every client (rule 14). It has one connection to its leader besides the stream, for all of
+/// its clients:
 ///
 ///     REPLCONF TERN-FROM run number                      ◀─ +OK scripts digest: see `Origin` and `ScriptSharing`
 ///     REPLCONF TERN-RELAY                                ◀─ +OK programs
@@ -19,15 +20,16 @@ package import TernEngine
 ///     REPLCONF TERN-PING number time                     ◀─ [pong, number, that time, the leader's time]
 ///                                                        ◀─ [beat] or [superseded, runs], unasked
 ///
-/// The leader keeps a session for each client, so transactions, WATCH and blocking commands are those of the engine. Each call of
-/// the follower's program is such a client (`ProgramCall`).
+/// The leader keeps a session for each client, so transactions, WATCH and blocking commands are those of the engine.
+/// Each call of the follower's program is such a client (`ProgramCall`).
 ///
-/// Both ends send a sign of life at every tick, and count the ticks without one. The leader stops serving a silent link before the follower
-/// gives it up, so a client that has got UNCERTAIN for BLPOP takes no later element. A pause of a process does not count as silence.
+/// Both ends send a sign of life at every tick, and count the ticks without one. The leader stops serving a silent link
+/// before the follower gives it up, so a client that has got UNCERTAIN for BLPOP takes no later element. A pause of a
+/// process does not count as silence.
 ///
-/// Releases that answer TERN-FROM with `OK commits` neither share scripts nor track keys. With a plain OK, they lack TERN-COMMITTED, too.
-/// Earlier ones answer TERN-RELAY with a plain OK, and know neither programs nor TERN-VERSIONS. The first ones also refuse TERN-FROM, and
-/// know neither the last four requests nor signs of life.
+/// Releases that answer TERN-FROM with `OK commits` neither share scripts nor track keys. With a plain OK, they lack
+/// TERN-COMMITTED, too. Earlier ones answer TERN-RELAY with a plain OK, and know neither programs nor TERN-VERSIONS.
+/// The first ones also refuse TERN-FROM, and know neither the last four requests nor signs of life.
 package final class Relay: NodePart {
   enum Frame: Int64 {
     case position = 1
@@ -37,11 +39,13 @@ package final class Relay: NodePart {
     case output
     /// Nothing was executed.
     case retry
-    /// The leader has closed the client's session. With a further number, it has refused to open one because of `maxclients`.
+    /// The leader has closed the client's session. With a further number, it has refused to open one because of
+    /// `maxclients`.
     case lost
     case pong
-    /// The leader receives something on this link. Pings can be delayed by a long request. One with a further number follows the
-    /// greeting, if the leader writes receipts (`LostReplies`) and knows TERN-HANGUP. A second number offers read leases.
+    /// The leader receives something on this link. Pings can be delayed by a long request. One with a further number
+    /// follows the greeting, if the leader writes receipts (`LostReplies`) and knows TERN-HANGUP. A second number
+    /// offers read leases.
     case beat
     /// The link takes no more commands. Only so many TERN-RUN have arrived, and later ones will never be executed.
     case superseded
@@ -113,12 +117,15 @@ package final class Relay: NodePart {
   /// The driver must take the node's effects afterwards.
   package func begin(_ call: ProgramCall) { follower.begin(call) }
   /// Likewise. `completion` gets a snapshot for a linearizable read, or nil if none is published.
-  package func askForSnapshot(_ completion: @escaping SnapshotPublisher.Completion) { follower.askForSnapshot(completion) }
+  package func askForSnapshot(_ completion: @escaping SnapshotPublisher.Completion) {
+    follower.askForSnapshot(completion)
+  }
   package func giveUp(_ call: ProgramCall, _ reason: String) { follower.giveUp(call, reason) }
 
   // MARK: events
 
-  /// The client of a session that waits in `endlessWait` has closed its sending side. The driver must take the node's effects afterwards.
+  /// The client of a session that waits in `endlessWait` has closed its sending side. The driver must take the node's
+  /// effects afterwards.
   package func inputEnded(of session: Session) { hangUps.note(session) }
 
   /// Called after each event.
@@ -157,7 +164,8 @@ package final class Relay: NodePart {
     disconnectCaches()
   }
 
-  /// A full sync has replaced the log. Subscribers may have missed messages, and learn that as they would from one server.
+  /// A full sync has replaced the log. Subscribers may have missed messages, and learn that as they would from one
+  /// server.
   func dataReplaced(hasFollowed: Bool) {
     follower.failReads()
     lostReplies.logWasReplaced()
@@ -167,9 +175,12 @@ package final class Relay: NodePart {
     }
   }
 
-  /// The others may go on without this member. A client must then not trust its cache, and learns that by the end of its connection.
+  /// The others may go on without this member. A client must then not trust its cache, and learns that by the end of
+  /// its connection.
   private func disconnectCaches() {
     guard engine.tracking.sessionCount > 0 else { return }
-    for session in engine.sessions.inOrder where !session.gates.isDisjoint(with: [.tracking, .hearsInvalidations]) { engine.kill(session) }
+    for session in engine.sessions.inOrder where !session.gates.isDisjoint(with: [.tracking, .hearsInvalidations]) {
+      engine.kill(session)
+    }
   }
 }

@@ -2,22 +2,28 @@ internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// The embedding program as a client of the relay. Its calls wait, are sent and are repeated like the commands of any other client. Only
-/// their end differs: nothing is replayed here, and the program gets the outcome.
+/// The embedding program as a client of the relay. Its calls wait, are sent and are repeated like the commands of any
+/// other client. Only their end differs: nothing is replayed here, and the program gets the outcome.
 extension RelayFollower {
   /// False if the leader is known to be a Redis, or of an earlier release.
-  var carriesProgram: Bool { !member.isMixed && streams.refused != member.streamLink && program.refusedStream != member.streamLink }
+  var carriesProgram: Bool {
+    !member.isMixed && streams.refused != member.streamLink && program.refusedStream != member.streamLink
+  }
 
   func begin(_ call: ProgramCall) {
     let session: Session = program.open(call)
     switch call.request {
     case .commands: waiting.append(session)
     case .catchUp(let behind):
-      if let freshAt: Int64 = program.freshAt, steadyTime - freshAt < behind { return endCall(of: session, failure: nil) }
+      if let freshAt: Int64 = program.freshAt, steadyTime - freshAt < behind {
+        return endCall(of: session, failure: nil)
+      }
       waiting.append(session)
     case .commit(let position):
       let failure: LeaderLinkFailure = .notSent("no leader has confirmed the data that were read")
-      guard !member.leads, !member.isMixed, member.includes(position) else { return endCall(of: session, failure: failure) }
+      guard !member.leads, !member.isMixed, member.includes(position) else {
+        return endCall(of: session, failure: failure)
+      }
       guard position.offset > committed, !plants(.showsUncommitted) else { return endCall(of: session, failure: nil) }
       held.wait(for: position.offset) { [unowned self] outcome in
         if call.isUnderWay { endCall(of: session, failure: outcome == .durable ? nil : failure) }
@@ -45,11 +51,14 @@ extension RelayFollower {
     endCall(of: session, failure: isDone ? nil : .notSent(engine.settings.notLeaderText))
   }
 
-  func endCall(of session: Session, failure: LeaderLinkFailure?) { if !program.end(session, failure: failure) { forget(session) } }
+  func endCall(of session: Session, failure: LeaderLinkFailure?) {
+    if !program.end(session, failure: failure) { forget(session) }
+  }
 
   /// Tells the leader which versions of records this instance reads: see `Takeover`.
   func reportVersions(on link: RelayLink) {
-    guard link.takesPrograms, link.versions != member.program.versions, let name: String = member.quorum?.configuration.own, member.isReady
+    guard link.takesPrograms, link.versions != member.program.versions,
+      let name: String = member.quorum?.configuration.own, member.isReady
     else { return }
     link.versions = member.program.versions
     let pairs: [String] = link.versions.sorted { $0.key < $1.key }.flatMap { [$0.key, String($0.value)] }

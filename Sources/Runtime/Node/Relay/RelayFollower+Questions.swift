@@ -4,8 +4,9 @@ internal import TernReplication
 
 /// Asks the leader how much of the log the waiting readers need.
 ///
-/// `PlainReads` need all data that the leader has, but not their commit. The commit offset would be too little: a write under way may have
-/// prolonged a lifetime, got UNCERTAIN, or preceded the reader's WATCH or SUBSCRIBE, even on another connection.
+/// `PlainReads` need all data that the leader has, but not their commit. The commit offset would be too little: a write
+/// under way may have prolonged a lifetime, got UNCERTAIN, or preceded the reader's WATCH or SUBSCRIBE, even on another
+/// connection.
 extension RelayFollower {
   /// The link's output must be sent next, since TERN-COMMITTED is answered in the order of its numbers.
   func askQuestions(on link: RelayLink) {
@@ -27,7 +28,8 @@ extension RelayFollower {
   func readsUnderLease(of session: Session, turnStart: Int64) -> PlainReads.DeferredReads? {
     guard let quorum: QuorumNode = member.quorum, quorum.usesReadLeases, case let clock = steadyTime else { return nil }
     quorum.readLease.noteRead(now: clock)
-    guard clock < quorum.readLease.end, clock - turnStart < Engine.Input.turnMilliseconds, let margin: Int64 = quorum.readLease.clockMargin,
+    guard clock < quorum.readLease.end, clock - turnStart < Engine.Input.turnMilliseconds,
+      let margin: Int64 = quorum.readLease.clockMargin,
       current?.questions.needingPosition.contains(session.id) == false
     else { return nil }
     return readsOfLiveKeys(of: session, since: 0, margin: margin)

@@ -2,7 +2,8 @@ internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// Asks the leader which snapshot the program may read. Unlike TERN-READ, that does not wait for the writes that are under way.
+/// Asks the leader which snapshot the program may read. Unlike TERN-READ, that does not wait for the writes that are
+/// under way.
 extension RelayFollower {
   var snapshots: SnapshotPublisher { member.program.snapshots }
   var canAskForSnapshot: Bool { current.map { $0.phase == .ready && $0.namesCommits } ?? false }

@@ -2,7 +2,8 @@ internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// A connection outlives its leader. It keeps what it had there, learns of the loss as it could from one server, or is closed.
+/// A connection outlives its leader. It keeps what it had there, learns of the loss as it could from one server, or is
+/// closed.
 extension RelayFollower {
   /// Broadcast tracking reports no write that this follower has applied already. So the reply to `CLIENT TRACKING`
   /// waits for the commit of those writes, after which every holder of a read lease has them (rule 20).
@@ -23,7 +24,8 @@ extension RelayFollower {
   var scripts: ScriptSharing? { member.quorum?.relay?.scripts }
   var followedEpoch: UInt64 { if case .following(let epoch)? = member.quorum?.machine?.role { epoch } else { 0 } }
 
-  /// Call this before commands are forwarded. Returns false if one of them needs something that an earlier leader has taken with it.
+  /// Call this before commands are forwarded. Returns false if one of them needs something that an earlier leader has
+  /// taken with it.
   func keepsTies(_ session: Session, _ deferral: Deferral, on link: RelayLink) -> Bool {
     // A leader of an earlier release does not report its scripts.
     if deferral.hasScripts, !link.sharesScripts { keepScripts(of: session, isNews: false) }
@@ -63,7 +65,9 @@ extension RelayFollower {
     bytes.withUnsafeBytes { bytes in
       var start: Int = 0
       while let end: Int = ReplyScan.end(of: bytes, from: start) {
-        if bytes[start] == UInt8(ascii: ">") { engine.tracking.relay(UnsafeRawBufferPointer(rebasing: bytes[start..<end]), to: session) }
+        if bytes[start] == UInt8(ascii: ">") {
+          engine.tracking.relay(UnsafeRawBufferPointer(rebasing: bytes[start..<end]), to: session)
+        }
         start = end
       }
     }
@@ -72,7 +76,8 @@ extension RelayFollower {
   /// A message on `Relay.writerChannel`.
   func noteWriter(_ message: UnsafeRawBufferPointer) {
     let prefix: String = member.runID + " "
-    guard message.starts(with: prefix.utf8), let id: Int64 = Decimal.parse(Array(message.dropFirst(prefix.utf8.count))) else { return }
+    guard message.starts(with: prefix.utf8), let id: Int64 = Decimal.parse(Array(message.dropFirst(prefix.utf8.count)))
+    else { return }
     if engine.sessions[id]?.tracking != nil { engine.tracking.writer = id }
   }
 }

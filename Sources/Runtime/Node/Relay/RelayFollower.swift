@@ -5,8 +5,9 @@ internal import TernReplication
 /// The follower's end of the relay. It blocks sessions whose commands wait for the leader, and forwards their writes.
 /// The embedding program's calls are such sessions, too.
 ///
-/// Reads are linearizable (rule 14). A read runs when the log has reached a position that the leader has named after its arrival. A
-/// follower applies writes before they are committed, so the reply may have to wait for a later position.
+/// Reads are linearizable (rule 14). A read runs when the log has reached a position that the leader has named after
+/// its arrival. A follower applies writes before they are committed, so the reply may have to wait for a later
+/// position.
 final class RelayFollower<Member: FollowerContext>: NodePart {
   unowned(unsafe) let member: Member
   private let holding: Holding
@@ -21,8 +22,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private var hasGreetingStalled: Bool = false
   /// The earliest times for the next link, with and without clients that wait for it.
   private var opensAt: (urgent: Int64, idle: Int64) = (.min, .min)
-  /// The links of two streams: the one whose leader does not relay, because it is of an earlier release or refuses this member, and the one
-  /// for which a failure of the relay was logged.
+  /// The links of two streams: the one whose leader does not relay, because it is of an earlier release or refuses this
+  /// member, and the one for which a failure of the relay was logged.
   private(set) var streams: (refused: Int?, logged: Int?)
   /// Blocked sessions for which nothing has been sent.
   var waiting: [Session] = []
@@ -45,7 +46,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset ?? .min > committed }
   private var holdsMessages: Bool { !holding.queue.isEmpty && !member.leads && !member.isMixed }
   var isBusy: Bool {
-    !links.isEmpty || !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || awaitsCommit || member.isConnectedToPrimary
+    !links.isEmpty || !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || awaitsCommit
+      || member.isConnectedToPrimary
       || !program.isEmpty
   }
   /// During a full sync, clients wait for its end, but the program can already write.
@@ -77,7 +79,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   /// The rights of users have changed, which also concerns commands that wait on the leader.
   func reportLimits() {
-    for link in links { for (_, run) in link.runs.sorted(by: { $0.key < $1.key }) { link.reportLimits(of: run.session) } }
+    for link in links {
+      for (_, run) in link.runs.sorted(by: { $0.key < $1.key }) { link.reportLimits(of: run.session) }
+    }
   }
 
   // MARK: deferred commands
@@ -114,7 +118,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     let isProgram: Bool = session.gates.contains(.program)
     // This member would be gone before the answer. A worker's blocking command ends with its connection.
     if engine.gates.contains(.paused), member.shutdown.isUnderWay, deferral.kind != .read {
-      return member.shutdown.refusesWrites && !deferral.blocks ? replay(session, with: .undeferred) : waiting.append(session)
+      return member.shutdown.refusesWrites && !deferral.blocks
+        ? replay(session, with: .undeferred) : waiting.append(session)
     }
     // CLIENT PAUSE on this member holds back its clients, and does not count as waiting for a leader.
     if engine.gates.contains(.paused), !isProgram, engine.pause.isOn(.client),
@@ -130,7 +135,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     if deferral.kind == .read, !isProgram, let reads = readsUnderLease(of: session, turnStart: clock) {
       return runReads(of: session, laterByteCount: reads.laterByteCount)
     }
-    guard deferral.kind != .read, let link = current, link.phase == .ready, isProgram || member.isConnectedToPrimary else {
+    guard deferral.kind != .read, let link = current, link.phase == .ready, isProgram || member.isConnectedToPrimary
+    else {
       return waiting.append(session)
     }
     if isProgram { reportVersions(on: link) }
@@ -145,7 +151,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     if !engine.tracking.newBroadcasters.isEmpty { holdNewBroadcasters() }
     for session in engine.deferring.arrivals where session.gates.contains(.deferring) {
       session.gates.remove(.deferring)
-      engine.block(session, .host(session.deferral?.blocks == true && session.deferral?.kind == .forward ? Relay.endlessWait : "relay"))
+      engine.block(
+        session,
+        .host(session.deferral?.blocks == true && session.deferral?.kind == .forward ? Relay.endlessWait : "relay"))
     }
   }
 
@@ -156,7 +164,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     guard let deferral = session.deferral, !session.gates.contains(.closing) else { return }
     if session.gates.contains(.program) { return resumeProgram(session, deferral, with: gates) }
     invariant(session.neededBytes == 0, "deferred commands meet the parser's state of a later request")
-    invariant(links.allSatisfy { $0.runs[session.id] == nil }, "a client's commands run while the leader has earlier ones")
+    invariant(
+      links.allSatisfy { $0.runs[session.id] == nil }, "a client's commands run while the leader has earlier ones")
     let bytes: [UInt8] = deferral.take()
     if !gates.isEmpty { deferral.since = nil }
     deferral.note(.final, from: session.reply.count)
@@ -217,7 +226,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   }
 
   func follows(epoch: UInt64, _ link: RelayLink) -> Bool {
-    member.quorum?.machine?.role == .following(epoch: epoch) && member.isConnectedToPrimary && member.streamLink == link.stream
+    member.quorum?.machine?.role == .following(epoch: epoch) && member.isConnectedToPrimary
+      && member.streamLink == link.stream
   }
 
   /// The present leader has committed its log up to `offset`.
@@ -239,7 +249,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     held.expire(since: .max - 1)
   }
 
-  /// Corrects the time by which keys expire, if it disagrees with the leader's. The leader has read its clock since `askedAt`.
+  /// Corrects the time by which keys expire, if it disagrees with the leader's. The leader has read its clock since
+  /// `askedAt`.
   func takeLeaderTime(_ time: Int64, askedAt: Int64) {
     let least: Int64 = time &- member.now
     // Both clocks have whole milliseconds.
@@ -275,7 +286,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     held.expire(since: clock - timeout)
   }
 
-  /// Sends a sign of life, and gives up silent links. If the whole leader is silent, an election decides whether to wait for it.
+  /// Sends a sign of life, and gives up silent links. If the whole leader is silent, an election decides whether to
+  /// wait for it.
   ///
   /// - Parameter replacedTicksMax: the limit for the link to a leader whose successor works. The calls on that link
   ///   are repeated only when it is closed.
@@ -285,14 +297,20 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     for link in links {
       link.silence.ticks += 1
       if hasStreamMoved { link.silence.besideStream += 1 }
-      let isOverdue: Bool = Int64(link.silence.ticks) * Relay.tickMilliseconds > timeout && link.silence.ticks >= silentTicksMax
+      let isOverdue: Bool =
+        Int64(link.silence.ticks) * Relay.tickMilliseconds > timeout && link.silence.ticks >= silentTicksMax
       switch link.phase {
       case .connecting, .greeting:
         guard isOverdue || !hasGreetingStalled && link.silence.besideStream > silentTicksMax else { continue }
         hasGreetingStalled = true
         retire(link)
       case .ready where link.isLegacy: link.silence = RelayLink.Silence()
-      case .ready: if isOverdue || link.silence.besideStream > silentTicksMax / 2 { retire(link) } else { link.ping(at: steadyTime) }
+      case .ready:
+        if isOverdue || link.silence.besideStream > silentTicksMax / 2 {
+          retire(link)
+        } else {
+          link.ping(at: steadyTime)
+        }
       case .retired:
         let isReplaced: Bool = member.leads || member.isConnectedToPrimary && link.stream != member.streamLink
         if link.silence.ticks >= (isReplaced ? replacedTicksMax : silentTicksMax) { close(link) }
@@ -353,12 +371,18 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     link.parser.append(bytes)
     do throws(RESPReplyParser.Malformed) {
       while let frame = try link.parser.next() {
-        if case .greeting(let count) = link.phase { try takeGreeting(frame, left: count - 1, link) } else { try take(frame, link) }
+        if case .greeting(let count) = link.phase {
+          try takeGreeting(frame, left: count - 1, link)
+        } else {
+          try take(frame, link)
+        }
       }
       // A long reply is under way.
       if link.parser.bufferedByteCount > 0 { link.silence = RelayLink.Silence() }
     } catch {
-      if streams.logged != link.stream { log(.notice, "The leader does not relay the commands of this member's clients: \(error)") }
+      if streams.logged != link.stream {
+        log(.notice, "The leader does not relay the commands of this member's clients: \(error)")
+      }
       streams.logged = link.stream
       close(link)
       opensAt.urgent = steadyTime + 50
@@ -369,7 +393,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private func takeGreeting(_ reply: RESPValue, left: Int, _ link: RelayLink) throws(RESPReplyParser.Malformed) {
     if reply.isError {
       let text: String = printable((reply.text ?? "").utf8, count: 120)
-      if ["NOLEADER", "LOADING", "BUSY", "ERR max number"].contains(where: { text.hasPrefix($0) }) { throw .init(text) }
+      if ["NOLEADER", "LOADING", "BUSY", "ERR max number"].contains(where: { text.hasPrefix($0) }) {
+        throw .init(text)
+      }
       guard left == 1 else {
         // Other errors will not end before the stream does.
         streams.refused = link.stream
@@ -391,11 +417,14 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   private func take(_ frame: RESPValue, _ link: RelayLink) throws(RESPReplyParser.Malformed) {
     if frame.isError { throw .init(printable((frame.text ?? "").utf8, count: 120)) }
-    guard let fields = frame.elements, let kind = fields.first?.integerValue.flatMap({ Relay.Frame(rawValue: $0) }) else {
+    guard let fields = frame.elements, let kind = fields.first?.integerValue.flatMap({ Relay.Frame(rawValue: $0) })
+    else {
       throw .init("a malformed reply")
     }
     func number(_ index: Int) throws(RESPReplyParser.Malformed) -> Int64 {
-      guard index < fields.count, case .integer(let value) = fields[index], value >= 0 else { throw .init("a malformed reply") }
+      guard index < fields.count, case .integer(let value) = fields[index], value >= 0 else {
+        throw .init("a malformed reply")
+      }
       return value
     }
     // These also come from a leader that cannot hear this member.
@@ -418,12 +447,18 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     case .script: try scripts?.take(fields, from: link, leads: member.leads)
     case .output:
       let bytes: [UInt8] = fields.last?.bytes ?? []
-      if bytes.first == UInt8(ascii: "-"), member.relay?.lostReplies.adopt(try number(1), from: link, output: bytes) == true { return }
+      if bytes.first == UInt8(ascii: "-"),
+        member.relay?.lostReplies.adopt(try number(1), from: link, output: bytes) == true
+      {
+        return
+      }
       let offset: Int64? = fields.count > 4 ? try number(3) : nil
       takeOutput(bytes, of: try number(1), database: Int(try number(2)), offset: offset, link)
     case .lost: if fields.count > 2 { refuse(try number(1), on: link) } else { lose(try number(1), on: link) }
     case .refused:
-      if let session = link.runs[try number(1)]?.session { endCall(of: session, failure: .refused(fields.last?.text ?? "")) }
+      if let session = link.runs[try number(1)]?.session {
+        endCall(of: session, failure: .refused(fields.last?.text ?? ""))
+      }
     case .retry:
       retire(link)
       retry(try number(1), on: link)
@@ -437,17 +472,23 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   // MARK: forwarded commands
 
   func takeOutput(_ bytes: [UInt8], of client: Int64, database: Int, offset: Int64? = nil, _ link: RelayLink) {
-    guard var run = link.runs[client], let deferral = run.session.deferral else { return takeInvalidations(bytes[...], of: client) }
+    guard var run = link.runs[client], let deferral = run.session.deferral else {
+      return takeInvalidations(bytes[...], of: client)
+    }
     let last: Range<Int>? = bytes.withUnsafeBytes { run.take($0, isMuted: deferral.isMuted, engine) }
     if !run.session.gates.contains(.program) { engine.sessions.touch(run.session) }
     link.runs[client] = last == nil ? run : nil
-    if let last, let transaction = run.transaction { bytes[last].withUnsafeBytes { transaction.finish($0, for: run.session, engine) } }
+    if let last, let transaction = run.transaction {
+      bytes[last].withUnsafeBytes { transaction.finish($0, for: run.session, engine) }
+    }
     noteTies(after: run, deferral, offset: offset)
     guard let last else { return }
     if last.upperBound < bytes.count { takeInvalidations(bytes[last.upperBound...], of: client) }
     // The transaction may have had a SELECT.
     if database < engine.databaseCount { run.session.databaseIndex = database }
-    if deferral.kind == .forward, deferral.watches, bytes[last.lowerBound] == UInt8(ascii: "+") { deferral.ties.watchesKeys = true }
+    if deferral.kind == .forward, deferral.watches, bytes[last.lowerBound] == UInt8(ascii: "+") {
+      deferral.ties.watchesKeys = true
+    }
     if link.phase == .retired { loseWatches(of: run.session) }
     endRun(of: run.session, deferral)
   }
@@ -457,8 +498,12 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     guard !closesHungUp(client, on: link) else { return }
     if let session = engine.sessions[client] { loseWatches(of: session) }
     guard let run = link.runs.removeValue(forKey: client), let deferral = run.session.deferral else { return }
-    guard deferral.writes || run.missing < deferral.count, !plants(.repeatsForwarded) else { return waiting.append(run.session) }
-    if run.session.gates.contains(.program) { return endCall(of: run.session, failure: .lost("the leader did not answer")) }
+    guard deferral.writes || run.missing < deferral.count, !plants(.repeatsForwarded) else {
+      return waiting.append(run.session)
+    }
+    if run.session.gates.contains(.program) {
+      return endCall(of: run.session, failure: .lost("the leader did not answer"))
+    }
     member.endReadLease()
     if deferral.hasScripts { keepScripts(of: run.session, isNews: true) }
     noteFailure(of: run.session)

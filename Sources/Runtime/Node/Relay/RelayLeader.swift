@@ -91,13 +91,17 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
         member.confirmPosition { [unowned self, time = member.now] position, isCommitted in
           send(isCommitted ? .position : .noPosition, position + [time], to: carrier)
         }
-      case .committed: send(.committed, member.commitReport.map { $0 + [member.now, member.dataEnd] } ?? [], to: carrier)
+      case .committed:
+        send(.committed, member.commitReport.map { $0 + [member.now, member.dataEnd] } ?? [], to: carrier)
       case .end(let client):
-        requests.removeAll { if case .run(let run) = $0.request { run.client == client && $0.carrier === carrier } else { false } }
+        requests.removeAll {
+          if case .run(let run) = $0.request { run.client == client && $0.carrier === carrier } else { false }
+        }
         carrier.users[client] = nil
         if let proxy = carrier.proxies[client] { close(proxy) }
       case .hangUp(let client): hangUp(client, carrier)
-      case .run(let run) where !member.leads || member.isStopping || carrier.isSuperseded: send(.retry, [run.client], to: carrier)
+      case .run(let run) where !member.leads || member.isStopping || carrier.isSuperseded:
+        send(.retry, [run.client], to: carrier)
       case .run(let run) where mustWait(run, carrier): requests.append((carrier, request))
       case .run(let run): begin(run, carrier)
       case .limits(let client, let limits):
@@ -113,18 +117,23 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       case .ping(let number, let time):
         carrier.hasPinged = true
         // The pong lets the follower confirm subscriptions (rule 20).
-        member.awaitHolders(upTo: carrier.subscribedAt) { [unowned self] in send(.pong, [number, time, member.now], to: carrier) }
+        member.awaitHolders(upTo: carrier.subscribedAt) { [unowned self] in
+          send(.pong, [number, time, member.now], to: carrier)
+        }
       }
     }
   }
 
   private func mustWait(_ run: RelayRequest.Run, _ carrier: Carrier) -> Bool {
     // In the engine's own pause, a change of the leader would answer it with an error, which only a program retries.
-    run.isProgram ? carrier.takeover?.holdsCalls(beside: member.program.versions) == true : engine.gates.contains(.paused)
+    run.isProgram
+      ? carrier.takeover?.holdsCalls(beside: member.program.versions) == true : engine.gates.contains(.paused)
   }
 
   private func offerLeadership(to carrier: Carrier) {
-    guard member.leads, !carrier.isSuperseded, let name: String = carrier.takeover?.successor(of: member.program.versions) else { return }
+    guard member.leads, !carrier.isSuperseded,
+      let name: String = carrier.takeover?.successor(of: member.program.versions)
+    else { return }
     var hasBegun: Bool = false
     hasBegun = member.handOver(to: name) { _ in if hasBegun { carrier.takeover?.end() } }
     guard hasBegun else { return }
@@ -154,15 +163,16 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       carrier.heardAt = carrier.session.lastInteraction
       if carrier.silentTicks >= silentTicksMax { carrier.session.gates.insert(.superseded) }
       if carrier.silentTicks == 0 { send(.beat, [], to: carrier) }
-      // The follower has given it up long ago, unless its whole process has paused. Then it finds all replies in its socket.
+      // The follower has given it up long ago, unless its whole process has paused. Then it finds all replies in its
+      // socket.
       guard carrier.silentTicks >= silentTicksMax * 10, carrier.session.unsentBytes == 0 else { continue }
       if carrier.proxies.values.allSatisfy({ $0.session.held == nil }) { disconnect(carrier.session) }
     }
     windDownSuperseded()
   }
 
-  /// The clients of a superseded link get the replies that are due, and change nothing more. A command that waits for a key or for replicas
-  /// has done nothing so far, so it can go on waiting on the next link.
+  /// The clients of a superseded link get the replies that are due, and change nothing more. A command that waits for a
+  /// key or for replicas has done nothing so far, so it can go on waiting on the next link.
   func windDownSuperseded() {
     for carrier in carriersInOrder where carrier.isSuperseded && !carrier.isWoundDown {
       carrier.isWoundDown = true
@@ -192,10 +202,16 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
 
   // MARK: subscribers
 
-  private func listen(_ client: Int64, _ kind: SubscriptionKind, _ name: [UInt8], _ isSubscribed: Bool, _ carrier: Carrier) {
+  private func listen(
+    _ client: Int64, _ kind: SubscriptionKind, _ name: [UInt8], _ isSubscribed: Bool, _ carrier: Carrier
+  ) {
     guard !carrier.isSuperseded else { return }
     let session: Session = carrier.subscribers[client] ?? engine.pubsub.addListener(to: [], kind, nil)
-    if isSubscribed { engine.pubsub.subscribe(session, kind, name) } else { engine.pubsub.unsubscribe(session, kind, name) }
+    if isSubscribed {
+      engine.pubsub.subscribe(session, kind, name)
+    } else {
+      engine.pubsub.unsubscribe(session, kind, name)
+    }
     if isSubscribed { carrier.subscribedAt = member.dataEnd }
     carrier.subscribers[client] = session.subscriptions.isEmpty ? nil : session
   }
@@ -219,19 +235,30 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     }
     let proxy: Proxy = known ?? openProxy(for: run, carrier)
     let session: Session = proxy.session
-    invariant(proxy.rest.isEmpty && session.blocked == nil, "a follower sends a client's commands before the earlier ones are answered")
+    invariant(
+      proxy.rest.isEmpty && session.blocked == nil,
+      "a follower sends a client's commands before the earlier ones are answered")
     let user: [UInt8]? = session.gates.contains(.program) ? carrier.session.user?.name : run.user
     engine.routing.impersonate(user, foreign: carrier.users.isEmpty ? nil : carrier.users[run.client], in: session)
     session.databaseIndex = run.database
     session.isAsynchronous = run.flags.contains(Relay.Flag.isAsynchronous)
     session.reply.isRESP3 = run.flags.first == UInt8(ascii: "3")
-    if run.flags.contains(Relay.Flag.isNoTouch) { session.gates.insert(.noTouch) } else { session.gates.remove(.noTouch) }
-    if run.flags.contains(Relay.Flag.forcesRecords) { session.gates.insert(.forcesRecords) } else { session.gates.remove(.forcesRecords) }
+    if run.flags.contains(Relay.Flag.isNoTouch) {
+      session.gates.insert(.noTouch)
+    } else {
+      session.gates.remove(.noTouch)
+    }
+    if run.flags.contains(Relay.Flag.forcesRecords) {
+      session.gates.insert(.forcesRecords)
+    } else {
+      session.gates.remove(.forcesRecords)
+    }
     let prefix: [UInt8]? = run.flags.contains(Relay.Flag.isNoLoop) ? carrier.signature(of: run.client) : nil
     let label: [UInt8]? = ExpectedReceipt.label(of: run, from: carrier.session)
     session.signature = prefix == nil && label == nil ? nil : WriteSignature(prefix: prefix, receiptLabel: label)
     if case let remembers = run.flags.contains(Relay.Flag.tracksKeys), remembers || session.gates.contains(.tracking) {
-      engine.tracking.prepare(forwarded: session, remembers: remembers, isNoLoop: run.flags.contains(Relay.Flag.isNoLoop))
+      engine.tracking.prepare(
+        forwarded: session, remembers: remembers, isNoLoop: run.flags.contains(Relay.Flag.isNoLoop))
     }
     if run.flags.contains(Relay.Flag.hasWatches) {
       if known == nil { session.gates.insert(.watchBroken) }
@@ -249,7 +276,8 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
 
   private func openProxy(for run: RelayRequest.Run, _ carrier: Carrier) -> Proxy {
     let link: Session = carrier.session
-    let session: Session = engine.openSession(address: run.address.isEmpty ? link.address : run.address, localAddress: link.localAddress)
+    let session: Session = engine.openSession(
+      address: run.address.isEmpty ? link.address : run.address, localAddress: link.localAddress)
     session.libraryName = Array("tern-forwarded".utf8)
     if run.isProgram {
       session.gates.insert(.program)
@@ -265,7 +293,9 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
   /// Ends the client's session if its command has done nothing so far, and may wait for ever.
   private func hangUp(_ client: Int64, _ carrier: Carrier) {
     let count: Int = requests.count
-    requests.removeAll { if case .run(let run) = $0.request { run.client == client && $0.carrier === carrier } else { false } }
+    requests.removeAll {
+      if case .run(let run) = $0.request { run.client == client && $0.carrier === carrier } else { false }
+    }
     switch carrier.proxies[client]?.session.blocked {
     case .keys?, .paused?, .wait(_, _, _, deadline: nil)?: break
     default: guard requests.count < count else { return }
@@ -285,7 +315,9 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
   private func execute(_ proxy: Proxy) {
     let turnEnd: Int64 = steadyTime + Engine.Input.turnMilliseconds
     while !proxy.rest.isEmpty, !proxy.session.gates.contains(.blocked) {
-      let consumed: Int = proxy.rest.withUnsafeBytes { engine.execute(proxy.session, $0, now: member.now, isTimed: true) }
+      let consumed: Int = proxy.rest.withUnsafeBytes {
+        engine.execute(proxy.session, $0, now: member.now, isTimed: true)
+      }
       // A follower sends whole commands.
       if consumed == 0 || proxy.session.gates.contains(.closing) { return engine.kill(proxy.session) }
       if consumed == proxy.rest.count { proxy.rest = [] } else { proxy.rest.removeFirst(consumed) }
@@ -313,7 +345,9 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     }
     scripts.publish()
     for session in engine.sessions.touched where session.gates.contains(.forwarded) {
-      guard let proxy = proxies[session.id], case let bytes = holding.takeOutput(of: session), !bytes.isEmpty else { continue }
+      guard let proxy = proxies[session.id], case let bytes = holding.takeOutput(of: session), !bytes.isEmpty else {
+        continue
+      }
       let database: Int64 = Int64(session.databaseIndex)
       if session.isAsynchronous {
         send(.output, [proxy.client, database, engine.log.endOffset], bytes: bytes, to: proxy.carrier)
@@ -355,7 +389,9 @@ private final class Carrier {
   var isSuperseded: Bool { session.gates.contains(.superseded) }
 
   func signature(of client: Int64) -> [UInt8] {
-    RESPCommand.encode([Array("PUBLISH".utf8), Array(Relay.writerChannel.utf8), (session.origin?.name ?? []) + Array(" \(client)".utf8)])
+    RESPCommand.encode([
+      Array("PUBLISH".utf8), Array(Relay.writerChannel.utf8), (session.origin?.name ?? []) + Array(" \(client)".utf8),
+    ])
   }
 }
 
@@ -367,5 +403,7 @@ private final class Proxy {
   /// Commands that are queued after a blocked command.
   var rest: [UInt8] = []
 
-  init(_ session: Session, carrier: Carrier, client: Int64) { (self.session, self.carrier, self.client) = (session, carrier, client) }
+  init(_ session: Session, carrier: Carrier, client: Int64) {
+    (self.session, self.carrier, self.client) = (session, carrier, client)
+  }
 }

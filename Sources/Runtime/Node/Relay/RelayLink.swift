@@ -17,7 +17,8 @@ final class RelayLink {
     /// The leader's epoch, if it may answer a write before the commit.
     let unawaitedEpoch: UInt64?
 
-    /// Passes replies on to the client, except those of a transaction. Returns the place of the last one, once it has arrived.
+    /// Passes replies on to the client, except those of a transaction. Returns the place of the last one, once it has
+    /// arrived.
     mutating func take(_ bytes: UnsafeRawBufferPointer, isMuted: Bool, _ engine: Engine) -> Range<Int>? {
       var start: Int = 0
       while let end: Int = ReplyScan.end(of: bytes, from: start) {
@@ -112,27 +113,35 @@ final class RelayLink {
 
   func report(_ change: PubSub.Change) {
     let words: [String] = ["REPLCONF", "TERN-LISTEN", String(change.sessionID), String(change.kind.rawValue)]
-    RESPCommand.encode(words.map { Array($0.utf8) } + [change.name, Array((change.isSubscribed ? "1" : "0").utf8)], into: &output)
+    RESPCommand.encode(
+      words.map { Array($0.utf8) } + [change.name, Array((change.isSubscribed ? "1" : "0").utf8)], into: &output)
   }
 
   /// Does nothing if the leader knows the present rights of the client's user.
   func reportLimits(of session: Session) {
     let limits: [UInt8] = session.user?.limits ?? []
     guard limits != clients.updateValue(limits, forKey: session.id) ?? [], !isLegacy else { return }
-    RESPCommand.encode(["REPLCONF", "TERN-LIMITS", String(session.id)].map { Array($0.utf8) } + [limits], into: &output)
+    RESPCommand.encode(
+      ["REPLCONF", "TERN-LIMITS", String(session.id)].map { Array($0.utf8) } + [limits], into: &output)
   }
 
-  /// A leader of an earlier release gets SCRIPT LOAD, from a client that does not exist and whose reply is therefore dropped.
+  /// A leader of an earlier release gets SCRIPT LOAD, from a client that does not exist and whose reply is therefore
+  /// dropped.
   func offer(_ script: ScriptChange) {
     func send(_ words: [String], _ bytes: [UInt8]) {
-      let pieces: [[UInt8]] = stride(from: 0, to: bytes.count, by: Self.pieceBytes).map { Array(bytes[$0...].prefix(Self.pieceBytes)) }
+      let pieces: [[UInt8]] = stride(from: 0, to: bytes.count, by: Self.pieceBytes).map {
+        Array(bytes[$0...].prefix(Self.pieceBytes))
+      }
       RESPCommand.encode((["REPLCONF"] + words).map { Array($0.utf8) } + pieces, into: &output)
     }
     guard !sharesScripts else {
-      return send(["TERN-SCRIPT", String(script.kind.rawValue), String(decoding: script.sha1, as: UTF8.self)], script.source)
+      return send(
+        ["TERN-SCRIPT", String(script.kind.rawValue), String(decoding: script.sha1, as: UTF8.self)], script.source)
     }
     let flags: String = "2" + String(UnicodeScalar(Relay.Flag.isProgram))
-    send(["TERN-RUN", "0", "0", flags, "", ""], RESPCommand.encode([Array("SCRIPT".utf8), Array("LOAD".utf8), script.source]))
+    send(
+      ["TERN-RUN", "0", "0", flags, "", ""],
+      RESPCommand.encode([Array("SCRIPT".utf8), Array("LOAD".utf8), script.source]))
     runCount += 1
   }
 
@@ -140,8 +149,10 @@ final class RelayLink {
   func forward(_ session: Session, _ deferral: Deferral, _ engine: Engine, epoch: @autoclosure () -> UInt64) {
     let isTransaction: Bool = deferral.kind == .transaction
     var bytes: [UInt8] = isTransaction ? [] : deferral.run
-    let transaction: ForwardedTransaction? = isTransaction ? ForwardedTransaction(of: session, engine, into: &bytes) : nil
-    let tracksKeys: Bool = deferral.readsKeys && (session.tracking?.remembers == true || transaction?.changesTracking == true)
+    let transaction: ForwardedTransaction? =
+      isTransaction ? ForwardedTransaction(of: session, engine, into: &bytes) : nil
+    let tracksKeys: Bool =
+      deferral.readsKeys && (session.tracking?.remembers == true || transaction?.changesTracking == true)
     var flags: [UInt8] = [session.reply.isRESP3 ? UInt8(ascii: "3") : UInt8(ascii: "2")]
     if session.isAsynchronous { flags.append(Relay.Flag.isAsynchronous) }
     if session.gates.contains(.program) { flags.append(Relay.Flag.isProgram) }
@@ -151,7 +162,8 @@ final class RelayLink {
     if session.gates.contains(.noTouch) { flags.append(Relay.Flag.isNoTouch) }
     if session.gates.contains(.tracking), session.tracking?.isNoLoop == true { flags.append(Relay.Flag.isNoLoop) }
     if tracksKeys { flags.append(Relay.Flag.tracksKeys) }
-    let receipt: ExpectedReceipt? = deferral.claimReceipt(for: session, engine.table) ? ExpectedReceipt(link: id, run: runCount + 1) : nil
+    let receipt: ExpectedReceipt? =
+      deferral.claimReceipt(for: session, engine.table) ? ExpectedReceipt(link: id, run: runCount + 1) : nil
     if let receipt { flags += receipt.flags }
     let isNew: Bool = clients[session.id] == nil
     reportLimits(of: session)
@@ -161,7 +173,9 @@ final class RelayLink {
       word.withUTF8 { RESPCommand.bulk(UnsafeRawBufferPointer($0), into: &output) }
     }
     let address: [UInt8] = isNew ? Array(session.address.utf8) : []
-    for word in [flags, session.user?.name ?? [], address] { word.withUnsafeBytes { RESPCommand.bulk($0, into: &output) } }
+    for word in [flags, session.user?.name ?? [], address] {
+      word.withUnsafeBytes { RESPCommand.bulk($0, into: &output) }
+    }
     for start in stride(from: 0, to: bytes.count, by: Self.pieceBytes) {
       bytes[start...].prefix(Self.pieceBytes).withUnsafeBytes { RESPCommand.bulk($0, into: &output) }
     }

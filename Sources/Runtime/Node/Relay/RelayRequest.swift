@@ -43,8 +43,10 @@ enum RelayRequest {
       let database: Int64 = try call.integer(3, in: 0...Int64(databases - 1), or: .databaseOutOfRange)
       self = .run(
         Run(
-          client: try call.integer(2, in: 0...Int64.max, or: .notInteger), database: Int(database), flags: call.bytes(4),
-          user: call[5].count == 0 ? nil : call.bytes(5), address: call[6].count == 0 ? "" : printable(call.bytes(6)), bytes: bytes))
+          client: try call.integer(2, in: 0...Int64.max, or: .notInteger), database: Int(database),
+          flags: call.bytes(4),
+          user: call[5].count == 0 ? nil : call.bytes(5), address: call[6].count == 0 ? "" : printable(call.bytes(6)),
+          bytes: bytes))
     case 2 where call.is(1, "TERN-COMMITTED"): self = .committed
     case 2 where call.is(1, "TERN-READ"): self = .read
     case 2 where call.is(1, "TERN-POSITION"): self = .position
@@ -64,7 +66,9 @@ enum RelayRequest {
       self = .versions(Takeover(by: printable(call.bytes(2)), versions: versions))
     case 3 where call.is(1, "TERN-SCRIPTS"): self = .scripts(digest: call.text(2))
     case 4... where call.is(1, "TERN-SCRIPT"):
-      guard let kind = ScriptChange.Kind(rawValue: try number(2)), kind == .evaluated || kind == .loaded else { throw .syntax }
+      guard let kind = ScriptChange.Kind(rawValue: try number(2)), kind == .evaluated || kind == .loaded else {
+        throw .syntax
+      }
       self = .script(ScriptChange(kind, sha1: call.bytes(3), source: (4..<call.count).flatMap { call.bytes($0) }))
     default: return nil
     }

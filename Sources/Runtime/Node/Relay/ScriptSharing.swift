@@ -2,10 +2,12 @@ internal import TernEngine
 
 /// Gives all forwarding members the same scripts, so that a connection keeps them under the next leader.
 ///
-/// The leader sends each change on the relay's links, ahead of the replies that depend on it. So a member has every script that its clients
-/// know of. It offers them on each new link, ahead of its clients' commands. Members with equal digests send nothing.
+/// The leader sends each change on the relay's links, ahead of the replies that depend on it. So a member has every
+/// script that its clients know of. It offers them on each new link, ahead of its clients' commands. Members with equal
+/// digests send nothing.
 ///
-/// Scripts are not in the log: like those of Redis, they must not reach files, backups and replicas, and must not wait for a quorum.
+/// Scripts are not in the log: like those of Redis, they must not reach files, backups and replicas, and must not wait
+/// for a quorum.
 final class ScriptSharing: NodePart {
   /// The links of followers.
   private var subscribers: [Session] = []
@@ -37,17 +39,21 @@ final class ScriptSharing: NodePart {
     upstream = link
     // If this member leads again, an outdated order of use must not decide evictions.
     engine.scripting.discardCompiled()
-    if link.release != .sharingScripts(digest: digest) { for script in engine.scripting.known.texts.all { link.offer(script) } }
+    if link.release != .sharingScripts(digest: digest) {
+      for script in engine.scripting.known.texts.all { link.offer(script) }
+    }
     if link.sharesScripts { link.output += RESPCommand.encode("REPLCONF", "TERN-SCRIPTS", digest) }
   }
 
   /// - Parameter fields: those of `Relay.Frame.script`
   func take(_ fields: [RESPValue], from link: RelayLink, leads: Bool) throws(RESPReplyParser.Malformed) {
-    guard fields.count > 3, let kind = fields[1].integerValue.flatMap(ScriptChange.Kind.init), let sha1: [UInt8] = fields[2].bytes,
+    guard fields.count > 3, let kind = fields[1].integerValue.flatMap(ScriptChange.Kind.init),
+      let sha1: [UInt8] = fields[2].bytes,
       let source: [UInt8] = fields[3].bytes
     else { throw .init("a malformed reply") }
     let change: ScriptChange = ScriptChange(kind, sha1: sha1, source: source)
-    // A former leader's last replies can bring a script that the present one lacks. Its removals might hit newer scripts.
+    // A former leader's last replies can bring a script that the present one lacks. Its removals might hit newer
+    // scripts.
     let isFormer: Bool = leads || link !== upstream
     if change.isAddition || !isFormer { engine.scripting.apply(change, isNews: isFormer) }
   }

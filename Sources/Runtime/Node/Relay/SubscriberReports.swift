@@ -2,11 +2,13 @@ internal import TernEngine
 
 /// Tells the leader about this follower's subscribers, so that PUBLISH and PUBSUB count them.
 ///
-/// The reply to SUBSCRIBE or UNSUBSCRIBE waits until the leader knows. A PUBLISH that follows it then gets the right count on any member.
-/// Without a link to a leader, nothing waits, and the next link begins with a report of all subscribers.
+/// The reply to SUBSCRIBE or UNSUBSCRIBE waits until the leader knows. A PUBLISH that follows it then gets the right
+/// count on any member. Without a link to a leader, nothing waits, and the next link begins with a report of all
+/// subscribers.
 final class SubscriberReports: NodePart {
   private let holding: Holding
-  /// The output of these sessions is held back by an empty part until the leader has answered the ping with this number.
+  /// The output of these sessions is held back by an empty part until the leader has answered the ping with this
+  /// number.
   private var waiting: [(session: Session, part: HeldOutput.Part, ping: Int64)] = []
 
   init(_ holding: Holding) {
@@ -35,7 +37,9 @@ final class SubscriberReports: NodePart {
     var lastID: Int64?
     for change in changes {
       if link.phase == .ready { link.report(change) }
-      if change.sessionID != lastID, let session = engine.sessions[change.sessionID] { hold(session, until: link.pings + 1) }
+      if change.sessionID != lastID, let session = engine.sessions[change.sessionID] {
+        hold(session, until: link.pings + 1)
+      }
       lastID = change.sessionID
     }
     if link.phase == .ready { link.ping(at: steadyTime) }

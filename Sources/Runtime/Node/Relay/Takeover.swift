@@ -1,4 +1,5 @@
-/// A leader's decision to hand over to a follower that reads newer versions of records, so that no command meets a record it cannot read.
+/// A leader's decision to hand over to a follower that reads newer versions of records, so that no command meets a
+/// record it cannot read.
 ///
 /// The follower must read all that the leader does, and more. So the role never passes back and forth.
 struct Takeover {
@@ -25,7 +26,9 @@ struct Takeover {
 
   /// The member that should be asked to lead now.
   func successor(of own: [String: Int]) -> String? {
-    guard case .wanted = phase, own != versions, own.allSatisfy({ versions[$0.key] ?? 1 >= $0.value }) else { return nil }
+    guard case .wanted = phase, own != versions, own.allSatisfy({ versions[$0.key] ?? 1 >= $0.value }) else {
+      return nil
+    }
     return member
   }
 

@@ -1,11 +1,11 @@
 internal import TernEngine
 internal import TernReplication
 
-/// `tern-repl-backpressure`: while the slowest replica lags by more than this, writers wait. Otherwise it might be disconnected and need a
-/// full sync. Off by default, as Redis does not have it.
+/// `tern-repl-backpressure`: while the slowest replica lags by more than this, writers wait. Otherwise it might be
+/// disconnected and need a full sync. Off by default, as Redis does not have it.
 ///
-/// After `tern-repl-backpressure-timeout` milliseconds, writers continue. They do not wait for that replica again before it has caught up
-/// once, so a stuck replica costs them that time only once.
+/// After `tern-repl-backpressure-timeout` milliseconds, writers continue. They do not wait for that replica again
+/// before it has caught up once, so a stuck replica costs them that time only once.
 ///
 /// A replica in a full sync cannot catch up before its snapshot has arrived. While that makes progress, writers wait
 /// again after each timeout. Otherwise heavy writes would make the sync start over, without end.
@@ -37,7 +37,11 @@ final class Backpressure: NodePart {
       isExhausted = true
       log(
         .warning,
-        "A replica is still \(lag) bytes behind after writers have waited for \(now - since) ms ('tern-repl-backpressure-timeout'); they no longer wait for it. It is disconnected at 'client-output-buffer-limit replica'."
+        """
+        A replica is still \(lag) bytes behind after writers have waited for \(now - since) ms \
+        ('tern-repl-backpressure-timeout'); they no longer wait for it. It is disconnected at \
+        'client-output-buffer-limit replica'.
+        """
       )
       return
     }

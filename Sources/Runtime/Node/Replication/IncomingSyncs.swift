@@ -13,7 +13,8 @@ package struct IncomingSyncs {
   package private(set) var latest: ReceivedSync?
 
   mutating func begin(from primary: ServerAddress?, now: Int64) {
-    latest = ReceivedSync(number: (latest?.number ?? 0) + 1, host: primary?.host ?? "", port: primary?.port ?? 0, began: now)
+    latest = ReceivedSync(
+      number: (latest?.number ?? 0) + 1, host: primary?.host ?? "", port: primary?.port ?? 0, began: now)
   }
 
   /// The data are in place, or were given up.

@@ -28,12 +28,14 @@ extension NodeCore {
     case .releaseSnapshot(let group): release(persistence.snapshots.end(group))
     case .logAvailable(let id): if let session = replicas[id] { effects.append(.pump(session)) }
     case .append(let bytes):
-      // The last snapshot must be the end of the log. Otherwise replicas and the backup are ahead of it at the next start.
+      // The last snapshot must be the end of the log. Otherwise replicas and the backup are ahead of it at the next
+      // start.
       guard !shutdown.isLastSave else { return }
       engine.effects.commit()
       let start = engine.log.endOffset
       engine.log.append(bytes)
-      holding.ownTail = (holding.ownTail.upperBound == start ? holding.ownTail.lowerBound : start)..<engine.log.endOffset
+      holding.ownTail =
+        (holding.ownTail.upperBound == start ? holding.ownTail.lowerBound : start)..<engine.log.endOffset
       logGrew()
     case .promote(let id):
       becomePrimary(requestedBy: replicas[id].map { $0.address } ?? "failover")
@@ -41,8 +43,8 @@ extension NodeCore {
     }
   }
 
-  /// Starts the log. Earlier writes have no offset, so the log gets a new name. Otherwise replicas might ask for bytes that it never had.
-  /// `isNamed` means that the name already belongs to this position.
+  /// Starts the log. Earlier writes have no offset, so the log gets a new name. Otherwise replicas might ask for bytes
+  /// that it never had. `isNamed` means that the name already belongs to this position.
   package func startLogging(isNamed: Bool = false) {
     signHistory()
     guard !engine.log.isActive else { return }
@@ -53,7 +55,9 @@ extension NodeCore {
 
   /// Stops the log if nothing needs it.
   func stopLoggingIfUnused() {
-    if aof.phase == .off, !downstream.backlogIsActive, quorum == nil, !program.needsLog, !backup.isOn { engine.log.isActive = false }
+    if aof.phase == .off, !downstream.backlogIsActive, quorum == nil, !program.needsLog, !backup.isOn {
+      engine.log.isActive = false
+    }
   }
 
   func renewHistory() {
@@ -69,8 +73,9 @@ extension NodeCore {
   private func takeSnapshot(for group: Int, _ framing: SnapshotFraming, _ filter: SnapshotFilter) {
     engine.effects.commit()
     afterCommands()
-    // The data are older than the log, which is still empty. A replica at offset 0 would look like an empty one if this node lost its data
-    // later (`emptyStartRefusal`), and so would an offset that is a multiple of a keepalive's length.
+    // The data are older than the log, which is still empty. A replica at offset 0 would look like an empty one if this
+    // node lost its data later (`emptyStartRefusal`), and so would an offset that is a multiple of a keepalive's
+    // length.
     if engine.log.endOffset == 0, !isReplica, !holdsNothing {
       engine.log.append(RESPCommand.encode("PING", "data"))
       logGrew()
@@ -82,13 +87,14 @@ extension NodeCore {
     persistence.snapshots.open(group, job)
     perform(
       downstream.snapshotTaken(
-        group: group, offset: job.snapshot.logOffset, holdsFieldExpiries: job.snapshot.holdsFieldExpiries, history: history, now: steadyTime
+        group: group, offset: job.snapshot.logOffset, holdsFieldExpiries: job.snapshot.holdsFieldExpiries,
+        history: history, now: steadyTime
       ))
     if framing == .length, persistence.snapshots.use(group) != nil { effects.append(.measure(group: group, job)) }
   }
 
-  /// Takes a snapshot for a job. The next effect in the log selects its database, since replicas and loaders do not know the present one.
-  /// `isForked`: Redis would fork for it, so INFO counts it.
+  /// Takes a snapshot for a job. The next effect in the log selects its database, since replicas and loaders do not
+  /// know the present one. `isForked`: Redis would fork for it, so INFO counts it.
   package func makeJob(isAOFBase: Bool, excludesData: Bool = false, isForked: Bool = true) -> RDBJob {
     let streamDatabase = engine.effects.selectedDatabase
     if !isReplica { engine.effects.forgetDatabase() }
@@ -96,10 +102,13 @@ extension NodeCore {
     return RDBJob(
       id: persistence.snapshots.next(isForked: isForked), snapshot: engine.takeSnapshot(),
       replicationID: isUnderOffset ? "\(history.replid)" : nil,
-      streamDatabase: isReplica ? stream.databaseIndex : max(0, streamDatabase), usedMemoryBytes: Int64(engine.usedBytes),
-      isAOFBase: isAOFBase, checksum: configuration.rdbchecksum, compression: configuration.rdbcompression.compressesStrings,
+      streamDatabase: isReplica ? stream.databaseIndex : max(0, streamDatabase),
+      usedMemoryBytes: Int64(engine.usedBytes),
+      isAOFBase: isAOFBase, checksum: configuration.rdbchecksum,
+      compression: configuration.rdbcompression.compressesStrings,
       excludesData: excludesData,
-      functions: functions, modules: modules.all, access: KeyAccessForm(configuration), historyEpoch: quorum?.historyEpoch ?? 0,
+      functions: functions, modules: modules.all, access: KeyAccessForm(configuration),
+      historyEpoch: quorum?.historyEpoch ?? 0,
       membership: quorum?.membershipText, ancestry: quorum?.ancestryText, users: users?.snapshot)
   }
 
@@ -115,7 +124,11 @@ extension NodeCore {
     let reason = LoggedCommand.logText(error.line)
     log(
       .warning,
-      "== CRITICAL == This master is sending an error to its replica: '\(reason)' after processing the command '\(command)'")
+      """
+      == CRITICAL == This master is sending an error to its replica: '\(reason)' after processing the command \
+      '\(command)'
+      """
+    )
   }
 
   // MARK: reports from the driver
@@ -149,7 +162,11 @@ extension NodeCore {
     if let omittedFieldExpiries = encoder?.omittedFieldExpiries, omittedFieldExpiries > 0, failure == nil {
       log(
         .warning,
-        "\(omittedFieldExpiries) hashes have expiring fields, which the replica \(session.address) is too old to support: it received them without expiry times. Each field is deleted there when it expires here, but would remain after a promotion of that replica."
+        """
+        \(omittedFieldExpiries) hashes have expiring fields, which the replica \(session.address) is too old to \
+        support: it received them without expiry times. Each field is deleted there when it expires here, but \
+        would remain after a promotion of that replica.
+        """
       )
     }
     release(persistence.snapshots.endUse(group))
@@ -166,14 +183,18 @@ extension NodeCore {
     afterEvent()
   }
 
-  /// Returns at most `limit` bytes of the log for a replica, or a heartbeat, and the offset after them; nil if there are none.
+  /// Returns at most `limit` bytes of the log for a replica, or a heartbeat, and the offset after them; nil if there
+  /// are none.
   package func takeStream(for session: Session, limit: Int) -> (bytes: [UInt8], upTo: Int64)? {
     guard let range = downstream.takeRange(for: Int(session.id), bytesMax: limit) else {
       return takeUnlogged(for: Int(session.id))
     }
     guard var bytes = engine.log.bytes(from: range.lowerBound, limit: Int(range.upperBound - range.lowerBound)) else {
-      // The log keeps everything that replicas need. If bytes are missing nevertheless, the replica must not get a stream with a gap.
-      log(.warning, "Replica \(session.address): the log no longer has offset \(range.lowerBound); the connection is closed")
+      // The log keeps everything that replicas need. If bytes are missing nevertheless, the replica must not get a
+      // stream with a gap.
+      log(
+        .warning,
+        "Replica \(session.address): the log no longer has offset \(range.lowerBound); the connection is closed")
       replicas.disconnect(session)
       return nil
     }
@@ -190,7 +211,8 @@ extension NodeCore {
   package enum StreamPart {
     /// The log's bytes up to that offset.
     case bytes([UInt8], upTo: Int64, isCompressed: Bool)
-    /// The bytes are no longer in memory. Read them from the append-only file, outside the lock, and call `tookFromDisk`.
+    /// The bytes are no longer in memory. Read them from the append-only file, outside the lock, and call
+    /// `tookFromDisk`.
     case disk(from: Int64)
   }
 
@@ -203,13 +225,16 @@ extension NodeCore {
     if quorum?.plants.has(.grantOvertakesLog) == true, case let notice = takeLeaseNotice(for: id), !notice.isEmpty {
       return .bytes(notice, upTo: position, isCompressed: downstream.isCompressed(id))
     }
-    if position < engine.log.startOffset, let onDisk = downstream.onDisk, onDisk.start <= position { return .disk(from: position) }
+    if position < engine.log.startOffset, let onDisk = downstream.onDisk, onDisk.start <= position {
+      return .disk(from: position)
+    }
     let isCompressed = inPlace(&downstream) { $0.isCompressed(id) }
     return takeStream(for: session, limit: limit).map { .bytes($0.bytes, upTo: $0.upTo, isCompressed: isCompressed) }
   }
 
-  /// Reports that bytes of the log were read for this replica, and blanks those that it may not see. Returns nil if they must not be sent,
-  /// and otherwise whether the link is compressed. The bytes are shortened if they pass the position of an insert.
+  /// Reports that bytes of the log were read for this replica, and blanks those that it may not see. Returns nil if
+  /// they must not be sent, and otherwise whether the link is compressed. The bytes are shortened if they pass the
+  /// position of an insert.
   package func tookFromDisk(_ session: Session, _ bytes: inout [UInt8], from start: Int64) -> Bool? {
     let excess: Int64 = start + Int64(bytes.count) - downstream.streamEnd(for: Int(session.id))
     if excess > 0, excess < bytes.count { bytes.removeLast(Int(excess)) }
@@ -218,12 +243,17 @@ extension NodeCore {
     return downstream.isCompressed(Int(session.id))
   }
 
-  /// The append-only file does not contain the expected bytes. The replica reconnects, and the node decides again how to serve it.
+  /// The append-only file does not contain the expected bytes. The replica reconnects, and the node decides again how
+  /// to serve it.
   package func diskReadFailed(_ session: Session, from position: Int64, _ reason: String, now: Int64) {
     setTime(now)
     log(
       .warning,
-      "Replica \(session.address): offset \(position) cannot be read from the append only file (\(reason)); the connection is closed")
+      """
+      Replica \(session.address): offset \(position) cannot be read from the append only file (\(reason)); the \
+      connection is closed
+      """
+    )
     replicas.disconnect(session)
     afterEvent()
   }
@@ -233,14 +263,19 @@ extension NodeCore {
   }
 
   /// The present name of the log in the append-only file (`AOFLogScan.line`).
-  package var logID: String { quorum.map { "\(history.replid):\($0.historyEpoch(at: aof.cursor))" } ?? "\(history.replid)" }
+  package var logID: String {
+    quorum.map { "\(history.replid):\($0.historyEpoch(at: aof.cursor))" } ?? "\(history.replid)"
+  }
 
-  /// Takes the part of the log that the append-only files contain. Returns how much of them to keep: the bytes for future replicas, and the
-  /// offset of the slowest present one.
-  package func noteDiskLog(_ bounds: (start: Int64, listedStart: Int64, end: Int64)?) -> (bytesMax: Int64, cursor: Int64?) {
+  /// Takes the part of the log that the append-only files contain. Returns how much of them to keep: the bytes for
+  /// future replicas, and the offset of the slowest present one.
+  package func noteDiskLog(_ bounds: (start: Int64, listedStart: Int64, end: Int64)?) -> (
+    bytesMax: Int64, cursor: Int64?
+  ) {
     let size = Int64(clamping: configuration.ternReplDiskBacklogSize)
     let isUsable = aof.isFollowing && size > 0
-    downstream.onDisk = isUsable ? bounds.map { DiskLog(start: $0.start, listedStart: $0.listedStart, end: $0.end) } : nil
+    downstream.onDisk =
+      isUsable ? bounds.map { DiskLog(start: $0.start, listedStart: $0.listedStart, end: $0.end) } : nil
     // 0 is from `serveLaggingReplicasFromDisk`.
     if downstream.configuration.memoryLagBytesMax > 0 {
       downstream.configuration.memoryLagBytesMax = Int64(MemoryBudget(process: process.memory).replicaLogBytesMax)
@@ -282,7 +317,9 @@ extension NodeCore {
     var wanted: Int64 = program.feeds.retained(end: end) ?? .max
     if backup.isOn { wanted = min(wanted, backup.trim(logEnd: end)) }
     // These readers can continue from the append-only file, or from a snapshot.
-    if let bytes: Int = MemoryBudget(process: process.memory).readerLogBytesMax { wanted = max(wanted, end - Int64(bytes)) }
+    if let bytes: Int = MemoryBudget(process: process.memory).readerLogBytesMax {
+      wanted = max(wanted, end - Int64(bytes))
+    }
     let unwritten: Int64 = pendingTruncation?.end.offset ?? aof.neededFrom
     let keep: Int64 = min(wanted, downstream.retainFrom, syncs.rejoining.checkpoints.start, unwritten)
     program.willTrimLog?(keep)

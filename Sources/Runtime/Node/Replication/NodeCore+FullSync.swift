@@ -4,15 +4,16 @@ internal import TernReplication
 
 /// A full sync replaces the data of this node.
 ///
-/// During a full sync, both the old and the new data are in memory. If there is not enough, the old data are removed first, as in Redis
-/// without `swapdb`. Otherwise the kernel would kill the process, also at each new attempt.
+/// During a full sync, both the old and the new data are in memory. If there is not enough, the old data are removed
+/// first, as in Redis without `swapdb`. Otherwise the kernel would kill the process, also at each new attempt.
 ///
-/// Only the memory that the machine has left counts. The primary's report of its data size is not trusted, since a wrong one would cost the
-/// old data.
+/// Only the memory that the machine has left counts. The primary's report of its data size is not trusted, since a
+/// wrong one would cost the old data.
 extension NodeCore {
   func beginLoad(_ replid: ReplicationID?, _ offset: Int64) {
     abandonLoad()
-    let load: StagedLoad = StagedLoad(engine, effects, replid: replid, offset: offset, verifiesChecksum: configuration.rdbchecksum)
+    let load: StagedLoad = StagedLoad(
+      engine, effects, replid: replid, offset: offset, verifiesChecksum: configuration.rdbchecksum)
     syncs.begin(from: upstream.primary, now: now)
     let isHidden: Bool = hidesOldData(isSameHistory: replid == history.replid)
     data.beginSync(load, showing: isHidden ? syncProgress : nil)
@@ -65,7 +66,8 @@ extension NodeCore {
     {
       return
     }
-    effects.append(.inspect(.setAside(reason: "a full sync replaces them, and they may have writes that the new data lack")))
+    effects.append(
+      .inspect(.setAside(reason: "a full sync replaces them, and they may have writes that the new data lack")))
   }
 
   // MARK: memory
@@ -73,11 +75,14 @@ extension NodeCore {
   /// The driver reports `memoryLeft` while this is true.
   package var isReceivingSync: Bool { data.sync != nil }
 
-  /// The old data are gone and the new ones incomplete. Clients get LOADING while data arrive, and MASTERDOWN if the sync fails.
+  /// The old data are gone and the new ones incomplete. Clients get LOADING while data arrive, and MASTERDOWN if the
+  /// sync fails.
   var hasMadeRoom: Bool { data.isFreed }
 
   /// The progress that clients see from now on.
-  var syncProgress: LoadingState { LoadingState(startedAt: now, totalBytes: upstream.transferProgress?.totalBytes ?? 0) }
+  var syncProgress: LoadingState {
+    LoadingState(startedAt: now, totalBytes: upstream.transferProgress?.totalBytes ?? 0)
+  }
 
   /// Reports that the machine has `available` bytes left, of `total`.
   package func memoryLeft(_ available: Int, of total: Int, now: Int64) {
@@ -101,9 +106,9 @@ extension NodeCore {
     afterEvent()
   }
 
-  /// The clients' view of a full sync depends on `repl-diskless-load`, as in Redis. `swapdb`: old data are served meanwhile if they are an
-  /// earlier state of the same history. Otherwise clients get LOADING, and after a failed sync the old data again. `on-empty-db`: clients
-  /// get LOADING if there are no old data. `disabled`: old data are served.
+  /// The clients' view of a full sync depends on `repl-diskless-load`, as in Redis. `swapdb`: old data are served
+  /// meanwhile if they are an earlier state of the same history. Otherwise clients get LOADING, and after a failed sync
+  /// the old data again. `on-empty-db`: clients get LOADING if there are no old data. `disabled`: old data are served.
   private func hidesOldData(isSameHistory: Bool) -> Bool {
     guard quorum == nil else { return false }
     switch configuration.replDisklessLoad {
@@ -129,14 +134,23 @@ extension NodeCore {
     case .unusable where configuration.appendonly: return nil
     case .unusable: dropData(trustedAgainAt: load.offset)
     }
-    log(.notice, "Memory is short, so this member has freed its data for the full sync. Its files stay until new ones are complete.")
+    log(
+      .notice,
+      """
+      Memory is short, so this member has freed its data for the full sync. Its files stay until new ones are \
+      complete.
+      """
+    )
     return nil
   }
 
   private func makeRoom() {
     log(
       .warning,
-      "There is not enough memory to keep the old data during the full sync: they are removed first, and clients get LOADING until the new data are complete."
+      """
+      There is not enough memory to keep the old data during the full sync: they are removed first, and clients \
+      get LOADING until the new data are complete.
+      """
     )
     dropData(trustedAgainAt: nil)
   }

@@ -6,7 +6,8 @@ extension NodeCore {
   /// The data are loaded at the start. This does not concern members of a quorum, since an empty one wins no election.
   func noteStart() {
     signHistory()
-    let isEmpty: Bool = quorum == nil && holdsNothing && engine.log.endOffset == 0 && configuration.replicaof.address == nil
+    let isEmpty: Bool =
+      quorum == nil && holdsNothing && engine.log.endOffset == 0 && configuration.replicaof.address == nil
     safeStart.noteStart(isEmpty: isEmpty, expectsFiles: configuration.keepsData, now: steadyTime)
   }
 

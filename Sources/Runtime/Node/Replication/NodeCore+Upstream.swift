@@ -46,9 +46,11 @@ extension NodeCore {
     afterLinkEvent()
   }
 
-  /// Compressed input is applied in steps, as it may expand 255-fold. The driver calls `continueInput` while this is true, and serves clients
-  /// in between. It passes no further input meanwhile.
-  package var hasUnappliedInput: Bool { data.sync?.hasMore ?? (stream.hasMore && inPlace(&upstream) { $0.isConnected }) }
+  /// Compressed input is applied in steps, as it may expand 255-fold. The driver calls `continueInput` while this is
+  /// true, and serves clients in between. It passes no further input meanwhile.
+  package var hasUnappliedInput: Bool {
+    data.sync?.hasMore ?? (stream.hasMore && inPlace(&upstream) { $0.isConnected })
+  }
 
   package func continueInput(now: Int64) {
     guard hasUnappliedInput else { return }
@@ -68,7 +70,9 @@ extension NodeCore {
     afterEvent()
   }
 
-  func perform(_ actions: [UpstreamAction], _ bytes: UnsafeRawBufferPointer = UnsafeRawBufferPointer(start: nil, count: 0)) {
+  func perform(
+    _ actions: [UpstreamAction], _ bytes: UnsafeRawBufferPointer = UnsafeRawBufferPointer(start: nil, count: 0)
+  ) {
     for action in actions { perform(action, bytes) }
   }
 
@@ -104,7 +108,8 @@ extension NodeCore {
     case .welcomed(let link, let epoch, let end, let lease, let isLearner, let lineage):
       welcomed(link, epoch, end, lease, isLearner: isLearner, Lineage(lineage))
     case .metStranger(let link, let reply): metStranger(link, reply)
-    case .acknowledge(let link, let offset): quorum?.acknowledge(offset, synced: upstream.fsyncedOffset, on: link, isMixed: isMixed)
+    case .acknowledge(let link, let offset):
+      quorum?.acknowledge(offset, synced: upstream.fsyncedOffset, on: link, isMixed: isMixed)
     case .discardPartialCommand: stream.discardPartialCommand(engine)
     }
   }
@@ -174,8 +179,11 @@ extension NodeCore {
     if quorum != nil, let divergence = syncs.divergence {
       closeStream(because: divergence)
     } else if session.gates.contains(.closing) {
-      let said = String(decoding: session.reply.bytes, as: UTF8.self).split(separator: "\r\n").last ?? "the stream's session was closed"
-      // The commands before the error have run without being logged. A member would rejoin at its log's end, and run them again.
+      let said =
+        String(decoding: session.reply.bytes, as: UTF8.self).split(separator: "\r\n").last
+        ?? "the stream's session was closed"
+      // The commands before the error have run without being logged. A member would rejoin at its log's end, and run
+      // them again.
       if quorum != nil, said.contains("Protocol error") { diverge(because: "the primary's stream was malformed") }
       closeStream(because: String(said).replacing("-ERR ", with: "", maxReplacements: 1))
     }
@@ -185,7 +193,8 @@ extension NodeCore {
     let start: Int64 = engine.log.endOffset
     var consumed: Int = 0
     var end: Int = 0
-    // The commit offset may stop at any of the leader's batches. With a snapshot at each, reads need not wait for a later commit.
+    // The commit offset may stop at any of the leader's batches. With a snapshot at each, reads need not wait for a
+    // later commit.
     var stopsLeft: Int = program.snapshots.isPublishing ? 16 : 0
     repeat {
       end = stopsLeft > 0 ? CommandScan.likelyTransactionEnd(in: bytes, from: end) : bytes.count
@@ -201,7 +210,9 @@ extension NodeCore {
     return consumed
   }
 
-  private func isIntact(_ session: Session) -> Bool { !session.gates.contains(.closing) && (quorum == nil || syncs.divergence == nil) }
+  private func isIntact(_ session: Session) -> Bool {
+    !session.gates.contains(.closing) && (quorum == nil || syncs.divergence == nil)
+  }
 
   private func executeAndLog(_ session: Session, _ bytes: UnsafeRawBufferPointer) -> Int {
     engine.effects.isSuspended = true
@@ -231,7 +242,9 @@ extension NodeCore {
 
   // MARK: CLIENT PAUSE, and short memory
 
-  private var isStreamPaused: Bool { engine.gates.contains(.paused) && engine.pause.isOn(.client) || holdsStreamForMemory }
+  private var isStreamPaused: Bool {
+    engine.gates.contains(.paused) && engine.pause.isOn(.client) || holdsStreamForMemory
+  }
 
   /// Executes the held input when the pause is over.
   func releaseStream() {
@@ -246,7 +259,9 @@ extension NodeCore {
     stream.held = HeldStream()
     var bytes = 0
     var next = 0
-    while next < held.pieces.count, bytes < HeldStream.stepBytes, upstream.link == link, upstream.isConnected, !isStreamPaused {
+    while next < held.pieces.count, bytes < HeldStream.stepBytes, upstream.link == link, upstream.isConnected,
+      !isStreamPaused
+    {
       let piece: [UInt8] = exchange(&held.pieces[next], with: [])
       piece.withUnsafeBytes { apply($0) }
       held.byteCount -= piece.count
@@ -271,21 +286,28 @@ extension NodeCore {
   ///
   /// The replica says so everywhere and is not promoted, until a full sync has replaced its data.
   ///
-  /// It goes on following, as the same command may come again, and the primary's snapshot may be unreadable, too. But it never
-  /// continues over a new link. A member of a quorum must not acknowledge what it lacks, so it asks for a full sync at once.
+  /// It goes on following, as the same command may come again, and the primary's snapshot may be unreadable, too. But
+  /// it never continues over a new link. A member of a quorum must not acknowledge what it lacks, so it asks for a full
+  /// sync at once.
   func streamCommandFailed(_ command: String, _ error: String) {
     noteDivergence(command, error)
     let panics = configuration.propagationErrorBehavior != .ignore && configuration.replicaReadOnly
     if let more = stream.noteError(now: steadyTime, isLogged: panics) {
       log(
         .warning,
-        "== CRITICAL == This replica is sending an error to its master: '\(LoggedCommand.logText(error))' after processing the command '\(command)'\(more)"
+        """
+        == CRITICAL == This replica is sending an error to its master: '\(LoggedCommand.logText(error))' after \
+        processing the command '\(command)'\(more)
+        """
       )
     }
     guard panics else { return }
     effects.append(
       .crash(
-        "This replica panicked sending an error to its master after processing the command '\(command)' ('propagation-error-behavior' is '\(configuration.propagationErrorBehavior.rawValue)')"
+        """
+        This replica panicked sending an error to its master after processing the command '\(command)' \
+        ('propagation-error-behavior' is '\(configuration.propagationErrorBehavior.rawValue)')
+        """
       ))
   }
 

@@ -6,8 +6,8 @@ internal import TernReplication
 struct PrimaryStream {
   var session: Session?
   var pending: [UInt8] = []
-  /// Commands of a MULTI without EXEC so far. They are logged with the EXEC, so that after a broken link the stream resumes before the
-  /// transaction.
+  /// Commands of a MULTI without EXEC so far. They are logged with the EXEC, so that after a broken link the stream
+  /// resumes before the transaction.
   var unlogged: [UInt8] = []
   /// A REPLCONF GETACK is answered after the batch that contains it.
   var needsAcknowledgement = false
@@ -38,7 +38,8 @@ struct PrimaryStream {
     engine.abandonTransaction(session)
   }
 
-  /// At most one error a second is logged, unless `isLogged`. Returns the end of the line for this one; nil if it gets none.
+  /// At most one error a second is logged, unless `isLogged`. Returns the end of the line for this one; nil if it gets
+  /// none.
   mutating func noteError(now: Int64, isLogged: Bool) -> String? {
     guard now - errorLoggedAt >= 1000 || isLogged else {
       unloggedErrors += 1
@@ -49,8 +50,8 @@ struct PrimaryStream {
   }
 }
 
-/// Input from the primary during CLIENT PAUSE. As in Redis, the data do not change meanwhile, so that they can be inspected or copied.
-/// The `MemoryBudget` also holds it.
+/// Input from the primary during CLIENT PAUSE. As in Redis, the data do not change meanwhile, so that they can be
+/// inspected or copied. The `MemoryBudget` also holds it.
 struct HeldStream {
   var pieces: [[UInt8]] = []
   var byteCount = 0

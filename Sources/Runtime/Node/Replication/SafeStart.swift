@@ -1,13 +1,13 @@
 internal import TernEngine
 internal import TernReplication
 
-/// Protects against the best-known way to lose all data with Redis. A primary that has lost its disk starts empty, and its replicas, which
-/// have the only copies, are then synced with the empty primary. With `tern-safe-start`, such a replica has to wait. This only happens if a
-/// sentinel or an operator can help.
+/// Protects against the best-known way to lose all data with Redis. A primary that has lost its disk starts empty, and
+/// its replicas, which have the only copies, are then synced with the empty primary. With `tern-safe-start`, such a
+/// replica has to wait. This only happens if a sentinel or an operator can help.
 ///
-/// A replica waits if this node started without data, and an earlier start of a primary at this address began the replica's history
-/// (`ReplicationOrigin`). So the replica followed this node, and has the lost data. All other replicas are synced, as in Redis. While a
-/// replica waits:
+/// A replica waits if this node started without data, and an earlier start of a primary at this address began the
+/// replica's history (`ReplicationOrigin`). So the replica followed this node, and has the lost data. All other
+/// replicas are synced, as in Redis. While a replica waits:
 ///
 ///     keys here | sentinel | files gone | clients                        | until
 ///     ----------+----------+------------+--------------------------------+---------------------------------------------------
@@ -22,16 +22,16 @@ internal import TernReplication
 ///     some      | no       | no         | are served                     | no sentinel has come within 5 seconds of the start
 /// A replica without keys waits for at most those 5 seconds, and no client is refused because of it.
 ///
-/// To take its data back, the primary is for one full sync a replica of the replica that has the most. Only Tern's replicas serve a sync
-/// while their own link is down.
+/// To take its data back, the primary is for one full sync a replica of the replica that has the most. Only Tern's
+/// replicas serve a sync while their own link is down.
 final class SafeStart: NodePart {
   /// When this node started without data, in `steadyTime`; nil if it had some.
   private var emptySince: Int64?
   private var isNoted = false
   /// Persistence was on at that start, but there was no file.
   private var hasLostFiles = false
-  /// Replicas that have the lost data, by name. A replica stays in the list while it is disconnected, so that it is not emptied when it
-  /// returns.
+  /// Replicas that have the lost data, by name. A replica stays in the list while it is disconnected, so that it is not
+  /// emptied when it returns.
   private var waiting: [String: Waiter] = [:]
   /// When a sentinel was last subscribed here, in `steadyTime`. Refused sentinels reconnect from time to time.
   private var watchedAt: Int64 = .min / 2
@@ -61,15 +61,16 @@ final class SafeStart: NodePart {
   private static let sentinelMilliseconds: Int64 = 5000
   /// Replicas ask at least once a second. A silent one may have restarted.
   private static let silenceMilliseconds: Int64 = 15_000
-  /// A silent replica may also have been promoted. Then the sentinels wait until this node has answered PING for 8 seconds, and make it a
-  /// replica.
+  /// A silent replica may also have been promoted. Then the sentinels wait until this node has answered PING for 8
+  /// seconds, and make it a replica.
   private static let watchedSilenceMilliseconds: Int64 = 5000
   /// Before that, writes of clients would be lost.
   private static let demotionMilliseconds: Int64 = 18_000
 
   /// A sync that has not begun by then will not.
   private static let reclaimTimeout: Int64 = 15_000
-  private static let reclaimText: String = "LOADING this primary has started empty, and takes its data back from a replica"
+  private static let reclaimText: String =
+    "LOADING this primary has started empty, and takes its data back from a replica"
 
   /// Only the first call counts, since DEBUG RELOAD loads data long after the start.
   func noteStart(isEmpty: Bool, expectsFiles: Bool, now: Int64) {
@@ -89,11 +90,15 @@ final class SafeStart: NodePart {
   }
 
   /// Returns why a replica that asks for `offset` of a history from an earlier start must wait; nil if it need not.
-  func keepWaiting(_ session: Session, history: [UInt8], offset: Int64, _ downstream: DownstreamMachine, now: Int64) -> String? {
+  func keepWaiting(_ session: Session, history: [UInt8], offset: Int64, _ downstream: DownstreamMachine, now: Int64)
+    -> String?
+  {
     guard let since = emptySince else { return nil }
     let name = downstream.candidateName(Int(session.id), address: session.peerHost)
-    // One history with data in 14 has such a length, too. With a sentinel it is always chance, as its messages are in the stream.
-    let hasOnlyKeepalives: Bool = (offset - 1).isMultiple(of: DownstreamMachine.keepaliveBytes) && !isWatchedBySentinel(now: now)
+    // One history with data in 14 has such a length, too. With a sentinel it is always chance, as its messages are in
+    // the stream.
+    let hasOnlyKeepalives: Bool =
+      (offset - 1).isMultiple(of: DownstreamMachine.keepaliveBytes) && !isWatchedBySentinel(now: now)
     let hasData = !downstream.saysItIsEmpty(Int(session.id)) && !hasOnlyKeepalives
     guard keepsWaiting(hasData: hasData, isKnown: waiting[name] != nil, age: now - since, now: now) else { return nil }
     waiting[name] = .init(
@@ -121,7 +126,8 @@ final class SafeStart: NodePart {
 
   /// Applies the table above. Sentinels and replicas may have come or gone.
   ///
-  /// - Returns: whether `reason` has changed, and the replica to take the data back from now; nil if no replica has been kept waiting
+  /// - Returns: whether `reason` has changed, and the replica to take the data back from now; nil if no replica has
+  ///   been kept waiting
   func review(isOn: Bool, now: Int64) -> (hasChanged: Bool, source: ServerAddress?)? {
     guard let waitingReason else { return nil }
     let isWatched = isWatchedBySentinel(now: now)
@@ -133,7 +139,8 @@ final class SafeStart: NodePart {
     let isClosed = (hasData || awaitsDemotion) && keyCount + engine.definitionCount == 0 && (isWatched || hasLostFiles)
     // Without a source, an operator or a sentinel must decide.
     let source: ServerAddress? =
-      isClosed && !isWatched && !hasReclaimFailed ? waiting.filter(\.hasData).max { $0.offset < $1.offset }?.address : nil
+      isClosed && !isWatched && !hasReclaimFailed
+      ? waiting.filter(\.hasData).max { $0.offset < $1.offset }?.address : nil
     let text: String = source == nil ? "EMPTYSTART \(waitingReason)" : Self.reclaimText
     if engine.settings.emptyStartText != text { engine.settings.emptyStartText = text }
     if isClosed { answerPings(of: waiting, silence: silence, now: now) }
@@ -147,8 +154,8 @@ final class SafeStart: NodePart {
     return (hasChanged, now - (emptySince ?? now) >= Self.sentinelMilliseconds ? source : nil)
   }
 
-  /// Sentinels consider a node down if it refuses PING. But a replica of Redis also begins with a PING, and disconnects if it is refused.
-  /// So it gets one reply before it counts as silent, and can ask again.
+  /// Sentinels consider a node down if it refuses PING. But a replica of Redis also begins with a PING, and disconnects
+  /// if it is refused. So it gets one reply before it counts as silent, and can ask again.
   private func answerPings(of waiting: [Waiter], silence: Int64, now: Int64) {
     let due = waiting.filter { now - $0.askedAt > silence / 2 }
     let isAwaited = waiting.contains(where: \.hasData)

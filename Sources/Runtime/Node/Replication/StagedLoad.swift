@@ -97,12 +97,16 @@ final class StagedLoad: NodePart {
     switch event {
     case .aux(let name, let value):
       if name == Array("repl-stream-db".utf8) { streamDatabase = Int(Decimal.parse(value) ?? 0) }
-      if name == Array("tern-members".utf8) { membership = QuorumMembership(text: String(decoding: value, as: UTF8.self)) }
+      if name == Array("tern-members".utf8) {
+        membership = QuorumMembership(text: String(decoding: value, as: UTF8.self))
+      }
       if name == Array("tern-history-epoch".utf8) { historyEpoch = UInt64(String(decoding: value, as: UTF8.self)) ?? 0 }
       if name == Array("tern-lineage".utf8) { ancestry = Ancestry(text: String(decoding: value, as: UTF8.self)) }
       if name == Array(UserTable.fieldName.utf8) { users = UserChange.decode(value).map(UserTable.init) }
     case .selectDB(let index):
-      guard index < engine.databaseCount else { return "the RDB holds database \(index), this node has \(engine.databaseCount)" }
+      guard index < engine.databaseCount else {
+        return "the RDB holds database \(index), this node has \(engine.databaseCount)"
+      }
       databaseIndex = index
     case .key(let key):
       switch keyspace.insert(key, into: databaseIndex) {

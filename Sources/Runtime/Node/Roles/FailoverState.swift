@@ -1,11 +1,11 @@
 internal import TernEngine
 internal import TernReplication
 
-/// FAILOVER: a primary hands over its role to a replica without losing writes. Writes wait until a replica has everything. Then this node
-/// becomes its replica, and asks it to take over in the same handshake (`PSYNC … FAILOVER`).
+/// FAILOVER: a primary hands over its role to a replica without losing writes. Writes wait until a replica has
+/// everything. Then this node becomes its replica, and asks it to take over in the same handshake (`PSYNC … FAILOVER`).
 ///
-/// If the command names a replica, this node first connects to it and waits until it has nearly caught up. Only then do writes have to
-/// wait.
+/// If the command names a replica, this node first connects to it and waits until it has nearly caught up. Only then do
+/// writes have to wait.
 ///
 /// Source: https://redis.io/docs/latest/commands/failover/
 struct FailoverState {
@@ -30,12 +30,13 @@ struct FailoverState {
   }
 
   private(set) var phase = Phase.waitingForSync
-  /// The end of the log before and after the latest GETACK. The answer of a redis-server does not count the GETACK itself.
+  /// The end of the log before and after the latest GETACK. The answer of a redis-server does not count the GETACK
+  /// itself.
   var question: Range<Int64> = 0..<0
   /// nil: the first replica that has everything.
   private let target: ServerAddress?
-  /// How long writes may wait before the replica is asked to take over. With `isForced`, it is then asked even if it has not caught up.
-  /// Connecting and catching up have the same limit. nil is no limit.
+  /// How long writes may wait before the replica is asked to take over. With `isForced`, it is then asked even if it
+  /// has not caught up. Connecting and catching up have the same limit. nil is no limit.
   private let timeout: Int64?
   /// The end of the present phase, in `steadyTime`.
   private var deadline: Int64?
@@ -60,7 +61,9 @@ struct FailoverState {
   }
 
   /// Returns nil while there is nothing to do.
-  mutating func step(_ handover: UpstreamMachine.Handover, _ replicas: [DownstreamMachine.Replica], logEnd: Int64, now: Int64) -> Step? {
+  mutating func step(
+    _ handover: UpstreamMachine.Handover, _ replicas: [DownstreamMachine.Replica], logEnd: Int64, now: Int64
+  ) -> Step? {
     let isLate = deadline.map { now >= $0 } ?? false
     switch (phase, handover) {
     case (.approaching, .ready):
@@ -68,7 +71,8 @@ struct FailoverState {
       return .ask
     case (.approaching, .refused(let reason)): return .abort("Failover target cannot be reached: \(reason)")
     case (.approaching, _): return isLate ? .abort("Failover target did not answer before timeout") : nil
-    case (.catchingUp, .refused(let reason)), (.waitingForSync, .refused(let reason)): return .abort("Failover target is gone: \(reason)")
+    case (.catchingUp, .refused(let reason)), (.waitingForSync, .refused(let reason)):
+      return .abort("Failover target is gone: \(reason)")
     case (.catchingUp, _):
       if synced(replicas, upTo: question.lowerBound) != nil { return .pauseWrites }
       return isLate ? .abort("Replica never caught up before timeout") : nil
@@ -77,14 +81,17 @@ struct FailoverState {
       if logEnd != question.upperBound { return .ask }
       if let replica = synced(replicas, upTo: question.lowerBound) {
         phase = .handingOver
-        return .handOver(to: replica, logText: "Failover target \(replica.host):\(replica.port) is synced, failing over.")
+        return .handOver(
+          to: replica, logText: "Failover target \(replica.host):\(replica.port) is synced, failing over.")
       }
       guard isLate else { return nil }
       guard isForced, let target else { return .abort("Replica never caught up before timeout") }
       phase = .handingOver
-      return .handOver(to: target, logText: "Failover to \(target.host):\(target.port) time out exceeded, failing over.")
+      return .handOver(
+        to: target, logText: "Failover to \(target.host):\(target.port) time out exceeded, failing over.")
     // No other node was asked to take over, so none can lead, and this node stays the primary.
-    case (.handingOver, .asking) where isLate && !isForced: return .abort("Failover target did not answer before timeout")
+    case (.handingOver, .asking) where isLate && !isForced:
+      return .abort("Failover target did not answer before timeout")
     case (.handingOver, .accepted): return .complete
     case (.handingOver, .refused(let reason)): return .abort("Failover target rejected psync request: \(reason)")
     case (.handingOver, _): return nil

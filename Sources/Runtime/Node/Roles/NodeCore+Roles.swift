@@ -10,7 +10,8 @@ internal import TernReplication
 ///           ├─ told to follow ─────▶ follower ─┤
 ///           └─ outside of epochs ──▶ mixed ────┘
 ///
-/// `enter` sets everything that depends on the role alone. Only the functions below call it. There is one for each way into a role.
+/// `enter` sets everything that depends on the role alone. Only the functions below call it. There is one for each way
+/// into a role.
 extension NodeCore {
   package var isReplica: Bool { role.isReplica }
   var isIdle: Bool { if case .idle = role { true } else { false } }
@@ -23,10 +24,11 @@ extension NodeCore {
 
   // MARK: replica, follower
 
-  /// REPLICAOF host port. `isElected`: a sentinel has ordered this node to follow the leader of an epoch. `reclaims`: see
-  /// `SafeStart`.
+  /// REPLICAOF host port. `isElected`: a sentinel has ordered this node to follow the leader of an epoch. `reclaims`:
+  /// see `SafeStart`.
   package func replicate(
-    _ host: String, _ port: Int, isElected: Bool = false, reclaims: Bool = false, requestedBy client: String?, now: Int64
+    _ host: String, _ port: Int, isElected: Bool = false, reclaims: Bool = false, requestedBy client: String?,
+    now: Int64
   ) {
     setTime(now)
     engine.effects.commit()
@@ -35,11 +37,13 @@ extension NodeCore {
     // A primary that has written a log can continue from its end.
     let resume =
       engine.log.isActive
-      ? UpstreamMachine.ResumePoint(replid: history.replid, offset: engine.log.endOffset) : persistence.loaded.resumePoint
+      ? UpstreamMachine.ResumePoint(replid: history.replid, offset: engine.log.endOffset)
+      : persistence.loaded.resumePoint
     persistence.loaded.resumePoint = nil
     // Data without a log must not be saved under the present name of the history, as other nodes may know it.
     if resume == nil, wasPrimary { renewHistory() }
-    perform(upstream.replicate(host, port, resume: upstream.isReplica ? nil : resume, requestedBy: client, now: steadyTime))
+    perform(
+      upstream.replicate(host, port, resume: upstream.isReplica ? nil : resume, requestedBy: client, now: steadyTime))
     switch role {
     case .mixed(let reason, _): enter(.mixed(reason: reason, isReplica: true))
     default: enter(quorum == nil ? .replica : .follower(isElected: isElected))
@@ -53,8 +57,8 @@ extension NodeCore {
     updateHolding()
     // This node's replicas stay connected until the new primary's data arrive.
     disconnectBlocked()
-    // This must come last. Writes that waited for the end of a pause are now refused. Before, they would have been logged after the resume
-    // point. During a FAILOVER, they wait for its result.
+    // This must come last. Writes that waited for the end of a pause are now refused. Before, they would have been
+    // logged after the resume point. During a FAILOVER, they wait for its result.
     if wasPrimary, failover == nil { engine.endPauses(besides: [.shutdown, .election]) }
     afterEvent()
   }
@@ -209,7 +213,8 @@ extension NodeCore {
 
   // MARK: mixed clusters
 
-  /// REPLICAOF NO ONE from an operator or a real Sentinel. The node guarantees no more than Redis does, until the next fence.
+  /// REPLICAOF NO ONE from an operator or a real Sentinel. The node guarantees no more than Redis does, until the next
+  /// fence.
   func leadWithoutEpoch(_ client: String) {
     guard quorum != nil, isReplica else { return }
     let reason = "REPLICAOF NO ONE of \(client) made this node a primary without an election by quorum"
@@ -247,7 +252,10 @@ extension NodeCore {
     enter(.mixed(reason: reason, isReplica: true))
     log(
       .warning,
-      "Mixed company: \(reason). Until a sentinel of Tern's fences this node into an epoch, it behaves as Redis does, and an acknowledged write can be lost."
+      """
+      Mixed company: \(reason). Until a sentinel of Tern's fences this node into an epoch, it behaves as Redis \
+      does, and an acknowledged write can be lost.
+      """
     )
   }
 
@@ -257,7 +265,9 @@ extension NodeCore {
   }
 
   /// Changes when the data that a long read has seen may have been undone.
-  package var readEpoch: UInt64? { leadingEpoch ?? quorum.map { $0.historyEpoch ^ UInt64(syncs.rejoining.cuts) << 40 | 1 << 63 } }
+  package var readEpoch: UInt64? {
+    leadingEpoch ?? quorum.map { $0.historyEpoch ^ UInt64(syncs.rejoining.cuts) << 40 | 1 << 63 }
+  }
 
   // MARK: neighbours
 

@@ -11,13 +11,16 @@ package struct BackupView {
   package init(_ node: NodeCore) { self.node = node }
 
   var mayWrite: Bool {
-    !node.isReplica && node.loading == nil && (node.clusterWait == nil || node.leads) && !node.engine.gates.contains(.emptyStart)
+    !node.isReplica && node.loading == nil && (node.clusterWait == nil || node.leads)
+      && !node.engine.gates.contains(.emptyStart)
   }
 
   /// nil for a leader that has committed nothing yet.
   func turn(now: Int64) -> BackupTurn? {
-    let origin: BackupOrigin = BackupOrigin(replid: "\(node.history.replid)", cluster: node.leads ? node.clusterID ?? "-" : "-")
-    var turn: BackupTurn = BackupTurn(number: node.backup.turn, origin: origin, logEnd: node.engine.log.endOffset, now: now, rules: rules)
+    let origin: BackupOrigin = BackupOrigin(
+      replid: "\(node.history.replid)", cluster: node.leads ? node.clusterID ?? "-" : "-")
+    var turn: BackupTurn = BackupTurn(
+      number: node.backup.turn, origin: origin, logEnd: node.engine.log.endOffset, now: now, rules: rules)
     turn.formerReplid = node.history.secondReplidOffset < 0 ? "" : "\(node.history.replid2)"
     turn.fullSyncs = node.downstream.fullSyncs
     let budget: MemoryBudget = node.memoryBudget
@@ -46,14 +49,17 @@ package struct BackupView {
     let isCurrent: Bool = origin.replid == "\(node.history.replid)"
     if node.leads, let lineage = node.quorum?.ancestry.lineage, lineage.cluster == origin.cluster {
       let position: QuorumPosition = QuorumPosition(historyEpoch: UInt64(tip.run.epoch), offset: tip.end)
-      guard position.historyEpoch < node.leadingEpoch ?? 0 || isCurrent, tip.end <= node.engine.log.endOffset, !lineage.lacks(position)
+      guard position.historyEpoch < node.leadingEpoch ?? 0 || isCurrent, tip.end <= node.engine.log.endOffset,
+        !lineage.lacks(position)
       else {
         return .behind
       }
       return isKept && lineage.continues(position) ? .continues : .ahead
     }
     guard isCurrent || origin.replid == "\(node.history.replid2)" else { return .unrelated }
-    guard tip.end <= (isCurrent ? node.engine.log.endOffset : node.history.secondReplidOffset - 1) else { return .behind }
+    guard tip.end <= (isCurrent ? node.engine.log.endOffset : node.history.secondReplidOffset - 1) else {
+      return .behind
+    }
     return isKept ? .continues : .ahead
   }
 
@@ -77,7 +83,9 @@ package struct BackupView {
     let word: String = failure.isEmpty ? status.word : "err"
     var fields: [(String, String)] = [("status", word), ("writing", status.isWriting ? "1" : "0")] + failure
     fields += [("lag_seconds", "\(node.backup.lag(now: node.now) / 1000)"), ("bytes", "\(status.byteCount)")]
-    if let verifiedAt = status.verifiedAt { fields.append(("verified_age_seconds", "\(max(0, node.now - verifiedAt) / 1000)")) }
+    if let verifiedAt = status.verifiedAt {
+      fields.append(("verified_age_seconds", "\(max(0, node.now - verifiedAt) / 1000)"))
+    }
     return fields
   }
 }

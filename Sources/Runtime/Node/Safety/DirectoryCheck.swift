@@ -1,8 +1,8 @@
 internal import TernEngine
 package import TernFormats
 
-/// Finds out whether a member could store a vote, and would find its files after a restart. Appending to the log proves neither: an open
-/// file outlives its directory. The check only reads metadata, so an idle disk stays idle.
+/// Finds out whether a member could store a vote, and would find its files after a restart. Appending to the log proves
+/// neither: an open file outlives its directory. The check only reads metadata, so an idle disk stays idle.
 package struct DirectoryCheck: Sendable {
   /// Enough for a new file of promises.
   private static let roomBytesMin: Int64 = Int64(QuorumState.bytesMax)
@@ -31,10 +31,14 @@ package struct DirectoryCheck: Sendable {
     } catch {
       return "cannot use its directory: \(error.reason)"
     }
-    guard isWritable else { return "may not write to its directory, so it could not vote. Check the permissions and the mount" }
+    guard isWritable else {
+      return "may not write to its directory, so it could not vote. Check the permissions and the mount"
+    }
     return room ?? .max < Self.roomBytesMin ? "has a full disk, so it could not vote" : nil
   }
 
   /// Called under the node's lock with the result of `run`.
-  package func finish(problem: String?, _ node: NodeCore) { node.coordination?.preflight.directoryChecked(problem: problem) }
+  package func finish(problem: String?, _ node: NodeCore) {
+    node.coordination?.preflight.directoryChecked(problem: problem)
+  }
 }

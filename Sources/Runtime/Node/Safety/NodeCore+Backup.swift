@@ -12,11 +12,14 @@ extension NodeCore {
 
   func markForBackup() {
     let time: Int64 = backup.clock?() ?? now
-    if let warning = backup.mark(engine.log.endOffset, now: time, isReplica: isReplica, hasQuorum: quorum != nil) { log(.warning, warning) }
+    if let warning = backup.mark(engine.log.endOffset, now: time, isReplica: isReplica, hasQuorum: quorum != nil) {
+      log(.warning, warning)
+    }
   }
 
-  /// The leader of a quorum logs the time after the first writes of each millisecond, with the offset at which they began. So its successor
-  /// knows when they happened, even if it has received them late, or has loaded them from its files.
+  /// The leader of a quorum logs the time after the first writes of each millisecond, with the offset at which they
+  /// began. So its successor knows when they happened, even if it has received them late, or has loaded them from its
+  /// files.
   func stampLog() {
     guard dataEnd > backup.stamp.offset else { return }
     if engine.log.endOffset != downstream.logEnd { markForBackup() }
@@ -29,7 +32,8 @@ extension NodeCore {
   func noteStamp(_ message: UnsafeRawBufferPointer) {
     guard let space = message.firstIndex(of: 32),
       let start = Decimal.parse(UnsafeRawBufferPointer(rebasing: message[..<space])),
-      let time = Decimal.parse(UnsafeRawBufferPointer(rebasing: message[(space + 1)...])), start >= 0, (0..<1 << 48).contains(time)
+      let time = Decimal.parse(UnsafeRawBufferPointer(rebasing: message[(space + 1)...])), start >= 0,
+      (0..<1 << 48).contains(time)
     else { return }
     backup.noteStamp(start: start, time: time)
   }

@@ -12,7 +12,9 @@ extension NodeCore {
   }
 
   /// Precedes a diagnosis, so that it covers the present records unless there are many.
-  package func auditRecords() { if loading == nil { program.auditor?.advance(in: engine, now: steadyTime, isAsked: true) } }
+  package func auditRecords() {
+    if loading == nil { program.auditor?.advance(in: engine, now: steadyTime, isAsked: true) }
+  }
 
   /// TERN CHECK: blocks the session until the files are checked, and the members are compared.
   func check(for session: Session) {

@@ -1,7 +1,8 @@
 internal import TernEngine
 import TernQuorum
 
-/// Checks once a second whether this member could vote and lead. The findings reach every doctor with the member's status.
+/// Checks once a second whether this member could vote and lead. The findings reach every doctor with the member's
+/// status.
 struct Preflight {
   private static let periodMilliseconds: Int64 = 1000
   /// A directory that has not answered for this many rounds is on a disk that hangs.
@@ -9,18 +10,21 @@ struct Preflight {
 
   /// The directives that change what clients get when another member leads.
   private static let compared: [String] = [
-    "maxmemory", "maxmemory-policy", "maxclients", "min-replicas-to-write", "appendonly", "appendfsync", "databases", "proto-max-bulk-len",
+    "maxmemory", "maxmemory-policy", "maxclients", "min-replicas-to-write", "appendonly", "appendfsync", "databases",
+    "proto-max-bulk-len",
     "notify-keyspace-events", "tern-forward", "tern-quorum-timeout", "tern-election-timeout", "tern-script-time-limit",
     "tern-script-memory-limit", "tern-script-undo-on-error", "tern-backup-keep",
   ]
-  /// Only their presence is compared, since members may reach one place by different names, and a name may contain a secret.
+  /// Only their presence is compared, since members may reach one place by different names, and a name may contain a
+  /// secret.
   private static let places: [String] = ["tern-backup-dir", "mirror-to"]
 
   /// The configuration or the users have changed since they were last described.
   var areSettingsStale: Bool = true
   private var dueAt: Int64 = .min
   private var outlook: Outlook = Outlook()
-  /// The number of key followers. A new collection is reported at once, since it may keep a version from becoming final.
+  /// The number of key followers. A new collection is reported at once, since it may keep a version from becoming
+  /// final.
   private var followerCount: Int = 0
   private var lacksMemory: Bool = false
   /// The rounds since the driver was asked to check the directory; nil after its answer.
@@ -69,7 +73,9 @@ struct Preflight {
 
   private mutating func gatherCautions(of node: NodeCore) {
     let budget: MemoryBudget = node.memoryBudget
-    var safeShare: String { "\(MemoryBudget.safePercent) % of its \(InfoBuilder.human(budget.sample.process.systemBytes)) of memory" }
+    var safeShare: String {
+      "\(MemoryBudget.safePercent) % of its \(InfoBuilder.human(budget.sample.process.systemBytes)) of memory"
+    }
     outlook.exceedsLimit = budget.exceedsMaxmemory
     lacksMemory = budget.lacksReserve
     let shortage: String? =
@@ -83,7 +89,8 @@ struct Preflight {
     let lease: String? = node.readLeaseStanding.flatMap(LeaseReport.finding)
     let backup: String? = BackupView(node).finding
     outlook.hasBackupFailure = backup != nil && !node.isReplica
-    let cautions: [String] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), shortage, lease, backup].compactMap(\.self)
+    let cautions: [String] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), shortage, lease, backup]
+      .compactMap(\.self)
     outlook.caution = cautions.isEmpty ? nil : cautions.joined(separator: ". It ")
   }
 
@@ -91,7 +98,8 @@ struct Preflight {
     func value(_ name: String) -> String { printable(node.configuration.value(of: name) ?? []) }
     // Without the passwords, which a digest would expose to guessing.
     let users: [UInt8] = node.engine.access.sortedUsers.flatMap { $0.name + [0] + $0.limits + [$0.rights.isOn ? 0 : 1] }
-    var pairs: [(name: String, value: String)] = compared.map { ($0, value($0)) } + places.map { ($0, value($0).isEmpty ? "" : "set") }
+    var pairs: [(name: String, value: String)] =
+      compared.map { ($0, value($0)) } + places.map { ($0, value($0).isEmpty ? "" : "set") }
     pairs.append(("modules", node.modules.all.map(\.name).sorted().joined(separator: ",")))
     pairs.append(("users", "#" + printable(PasswordHash.of(users), count: 12)))
     return pairs.map { "\($0.name)=\($0.value.isEmpty ? "none" : $0.value)" }.joined(separator: " ")

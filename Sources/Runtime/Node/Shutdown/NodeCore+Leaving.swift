@@ -1,8 +1,8 @@
 internal import TernEngine
 internal import TernQuorum
 
-/// The time between the notice of a stop and the shutdown. The program's other services still need the node, and the process may be killed
-/// before they end. So the node gives away its duties now, and goes on serving.
+/// The time between the notice of a stop and the shutdown. The program's other services still need the node, and the
+/// process may be killed before they end. So the node gives away its duties now, and goes on serving.
 extension NodeCore {
   package func beginLeaving(now: Int64) {
     guard shutdown.notice == nil else { return }

@@ -8,7 +8,9 @@ extension NodeCore {
   /// SHUTDOWN or a signal. Waits for replicas and answers, saves if requested or if there are save points, then stops.
   ///
   /// - Parameter insists: a second signal, which ends the process even if a save is under way
-  package func beginShutdown(save: Bool?, now skipsWait: Bool, force: Bool, insists: Bool = false, session: Session?, at time: Int64) {
+  package func beginShutdown(
+    save: Bool?, now skipsWait: Bool, force: Bool, insists: Bool = false, session: Session?, at time: Int64
+  ) {
     setTime(time)
     if session == nil {
       if !process.isDedicated { shutdown.isAwaitedByHost = true }
@@ -29,7 +31,8 @@ extension NodeCore {
     if force { shutdown.isForced = true }
     guard skipsWait else { return }
     switch shutdown.phase {
-    case .resigning where failover == nil: proceedToShutdown(save: save, now: true, force: shutdown.isForced, session: nil)
+    case .resigning where failover == nil:
+      proceedToShutdown(save: save, now: true, force: shutdown.isForced, session: nil)
     case .waitingForReplicas, .answering:
       shutdown.phase = .waitingForSave
       advanceShutdown()
@@ -84,7 +87,13 @@ extension NodeCore {
       guard !isNeeded || steadyTime >= latest else { return }
       guard coordination?.coordinator.expectsSuccessor != true || steadyTime >= until else { return }
       if isNeeded {
-        log(.warning, "The handover has not ended within shutdown-timeout. If the others lack a majority, start this instance again.")
+        log(
+          .warning,
+          """
+          The handover has not ended within shutdown-timeout. If the others lack a majority, start this instance \
+          again.
+          """
+        )
       } else {
         log(.notice, leads ? "No other member has taken over." : "This member's role is handed over.")
       }
@@ -101,7 +110,9 @@ extension NodeCore {
       return proceedToShutdown(save: shutdown.saves, now: false, force: shutdown.isForced, session: nil)
     case .waitingForReplicas(let until):
       guard laggingReplicas == 0 || steadyTime >= until else { return }
-      for line in Shutdown.report(downstream.replicas, logEnd: engine.log.endOffset, now: steadyTime) { effects.append(line) }
+      for line in Shutdown.report(downstream.replicas, logEnd: engine.log.endOffset, now: steadyTime) {
+        effects.append(line)
+      }
       let end: Int64 = shutdown.endOfPhase(timeout: shutdownMilliseconds, now: steadyTime)
       shutdown.phase = .answering(until: end, quietAt: steadyTime)
       return advanceShutdown()
@@ -158,14 +169,16 @@ extension NodeCore {
 
   // MARK: resignation
 
-  /// Before a primary shuts down, it asks for a successor. Otherwise the others would first have to detect that it is gone. Where the
-  /// members elect, a voter also waits until a stand-by has its seat.
+  /// Before a primary shuts down, it asks for a successor. Otherwise the others would first have to detect that it is
+  /// gone. Where the members elect, a voter also waits until a stand-by has its seat.
   ///
   /// Returns false if there are no sentinels to ask, or no replicas that could take over.
   private func beginResignation(save: Bool?, force: Bool) -> Bool {
     guard failover == nil, loading == nil, configuration.shutdownTimeout > 0 else { return false }
     if membersElect {
-      guard let coordinator = coordination?.coordinator, coordinator.awaitsRelief || coordinator.expectsSuccessor else { return false }
+      guard let coordinator = coordination?.coordinator, coordinator.awaitsRelief || coordinator.expectsSuccessor else {
+        return false
+      }
       log(.notice, "Handing over to other members before shutting down.")
       coordination?.nextStep = .min
     } else {
@@ -178,20 +191,24 @@ extension NodeCore {
   }
 
   /// Returns whether a replica could take over, and a sentinel has heard the request.
-  func seekSuccessor() -> Bool { !isReplica && downstream.replicas.contains(where: \.isOnline) && askForSuccessor() > 0 }
+  func seekSuccessor() -> Bool {
+    !isReplica && downstream.replicas.contains(where: \.isOnline) && askForSuccessor() > 0
+  }
 
-  /// Publishes `tern-handover,<run id>` to the subscribed sentinels; each one subscribes to every node. The message is not replicated.
-  /// Returns the number of sentinels.
+  /// Publishes `tern-handover,<run id>` to the subscribed sentinels; each one subscribes to every node. The message is
+  /// not replicated. Returns the number of sentinels.
   private func askForSuccessor() -> Int { notifySentinels("tern-handover,\(process.identity.runID)") }
 
-  /// This node was the primary, and now follows its successor. Sentinels tell clients the new address at once. Otherwise clients would wait
-  /// until the sentinels have saved and exchanged their agreement.
+  /// This node was the primary, and now follows its successor. Sentinels tell clients the new address at once.
+  /// Otherwise clients would wait until the sentinels have saved and exchanged their agreement.
   func nameSuccessor(_ successor: ServerAddress) {
     _ = notifySentinels("tern-successor,\(process.identity.runID),\(successor.host),\(successor.port)")
   }
 
   private func notifySentinels(_ text: String) -> Int {
     let message = Array(text.utf8)
-    return message.withUnsafeBytes { message in Array("__sentinel__:hello".utf8).withUnsafeBytes { engine.publish(message, to: $0) } }
+    return message.withUnsafeBytes { message in
+      Array("__sentinel__:hello".utf8).withUnsafeBytes { engine.publish(message, to: $0) }
+    }
   }
 }

@@ -7,8 +7,8 @@ internal import TernReplication
 ///     none ─▶ resigning ─▶ waitingForReplicas ─▶ answering ─▶ waitingForSave ─▶ saving ─▶ over
 ///      ▲          └─────────────────┴─ SHUTDOWN ABORT, a save that fails ──────────────┘
 ///
-/// The phases before the save share one `shutdown-timeout`. It counts from the notice, if there was one: see `beginLeaving`.
-/// All times are in `steadyTime`.
+/// The phases before the save share one `shutdown-timeout`. It counts from the notice, if there was one: see
+/// `beginLeaving`. All times are in `steadyTime`.
 struct Shutdown {
   enum Phase: Hashable {
     case none
@@ -109,7 +109,9 @@ struct Shutdown {
   }
 
   mutating func resign(saves: Bool?, isForced: Bool, latest: Int64, now: Int64) {
-    (self.saves, self.isForced, phase) = (saves, isForced, .resigning(until: now + Self.resignationTimeout, latest: latest))
+    (self.saves, self.isForced, phase) = (
+      saves, isForced, .resigning(until: now + Self.resignationTimeout, latest: latest)
+    )
   }
 
   /// A failover has failed because the replica was not ready in time. Gives the sentinel time for another attempt.
@@ -136,9 +138,11 @@ struct Shutdown {
     guard !replicas.isEmpty else { return [] }
     let lagging: [NodeEffect] = replicas.filter { !$0.isOnline || $0.acknowledged < logEnd }.map {
       let behind: String = "reported offset \(logEnd - $0.acknowledged) behind master"
-      return .log(.notice, "Lagging replica \($0.name) \(behind), lag=\($0.lagSeconds(now: now)), state=\($0.infoState ?? "").")
+      return .log(
+        .notice, "Lagging replica \($0.name) \(behind), lag=\($0.lagSeconds(now: now)), state=\($0.infoState ?? "").")
     }
-    let summary: String = "\(replicas.count - lagging.count) of \(replicas.count) replicas are in sync when shutting down."
+    let summary: String =
+      "\(replicas.count - lagging.count) of \(replicas.count) replicas are in sync when shutting down."
     return lagging + [.log(lagging.isEmpty ? .notice : .warning, summary)]
   }
 }

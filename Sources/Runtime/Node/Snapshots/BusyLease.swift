@@ -5,12 +5,13 @@ internal import TernReplication
 
 /// Keeps the reads of snapshots going while a long transaction or script holds the leader's lock (rule 16).
 ///
-/// The leader commits nothing meanwhile, and only needs its lease. So a thread that never takes the lock asks each follower:
+/// The leader commits nothing meanwhile, and only needs its lease. So a thread that never takes the lock asks each
+/// follower:
 ///
 ///     REPLCONF TERN-LEASE history epoch committed required questions     ◀─ [member, questions]
 ///
-/// The reply grants a lease, and counts the follower's questions so far. The next request repeats that count, and so answers them.
-/// Earlier releases reply with an error. Times are `NodeCore.steadyTime`.
+/// The reply grants a lease, and counts the follower's questions so far. The next request repeats that count, and so
+/// answers them. Earlier releases reply with an error. Times are `NodeCore.steadyTime`.
 package final class BusyLease: Sendable {
   /// A leader's facts, as of the last event under its lock.
   struct Standing {
@@ -58,12 +59,15 @@ package final class BusyLease: Sendable {
     }
   }
 
-  /// From this time on, requests are due, unless the node has another event first. Its beats leave two thirds of the lease.
+  /// From this time on, requests are due, unless the node has another event first. Its beats leave two thirds of the
+  /// lease.
   package var dueTime: Int64 { state.withLock { Self.dueTime(of: $0.standing) } }
 
   private static func dueTime(of standing: Standing?) -> Int64 {
     guard let standing, standing.leaseEnd < .max else { return .max }
-    return max(max(standing.leaseEnd, standing.time) - standing.leaseMilliseconds / 2, standing.time + standing.leaseMilliseconds / 8)
+    return max(
+      max(standing.leaseEnd, standing.time) - standing.leaseMilliseconds / 2,
+      standing.time + standing.leaseMilliseconds / 8)
   }
 
   /// nil if none is due.
@@ -74,7 +78,8 @@ package final class BusyLease: Sendable {
       guard let standing: Standing = state.standing, now >= Self.dueTime(of: standing) else { return nil }
       let answered: Int64 = now < max(standing.leaseEnd, end) ? questions : 0
       let bytes: [UInt8] = RESPCommand.encode(
-        "REPLCONF", "TERN-LEASE", "\(standing.history)", "\(standing.epoch)", "\(standing.committed)", "\(standing.required)", "\(answered)"
+        "REPLCONF", "TERN-LEASE", "\(standing.history)", "\(standing.epoch)", "\(standing.committed)",
+        "\(standing.required)", "\(answered)"
       )
       return Request(bytes: bytes, term: state.term, time: now)
     }
@@ -82,12 +87,17 @@ package final class BusyLease: Sendable {
 
   /// Returns the follower's count of questions; nil if it has refused.
   package func take(_ reply: RESPValue, to request: Request) -> Int64? {
-    guard let fields: [RESPValue] = reply.elements, fields.count >= 2, let member: MemberName = fields[0].text else { return nil }
+    guard let fields: [RESPValue] = reply.elements, fields.count >= 2, let member: MemberName = fields[0].text else {
+      return nil
+    }
     state.withLock { state in
-      guard state.term == request.term, let standing: Standing = state.standing, standing.membership.names.contains(member) else { return }
+      guard state.term == request.term, let standing: Standing = state.standing,
+        standing.membership.names.contains(member)
+      else { return }
       state.grants[member] = max(state.grants[member] ?? .min, request.time)
       // The leader itself is one of the copies.
-      guard let time: Int64 = state.grants.values.sorted(by: >).dropFirst(max(0, standing.membership.copies - 2)).first else { return }
+      guard let time: Int64 = state.grants.values.sorted(by: >).dropFirst(max(0, standing.membership.copies - 2)).first
+      else { return }
       renewedEnd.store(time + standing.leaseMilliseconds, ordering: .releasing)
     }
     return fields[1].integerValue

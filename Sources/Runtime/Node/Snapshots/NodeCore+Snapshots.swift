@@ -63,11 +63,12 @@ extension NodeCore {
     hasCommitted(position).map { $0 || offersQuorum && position.offset <= quorum?.point.confirmed ?? -1 }
   }
 
-  /// A call that asks the leader about a commit, and wakes those who await a movement. A quiet leader would only report the commit with its
-  /// next beat. Returns nil if this node cannot ask.
+  /// A call that asks the leader about a commit, and wakes those who await a movement. A quiet leader would only report
+  /// the commit with its next beat. Returns nil if this node cannot ask.
   package func inquiry(about position: HistoryPosition) -> ProgramCall? {
     guard !leads, relay?.carriesProgram == true else { return nil }
-    return ProgramCall(.commit(position), withinMilliseconds: Self.inquiryMilliseconds) { [positions = program.positions] _ in
+    return ProgramCall(.commit(position), withinMilliseconds: Self.inquiryMilliseconds) {
+      [positions = program.positions] _ in
       positions.wakeAll()
     }
   }
@@ -75,8 +76,8 @@ extension NodeCore {
   /// No other member can lead at this moment.
   package var holdsLease: Bool { leads && !lacksLease(steadyTime) }
 
-  /// Precedes work that may take long. A read since the last event ends a pause now, so that the next ones do not wait for that work.
-  /// Without a quorum, those commands also see the counters of all earlier reads.
+  /// Precedes work that may take long. A read since the last event ends a pause now, so that the next ones do not wait
+  /// for that work. Without a quorum, those commands also see the counters of all earlier reads.
   func willRunCommands() {
     if !publisher.isPublishing {
       captureSnapshot()
@@ -101,10 +102,12 @@ extension NodeCore {
     }
     guard leads else {
       return publisher.publish(
-        as: .follower(committed: follower.committed, canAsk: follower.canAskForSnapshot, quorum.readLease, quorum.plants))
+        as: .follower(
+          committed: follower.committed, canAsk: follower.canAskForSnapshot, quorum.readLease, quorum.plants))
     }
     let point: CommitPoint = quorum.point
-    publisher.publish(as: .leader(committed: point.committed, required: requiredOffset(point), leaseEnd: quorum.leadership.leaseEnd))
+    publisher.publish(
+      as: .leader(committed: point.committed, required: requiredOffset(point), leaseEnd: quorum.leadership.leaseEnd))
   }
 
   private var busyStanding: BusyLease.Standing? {
@@ -114,7 +117,8 @@ extension NodeCore {
     return BusyLease.Standing(
       history: history.replid, epoch: epoch, membership: membership, committed: committed,
       required: requiredOffset(quorum.point),
-      leaseEnd: quorum.leadership.leaseEnd, leaseMilliseconds: QuorumMachine.lessMargin(quorum.configuration.leaseMilliseconds),
+      leaseEnd: quorum.leadership.leaseEnd,
+      leaseMilliseconds: QuorumMachine.lessMargin(quorum.configuration.leaseMilliseconds),
       time: steadyTime)
   }
 
@@ -125,7 +129,8 @@ extension NodeCore {
     let committed: Int64 = try call.integer(4)
     let required: Int64 = try call.integer(5)
     let answered: Int64 = try call.integer(6)
-    let follows: Bool = quorum?.machine?.role == .following(epoch: epoch) && ReplicationID(call[2].buffer) == history.replid
+    let follows: Bool =
+      quorum?.machine?.role == .following(epoch: epoch) && ReplicationID(call[2].buffer) == history.replid
     let now: Int64 = steadyTime
     guard let quorum,
       follows && quorum.machine?.acknowledgement(now: now) != nil || publisher.plants(.grantsAnyLease)
@@ -148,7 +153,8 @@ extension NodeCore {
     publishStanding()
   }
 
-  /// For a follower's question: the epoch, the commit offset, and the offset that a linearizable read must include. nil without a lease.
+  /// For a follower's question: the epoch, the commit offset, and the offset that a linearizable read must include. nil
+  /// without a lease.
   var commitReport: [Int64]? {
     guard let epoch: UInt64 = leadingEpoch, let quorum, let committed: Int64 = quorum.committed, !lacksLease(steadyTime)
     else { return nil }

@@ -1,6 +1,7 @@
 package import TernEngine
 
-/// Knows which changes are not committed yet. It moves them from the engine's recorder to a `ChangeLog`, while anybody reads or observes.
+/// Knows which changes are not committed yet. It moves them from the engine's recorder to a `ChangeLog`, while anybody
+/// reads or observes.
 package final class RecentChanges: NodePart {
   private static let boundariesMax: Int = 4096
 
@@ -30,7 +31,9 @@ package final class RecentChanges: NodePart {
 
   /// No snapshot is published.
   func stopIfUnwanted() {
-    if exchange(&wasAsked, with: false) { wantedUntil = max(wantedUntil, steadyTime + SnapshotPublisher.recordingMilliseconds) }
+    if exchange(&wasAsked, with: false) {
+      wantedUntil = max(wantedUntil, steadyTime + SnapshotPublisher.recordingMilliseconds)
+    }
     guard observer == nil, engine.derived.changes.isOn, steadyTime >= wantedUntil else { return }
     engine.derived.changes.isOn = false
     end = log.addGap()
@@ -79,7 +82,8 @@ package final class RecentChanges: NodePart {
 
   // MARK: clients' reads
 
-  /// Whether the key's present state, in all databases, is committed if the log is up to `offset`. The first call begins the recording.
+  /// Whether the key's present state, in all databases, is committed if the log is up to `offset`. The first call
+  /// begins the recording.
   func isCommitted(_ key: ArgumentView, upTo offset: Int64) -> Bool {
     guard SnapshotSource(engine).isAtRest, engine.derived.changes.pending.isEmpty else { return false }
     wasAsked = true

@@ -2,7 +2,8 @@ internal import Synchronization
 package import TernEngine
 internal import TernReplication
 
-/// Where the program's threads find the snapshots of a `SnapshotPublisher`, without the node's lock. Times are `NodeCore.steadyTime`.
+/// Where the program's threads find the snapshots of a `SnapshotPublisher`, without the node's lock. Times are
+/// `NodeCore.steadyTime`.
 package final class SnapshotBoard: Sendable {
   package enum Freshness: Equatable, Sendable {
     case local
@@ -86,7 +87,8 @@ package final class SnapshotBoard: Sendable {
     let history: ReplicationID? = ReplicationID(position.replid)
     return state.withLock { state in
       state.usage.isWanted = true
-      guard let newest: PublishedSnapshot = state.newest, let end: PublishedSnapshot.Place = state.end, end.history == history,
+      guard let newest: PublishedSnapshot = state.newest, let end: PublishedSnapshot.Place = state.end,
+        end.history == history,
         end.offset >= position.offset, state.usage.chores.count < Self.choresMax
       else { return .needsLock }
       state.usage.reads &+= 1
@@ -119,7 +121,10 @@ package final class SnapshotBoard: Sendable {
 
   // MARK: the publisher
 
-  func post(newest: PublishedSnapshot?, upTo end: PublishedSnapshot.Place?, _ confirmation: Confirmation, clockOffset offset: Int64) {
+  func post(
+    newest: PublishedSnapshot?, upTo end: PublishedSnapshot.Place?, _ confirmation: Confirmation,
+    clockOffset offset: Int64
+  ) {
     clockOffset.store(offset, ordering: .relaxed)
     state.withLock { state in
       state.newest = newest
@@ -131,7 +136,9 @@ package final class SnapshotBoard: Sendable {
   /// Returns whether a linearizable read has begun since the last call.
   func takeFreshRead() -> Bool { state.withLock { exchange(&$0.hasFreshRead, with: false) } }
 
-  func endFollowerLease() { state.withLock { if case .readLease = $0.confirmation { $0.confirmation = .leader(freshAt: nil) } } }
+  func endFollowerLease() {
+    state.withLock { if case .readLease = $0.confirmation { $0.confirmation = .leader(freshAt: nil) } }
+  }
 
   /// Carries out the side effects of reads. Returns whether there has been a read since the last call.
   func settle(in engine: Engine) -> Bool {

@@ -13,12 +13,12 @@ internal import TernReplication
 ///                           ▲ committed        and B linearizable ones
 /// ```
 ///
-/// Whatever any client has seen is committed. So a linearizable read needs the leader's commit offset of some moment during the read, and the
-/// writes that were answered before their commit. It gets the oldest version with all that, and the list of its uncommitted changes.
-/// Without a quorum, there is only the newest version.
+/// Whatever any client has seen is committed. So a linearizable read needs the leader's commit offset of some moment
+/// during the read, and the writes that were answered before their commit. It gets the oldest version with all that,
+/// and the list of its uncommitted changes. Without a quorum, there is only the newest version.
 ///
-/// Writes must copy what a snapshot holds. So publishing pauses while nobody reads, and after a long value was copied. A read then takes the
-/// lock for a moment, to get a snapshot.
+/// Writes must copy what a snapshot holds. So publishing pauses while nobody reads, and after a long value was copied.
+/// A read then takes the lock for a moment, to get a snapshot.
 package final class SnapshotPublisher: NodePart {
   /// The member's place in its quorum. Offsets are those of the log.
   enum Standing {
@@ -62,7 +62,8 @@ package final class SnapshotPublisher: NodePart {
   /// Without a quorum, each write has its own snapshot, and costs little else.
   private static let unreadWeightWithoutQuorum: Int = 16
   private static let unusedResumptionsMax: Int = 8
-  /// A member goes on recording changes for this long after a read, so that a rare read does not wait for other writes either.
+  /// A member goes on recording changes for this long after a read, so that a rare read does not wait for other writes
+  /// either.
   static let recordingMilliseconds: Int64 = 60_000
   /// Copies of this size pause publishing for a second, which keeps them below a thousandth of the time.
   private static let copiedBytesPerSecond: Int = 1 << 20
@@ -101,7 +102,8 @@ package final class SnapshotPublisher: NodePart {
   package var isPublishing: Bool { !versions.isEmpty }
   /// It has paused for lack of reads, and has no snapshot to free.
   var isIdle: Bool { unreadCount >= Self.unreadMax && liveCount == 0 }
-  /// False while single writes and reads alternate. A snapshot for each read costs less then, since the writes copy nothing.
+  /// False while single writes and reads alternate. A snapshot for each read costs less then, since the writes copy
+  /// nothing.
   var isWorthResuming: Bool { unusedResumptions < Self.unusedResumptionsMax || SnapshotSource(engine).recordsChanges }
 
   func plants(_ wanted: Plant) -> Bool {
@@ -179,7 +181,9 @@ package final class SnapshotPublisher: NodePart {
   private func pauseAfterLongCopies(_ source: SnapshotSource) {
     guard let end: Int64 = versions.last?.end.offset else { return }
     let copied: Int = source.longValueBytes - longValueBytes - 2 * Int(engine.log.endOffset - end)
-    if copied > Self.copiedBytesPerSecond / 2 { pauseEnd = steadyTime + Int64(1000 * copied / Self.copiedBytesPerSecond) }
+    if copied > Self.copiedBytesPerSecond / 2 {
+      pauseEnd = steadyTime + Int64(1000 * copied / Self.copiedBytesPerSecond)
+    }
   }
 
   private func addVersion(_ source: SnapshotSource, _ moment: Moment, renews: Bool) {
@@ -195,7 +199,9 @@ package final class SnapshotPublisher: NodePart {
     unreadCount += moment.hasQuorum ? 1 : Self.unreadWeightWithoutQuorum
   }
 
-  private func takeSnapshot(at start: PublishedSnapshot.Place, during pause: PublishedSnapshot.Pause? = nil) -> PublishedSnapshot {
+  private func takeSnapshot(at start: PublishedSnapshot.Place, during pause: PublishedSnapshot.Pause? = nil)
+    -> PublishedSnapshot
+  {
     liveCount += 1
     return PublishedSnapshot(engine.takeSnapshot(), at: start, changes.end, during: pause, returns)
   }
@@ -227,7 +233,9 @@ package final class SnapshotPublisher: NodePart {
   }
 
   /// Somebody may have seen any part of a holder's log, so it reads the newest version.
-  private func confirmation(under lease: ReadLease, committed: Int64, _ bugs: QuorumPlants) -> SnapshotBoard.Confirmation? {
+  private func confirmation(under lease: ReadLease, committed: Int64, _ bugs: QuorumPlants) -> SnapshotBoard
+    .Confirmation?
+  {
     guard lease.link != nil, steadyTime < lease.end, let margin: Int64 = lease.clockMargin,
       let newest: Version = bugs.has(.holderIgnoresChanges) ? versions.first : versions.last
     else { return nil }
@@ -255,10 +263,12 @@ package final class SnapshotPublisher: NodePart {
   }
 
   private func post(_ confirmation: SnapshotBoard.Confirmation) {
-    board.post(newest: versions.last?.snapshot, upTo: versions.last?.end, confirmation, clockOffset: engine.leaderClockOffset)
+    board.post(
+      newest: versions.last?.snapshot, upTo: versions.last?.end, confirmation, clockOffset: engine.leaderClockOffset)
   }
 
-  /// Sends all reads to the lock until the next `capture`. It leaves the heap alone, so it may be called within a transaction.
+  /// Sends all reads to the lock until the next `capture`. It leaves the heap alone, so it may be called within a
+  /// transaction.
   func withdraw() {
     guard isPublishing else { return }
     versions = []
@@ -282,7 +292,8 @@ package final class SnapshotPublisher: NodePart {
     return counts.asked
   }
 
-  /// The relay's answer to the next question. Returns when that was asked; nil if no read of a snapshot awaits it. `publish` must follow.
+  /// The relay's answer to the next question. Returns when that was asked; nil if no read of a snapshot awaits it.
+  /// `publish` must follow.
   ///
   /// - Parameter required: nil if the leader cannot tell
   func takeAnswer(required: Int64?) -> Int64? {
@@ -294,7 +305,11 @@ package final class SnapshotPublisher: NodePart {
 
   func answerQuestions(upTo number: Int64, required: Int64?) {
     while let index: Int = questions.firstIndex(where: { $0.required == nil && $0.number <= number }) {
-      if let required, isPublishing { questions[index].required = required } else { questions.remove(at: index).completion(nil) }
+      if let required, isPublishing {
+        questions[index].required = required
+      } else {
+        questions.remove(at: index).completion(nil)
+      }
     }
   }
 

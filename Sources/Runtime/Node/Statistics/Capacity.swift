@@ -16,7 +16,8 @@ struct Capacity {
     }
   }
 
-  /// The processor time of the event loop in the last minute, by an average in which earlier seconds count less and less.
+  /// The processor time of the event loop in the last minute, by an average in which earlier seconds count less and
+  /// less.
   struct Load {
     private static let minute = 60_000.0
     private(set) var share = 0.0
@@ -81,7 +82,9 @@ struct Capacity {
       let (used, limit) = (InfoBuilder.human(memory.used), InfoBuilder.human(memory.limit))
       warnings.append("Memory is \(memoryPercent) % full: \(used) of \(limit).")
     }
-    if loadAlarm.note(load.percent) { warnings.append("The event loop was busy for \(load.percent) % of the last minute.") }
+    if loadAlarm.note(load.percent) {
+      warnings.append("The event loop was busy for \(load.percent) % of the last minute.")
+    }
     return warnings.map { $0 + " See 'Outgrow one machine' in the documentation." }
   }
 

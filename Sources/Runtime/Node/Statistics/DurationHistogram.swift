@@ -25,6 +25,7 @@ package struct DurationHistogram {
     info.field(name + "_count", count)
     info.field(name + "_seconds", NodeStatus.seconds(Double(totalMicroseconds) / 1_000_000))
     info.field(name + "_slow", buckets.first { $0.bound == Self.slowMilliseconds }?.above ?? 0)
-    info.field(name + "_buckets", buckets.map { "\(Double($0.bound) / 1000)=\(count - $0.above)" }.joined(separator: ","))
+    info.field(
+      name + "_buckets", buckets.map { "\(Double($0.bound) / 1000)=\(count - $0.above)" }.joined(separator: ","))
   }
 }

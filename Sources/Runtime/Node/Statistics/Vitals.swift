@@ -26,7 +26,9 @@ extension NodeStatus {
     let vitals: Vitals = node.process.vitals
     if let quorum = node.quorum {
       let report: ClusterReport? = node.membersElect ? node.clusterReport : nil
-      info.field("tern_has_leader", report?.hasLeader ?? (node.isReplica ? node.upstream.isConnected : !node.lacksLease(node.steadyTime)))
+      info.field(
+        "tern_has_leader",
+        report?.hasLeader ?? (node.isReplica ? node.upstream.isConnected : !node.lacksLease(node.steadyTime)))
       info.field("tern_is_leader", node.leads && !node.lacksLease(node.steadyTime))
       info.field("tern_leader_changes", vitals.leaderChanges)
       info.field("tern_read_lease_stalls", quorum.machine?.holders.stallCount ?? 0)

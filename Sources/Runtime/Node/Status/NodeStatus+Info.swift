@@ -14,11 +14,14 @@ extension NodeStatus {
       case "persistence": persistenceSection(&info)
       case "stats":
         EngineInfo.stats(node.engine, figures, forks: node.persistence.snapshots.forkCount, into: &info)
-        node.process.cpu.eventLoop.tell(&info, commandNanoseconds: node.engine.table.records.reduce(0) { $0 &+ $1.nanoseconds })
+        node.process.cpu.eventLoop.tell(
+          &info, commandNanoseconds: node.engine.table.records.reduce(0) { $0 &+ $1.nanoseconds })
       case "replication":
         info.section("Replication")
         replicationInfo.write(node.downstream, node.upstream, into: &info)
-        if node.engine.gates.contains(.emptyStart), let reason = node.safeStart.reason { info.field("tern_refusal", reason) }
+        if node.engine.gates.contains(.emptyStart), let reason = node.safeStart.reason {
+          info.field("tern_refusal", reason)
+        }
         for (name, value) in quorumFields { info.field("tern_" + name, value) }
         if let divergence = node.syncs.divergence { info.field("tern_diverged", divergence) }
         if let wait = node.clusterWait { info.field("tern_cluster_wait", wait) }
@@ -116,7 +119,9 @@ extension NodeStatus {
     if case .waitingForReplicas(let until) = node.shutdown.phase {
       info.field("shutdown_in_milliseconds", max(0, until - node.steadyTime))
     }
-    if !node.configuration.availabilityZone.isEmpty { info.field("availability_zone", node.configuration.availabilityZone) }
+    if !node.configuration.availabilityZone.isEmpty {
+      info.field("availability_zone", node.configuration.availabilityZone)
+    }
     if !node.configuration.ternConsole.isEmpty { info.field("tern_console", node.configuration.ternConsole) }
     for (number, listener) in listenerFields { info.field("listener\(number)", listener) }
   }

@@ -12,19 +12,26 @@ extension NodeStatus {
     node.coordination?.coordinator.recordReport(own: collections) ?? RecordReport(collections, of: "this node")
   }
 
-  var isAlone: Bool { !node.isReplica && node.downstream.replicas.isEmpty && node.quorum?.machine?.membership.names.count ?? 1 == 1 }
+  var isAlone: Bool {
+    !node.isReplica && node.downstream.replicas.isEmpty && node.quorum?.machine?.membership.names.count ?? 1 == 1
+  }
 
   /// Why a version of a collection must not become final; nil if it may.
   package func obstacle(toVersion version: Int, of collection: String) -> String? {
     guard node.coordination != nil || isAlone else {
-      return "only the members of a cluster without sentinels report their versions. Check all instances yourself, and pass force: true"
+      return
+        """
+        only the members of a cluster without sentinels report their versions. Check all instances yourself, and \
+        pass force: true
+        """
     }
     return recordReport.obstacle(toVersion: version, of: collection)
   }
 
   /// Why the node should get no clients although it has its data.
   ///
-  /// A final version alone is not a reason: another instance must store it. Otherwise one bad write could make all members unready.
+  /// A final version alone is not a reason: another instance must store it. Otherwise one bad write could make all
+  /// members unready.
   package var recordUnreadiness: String? {
     guard isServing, !node.engine.derived.needsBuilding else { return nil }
     if let reason: String = node.engine.derived.unreadiness() { return reason }

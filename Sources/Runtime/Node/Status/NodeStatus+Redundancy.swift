@@ -9,7 +9,8 @@ extension NodeStatus {
     guard node.offersQuorum else { return node.isReplica }
     guard let machine: QuorumMachine = node.quorum?.machine else { return false }
     guard machine.isMember else { return isServing }
-    return machine.followers(now: node.steadyTime).close.intersection(machine.membership.names).count >= machine.membership.copies
+    return machine.followers(now: node.steadyTime).close.intersection(machine.membership.names).count
+      >= machine.membership.copies
   }
 
   /// The node works, in a setup that cannot spare it at any time.

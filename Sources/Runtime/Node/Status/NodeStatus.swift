@@ -7,7 +7,9 @@ package struct NodeStatus {
   let node: NodeCore
 
   /// Whether this node leads, and no successor can have been elected before this steady time.
-  package func hasLed(until time: Int64) -> Bool { node.leaderPlace == .here && !(node.offersQuorum && node.lacksLease(time)) }
+  package func hasLed(until time: Int64) -> Bool {
+    node.leaderPlace == .here && !(node.offersQuorum && node.lacksLease(time))
+  }
 
   /// The fields of TERN STATUS, and of INFO (with the prefix `tern_`). Empty unless `tern-durability` is `quorum`.
   var quorumFields: [(String, String)] {
@@ -22,7 +24,8 @@ package struct NodeStatus {
       }
     let membership = machine?.membership ?? QuorumMembership(quorum.configuration)
     var fields: [(String, String)] = [
-      ("durability", "quorum"), ("state", state), ("epoch", "\(machine?.epoch ?? 0)"), ("promise", "\(machine?.promise.epoch ?? 0)"),
+      ("durability", "quorum"), ("state", state), ("epoch", "\(machine?.epoch ?? 0)"),
+      ("promise", "\(machine?.promise.epoch ?? 0)"),
       ("history_epoch", "\(quorum.historyEpoch)"), ("member", quorum.configuration.own),
       ("members", membership.names.joined(separator: ",")), ("members_version", "\(membership.version)"),
       ("copies", "\(membership.copies)"),
@@ -30,17 +33,24 @@ package struct NodeStatus {
       ("trusted", machine?.isTrusted == true ? "1" : "0"), ("boots", "\(machine?.promise.boots ?? 0)"),
     ]
     if node.leads {
-      let lease = quorum.leadership.leaseEnd == .max ? Int64(quorum.configuration.leaseMilliseconds) : quorum.leadership.leaseEnd
-      let left = quorum.leadership.leaseEnd == .max || quorum.leadership.leaseEnd == .min ? max(0, lease) : max(0, lease - node.steadyTime)
+      let lease =
+        quorum.leadership.leaseEnd == .max ? Int64(quorum.configuration.leaseMilliseconds) : quorum.leadership.leaseEnd
+      let left =
+        quorum.leadership.leaseEnd == .max || quorum.leadership.leaseEnd == .min
+        ? max(0, lease) : max(0, lease - node.steadyTime)
       fields.append(("commit_offset", "\(machine?.committed ?? -1)"))
       fields.append(("lease_ms", "\(left)"))
-      if let learners = machine?.learners, !learners.isEmpty { fields.append(("learners", learners.joined(separator: ","))) }
+      if let learners = machine?.learners, !learners.isEmpty {
+        fields.append(("learners", learners.joined(separator: ",")))
+      }
     }
     fields.append(("elections", node.membersElect ? "members" : "sentinels"))
     if let counts = node.relay?.follower.counts {
       fields += [("follower_reads", "\(counts.reads)"), ("forwarded_commands", "\(counts.forwards)")]
     }
-    if let standing: LeaseStanding = node.readLeaseStanding { fields.append(("read_lease", LeaseReport.name(of: standing))) }
+    if let standing: LeaseStanding = node.readLeaseStanding {
+      fields.append(("read_lease", LeaseReport.name(of: standing)))
+    }
     fields.append(("held_replies", "\(node.holding.queue.count)"))
     fields.append(("unacknowledged_replies", "\(quorum.refusals.unacknowledgedReplies)"))
     fields += [("log_cuts", "\(node.syncs.rejoining.cuts)"), ("reloads", "\(node.syncs.rejoining.reloads)")]
@@ -61,7 +71,9 @@ package struct NodeStatus {
     info.isAnnounced = node.configuration.replicaAnnounced
     info.failoverState = node.failover?.name ?? "no-failover"
     info.isIdle = node.isIdle
-    info.goneReplicas = node.downstream.replicas.map(\.id).filter { node.engine.sessions[Int64($0)]?.gates.contains(.hungUp) == true }
+    info.goneReplicas = node.downstream.replicas.map(\.id).filter {
+      node.engine.sessions[Int64($0)]?.gates.contains(.hungUp) == true
+    }
     return info
   }
 
@@ -72,7 +84,9 @@ package struct NodeStatus {
       let timeouts: [String] = node.membersElect ? [node.coordination?.coordinator.electionTimeoutText ?? ""] : []
       return report.diagnosis + timeouts + alarms
     }
-    guard node.loading == nil, node.quorum == nil || node.quorum?.machine != nil else { return ["DOWN: this node is loading its data."] }
+    guard node.loading == nil, node.quorum == nil || node.quorum?.machine != nil else {
+      return ["DOWN: this node is loading its data."]
+    }
     let findings: [String?] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), BackupView(node).finding]
     let cautions: [String] = findings.compactMap { $0.map { "This node \($0)." } }
     let differences: [String] = node.quorum?.comparison.findings.notes(steadyTime: node.steadyTime) ?? []
@@ -87,19 +101,25 @@ package struct NodeStatus {
     }
     guard node.leads else {
       return [
-        "UNKNOWN: sentinels hold the elections here, and only the leader knows the members' state.", node.engine.settings.notLeaderText,
+        "UNKNOWN: sentinels hold the elections here, and only the leader knows the members' state.",
+        node.engine.settings.notLeaderText,
       ]
         + alarms
     }
     let close: Set<MemberName> = machine.followers(now: node.steadyTime).close
-    let missing: [MemberName] = machine.membership.names.filter { $0 != node.quorum?.configuration.own && !close.contains($0) }
+    let missing: [MemberName] = machine.membership.names.filter {
+      $0 != node.quorum?.configuration.own && !close.contains($0)
+    }
     let margin: Int = machine.membership.names.count - missing.count - machine.membership.copies
     let verdict: String =
       margin < 0
       ? "DOWN: too few members follow."
       : margin == 0
         ? "AT RISK: the cluster takes writes, and can lose 0 more."
-        : "UNKNOWN: the cluster takes writes, and can lose \(margin) more followers. Only the sentinels know whether they can replace the leader."
+        : """
+        UNKNOWN: the cluster takes writes, and can lose \(margin) more followers. Only the sentinels know \
+        whether they can replace the leader.
+        """
     return [verdict] + missing.map { "\($0) does not follow. Start it again." } + [
       "Sentinels hold the elections. Check them with SENTINEL CKQUORUM."
     ]
@@ -139,8 +159,12 @@ package struct NodeStatus {
   /// Describes what a recovery on this member would keep, and what it may lose.
   package func recoveryReport() throws(CommandError) -> [String] {
     guard let quorum = node.quorum, let machine = quorum.machine else { throw QuorumCommands.asynchronous }
-    guard quorum.isReady, !node.shutdown.isUnderWay else { throw CommandError("LOADING this member is starting or stopping") }
-    guard node.configuration.membership.votes else { throw CommandError("ERR this instance has tern-votes no: restart it without that") }
+    guard quorum.isReady, !node.shutdown.isUnderWay else {
+      throw CommandError("LOADING this member is starting or stopping")
+    }
+    guard node.configuration.membership.votes else {
+      throw CommandError("ERR this instance has tern-votes no: restart it without that")
+    }
     guard machine.isMember || node.configuration.discovers else { throw CommandError("ERR this node is not a member") }
     guard !machine.holdsLease(now: node.steadyTime), !node.upstream.isConnected else {
       throw CommandError("ERR this member leads a quorum or follows a leader, so there is nothing to recover from here")
@@ -150,18 +174,30 @@ package struct NodeStatus {
       guard !quorum.ancestry.hasOutsideData else {
         throw CommandError("ERR \(holder) has the data of a cluster. To continue from this member's, stop that cluster")
       }
-      throw CommandError("ERR this member is empty, and \(holder) has data: recover there, or stop that instance to go on without its data")
+      throw CommandError(
+        """
+        ERR this member is empty, and \(holder) has data: recover there, or stop that instance to go on without \
+        its data
+        """
+      )
     }
     let others: String = machine.membership.names.filter { $0 != quorum.configuration.own }.joined(separator: " ")
     var lines: [String] = [
       "This member has \(quorum.keyCount) keys, up to offset \(machine.logEnd) of epoch \(machine.historyEpoch).",
-      "Writes that only the other members have \(others.isEmpty ? "" : "(\(others)) ")will be lost, even if they were acknowledged.",
+      """
+      Writes that only the other members have \(others.isEmpty ? "" : "(\(others)) ")will be lost, even if they \
+      were acknowledged.
+      """,
     ]
     if quorum.ancestry.hasOutsideData {
       lines.append("Its keys were written outside of the cluster, and it has none of the cluster's writes.")
     } else if let owed = machine.promise.owed {
       lines.append(
-        "This member is empty or has lost data itself: it may have had up to offset \(owed.offset) of epoch \(owed.historyEpoch).")
+        """
+        This member is empty or has lost data itself: it may have had up to offset \(owed.offset) of epoch \
+        \(owed.historyEpoch).
+        """
+      )
     } else if !machine.isTrusted {
       lines.append("This member may have lost its last writes in a crash.")
     }
@@ -169,7 +205,10 @@ package struct NodeStatus {
       lines.append("This member may merely be cut off. If the others still run, a recovery makes two clusters.")
     }
     return lines + [
-      "If several members are left, use the one with the highest epoch and then the highest offset, and stop the others.",
+      """
+      If several members are left, use the one with the highest epoch and then the highest offset, and stop the \
+      others.
+      """,
       "TERN RECOVER FORCE makes this member the leader and the only member.",
     ]
   }
@@ -177,21 +216,25 @@ package struct NodeStatus {
   /// A line for the log at the start, if other machines can reach the server but it has no password or no encryption.
   package var openPortWarning: String? {
     let ports = node.process.ports
-    guard node.engine.settings.serverMode != "sentinel", node.configuration.bind.reachesBeyondLoopback, ports.main != 0 else { return nil }
+    guard node.engine.settings.serverMode != "sentinel", node.configuration.bind.reachesBeyondLoopback, ports.main != 0
+    else { return nil }
     let remedy = "See 'Users and open ports' in the documentation."
     let needsCertificate = ports.plain == 0 && node.configuration.tls.authClients == .yes
     if !node.engine.access.requiresLogin, !needsCertificate {
       if node.configuration.protectedMode {
         return
-          "Clients on other machines are refused, because there is no password (protected mode). To allow them, set 'requirepass' or define users. "
+          "Clients on other machines are refused, because there is no password (protected mode). To allow them, set "
+          + "'requirepass' or define users. "
           + remedy
       }
-      return "Port \(ports.main) is open to other machines without a password: anyone there can read and change the data. "
+      return
+        "Port \(ports.main) is open to other machines without a password: anyone there can read and change the data. "
         + "Set 'requirepass' or users, or bind to 127.0.0.1. \(remedy)"
     }
     guard ports.plain != 0 else { return nil }
-    return "Port \(ports.plain) is open to other machines without TLS: passwords and data can be read on the way. Set 'tls-port' and "
-      + "'port 0'. \(remedy)"
+    return
+      "Port \(ports.plain) is open to other machines without TLS: passwords and data can be read on the way. Set "
+      + "'tls-port' and 'port 0'. \(remedy)"
   }
 }
 

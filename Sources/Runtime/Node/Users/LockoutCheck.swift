@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// The users as which other members have logged in lately. An open connection does not tell, since it outlives a change of `masteruser`.
+/// The users as which other members have logged in lately. An open connection does not tell, since it outlives a change
+/// of `masteruser`.
 struct MemberLogins {
   /// Each member logs in to each voter every five seconds.
   private static let milliseconds: Int64 = 12_000
@@ -15,8 +16,8 @@ struct MemberLogins {
   func has(_ name: [UInt8], at now: Int64) -> Bool { times[name].map { now - $0 < Self.milliseconds } ?? false }
 }
 
-/// Refuses changes of users that would keep other members from following this one. Their open connections would hide the mistake until the
-/// next failover.
+/// Refuses changes of users that would keep other members from following this one. Their open connections would hide
+/// the mistake until the next failover.
 struct LockoutCheck {
   private static let commands: [String] = ["psync", "replconf"]
 
@@ -26,7 +27,9 @@ struct LockoutCheck {
   func problem(withLocal name: [UInt8], _ new: UserRights?, _ configuration: Configuration) -> String? {
     let login: [[UInt8]]? = configuration.memberLogin
     let user: [UInt8]? = login?.count == 2 ? login?.first : AccessControl.defaultName
-    guard configuration.hasFellowMembers, name == user, let old: UserRights = access.users[name]?.rights else { return nil }
+    guard configuration.hasFellowMembers, name == user, let old: UserRights = access.users[name]?.rights else {
+      return nil
+    }
     guard let new else { return Self.text(name, "cannot be removed") }
     if old.accepts(login: login), !new.accepts(login: login) {
       return Self.text(name, "must accept the password in masterauth. Change masterauth first")
@@ -36,11 +39,15 @@ struct LockoutCheck {
 
   /// For a shared user, as which a follower may log in while `masteruser` is being changed.
   func problem(withShared change: UserChange, _ logins: MemberLogins, at now: Int64) -> String? {
-    guard let name: [UInt8] = change.name, let user: User = access.users[name], logins.has(name, at: now) else { return nil }
+    guard let name: [UInt8] = change.name, let user: User = access.users[name], logins.has(name, at: now) else {
+      return nil
+    }
     guard case .define(_, let rules) = change else { return Self.text(name, "cannot be removed") }
     let new: UserRights = access.rights(definedBy: rules)
     guard new.keepsPasswords(of: user.rights) else { return Self.text(name, "must keep its passwords") }
-    return access.loss(from: user.rights, to: new, commands: Self.commands + ["tern|member"]).map { Self.text(name, $0) }
+    return access.loss(from: user.rights, to: new, commands: Self.commands + ["tern|member"]).map {
+      Self.text(name, $0)
+    }
   }
 
   /// For CONFIG SET requirepass.

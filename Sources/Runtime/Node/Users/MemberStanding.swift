@@ -27,14 +27,17 @@ struct MemberStanding {
     guard let link: RelayLink = node.relay?.follower.current, link.phase == .ready, node.isConnectedToPrimary,
       !node.engine.gates.contains(.paused)
     else { return false }
-    let waited: Int64 = (link.catchingUp.first?.askedAt ?? link.questions.waitingSince).map { node.steadyTime - $0 } ?? 0
+    let waited: Int64 =
+      (link.catchingUp.first?.askedAt ?? link.questions.waitingSince).map { node.steadyTime - $0 } ?? 0
     return max(waited, Int64(link.silence.ticks) * Relay.tickMilliseconds) < Self.silenceMillisecondsMax
   }
 
   func isCurrent(for session: Session, electedAt: Int64) -> Bool {
     guard let quorum: QuorumNode = node.quorum, !quorum.plants.has(.trustsStaleUsers) else { return true }
-    let confirmedAt: Int64 = node.leads ? max(quorum.leadership.leaseEnd, electedAt) : node.relay?.follower.program.freshAt ?? .min
-    return confirmedAt > node.steadyTime - Self.staleMillisecondsMax || quorum.leadership.members[Int(session.id)] != nil
+    let confirmedAt: Int64 =
+      node.leads ? max(quorum.leadership.leaseEnd, electedAt) : node.relay?.follower.program.freshAt ?? .min
+    return confirmedAt > node.steadyTime - Self.staleMillisecondsMax
+      || quorum.leadership.members[Int(session.id)] != nil
   }
 
   // MARK: replicas

@@ -1,10 +1,12 @@
 internal import TernEngine
 
-/// The places of the log that describe users. A replica that is not a member gets as many spaces instead, so its offsets stay right.
+/// The places of the log that describe users. A replica that is not a member gets as many spaces instead, so its
+/// offsets stay right.
 ///
 /// Parsing each replica's stream would not do: PSYNC may name any offset, also one in the middle of a command.
 struct SecretRanges {
-  private static let prefix: [UInt8] = Array("*3\r\n$7\r\nPUBLISH\r\n$\(UserChange.channel.utf8.count)\r\n\(UserChange.channel)\r\n".utf8)
+  private static let prefix: [UInt8] = Array(
+    "*3\r\n$7\r\nPUBLISH\r\n$\(UserChange.channel.utf8.count)\r\n\(UserChange.channel)\r\n".utf8)
   /// More are only kept for the log in memory, and for connected replicas.
   private static let countMax: Int = 1024
 
@@ -17,7 +19,9 @@ struct SecretRanges {
   init(start: Int64 = 0) { self.start = start }
 
   /// An entry is being executed. It reaches the log with its transaction or batch.
-  mutating func expectEntry(in log: Log) { expected = (expected.count + 1, expected.count > 0 ? expected.from : log.endOffset) }
+  mutating func expectEntry(in log: Log) {
+    expected = (expected.count + 1, expected.count > 0 ? expected.from : log.endOffset)
+  }
 
   /// - Parameter offset: that of the first byte
   mutating func blank(_ bytes: inout [UInt8], from offset: Int64, of log: Log) {
@@ -32,7 +36,9 @@ struct SecretRanges {
   /// - Parameter cursor: the offset of the slowest replica
   mutating func willTrim(_ log: Log, cursor: Int64?) {
     locate(in: log)
-    let unused: ArraySlice<Range<Int64>> = ranges.dropLast(Self.countMax).prefix { $0.upperBound <= min(log.startOffset, cursor ?? .max) }
+    let unused: ArraySlice<Range<Int64>> = ranges.dropLast(Self.countMax).prefix {
+      $0.upperBound <= min(log.startOffset, cursor ?? .max)
+    }
     guard let end: Int64 = unused.last?.upperBound else { return }
     start = end
     ranges.removeFirst(unused.count)
@@ -51,7 +57,9 @@ struct SecretRanges {
   private mutating func scan(_ bytes: UnsafeRawBufferPointer) -> Int {
     var at: Int = 0
     while expected.count > 0, at < bytes.count, let end: Int = ReplyScan.end(of: bytes, from: at) {
-      if bytes[at..<end].starts(with: Self.prefix), let newline: Int = bytes[at + Self.prefix.count..<end].firstIndex(of: 10) {
+      if bytes[at..<end].starts(with: Self.prefix),
+        let newline: Int = bytes[at + Self.prefix.count..<end].firstIndex(of: 10)
+      {
         ranges.append(expected.from + Int64(min(newline + 1, end - 2))..<expected.from + Int64(end - 2))
         expected.count -= 1
       }

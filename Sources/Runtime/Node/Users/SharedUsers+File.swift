@@ -18,7 +18,8 @@ extension SharedUsers {
       throw CommandError("TRYAGAIN the leader takes no writes at the moment; nothing was applied")
     }
     let named: Set<[UInt8]> = Set(changes.compactMap(\.name))
-    let all: [UserChange] = changes + engine.access.sortedUsers.filter { !named.contains($0.name) }.map { .delete($0.name) }
+    let all: [UserChange] =
+      changes + engine.access.sortedUsers.filter { !named.contains($0.name) }.map { .delete($0.name) }
     try commit(all.filter { $0.name.map(engine.access.isPerMember) == false }, caller: caller)
   }
 

@@ -3,11 +3,12 @@ import TernQuorum
 
 /// The users of a cluster with discovery.
 ///
-/// A change is a message in the log, with the user's whole new definition. So it is committed, stored, backed up and cut off like a write,
-/// while no command about keys can reach it, and Redis and earlier releases skip it. Snapshots have the `UserTable` in an auxiliary field.
+/// A change is a message in the log, with the user's whole new definition. So it is committed, stored, backed up and
+/// cut off like a write, while no command about keys can reach it, and Redis and earlier releases skip it. Snapshots
+/// have the `UserTable` in an auxiliary field.
 ///
-/// An earlier release drops that field when it rewrites its files. Each member therefore names the digest of its table in the handshake, and
-/// a leader with another one logs its whole table.
+/// An earlier release drops that field when it rewrites its files. Each member therefore names the digest of its table
+/// in the handshake, and a leader with another one logs its whole table.
 final class SharedUsers: NodePart {
   private let member: MemberStanding
   private let recent: RecentChanges
@@ -27,7 +28,10 @@ final class SharedUsers: NodePart {
   var isLeaderSharing: Bool = true
   var memberLogins: MemberLogins = MemberLogins()
 
-  init(_ engine: Engine, _ effects: EffectList, _ member: MemberStanding, _ recent: RecentChanges, noteDigest: @escaping (UInt64) -> Void) {
+  init(
+    _ engine: Engine, _ effects: EffectList, _ member: MemberStanding, _ recent: RecentChanges,
+    noteDigest: @escaping (UInt64) -> Void
+  ) {
     self.member = member
     self.recent = recent
     self.noteDigest = noteDigest
@@ -62,7 +66,9 @@ final class SharedUsers: NodePart {
   func endReplay(isComplete: Bool) { if let new: UserTable = replayed.take(), isComplete { replaceTable(by: new) } }
 
   func replaceTable(by new: UserTable) {
-    let names: [[UInt8]] = Set(table.entries.keys).union(new.entries.keys).filter { table.entries[$0] != new.entries[$0] }
+    let names: [[UInt8]] = Set(table.entries.keys).union(new.entries.keys).filter {
+      table.entries[$0] != new.entries[$0]
+    }
     table = new
     overrides.apply(table, to: names.sorted { $0.lexicographicallyPrecedes($1) }, skipsSteps: true)
   }
@@ -86,13 +92,19 @@ final class SharedUsers: NodePart {
   /// Whether the log may grow by an entry that has not passed the gates of a command.
   var mayAppend: Bool { engine.gates.isDisjoint(with: [.paused, .busy, .loading]) && !member.isStopping }
 
-  /// Under a leader of an earlier release, users change on each member. The table would undo such a change at the next start.
+  /// Under a leader of an earlier release, users change on each member. The table would undo such a change at the next
+  /// start.
   func refusal(ofLocalChange names: [[UInt8]]) -> String? {
-    guard !member.isMixed, let name: [UInt8] = names.first(where: { table.entries[$0] != nil && !engine.access.isPerMember($0) }) else {
+    guard !member.isMixed,
+      let name: [UInt8] = names.first(where: { table.entries[$0] != nil && !engine.access.isPerMember($0) })
+    else {
       return nil
     }
     return
-      "ERR the cluster shares the user '\(printable(name))', but its leader is of an earlier release. Hand over to an upgraded member first"
+      """
+      ERR the cluster shares the user '\(printable(name))', but its leader is of an earlier release. Hand over to \
+      an upgraded member first
+      """
   }
 
   // MARK: replicas
@@ -137,17 +149,22 @@ extension SharedUsers: UserAuthority {
     if member.isIsolated { throw Isolation.refusal }
     let check = LockoutCheck(access: engine.access)
     for change in changes {
-      if let problem: String = check.problem(withShared: change, memberLogins, at: steadyTime) { throw CommandError("ERR \(problem)") }
+      if let problem: String = check.problem(withShared: change, memberLogins, at: steadyTime) {
+        throw CommandError("ERR \(problem)")
+      }
     }
     append(changes, caller: caller)
     caller.noteLoggedChange()
     for name in member.olderMembers {
-      log(.warning, "The member \(name) does not share the cluster's users. Upgrade it, or repeat the change of users there.")
+      log(
+        .warning,
+        "The member \(name) does not share the cluster's users. Upgrade it, or repeat the change of users there.")
     }
   }
 
   func willChangeLocally(_ name: [UInt8], to rights: UserRights?) throws(CommandError) {
-    if let problem: String = LockoutCheck(access: engine.access).problem(withLocal: name, rights, member.configuration) {
+    if let problem: String = LockoutCheck(access: engine.access).problem(withLocal: name, rights, member.configuration)
+    {
       throw CommandError("ERR \(problem)")
     }
     if let refusal: String = refusal(ofLocalChange: [name]) { throw CommandError(refusal) }

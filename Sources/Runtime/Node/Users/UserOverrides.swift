@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Lays the cluster's `UserTable` over the users of this member's configuration, and closes the connections that a change ends.
+/// Lays the cluster's `UserTable` over the users of this member's configuration, and closes the connections that a
+/// change ends.
 final class UserOverrides: NodePart {
   /// This member's own definitions of the users in the table; a value of nil if it has none.
   private var hidden: [[UInt8]: [[UInt8]]?] = [:]
@@ -10,12 +11,14 @@ final class UserOverrides: NodePart {
   private var access: AccessControl { engine.access }
 
   /// This member's own definition of a user changes.
-  func noteOwn(_ name: [UInt8], _ rights: UserRights?) { if hidden[name] != nil { hidden[name] = .some(rights?.definition) } }
+  func noteOwn(_ name: [UInt8], _ rights: UserRights?) {
+    if hidden[name] != nil { hidden[name] = .some(rights?.definition) }
+  }
 
   /// Brings these users up to date.
   ///
-  /// - Parameter skipsSteps: the changes in between are unknown or undone. Any of them may have been a removal, so changed users must log in
-  ///   again.
+  /// - Parameter skipsSteps: the changes in between are unknown or undone. Any of them may have been a removal, so
+  ///   changed users must log in again.
   func apply(_ table: UserTable, to names: [[UInt8]], skipsSteps: Bool, caller: Session? = nil) {
     var hasChanged: Bool = false
     for name in names where name != AccessControl.defaultName {
@@ -27,7 +30,9 @@ final class UserOverrides: NodePart {
       if let rights { access.set(name, to: rights) }
     }
     guard hasChanged else { return }
-    let spared: [Session] = engine.sessions.inOrder.filter { $0.user?.isDeleted == true && awaitsOwnRemoval($0, caller: caller) }
+    let spared: [Session] = engine.sessions.inOrder.filter {
+      $0.user?.isDeleted == true && awaitsOwnRemoval($0, caller: caller)
+    }
     // The follower ends a forwarded session.
     leaving = spared.filter { !$0.gates.contains(.forwarded) }
     engine.accessHasChanged(caller: caller, sparing: spared)
@@ -50,15 +55,19 @@ final class UserOverrides: NodePart {
     if wasHidden == nil, own != nil, own != shared {
       log(
         .warning,
-        "The user '\(printable(name))' was \(shared == nil ? "removed" : "changed") for the whole cluster, so this member's own definition "
-          + "is ignored. ACL SETUSER \(printable(name)) tern-configured returns to the configuration.")
+        "The user '\(printable(name))' was \(shared == nil ? "removed" : "changed") for the whole cluster, so this "
+          + "member's own definition is ignored. ACL SETUSER \(printable(name)) tern-configured returns to the "
+          + "configuration.")
     }
     return shared
   }
 
   private func awaitsOwnRemoval(_ session: Session, caller: Session?) -> Bool {
     if session === caller, session.gates.contains(.forwarded) { return true }
-    guard case .host? = session.blocked, session.subscriptions.isEmpty, !session.gates.contains(.monitor) else { return false }
-    return ["acl|deluser", "acl|load"].contains(session.lastCommand?.pointee.fullName) && session.deferral?.blocks != true
+    guard case .host? = session.blocked, session.subscriptions.isEmpty, !session.gates.contains(.monitor) else {
+      return false
+    }
+    return ["acl|deluser", "acl|load"].contains(session.lastCommand?.pointee.fullName)
+      && session.deferral?.blocks != true
   }
 }

@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// The users that commands have changed, as of one offset of the log. A removed user keeps an entry, since a configuration may define it.
+/// The users that commands have changed, as of one offset of the log. A removed user keeps an entry, since a
+/// configuration may define it.
 struct UserTable: Sendable {
   /// The auxiliary field of RDB files.
   static let fieldName: String = "tern-users"
@@ -21,7 +22,8 @@ struct UserTable: Sendable {
     for change in changes {
       isUsed = true
       switch change {
-      case .define(let name, _), .delete(let name): digest ^= change.digest ^ (entries.updateValue(change, forKey: name)?.digest ?? 0)
+      case .define(let name, _), .delete(let name):
+        digest ^= change.digest ^ (entries.updateValue(change, forKey: name)?.digest ?? 0)
       case .revert(let name): digest ^= entries.removeValue(forKey: name)?.digest ?? 0
       case .revertAll: (entries, digest) = ([:], 0)
       }
@@ -47,7 +49,9 @@ extension UserChange {
     }
   }
 
-  fileprivate var digest: UInt64 { SHA256.digest(RESPCommand.encode(words)).prefix(8).reduce(0) { $0 << 8 | UInt64($1) } }
+  fileprivate var digest: UInt64 {
+    SHA256.digest(RESPCommand.encode(words)).prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+  }
 
   static func encode(_ changes: [UserChange]) -> [UInt8] { changes.flatMap { RESPCommand.encode($0.words) } }
 
@@ -73,6 +77,8 @@ extension UserChange {
 extension RDBJob {
   /// The command that restores the users, for a base of commands; empty if there are none.
   package var usersCommand: [UInt8] {
-    users.map { RESPCommand.encode([Array("PUBLISH".utf8), Array(UserChange.channel.utf8), UserChange.encode($0.changes)]) } ?? []
+    users.map {
+      RESPCommand.encode([Array("PUBLISH".utf8), Array(UserChange.channel.utf8), UserChange.encode($0.changes)])
+    } ?? []
   }
 }

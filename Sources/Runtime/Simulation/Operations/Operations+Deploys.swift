@@ -3,7 +3,8 @@ internal import TernNode
 
 /// What platforms do.
 extension Operations {
-  /// For a while, discovery may show each instance only itself or its generation, or the generations may not reach each other.
+  /// For a while, discovery may show each instance only itself or its generation, or the generations may not reach each
+  /// other.
   func deploy() throws(Failure) {
     try found(instances: 3)
     startWorkload()
@@ -24,7 +25,9 @@ extension Operations {
     let isGraceful: Bool = world.draws(0.7)
     for (old, new) in zip(shuffled(old), new) {
       world.restart(new)
-      try require(.convergence, "a new instance is not ready", within: 60_000) { isReady(world.nodes[new], strictly: true) }
+      try require(.convergence, "a new instance is not ready", within: 60_000) {
+        isReady(world.nodes[new], strictly: true)
+      }
       discard(world.nodes[old], isGraceful: isGraceful)
     }
     world.run(for: max(0, healsAt - world.now))
@@ -57,7 +60,8 @@ extension Operations {
     node.wipe()
   }
 
-  /// As a StatefulSet does after some or all of its pods were deleted: it starts the next only when all earlier ones are ready.
+  /// As a StatefulSet does after some or all of its pods were deleted: it starts the next only when all earlier ones
+  /// are ready.
   func startInOrder() throws(Failure) {
     let (count, size): (Int, Int) = [(3, 3), (5, 3), (5, 5)][Int(draw(0...2))]
     try found(instances: count, size: size)
@@ -86,7 +90,9 @@ extension Operations {
       world.run(for: draw(0...3) * draw(0...15))
     }
     try require(.progress, "a voter does not stop", within: 8000) { !leaving.contains(where: \.isUp) }
-    try require(.progress, "a voter has left with its seat", within: 2000) { world.voters.count == 3 && voters.count == 3 }
+    try require(.progress, "a voter has left with its seat", within: 2000) {
+      world.voters.count == 3 && voters.count == 3
+    }
     try conclude()
   }
 
@@ -137,7 +143,9 @@ extension Operations {
       world.restart(node.host)
       world.run(for: draw(0...1500))
     }
-    try require(.convergence, "the new cluster is not founded", within: 20_000) { blog.allSatisfy { isReady($0, strictly: true) } }
+    try require(.convergence, "the new cluster is not founded", within: 20_000) {
+      blog.allSatisfy { isReady($0, strictly: true) }
+    }
     if let node = blog.first(where: { ask($0, "GET", "owner") != nil }) {
       throw Failure(kind: .merge, text: "\(node.name) has joined a cluster that its discovery does not name")
     }

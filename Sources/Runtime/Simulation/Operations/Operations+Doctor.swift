@@ -4,7 +4,8 @@ internal import TernNode
 internal import TernQuorum
 
 extension Operations {
-  /// Gives the cluster lasting defects, asks every instance, and then loses as many voters as the boldest verdict allows.
+  /// Gives the cluster lasting defects, asks every instance, and then loses as many voters as the boldest verdict
+  /// allows.
   func askDoctor() throws(Failure) {
     let size: Int = world.draws(0.6) ? 3 : 5
     try found(instances: size + Int(draw(0...1)), size: size)
@@ -25,12 +26,16 @@ extension Operations {
       if works { throw Failure(kind: .claim, text: "the cluster takes writes, and no instance says so") }
       return
     }
-    guard works else { throw Failure(kind: .claim, text: "the cluster takes no writes, and an instance says that it does") }
+    guard works else {
+      throw Failure(kind: .claim, text: "the cluster takes no writes, and an instance says that it does")
+    }
     let leader: [SimulatedNode] = world.draws(0.6) ? voters.filter { $0 === world.presentLeader?.node } : []
     for node in (leader + shuffled(voters).filter { $0 !== leader.first }).prefix(tolerance) {
       if world.draws(0.5) { world.crash(node.host) } else { world.putToSleep(node.host) }
     }
-    try require(.claim, "writes stop without \(tolerance) voters, which the doctor has allowed", within: 10_000) { takesWrites }
+    try require(.claim, "writes stop without \(tolerance) voters, which the doctor has allowed", within: 10_000) {
+      takesWrites
+    }
     try checkLedger()
   }
 
@@ -54,7 +59,8 @@ extension Operations {
   }
 
   private static let mistakes: [[String]] = [
-    ["CONFIG", "SET", "maxmemory", "1"], ["CONFIG", "SET", "masterauth", "typo"], ["CONFIG", "SET", "min-replicas-to-write", "2"],
+    ["CONFIG", "SET", "maxmemory", "1"], ["CONFIG", "SET", "masterauth", "typo"],
+    ["CONFIG", "SET", "min-replicas-to-write", "2"],
     ["ACL", "SETUSER", "default", "-psync"],
   ]
 }

@@ -4,7 +4,8 @@ import TernQuorum
 internal import TernReplication
 
 extension Operations {
-  /// A voter frees its data for a full sync, which then fails. It must get them back from its files, since an election may need them.
+  /// A voter frees its data for a full sync, which then fails. It must get them back from its files, since an election
+  /// may need them.
   func failFullSync() throws(Failure) {
     let leader: SimulatedNode = try found(instances: 3)
     guard let late: SimulatedNode = shuffled(voters).first(where: { $0 !== leader }) else { return }
@@ -28,8 +29,12 @@ extension Operations {
     core.memoryLeft(0, of: 1 << 40, now: core.now)
     world.partition([late.host], from: others)
     world.crash(leader.host)
-    try require(.convergence, "\(late.name) does not load its files", within: 70_000) { !core.isReceivingSync && core.loading == nil }
-    guard late.digest == digest else { throw Failure(kind: .digest, text: "\(late.name) has other data after a failed full sync") }
+    try require(.convergence, "\(late.name) does not load its files", within: 70_000) {
+      !core.isReceivingSync && core.loading == nil
+    }
+    guard late.digest == digest else {
+      throw Failure(kind: .digest, text: "\(late.name) has other data after a failed full sync")
+    }
 
     world.heal()
     try require(.progress, "the two voters elect no leader", within: 20_000) { world.workingLeader != nil }
@@ -39,7 +44,9 @@ extension Operations {
 
   /// Writes more than the backlog holds, in values that do not compress.
   private func fill(_ leader: SimulatedNode) {
-    for key in 0..<12 { _ = ask(leader, "SET", "filler:\(key)", (0..<200).map { _ in "\(world.random.next())" }.joined()) }
+    for key in 0..<12 {
+      _ = ask(leader, "SET", "filler:\(key)", (0..<200).map { _ in "\(world.random.next())" }.joined())
+    }
     world.run(for: 500)
   }
 }

@@ -16,9 +16,12 @@ extension Operations {
     try checkLedger()
     try require(.progress, "a follower gets no read lease", within: 70_000) {
       for node in running { node.wantLease() }
-      return world.workingLeader != nil && voters.count == 3 && running.count(where: \.holdsReadLease) == running.count - 1
+      return world.workingLeader != nil && voters.count == 3
+        && running.count(where: \.holdsReadLease) == running.count - 1
     }
-    guard let leader: SimulatedNode = world.workingLeader else { throw Failure(kind: .election, text: "there is no leader") }
+    guard let leader: SimulatedNode = world.workingLeader else {
+      throw Failure(kind: .election, text: "there is no leader")
+    }
     let standBys: [SimulatedNode] = running.filter { node in !voters.contains { $0 === node } }
     return Holders(leader: leader, followers: shuffled(voters.filter { $0 !== leader }), standBys: standBys)
   }
@@ -43,7 +46,8 @@ extension Operations {
       try expect(standing, of: follower)
       _ = ask(leader, "CONFIG", "SET", "tern-read-leases", "yes")
     case .unawaitedWrites:
-      _ = leader.ask(RESPCommand.encode("CLIENT", "DURABILITY", "async") + RESPCommand.encode("INCR", "unawaited"), replies: 2)
+      _ = leader.ask(
+        RESPCommand.encode("CLIENT", "DURABILITY", "async") + RESPCommand.encode("INCR", "unawaited"), replies: 2)
       try expect(standing, of: follower)
     case .distant:
       world.lags[follower.host] = draw(10...12)
@@ -67,6 +71,8 @@ extension Operations {
   }
 
   private func expect(_ standing: LeaseStanding, of node: SimulatedNode) throws(Failure) {
-    try require(.progress, "\(node.name) does not report its read lease as \(standing)", within: 2000) { node.leaseStanding == standing }
+    try require(.progress, "\(node.name) does not report its read lease as \(standing)", within: 2000) {
+      node.leaseStanding == standing
+    }
   }
 }

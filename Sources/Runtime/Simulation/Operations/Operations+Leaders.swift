@@ -25,7 +25,9 @@ extension Operations {
     }
     let spins: Bool = world.draws(0.5)
     if spins { world.occupy(leader, for: 33_000) } else { world.putToSleep(leader.host) }
-    try require(.progress, "a leader that hangs is not replaced", within: spins ? 32_000 : 2000) { world.workingLeader != nil }
+    try require(.progress, "a leader that hangs is not replaced", within: spins ? 32_000 : 2000) {
+      world.workingLeader != nil
+    }
     world.run(for: 2000)
     world.wakeAll()
     try conclude()

@@ -57,7 +57,8 @@ extension Operations {
       standBy.isolate()
       try write(on: leader)
     case .halfClosedLink:
-      for (id, link) in world.connections.sorted(by: { $0.key < $1.key }) where link.client == holder.host && link.server == leader.host {
+      for (id, link) in world.connections.sorted(by: { $0.key < $1.key })
+      where link.client == holder.host && link.server == leader.host {
         world.breakOneEnd(id, atServer: true)
       }
       try write(on: leader)
@@ -82,7 +83,9 @@ extension Operations {
   }
 
   private func write(on leader: SimulatedNode) throws(Failure) {
-    guard ask(leader, "SET", "raced", "1") == "OK" else { throw Failure(kind: .progress, text: "a holder stops the writers") }
+    guard ask(leader, "SET", "raced", "1") == "OK" else {
+      throw Failure(kind: .progress, text: "a holder stops the writers")
+    }
   }
 
   /// As a sentinel would, without waiting for an election timeout. The members' own election may overtake it.
@@ -92,7 +95,8 @@ extension Operations {
       guard let reply: RESPValue = askAsSentinel(node, ["TERN", "FENCE", epoch]) else { return nil }
       return FenceAnswer(reply).map { (node, $0) }
     }
-    guard votes.count == electors.count, let (node, answer) = votes.max(by: { $0.answer.position < $1.answer.position }) else { return }
+    guard votes.count == electors.count, let (node, answer) = votes.max(by: { $0.answer.position < $1.answer.position })
+    else { return }
     let position: [String] = ["\(answer.position.historyEpoch)", "\(answer.position.offset)", "\(answer.boots)"]
     _ = askAsSentinel(node, ["TERN", "PROMOTE", epoch] + position)
   }
@@ -114,12 +118,14 @@ extension Operations {
   private func readBesideWrites(on holder: SimulatedNode, _ holders: Holders) throws(Failure) {
     func finalValue(on node: SimulatedNode) -> [UInt8]? {
       guard let basis: ReadBasis = node.findBasis(), basis.uncommitted == .nothing else { return nil }
-      return Array("n".utf8).withUnsafeBytes(basis.snapshot.data.reader(of: 0).entry)?.withStringBytes { Array($0) } ?? []
+      return Array("n".utf8).withUnsafeBytes(basis.snapshot.data.reader(of: 0).entry)?.withStringBytes { Array($0) }
+        ?? []
     }
     holders.leader.take(["INCR", "n"])
     for _ in 0..<30 {
       world.run(for: 1)
-      guard let value = finalValue(on: holder), let committed = finalValue(on: holders.leader), value != committed else { continue }
+      guard let value = finalValue(on: holder), let committed = finalValue(on: holders.leader), value != committed
+      else { continue }
       throw Failure(kind: .history, text: "the program of \(holder.name) reads another value than the committed one")
     }
     // This delays the next commit.
@@ -128,6 +134,8 @@ extension Operations {
     let end: Int64 = holders.leader.core?.engine.log.endOffset ?? 0
     world.run(for: 5)
     _ = ask(holder, "GET", "brief")
-    if world.ledger.committedEnd < end { throw Failure(kind: .history, text: "\(holder.name) shows a removal before its commit") }
+    if world.ledger.committedEnd < end {
+      throw Failure(kind: .history, text: "\(holder.name) shows a removal before its commit")
+    }
   }
 }

@@ -3,14 +3,15 @@ internal import TernNode
 
 extension Operations {
   private static let limitBytes: Int = 4 << 20
-  /// Old values of all keys would take a sixth of the memory. One write per tick is slow enough for a nearly full leader.
+  /// Old values of all keys would take a sixth of the memory. One write per tick is slow enough for a nearly full
+  /// leader.
   private static let keyCount: Int = 42
   private static let value: String = String(repeating: "x", count: 16_000)
   /// Shorter than the time after which a disk counts as hanging.
   private static let busyMilliseconds: Int64 = 4600
 
-  /// Brings about each reason for which writers wait. No member may exceed its memory, the leader must name the reason, and writes must
-  /// resume while the program still holds its share.
+  /// Brings about each reason for which writers wait. No member may exceed its memory, the leader must name the reason,
+  /// and writes must resume while the program still holds its share.
   func runShortOfMemory() throws(Failure) {
     let leader: SimulatedNode = try found(instances: 3, syncsAlways: false)
     for key in 0..<Self.keyCount { _ = ask(leader, "SET", "large:\(key)", Self.value) }
@@ -24,7 +25,8 @@ extension Operations {
     world.run(for: 1500)
     let leader: SimulatedNode = try settle()
     guard let core: NodeCore = leader.core else { return }
-    let pressed: [SimulatedNode] = reason == .slowDisk ? [] : reason == .followerSave ? voters.filter { $0 !== leader } : [leader]
+    let pressed: [SimulatedNode] =
+      reason == .slowDisk ? [] : reason == .followerSave ? voters.filter { $0 !== leader } : [leader]
     for node in pressed {
       node.beginPressure(limitBytes: Self.limitBytes, percent: Int(draw(86...88)), busyFor: Self.busyMilliseconds)
       node.pressure?.isEnforced = true
@@ -56,6 +58,8 @@ extension Operations {
       world.run(for: 100)
       try checkLedger()
     }
-    guard isInDiagnosis else { throw Failure(kind: .claim, text: "\(isInInfo ? "the doctor" : "INFO") never names the reason \(reason)") }
+    guard isInDiagnosis else {
+      throw Failure(kind: .claim, text: "\(isInInfo ? "the doctor" : "INFO") never names the reason \(reason)")
+    }
   }
 }

@@ -16,7 +16,9 @@ extension Operations {
     for name in shuffled(["configured", "created"]) {
       try order(["ACL", "SETUSER"] + Self.definition(of: name))
       try requireAccess(of: name)
-      let open: [(node: SimulatedNode, core: NodeCore, session: Session)] = running.compactMap { logIn(as: name, on: $0) }
+      let open: [(node: SimulatedNode, core: NodeCore, session: Session)] = running.compactMap {
+        logIn(as: name, on: $0)
+      }
       world.run(for: 100)
       let away: SimulatedNode = sendAway()
       try order(["ACL", "DELUSER", name], besides: away)
@@ -67,12 +69,16 @@ extension Operations {
   /// Repeats a command on any instance until it is acknowledged.
   private func order(_ words: [String], besides away: SimulatedNode? = nil) throws(Failure) {
     try require(.progress, "\(words.prefix(3).joined(separator: " ")) is not acknowledged", within: 20_000) {
-      shuffled(running).first { $0 !== away }?.ask(RESPCommand.encode(words: words), replies: 1)?.first?.isError == false
+      shuffled(running).first { $0 !== away }?.ask(RESPCommand.encode(words: words), replies: 1)?.first?.isError
+        == false
     }
   }
 
-  private func logIn(as name: String, on node: SimulatedNode) -> (node: SimulatedNode, core: NodeCore, session: Session)? {
-    guard let core = node.core, case .success(let session) = core.openSession(address: "10.0.255.3:1", localAddress: "", now: node.now)
+  private func logIn(as name: String, on node: SimulatedNode) -> (
+    node: SimulatedNode, core: NodeCore, session: Session
+  )? {
+    guard let core = node.core,
+      case .success(let session) = core.openSession(address: "10.0.255.3:1", localAddress: "", now: node.now)
     else { return nil }
     _ = RESPCommand.encode("AUTH", name, "secret").withUnsafeBytes { core.receive(session, $0, now: node.now) }
     return (node, core, session)
@@ -85,16 +91,22 @@ extension Operations {
   }
 
   private func requireAccess(of name: String) throws(Failure) {
-    guard let node: SimulatedNode = running.first(where: { !succeeds([["GET", "salary"]], as: name, on: $0) }) else { return }
+    guard let node: SimulatedNode = running.first(where: { !succeeds([["GET", "salary"]], as: name, on: $0) }) else {
+      return
+    }
     throw Failure(kind: .access, text: "the user '\(name)' has no access on \(node.name)")
   }
 
   private func checkNoAccess(of names: [String], asynchronously: Bool) throws(Failure) {
     for node in shuffled(running) where !world.isAsleep(node.host) {
       let commands: [[String]] =
-        (asynchronously ? [["CLIENT", "DURABILITY", "async"]] : []) + [world.draws(0.7) ? ["GET", "salary"] : ["INCR", "bonus"]]
+        (asynchronously ? [["CLIENT", "DURABILITY", "async"]] : []) + [
+          world.draws(0.7) ? ["GET", "salary"] : ["INCR", "bonus"]
+        ]
       for name in names where succeeds(commands, as: name, on: node) {
-        throw Failure(kind: .access, text: "\(node.name) runs \(commands.joined().joined(separator: " ")) for the removed user '\(name)'")
+        throw Failure(
+          kind: .access,
+          text: "\(node.name) runs \(commands.joined().joined(separator: " ")) for the removed user '\(name)'")
       }
     }
   }

@@ -38,7 +38,9 @@ struct Operations {
     }
     // A member assumes a lease after its start.
     world.run(for: 700)
-    guard let leader = world.presentLeader?.node else { throw Failure(kind: .election, text: "the leader is gone without a fault") }
+    guard let leader = world.presentLeader?.node else {
+      throw Failure(kind: .election, text: "the leader is gone without a fault")
+    }
     return leader
   }
 
@@ -63,7 +65,9 @@ struct Operations {
 
   /// The reply as text; nil for none.
   func ask(_ node: SimulatedNode, _ words: String...) -> String? {
-    guard !world.isAsleep(node.host), let reply = node.ask(RESPCommand.encode(words: words), replies: 1)?.first else { return nil }
+    guard !world.isAsleep(node.host), let reply = node.ask(RESPCommand.encode(words: words), replies: 1)?.first else {
+      return nil
+    }
     return (reply.elements?.first ?? reply).text
   }
 
@@ -81,5 +85,7 @@ struct Operations {
     if let violation = world.history.violations().first { throw Failure(kind: .history, text: violation) }
   }
 
-  func checkLedger() throws(Failure) { if let first = world.ledger.violations.first { throw Failure(kind: .ledger, text: first) } }
+  func checkLedger() throws(Failure) {
+    if let first = world.ledger.violations.first { throw Failure(kind: .ledger, text: first) }
+  }
 }

@@ -34,14 +34,16 @@ final class Conversation {
     if state == .open { transmit(requests) }
   }
 
-  /// The pauses between pieces are about as long as a follower waits for its leader, so that it resumes with half a request buffered.
+  /// The pauses between pieces are about as long as a follower waits for its leader, so that it resumes with half a
+  /// request buffered.
   private func transmit(_ requests: [Request]) {
     var rest: ArraySlice<UInt8> = requests.flatMap(\.bytes)[...]
     while fragments, rest.count > 1, world.draws(0.5) {
       let count: Int = Int.random(in: 1..<rest.count, using: &world.random)
       world.enqueue(.bytes(Array(rest.prefix(count))), on: connection, toServer: true)
       rest = rest.dropFirst(count)
-      world.connections[connection]?.lastToServer += Int64.random(in: 0...(4 * world.faults.latency.upperBound), using: &world.random)
+      world.connections[connection]?.lastToServer += Int64.random(
+        in: 0...(4 * world.faults.latency.upperBound), using: &world.random)
     }
     if !rest.isEmpty { world.enqueue(.bytes(Array(rest)), on: connection, toServer: true) }
   }

@@ -34,9 +34,13 @@ struct Request {
   /// Sent as a line of text instead of an array.
   var isInline: Bool = false
 
-  init(_ words: [String], _ shape: Shape, _ meaning: Meaning = .other) { (self.words, self.shape, self.meaning) = (words, shape, meaning) }
+  init(_ words: [String], _ shape: Shape, _ meaning: Meaning = .other) {
+    (self.words, self.shape, self.meaning) = (words, shape, meaning)
+  }
 
-  var bytes: [UInt8] { isInline ? Array((words.joined(separator: " ") + "\r\n").utf8) : RESPCommand.encode(words.map { Array($0.utf8) }) }
+  var bytes: [UInt8] {
+    isInline ? Array((words.joined(separator: " ") + "\r\n").utf8) : RESPCommand.encode(words.map { Array($0.utf8) })
+  }
 
   /// Whether a correct server may send this reply. `ERR` and `WRONGTYPE` mean that it has misread the request.
   func accepts(_ reply: RESPValue) -> Bool {

@@ -1,7 +1,8 @@
 internal import TernEngine
 
-/// Waits for jobs with BLPOP on a queue of its own, which other connections fill. After `UNCERTAIN` it stops asking, and a last job is
-/// pushed much later. That job must stay in the queue: only a session that the leader has failed to end could take it.
+/// Waits for jobs with BLPOP on a queue of its own, which other connections fill. After `UNCERTAIN` it stops asking,
+/// and a last job is pushed much later. That job must stay in the queue: only a session that the leader has failed to
+/// end could take it.
 final class JobWorker {
   private static let lateJob: String = "late"
 
@@ -20,7 +21,9 @@ final class JobWorker {
   }
 
   private var queue: String { "jobs:\(conversation.number)" }
-  var isFinished: Bool { conversation.state == .closed && (!hasGivenUp || pushesAt == .max) && producers.allSatisfy(\.isIdle) }
+  var isFinished: Bool {
+    conversation.state == .closed && (!hasGivenUp || pushesAt == .max) && producers.allSatisfy(\.isIdle)
+  }
 
   func step(isStopping: Bool) {
     let world: World = client.world
@@ -49,7 +52,9 @@ final class JobWorker {
 
   /// The first violation, given the replies to `queries`.
   func violation(given replies: [RESPValue]) -> Trial.Violation? {
-    func report(_ kind: Trial.Kind, _ text: String) -> Trial.Violation { conversation.violation(kind, text, at: conversation.answered) }
+    func report(_ kind: Trial.Kind, _ text: String) -> Trial.Violation {
+      conversation.violation(kind, text, at: conversation.answered)
+    }
     let taken: [String] = conversation.exchanges.compactMap { $0.reply?.elements?.last?.text }
     let found: [String] = taken + (replies[1].elements ?? []).compactMap(\.text)
     if Set(found).count < found.count { return report(.jobs, "a job exists twice: \(found)") }
@@ -57,7 +62,9 @@ final class JobWorker {
     var excused: Int = conversation.exchanges.count { $0.outcome == .unknown }
     for push in producers.flatMap(\.exchanges) {
       guard let job = push.request.words.last else { continue }
-      if push.outcome == .refused, found.contains(job) { return report(.refusal, "a push was refused, but applied: \(push)") }
+      if push.outcome == .refused, found.contains(job) {
+        return report(.refusal, "a push was refused, but applied: \(push)")
+      }
       guard push.outcome.value != nil, !found.contains(job) else { continue }
       if job == Self.lateJob { return report(.jobs, "the worker took a job long after UNCERTAIN: \(push)") }
       excused -= 1

@@ -36,7 +36,9 @@ struct JournalCheck {
 
   /// The commands that read the final data.
   var queries: [[String]] {
-    JournalWriter.databases.flatMap { [["SELECT", "\($0)"], ["LRANGE", journal, "0", "-1"], ["MGET", "nothing"] + locks] }
+    JournalWriter.databases.flatMap {
+      [["SELECT", "\($0)"], ["LRANGE", journal, "0", "-1"], ["MGET", "nothing"] + locks]
+    }
   }
 
   /// The first violation, given the replies to `queries`.
@@ -60,11 +62,14 @@ struct JournalCheck {
 
   private func misplacedEntry() -> Trial.Violation? {
     for entries in contents.map(\.journal) {
-      if let stray = entries.first(where: { !outcomes.indices.contains($0) || conversation.exchanges[$0].request.meaning != .append }) {
+      if let stray = entries.first(where: {
+        !outcomes.indices.contains($0) || conversation.exchanges[$0].request.meaning != .append
+      }) {
         return conversation.violation(.effect, "the journal has an entry that was never sent", at: max(0, stray))
       }
       for (first, second) in zip(entries, entries.dropFirst()) where second <= first {
-        let text: String = entries.count { $0 == second } > 1 ? "#\(second) was applied twice" : "#\(second) took effect after #\(first)"
+        let text: String =
+          entries.count { $0 == second } > 1 ? "#\(second) was applied twice" : "#\(second) took effect after #\(first)"
         return conversation.violation(.order, text, at: second)
       }
     }
@@ -82,13 +87,17 @@ struct JournalCheck {
         isSelectRefused = outcome == .refused || outcome == .unknown && isSelectRefused
       }
       let places: [Int] = places(of: index)
-      if outcome == .refused, !places.isEmpty { return conversation.violation(.refusal, "#\(index) was refused, but applied", at: index) }
+      if outcome == .refused, !places.isEmpty {
+        return conversation.violation(.refusal, "#\(index) was refused, but applied", at: index)
+      }
       if places.count > 1 { return conversation.violation(.order, "#\(index) was applied twice", at: index) }
       if let place = places.first, !selected.contains(place) {
-        let text: String = "#\(index) was applied in database \(place)" + (isSelectRefused ? ", after a refused SELECT" : "")
+        let text: String =
+          "#\(index) was applied in database \(place)" + (isSelectRefused ? ", after a refused SELECT" : "")
         return conversation.violation(isSelectRefused ? .refusal : .effect, text, at: index)
       }
-      guard let reply = outcome.value, !selected.contains(where: { explains(contents[$0], reply, to: meaning, index) }) else { continue }
+      guard let reply = outcome.value, !selected.contains(where: { explains(contents[$0], reply, to: meaning, index) })
+      else { continue }
       return conversation.violation(.effect, "the final data contradict the reply to #\(index)", at: index)
     }
     return nil

@@ -1,7 +1,8 @@
 internal import TernEngine
 
-/// Sends random pipelines on one connection. Its keys are its own, and each write stores the number of its request. So the final data show
-/// which writes were applied and in which order, whatever their replies said. `JournalCheck` compares the two.
+/// Sends random pipelines on one connection. Its keys are its own, and each write stores the number of its request. So
+/// the final data show which writes were applied and in which order, whatever their replies said. `JournalCheck`
+/// compares the two.
 final class JournalWriter {
   static let databases: Range<Int> = 0..<2
   private static let outstandingMax: Int = 16
@@ -30,7 +31,9 @@ final class JournalWriter {
       return
     }
     let pipelines: Bool = untidiness.contains(.pipelines)
-    guard conversation.isIdle || pipelines && conversation.outstanding < Self.outstandingMax && world.draws(0.3) else { return }
+    guard conversation.isIdle || pipelines && conversation.outstanding < Self.outstandingMax && world.draws(0.3) else {
+      return
+    }
     for _ in 0..<(pipelines ? draw(1...draw(1...10)) : 1) { addUnit() }
     conversation.send(batch)
     batch = []
@@ -64,8 +67,10 @@ final class JournalWriter {
       return echo
     case 2...3:
       let key: String = "lock:\(conversation.number):\(number / 32)"
-      return Request(["SET", key, value] + (world.draws(0.5) ? ["NX"] : ["KEEPTTL", "NX"]), .okOrNull, .lock(key: key))
-    case 4: return Request(["EVAL", "return redis.call('RPUSH', KEYS[1], ARGV[1])", "1", journal, value], .integer, .append)
+      return Request(
+        ["SET", key, value] + (world.draws(0.5) ? ["NX"] : ["KEEPTTL", "NX"]), .okOrNull, .lock(key: key))
+    case 4:
+      return Request(["EVAL", "return redis.call('RPUSH', KEYS[1], ARGV[1])", "1", journal, value], .integer, .append)
     case 5...9: return Request(["RPUSH", journal, value], .integer, .append)
     default: return Request(["LINDEX", journal, "-1"], .textOrNull, .readLast)
     }

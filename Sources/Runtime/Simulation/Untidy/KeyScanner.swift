@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// Runs one SCAN after another over keys that never change, and moves between members while it does. A scan that ends without an error
-/// must have returned all of those keys.
+/// Runs one SCAN after another over keys that never change, and moves between members while it does. A scan that ends
+/// without an error must have returned all of those keys.
 final class KeyScanner {
   private static let database: String = "\(JournalWriter.databases.upperBound)"
   private static let keys: [String] = (0..<60).map { "k\($0)" }
@@ -67,7 +67,8 @@ final class KeyScanner {
     guard next == "0" else { return }
     let missed: Int = Self.keys.count { !seen.contains($0) }
     if missed > 0, violation == nil {
-      violation = Trial.Violation(kind: .scan, text: "\(missed) of \(Self.keys.count) keys were missed: \(route.joined(separator: ", "))")
+      violation = Trial.Violation(
+        kind: .scan, text: "\(missed) of \(Self.keys.count) keys were missed: \(route.joined(separator: ", "))")
     }
     startOver()
   }

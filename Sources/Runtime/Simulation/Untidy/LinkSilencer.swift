@@ -19,17 +19,21 @@ struct LinkStep: Hashable {
   let number: Int
 }
 
-/// Silences a connection for good at a chosen step, while all others work. A fault at a random time hardly ever hits a handshake.
+/// Silences a connection for good at a chosen step, while all others work. A fault at a random time hardly ever hits a
+/// handshake.
 final class LinkSilencer {
   /// Sees each step, and returns whether its connection goes silent there.
   var chooses: ((LinkStep) -> Bool)?
   /// When it has last chosen a step.
   private(set) var silencedAt: Int64 = .min / 2
 
-  /// Called before the connect, and before each message. Returns whether that is lost, together with everything after it.
+  /// Called before the connect, and before each message. Returns whether that is lost, together with everything after
+  /// it.
   func silencesNextStep(on id: Int, in world: World) -> Bool {
     world.connections[id]?.steps += 1
-    guard let chooses, let link: World.Connection = world.connections[id], !link.isSilent, link.server >= 0 else { return false }
+    guard let chooses, let link: World.Connection = world.connections[id], !link.isSilent, link.server >= 0 else {
+      return false
+    }
     let client: any SimulatedProcess = world.processes[link.client]
     guard let kind: LinkStep.Kind = Self.kind(of: link, from: client) else { return false }
     let step = LinkStep(connection: id, kind: kind, number: link.steps - 1)
@@ -37,11 +41,13 @@ final class LinkSilencer {
     world.connections[id]?.isSilent = true
     silencedAt = world.now
     world.count(.silencedStep)
-    world.noteFault("the \(kind) link from \(client.name) to \(world.processes[link.server].name) is silent from step \(step.number)")
+    world.noteFault(
+      "the \(kind) link from \(client.name) to \(world.processes[link.server].name) is silent from step \(step.number)")
     return true
   }
 
-  /// Silences a new connection every few seconds. It has random numbers of its own, so a seed keeps its course until the first one.
+  /// Silences a new connection every few seconds. It has random numbers of its own, so a seed keeps its course until
+  /// the first one.
   func chooseAtRandom(in world: World, until end: Int64) {
     var random = SplitMix64(seed: world.seed ^ 0x51e7_7ced)
     chooses = { [unowned self, unowned world] step in

@@ -1,8 +1,9 @@
 internal import TernEngine
 internal import TernNode
 
-/// Faults of single connections between nodes. TCP retransmits at growing intervals, and goes on after the sender has closed its socket. So
-/// after a partition, an old connection may deliver long after a new one works. A firewall that forgets a connection drops it silently.
+/// Faults of single connections between nodes. TCP retransmits at growing intervals, and goes on after the sender has
+/// closed its socket. So after a partition, an old connection may deliver long after a new one works. A firewall that
+/// forgets a connection drops it silently.
 final class SocketFaults {
   /// In milliseconds.
   private static let delay: ClosedRange<Int64> = 200...3_000
@@ -12,12 +13,15 @@ final class SocketFaults {
   private let untidiness: Untidiness
   private let end: Int64
 
-  /// Injects faults from now on for `duration`. Some seeds omit each kind, so that it does not crowd out the other faults.
+  /// Injects faults from now on for `duration`. Some seeds omit each kind, so that it does not crowd out the other
+  /// faults.
   static func inject(_ untidiness: Untidiness, into world: World, for duration: Int64) {
     if untidiness.contains(.fragments) { world.faults.fragmentShare = 0.03 }
     guard !untidiness.isDisjoint(with: [.delays, .drops]) else { return }
     let faults: SocketFaults = SocketFaults(world, untidiness, until: world.now + duration)
-    if untidiness.contains(.drops), world.seed.isMultiple(of: 4) { world.silencer.chooseAtRandom(in: world, until: faults.end) }
+    if untidiness.contains(.drops), world.seed.isMultiple(of: 4) {
+      world.silencer.chooseAtRandom(in: world, until: faults.end)
+    }
     if world.draws(0.5) { world.recur(3_000, until: faults.end) { _ in faults.hitOneConnection() } }
     if world.draws(0.6) { world.recur(1_000, until: faults.end) { _ in faults.ambushFollower() } }
   }
@@ -29,12 +33,15 @@ final class SocketFaults {
   /// The working connections between nodes.
   private var links: [(key: Int, value: World.Connection)] {
     world.connections.filter { _, link in
-      link.isAccepted && !link.isSilent && world.processes[link.client] is SimulatedNode && world.processes[link.server] is SimulatedNode
+      link.isAccepted && !link.isSilent && world.processes[link.client] is SimulatedNode
+        && world.processes[link.server] is SimulatedNode
     }.sorted { $0.key < $1.key }
   }
 
   /// Whether the next connection is dropped rather than delayed.
-  private func drawsDrop() -> Bool { untidiness.contains(.drops) && (!untidiness.contains(.delays) || world.draws(0.4)) }
+  private func drawsDrop() -> Bool {
+    untidiness.contains(.drops) && (!untidiness.contains(.delays) || world.draws(0.4))
+  }
 
   private func hitOneConnection() {
     // Relays and replication streams lead to the leader.
@@ -65,7 +72,8 @@ final class SocketFaults {
 
   // MARK: a follower is cut off
 
-  /// Waits for a follower that is in the middle of a pipeline, which chance alone seldom hits. Any follower will do after a while.
+  /// Waits for a follower that is in the middle of a pipeline, which chance alone seldom hits. Any follower will do
+  /// after a while.
   private func ambushFollower() {
     guard world.onChange == nil, world.cuts.isEmpty else { return }
     let deadline: Int64 = world.now + Self.ambushTimeout
@@ -76,7 +84,9 @@ final class SocketFaults {
       let victims: [SimulatedNode] = world.nodes.filter {
         isOverdue ? $0.isMember && $0.core?.isReplica == true : $0.isFollowerInMidPipeline
       }
-      if world.now < end, world.cuts.isEmpty, let victim = victims.randomElement(using: &world.random) { isolate(victim) }
+      if world.now < end, world.cuts.isEmpty, let victim = victims.randomElement(using: &world.random) {
+        isolate(victim)
+      }
     }
   }
 
@@ -84,8 +94,14 @@ final class SocketFaults {
   private func isolate(_ follower: SimulatedNode) {
     let others: [Int] = world.nodes.map(\.host).filter { $0 != follower.host }
     world.count(.partition)
-    if world.draws(0.3) { world.cut(from: others, to: [follower.host]) } else { world.partition([follower.host], from: others) }
-    world.after(world.electionTimeout + Int64.random(in: 100...2_000, using: &world.random)) { [self] _ in healUnevenly() }
+    if world.draws(0.3) {
+      world.cut(from: others, to: [follower.host])
+    } else {
+      world.partition([follower.host], from: others)
+    }
+    world.after(world.electionTimeout + Int64.random(in: 100...2_000, using: &world.random)) { [self] _ in
+      healUnevenly()
+    }
   }
 
   /// New connections work at once. Most of those that crossed the partition recover later, or never.

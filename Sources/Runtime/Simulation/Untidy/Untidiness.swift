@@ -1,4 +1,5 @@
-/// The ways in which real clients and sockets are untidy. A trial has all of them; omit some to see a fault that another one masks.
+/// The ways in which real clients and sockets are untidy. A trial has all of them; omit some to see a fault that
+/// another one masks.
 package struct Untidiness: OptionSet, Sendable {
   package let rawValue: UInt8
 
@@ -24,7 +25,8 @@ package struct Untidiness: OptionSet, Sendable {
 
   /// For the command line.
   package static let names: KeyValuePairs<String, Untidiness> = [
-    "fragments": .fragments, "pipelines": .pipelines, "transactions": .transactions, "databases": .databases, "blocking": .blocking,
+    "fragments": .fragments, "pipelines": .pipelines, "transactions": .transactions, "databases": .databases,
+    "blocking": .blocking,
     "scans": .scans, "delays": .delays, "drops": .drops, "all": .all,
   ]
 }

@@ -1,8 +1,8 @@
 internal import TernEngine
 internal import TernNode
 
-/// An application behind a load balancer: it has connections to all members, and uses them as carelessly as the protocol allows.
-/// Partitions do not affect it, so it sees what the members on both sides answer.
+/// An application behind a load balancer: it has connections to all members, and uses them as carelessly as the
+/// protocol allows. Partitions do not affect it, so it sees what the members on both sides answer.
 final class UntidyClient: SimulatedProcess {
   /// In milliseconds.
   private static let stepPeriod: Int64 = 20
@@ -32,10 +32,13 @@ final class UntidyClient: SimulatedProcess {
     start()
   }
 
-  /// How long the leader may go on waiting for a worker that has got `UNCERTAIN`: three election timeouts, after the slowest message.
+  /// How long the leader may go on waiting for a worker that has got `UNCERTAIN`: three election timeouts, after the
+  /// slowest message.
   var abandonedWaitMax: Int64 { 3 * world.electionTimeout + world.faults.slowLinkLatency.upperBound }
 
-  func anyMember() -> SimulatedNode? { world.nodes.filter { $0.isUp && $0.isMember }.randomElement(using: &world.random) }
+  func anyMember() -> SimulatedNode? {
+    world.nodes.filter { $0.isUp && $0.isMember }.randomElement(using: &world.random)
+  }
 
   func connect(to server: SimulatedNode) -> Conversation {
     let conversation: Conversation = Conversation(
@@ -68,7 +71,9 @@ final class UntidyClient: SimulatedProcess {
 
   func connected(_ connection: Int, token: Int, failure: String?) { conversations[token].connected(failure: failure) }
   func accepted(_ connection: Int, from address: String) -> Int { 0 }
-  func received(_ bytes: [UInt8], on connection: Int, token: Int, asServer: Bool) { conversations[token].received(bytes) }
+  func received(_ bytes: [UInt8], on connection: Int, token: Int, asServer: Bool) {
+    conversations[token].received(bytes)
+  }
   func ended(_ connection: Int, token: Int, asServer: Bool, reason: String?) { conversations[token].close() }
 
   // MARK: the end
@@ -76,8 +81,8 @@ final class UntidyClient: SimulatedProcess {
   /// Sends no further commands, except for the jobs that workers wait for.
   func stop() { isStopping = true }
 
-  /// Waits for the outstanding replies, and checks all replies against the final data. Returns the first violation of each kind.
-  /// Call this when the cluster has settled after the last fault.
+  /// Waits for the outstanding replies, and checks all replies against the final data. Returns the first violation of
+  /// each kind. Call this when the cluster has settled after the last fault.
   func conclude() -> [Trial.Violation] {
     stop()
     _ = world.run(for: Self.drainTimeout) { _ in isDrained }
@@ -105,7 +110,8 @@ final class UntidyClient: SimulatedProcess {
     return worker.violation(given: replies)
   }
 
-  private static let unreadable: Trial.Violation = Trial.Violation(kind: .convergence, text: "the application's keys cannot be read")
+  private static let unreadable: Trial.Violation = Trial.Violation(
+    kind: .convergence, text: "the application's keys cannot be read")
 
   private func read(_ queries: [[String]]) -> [RESPValue]? {
     let bytes: [UInt8] = queries.flatMap { RESPCommand.encode($0.map { Array($0.utf8) }) }

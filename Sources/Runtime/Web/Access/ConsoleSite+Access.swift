@@ -15,13 +15,15 @@ struct Viewer: Sendable {
 
 /// Who may do what.
 ///
-/// Requests of other sites are refused by three independent checks: the cookie is sent to the console's own pages only (SameSite), the
-/// browser's `Origin` and `Sec-Fetch-Site` must be right, and whatever may change something needs `X-Tern-CSRF`. Without a login there is no
-/// cookie. Then only this machine is served, and only under its own names: a page of another site that gives its name the address 127.0.0.1
-/// (DNS rebinding) is refused.
+/// Requests of other sites are refused by three independent checks: the cookie is sent to the console's own pages only
+/// (SameSite), the browser's `Origin` and `Sec-Fetch-Site` must be right, and whatever may change something needs
+/// `X-Tern-CSRF`. Without a login there is no cookie. Then only this machine is served, and only under its own names: a
+/// page of another site that gives its name the address 127.0.0.1 (DNS rebinding) is refused.
 extension ConsoleSite {
   func viewer(of request: WebRequest) throws(WebError) -> Viewer {
-    if case .open = settings.entry { return Viewer(user: .server, name: "", csrfToken: csrfToken, address: request.peer) }
+    if case .open = settings.entry {
+      return Viewer(user: .server, name: "", csrfToken: csrfToken, address: request.peer)
+    }
     let now: Int64 = host.clock.monotonicNanoseconds() / 1_000_000
     if let token = request.cookie(Self.cookieName(request)), let login = logins.find(token, now: now) {
       guard host.mayLogIn(login.name, passwordHash: login.passwordHash, needsPassword: !isTrusted(request)) else {
@@ -36,7 +38,8 @@ extension ConsoleSite {
 
   private func viewer(_ login: Logins.Login, _ request: WebRequest) -> Viewer {
     Viewer(
-      user: .user(name: login.name, passwordHash: login.passwordHash), name: String(decoding: login.name, as: UTF8.self),
+      user: .user(name: login.name, passwordHash: login.passwordHash),
+      name: String(decoding: login.name, as: UTF8.self),
       csrfToken: login.csrfToken,
       address: request.peer)
   }
@@ -54,12 +57,15 @@ extension ConsoleSite {
   /// Whether the request needs no login.
   private func isFree(_ request: WebRequest) -> Bool { isTrusted(request) && !host.requiresLogin }
 
-  /// A proxy that adds no header looks like a browser on this machine. So that counts only while nobody has set a password.
+  /// A proxy that adds no header looks like a browser on this machine. So that counts only while nobody has set a
+  /// password.
   private func isTrusted(_ request: WebRequest) -> Bool { isFromHere(request) && !host.hasUserWithPassword }
 
   private func isFromHere(_ request: WebRequest) -> Bool {
     // A proxy on this machine passes on requests of others.
-    let isPassedOn = ["forwarded", "x-forwarded-for", "x-forwarded-host", "x-real-ip", "via"].contains { request.headers[$0] != nil }
+    let isPassedOn = ["forwarded", "x-forwarded-for", "x-forwarded-host", "x-real-ip", "via"].contains {
+      request.headers[$0] != nil
+    }
     return !isPassedOn && ServerAddress.isLoopback(Self.hostName(request.peer))
       && ServerAddress.isLoopback(Self.hostName(request.headers["host"] ?? ""))
   }
@@ -73,7 +79,11 @@ extension ConsoleSite {
     guard parts.count == 2 else { throw refusal }
     // nginx's `$host` has no port.
     let hosts: [String] = ["host", "x-forwarded-host"].compactMap { request.headers[$0]?.lowercased() }
-    guard hosts.contains(where: { $0 == parts[1] || Self.hasNoPort($0) && Self.hostName($0) == Self.hostName(String(parts[1])) }) else {
+    guard
+      hosts.contains(where: {
+        $0 == parts[1] || Self.hasNoPort($0) && Self.hostName($0) == Self.hostName(String(parts[1]))
+      })
+    else {
       throw .forbidden("This request was made by a page of another site, or a proxy has not passed the header Host on.")
     }
   }
@@ -83,7 +93,9 @@ extension ConsoleSite {
   /// Without the port and the brackets of an IPv6 address.
   static func hostName(_ address: String) -> String {
     if address.hasPrefix("[") { return String(address.dropFirst().prefix { $0 != "]" }) }
-    guard let colon = address.firstIndex(of: ":"), address[address.index(after: colon)...].allSatisfy(\.isNumber) else { return address }
+    guard let colon = address.firstIndex(of: ":"), address[address.index(after: colon)...].allSatisfy(\.isNumber) else {
+      return address
+    }
     return String(address[..<colon])
   }
 
@@ -109,11 +121,15 @@ extension ConsoleSite {
     var canLogOut = false
     if case .user? = viewer?.user { canLogOut = true }
     return [
-      "user": JSON(viewer?.name), "needsLogin": .bool(viewer == nil), "canLogOut": .bool(canLogOut), "canWrite": .bool(settings.mayWrite),
+      "user": JSON(viewer?.name), "needsLogin": .bool(viewer == nil), "canLogOut": .bool(canLogOut),
+      "canWrite": .bool(settings.mayWrite),
       "csrf": JSON(viewer?.csrfToken),
-      "version": .string(TernVersion.current), "kind": .string(isSentinel ? "sentinel" : "server"), "address": .string(ownAddress),
-      "hasSentinel": .bool(host.sentinelInProcess != nil), "hasRecords": .bool(host.commandTable.find("records") != nil),
-      "summaries": .object(modules.flatMap(\.types).map { JSON.Member(name: "\($0.name)", value: .string($0.summaryCommand)) }),
+      "version": .string(TernVersion.current), "kind": .string(isSentinel ? "sentinel" : "server"),
+      "address": .string(ownAddress),
+      "hasSentinel": .bool(host.sentinelInProcess != nil),
+      "hasRecords": .bool(host.commandTable.find("records") != nil),
+      "summaries": .object(
+        modules.flatMap(\.types).map { JSON.Member(name: "\($0.name)", value: .string($0.summaryCommand)) }),
       "modules": .array(modules.map { .string($0.name) }),
     ]
   }
@@ -127,7 +143,9 @@ extension ConsoleSite {
     let now: Int64 = host.clock.monotonicNanoseconds() / 1_000_000
     let attempt: Logins.Attempt = Logins.Attempt(user: user, peer: Self.hostName(request.peer), isBasic: false)
     guard !logins.isBarred(attempt, now: now) else {
-      throw WebError(status: 429, text: "There were too many wrong passwords. Try again in a minute.", headers: [("Retry-After", "60")])
+      throw WebError(
+        status: 429, text: "There were too many wrong passwords. Try again in a minute.",
+        headers: [("Retry-After", "60")])
     }
     let hash = PasswordHash.of(Array(password.utf8))
     guard host.mayLogIn(user, passwordHash: hash, needsPassword: !isTrusted(request)) else {
@@ -157,21 +175,27 @@ extension ConsoleSite {
 
   /// The user of a program that sends its password with each request, as Prometheus does.
   func basicViewer(of request: WebRequest) async throws(WebError) -> Viewer {
-    guard let words = request.headers["authorization"]?.split(separator: " "), words.count == 2, words[0].lowercased() == "basic" else {
+    guard let words = request.headers["authorization"]?.split(separator: " "), words.count == 2,
+      words[0].lowercased() == "basic"
+    else {
       do throws(WebError) {
         return try viewer(of: request)
       } catch {
-        throw WebError(status: 401, text: error.text, headers: [("WWW-Authenticate", "Basic realm=\"Tern\", charset=\"UTF-8\"")])
+        throw WebError(
+          status: 401, text: error.text, headers: [("WWW-Authenticate", "Basic realm=\"Tern\", charset=\"UTF-8\"")])
       }
     }
     let now: Int64 = host.clock.monotonicNanoseconds() / 1_000_000
-    let parts = Base64.decode(words[1].utf8)?.split(separator: UInt8(ascii: ":"), maxSplits: 1, omittingEmptySubsequences: false) ?? []
+    let parts =
+      Base64.decode(words[1].utf8)?.split(separator: UInt8(ascii: ":"), maxSplits: 1, omittingEmptySubsequences: false)
+      ?? []
     guard parts.count == 2 else { throw .mustLogIn }
     let name = parts[0].isEmpty ? AccessControl.defaultName : Array(parts[0])
     let hash = PasswordHash.of(Array(parts[1]))
     let attempt: Logins.Attempt = Logins.Attempt(user: name, peer: Self.hostName(request.peer), isBasic: true)
     if logins.isBarred(attempt, now: now) {
-      // Behind a proxy, a scraper shares its address with those who guess. It keeps its access, and every guess takes this long.
+      // Behind a proxy, a scraper shares its address with those who guess. It keeps its access, and every guess takes
+      // this long.
       try? await Task.sleep(for: .seconds(1))
       guard logins.hasSucceeded(attempt, passwordHash: hash) else { throw .mustLogIn }
     }
@@ -181,6 +205,7 @@ extension ConsoleSite {
     }
     logins.noteSuccess(attempt, passwordHash: hash)
     return Viewer(
-      user: .user(name: name, passwordHash: hash), name: String(decoding: name, as: UTF8.self), csrfToken: "", address: request.peer)
+      user: .user(name: name, passwordHash: hash), name: String(decoding: name, as: UTF8.self), csrfToken: "",
+      address: request.peer)
   }
 }

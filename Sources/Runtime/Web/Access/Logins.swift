@@ -12,7 +12,8 @@ final class Logins: Sendable {
 
   static let idleMilliseconds: Int64 = 12 * 3600 * 1000
   static let countMax = 1000
-  /// Wrong passwords in a minute, for one user from one address. More are refused unchecked, so that guessing is hopeless.
+  /// Wrong passwords in a minute, for one user from one address. More are refused unchecked, so that guessing is
+  /// hopeless.
   static let failuresMax = 20
   /// The same from all addresses. It spares those from which the user has logged in.
   static let userFailuresMax: Int = 200
@@ -46,7 +47,8 @@ final class Logins: Sendable {
     let token = Self.secret()
     state.withLock { state in
       state.logins = state.logins.filter { now - $0.value.lastUse < Self.idleMilliseconds }
-      if state.logins.count >= Self.countMax, let oldest = state.logins.min(by: { $0.value.lastUse < $1.value.lastUse }) {
+      if state.logins.count >= Self.countMax, let oldest = state.logins.min(by: { $0.value.lastUse < $1.value.lastUse })
+      {
         state.logins[oldest.key] = nil
       }
       state.logins[token] = login
@@ -71,7 +73,8 @@ final class Logins: Sendable {
       state.failures.removeAll { now - $0.time >= 60_000 || $0.time > now }
       let ofUser: [Attempt] = state.failures.map(\.attempt).filter { $0.user == attempt.user }
       if ofUser.count(where: { $0 == attempt }) >= Self.failuresMax { return true }
-      return state.successes[attempt] == nil && (ofUser.count >= Self.userFailuresMax || state.failures.count >= Self.allFailuresMax)
+      return state.successes[attempt] == nil
+        && (ofUser.count >= Self.userFailuresMax || state.failures.count >= Self.allFailuresMax)
     }
   }
 
@@ -84,7 +87,9 @@ final class Logins: Sendable {
     }
   }
 
-  func hasSucceeded(_ attempt: Attempt, passwordHash: [UInt8]) -> Bool { state.withLock { $0.successes[attempt] == passwordHash } }
+  func hasSucceeded(_ attempt: Attempt, passwordHash: [UInt8]) -> Bool {
+    state.withLock { $0.successes[attempt] == passwordHash }
+  }
 
   /// 256 random bits.
   static func secret() -> String {

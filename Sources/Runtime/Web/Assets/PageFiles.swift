@@ -22,16 +22,18 @@ struct PageFiles: Sendable {
     while let file = tern_page_file(index)?.pointee {
       let contents = Array(UnsafeBufferPointer(start: file.bytes, count: file.size))
       let tag = "\"\(String(decoding: PasswordHash.of(contents).prefix(16), as: UTF8.self))\""
-      files[String(cString: file.name)] = File(type: String(cString: file.type), tag: tag, contents: ByteBuffer(bytes: contents))
+      files[String(cString: file.name)] = File(
+        type: String(cString: file.type), tag: tag, contents: ByteBuffer(bytes: contents))
       index += 1
     }
     self.files = files
   }
 
-  /// Nothing but the console's own files is loaded, and no script that stands in the page itself is run: stored data could contain one.
+  /// Nothing but the console's own files is loaded, and no script that stands in the page itself is run: stored data
+  /// could contain one.
   private static let policy =
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; font-src 'self'; worker-src 'self'; "
-    + "manifest-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; font-src "
+    + "'self'; worker-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
   func response(to request: WebRequest) -> WebResponse? {
     let path = request.path.isEmpty ? "index.html" : request.path
@@ -39,7 +41,8 @@ struct PageFiles: Sendable {
     guard let file = files[path] else { return nil }
     let headers: [(name: String, value: String)] = [
       // Browsers ask each time, and are answered without the contents if these are unchanged.
-      (name: "Cache-Control", value: "no-cache"), (name: "ETag", value: file.tag), (name: "Content-Security-Policy", value: Self.policy),
+      (name: "Cache-Control", value: "no-cache"), (name: "ETag", value: file.tag),
+      (name: "Content-Security-Policy", value: Self.policy),
     ]
     if request.headers["if-none-match"]?.contains(file.tag) == true {
       return WebResponse(status: 304, type: file.type, headers: headers, [])

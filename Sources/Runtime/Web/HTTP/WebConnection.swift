@@ -1,8 +1,8 @@
 internal import NIOCore
 internal import NIOHTTP1
 
-/// One HTTP connection. It reads a request, has the site answer it, and writes the response. The pipeline holds the next request back until
-/// then.
+/// One HTTP connection. It reads a request, has the site answer it, and writes the response. The pipeline holds the
+/// next request back until then.
 final class WebConnection: ChannelInboundHandler {
   typealias InboundIn = HTTPServerRequestPart
   typealias OutboundOut = HTTPServerResponsePart
@@ -70,7 +70,8 @@ final class WebConnection: ChannelInboundHandler {
       let client = Client(isHead: head.method == .HEAD, keepsAlive: head.isKeepAlive)
       let channel = context.channel
       answer = site.tasks.start { [site, isTooLong] in
-        let response = isTooLong ? WebError(status: 413, text: "The request is too long.").response : await site.respond(to: request)
+        let response =
+          isTooLong ? WebError(status: 413, text: "The request is too long.").response : await site.respond(to: request)
         await WebConnection.send(response, to: client, channel)
       }
     }

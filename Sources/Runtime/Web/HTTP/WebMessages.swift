@@ -14,7 +14,8 @@ package struct WebRequest: Sendable {
   package var isEncrypted: Bool
 
   package init(
-    method: String, path: String, headers: [String: String] = [:], body: [UInt8] = [], peer: String = "127.0.0.1", isEncrypted: Bool = false
+    method: String, path: String, headers: [String: String] = [:], body: [UInt8] = [], peer: String = "127.0.0.1",
+    isEncrypted: Bool = false
   ) {
     self.method = method
     self.path = path
@@ -48,7 +49,9 @@ package struct WebResponse: Sendable {
   package var headers: [(name: String, value: String)]
   package var body: Body
 
-  package init(status: Int = 200, type: String, headers: [(name: String, value: String)] = [], _ bytes: some Sequence<UInt8>) {
+  package init(
+    status: Int = 200, type: String, headers: [(name: String, value: String)] = [], _ bytes: some Sequence<UInt8>
+  ) {
     self.status = status
     self.headers = [(name: "Content-Type", value: type)] + headers
     body = .bytes(ByteBuffer(bytes: bytes))
@@ -58,7 +61,8 @@ package struct WebResponse: Sendable {
 
   init(text: String, status: Int = 200) {
     self.init(
-      status: status, type: "text/plain; charset=utf-8", headers: [(name: "Cache-Control", value: "no-store")], (text + "\n").utf8)
+      status: status, type: "text/plain; charset=utf-8", headers: [(name: "Cache-Control", value: "no-store")],
+      (text + "\n").utf8)
   }
 
   init(events: AsyncStream<ByteBuffer>) {

@@ -34,8 +34,9 @@ package final class WebServer: Sendable {
     // Everybody who can reach the port would see the data.
     guard address.isLoopback || site.host.hasUserWithPassword else {
       throw StartError(
-        description: "The console cannot listen on \(address.host) while no user has a password. Set 'requirepass' or add a user, or "
-          + "leave the address out: then only this machine can connect")
+        description:
+          "The console cannot listen on \(address.host) while no user has a password. Set 'requirepass' or add a "
+          + "user, or leave the address out: then only this machine can connect")
     }
     do {
       let server = WebServer(try bind(site, address).wait(), site)
@@ -80,8 +81,12 @@ extension ConsoleSite {
   /// Opens a port of its own; see `WebServer.start`.
   package func serve(at address: ServerAddress) async throws -> WebServer {
     try await withCheckedThrowingContinuation { continuation in
-      let isRunning = BackgroundThread.run { continuation.resume(with: Result { try WebServer.start(self, at: address) }) }
-      if !isRunning { continuation.resume(throwing: WebServer.StartError(description: "The system has no more threads")) }
+      let isRunning = BackgroundThread.run {
+        continuation.resume(with: Result { try WebServer.start(self, at: address) })
+      }
+      if !isRunning {
+        continuation.resume(throwing: WebServer.StartError(description: "The system has no more threads"))
+      }
     }
   }
 }

@@ -70,7 +70,9 @@ private struct JSONReader {
       (48...57).contains(byte) || "+-.eE".utf8.contains(byte)
     }
     let text = String(decoding: digits, as: UTF8.self)
-    guard let first = digits.first, first != UInt8(ascii: "+"), first != UInt8(ascii: "."), let value = Double(text), value.isFinite else {
+    guard let first = digits.first, first != UInt8(ascii: "+"), first != UInt8(ascii: "."), let value = Double(text),
+      value.isFinite
+    else {
       throw error("not a value")
     }
     offset = digits.endIndex

@@ -1,4 +1,5 @@
-/// A JSON value. tern-server links no Foundation, and would be 10 MB larger with FoundationEssentials for its JSON and Base64.
+/// A JSON value. tern-server links no Foundation, and would be 10 MB larger with FoundationEssentials for its JSON and
+/// Base64.
 package enum JSON: Hashable, Sendable {
   package struct Member: Hashable, Sendable {
     package var name: String
@@ -27,7 +28,8 @@ package enum JSON: Hashable, Sendable {
   package var array: [JSON]? { if case .array(let elements) = self { elements } else { nil } }
 }
 
-extension JSON: ExpressibleByStringLiteral, ExpressibleByIntegerLiteral, ExpressibleByBooleanLiteral, ExpressibleByNilLiteral,
+extension JSON: ExpressibleByStringLiteral, ExpressibleByIntegerLiteral, ExpressibleByBooleanLiteral,
+  ExpressibleByNilLiteral,
   ExpressibleByArrayLiteral, ExpressibleByDictionaryLiteral
 {
   package init(stringLiteral value: String) { self = .string(value) }
@@ -35,7 +37,9 @@ extension JSON: ExpressibleByStringLiteral, ExpressibleByIntegerLiteral, Express
   package init(booleanLiteral value: Bool) { self = .bool(value) }
   package init(nilLiteral: ()) { self = .null }
   package init(arrayLiteral elements: JSON...) { self = .array(elements) }
-  package init(dictionaryLiteral elements: (String, JSON)...) { self = .object(elements.map { Member(name: $0.0, value: $0.1) }) }
+  package init(dictionaryLiteral elements: (String, JSON)...) {
+    self = .object(elements.map { Member(name: $0.0, value: $0.1) })
+  }
 
   package init(_ text: String?) { self = text.map { .string($0) } ?? .null }
   package init(_ value: Int64?) { self = value.map { .integer($0) } ?? .null }

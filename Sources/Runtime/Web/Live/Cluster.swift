@@ -41,7 +41,8 @@ struct Cluster: Sendable {
   func json(_ failovers: [Journal.Failover]) -> JSON {
     [
       "name": JSON(name), "durability": .string(durability), "epoch": JSON(epoch), "waiting": JSON(waiting),
-      "nodes": .array(nodes.map(\.json)), "sentinels": .array(sentinels.map(\.json)), "failovers": .array(failovers.map(\.json)),
+      "nodes": .array(nodes.map(\.json)), "sentinels": .array(sentinels.map(\.json)),
+      "failovers": .array(failovers.map(\.json)),
     ]
   }
 }
@@ -49,8 +50,10 @@ struct Cluster: Sendable {
 extension Cluster.Node {
   var json: JSON {
     [
-      "address": .string(address), "role": .string(role.rawValue), "state": .string(condition.rawValue), "isSelf": .bool(isSelf),
-      "offset": JSON(offset), "lag": JSON(lag), "delay": delay.map { .double($0) } ?? .null, "epoch": JSON(epoch), "waiting": JSON(waiting),
+      "address": .string(address), "role": .string(role.rawValue), "state": .string(condition.rawValue),
+      "isSelf": .bool(isSelf),
+      "offset": JSON(offset), "lag": JSON(lag), "delay": delay.map { .double($0) } ?? .null, "epoch": JSON(epoch),
+      "waiting": JSON(waiting),
       "page": JSON(page),
     ]
   }
@@ -70,7 +73,8 @@ extension Cluster {
   ///   - greetings: the latest message of each sentinel
   init(node info: InfoText, own: String, greetings: [Greeting], now: Int64) {
     let isPrimary = info["role"] == "master"
-    var ownNode = Node(address: own, role: isPrimary ? .primary : .replica, isSelf: true, epoch: info.integer("tern_epoch"))
+    var ownNode = Node(
+      address: own, role: isPrimary ? .primary : .replica, isSelf: true, epoch: info.integer("tern_epoch"))
     ownNode.offset = info.integer(isPrimary ? "master_repl_offset" : "slave_repl_offset")
     ownNode.waiting = info["tern_refusal"] ?? info["tern_cluster_wait"]
     if info["loading"] == "1" { ownNode.condition = .loading }
@@ -85,7 +89,9 @@ extension Cluster {
       }
     } else {
       let isLinked = info["master_link_status"] == "up"
-      if ownNode.condition == .up, !isLinked { ownNode.condition = info["master_sync_in_progress"] == "1" ? .syncing : .connecting }
+      if ownNode.condition == .up, !isLinked {
+        ownNode.condition = info["master_sync_in_progress"] == "1" ? .syncing : .connecting
+      }
       if let host = info["master_host"], let port = info["master_port"], port != "0" {
         var primary = Node(address: "\(host):\(port)", role: .primary, condition: isLinked ? .up : .down)
         primary.delay = info.number("master_last_io_seconds_ago").flatMap { $0 < 0 ? nil : $0 }
@@ -143,7 +149,9 @@ extension Cluster {
     nodes = members.map { member in
       let isSelf: Bool = member.name == ownName
       let address: String = member.address?.bracketed ?? member.name
-      let known: Node? = nodes.first { isSelf ? $0.isSelf : !$0.isSelf && [address, member.address?.description].contains($0.address) }
+      let known: Node? = nodes.first {
+        isSelf ? $0.isSelf : !$0.isSelf && [address, member.address?.description].contains($0.address)
+      }
       var node: Node = known ?? Node(address: address, isSelf: isSelf)
       node.address = address
       node.role = member.role == .leader ? .primary : .replica
@@ -174,7 +182,8 @@ extension Cluster {
   ///   - info: the figures of the node in its process, if there is one. They are more recent.
   ///   - consoles: where the nodes' consoles listen, by run id
   init(
-    master: Report, replicas: [Report], sentinels others: [Report], ownSentinel: String, info: InfoText?, consoles: [String: ServerAddress]
+    master: Report, replicas: [Report], sentinels others: [Report], ownSentinel: String, info: InfoText?,
+    consoles: [String: ServerAddress]
   ) {
     name = master["name"]
     epoch = Self.epoch(master)
@@ -201,7 +210,8 @@ extension Cluster {
       let flags = report["flags"] ?? ""
       sentinels.append(
         Sentinel(
-          address: Self.address(report), isUp: !flags.contains("s_down") && !flags.contains("disconnected"), epoch: Self.epoch(report)))
+          address: Self.address(report), isUp: !flags.contains("s_down") && !flags.contains("disconnected"),
+          epoch: Self.epoch(report)))
     }
   }
 
@@ -235,7 +245,9 @@ extension Cluster {
     for field in info.section("replication") where field.name.isReplicaField {
       let replica = Node(replica: InfoText.parts(field.value), primaryOffset: nodes[own].offset)
       guard let i = nodes.firstIndex(where: { $0.address == replica.address && !$0.isSelf }) else { continue }
-      (nodes[i].offset, nodes[i].lag, nodes[i].delay, nodes[i].condition) = (replica.offset, replica.lag, replica.delay, replica.condition)
+      (nodes[i].offset, nodes[i].lag, nodes[i].delay, nodes[i].condition) = (
+        replica.offset, replica.lag, replica.delay, replica.condition
+      )
     }
   }
 }

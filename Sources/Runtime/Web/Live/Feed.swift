@@ -5,7 +5,8 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// The live feed: one look at the node a second for all viewers together. Without viewers it looks every ten seconds, for the charts.
+/// The live feed: one look at the node a second for all viewers together. Without viewers it looks every ten seconds,
+/// for the charts.
 final class Feed: Sendable {
   /// Somebody who follows the feed. One who is too slow to take this many events is dropped.
   private struct Subscriber {
@@ -37,7 +38,8 @@ final class Feed: Sendable {
   let sources: FeedSources
   let ownAddress: String
 
-  init(_ host: NodeHost, _ group: MultiThreadedEventLoopGroup, _ tasks: ConsoleTasks, _ settings: ConsoleSite.Settings) {
+  init(_ host: NodeHost, _ group: MultiThreadedEventLoopGroup, _ tasks: ConsoleTasks, _ settings: ConsoleSite.Settings)
+  {
     self.tasks = tasks
     self.host = host
     viewersMax = settings.viewersMax
@@ -128,7 +130,8 @@ final class Feed: Sendable {
   func subscribe(mayReadLog: Bool) -> AsyncStream<ByteBuffer>? {
     // A program may have mounted the console without running it as a service.
     start()
-    let (stream, continuation) = AsyncStream.makeStream(of: ByteBuffer.self, bufferingPolicy: .bufferingOldest(Subscriber.waitingMax))
+    let (stream, continuation) = AsyncStream.makeStream(
+      of: ByteBuffer.self, bufferingPolicy: .bufferingOldest(Subscriber.waitingMax))
     let id = state.withLock { state -> Int? in
       guard !state.isStopped, state.subscribers.count < viewersMax else { return nil }
       state.nextID += 1
@@ -195,7 +198,8 @@ final class Feed: Sendable {
   private func noteSlow(_ commands: [FeedSources.SlowCommand], _ lastID: inout Int64?) {
     let known = lastID ?? commands.map(\.id).max() ?? -1
     for command in commands.sorted(by: { $0.id < $1.id }) where command.id > known {
-      note(.init(time: command.time * 1000, kind: .slow, text: "\(command.name) took \(command.microseconds / 1000) ms."))
+      note(
+        .init(time: command.time * 1000, kind: .slow, text: "\(command.name) took \(command.microseconds / 1000) ms."))
     }
     lastID = max(known, commands.map(\.id).max() ?? -1)
   }
@@ -207,10 +211,13 @@ final class Feed: Sendable {
     }
     var members: [JSON.Member] = [
       .init(name: "time", value: .integer(look.time)), .init(name: "info", value: look.info.json),
-      .init(name: "clusters", value: .array(clusters)), .init(name: "warnings", value: .array(look.warnings.map(\.json))),
+      .init(name: "clusters", value: .array(clusters)),
+      .init(name: "warnings", value: .array(look.warnings.map(\.json))),
     ]
     if let jobs = look.jobs { members.append(.init(name: "jobs", value: .array(jobs.map(\.json)))) }
-    if let report = host.withCore({ $0.clusterReport }) { members.append(.init(name: "membership", value: report.json)) }
+    if let report = host.withCore({ $0.clusterReport }) {
+      members.append(.init(name: "membership", value: report.json))
+    }
     let common = Self.event("state", .object(members))
     let subscribers = state.withLock { state in
       let subscribers = state.subscribers
@@ -224,7 +231,8 @@ final class Feed: Sendable {
       }
       let events = journal.events.filter { subscriber.mayReadLog || $0.kind != .log }
       let first = [
-        JSON.Member(name: "history", value: history.withLock { $0.json }), .init(name: "events", value: .array(events.map(\.json))),
+        JSON.Member(name: "history", value: history.withLock { $0.json }),
+        .init(name: "events", value: .array(events.map(\.json))),
       ]
       send(Self.event("state", .object(members + first)), to: id, subscriber)
     }
@@ -237,7 +245,8 @@ extension ConsoleSite {
     let viewer = try viewer(of: request)
     guard await feed.allows(viewer, "INFO") else { throw .forbidden("The user '\(viewer.name)' may not run INFO.") }
     guard let events = feed.subscribe(mayReadLog: await feed.allows(viewer, "CONFIG", "GET", "dir")) else {
-      throw WebError(status: 503, text: "Too many pages follow this node, or it is stopping.", headers: [("Retry-After", "10")])
+      throw WebError(
+        status: 503, text: "Too many pages follow this node, or it is stopping.", headers: [("Retry-After", "10")])
     }
     return WebResponse(events: events)
   }
@@ -263,7 +272,9 @@ extension NodeHost {
       let configuration = core.configuration
       let bound = configuration.bind.addresses.first.map { $0.hasPrefix("-") ? String($0.dropFirst()) : $0 }
       let isAny = bound == nil || ["*", "0.0.0.0", "::", "::*"].contains(bound)
-      let host = configuration.replicaAnnounceIP ?? configuration.cluster?.own.host ?? (isAny ? "127.0.0.1" : bound ?? "127.0.0.1")
+      let host =
+        configuration.replicaAnnounceIP ?? configuration.cluster?.own.host
+        ?? (isAny ? "127.0.0.1" : bound ?? "127.0.0.1")
       return ServerAddress(host: host, port: core.process.ports.main).bracketed
     }
   }
@@ -271,6 +282,9 @@ extension NodeHost {
 
 extension InfoText {
   var json: JSON {
-    .object(sections.map { .init(name: $0.name, value: .object($0.fields.map { .init(name: $0.name, value: .string($0.value)) })) })
+    .object(
+      sections.map {
+        .init(name: $0.name, value: .object($0.fields.map { .init(name: $0.name, value: .string($0.value)) }))
+      })
   }
 }

@@ -114,17 +114,21 @@ final class FeedSources: Sendable {
   }
 
   private func clusters(of sentinel: NodeHost, _ info: InfoText?) async -> [Cluster] {
-    guard let masters = await ask(sentinel, [["SENTINEL", "MASTERS"]])?.first?.elements?.map(Self.report) else { return [] }
+    guard let masters = await ask(sentinel, [["SENTINEL", "MASTERS"]])?.first?.elements?.map(Self.report) else {
+      return []
+    }
     let names = masters.prefix(20).compactMap { $0["name"] }
     guard !names.isEmpty,
-      let replies = await ask(sentinel, names.flatMap { [["SENTINEL", "REPLICAS", $0], ["SENTINEL", "SENTINELS", $0]] })
+      let replies = await ask(
+        sentinel, names.flatMap { [["SENTINEL", "REPLICAS", $0], ["SENTINEL", "SENTINELS", $0]] })
     else { return [] }
     let own = sentinel.shownAddress
     let consoles = await consoles(known: sentinel, names)
     return names.indices.map { i in
       Cluster(
         master: masters[i], replicas: replies[2 * i].elements?.map(Self.report) ?? [],
-        sentinels: replies[2 * i + 1].elements?.map(Self.report) ?? [], ownSentinel: own, info: info, consoles: consoles)
+        sentinels: replies[2 * i + 1].elements?.map(Self.report) ?? [], ownSentinel: own, info: info, consoles: consoles
+      )
     }
   }
 
@@ -134,7 +138,9 @@ final class FeedSources: Sendable {
       defer { consoles.age = (consoles.age + 1) % 10 }
       return (consoles.addresses, consoles.age == 0)
     }
-    guard isOld, let groups = await ask(sentinel, [["SENTINEL", "INFO-CACHE"] + names])?.first?.elements else { return known }
+    guard isOld, let groups = await ask(sentinel, [["SENTINEL", "INFO-CACHE"] + names])?.first?.elements else {
+      return known
+    }
     var addresses: [String: ServerAddress] = [:]
     for entry in groups.flatMap({ $0.elements ?? [] }) {
       guard let parts = entry.elements, parts.count == 2, let text = parts[1].bytes else { continue }
@@ -156,15 +162,20 @@ final class FeedSources: Sendable {
 
   // MARK: listening
 
-  /// Passes on what sentinels publish, as long as the task runs: the one in this process or, to a node, those that watch it.
+  /// Passes on what sentinels publish, as long as the task runs: the one in this process or, to a node, those that
+  /// watch it.
   func listen(_ receive: @escaping @Sendable (Report) -> Void) async {
     let downSince = Mutex<[String: Int64]>([:])
     while !Task.isCancelled {
       let sentinel = host.isSentinel ? host : host.sentinelInProcess
       // All events. In a pattern, `+-]` is a range.
-      let command = sentinel == nil ? RESPCommand.encode("SUBSCRIBE", HelloMessage.channel) : RESPCommand.encode("PSUBSCRIBE", "[-+]*")
+      let command =
+        sentinel == nil
+        ? RESPCommand.encode("SUBSCRIBE", HelloMessage.channel) : RESPCommand.encode("PSUBSCRIBE", "[-+]*")
       let downAfter = await downAfter(of: sentinel)
-      if let connection = try? await NodeConnection.open(to: sentinel ?? host, from: "console:0", as: .server, on: group) {
+      if let connection = try? await NodeConnection.open(
+        to: sentinel ?? host, from: "console:0", as: .server, on: group)
+      {
         let messages = PublishedMessages { [self] channel, message in
           let now = host.clock.wallMilliseconds()
           if channel == HelloMessage.channel { return greet(message, now: now) }
@@ -183,27 +194,38 @@ final class FeedSources: Sendable {
 
   /// How many milliseconds a sentinel waits for a silent primary before it reports it as down, by the primary's name.
   private func downAfter(of sentinel: NodeHost?) async -> [String: Int64] {
-    guard let sentinel, let masters = await ask(sentinel, [["SENTINEL", "MASTERS"]])?.first?.elements?.map(Self.report) else { return [:] }
+    guard let sentinel, let masters = await ask(sentinel, [["SENTINEL", "MASTERS"]])?.first?.elements?.map(Self.report)
+    else { return [:] }
     return Dictionary(
-      masters.map { ($0["name"] ?? "", $0["down-after-milliseconds"].flatMap { Int64($0) } ?? 0) }, uniquingKeysWith: { first, _ in first })
+      masters.map { ($0["name"] ?? "", $0["down-after-milliseconds"].flatMap { Int64($0) } ?? 0) },
+      uniquingKeysWith: { first, _ in first })
   }
 
   private func greet(_ message: [UInt8], now: Int64) {
     guard let hello = HelloMessage(message) else { return }
     let address = "\(hello.host):\(hello.port)"
-    let greeting = Cluster.Greeting(address: address, group: hello.group, epoch: Int64(clamping: hello.configEpoch), time: now)
-    greetings.withLock { greetings in if greetings.count < 100 || greetings[address] != nil { greetings[address] = greeting } }
+    let greeting = Cluster.Greeting(
+      address: address, group: hello.group, epoch: Int64(clamping: hello.configEpoch), time: now)
+    greetings.withLock { greetings in
+      if greetings.count < 100 || greetings[address] != nil { greetings[address] = greeting }
+    }
   }
 
   /// `+switch-master name old-ip old-port new-ip new-port`, `+sdown master name ip port` …
   private static func report(
-    _ type: String, _ text: String, now: Int64, _ downAfter: [String: Int64], _ downSince: borrowing Mutex<[String: Int64]>
+    _ type: String, _ text: String, now: Int64, _ downAfter: [String: Int64],
+    _ downSince: borrowing Mutex<[String: Int64]>
   ) -> Report {
     let words = text.split(separator: " ").map(String.init)
-    var report = Report(event: .init(time: now, kind: .sentinel, isWarning: type.contains("down"), text: "\(type) \(text)"))
+    var report = Report(
+      event: .init(time: now, kind: .sentinel, isWarning: type.contains("down"), text: "\(type) \(text)"))
     if words.count >= 2, words[0] == "master" {
       downSince.withLock { times in
-        if type == "+sdown" { times[words[1]] = now - downAfter[words[1], default: 0] } else if type == "-sdown" { times[words[1]] = nil }
+        if type == "+sdown" {
+          times[words[1]] = now - downAfter[words[1], default: 0]
+        } else if type == "-sdown" {
+          times[words[1]] = nil
+        }
       }
     }
     guard type == "+switch-master", words.count == 5 else { return report }
@@ -219,7 +241,8 @@ final class FeedSources: Sendable {
 extension FeedSources.SlowCommand {
   /// An entry of SLOWLOG GET. Its arguments may be secret to some viewers, so only the command's name is used.
   fileprivate init?(_ entry: RESPValue) {
-    guard let parts = entry.elements, parts.count >= 4, let id = parts[0].integerValue, let time = parts[1].integerValue,
+    guard let parts = entry.elements, parts.count >= 4, let id = parts[0].integerValue,
+      let time = parts[1].integerValue,
       let microseconds = parts[2].integerValue, let name = parts[3].elements?.first?.text
     else { return nil }
     self.init(id: id, time: time, microseconds: microseconds, name: name.uppercased())

@@ -60,7 +60,8 @@ enum JobsProbe {
     for (i, queue) in queues.enumerated() {
       let replies = replies[6 * i..<6 * i + 6].map { $0 }
       let isRecurring = queue.starts(with: recurringPrefix)
-      var entry = JobFigures(name: String(decoding: isRecurring ? queue.dropFirst(recurringPrefix.count) : queue[...], as: UTF8.self))
+      var entry = JobFigures(
+        name: String(decoding: isRecurring ? queue.dropFirst(recurringPrefix.count) : queue[...], as: UTF8.self))
       entry.isRecurring = isRecurring
       entry.isPaused = replies[5].integerValue == 1
       entry.delayed = Int(clamping: replies[2].integerValue ?? 0)
@@ -77,7 +78,9 @@ enum JobsProbe {
         parts.append((i, false, command("HLEN", key("running:\(worker.text ?? "")", queue))))
       }
     }
-    guard !parts.isEmpty, let counts = await ask(parts.map(\.command)), counts.count == parts.count else { return figures }
+    guard !parts.isEmpty, let counts = await ask(parts.map(\.command)), counts.count == parts.count else {
+      return figures
+    }
     for (part, count) in zip(parts, counts) {
       let count = Int(clamping: count.integerValue ?? 0)
       if part.isWaiting { figures[part.queue].waiting += count } else { figures[part.queue].running += count }

@@ -9,7 +9,8 @@ struct Journal: Sendable {
 
     var json: JSON {
       [
-        "time": .integer(time), "kind": .string(kind.rawValue), "level": isWarning ? "warning" : "notice", "text": .string(text),
+        "time": .integer(time), "kind": .string(kind.rawValue), "level": isWarning ? "warning" : "notice",
+        "text": .string(text),
       ]
     }
   }
@@ -40,7 +41,9 @@ struct Journal: Sendable {
 
   mutating func add(_ event: Event) {
     events.append(event)
-    if events.count(where: { $0.kind == event.kind }) > Self.eventsOfKindMax, let i = events.firstIndex(where: { $0.kind == event.kind }) {
+    if events.count(where: { $0.kind == event.kind }) > Self.eventsOfKindMax,
+      let i = events.firstIndex(where: { $0.kind == event.kind })
+    {
       events.remove(at: i)
     }
     if events.count > Self.eventsMax { events.removeFirst() }
@@ -65,7 +68,9 @@ struct Journal: Sendable {
     let reported = group.flatMap { failovers[$0] } ?? []
     guard isOwn else { return reported }
     var all = Journal()
-    for failover in (reported + (failovers[""] ?? [])).sorted(by: { $0.time < $1.time }) { all.add(failover, group: "") }
+    for failover in (reported + (failovers[""] ?? [])).sorted(by: { $0.time < $1.time }) {
+      all.add(failover, group: "")
+    }
     return all.failovers[""] ?? []
   }
 }

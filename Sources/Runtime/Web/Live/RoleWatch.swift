@@ -69,7 +69,10 @@ extension RoleWatch.Change {
     case .lostPrimary(let primary): ("The connection to the primary \(primary) is lost.", true)
     case .connected(let primary): ("This node receives the data of \(primary).", false)
     case .failover(let from, let to, let milliseconds):
-      ("\(to) has taken over from \(from)\(milliseconds > 0 ? ", after \(milliseconds) ms without a primary" : "").", true)
+      (
+        "\(to) has taken over from \(from)\(milliseconds > 0 ? ", after \(milliseconds) ms without a primary" : "").",
+        true
+      )
     }
   }
 }

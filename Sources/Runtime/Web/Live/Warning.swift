@@ -39,11 +39,14 @@ struct Warning: Sendable {
           remedy: "CONFIG SET appendonly yes"))
     }
     if info["rdb_last_bgsave_status"] == "err" {
-      warnings.append(Warning(id: "save-failed", text: "The last save failed. The log has the reason.", remedy: "BGSAVE"))
+      warnings.append(
+        Warning(id: "save-failed", text: "The last save failed. The log has the reason.", remedy: "BGSAVE"))
     }
     if info["aof_last_write_status"] == "err" {
       warnings.append(
-        Warning(id: "log-failed", text: "The append-only file cannot be written: the disk may be full.", remedy: "Free space on the disk."))
+        Warning(
+          id: "log-failed", text: "The append-only file cannot be written: the disk may be full.",
+          remedy: "Free space on the disk."))
     }
     return warnings
   }
@@ -54,15 +57,22 @@ struct Warning: Sendable {
       warnings.append(Warning(id: "alarm", text: "Alarm: \(alarm).", remedy: "TERN DOCTOR"))
     } else if let alarm = info["tern_alarm"] {
       warnings.append(
-        Warning(id: "alarm", text: "This member does not follow its leader: \(alarm).", remedy: "TERN DISCARD or TERN RECOVER"))
+        Warning(
+          id: "alarm", text: "This member does not follow its leader: \(alarm).", remedy: "TERN DISCARD or TERN RECOVER"
+        ))
     }
     if let error = info["tern_backup_error"] {
-      warnings.append(Warning(id: "backup-failed", text: "The backup fails: \(error)", remedy: "Repair its store. It then catches up."))
+      warnings.append(
+        Warning(
+          id: "backup-failed", text: "The backup fails: \(error)", remedy: "Repair its store. It then catches up."))
     }
     if info["tern_check_status"] == "err" {
-      let results: String = ["files", "members"].compactMap { name in info["tern_check_" + name].map { "\(name): \($0)" } }.joined(
+      let results: String = ["files", "members"].compactMap { name in
+        info["tern_check_" + name].map { "\(name): \($0)" }
+      }.joined(
         separator: "; ")
-      warnings.append(Warning(id: "check-failed", text: "The last check found a problem. \(results)", remedy: "TERN CHECK"))
+      warnings.append(
+        Warning(id: "check-failed", text: "The last check found a problem. \(results)", remedy: "TERN CHECK"))
     }
     return warnings
   }
@@ -85,7 +95,8 @@ struct Warning: Sendable {
     if budget.needsMaxmemory {
       return [
         Warning(
-          id: "system-memory", text: "The data use most of the machine's memory, and there is no limit.", remedy: "CONFIG SET maxmemory …")
+          id: "system-memory", text: "The data use most of the machine's memory, and there is no limit.",
+          remedy: "CONFIG SET maxmemory …")
       ]
     }
     return []
@@ -111,7 +122,9 @@ struct Warning: Sendable {
     let missing = cluster.nodes.filter { $0.condition == .down }.map(\.address)
     if !missing.isEmpty {
       warnings.append(
-        Warning(id: "node-down", text: "\(place)\(missing.joined(separator: ", ")) cannot be reached.", remedy: "Start it again."))
+        Warning(
+          id: "node-down", text: "\(place)\(missing.joined(separator: ", ")) cannot be reached.",
+          remedy: "Start it again."))
     }
     return warnings
   }

@@ -12,7 +12,9 @@ extension ConsoleSite {
       let connection = try await NodeConnection.open(to: host, from: viewer.address, as: viewer.user, on: group)
       defer { connection.close() }
       var commands = [["INFO", "everything"]]
-      commands += isSentinel ? [["SENTINEL", "MASTERS"]] : [["SLOWLOG", "LEN"], ["SLOWLOG", "GET", "1"], ["LATENCY", "LATEST"]]
+      commands +=
+        isSentinel
+        ? [["SENTINEL", "MASTERS"]] : [["SLOWLOG", "LEN"], ["SLOWLOG", "GET", "1"], ["LATENCY", "LATEST"]]
       replies = try await connection.ask(commands.map { $0.map { Array($0.utf8) } })
     } catch {
       throw WebError(status: 503, text: "\(error)")
@@ -35,7 +37,8 @@ extension ConsoleSite {
     page.gauge("exporter_last_scrape_error", 0, [("err", "")])
     page.gauge("exporter_last_scrape_duration_seconds", Double((ContinuousClock.now - began).microseconds) / 1_000_000)
     return WebResponse(
-      type: "text/plain; version=0.0.4; charset=utf-8", headers: [(name: "Cache-Control", value: "no-store")], page.text.utf8)
+      type: "text/plain; version=0.0.4; charset=utf-8", headers: [(name: "Cache-Control", value: "no-store")],
+      page.text.utf8)
   }
 }
 
@@ -77,7 +80,8 @@ extension MetricsPage {
 
   private mutating func addInstance(_ info: InfoText) {
     let names = [
-      "role", "redis_version", "redis_build_id", "redis_mode", "os", "maxmemory_policy", "tcp_port", "run_id", "process_id",
+      "role", "redis_version", "redis_build_id", "redis_mode", "os", "maxmemory_policy", "tcp_port", "run_id",
+      "process_id",
       "master_replid",
     ]
     gauge("instance_info", 1, names.map { ($0, info[$0] ?? "") } + [("tern_version", info["tern_version"] ?? "")])
@@ -102,7 +106,9 @@ extension MetricsPage {
       addDifference(field.value, isResolved: info.number("tern_check_differing_members") == 0)
     } else if name.isReplicaField {
       addReplica(InfoText.parts(field.value))
-    } else if ["master_link_status", "master_last_io_seconds_ago", "master_sync_in_progress", "slave_repl_offset"].contains(name) {
+    } else if ["master_link_status", "master_last_io_seconds_ago", "master_sync_in_progress", "slave_repl_offset"]
+      .contains(name)
+    {
       let primary = [("master_host", info["master_host"] ?? ""), ("master_port", info["master_port"] ?? "")]
       if name == "master_link_status" {
         gauge("master_link_up", field.value == "up" ? 1 : 0, primary)
@@ -122,7 +128,9 @@ extension MetricsPage {
   }
 
   private mutating func addReplica(_ parts: [String: String]) {
-    let labels = [("slave_ip", parts["ip"] ?? ""), ("slave_port", parts["port"] ?? ""), ("slave_state", parts["state"] ?? "")]
+    let labels = [
+      ("slave_ip", parts["ip"] ?? ""), ("slave_port", parts["port"] ?? ""), ("slave_state", parts["state"] ?? ""),
+    ]
     if let offset = Self.number(parts["offset"]) { gauge("connected_slave_offset_bytes", offset, labels) }
     if let lag = Self.number(parts["lag"]), lag >= 0 { gauge("connected_slave_lag_seconds", lag, labels) }
   }
@@ -131,8 +139,12 @@ extension MetricsPage {
     let parts = InfoText.parts(field.value)
     let labels = [("cmd", String(field.name.dropFirst("cmdstat_".count)))]
     if let calls = Self.number(parts["calls"]) { counter("commands_total", calls, labels) }
-    if let microseconds = Self.number(parts["usec"]) { counter("commands_duration_seconds_total", microseconds / 1_000_000, labels) }
-    if let rejected = Self.number(parts["rejected_calls"]) { counter("commands_rejected_calls_total", rejected, labels) }
+    if let microseconds = Self.number(parts["usec"]) {
+      counter("commands_duration_seconds_total", microseconds / 1_000_000, labels)
+    }
+    if let rejected = Self.number(parts["rejected_calls"]) {
+      counter("commands_rejected_calls_total", rejected, labels)
+    }
     if let failed = Self.number(parts["failed_calls"]) { counter("commands_failed_calls_total", failed, labels) }
   }
 
@@ -144,11 +156,15 @@ extension MetricsPage {
       add("latency_percentiles_usec", "summary", value, [("cmd", command), ("quantile", "\(percentile)")])
     }
     add("latency_percentiles_usec", "summary", Self.number(statistics["usec"]) ?? 0, [("cmd", command)], suffix: "_sum")
-    add("latency_percentiles_usec", "summary", Self.number(statistics["calls"]) ?? 0, [("cmd", command)], suffix: "_count")
+    add(
+      "latency_percentiles_usec", "summary", Self.number(statistics["calls"]) ?? 0, [("cmd", command)], suffix: "_count"
+    )
   }
 
   private mutating func addHistogram(_ name: String, _ info: InfoText) {
-    guard let buckets = info[name + "_buckets"].map(InfoText.parts), let count = info.number(name + "_count") else { return }
+    guard let buckets = info[name + "_buckets"].map(InfoText.parts), let count = info.number(name + "_count") else {
+      return
+    }
     let family: String = name + "_duration_seconds"
     for (bound, count) in buckets.sorted(by: { Double($0.key) ?? 0 < Double($1.key) ?? 0 }) {
       add(family, "histogram", Double(count) ?? 0, [("le", bound)], suffix: "_bucket")
@@ -188,7 +204,8 @@ extension MetricsPage {
   /// `name=mymaster,status=ok,address=127.0.0.1:7001,slaves=2,sentinels=3`
   private mutating func addMaster(_ parts: [String: String]) {
     let labels = [("master_name", parts["name"] ?? ""), ("master_address", parts["address"] ?? "")]
-    gauge("sentinel_master_status", parts["status"] == "ok" ? 1 : 0, labels + [("master_status", parts["status"] ?? "")])
+    gauge(
+      "sentinel_master_status", parts["status"] == "ok" ? 1 : 0, labels + [("master_status", parts["status"] ?? "")])
     if let replicas = Self.number(parts["slaves"]) { gauge("sentinel_master_slaves", replicas, labels) }
     if let sentinels = Self.number(parts["sentinels"]) { gauge("sentinel_master_sentinels", sentinels, labels) }
   }
@@ -200,12 +217,15 @@ extension MetricsPage {
     for i in stride(from: 0, to: fields.count - 1, by: 2) { report[fields[i].text ?? ""] = fields[i + 1].text }
     let labels = [("master_name", report["name"] ?? ""), ("master_address", Cluster.address(report))]
     let settings = [
-      ("quorum", "setting_ckquorum"), ("failover-timeout", "setting_failover_timeout"), ("parallel-syncs", "setting_parallel_syncs"),
+      ("quorum", "setting_ckquorum"), ("failover-timeout", "setting_failover_timeout"),
+      ("parallel-syncs", "setting_parallel_syncs"),
       ("down-after-milliseconds", "setting_down_after_milliseconds"), ("config-epoch", "config_epoch"),
     ]
     for (field, name) in settings {
       if let value = Self.number(report[field]) { gauge("sentinel_master_\(name)", value, labels) }
     }
-    if let reply = Self.number(report["last-ok-ping-reply"]) { gauge("sentinel_master_last_ok_ping_reply_seconds", reply / 1000, labels) }
+    if let reply = Self.number(report["last-ok-ping-reply"]) {
+      gauge("sentinel_master_last_ok_ping_reply_seconds", reply / 1000, labels)
+    }
   }
 }

@@ -19,7 +19,8 @@ struct MetricsPage {
       families[name] = Family(type: type)
       order.append(name)
     }
-    let text = labels.isEmpty ? "" : "{" + labels.map { "\($0.0)=\"\(Self.escaped($0.1))\"" }.joined(separator: ",") + "}"
+    let text =
+      labels.isEmpty ? "" : "{" + labels.map { "\($0.0)=\"\(Self.escaped($0.1))\"" }.joined(separator: ",") + "}"
     families[name]?.lines.append("redis_\(name)\(suffix)\(text) \(Self.text(value))")
   }
 

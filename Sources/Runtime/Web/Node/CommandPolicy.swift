@@ -7,22 +7,30 @@ struct CommandPolicy: Sendable {
 
   /// They would change what the connection is, or make it wait for something else than a reply.
   private static let connectionCommands: Set<String> = [
-    "auth", "hello", "quit", "reset", "monitor", "sync", "psync", "replconf", "subscribe", "psubscribe", "ssubscribe", "unsubscribe",
+    "auth", "hello", "quit", "reset", "monitor", "sync", "psync", "replconf", "subscribe", "psubscribe", "ssubscribe",
+    "unsubscribe",
     "punsubscribe", "sunsubscribe", "client|reply", "client|tracking",
   ]
 
   /// Commands that are not marked as reading, but change nothing.
   private static let harmless: Set<String> = [
-    "acl|cat", "acl|dryrun", "acl|genpass", "acl|getuser", "acl|help", "acl|list", "acl|log", "acl|users", "acl|whoami", "client|getname",
-    "client|help", "client|id", "client|info", "client|list", "cluster|info", "config|get", "config|help", "discard", "echo", "exec",
-    "function|help", "function|list", "function|stats", "info", "lastsave", "latency|doctor", "latency|graph", "latency|help",
-    "latency|histogram", "latency|history", "latency|latest", "lolwut", "memory|doctor", "memory|help", "memory|malloc-stats",
+    "acl|cat", "acl|dryrun", "acl|genpass", "acl|getuser", "acl|help", "acl|list", "acl|log", "acl|users", "acl|whoami",
+    "client|getname",
+    "client|help", "client|id", "client|info", "client|list", "cluster|info", "config|get", "config|help", "discard",
+    "echo", "exec",
+    "function|help", "function|list", "function|stats", "info", "lastsave", "latency|doctor", "latency|graph",
+    "latency|help",
+    "latency|histogram", "latency|history", "latency|latest", "lolwut", "memory|doctor", "memory|help",
+    "memory|malloc-stats",
     "memory|stats",
     "module|help", "module|list", "multi", "ping", "pubsub|channels", "pubsub|help", "pubsub|numpat", "pubsub|numsub",
     "pubsub|shardchannels", "pubsub|shardnumsub", "role", "script|exists", "script|help", "select", "sentinel|ckquorum",
-    "sentinel|get-master-addr-by-name", "sentinel|get-primary-addr-by-name", "sentinel|help", "sentinel|info-cache", "sentinel|master",
-    "sentinel|masters", "sentinel|myid", "sentinel|pending-scripts", "sentinel|primaries", "sentinel|primary", "sentinel|replicas",
-    "sentinel|sentinels", "sentinel|slaves", "slowlog|get", "slowlog|help", "slowlog|len", "tern|doctor", "tern|help", "tern|nodes",
+    "sentinel|get-master-addr-by-name", "sentinel|get-primary-addr-by-name", "sentinel|help", "sentinel|info-cache",
+    "sentinel|master",
+    "sentinel|masters", "sentinel|myid", "sentinel|pending-scripts", "sentinel|primaries", "sentinel|primary",
+    "sentinel|replicas",
+    "sentinel|sentinels", "sentinel|slaves", "slowlog|get", "slowlog|help", "slowlog|len", "tern|doctor", "tern|help",
+    "tern|nodes",
     "tern|ready", "tern|members", "tern|status", "records|calls",
     "records|help", "time", "unwatch", "watch",
   ]
@@ -33,12 +41,18 @@ struct CommandPolicy: Sendable {
     guard let record = find(arguments) else { return nil }
     let name = record.pointee.fullName
     let shown = name.uppercased().split(separator: "|").joined(separator: " ")
-    if Self.connectionCommands.contains(name) { return "\(shown) would take over the console's connection. Use redis-cli for it." }
+    if Self.connectionCommands.contains(name) {
+      return "\(shown) would take over the console's connection. Use redis-cli for it."
+    }
     if record.pointee.flags.contains(.blocking), waits(name, arguments) {
       return "\(shown) may wait. Use redis-cli for it."
     }
     if !mayWrite, changes(record, arguments) {
-      return "\(shown) may change something, and this console only reads. It can write if the server is started with --console-writes yes."
+      return
+        """
+        \(shown) may change something, and this console only reads. It can write if the server is started with \
+        --console-writes yes.
+        """
     }
     return nil
   }
@@ -57,10 +71,13 @@ struct CommandPolicy: Sendable {
   private func changes(_ record: UnsafeMutablePointer<CommandRecord>, _ arguments: [[UInt8]]) -> Bool {
     let flags = record.pointee.flags
     let name = record.pointee.fullName
-    if flags.contains(.readonly) || name == "ft.info" || name == "command" || name.hasPrefix("command|") { return false }
+    if flags.contains(.readonly) || name == "ft.info" || name == "command" || name.hasPrefix("command|") {
+      return false
+    }
     guard Self.harmless.contains(name) else { return true }
     // ACL LOG RESET, TERN MEMBERS ADD
-    return (name == "acl|log" || name == "tern|members") && arguments.count > 2 && Int(String(decoding: arguments[2], as: UTF8.self)) == nil
+    return (name == "acl|log" || name == "tern|members") && arguments.count > 2
+      && Int(String(decoding: arguments[2], as: UTF8.self)) == nil
   }
 
   /// For a command with subcommands, the record of the subcommand.
@@ -93,7 +110,9 @@ struct CommandPolicy: Sendable {
   static func limited(_ scan: [[UInt8]]) -> [[UInt8]] {
     var scan = scan
     for i in scan.indices.dropFirst() where are(scan[i - 1], "COUNT") {
-      if let count = Int64(String(decoding: scan[i], as: UTF8.self)), count > scanCountMax { scan[i] = Array("\(scanCountMax)".utf8) }
+      if let count = Int64(String(decoding: scan[i], as: UTF8.self)), count > scanCountMax {
+        scan[i] = Array("\(scanCountMax)".utf8)
+      }
     }
     return scan
   }

@@ -9,7 +9,9 @@ extension ConsoleSite {
     guard request.headers["content-type"]?.hasPrefix(WebResponse.json) == true else {
       throw WebError(status: 415, text: "The request must be JSON (Content-Type: application/json).")
     }
-    do throws(JSONError) { return try JSON(parsing: request.body) } catch { throw .badRequest("The request is not valid JSON: \(error).") }
+    do throws(JSONError) { return try JSON(parsing: request.body) } catch {
+      throw .badRequest("The request is not valid JSON: \(error).")
+    }
   }
 
   func command(_ request: WebRequest) async throws(WebError) -> WebResponse {
@@ -38,7 +40,8 @@ extension ConsoleSite {
     let replies: ReplyTranslator
     if elements.contains(where: \.isReply) {
       let waits: Bool = body["isFresh"] == .bool(true) || commands.contains(where: policy.mayChangeKeys)
-      replies = try await exchange(bytes, ReplyTranslator(elements), viewer, node, isPaced: isPaced, waitsForQuorum: waits)
+      replies = try await exchange(
+        bytes, ReplyTranslator(elements), viewer, node, isPaced: isPaced, waitsForQuorum: waits)
     } else {
       // Every command was refused.
       replies = ReplyTranslator(Array(elements.dropFirst(preparations)))
@@ -49,7 +52,9 @@ extension ConsoleSite {
   }
 
   /// RESP3 tells maps from arrays.
-  private func prepare(_ body: JSON, _ node: NodeHost, _ elements: inout [ReplyTranslator.Element], _ bytes: inout [UInt8]) {
+  private func prepare(
+    _ body: JSON, _ node: NodeHost, _ elements: inout [ReplyTranslator.Element], _ bytes: inout [UInt8]
+  ) {
     RESPCommand.encode(["HELLO", "3"].map { Array($0.utf8) }, into: &bytes)
     elements.append(.preparation)
     guard let database = body["db"]?.integer, database != 0 else { return }
@@ -64,7 +69,8 @@ extension ConsoleSite {
     return sentinel
   }
 
-  /// Each request has a connection of its own, so that it cannot disturb another one. Opening it takes less than a tenth of a millisecond.
+  /// Each request has a connection of its own, so that it cannot disturb another one. Opening it takes less than a
+  /// tenth of a millisecond.
   private func exchange<Reader: ReplyReader>(
     _ request: [UInt8], _ reader: Reader, _ viewer: Viewer, _ node: NodeHost, isPaced: Bool, waitsForQuorum: Bool
   ) async throws(WebError) -> Reader {
@@ -80,7 +86,9 @@ extension ConsoleSite {
     } catch let refusal as ReplyTranslator.Refusal {
       let mustLogIn = refusal.text.hasPrefix("NOAUTH") || refusal.text.hasPrefix("WRONGPASS")
       // Without a quorum, all replies that were held together become errors, also that of HELLO.
-      let isTemporary: Bool = ["ERR max number of clients", "UNCERTAIN", "NOLEADER"].contains { refusal.text.hasPrefix($0) }
+      let isTemporary: Bool = ["ERR max number of clients", "UNCERTAIN", "NOLEADER"].contains {
+        refusal.text.hasPrefix($0)
+      }
       if isTemporary { throw WebError(status: 503, text: refusal.text) }
       throw mustLogIn ? .mustLogIn : .badRequest(refusal.text)
     } catch {
@@ -98,7 +106,9 @@ extension ConsoleSite {
   }
 
   private static func arguments(_ list: JSON) throws(WebError) -> [[UInt8]] {
-    guard let list = list.array, !list.isEmpty else { throw .badRequest("A command is an array of at least one argument.") }
+    guard let list = list.array, !list.isEmpty else {
+      throw .badRequest("A command is an array of at least one argument.")
+    }
     var arguments: [[UInt8]] = []
     for argument in list {
       switch argument {
@@ -122,7 +132,9 @@ extension ConsoleSite {
     let body = try json(request)
     let wanted = Int(clamping: min(max(1, body["want"]?.integer ?? 100), 10_000))
     var options: [[UInt8]] = []
-    if let pattern = body["match"], pattern != .null { options += [Array("MATCH".utf8)] + (try Self.arguments([pattern])) }
+    if let pattern = body["match"], pattern != .null {
+      options += [Array("MATCH".utf8)] + (try Self.arguments([pattern]))
+    }
     if let type = body["type"]?.string { options += [Array("TYPE".utf8), Array(type.utf8)] }
     var cursor = Array((body["cursor"]?.string ?? "0").utf8)
     let database = body["db"]?.integer ?? 0
@@ -137,17 +149,22 @@ extension ConsoleSite {
     }
     defer { connection.close() }
     repeat {
-      let command = [Array("SCAN".utf8), cursor, Array("COUNT".utf8), Array("\(CommandPolicy.scanCountMax)".utf8)] + options
+      let command =
+        [Array("SCAN".utf8), cursor, Array("COUNT".utf8), Array("\(CommandPolicy.scanCountMax)".utf8)] + options
       // Not everybody may run SELECT.
       let select = database == 0 ? [] : RESPCommand.encode("SELECT", "\(database)")
       let request = select + RESPCommand.encode(command)
       let replies: [RESPValue]
       do {
-        replies = try await scans.run { try await connection.exchange(request, PlainReplies(count: database == 0 ? 1 : 2)).replies }
+        replies = try await scans.run {
+          try await connection.exchange(request, PlainReplies(count: database == 0 ? 1 : 2)).replies
+        }
       } catch {
         throw WebError(status: 503, text: "\(error)")
       }
-      if let refusal = replies.first(where: \.isError)?.text { throw refusal.hasPrefix("NOAUTH") ? .mustLogIn : .badRequest(refusal) }
+      if let refusal = replies.first(where: \.isError)?.text {
+        throw refusal.hasPrefix("NOAUTH") ? .mustLogIn : .badRequest(refusal)
+      }
       guard let parts = replies.last?.elements, parts.count == 2, let next = parts[0].bytes else { break }
       cursor = next
       found += parts[1].elements ?? []
@@ -159,7 +176,9 @@ extension ConsoleSite {
       ReplyTranslator.write((key.bytes ?? [])[...], to: &keys)
     }
     keys.append(UInt8(ascii: "]"))
-    return WebResponse(["cursor": .string(String(decoding: cursor, as: UTF8.self)), "keys": .text(keys), "looked": .integer(looked)])
+    return WebResponse([
+      "cursor": .string(String(decoding: cursor, as: UTF8.self)), "keys": .text(keys), "looked": .integer(looked),
+    ])
   }
 }
 

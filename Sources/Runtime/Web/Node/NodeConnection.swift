@@ -35,10 +35,13 @@ final class NodeConnection: Sendable {
 
   /// - Parameter address: for CLIENT LIST
   static func open(
-    to host: NodeHost, from address: String, as user: InProcessUser, waitsForQuorum: Bool = false, on group: any EventLoopGroup
+    to host: NodeHost, from address: String, as user: InProcessUser, waitsForQuorum: Bool = false,
+    on group: any EventLoopGroup
   ) async throws -> NodeConnection {
     let descriptor: Int32
-    do throws(SystemError) { descriptor = try host.connectInProcess(from: address, as: user, waitsForQuorum: waitsForQuorum) } catch {
+    do throws(SystemError) {
+      descriptor = try host.connectInProcess(from: address, as: user, waitsForQuorum: waitsForQuorum)
+    } catch {
       throw NodeConnectionError.closed
     }
     return try await ClientBootstrap(group: group).withConnectedSocket(descriptor) { channel in
@@ -50,10 +53,12 @@ final class NodeConnection: Sendable {
     }
   }
 
-  /// Sends commands in RESP, and returns the reader after it has taken all replies. After an error the connection is closed.
+  /// Sends commands in RESP, and returns the reader after it has taken all replies. After an error the connection is
+  /// closed.
   ///
   /// - Parameter limit: nil: wait as long as the connection lasts
-  func exchange<Reader: ReplyReader>(_ request: [UInt8], _ reader: Reader, within limit: TimeAmount? = .seconds(20)) async throws -> Reader
+  func exchange<Reader: ReplyReader>(_ request: [UInt8], _ reader: Reader, within limit: TimeAmount? = .seconds(20))
+    async throws -> Reader
   {
     try await withCheckedThrowingContinuation { continuation in
       let exchange = Exchange(reader, continuation)

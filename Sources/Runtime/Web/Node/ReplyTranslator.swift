@@ -2,8 +2,8 @@ internal import TernEngine
 
 /// Translates the node's replies to JSON while they arrive, so that its memory is bounded whatever a command returns.
 ///
-/// Strings are cut after `stringBytesMax` bytes. When the text has reached `textBytesMax`, the remaining elements of arrays and maps are only
-/// counted: `{"omitted": 7}`.
+/// Strings are cut after `stringBytesMax` bytes. When the text has reached `textBytesMax`, the remaining elements of
+/// arrays and maps are only counted: `{"omitted": 7}`.
 struct ReplyTranslator: ReplyReader {
   struct Limits: Sendable {
     var stringBytesMax = 256 << 10
@@ -89,12 +89,14 @@ struct ReplyTranslator: ReplyReader {
     guard let type = line.first else { throw Malformed(text: "an empty line") }
     let rest = line.dropFirst()
     switch type {
-    case UInt8(ascii: "+"): write { JSON.object([.init(name: "status", value: .string(Self.text(rest)))]).write(to: &$0) }
+    case UInt8(ascii: "+"):
+      write { JSON.object([.init(name: "status", value: .string(Self.text(rest)))]).write(to: &$0) }
     case UInt8(ascii: "-"):
       if case .preparation? = currentElement { throw Refusal(text: Self.text(rest)) }
       write { JSON.object([.init(name: "error", value: .string(Self.text(rest)))]).write(to: &$0) }
     case UInt8(ascii: ":"), UInt8(ascii: "("): write { Self.write(integer: rest, to: &$0) }
-    case UInt8(ascii: ","): write { JSON.object([.init(name: "double", value: .string(Self.text(rest)))]).write(to: &$0) }
+    case UInt8(ascii: ","):
+      write { JSON.object([.init(name: "double", value: .string(Self.text(rest)))]).write(to: &$0) }
     case UInt8(ascii: "#"): write { JSON.bool(rest.first == UInt8(ascii: "t")).write(to: &$0) }
     case UInt8(ascii: "_"): write { JSON.null.write(to: &$0) }
     case UInt8(ascii: "$"): try beginString(.bulk, rest)
@@ -121,7 +123,9 @@ struct ReplyTranslator: ReplyReader {
 
   /// Nil for -1.
   private func count(_ digits: ArraySlice<UInt8>) throws -> Int? {
-    guard let count = Int(Self.text(digits)), count >= -1 else { throw Malformed(text: "invalid length '\(printable(digits))'") }
+    guard let count = Int(Self.text(digits)), count >= -1 else {
+      throw Malformed(text: "invalid length '\(printable(digits))'")
+    }
     return count < 0 ? nil : count
   }
 
@@ -135,7 +139,10 @@ struct ReplyTranslator: ReplyReader {
     guard frames.count < limits.depthMax else { throw Malformed(text: "too many levels") }
     let isShown = beginValue()
     if isShown { json += (kind == .map ? "{\"map\":[" : "[").utf8 }
-    frames.append(Frame(kind: kind, left: kind == .map ? count.multipliedReportingOverflow(by: 2).partialValue : count, isHidden: !isShown))
+    frames.append(
+      Frame(
+        kind: kind, left: kind == .map ? count.multipliedReportingOverflow(by: 2).partialValue : count,
+        isHidden: !isShown))
     if count == 0 { endFrame() }
   }
 

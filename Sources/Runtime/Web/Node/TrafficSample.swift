@@ -24,11 +24,13 @@ final class TrafficSample: Sendable {
   /// `1700000000.123456 [0 127.0.0.1:50000] "get" "key"`
   private func count(_ line: [UInt8]) {
     // An IPv6 address has brackets, too.
-    guard let open = line.firstIndex(of: UInt8(ascii: "[")), let quote = line[open...].firstIndex(of: UInt8(ascii: "\"")),
+    guard let open = line.firstIndex(of: UInt8(ascii: "[")),
+      let quote = line[open...].firstIndex(of: UInt8(ascii: "\"")),
       let close = line[open..<quote].lastIndex(of: UInt8(ascii: "]")),
       let arguments = QuotedArguments.split(line[(close + 1)...]), let name = arguments.first
     else { return }
-    let client = line[open..<close].split(separator: UInt8(ascii: " ")).last.map { String(decoding: $0, as: UTF8.self) } ?? "?"
+    let client =
+      line[open..<close].split(separator: UInt8(ascii: " ")).last.map { String(decoding: $0, as: UTF8.self) } ?? "?"
     let command = String(decoding: name, as: UTF8.self).uppercased()
     let key = key(arguments)
     counts.withLock { counts in
@@ -45,7 +47,8 @@ final class TrafficSample: Sendable {
 
   /// The first key.
   private func key(_ arguments: [[UInt8]]) -> [UInt8]? {
-    guard let record = arguments[0].withUnsafeBytes({ bytes in bytes.baseAddress.flatMap { table.find($0, bytes.count) } }),
+    guard
+      let record = arguments[0].withUnsafeBytes({ bytes in bytes.baseAddress.flatMap { table.find($0, bytes.count) } }),
       case .index(let index)? = record.pointee.spec.keys.first?.begin, index < arguments.count
     else { return nil }
     return arguments[index]
@@ -54,7 +57,10 @@ final class TrafficSample: Sendable {
   var json: JSON {
     func busiest<Name: Hashable>(_ counts: [Name: Int], _ member: String, _ value: (Name) -> JSON) -> JSON {
       let sorted = counts.sorted { $0.value > $1.value }.prefix(Self.shownMax)
-      return .array(sorted.map { .object([.init(name: member, value: value($0.key)), .init(name: "count", value: JSON($0.value))]) })
+      return .array(
+        sorted.map {
+          .object([.init(name: member, value: value($0.key)), .init(name: "count", value: JSON($0.value))])
+        })
     }
     let counts = counts.withLock { $0 }
     return [

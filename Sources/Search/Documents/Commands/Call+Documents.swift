@@ -3,7 +3,9 @@ internal import TernEngine
 /// The errors are RedisJSON's, also those without a code: libraries go by their words.
 extension CommandError {
   static var notADocument: CommandError { CommandError("Existing key has wrong Redis type") }
-  static var noDocument: CommandError { CommandError("ERR could not perform this operation on a key that doesn't exist") }
+  static var noDocument: CommandError {
+    CommandError("ERR could not perform this operation on a key that doesn't exist")
+  }
 
   @inline(never)
   static func wrongKind(_ expected: StaticString, found: some StringProtocol) -> CommandError {
@@ -22,7 +24,8 @@ extension Call {
 
   /// As `changeValue`.
   func changeDocument(
-    at index: Int = 1, event: StaticString, isLogged: Bool = true, _ body: (ValueBlock?, ValueHeap) throws(CommandError) -> ValueBlock?
+    at index: Int = 1, event: StaticString, isLogged: Bool = true,
+    _ body: (ValueBlock?, ValueHeap) throws(CommandError) -> ValueBlock?
   ) throws(CommandError) {
     do {
       try changeValue(of: JSONDocument.self, at: index, event: event, isLogged: isLogged, body)
@@ -32,12 +35,16 @@ extension Call {
   }
 
   /// The root if there is no such argument.
-  func path(at index: Int = 2) throws(CommandError) -> JSONPath { index < count ? try JSONPath(self[index].buffer) : .root }
+  func path(at index: Int = 2) throws(CommandError) -> JSONPath {
+    index < count ? try JSONPath(self[index].buffer) : .root
+  }
 
   func limitArguments(to countMax: Int) throws(CommandError) { if count > countMax { throw wrongArity } }
   var wrongArity: CommandError { .wrongArity(command.pointee.fullName) }
 
-  func index(at index: Int) throws(CommandError) -> Int { Int(try integer(index, or: CommandError("Couldn't parse as integer"))) }
+  func index(at index: Int) throws(CommandError) -> Int {
+    Int(try integer(index, or: CommandError("Couldn't parse as integer")))
+  }
 
   /// A JSON argument of the commands whose syntax errors have a code.
   func operand(at index: Int) throws(CommandError) -> [UInt8] {
@@ -48,12 +55,14 @@ extension Call {
   @inline(never)
   func missing(_ detail: StaticString = "", at index: Int = 2, isVerbatim: Bool = false) -> CommandError {
     let path: [UInt8] =
-      index >= count ? [isVerbatim ? .dot : UInt8(ascii: "$")] : isVerbatim ? bytes(index) : JSONPath.standardized(self[index].buffer)
+      index >= count
+      ? [isVerbatim ? .dot : UInt8(ascii: "$")] : isVerbatim ? bytes(index) : JSONPath.standardized(self[index].buffer)
     return CommandError("ERR Path '\(String(decoding: path.prefix(1024), as: UTF8.self))' does not exist\(detail)")
   }
 }
 
-/// Bounds what one command reads from one document. Matches that contain each other could otherwise make a huge reply of a small one.
+/// Bounds what one command reads from one document. Matches that contain each other could otherwise make a huge reply
+/// of a small one.
 struct ReadLimit {
   private let bytesMax: Int
   private var bytes: Int = 0
@@ -62,7 +71,9 @@ struct ReadLimit {
 
   mutating func spend(_ count: Int) throws(CommandError) {
     bytes += count
-    guard bytes <= bytesMax else { throw CommandError("ERR the result is too large: more than \(bytesMax) bytes for this document") }
+    guard bytes <= bytesMax else {
+      throw CommandError("ERR the result is too large: more than \(bytesMax) bytes for this document")
+    }
   }
 }
 

@@ -40,7 +40,9 @@ enum DocumentWrites {
       return
     }
     guard let parent: EditPlan.Match = try plan.matches(of: path.segments.dropLast()).first else { return }
-    if case .name(let name) = last.single, parent.value.kind == .object { try plan.append(.add(name: name, new), at: parent) }
+    if case .name(let name) = last.single, parent.value.kind == .object {
+      try plan.append(.add(name: name, new), at: parent)
+    }
     if case .index = last.single, parent.value.kind == .array { throw CommandError("ERR array index out of range") }
   }
 
@@ -58,7 +60,8 @@ enum DocumentWrites {
     if count == 0 { call.reply.null() } else { call.reply.ok() }
   }
 
-  /// Each triplet sees the ones before it, and may fail because of them. So all change drafts, which replace the documents at the end.
+  /// Each triplet sees the ones before it, and may fail because of them. So all change drafts, which replace the
+  /// documents at the end.
   static func setMany(_ call: Call) throws(CommandError) {
     guard call.count % 3 == 1 else { throw call.wrongArity }
     let draft: DocumentHeap.Draft = DocumentHeap.Draft()
@@ -68,7 +71,9 @@ enum DocumentWrites {
     var positions: [[UInt8]: Int] = [:]
     do throws(CommandError) {
       for index in stride(from: 1, to: call.count, by: 3) {
-        let (new, path): (EditPlan.Text, JSONPath) = (try JSONParser.canonical(call[index + 2].buffer), try call.path(at: index + 1))
+        let (new, path): (EditPlan.Text, JSONPath) = (
+          try JSONParser.canonical(call[index + 2].buffer), try call.path(at: index + 1)
+        )
         let position: Int = positions[call.bytes(index)] ?? index / 3
         positions[call.bytes(index)] = position
         try call.changeDocument(at: index, event: "") { root, heap throws(CommandError) in
@@ -77,7 +82,9 @@ enum DocumentWrites {
           var stored: DocumentEditor.Stored = documents[position]
           if stored.isEmpty, let root { stored = Array(JSONDocument.view(root).bytes) }
           if path.segments.isEmpty {
-            new.text.withView { if stored.isEmpty { stored = editor.stored($0) } else { editor.replace(&stored, with: $0) } }
+            new.text.withView {
+              if stored.isEmpty { stored = editor.stored($0) } else { editor.replace(&stored, with: $0) }
+            }
           } else {
             guard !stored.isEmpty else { throw notAtRoot }
             let plan: EditPlan = try stored.withView { document in
@@ -113,7 +120,9 @@ enum DocumentWrites {
     try call.limitArguments(to: 3)
     let path: JSONPath = try call.path()
     guard !path.segments.isEmpty else {
-      guard let wasPresent: Bool = try? call.removeValue(of: JSONDocument.self, event: "json.del") else { throw .notADocument }
+      guard let wasPresent: Bool = try? call.removeValue(of: JSONDocument.self, event: "json.del") else {
+        throw .notADocument
+      }
       return call.reply.integer(wasPresent ? 1 : 0)
     }
     let count: Int? = try EditPlan.run(call, event: "json.del") { plan throws(CommandError) in

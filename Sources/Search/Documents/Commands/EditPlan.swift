@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// The changes of one command to one document. Making the plan reads only, and checks all limits; applying it cannot fail. So a command
-/// that fails has changed nothing.
+/// The changes of one command to one document. Making the plan reads only, and checks all limits; applying it cannot
+/// fail. So a command that fails has changed nothing.
 struct EditPlan {
   /// Canonical text, and the depth of its nesting.
   typealias Text = (text: [UInt8], depth: Int)
@@ -52,7 +52,8 @@ struct EditPlan {
     switch edit {
     case .replace(let new), .merge(let new): (textBytes, depth) = (textBytes + new.text.count, new.depth)
     case .add(let name, let new): (textBytes, depth) = (textBytes + name.count + new.text.count + 2, new.depth + 1)
-    case .insert(let values, _): for new in values { (textBytes, depth) = (textBytes + new.text.count + 1, max(depth, new.depth + 1)) }
+    case .insert(let values, _):
+      for new in values { (textBytes, depth) = (textBytes + new.text.count + 1, max(depth, new.depth + 1)) }
     case .appendString(let text): textBytes += text.count
     case .remove, .delete: break
     }
@@ -68,7 +69,8 @@ struct EditPlan {
     edits.append((match.location, edit))
   }
 
-  /// Changes a stored value, each match once. Returns the number of edits, without those within a value that is replaced or deleted.
+  /// Changes a stored value, each match once. Returns the number of edits, without those within a value that is
+  /// replaced or deleted.
   @inline(never)
   @discardableResult
   func apply(to stored: inout DocumentEditor.Stored, _ editor: DocumentEditor) -> Int {
@@ -76,7 +78,11 @@ struct EditPlan {
     var isFinal: Bool = false
     for index in edits.indices.sorted(by: { edits[$0].location.lexicographicallyPrecedes(edits[$1].location) }) {
       let location: PathEvaluator.Location = edits[index].location
-      if let last: Int = order.last, isFinal ? location.starts(with: edits[last].location) : location == edits[last].location { continue }
+      if let last: Int = order.last,
+        isFinal ? location.starts(with: edits[last].location) : location == edits[last].location
+      {
+        continue
+      }
       order.append(index)
       switch edits[index].edit {
       case .replace, .delete: isFinal = true
@@ -99,7 +105,8 @@ struct EditPlan {
     switch edit {
     case .replace(let new): new.text.withView { editor.replace(&value, with: $0) }
     case .merge(let patch): patch.text.withView { editor.merge($0, into: &value) }
-    case .add(let name, let new): name.withView { name in new.text.withView { editor.insert($0, named: name, into: &value) } }
+    case .add(let name, let new):
+      name.withView { name in new.text.withView { editor.insert($0, named: name, into: &value) } }
     case .insert(let values, let position) where value.first != LargeValue.mark:
       // Text takes all elements in one splice.
       var list: [UInt8] = []
@@ -116,10 +123,13 @@ struct EditPlan {
     }
   }
 
-  /// Lets `body` make a plan for the document of a call, and applies it. Returns what `apply` does, or nil if the key does not exist.
+  /// Lets `body` make a plan for the document of a call, and applies it. Returns what `apply` does, or nil if the key
+  /// does not exist.
   @inline(never)
   @discardableResult
-  static func run(_ call: Call, event: StaticString, _ body: (inout EditPlan) throws(CommandError) -> Void) throws(CommandError) -> Int? {
+  static func run(_ call: Call, event: StaticString, _ body: (inout EditPlan) throws(CommandError) -> Void)
+    throws(CommandError) -> Int?
+  {
     var count: Int?
     try call.changeDocument(event: event) { root, heap throws(CommandError) in
       guard let root else { return nil }

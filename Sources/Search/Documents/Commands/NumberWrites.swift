@@ -12,13 +12,17 @@ enum NumberWrites {
   @inline(never)
   private static func calculate(_ call: Call, _ operation: Operation, event: StaticString) throws(CommandError) {
     let path: JSONPath = try call.path()
-    guard let operand: JSONNumber = try call.operand(at: 3).withView({ $0.exactNumber }) else { throw CommandError("bad input number") }
-    let results: [RESPValue?] = try ValueWrites.change(call, path, of: .number, event: event) { old throws(CommandError) in
+    guard let operand: JSONNumber = try call.operand(at: 3).withView({ $0.exactNumber }) else {
+      throw CommandError("bad input number")
+    }
+    let results: [RESPValue?] = try ValueWrites.change(call, path, of: .number, event: event) {
+      old throws(CommandError) in
       let text: [UInt8] = try result(operation, old.exactNumber ?? operand, operand).text
       return (.replace((text, 0)), .bulkString(text))
     }
     if path.isLegacy, !call.reply.isRESP3 {
-      return try ValueWrites.reply(call, results, isLegacy: true, orMissing: call.missing(" or does not contains a number"))
+      return try ValueWrites.reply(
+        call, results, isLegacy: true, orMissing: call.missing(" or does not contains a number"))
     }
     // RESP3 has an array of numbers, and RESP2 its JSON text.
     var list: [UInt8] = [.openBracket]
@@ -33,10 +37,13 @@ enum NumberWrites {
     if !call.reply.isRESP3 { call.reply.bulk(list) }
   }
 
-  private static func result(_ operation: Operation, _ a: JSONNumber, _ b: JSONNumber) throws(CommandError) -> JSONNumber {
+  private static func result(_ operation: Operation, _ a: JSONNumber, _ b: JSONNumber) throws(CommandError)
+    -> JSONNumber
+  {
     guard case .integer(let x) = a, case .integer(let y) = b, operation != .raise || y >= 0 else {
       let value: Double =
-        operation == .add ? a.double + b.double : operation == .multiply ? a.double * b.double : tern_pow(a.double, b.double)
+        operation == .add
+        ? a.double + b.double : operation == .multiply ? a.double * b.double : tern_pow(a.double, b.double)
       guard value.isFinite else { throw CommandError("ERR result is not a number") }
       return .float(value)
     }

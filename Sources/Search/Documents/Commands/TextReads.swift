@@ -109,7 +109,9 @@ enum TextReads {
     return text
   }
 
-  private static func append(_ matches: [JSONView], isInArray: Bool, to text: inout [UInt8], limit: inout ReadLimit) throws(CommandError) {
+  private static func append(_ matches: [JSONView], isInArray: Bool, to text: inout [UInt8], limit: inout ReadLimit)
+    throws(CommandError)
+  {
     for match in matches { try limit.spend(match.textByteCount + 1) }
     if isInArray { text.append(.openBracket) }
     for (i, match) in matches.enumerated() {
@@ -131,7 +133,8 @@ enum TextReads {
     }
     call.reply.array(documents.count)
     for document in documents where !call.reply.isMuted {
-      guard let document, let matches: [JSONView] = try? path.matches(in: document), !path.isLegacy || !matches.isEmpty else {
+      guard let document, let matches: [JSONView] = try? path.matches(in: document), !path.isLegacy || !matches.isEmpty
+      else {
         call.reply.null()
         continue
       }

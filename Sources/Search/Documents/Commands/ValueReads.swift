@@ -1,10 +1,12 @@
 internal import TernEngine
 
-/// Commands that describe each match. With `$` they reply with an array, in which a match of the wrong kind is nil. With the older form they
-/// describe the first match, and each has its own reply if there is none.
+/// Commands that describe each match. With `$` they reply with an array, in which a match of the wrong kind is nil.
+/// With the older form they describe the first match, and each has its own reply if there is none.
 enum ValueReads {
   /// nil if the key does not exist.
-  private static func matches(_ call: Call, _ path: JSONPath, key: Int = 1, readsAll: Bool = false) throws(CommandError) -> [JSONView]? {
+  private static func matches(_ call: Call, _ path: JSONPath, key: Int = 1, readsAll: Bool = false) throws(CommandError)
+    -> [JSONView]?
+  {
     guard let document: JSONView = try call.document(at: key) else { return nil }
     let matches: [JSONView] = try path.matches(in: document)
     var limit: ReadLimit = ReadLimit(document)
@@ -67,7 +69,9 @@ enum ValueReads {
       guard path.isLegacy else { throw .noDocument }
       return call.reply.null()
     }
-    if path.isLegacy, let first: JSONView = found.first, first.kind != .object { throw call.missing(" or not an object") }
+    if path.isLegacy, let first: JSONView = found.first, first.kind != .object {
+      throw call.missing(" or not an object")
+    }
     reply(call, path, found, of: .object) { object in
       call.reply.array(object.childCount)
       var members: Children = Children(object)
@@ -78,8 +82,12 @@ enum ValueReads {
   static func index(_ call: Call) throws(CommandError) {
     try call.limitArguments(to: 6)
     let (path, wanted): (JSONPath, [UInt8]) = (try call.path(), try call.operand(at: 3))
-    let (start, stop): (Int, Int) = (call.count > 4 ? try call.index(at: 4) : 0, call.count > 5 ? try call.index(at: 5) : 0)
-    guard let found: [JSONView] = try matches(call, path, readsAll: true), !path.isLegacy || !found.isEmpty else { throw call.missing() }
+    let (start, stop): (Int, Int) = (
+      call.count > 4 ? try call.index(at: 4) : 0, call.count > 5 ? try call.index(at: 5) : 0
+    )
+    guard let found: [JSONView] = try matches(call, path, readsAll: true), !path.isLegacy || !found.isEmpty else {
+      throw call.missing()
+    }
     if path.isLegacy, found[0].kind != .array { throw .wrongKind("array", found: typeName(found[0])) }
     reply(call, path, found, of: .array) { array in
       let count: Int = array.childCount
@@ -87,7 +95,9 @@ enum ValueReads {
       var elements: Children = Children(array, from: max(0, start < 0 ? count + start : min(start, count - 1)))
       while let element: JSONView = elements.next(), elements.position < end {
         // Equal values have texts of one length, whatever the order of their members.
-        guard element.textByteCount == wanted.count, wanted.withView({ element.equals($0, isStrict: true) }) else { continue }
+        guard element.textByteCount == wanted.count, wanted.withView({ element.equals($0, isStrict: true) }) else {
+          continue
+        }
         return call.reply.integer(elements.position)
       }
       call.reply.integer(-1)
@@ -107,7 +117,11 @@ enum ValueReads {
     case .null: reply.null()
     case .boolean: reply.simple(value.boolean == true ? "true" as StaticString : "false")
     case .number:
-      if let integer: Int64 = Decimal.parse(value.bytes) { reply.integer(integer) } else { reply.double(value.number ?? 0) }
+      if let integer: Int64 = Decimal.parse(value.bytes) {
+        reply.integer(integer)
+      } else {
+        reply.double(value.number ?? 0)
+      }
     case .string: value.withString { reply.bulk($0) }
     case .array, .object:
       let isObject: Bool = value.kind == .object

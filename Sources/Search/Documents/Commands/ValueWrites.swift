@@ -1,13 +1,14 @@
 internal import TernEngine
 
-/// Commands that change the matches of one kind. With `$` they reply with an array, in which a match of another kind is nil. With the older
-/// form they change all matches too, but reply for the last.
+/// Commands that change the matches of one kind. With `$` they reply with an array, in which a match of another kind is
+/// nil. With the older form they change all matches too, but reply for the last.
 enum ValueWrites {
   typealias Change = (JSONView) throws(CommandError) -> (edit: EditPlan.Edit?, reply: RESPValue)
 
   /// Returns a reply for each match; nil for one of another kind.
   @inline(never)
-  static func change(_ call: Call, _ path: JSONPath, of kind: JSONView.Kind, event: StaticString, _ body: Change) throws(CommandError)
+  static func change(_ call: Call, _ path: JSONPath, of kind: JSONView.Kind, event: StaticString, _ body: Change)
+    throws(CommandError)
     -> [RESPValue?]
   {
     var replies: [RESPValue?] = []
@@ -29,7 +30,9 @@ enum ValueWrites {
   }
 
   @inline(never)
-  static func reply(_ call: Call, _ replies: [RESPValue?], isLegacy: Bool, orMissing error: @autoclosure () -> CommandError)
+  static func reply(
+    _ call: Call, _ replies: [RESPValue?], isLegacy: Bool, orMissing error: @autoclosure () -> CommandError
+  )
     throws(CommandError)
   {
     guard isLegacy else { return call.reply.value(.array(replies.map { $0 ?? .null })) }
@@ -37,10 +40,13 @@ enum ValueWrites {
     call.reply.value(last)
   }
 
-  private static func changeArrays(_ call: Call, event: StaticString, isVerbatim: Bool = false, _ body: Change) throws(CommandError) {
+  private static func changeArrays(_ call: Call, event: StaticString, isVerbatim: Bool = false, _ body: Change)
+    throws(CommandError)
+  {
     let path: JSONPath = try call.path()
     let replies: [RESPValue?] = try change(call, path, of: .array, event: event, body)
-    try reply(call, replies, isLegacy: path.isLegacy, orMissing: call.missing(" or not an array", isVerbatim: isVerbatim))
+    try reply(
+      call, replies, isLegacy: path.isLegacy, orMissing: call.missing(" or not an array", isVerbatim: isVerbatim))
   }
 
   static func toggle(_ call: Call) throws(CommandError) {
@@ -56,7 +62,9 @@ enum ValueWrites {
     try call.limitArguments(to: 4)
     let pathIndex: Int = call.count == 4 ? 2 : call.count
     let (path, text): (JSONPath, [UInt8]) = (try call.path(at: pathIndex), try call.operand(at: call.count - 1))
-    guard text.first == .quote else { throw .wrongKind("string", found: String(decoding: text.prefix(200), as: UTF8.self)) }
+    guard text.first == .quote else {
+      throw .wrongKind("string", found: String(decoding: text.prefix(200), as: UTF8.self))
+    }
     let added: Int = text.withView { $0.stringByteCount }
     let replies: [RESPValue?] = try change(call, path, of: .string, event: "json.strappend") {
       (.appendString(text), .integer(Int64($0.stringByteCount + added)))
@@ -102,9 +110,15 @@ enum ValueWrites {
     let (start, stop): (Int, Int) = (try call.index(at: 3), try call.index(at: 4))
     try changeArrays(call, event: "json.arrtrim") { array in
       let count: Int = array.childCount
-      let (first, last): (Int, Int) = (max(0, start < 0 ? count + start : start), min(count - 1, stop < 0 ? count + stop : stop))
-      guard first <= last else { return (count == 0 ? nil : .replace(([.openBracket, .closeBracket], 1)), .integer(0)) }
-      return (last - first + 1 == count ? nil : .remove([last + 1..<count, 0..<first]), .integer(Int64(last - first + 1)))
+      let (first, last): (Int, Int) = (
+        max(0, start < 0 ? count + start : start), min(count - 1, stop < 0 ? count + stop : stop)
+      )
+      guard first <= last else {
+        return (count == 0 ? nil : .replace(([.openBracket, .closeBracket], 1)), .integer(0))
+      }
+      return (
+        last - first + 1 == count ? nil : .remove([last + 1..<count, 0..<first]), .integer(Int64(last - first + 1))
+      )
     }
   }
 }

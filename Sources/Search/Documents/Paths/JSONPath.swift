@@ -55,8 +55,8 @@ package struct JSONPath: Sendable {
   let segments: [Segment]
   /// The older form, for which commands reply with one value instead of an array of matches.
   let isLegacy: Bool
-  /// For a path that has only names, and perhaps a last wildcard: the length and the text of each name, and 0 for the wildcard. Indexes
-  /// read such paths after every write.
+  /// For a path that has only names, and perhaps a last wildcard: the length and the text of each name, and 0 for the
+  /// wildcard. Indexes read such paths after every write.
   private let shortcut: [UInt8]?
 
   /// The whole document, in the older form.
@@ -91,7 +91,8 @@ package struct JSONPath: Sendable {
   }
 
   private static func isLegacy(_ text: UnsafeRawBufferPointer) -> Bool {
-    text.first != UInt8(ascii: "$") || !(text.count == 1 || text[1] == .dot || text[1] == .openBracket || text[1].isBlank)
+    text.first != UInt8(ascii: "$")
+      || !(text.count == 1 || text[1] == .dot || text[1] == .openBracket || text[1].isBlank)
   }
 
   /// The same path, beginning with `$`.
@@ -107,7 +108,8 @@ package struct JSONPath: Sendable {
   /// Whether it has at most one match in any document (RFC 9535, section 2.3.5.1).
   package var isSingular: Bool { segments.allSatisfy { $0.single != nil } }
 
-  /// Whether no change of what `changed` selects can change what this path finds: their first names lead to different members.
+  /// Whether no change of what `changed` selects can change what this path finds: their first names lead to different
+  /// members.
   package func isApart(from changed: JSONPath) -> Bool {
     // A filter can refer to any part of the document.
     for segment in segments { for case .filter in segment.selectors { return false } }

@@ -2,8 +2,8 @@ internal import TernEngine
 
 /// Finds the matches of a path in one document, within a limit of steps.
 ///
-/// A replica must accept every write that its primary has accepted, although a document has another layout after a load. So steps count
-/// only values and the length of their text, never nodes or time.
+/// A replica must accept every write that its primary has accepted, although a document has another layout after a
+/// load. So steps count only values and the length of their text, never nodes or time.
 struct PathEvaluator {
   /// The position of each ancestor's child that leads to a value.
   typealias Location = [Int32]
@@ -40,7 +40,9 @@ struct PathEvaluator {
     matchCount = count
     guard count <= Self.matchesMax else { throw CommandError("ERR the path has more than \(Self.matchesMax) matches") }
     guard stepsLeft < 0 else { return }
-    throw failure ?? CommandError("ERR the path is too expensive: it needs more than \(Self.stepsMax(for: root)) steps in this document")
+    throw failure
+      ?? CommandError(
+        "ERR the path is too expensive: it needs more than \(Self.stepsMax(for: root)) steps in this document")
   }
 
   private mutating func spend(_ steps: Int) -> Bool {
@@ -55,13 +57,15 @@ struct PathEvaluator {
 
   private mutating func descend() -> Bool {
     depth += 1
-    return depth <= Self.depthMax ? spend(1) : fail(CommandError("ERR the path is too expensive: its filters descend too deep"))
+    return depth <= Self.depthMax
+      ? spend(1) : fail(CommandError("ERR the path is too expensive: its filters descend too deep"))
   }
 
   // MARK: segments
 
   /// Applies the segments from `index` on. These functions return whether to continue.
-  private mutating func visit(_ value: JSONView, _ segments: [JSONPath.Segment], _ index: Int, _ body: Visitor) -> Bool {
+  private mutating func visit(_ value: JSONView, _ segments: [JSONPath.Segment], _ index: Int, _ body: Visitor) -> Bool
+  {
     defer { depth -= 1 }
     guard descend() else { return false }
     guard index < segments.count else { return spend(tracksLocation ? location.count / 8 : 0) && body(value, location) }
@@ -72,11 +76,15 @@ struct PathEvaluator {
     }
     guard segments[index].isDescendant else { return true }
     var children: Children = Children(value)
-    while let child: JSONView = children.next() { guard enter(child, children.position, segments, index, body) else { return false } }
+    while let child: JSONView = children.next() {
+      guard enter(child, children.position, segments, index, body) else { return false }
+    }
     return true
   }
 
-  private mutating func enter(_ child: JSONView, _ position: Int, _ segments: [JSONPath.Segment], _ index: Int, _ body: Visitor) -> Bool {
+  private mutating func enter(
+    _ child: JSONView, _ position: Int, _ segments: [JSONPath.Segment], _ index: Int, _ body: Visitor
+  ) -> Bool {
     guard tracksLocation else { return visit(child, segments, index, body) }
     location.append(Int32(position))
     defer { location.removeLast() }
@@ -88,7 +96,9 @@ struct PathEvaluator {
   ) -> Bool {
     switch selector {
     case .name(let name):
-      guard spend(name.count / 64), let (position, child) = name.withView({ value.member($0) }) else { return stepsLeft >= 0 }
+      guard spend(name.count / 64), let (position, child) = name.withView({ value.member($0) }) else {
+        return stepsLeft >= 0
+      }
       return enter(child, position, segments, index, body)
     case .index(let number):
       guard value.kind == .array else { return true }
@@ -116,13 +126,16 @@ struct PathEvaluator {
   private static func positions(_ start: Int?, _ end: Int?, _ step: Int, count: Int) -> StrideTo<Int> {
     let (low, high): (Int, Int) = step > 0 ? (0, count) : (-1, count - 1)
     func bounded(_ index: Int) -> Int { min(max(index < 0 ? index + count : index, low), high) }
-    return stride(from: start.map(bounded) ?? (step > 0 ? low : high), to: end.map(bounded) ?? (step > 0 ? high : low), by: step)
+    return stride(
+      from: start.map(bounded) ?? (step > 0 ? low : high), to: end.map(bounded) ?? (step > 0 ? high : low), by: step)
   }
 
   // MARK: filters
 
   /// The first match, and the number of matches up to `limit`.
-  private mutating func matches(_ query: JSONPath.Query, _ current: JSONView, limit: Int) -> (first: JSONView?, count: Int) {
+  private mutating func matches(_ query: JSONPath.Query, _ current: JSONView, limit: Int) -> (
+    first: JSONView?, count: Int
+  ) {
     let tracked: Bool = tracksLocation
     tracksLocation = false
     defer { tracksLocation = tracked }
@@ -193,7 +206,8 @@ struct PathEvaluator {
   /// RFC 9535, section 2.3.5.2.2.
   private mutating func compare(_ a: JSONView?, _ b: JSONView?, by test: JSONPath.Test) -> Bool {
     if case .matches(_, _, let compiled, let isWhole) = test {
-      guard let a, let b, a.kind == .string, spend(a.textByteCount / 16), let pattern: Pattern = compiled ?? compile(b) else {
+      guard let a, let b, a.kind == .string, spend(a.textByteCount / 16), let pattern: Pattern = compiled ?? compile(b)
+      else {
         return false
       }
       var isMatch: Bool = false
@@ -201,11 +215,15 @@ struct PathEvaluator {
       return isMatch
     }
     if case .less(_, _, let orEqual) = test {
-      if let x: JSONNumber = a?.exactNumber, let y: JSONNumber = b?.exactNumber { return orEqual ? !y.isLess(than: x) : x.isLess(than: y) }
+      if let x: JSONNumber = a?.exactNumber, let y: JSONNumber = b?.exactNumber {
+        return orEqual ? !y.isLess(than: x) : x.isLess(than: y)
+      }
       if let a, let b, a.kind == .string, b.kind == .string {
         guard spend((a.textByteCount + b.textByteCount) / 16) else { return false }
         var isLess: Bool = false
-        a.withString { x in b.withString { y in isLess = orEqual ? !NameOrder.precedes(y, x) : NameOrder.precedes(x, y) } }
+        a.withString { x in
+          b.withString { y in isLess = orEqual ? !NameOrder.precedes(y, x) : NameOrder.precedes(x, y) }
+        }
         return isLess
       }
       guard orEqual else { return false }

@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// Parses JSONPath (RFC 9535, appendix A). Like RedisJSON, whose words the errors have, it also takes `=~`, a dot before a bracket, and
-/// names after a dot that begin with a digit or contain punctuation.
+/// Parses JSONPath (RFC 9535, appendix A). Like RedisJSON, whose words the errors have, it also takes `=~`, a dot
+/// before a bracket, and names after a dot that begin with a digit or contain punctuation.
 struct PathParser {
   typealias Test = JSONPath.Test
   typealias Operand = JSONPath.Operand
@@ -38,7 +38,8 @@ struct PathParser {
     let before: String = String(decoding: JSONView(max(text.start, next - 200), to: next).bytes, as: UTF8.self)
     let after: String = String(decoding: JSONView(next, to: min(text.end, next + 200)).bytes, as: UTF8.self)
     let place: String = next == text.end ? "\(before) <<<<----" : "\(before) ---->>>> \(after)"
-    return CommandError("Error occurred on position \(next - text.start), \"\(place)\", expected one of the following: \(what).")
+    return CommandError(
+      "Error occurred on position \(next - text.start), \"\(place)\", expected one of the following: \(what).")
   }
 
   /// 0 at the end.
@@ -51,7 +52,9 @@ struct PathParser {
   private mutating func take(_ word: StaticString) -> Bool {
     skipBlanks()
     let count: Int = word.utf8CodeUnitCount
-    guard text.end - next >= count, JSONView(next, count).hasSameText(JSONView(word.utf8Start, count)) else { return false }
+    guard text.end - next >= count, JSONView(next, count).hasSameText(JSONView(word.utf8Start, count)) else {
+      return false
+    }
     next += count
     return true
   }
@@ -151,7 +154,9 @@ struct PathParser {
 
   private mutating func descend() throws(CommandError) {
     depth += 1
-    guard depth <= Self.depthMax else { throw CommandError("ERR the path has more than \(Self.depthMax) levels of nested expressions") }
+    guard depth <= Self.depthMax else {
+      throw CommandError("ERR the path has more than \(Self.depthMax) levels of nested expressions")
+    }
   }
 
   private mutating func disjunction() throws(CommandError) -> Test {
@@ -213,7 +218,9 @@ struct PathParser {
   }
 
   private mutating func matches(_ subject: Operand, _ pattern: Operand, isWhole: Bool) throws(CommandError) -> Test {
-    guard case .literal(let literal) = pattern else { return .matches(subject, pattern: pattern, compiled: nil, isWhole: isWhole) }
+    guard case .literal(let literal) = pattern else {
+      return .matches(subject, pattern: pattern, compiled: nil, isWhole: isWhole)
+    }
     let compiler: PatternCompiler = literal.withView { PatternCompiler($0) }
     patternSteps += compiler.steps
     guard !compiler.isTooLarge, patternSteps <= PatternCompiler.stepsMax else { throw PatternCompiler.tooLarge }

@@ -1,5 +1,6 @@
-/// A regular expression as a program for Thompson's simulation, which follows all alternatives at once. A match takes at most the length
-/// of the text times the length of the program (Cox, "Regular Expression Matching: the Virtual Machine Approach", 2009).
+/// A regular expression as a program for Thompson's simulation, which follows all alternatives at once. A match takes
+/// at most the length of the text times the length of the program (Cox, "Regular Expression Matching: the Virtual
+/// Machine Approach", 2009).
 struct Pattern {
   /// Jumps are relative, so that parts of a program can be joined and repeated.
   enum Instruction {
@@ -31,7 +32,8 @@ struct Pattern {
 
     private func otherCase(of scalar: Unicode.Scalar) -> Unicode.Scalar? {
       if scalar.isASCII { return (scalar.value | 0x20) &- 97 < 26 ? Unicode.Scalar(scalar.value ^ 0x20) : nil }
-      let other: String = scalar.properties.isLowercase ? scalar.properties.uppercaseMapping : scalar.properties.lowercaseMapping
+      let other: String =
+        scalar.properties.isLowercase ? scalar.properties.uppercaseMapping : scalar.properties.lowercaseMapping
       return other.unicodeScalars.count == 1 ? other.unicodeScalars.first : nil
     }
 
@@ -48,9 +50,12 @@ struct Pattern {
 
   /// Unicode's general categories, in the order of `categoryNames`.
   private static let categories: [Unicode.GeneralCategory] = [
-    .uppercaseLetter, .lowercaseLetter, .titlecaseLetter, .modifierLetter, .otherLetter, .nonspacingMark, .spacingMark, .enclosingMark,
-    .decimalNumber, .connectorPunctuation, .letterNumber, .otherNumber, .dashPunctuation, .openPunctuation, .closePunctuation,
-    .initialPunctuation, .finalPunctuation, .otherPunctuation, .mathSymbol, .currencySymbol, .modifierSymbol, .otherSymbol, .spaceSeparator,
+    .uppercaseLetter, .lowercaseLetter, .titlecaseLetter, .modifierLetter, .otherLetter, .nonspacingMark, .spacingMark,
+    .enclosingMark,
+    .decimalNumber, .connectorPunctuation, .letterNumber, .otherNumber, .dashPunctuation, .openPunctuation,
+    .closePunctuation,
+    .initialPunctuation, .finalPunctuation, .otherPunctuation, .mathSymbol, .currencySymbol, .modifierSymbol,
+    .otherSymbol, .spaceSeparator,
     .lineSeparator, .paragraphSeparator, .control, .format, .surrogate, .privateUse, .unassigned,
   ]
   static var categoryNames: StaticString { "LuLlLtLmLoMnMcMeNdPcNlNoPdPsPePiPfPoSmScSkSoZsZlZpCcCfCsCoCn" }
@@ -60,7 +65,9 @@ struct Pattern {
   private static func categoryBit(_ scalar: Unicode.Scalar) -> UInt32 {
     1 << (categories.firstIndex(of: scalar.properties.generalCategory) ?? 29)
   }
-  private static func isWord(_ scalar: Unicode.Scalar?) -> Bool { scalar.map { categoryBit($0) & wordBits != 0 } ?? false }
+  private static func isWord(_ scalar: Unicode.Scalar?) -> Bool {
+    scalar.map { categoryBit($0) & wordBits != 0 } ?? false
+  }
 
   let program: [Instruction]
   let classes: [CharacterClass]
@@ -97,7 +104,8 @@ struct Pattern {
         case .jump(let distance): threads.append(counter + distance)
         case .start(let ofLine): if previous == nil || (ofLine && previous == "\n") { threads.append(counter + 1) }
         case .end(let ofLine): if scalar == nil || (ofLine && scalar == "\n") { threads.append(counter + 1) }
-        case .wordBoundary(let isWanted): if (Self.isWord(previous) != Self.isWord(scalar)) == isWanted { threads.append(counter + 1) }
+        case .wordBoundary(let isWanted):
+          if (Self.isWord(previous) != Self.isWord(scalar)) == isWanted { threads.append(counter + 1) }
         }
       }
       guard scalar != nil, !isWhole || !advanced.isEmpty else { break }

@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// Compiles I-Regexp (RFC 9485), and what users of `=~` add to it: anchors, `\d \w \s \b`, `(?:…)`, lazy repeats and the flags `(?ims)`.
-/// Backreferences and lookaround are not valid, as they cannot run in linear time.
+/// Compiles I-Regexp (RFC 9485), and what users of `=~` add to it: anchors, `\d \w \s \b`, `(?:…)`, lazy repeats and
+/// the flags `(?ims)`. Backreferences and lookaround are not valid, as they cannot run in linear time.
 struct PatternCompiler {
   private typealias Code = [Pattern.Instruction]
   private typealias Member = Pattern.CharacterClass.Member
@@ -9,7 +9,9 @@ struct PatternCompiler {
   /// A step reads a byte, or writes or copies an instruction.
   static var stepsMax: Int { 100_000 }
   private static var depthMax: Int { 32 }
-  static var tooLarge: CommandError { CommandError("ERR the regular expression is too large, or nested more than \(depthMax) levels deep") }
+  static var tooLarge: CommandError {
+    CommandError("ERR the regular expression is too large, or nested more than \(depthMax) levels deep")
+  }
 
   /// nil if the source is not a valid pattern, or is too large.
   private(set) var pattern: Pattern?
@@ -47,7 +49,9 @@ struct PatternCompiler {
     while true {
       var branch: Code = []
       while let next: Unicode.Scalar = source.last, next != "|", next != ")" {
-        guard let atom: Code = atom(depth: depth), let piece: Code = repeated(atom), spend(piece.count) else { return nil }
+        guard let atom: Code = atom(depth: depth), let piece: Code = repeated(atom), spend(piece.count) else {
+          return nil
+        }
         branch += piece
       }
       guard take("|") else {
@@ -118,7 +122,9 @@ struct PatternCompiler {
       repeat {
         guard var member: Member = source.popLast().flatMap({ self.member($0) }) else { return nil }
         if case .range(let low, _) = member, source.dropLast().last != "]", take("-") {
-          guard case .range(let high, _)? = source.popLast().flatMap({ self.member($0) }), low <= high else { return nil }
+          guard case .range(let high, _)? = source.popLast().flatMap({ self.member($0) }), low <= high else {
+            return nil
+          }
           member = .range(low, high)
         }
         set.members.append(member)
@@ -174,9 +180,12 @@ struct PatternCompiler {
       let minor: UInt32? = source.last == "}" ? nil : source.popLast()?.value
       let names: Bytes = Pattern.categoryNames.utf8Start
       var bits: UInt32 = 0
-      for i in 0..<30 where UInt32(names[2 * i]) == major && (minor == nil || UInt32(names[2 * i + 1]) == minor) { bits |= 1 << i }
+      for i in 0..<30 where UInt32(names[2 * i]) == major && (minor == nil || UInt32(names[2 * i + 1]) == minor) {
+        bits |= 1 << i
+      }
       return bits != 0 && take("}") ? .categories(letter == "p" ? bits : ~bits) : nil
-    default: return letter.value &- 48 < 10 || (letter.value | 0x20) &- 97 < 26 ? nil : .range(letter.value, letter.value)
+    default:
+      return letter.value &- 48 < 10 || (letter.value | 0x20) &- 97 < 26 ? nil : .range(letter.value, letter.value)
     }
   }
 }

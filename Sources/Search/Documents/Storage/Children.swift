@@ -1,4 +1,5 @@
-/// Visits the elements of an array or the members of an object, in any layout; also the parts of a large string. A scalar has none.
+/// Visits the elements of an array or the members of an object, in any layout; also the parts of a large string. A
+/// scalar has none.
 struct Children {
   /// The rest of the text, or of the current leaf.
   private var cursor: Bytes

@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// Changes stored values. A stored value is short canonical text, or a reference to a `LargeValue`; each method leaves it as one of these.
-/// Nothing here fails, so callers check their limits first.
+/// Changes stored values. A stored value is short canonical text, or a reference to a `LargeValue`; each method leaves
+/// it as one of these. Nothing here fails, so callers check their limits first.
 struct DocumentEditor {
   typealias Stored = [UInt8]
 
@@ -32,7 +32,8 @@ struct DocumentEditor {
       if next.pointee == .comma { next += 1 }
       let label: JSONView = JSONView(next, to: large.isObject ? Scan.string(next, limit) + 1 : next)
       // The scan is bounded, or each level of a deep document would scan all below it.
-      var value: JSONView = JSONView(label.end, to: Scan.value(label.end, min(limit, label.end + LargeValue.inlineBytesMax + 1)))
+      var value: JSONView = JSONView(
+        label.end, to: Scan.value(label.end, min(limit, label.end + LargeValue.inlineBytesMax + 1)))
       if value.count <= LargeValue.inlineBytesMax {
         appendSlot(label, value, for: large, to: &slots)
       } else {
@@ -81,7 +82,9 @@ struct DocumentEditor {
     guard large.isObject, large.fields.index == nil, large.fields.count > LargeValue.unindexedMembersMax else { return }
     var (names, slots, children): ([JSONView], [UInt8], Children) = ([], [], Children(large))
     while children.next() != nil { names.append(children.name) }
-    for key in NameOrder.sorted(names) { appendIndexSlot(key.hash, Scan.word(names[key.number].start - LargeValue.nameOffset), to: &slots) }
+    for key in NameOrder.sorted(names) {
+      appendIndexSlot(key.hash, Scan.word(names[key.number].start - LargeValue.nameOffset), to: &slots)
+    }
     large.fields.index = tree.build(slots)
   }
 
@@ -116,7 +119,10 @@ struct DocumentEditor {
     guard let first: Int32 = location.first else { return body(&value) }
     let position: Int = Int(first)
     guard let large: LargeValue = editable(&value) else {
-      guard let range: Range<Int> = value.withView({ all in all.child(at: position).map { $0.start - all.start..<$0.end - all.start } })
+      guard
+        let range: Range<Int> = value.withView({ all in
+          all.child(at: position).map { $0.start - all.start..<$0.end - all.start }
+        })
       else { return }
       var child: Stored = Array(value[range])
       edit(&child, at: location.dropFirst(), body)
@@ -170,7 +176,8 @@ struct DocumentEditor {
     guard let large: LargeValue = editable(&value) else {
       let range: Range<Int> = value.withView { all in
         // From the comma before the first child; without one, up to the comma after the last.
-        let from: Int = positions.lowerBound == 0 ? 1 : (all.child(at: positions.lowerBound - 1)?.end ?? all.end) - all.start
+        let from: Int =
+          positions.lowerBound == 0 ? 1 : (all.child(at: positions.lowerBound - 1)?.end ?? all.end) - all.start
         let to: Int = (all.child(at: positions.upperBound - 1)?.end ?? all.end) - all.start
         return from..<(from == 1 && to < all.count - 1 ? to + 1 : to)
       }
@@ -194,7 +201,9 @@ struct DocumentEditor {
       return spliceText(&value, value.count - 1..<value.count, Array(JSONView(string.start + 1, to: string.end).bytes))
     }
     let count: Int = large.fields.count
-    for (i, slot) in parts(of: string, for: large).enumerated() { tree.replace(&large.fields.items, at: count + i, count: 0, with: slot) }
+    for (i, slot) in parts(of: string, for: large).enumerated() {
+      tree.replace(&large.fields.items, at: count + i, count: 0, with: slot)
+    }
   }
 
   /// RFC 7396, section 2.

@@ -32,7 +32,8 @@ struct ItemNode {
   /// The item of the slot at `slot`. The next slot begins at its end.
   static func item(_ slot: Bytes) -> JSONView {
     slot.pointee < 255
-      ? JSONView(slot + 1, Int(slot.pointee)) : JSONView(slot + 5, Int(UnsafeRawPointer(slot + 1).loadUnaligned(as: UInt32.self)))
+      ? JSONView(slot + 1, Int(slot.pointee))
+      : JSONView(slot + 5, Int(UnsafeRawPointer(slot + 1).loadUnaligned(as: UInt32.self)))
   }
 
   /// Appends the length with which a slot begins.
@@ -62,7 +63,8 @@ struct ItemNode {
     return sum
   }
 
-  /// The child that has the position, which becomes one within that child. The position after the last item is in the last child.
+  /// The child that has the position, which becomes one within that child. The position after the last item is in the
+  /// last child.
   func childIndex(_ position: inout Int) -> Int {
     var index: Int = 0
     while index &+ 1 < slots, position >= count(ofChild: index) {

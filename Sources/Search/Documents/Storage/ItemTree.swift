@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Builds and changes trees of `ItemNode`. An empty tree is nil. All levels have the same format, so one splice serves them all.
+/// Builds and changes trees of `ItemNode`. An empty tree is nil. All levels have the same format, so one splice serves
+/// them all.
 struct ItemTree {
   let heap: DocumentHeap
 
@@ -40,9 +41,12 @@ struct ItemTree {
     var range: Range<Int> = index..<index + 1
     var nodes: [ItemNode] = edit(node.child(index), at: position, removing: &removing, slot)
     if slot.isEmpty, nodes.count == 1, node.slots > 1 {
-      let (left, right): (ItemNode, ItemNode) = index > 0 ? (node.child(index - 1), nodes[0]) : (nodes[0], node.child(1))
+      let (left, right): (ItemNode, ItemNode) =
+        index > 0 ? (node.child(index - 1), nodes[0]) : (nodes[0], node.child(1))
       // Well below the limits, so that the next insertion does not split them again.
-      if left.slots + right.slots <= ItemNode.slotsMax * 3 / 4, left.usedBytes + right.usedBytes <= ItemNode.bytesMax * 3 / 4 {
+      if left.slots + right.slots <= ItemNode.slotsMax * 3 / 4,
+        left.usedBytes + right.usedBytes <= ItemNode.bytesMax * 3 / 4
+      {
         nodes = splice(left, left.slots..<left.slots, Array(right.content), slots: right.slots)
         heap.discard(right.block)
         range = max(0, index - 1)..<max(2, index + 1)
@@ -72,7 +76,8 @@ struct ItemTree {
       defer { heap.discard(node.block) }
       // Appending leaves full nodes behind.
       return pack(
-        content, level: node.header.pointee.level, isHalved: isOverfull && to < node.usedBytes, spareBytes: 64 + min(bytes / 8, 384))
+        content, level: node.header.pointee.level, isHalved: isOverfull && to < node.usedBytes,
+        spareBytes: 64 + min(bytes / 8, 384))
     }
     let edited: ItemNode = ItemNode(block: heap.editable(node.block))
     let start: UnsafeMutableRawPointer = UnsafeMutableRawPointer(mutating: edited.start)

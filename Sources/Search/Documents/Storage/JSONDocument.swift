@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// The value of a key. Its root has a stored value (`DocumentEditor`), and zeros up to the block's end. So a small document is one block of
-/// canonical text: writing it is one pass that checks it, and reading it is one copy.
+/// The value of a key. Its root has a stored value (`DocumentEditor`), and zeros up to the block's end. So a small
+/// document is one block of canonical text: writing it is one pass that checks it, and reading it is one copy.
 ///
 /// Files have RedisJSON's version 3: one string with the text.
 enum JSONDocument: DataType {
@@ -54,7 +54,9 @@ enum JSONDocument: DataType {
     return copy
   }
 
-  static func byteCount(_ root: ValueBlock) -> Int { ValueHeap.byteCount(root) + (view(root).large == nil ? 0 : byteCount(of: view(root))) }
+  static func byteCount(_ root: ValueBlock) -> Int {
+    ValueHeap.byteCount(root) + (view(root).large == nil ? 0 : byteCount(of: view(root)))
+  }
 
   /// An estimate, which counts the slots of the top level only.
   static func byteCount(of value: JSONView) -> Int {
@@ -91,7 +93,8 @@ enum JSONDocument: DataType {
     mutating func append(_ item: ValueItem) -> Bool {
       switch item {
       case .string(let bytes) where count == nil && bytes <= textBytesMax: count = bytes
-      case .piece(let bytes) where text.count + bytes.count <= count ?? -1: if text.isEmpty { text = bytes } else { text += bytes }
+      case .piece(let bytes) where text.count + bytes.count <= count ?? -1:
+        if text.isEmpty { text = bytes } else { text += bytes }
       default: return false
       }
       return true

@@ -10,7 +10,8 @@ internal import TernEngine
 /// string's item    a part of the text between the quotes
 /// ```
 ///
-/// The numbers of members ascend, and stay when other members are removed. Text never contains a reference, so the ancestors of a large value are large.
+/// The numbers of members ascend, and stay when other members are removed. Text never contains a reference, so the
+/// ancestors of a large value are large.
 struct LargeValue: @unchecked Sendable {
   struct Fields {
     /// Where an `ItemNode` has its level.
@@ -63,11 +64,14 @@ struct LargeValue: @unchecked Sendable {
   func member(_ name: JSONView) -> (position: Int, value: JSONView)? {
     guard let index: ItemNode = fields.index else {
       var children: Children = Children(self)
-      while let value: JSONView = children.next() { if children.name.hasSameText(name) { return (children.position, value) } }
+      while let value: JSONView = children.next() {
+        if children.name.hasSameText(name) { return (children.position, value) }
+      }
       return nil
     }
     let place: Int = indexPosition(of: name)
-    guard place < fields.count, let (position, item) = member(indexedBy: index.item(at: place)), Self.name(of: item).hasSameText(name)
+    guard place < fields.count, let (position, item) = member(indexedBy: index.item(at: place)),
+      Self.name(of: item).hasSameText(name)
     else { return nil }
     return (position, value(of: item))
   }
@@ -76,7 +80,9 @@ struct LargeValue: @unchecked Sendable {
   func indexPosition(of name: JSONView) -> Int {
     let hash: UInt64 = NameOrder.hash(name)
     return fields.index?.partitionPoint { entry in
-      guard Scan.word(entry.start) == hash, let (_, item) = member(indexedBy: entry) else { return Scan.word(entry.start) < hash }
+      guard Scan.word(entry.start) == hash, let (_, item) = member(indexedBy: entry) else {
+        return Scan.word(entry.start) < hash
+      }
       return NameOrder.precedes(Self.name(of: item).bytes, name.bytes)
     } ?? 0
   }
@@ -105,17 +111,20 @@ extension LargeValue: HeapValue {
       let item: JSONView = ItemNode.item(slot)
       slot = item.end
       // An index's item ends with the high byte of a number, which is 0.
-      if !node.isLeaf || slot[-1] == mark { body(UnsafeMutableRawPointer(mutating: node.isLeaf ? slot - 9 : item.start)) }
+      if !node.isLeaf || slot[-1] == mark {
+        body(UnsafeMutableRawPointer(mutating: node.isLeaf ? slot - 9 : item.start))
+      }
     }
   }
 
-  /// A position among nested trees does not fit into the cursor. So it is the address of a block that lists the remaining subtrees. That
-  /// block is on the heap, where a rollback frees it.
+  /// A position among nested trees does not fit into the cursor. So it is the address of a block that lists the
+  /// remaining subtrees. That block is on the heap, where a rollback frees it.
   static func free(_ root: ValueBlock, in heap: ValueHeap, from cursor: inout UInt64?, steps: Int) -> Int {
     var pending: [ValueBlock] = [root]
     if let list = ValueBlock(bitPattern: UInt(cursor ?? 0)) {
       pending = Array(
-        UnsafeBufferPointer(start: (list + 8).assumingMemoryBound(to: ValueBlock.self), count: ValueHeap.byteCount(list) / 8 - 1))
+        UnsafeBufferPointer(
+          start: (list + 8).assumingMemoryBound(to: ValueBlock.self), count: ValueHeap.byteCount(list) / 8 - 1))
       heap.discard(list)
     }
     var taken: Int = 0

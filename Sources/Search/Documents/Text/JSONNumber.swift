@@ -1,4 +1,5 @@
-/// A number of a document. Integers from -2^63 to 2^64 - 1 are exact, and differ from floats: `1` is not printed as `1.0`.
+/// A number of a document. Integers from -2^63 to 2^64 - 1 are exact, and differ from floats: `1` is not printed as
+/// `1.0`.
 enum JSONNumber {
   case integer(Int128)
   case float(Double)
@@ -7,7 +8,8 @@ enum JSONNumber {
 
   var double: Double {
     switch self {
-    case .integer(let value): value < 0 ? Double(Int64(truncatingIfNeeded: value)) : Double(UInt64(truncatingIfNeeded: value))
+    case .integer(let value):
+      value < 0 ? Double(Int64(truncatingIfNeeded: value)) : Double(UInt64(truncatingIfNeeded: value))
     case .float(let value): value
     }
   }
@@ -16,11 +18,13 @@ enum JSONNumber {
     if case .integer(let a) = self, case .integer(let b) = other { a < b } else { double < other.double }
   }
 
-  /// The canonical text of a finite number: the fewest digits that read back as it, with an exponent below 1e-5 and from 1e16.
+  /// The canonical text of a finite number: the fewest digits that read back as it, with an exponent below 1e-5 and
+  /// from 1e16.
   @inline(never)
   var text: [UInt8] {
     if case .integer(let value) = self {
-      return Array((value < 0 ? String(Int64(truncatingIfNeeded: value)) : String(UInt64(truncatingIfNeeded: value))).utf8)
+      return Array(
+        (value < 0 ? String(Int64(truncatingIfNeeded: value)) : String(UInt64(truncatingIfNeeded: value))).utf8)
     }
     // Swift's own text has the right digits, in another form.
     let printed: [UInt8] = Array(double.magnitude.description.utf8)
@@ -62,9 +66,12 @@ struct NumberText {
 
   /// 5^27 is the last that fits into 63 bits.
   private static let powersOfFive: [UInt64] = [
-    1, 5, 25, 125, 625, 3125, 15625, 78125, 390_625, 1_953_125, 9_765_625, 48_828_125, 244_140_625, 1_220_703_125, 6_103_515_625,
-    30_517_578_125, 152_587_890_625, 762_939_453_125, 3_814_697_265_625, 19_073_486_328_125, 95_367_431_640_625, 476_837_158_203_125,
-    2_384_185_791_015_625, 11_920_928_955_078_125, 59_604_644_775_390_625, 298_023_223_876_953_125, 1_490_116_119_384_765_625,
+    1, 5, 25, 125, 625, 3125, 15625, 78125, 390_625, 1_953_125, 9_765_625, 48_828_125, 244_140_625, 1_220_703_125,
+    6_103_515_625,
+    30_517_578_125, 152_587_890_625, 762_939_453_125, 3_814_697_265_625, 19_073_486_328_125, 95_367_431_640_625,
+    476_837_158_203_125,
+    2_384_185_791_015_625, 11_920_928_955_078_125, 59_604_644_775_390_625, 298_023_223_876_953_125,
+    1_490_116_119_384_765_625,
     7_450_580_596_923_828_125,
   ]
 
@@ -127,7 +134,8 @@ struct NumberText {
 
   var value: JSONNumber {
     guard !hasFraction, !hasExponent, digitCount <= 20, !isNegative || digitCount > 0 else { return .float(double) }
-    let integer: Int128 = digitCount == 20 ? Int128(string) ?? .max : isNegative ? -Int128(significand) : Int128(significand)
+    let integer: Int128 =
+      digitCount == 20 ? Int128(string) ?? .max : isNegative ? -Int128(significand) : Int128(significand)
     return JSONNumber.integers.contains(integer) ? .integer(integer) : .float(double)
   }
 
@@ -136,18 +144,21 @@ struct NumberText {
     guard digitCount <= 19, exponent <= 0, exponent >= -27 else { return Double(string) ?? .infinity }
     var magnitude: Double = Double(significand)
     if exponent < 0, significand != 0 {
-      // 10^k is 5^k × 2^k. The quotient has at least 63 bits, and its last one stands for the remainder, so it is rounded only once.
+      // 10^k is 5^k × 2^k. The quotient has at least 63 bits, and its last one stands for the remainder, so it is
+      // rounded only once.
       let five: UInt64 = Self.powersOfFive[0 &- exponent]
       let (left, right): (Int, Int) = (significand.leadingZeroBitCount, five.leadingZeroBitCount)
       let dividend: UInt64 = significand &<< left
-      let (quotient, remainder): (UInt64, UInt64) = (five &<< right).dividingFullWidth((dividend &>> 1, dividend &<< 63))
+      let (quotient, remainder): (UInt64, UInt64) = (five &<< right).dividingFullWidth(
+        (dividend &>> 1, dividend &<< 63))
       let scale: Double = Double(bitPattern: UInt64(truncatingIfNeeded: 1023 &- 63 &+ right &- left &+ exponent) &<< 52)
       magnitude = Double(quotient | (remainder == 0 ? 0 : 1)) * scale
     }
     return isNegative ? -magnitude : magnitude
   }
 
-  /// True only if `value.text` is this text. It is true for nearly all numbers that a program has printed, which saves printing them.
+  /// True only if `value.text` is this text. It is true for nearly all numbers that a program has printed, which saves
+  /// printing them.
   var isCanonical: Bool {
     guard !hasExponent else { return false }
     guard hasFraction else { return digitCount <= 18 && (digitCount > 0 || !isNegative) }

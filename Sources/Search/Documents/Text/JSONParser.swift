@@ -22,7 +22,9 @@ struct JSONParser: ~Copyable {
   private static var notUTF8: StaticString { "Couldn't parse as UTF-8 string" }
 
   /// `body` gets the canonical text, which is valid while it runs, and its depth.
-  static func parse(_ text: UnsafeRawBufferPointer, _ body: (JSONView, _ depth: Int) throws(CommandError) -> Void) throws(CommandError) {
+  static func parse(_ text: UnsafeRawBufferPointer, _ body: (JSONView, _ depth: Int) throws(CommandError) -> Void)
+    throws(CommandError)
+  {
     var parser: JSONParser = JSONParser(text)
     guard parser.value(level: 0), parser.peek() == nil || parser.fail("trailing characters") else { throw parser.error }
     guard parser.count <= JSONDocument.textBytesMax else { throw JSONDocument.tooLarge }
@@ -96,9 +98,12 @@ struct JSONParser: ~Copyable {
   }
 
   private mutating func literal() -> Bool {
-    let word: StaticString = next.pointee == UInt8(ascii: "t") ? "true" : next.pointee == UInt8(ascii: "f") ? "false" : "null"
+    let word: StaticString =
+      next.pointee == UInt8(ascii: "t") ? "true" : next.pointee == UInt8(ascii: "f") ? "false" : "null"
     for i in 0..<word.utf8CodeUnitCount {
-      guard next < end, next.pointee == word.utf8Start[i] else { return i == 0 ? failWithoutValue() : fail("expected ident") }
+      guard next < end, next.pointee == word.utf8Start[i] else {
+        return i == 0 ? failWithoutValue() : fail("expected ident")
+      }
       take()
     }
     return true
@@ -121,13 +126,19 @@ struct JSONParser: ~Copyable {
         let length: Int = count &- offset
         let head: UInt64 = Scan.word(output + (offset &+ 1)) &<< (length < 9 ? 72 &- 8 &* length : 0)
         if members.capacity == 0 { members.reserveCapacity(16) }
-        members.append((offset, head &* 0x9e37_79b9_7f4a_7c15 &+ UInt64(truncatingIfNeeded: length &<< 8) &+ UInt64(output[count &- 2])))
+        members.append(
+          (
+            offset,
+            head &* 0x9e37_79b9_7f4a_7c15 &+ UInt64(truncatingIfNeeded: length &<< 8) &+ UInt64(output[count &- 2])
+          ))
         guard peek() == .colon else { return fail("expected `:`", atEnd: cutOff) }
         take()
       }
       guard value(level: level) else { return false }
       if peek() == closer { break }
-      guard peek() == .comma else { return fail(isObject ? "expected `,` or `}`" : "expected `,` or `]`", atEnd: cutOff) }
+      guard peek() == .comma else {
+        return fail(isObject ? "expected `,` or `}`" : "expected `,` or `]`", atEnd: cutOff)
+      }
       take()
       guard let following: UInt8 = peek(), following != closer else { return fail("trailing comma") }
       byte = following
@@ -172,7 +183,10 @@ struct JSONParser: ~Copyable {
     var text: [UInt8] = []
     for source in sources where source >= 0 {
       if !text.isEmpty { text.append(.comma) }
-      text += JSONView(names[source].start, to: source + 1 < names.count ? names[source + 1].start - 1 : Bytes(output + count)).bytes
+      text +=
+        JSONView(
+          names[source].start, to: source + 1 < names.count ? names[source + 1].start - 1 : Bytes(output + count)
+        ).bytes
     }
     (output + members[first].offset).update(from: text, count: text.count)
     count = members[first].offset + text.count
@@ -196,7 +210,8 @@ struct JSONParser: ~Copyable {
       count &+= source - next
       next = source
       guard next < end, next.pointee >= 0x20 else {
-        return fail("control character (\\u0000-\\u001F) found while parsing a string", atEnd: "EOF while parsing a string")
+        return fail(
+          "control character (\\u0000-\\u001F) found while parsing a string", atEnd: "EOF while parsing a string")
       }
       let byte: UInt8 = next.pointee
       if byte == .backslash {

@@ -1,4 +1,5 @@
-/// The escapes of JSON strings (RFC 8259, section 7). Canonical text escapes only quotes, backslashes and control characters.
+/// The escapes of JSON strings (RFC 8259, section 7). Canonical text escapes only quotes, backslashes and control
+/// characters.
 enum JSONString {
   /// Passes the canonical spelling of a byte to `put`.
   static func escape(_ byte: UInt8, _ put: (UInt8) -> Void) {
@@ -85,7 +86,8 @@ enum JSONString {
   static func sequenceLength(_ start: Bytes, _ end: Bytes) -> Int? {
     let lead: UInt8 = start.pointee
     let length: Int = (~lead).leadingZeroBitCount
-    guard lead >= 0xc2, lead <= 0xf4, end - start >= length, start[1] >= (lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : 0x80),
+    guard lead >= 0xc2, lead <= 0xf4, end - start >= length,
+      start[1] >= (lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : 0x80),
       start[1] <= (lead == 0xed ? 0x9f : lead == 0xf4 ? 0x8f : 0xbf), length < 3 || start[2] & 0xc0 == 0x80,
       length < 4 || start[3] & 0xc0 == 0x80
     else { return nil }

@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// Orders names by their hash, and then by their text. The hash makes most comparisons cheap. It needs no secret seed, since names that
-/// were made to collide are still found by bisection.
+/// Orders names by their hash, and then by their text. The hash makes most comparisons cheap. It needs no secret seed,
+/// since names that were made to collide are still found by bisection.
 enum NameOrder {
   struct Key {
     let hash: UInt64
@@ -22,5 +22,7 @@ enum NameOrder {
   }
 
   @inline(never)
-  static func precedes(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> Bool { a.lexicographicallyPrecedes(b) }
+  static func precedes(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> Bool {
+    a.lexicographicallyPrecedes(b)
+  }
 }

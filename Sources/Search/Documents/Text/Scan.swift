@@ -1,8 +1,10 @@
 typealias Bytes = UnsafePointer<UInt8>
 
-/// Skips over canonical JSON text, eight bytes at a time. No function reads at or after `end`; each returns `end` if the value is longer.
+/// Skips over canonical JSON text, eight bytes at a time. No function reads at or after `end`; each returns `end` if
+/// the value is longer.
 ///
-/// Canonical text is what JSON.GET prints: it has no blanks and no repeated names, and each number and string has one spelling.
+/// Canonical text is what JSON.GET prints: it has no blanks and no repeated names, and each number and string has one
+/// spelling.
 enum Scan {
   static var ones: UInt64 { 0x0101_0101_0101_0101 }
   static var highBits: UInt64 { 0x8080_8080_8080_8080 }

@@ -5,7 +5,9 @@ internal import TernQueryLanguage
 /// FT.AGGREGATE, FT.CURSOR and FT.TAGVALS.
 enum AggregateCommands {
   static func aggregate(_ call: Call, _ state: SearchState) throws(CommandError) {
-    var (request, aggregation, addsScores): (QueryRequest, Aggregation, Bool) = (QueryRequest(call, state), Aggregation(), false)
+    var (request, aggregation, addsScores): (QueryRequest, Aggregation, Bool) = (
+      QueryRequest(call, state), Aggregation(), false
+    )
     var reader: ArgumentReader = try request.begin(call)
     while !reader.isAtEnd {
       if reader.take("ADDSCORES") {
@@ -26,10 +28,12 @@ enum AggregateCommands {
       [request, aggregation, addsScores] (reader, limit, reply) throws(CommandError) in
       let listsMatches: Bool = request.dialect > 2
       let page: FirstPage? = aggregation.firstSort.flatMap { FirstPage($0, in: reader, listsMatches: listsMatches) }
-      let source: HitRows = try HitRows(try request.hits(in: reader, limit, page: page), addsScores: addsScores, listsMatches: listsMatches)
+      let source: HitRows = try HitRows(
+        try request.hits(in: reader, limit, page: page), addsScores: addsScores, listsMatches: listsMatches)
       let rows: PendingRows = try aggregation.run(source, rowsMax: request.settings.rowsMax, limit)
       guard let options: CursorOptions = aggregation.cursor else { return try rows.table(limit).write(to: reply) }
-      let owner: Cursors.Owner = Cursors.Owner(index: reader.index.definition.name, prefixes: reader.index.prefixes, user: user)
+      let owner: Cursors.Owner = Cursors.Owner(
+        index: reader.index.definition.name, prefixes: reader.index.prefixes, user: user)
       let kept: Cursors.Rows = reader.lease == nil ? .read(try rows.table(limit)) : .pending(rows)
       try state.cursors.open(kept, options, for: owner, seed: seed, now: reader.keys.now, limit, reply: reply)
     }
@@ -47,11 +51,14 @@ enum AggregateCommands {
     let count: Int? = reader.take("COUNT") ? try reader.integer(for: "COUNT") : nil
     guard reader.isAtEnd else { throw .syntax }
     guard try call.keepsCursor() else { return }
-    try state.cursors.read(id, count: count, user: call.session.user?.name, now: call.engine.dataTime, reply: call.reply)
+    try state.cursors.read(
+      id, count: count, user: call.session.user?.name, now: call.engine.dataTime, reply: call.reply)
   }
 
   static func tagValues(_ call: Call, _ state: SearchState) throws(CommandError) {
-    guard SearchIndex.find(call[1].buffer, in: call.engine.derived.followers) != nil else { throw CommandError("Unknown Index name") }
+    guard SearchIndex.find(call[1].buffer, in: call.engine.derived.followers) != nil else {
+      throw CommandError("Unknown Index name")
+    }
     let request: QueryRequest = QueryRequest(call, state)
     try request.run(call) { [name = call.bytes(2)] (reader, limit, reply) throws(CommandError) in
       guard let field: Int = reader.index.definition.field(named: name) else { throw CommandError("No such field") }

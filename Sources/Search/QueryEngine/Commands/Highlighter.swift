@@ -11,19 +11,23 @@ struct Highlighter: Sendable {
   init(_ reader: inout ArgumentReader) throws(CommandError) {
     if reader.take("FIELDS") { fields = try reader.list(for: "HIGHLIGHT") }
     if reader.take("TAGS") { tags = (try reader.bytes(for: "HIGHLIGHT"), try reader.bytes(for: "HIGHLIGHT")) }
-    guard tags.open.count + tags.close.count <= 256 else { throw ArgumentReader.bad("HIGHLIGHT", "the tags have more than 256 bytes") }
+    guard tags.open.count + tags.close.count <= 256 else {
+      throw ArgumentReader.bad("HIGHLIGHT", "the tags have more than 256 bytes")
+    }
   }
 
   struct Marker {
     private let options: Highlighter
     private let reader: IndexReader
     private let words: Set<[UInt8]>
-    /// The neighbors in the query's phrases, and the phrases of one word. An ideograph is only marked as part of one of them.
+    /// The neighbors in the query's phrases, and the phrases of one word. An ideograph is only marked as part of one of
+    /// them.
     private var runs: Set<[[UInt8]]> = []
 
     init(_ options: Highlighter, _ hits: Hits) {
       (self.options, reader) = (options, hits.reader)
-      words = Set(hits.matcher.words.compactMap { hits.reader.root.header.pointee.terms[$0].map { Array($0.name.after(2)) } })
+      words = Set(
+        hits.matcher.words.compactMap { hits.reader.root.header.pointee.terms[$0].map { Array($0.name.after(2)) } })
       for phrase in hits.phrases {
         let words: [[UInt8]] = phrase.map(\.literalPrefix)
         runs.formUnion(words.count == 1 ? [words] : zip(words, words.dropFirst()).map { [$0, $1] })

@@ -2,7 +2,8 @@ internal import TernEngine
 internal import TernIndex
 internal import TernQueryLanguage
 
-/// Creates, changes and drops indexes and aliases. The log gets the commands that Redis Stack writes, which do nothing if they are repeated.
+/// Creates, changes and drops indexes and aliases. The log gets the commands that Redis Stack writes, which do nothing
+/// if they are repeated.
 enum IndexCommands {
   /// Each write looks at the prefixes of all of them.
   static let indexesMax: Int = 4096
@@ -31,7 +32,8 @@ enum IndexCommands {
   private static func replace(
     _ found: (number: Int, index: SearchIndex), by definition: IndexDefinition, omitted: [String] = [], _ call: Call
   ) {
-    call.engine.derived.replace(at: found.number, by: SearchIndex(definition, omitted: omitted, statistics: found.index.statistics))
+    call.engine.derived.replace(
+      at: found.number, by: SearchIndex(definition, omitted: omitted, statistics: found.index.statistics))
   }
 
   @_optimize(none)
@@ -107,7 +109,9 @@ enum IndexCommands {
       return reader.root.allSlots.compactMap { reader.root.record($0).map { Array($0.key) } }
     }
     var keys: [[UInt8]] = []
-    place.keys.forEach { if index.hasPrefix($0.keyBytes), (try? index.accepts($0)) == true { keys.append(Array($0.keyBytes)) } }
+    place.keys.forEach {
+      if index.hasPrefix($0.keyBytes), (try? index.accepts($0)) == true { keys.append(Array($0.keyBytes)) }
+    }
     return keys
   }
 

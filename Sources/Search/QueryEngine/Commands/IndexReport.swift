@@ -18,7 +18,9 @@ struct IndexReport {
 
     static func word(_ text: any CustomStringConvertible) -> Value { .name(Array(text.description.utf8)) }
     static func megabytes(_ bytes: Int) -> Value { .number(Double(bytes) / 1_048_576) }
-    static func zeros(_ names: String) -> [(String, Value)] { names.split(separator: " ").map { (String($0), .number(0)) } }
+    static func zeros(_ names: String) -> [(String, Value)] {
+      names.split(separator: " ").map { (String($0), .number(0)) }
+    }
 
     @_optimize(none)
     func write(to reply: ReplyBuffer) {
@@ -56,7 +58,9 @@ struct IndexReport {
     let report: IndexReport = IndexReport(
       index: index, root: IndexReader(index, root: place.root, keys: place.reader)?.root)
     let cursors: [Int] = [nil, index.definition.name].map { state.cursors.count(of: $0, now: call.engine.dataTime) }
-    Value.map(report.definition() + report.sizes() + report.activity(cursors: cursors, cursorsMax: state.cursors.countMax)).write(
+    Value.map(
+      report.definition() + report.sizes() + report.activity(cursors: cursors, cursorsMax: state.cursors.countMax)
+    ).write(
       to: call.reply)
   }
 
@@ -104,25 +108,36 @@ struct IndexReport {
   @_optimize(none)
   private func sizes() -> [(String, Value)] {
     let header: SearchRoot.Header? = root?.header.pointee
-    let fields: [SearchRoot.Field] = root.map { Array(UnsafeBufferPointer(start: $0.fields, count: index.definition.fields.count)) } ?? []
-    let (postings, ordered): (Int, Int) = (header?.terms.postingCount ?? 0, fields.reduce(0) { $0 + $1.column.order.count })
+    let fields: [SearchRoot.Field] =
+      root.map { Array(UnsafeBufferPointer(start: $0.fields, count: index.definition.fields.count)) } ?? []
+    let (postings, ordered): (Int, Int) = (
+      header?.terms.postingCount ?? 0, fields.reduce(0) { $0 + $1.column.order.count }
+    )
     let inverted: Int = 3 * postings + 18 * ordered + fields.reduce(0) { $0 + $1.column.values.byteCount }
     let sorted: Int = fields.reduce(0) { $0 + 24 * $1.sorted.entries.count }
     let vectors: Int = fields.reduce(0) { $0 + $1.vectors.byteCount }
-    let documents: Int = header.map { $0.recordBytes + $0.documents.byteCount + $0.expiries.values.byteCount + $0.scores.byteCount } ?? 0
+    let documents: Int =
+      header.map { $0.recordBytes + $0.documents.byteCount + $0.expiries.values.byteCount + $0.scores.byteCount } ?? 0
     let (keys, terms): (Int, Int) = (header?.slots.byteCount ?? 0, 100 * (header?.terms.numbers.count ?? 0))
-    var pairs: [(String, Value)] = [("num_docs", .count(root?.count ?? 0)), ("max_doc_id", .count(Int(header?.sequence ?? 0)))]
+    var pairs: [(String, Value)] = [
+      ("num_docs", .count(root?.count ?? 0)), ("max_doc_id", .count(Int(header?.sequence ?? 0))),
+    ]
     pairs += [("num_terms", .count(header?.terms.wordCount ?? 0)), ("num_records", .count(postings + ordered))]
     pairs += [
-      ("inverted_sz_mb", .megabytes(inverted)), ("vector_index_sz_mb", .megabytes(vectors)), ("total_inverted_index_blocks", .count(0)),
+      ("inverted_sz_mb", .megabytes(inverted)), ("vector_index_sz_mb", .megabytes(vectors)),
+      ("total_inverted_index_blocks", .count(0)),
     ]
     pairs +=
       Value.zeros("offset_vectors_sz_mb") + [("doc_table_size_mb", .megabytes(documents))] + [
         ("sortable_values_size_mb", .megabytes(sorted))
       ]
-    pairs += [("key_table_size_mb", .megabytes(keys))] + Value.zeros("tag_overhead_sz_mb") + [("text_overhead_sz_mb", .megabytes(terms))]
     pairs +=
-      [("total_index_memory_sz_mb", .megabytes(inverted + vectors + documents + keys + terms + sorted))] + Value.zeros("geoshapes_sz_mb")
+      [("key_table_size_mb", .megabytes(keys))] + Value.zeros("tag_overhead_sz_mb") + [
+        ("text_overhead_sz_mb", .megabytes(terms))
+      ]
+    pairs +=
+      [("total_index_memory_sz_mb", .megabytes(inverted + vectors + documents + keys + terms + sorted))]
+      + Value.zeros("geoshapes_sz_mb")
     pairs.append(("records_per_doc_avg", .number(Double(postings + ordered) / Double(max(1, root?.count ?? 0)))))
     pairs.append(("bytes_per_record_avg", .number(Double(inverted) / Double(max(1, postings + ordered)))))
     return pairs + Value.zeros("offsets_per_term_avg offset_bits_per_record_avg")
@@ -132,20 +147,31 @@ struct IndexReport {
   private func activity(cursors: [Int], cursorsMax: Int) -> [(String, Value)] {
     let failures: [Int?: IndexStatistics.Failures] = index.statistics.failures.withLock { $0 }
     let dialects: Int = index.statistics.dialects.load(ordering: .relaxed)
-    var pairs: [(String, Value)] = [("hash_indexing_failures", .count(failures[nil]?.count ?? 0))] + Value.zeros("total_indexing_time")
+    var pairs: [(String, Value)] =
+      [("hash_indexing_failures", .count(failures[nil]?.count ?? 0))] + Value.zeros("total_indexing_time")
     let isIndexing: Bool = root.map { !$0.isBuilt || index.isBehind($0) } ?? true
     pairs += [("indexing", .count(isIndexing ? 1 : 0)), ("percent_indexed", .number(root?.progress ?? 0))]
     pairs += [("number_of_uses", .count(index.statistics.uses.load(ordering: .relaxed))), ("cleaning", .count(0))]
     let collection: String =
-      "bytes_collected total_ms_run total_cycles average_cycle_time_ms last_run_time_ms gc_numeric_trees_missed gc_blocks_denied"
+      """
+      bytes_collected total_ms_run total_cycles average_cycle_time_ms last_run_time_ms gc_numeric_trees_missed \
+      gc_blocks_denied
+      """
     pairs.append(("gc_stats", .map(Value.zeros(collection))))
     let counts: [Int] = [cursors[0], cursors[0], cursorsMax, cursors[1]]
     pairs.append(
-      ("cursor_stats", .map(Array(zip(["global_idle", "global_total", "index_capacity", "index_total"], counts.map(Value.count))))))
-    if let stopWords: StopWords = index.definition.stopWords { pairs.append(("stopwords_list", .list(stopWords.words.map(Value.text)))) }
+      (
+        "cursor_stats",
+        .map(Array(zip(["global_idle", "global_total", "index_capacity", "index_total"], counts.map(Value.count))))
+      ))
+    if let stopWords: StopWords = index.definition.stopWords {
+      pairs.append(("stopwords_list", .list(stopWords.words.map(Value.text))))
+    }
     pairs.append(("dialect_stats", .map((1...4).map { ("dialect_\($0)", .count(dialects >> $0 & 1)) })))
     let fields: [Value] = index.definition.fields.enumerated().map {
-      .map([("identifier", .name($1.identifier)), ("attribute", .name($1.name)), ("Index Errors", errors(failures[$0]))])
+      .map([
+        ("identifier", .name($1.identifier)), ("attribute", .name($1.name)), ("Index Errors", errors(failures[$0])),
+      ])
     }
     return pairs + [("Index Errors", errors(failures[nil])), ("field statistics", .list(fields))]
   }

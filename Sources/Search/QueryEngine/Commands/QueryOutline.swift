@@ -17,7 +17,8 @@ struct QueryOutline {
     guard let index else { throw QueryRequest.noIndex(call[1].buffer) }
     try index.definition.authorize(call.readableKeys)
     let query: Query = try request.query(for: index)
-    var outline: QueryOutline = QueryOutline(language: request.options.stems ? request.options.language ?? index.definition.language : nil)
+    var outline: QueryOutline = QueryOutline(
+      language: request.options.stems ? request.options.language ?? index.definition.language : nil)
     outline.add(query.root, scope: "")
     if let clause: VectorClause = query.nearest { outline.lines.append(describe(clause)) }
     guard asLines else { return call.reply.bulk(outline.lines.map { $0 + "\n" }.joined()) }
@@ -32,7 +33,8 @@ struct QueryOutline {
   private mutating func line(_ text: String) { lines.append(String(repeating: "  ", count: depth) + text) }
 
   @_optimize(none)
-  private mutating func block(_ title: String, _ content: [String] = [], _ nodes: [QueryNode] = [], scope: String = "") {
+  private mutating func block(_ title: String, _ content: [String] = [], _ nodes: [QueryNode] = [], scope: String = "")
+  {
     line(title + " {")
     depth += 1
     for text in content { line(text) }
@@ -61,7 +63,8 @@ struct QueryOutline {
     switch kind {
     case .word(.exact(let word)) where language != nil:
       let stem: [UInt8] = word.withUnsafeBytes { language?.stem($0) } ?? word
-      let forms: [String] = [Self.text(word), "+\(Self.text(stem))(expanded)"] + (stem == word ? [] : ["\(Self.text(stem))(expanded)"])
+      let forms: [String] =
+        [Self.text(word), "+\(Self.text(stem))(expanded)"] + (stem == word ? [] : ["\(Self.text(stem))(expanded)"])
       block(scope + "UNION", forms.map { scope + $0 })
     case .word(let pattern): line(scope + Self.describe(pattern))
     case .phrase(let words): block(scope + "EXACT", words.map { scope + Self.text($0) })

@@ -49,7 +49,9 @@ struct QueryRequest: Sendable {
       guard parameters.count + count / 2 <= 4096 else { throw CommandError("A query has at most 4096 parameters") }
       for _ in 0..<count / 2 {
         let name: [UInt8] = try reader.bytes(for: "PARAMS")
-        guard !parameters.contains(where: { $0.name == name }) else { throw CommandError("Duplicate parameter `\(printable(name))`") }
+        guard !parameters.contains(where: { $0.name == name }) else {
+          throw CommandError("Duplicate parameter `\(printable(name))`")
+        }
         parameters.append((name, try reader.bytes(for: "PARAMS")))
       }
     } else {
@@ -83,7 +85,8 @@ struct QueryRequest: Sendable {
         throw CommandError("No such scorer \(wanted)")
       }
       options.scorer = kind
-    case "FORMAT": if !reader.take("STRING") { throw .unsupported("FORMAT \(printable(try reader.view(for: "FORMAT")))") }
+    case "FORMAT":
+      if !reader.take("STRING") { throw .unsupported("FORMAT \(printable(try reader.view(for: "FORMAT")))") }
     case "SUMMARIZE", "EXPANDER", "EXPLAINSCORE", "PAYLOAD", "WITHPAYLOADS": throw .unsupported(name.uppercased())
     default: throw CommandError("Unknown argument `\(name)` at position \(position) for <main>")
     }
@@ -92,7 +95,9 @@ struct QueryRequest: Sendable {
   func query(for index: SearchIndex) throws(CommandError) -> Query {
     let stopWords: StopWords = keepsStopWords ? StopWords([]) : index.stopWords
     var query: Query = try text.withUnsafeBytes { text in
-      Result { () throws(CommandError) in try Query(parsing: text, dialect: dialect, parameters: parameters, stopWords: stopWords) }
+      Result { () throws(CommandError) in
+        try Query(parsing: text, dialect: dialect, parameters: parameters, stopWords: stopWords)
+      }
     }.get()
     if case .everything = query.root.kind, !filters.isEmpty {
       query.root = QueryNode(.all(filters))
@@ -115,14 +120,20 @@ struct QueryRequest: Sendable {
   /// It writes nothing before its last error.
   typealias Answer = @Sendable (IndexReader, WorkLimit, ReplyBuffer) throws(CommandError) -> Void
 
-  static func noIndex(_ name: some Sequence<UInt8>) -> CommandError { CommandError("\(printable(name, count: 256)): no such index") }
+  static func noIndex(_ name: some Sequence<UInt8>) -> CommandError {
+    CommandError("\(printable(name, count: 256)): no such index")
+  }
 
-  /// Answers under the lock. If that takes long, or the index is being built, a client waits while it runs on a snapshot.
+  /// Answers under the lock. If that takes long, or the index is being built, a client waits while it runs on a
+  /// snapshot.
   ///
-  /// - Parameter leases: lends the reader a snapshot, so that it outlives the command. That needs a client's command on a built index.
+  /// - Parameter leases: lends the reader a snapshot, so that it outlives the command. That needs a client's command on
+  ///   a built index.
   func run(_ call: Call, leases: SnapshotLeases? = nil, _ answer: @escaping Answer) throws(CommandError) {
     let derived: DerivedData = call.engine.derived
-    guard let (number, index) = SearchIndex.find(call[1].buffer, in: derived.followers) else { throw Self.noIndex(call[1].buffer) }
+    guard let (number, index) = SearchIndex.find(call[1].buffer, in: derived.followers) else {
+      throw Self.noIndex(call[1].buffer)
+    }
     try index.definition.authorize(readableKeys)
     index.statistics.uses.wrappingAdd(1, ordering: .relaxed)
     index.statistics.dialects.bitwiseOr(1 << dialect, ordering: .relaxed)
@@ -137,21 +148,28 @@ struct QueryRequest: Sendable {
     let lease: SnapshotLease? =
       leases != nil && mayLeave && IndexReader(index, root: place.root, keys: place.reader)?.isBuilt == true
       ? leases?.take(from: call.engine) : nil
-    let limit: WorkLimit = WorkLimit { mayLeave ? clock() &+ Int64($0) > started + Self.lockedNanosecondsMax : clock() > deadline }
+    let limit: WorkLimit = WorkLimit {
+      mayLeave ? clock() &+ Int64($0) > started + Self.lockedNanosecondsMax : clock() > deadline
+    }
     do throws(CommandError) {
-      guard var reader: IndexReader = IndexReader(index, root: place.root, keys: place.reader) else { throw QueryOptions.notReady }
+      guard var reader: IndexReader = IndexReader(index, root: place.root, keys: place.reader) else {
+        throw QueryOptions.notReady
+      }
       reader.lease = lease
       if let listener: ExpiredKeyReports.Listener = ExpiredKeyReports(call.engine).listener {
         reader.reportExpiredKeys(to: listener)
       }
       return try answer(reader, limit, call.reply)
     } catch {
-      guard mayLeave, limit.isExceeded || error == QueryOptions.notReady else { throw Self.explained(error, place.root) }
+      guard mayLeave, limit.isExceeded || error == QueryOptions.notReady else {
+        throw Self.explained(error, place.root)
+      }
     }
     readOnSnapshot(call, lease, until: deadline, answer)
   }
 
-  private func readOnSnapshot(_ call: Call, _ lease: SnapshotLease?, until deadline: Int64, _ answer: @escaping Answer) {
+  private func readOnSnapshot(_ call: Call, _ lease: SnapshotLease?, until deadline: Int64, _ answer: @escaping Answer)
+  {
     let clock: @Sendable () -> Int64 = call.engine.monotonicNanoseconds
     _ = call.readOnSnapshot { [name = call.bytes(1), readableKeys] (latest, reply, isCancelled) throws(CommandError) in
       let snapshot: Snapshot = lease?.snapshot ?? latest
@@ -161,7 +179,9 @@ struct QueryRequest: Sendable {
       try index.definition.authorize(readableKeys)
       let root: ValueBlock? = snapshot.derived.roots[number]
       do throws(CommandError) {
-        guard var reader: IndexReader = IndexReader(index, root: root, keys: snapshot.reader(of: 0)) else { throw QueryOptions.notReady }
+        guard var reader: IndexReader = IndexReader(index, root: root, keys: snapshot.reader(of: 0)) else {
+          throw QueryOptions.notReady
+        }
         reader.lease = lease
         try answer(reader, WorkLimit { _ in clock() > deadline || isCancelled() }, reply)
         return .done

@@ -25,11 +25,14 @@ struct SearchRequest: Sendable {
     var reader: ArgumentReader = try request.begin(call)
     while !reader.isAtEnd {
       if reader.take("LIMIT") {
-        guard let offset: Int = try? reader.integer(for: "LIMIT"), let count: Int = try? reader.integer(for: "LIMIT") else {
+        guard let offset: Int = try? reader.integer(for: "LIMIT"), let count: Int = try? reader.integer(for: "LIMIT")
+        else {
           throw CommandError("LIMIT needs two numeric arguments")
         }
         let most: Int = request.settings.resultsMax
-        guard count <= most, offset <= most else { throw CommandError("\(count > most ? "LIMIT" : "OFFSET") exceeds maximum of \(most)") }
+        guard count <= most, offset <= most else {
+          throw CommandError("\(count > most ? "LIMIT" : "OFFSET") exceeds maximum of \(most)")
+        }
         page = offset..<offset + count
       } else if reader.take("NOCONTENT") {
         hasContent = false
@@ -38,7 +41,9 @@ struct SearchRequest: Sendable {
       } else if reader.take("SORTBY") {
         guard order == nil else { throw CommandError("Multiple SORTBY steps are not allowed") }
         let name: RawBytes = try reader.view(for: "SORTBY")
-        order = (Array(name.dropFirst(name.first == UInt8(ascii: "@") ? 1 : 0)), !reader.take("ASC") && reader.take("DESC"))
+        order = (
+          Array(name.dropFirst(name.first == UInt8(ascii: "@") ? 1 : 0)), !reader.take("ASC") && reader.take("DESC")
+        )
       } else if reader.take("WITHSCORES") {
         hasScores = true
       } else if reader.take("WITHSORTKEYS") {
@@ -46,7 +51,8 @@ struct SearchRequest: Sendable {
       } else if reader.take("FILTER") {
         let name: [UInt8] = try reader.bytes(for: "FILTER")
         request.filters.append(
-          QueryNode(.range(field: name, try NumberRange(lower: reader.view(for: "FILTER"), upper: reader.view(for: "FILTER")))))
+          QueryNode(
+            .range(field: name, try NumberRange(lower: reader.view(for: "FILTER"), upper: reader.view(for: "FILTER")))))
       } else if reader.take("GEOFILTER") {
         request.filters.append(try Self.circle(&reader))
       } else if reader.take("HIGHLIGHT") {
@@ -61,8 +67,11 @@ struct SearchRequest: Sendable {
     guard words.count <= 4096 else { throw ArgumentReader.bad("RETURN", "more than 4096 arguments") }
     var (list, i): ([(name: [UInt8], label: [UInt8])], Int) = (returned ?? [], 0)
     while i < words.count {
-      let isRenamed: Bool = i + 1 < words.count && words[i + 1].count == 2 && words[i + 1].lazy.map { $0 | 32 }.elementsEqual("as".utf8)
-      guard !isRenamed || i + 2 < words.count else { throw CommandError("RETURN path AS name - must be accompanied with NAME") }
+      let isRenamed: Bool =
+        i + 1 < words.count && words[i + 1].count == 2 && words[i + 1].lazy.map { $0 | 32 }.elementsEqual("as".utf8)
+      guard !isRenamed || i + 2 < words.count else {
+        throw CommandError("RETURN path AS name - must be accompanied with NAME")
+      }
       let label: [UInt8] = words[isRenamed ? i + 2 : i]
       if !list.contains(where: { $0.label == label }) { list.append((words[i], label)) }
       i += isRenamed ? 3 : 1
@@ -75,7 +84,8 @@ struct SearchRequest: Sendable {
   private static func circle(_ reader: inout ArgumentReader) throws(CommandError) -> QueryNode {
     var words: [RawBytes] = []
     for _ in 0..<5 { words.append(try reader.view(for: "GEOFILTER")) }
-    return QueryNode(try .circle(field: Array(words[0]), longitude: words[1], latitude: words[2], radius: words[3], unit: words[4]))
+    return QueryNode(
+      try .circle(field: Array(words[0]), longitude: words[1], latitude: words[2], radius: words[3], unit: words[4]))
   }
 
   // MARK: answering
@@ -86,7 +96,8 @@ struct SearchRequest: Sendable {
   }
 
   private func source(_ name: [UInt8], _ hits: Hits) -> Source {
-    hits.distanceNames.firstIndex(of: name).map(Source.distance) ?? .column(DocumentColumn(name, hits.reader.index.definition))
+    hits.distanceNames.firstIndex(of: name).map(Source.distance)
+      ?? .column(DocumentColumn(name, hits.reader.index.definition))
   }
 
   @Sendable
@@ -95,11 +106,13 @@ struct SearchRequest: Sendable {
     let field: (field: Int, isDescending: Bool)? = order.flatMap { order in
       reader.index.definition.field(named: order.name).map { ($0, order.isDescending) }
     }
-    let hits: Hits = try request.hits(in: reader, limit, page: count == 0 || field != nil ? FirstPage(count: count, order: field) : nil)
+    let hits: Hits = try request.hits(
+      in: reader, limit, page: count == 0 || field != nil ? FirstPage(count: count, order: field) : nil)
     let scores: [Double] = !page.isEmpty && (hasScores || order == nil) ? try hits.scores() : []
     var sortKey: (Int) -> RowValue? = { _ in nil }
-    let rows: ArraySlice<Int> = (order == nil ? try hits.best(count, scores) : try sorted(count, hits, limit, &sortKey)).dropFirst(
-      page.lowerBound)
+    let rows: ArraySlice<Int> = (order == nil ? try hits.best(count, scores) : try sorted(count, hits, limit, &sortKey))
+      .dropFirst(
+        page.lowerBound)
     let outputs: [(label: [UInt8], source: Source)] = hasContent ? outputs(hits) : []
     try limit.spend(nanoseconds: rows.count * (hasContent ? 500 + 200 * outputs.count : 50))
     if hasContent { reader.prefetchValues(rows.prefix(32).map { hits.slots[$0] }) }
@@ -138,7 +151,9 @@ struct SearchRequest: Sendable {
 
   /// Rows without the value come last, in both directions.
   @inline(never)
-  private func sorted(_ count: Int, _ hits: Hits, _ limit: WorkLimit, _ sortKey: inout (Int) -> RowValue?) throws(CommandError) -> [Int] {
+  private func sorted(_ count: Int, _ hits: Hits, _ limit: WorkLimit, _ sortKey: inout (Int) -> RowValue?)
+    throws(CommandError) -> [Int]
+  {
     guard let (name, isDescending) = order else { return [] }
     let root: SearchRoot = hits.reader.root
     let key: (Int) -> UInt64
@@ -147,23 +162,30 @@ struct SearchRequest: Sendable {
       try limit.spend(nanoseconds: 100 * hits.slots.count)
       key = { hits.distance(number, inRow: $0).map(ValueKey.of) ?? ValueKey.none }
     case .column(var column):
-      guard let field: Int = column.field else { throw CommandError("Property `\(printable(name))` not loaded nor in schema") }
+      guard let field: Int = column.field else {
+        throw CommandError("Property `\(printable(name))` not loaded nor in schema")
+      }
       guard hits.reader.index.definition.fields[field].isNumber else {
         column.folds = hits.reader.index.definition.fields[field].sortsFolded
         var values: [RowValue?] = []
         for slot in hits.slots where count > 0 {
           try limit.spend(nanoseconds: 300)
           values.append(
-            hits.reader.entry(slot).flatMap { column.value(in: $0, at: hits.reader.keys.now) }.flatMap { $0 == .null ? nil : $0 })
+            hits.reader.entry(slot).flatMap { column.value(in: $0, at: hits.reader.keys.now) }.flatMap {
+              $0 == .null ? nil : $0
+            })
         }
         sortKey = { values[$0] }
-        func compare(_ a: Int, _ b: Int) -> Int { values[a].flatMap { values[b].map($0.compare) }.map { isDescending ? -$0 : $0 } ?? 0 }
+        func compare(_ a: Int, _ b: Int) -> Int {
+          values[a].flatMap { values[b].map($0.compare) }.map { isDescending ? -$0 : $0 } ?? 0
+        }
         return try hits.first(count, reversesTies: isDescending, compare: compare) { values[$0] == nil ? 1 : 0 }
       }
       try request.options.requireReady(field, in: root)
       key = { row in
         let value: UInt64 = root.fields[field].column[hits.slots[row]]
-        return value == ValueKey.several ? root.record(hits.slots[row])?.section(field)?.values.first ?? ValueKey.none : value
+        return value == ValueKey.several
+          ? root.record(hits.slots[row])?.section(field)?.values.first ?? ValueKey.none : value
       }
     }
     sortKey = { key($0) == ValueKey.none ? nil : .number(ValueKey.number(key($0))) }
@@ -177,23 +199,27 @@ struct SearchRequest: Sendable {
     var leading: [[UInt8]] = hits.distanceNames
     if let name: [UInt8] = order?.name, !leading.contains(name) { leading.append(name) }
     let wanted: [(name: [UInt8], label: [UInt8])] = returned ?? leading.map { ($0, $0) }
-    return (leading.flatMap { name in wanted.filter { $0.label == name } } + wanted.filter { !leading.contains($0.label) }).map {
-      name, label in
-      guard case .column(var column) = source(name, hits) else { return (label, source(name, hits)) }
-      column.listsMatches = request.dialect > 2 && returned != nil
-      return (label, .column(column))
-    }
+    return
+      (leading.flatMap { name in wanted.filter { $0.label == name } } + wanted.filter { !leading.contains($0.label) })
+      .map {
+        name, label in
+        guard case .column(var column) = source(name, hits) else { return (label, source(name, hits)) }
+        column.listsMatches = request.dialect > 2 && returned != nil
+        return (label, .column(column))
+      }
   }
 
   private func writeContent(
-    of row: Int, _ hits: Hits, _ outputs: [(label: [UInt8], source: Source)], _ marker: Highlighter.Marker?, to reply: ReplyBuffer
+    of row: Int, _ hits: Hits, _ outputs: [(label: [UInt8], source: Source)], _ marker: Highlighter.Marker?,
+    to reply: ReplyBuffer
   ) {
     guard let entry: Entry = hits.reader.entry(hits.slots[row]) else { return reply.map(0) }
     let now: Int64 = hits.reader.keys.now
     var values: [(name: [UInt8], value: RowValue)] = []
     for (label, source) in outputs {
       switch source {
-      case .distance(let number): if let distance: Double = hits.distance(number, inRow: row) { values.append((label, .number(distance))) }
+      case .distance(let number):
+        if let distance: Double = hits.distance(number, inRow: row) { values.append((label, .number(distance))) }
       case .column(let column):
         if let value: RowValue = column.value(in: entry, at: now, asText: true) {
           values.append((label, marker?.mark(value, of: column.field) ?? value))
@@ -205,12 +231,18 @@ struct SearchRequest: Sendable {
     var hasFields: Bool = false
     if returned == nil, request.dialect < 3, let own: JSONView = JSONView.document(entry) {
       document = own
-    } else if returned == nil, entry.type == .hash, values.isEmpty, marker == nil, hits.reader.keys.tree.timedHashCount == 0 {
+    } else if returned == nil, entry.type == .hash, values.isEmpty, marker == nil,
+      hits.reader.keys.tree.timedHashCount == 0
+    {
       hasFields = true
     } else if returned == nil {
       for (name, value) in DocumentColumn.all(in: entry, at: now, listsMatches: request.dialect > 2)
       where !outputs.contains(where: { $0.label == name }) {
-        values.append((name, marker?.mark(value, of: hits.reader.index.definition.fields.firstIndex { $0.identifier == name }) ?? value))
+        values.append(
+          (
+            name,
+            marker?.mark(value, of: hits.reader.index.definition.fields.firstIndex { $0.identifier == name }) ?? value
+          ))
       }
     }
     reply.map(hasFields ? entry.fieldCount : values.count + (document == nil ? 0 : 1))

@@ -15,22 +15,29 @@ struct SearchSettings: Sendable {
 
   fileprivate var all: [(name: String, value: String)] {
     [
-      ("DEFAULT_DIALECT", "\(dialect)"), ("TIMEOUT", "\(timeoutMilliseconds)"), ("ON_TIMEOUT", acceptsPartial ? "return" : "fail"),
+      ("DEFAULT_DIALECT", "\(dialect)"), ("TIMEOUT", "\(timeoutMilliseconds)"),
+      ("ON_TIMEOUT", acceptsPartial ? "return" : "fail"),
       ("MAXSEARCHRESULTS", "\(resultsMax)"), ("MAXAGGREGATERESULTS", "\(rowsMax)"), ("MINPREFIX", "\(prefixMin)"),
     ]
   }
 
   @_optimize(none)
   fileprivate mutating func set(_ reader: inout ArgumentReader) throws(CommandError) {
-    func count(_ name: StaticString, from least: Int) throws(CommandError) -> Int { try reader.integer(for: name, in: least...1 << 31) }
-    switch reader.take(anyOf: ["DEFAULT_DIALECT", "TIMEOUT", "ON_TIMEOUT", "MAXSEARCHRESULTS", "MAXAGGREGATERESULTS", "MINPREFIX"]) {
+    func count(_ name: StaticString, from least: Int) throws(CommandError) -> Int {
+      try reader.integer(for: name, in: least...1 << 31)
+    }
+    switch reader.take(anyOf: [
+      "DEFAULT_DIALECT", "TIMEOUT", "ON_TIMEOUT", "MAXSEARCHRESULTS", "MAXAGGREGATERESULTS", "MINPREFIX",
+    ]) {
     case 0:
       let value: Int = try count("DEFAULT_DIALECT", from: 1)
       guard value <= 4 else { throw CommandError("Default dialect version cannot be higher than 4") }
       dialect = value
     case 1: timeoutMilliseconds = try count("TIMEOUT", from: 0)
     case 2:
-      guard let policy: Int = reader.take(anyOf: ["FAIL", "RETURN"]) else { throw CommandError("Invalid ON_TIMEOUT value") }
+      guard let policy: Int = reader.take(anyOf: ["FAIL", "RETURN"]) else {
+        throw CommandError("Invalid ON_TIMEOUT value")
+      }
       acceptsPartial = policy == 1
     case 3: resultsMax = Int(UInt32(truncatingIfNeeded: try count("MAXSEARCHRESULTS", from: -1)))
     case 4: rowsMax = Int(UInt32(truncatingIfNeeded: try count("MAXAGGREGATERESULTS", from: -1)))

@@ -1,7 +1,8 @@
 internal import Synchronization
 internal import TernEngine
 
-/// Snapshots that outlive their command. Their users may end on any thread, but only a holder of the node's lock can release them.
+/// Snapshots that outlive their command. Their users may end on any thread, but only a holder of the node's lock can
+/// release them.
 final class SnapshotLeases: Sendable {
   fileprivate let returned: Mutex<[Snapshot]> = Mutex([])
 

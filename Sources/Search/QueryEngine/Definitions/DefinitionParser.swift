@@ -6,8 +6,8 @@ internal import TernVectors
 /// Reads the arguments of FT.CREATE and FT.ALTER.
 struct DefinitionParser {
   var reader: ArgumentReader
-  /// A primary or a file has accepted the definition already. Options that Tern lacks are left out then, as an index without them is better
-  /// than none.
+  /// A primary or a file has accepted the definition already. Options that Tern lacks are left out then, as an index
+  /// without them is better than none.
   let isLenient: Bool
   /// The options that were left out.
   private(set) var omitted: [String] = []
@@ -66,7 +66,8 @@ struct DefinitionParser {
     guard let name: [UInt8] = index.languageField else { return }
     if let problem: String = Language.problemOfField { throw CommandError("ERR \(problem)") }
     guard !index.isOfDocuments || name.first == UInt8(ascii: "$") || index.field(named: name) != nil else {
-      throw CommandError("ERR LANGUAGE_FIELD of an index on JSON is a path such as $.language, not '\(printable(name))'")
+      throw CommandError(
+        "ERR LANGUAGE_FIELD of an index on JSON is a path such as $.language, not '\(printable(name))'")
     }
   }
 
@@ -110,7 +111,8 @@ struct DefinitionParser {
     if isOfDocuments, options.contains(.sortable) { options.insert(.unnormalized) }
     if case .number? = kind, options.contains(.sortable) { options.insert(.unnormalized) }
     guard let kind else { return nil }
-    return IndexField(name, kind, options: options, identifier: Array(identifier), path: isOfDocuments ? try JSONPath(identifier) : nil)
+    return IndexField(
+      name, kind, options: options, identifier: Array(identifier), path: isOfDocuments ? try JSONPath(identifier) : nil)
   }
 
   private mutating func take(_ allowed: IndexField.Options, into options: inout IndexField.Options) -> Bool {
@@ -127,7 +129,9 @@ struct DefinitionParser {
     while true {
       if reader.take("WEIGHT") {
         weight = try reader.number(for: "weight")
-        guard (0...1e9).contains(weight) else { throw ArgumentReader.bad("weight", "Value is outside acceptable bounds") }
+        guard (0...1e9).contains(weight) else {
+          throw ArgumentReader.bad("weight", "Value is outside acceptable bounds")
+        }
       } else if reader.take("PHONETIC") {
         _ = try reader.view(for: "PHONETIC")
         try omit("PHONETIC")
@@ -138,12 +142,16 @@ struct DefinitionParser {
   }
 
   @_optimize(none)
-  private mutating func tags(_ options: inout IndexField.Options, separator: UInt8?) throws(CommandError) -> IndexField.Kind {
+  private mutating func tags(_ options: inout IndexField.Options, separator: UInt8?) throws(CommandError)
+    -> IndexField.Kind
+  {
     var (separator, isCaseSensitive): (UInt8?, Bool) = (separator, false)
     while true {
       if reader.take("SEPARATOR") {
         let text: [UInt8] = try reader.bytes(for: "SEPARATOR")
-        guard text.count == 1 else { throw CommandError("Tag separator must be a single character. Got `\(printable(text))`") }
+        guard text.count == 1 else {
+          throw CommandError("Tag separator must be a single character. Got `\(printable(text))`")
+        }
         separator = text == [0] ? nil : text.first
       } else if reader.take("CASESENSITIVE") {
         isCaseSensitive = true
@@ -163,8 +171,8 @@ struct DefinitionParser {
     let count: Int = try reader.integer(for: "vector similarity number of parameters")
     guard count % 2 == 0 else {
       throw CommandError(
-        "Bad number of arguments for vector similarity index: got \(count) but expected even number as algorithm parameters "
-          + "(should be submitted as named arguments)")
+        "Bad number of arguments for vector similarity index: got \(count) but expected even number as algorithm "
+          + "parameters (should be submitted as named arguments)")
     }
     func bad(_ name: String, _ reason: String) -> CommandError {
       CommandError("Bad arguments for vector similarity \(algorithm) index \(name): \(reason)")
@@ -195,12 +203,14 @@ struct DefinitionParser {
       case 6: graph.constructionCandidates = try integer("efConstruction", 1...VectorLayout.candidatesMax)
       case 7: graph.searchCandidates = try integer("efRuntime", 1...VectorLayout.candidatesMax)
       case 8: _ = try reader.number(for: "EPSILON")
-      default: throw CommandError("Bad arguments for algorithm \(algorithm): \(printable(try reader.view(for: "VECTOR")))")
+      default:
+        throw CommandError("Bad arguments for algorithm \(algorithm): \(printable(try reader.view(for: "VECTOR")))")
       }
     }
     guard let element, let dimension, let metric else {
       let missing: String = element == nil ? "TYPE" : dimension == nil ? "DIM" : "DISTANCE_METRIC"
-      throw CommandError("Missing mandatory parameter: cannot create \(algorithm) index without specifying \(missing) argument")
+      throw CommandError(
+        "Missing mandatory parameter: cannot create \(algorithm) index without specifying \(missing) argument")
     }
     return VectorLayout(element: element, dimension: dimension, metric: metric, graph: choice == 0 ? nil : graph)
   }
@@ -212,7 +222,9 @@ struct DefinitionParser {
 }
 
 extension CommandError {
-  static func unsupported(_ name: String) -> CommandError { CommandError("ERR \(name) is not supported by Tern's search") }
+  static func unsupported(_ name: String) -> CommandError {
+    CommandError("ERR \(name) is not supported by Tern's search")
+  }
 }
 
 extension ArgumentReader {
@@ -225,7 +237,9 @@ extension ArgumentReader {
   }
 
   /// Reads arguments that do not come from a call.
-  static func with<Value>(_ words: [[UInt8]], _ body: (ArgumentReader) throws(CommandError) -> Value) throws(CommandError) -> Value {
+  static func with<Value>(_ words: [[UInt8]], _ body: (ArgumentReader) throws(CommandError) -> Value)
+    throws(CommandError) -> Value
+  {
     let bytes: UnsafeMutableRawPointer = .allocate(byteCount: words.reduce(1) { $0 + $1.count }, alignment: 1)
     let views: UnsafeMutableBufferPointer<ArgumentView> = .allocate(capacity: words.count)
     defer {

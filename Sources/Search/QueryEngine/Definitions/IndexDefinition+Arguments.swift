@@ -41,7 +41,8 @@ extension IndexField.Options {
   func arguments() -> [[UInt8]] {
     // Those of a type must come first.
     let order: [Self] = [.noStem, .suffixTrie, .indexEmpty, .indexMissing, .sortable, .unnormalized, .noIndex]
-    return order.filter(contains).flatMap { option in Self.names.filter { $0.0 == option }.map { Array("\($0.1)".utf8) } }
+    return order.filter(contains).flatMap { option in Self.names.filter { $0.0 == option }.map { Array("\($0.1)".utf8) }
+    }
   }
 }
 
@@ -54,7 +55,8 @@ extension VectorLayout {
     let common: [[UInt8]] = Array(texts: "TYPE", elementName, "DIM", dimension, "DISTANCE_METRIC", metricName)
     guard let graph else { return Array(texts: "FLAT", 6) + common }
     return Array(texts: "HNSW", 12) + common
-      + Array(texts: "M", graph.links, "EF_CONSTRUCTION", graph.constructionCandidates, "EF_RUNTIME", graph.searchCandidates)
+      + Array(
+        texts: "M", graph.links, "EF_CONSTRUCTION", graph.constructionCandidates, "EF_RUNTIME", graph.searchCandidates)
   }
 }
 

@@ -59,7 +59,12 @@ package struct IndexDefinition: Sendable {
 
   static func authorize(_ filter: KeyFilter?, for prefixes: [[UInt8]]) throws(CommandError) {
     guard let filter, !prefixes.allSatisfy(filter.allowsKeys) else { return }
-    throw CommandError("NOPERM User does not have the required permissions to query the index: it needs to read all keys with its prefixes")
+    throw CommandError(
+      """
+      NOPERM User does not have the required permissions to query the index: it needs to read all keys with its \
+      prefixes
+      """
+    )
   }
 
   func field(named name: [UInt8]) -> Int? { fields.firstIndex { $0.name == name } }
@@ -89,7 +94,8 @@ package final class IndexField: Sendable {
 
     /// In the order of FT.INFO.
     static let names: [(Self, StaticString)] = [
-      (.sortable, "SORTABLE"), (.unnormalized, "UNF"), (.noStem, "NOSTEM"), (.noIndex, "NOINDEX"), (.suffixTrie, "WITHSUFFIXTRIE"),
+      (.sortable, "SORTABLE"), (.unnormalized, "UNF"), (.noStem, "NOSTEM"), (.noIndex, "NOINDEX"),
+      (.suffixTrie, "WITHSUFFIXTRIE"),
       (.indexEmpty, "INDEXEMPTY"), (.indexMissing, "INDEXMISSING"),
     ]
   }
@@ -102,7 +108,8 @@ package final class IndexField: Sendable {
   package let kind: Kind
   let options: Options
 
-  package init(_ name: [UInt8], _ kind: Kind, options: Options = [], identifier: [UInt8]? = nil, path: JSONPath? = nil) {
+  package init(_ name: [UInt8], _ kind: Kind, options: Options = [], identifier: [UInt8]? = nil, path: JSONPath? = nil)
+  {
     (self.name, self.identifier, self.path, self.kind, self.options) = (name, identifier ?? name, path, kind, options)
   }
 

@@ -3,7 +3,8 @@ internal import TernEngine
 internal import TernQueryLanguage
 internal import TernVectors
 
-/// The definitions of all indexes as RediSearch 2.10 has them in RDB files: `ft_index0`, version 23. The layout was read off its files.
+/// The definitions of all indexes as RediSearch 2.10 has them in RDB files: `ft_index0`, version 23. The layout was
+/// read off its files.
 ///
 /// ```
 /// file     count │ index …
@@ -56,7 +57,8 @@ enum IndexFile: DefinitionFormat {
     }
     if !indexes.isEmpty { counts(indexes.count) }
     for index in indexes {
-      var flags: UInt64 = index.hints.symmetricDifference(inverted).rawValue | (index.stopWords == nil ? 0 : hasStopWords)
+      var flags: UInt64 =
+        index.hints.symmetricDifference(inverted).rawValue | (index.stopWords == nil ? 0 : hasStopWords)
       for field in index.fields {
         if field.identifier != field.name { flags |= hasPaths }
         switch field.kind {
@@ -83,7 +85,9 @@ enum IndexFile: DefinitionFormat {
           string([separator ?? 0])
         case .vector(let layout):
           if layout.graph == nil { counts(layout.byteCount, 0) } else { counts(layout.byteCount, 2, 1, 0) }
-          counts(Int(layout.element.rawValue), layout.dimension, Int(layout.metric.rawValue), field.path?.isSingular == false ? 1 : 0, 1024)
+          counts(
+            Int(layout.element.rawValue), layout.dimension, Int(layout.metric.rawValue),
+            field.path?.isSingular == false ? 1 : 0, 1024)
           if let graph: VectorLayout.Graph = layout.graph {
             counts(graph.links, graph.constructionCandidates, graph.searchCandidates)
           } else {
@@ -149,25 +153,34 @@ enum IndexFile: DefinitionFormat {
   private static func field(_ input: inout Input) throws(CommandError) -> [[UInt8]] {
     let name: [UInt8] = try input.name()
     var words: [[UInt8]] = [try input.optional() ?? name] + Array(texts: "AS") + [name]
-    let (type, options, _): (UInt64, UInt64, UInt64) = (try input.unsigned(), try input.unsigned(), try input.unsigned())
+    let (type, options, _): (UInt64, UInt64, UInt64) = (
+      try input.unsigned(), try input.unsigned(), try input.unsigned()
+    )
     switch type {
     case 1:
       _ = try input.unsigned()
-      words += Array(texts: "TEXT", "WEIGHT", try input.double()) + (options & 8 == 0 ? [] : Array(texts: "PHONETIC", ""))
+      words +=
+        Array(texts: "TEXT", "WEIGHT", try input.double()) + (options & 8 == 0 ? [] : Array(texts: "PHONETIC", ""))
     case 2, 4: words += Array(texts: type == 2 ? "NUMERIC" : "GEO")
     case 8:
       words +=
-        Array(texts: "TAG") + (try input.unsigned() & 1 == 1 ? Array(texts: "CASESENSITIVE") : []) + Array(texts: "SEPARATOR") + [
+        Array(texts: "TAG") + (try input.unsigned() & 1 == 1 ? Array(texts: "CASESENSITIVE") : [])
+        + Array(texts: "SEPARATOR") + [
           try input.string()
         ]
     case 16:
       _ = try input.unsigned()
       let isFlat: Bool = try input.unsigned() == 0
       if !isFlat { _ = (try input.unsigned(), try input.unsigned()) }
-      words += Array(texts: "VECTOR", isFlat ? "FLAT" : "HNSW", isFlat ? 8 : 12, "TYPE", try input.choice(of: VectorLayout.elementNames))
-      words += Array(texts: "DIM", try input.unsigned(), "DISTANCE_METRIC", try input.choice(of: VectorLayout.metricNames))
+      words += Array(
+        texts: "VECTOR", isFlat ? "FLAT" : "HNSW", isFlat ? 8 : 12, "TYPE",
+        try input.choice(of: VectorLayout.elementNames))
+      words += Array(
+        texts: "DIM", try input.unsigned(), "DISTANCE_METRIC", try input.choice(of: VectorLayout.metricNames))
       _ = (try input.unsigned(), try input.unsigned())
-      for option in isFlat ? ["BLOCK_SIZE"] : ["M", "EF_CONSTRUCTION", "EF_RUNTIME"] { words += Array(texts: option, try input.unsigned()) }
+      for option in isFlat ? ["BLOCK_SIZE"] : ["M", "EF_CONSTRUCTION", "EF_RUNTIME"] {
+        words += Array(texts: option, try input.unsigned())
+      }
     case 32:
       _ = try input.unsigned()
       words += Array(texts: "GEOSHAPE")

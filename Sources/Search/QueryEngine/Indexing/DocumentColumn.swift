@@ -3,7 +3,8 @@ internal import TernEngine
 internal import TernIndex
 internal import TernQueryLanguage
 
-/// A value that a query or a filter names in each document: an attribute of the schema, another field or path, or `__key`.
+/// A value that a query or a filter names in each document: an attribute of the schema, another field or path, or
+/// `__key`.
 struct DocumentColumn: Sendable {
   private enum Place {
     case key
@@ -31,7 +32,9 @@ struct DocumentColumn: Sendable {
     } else if name.elementsEqual("__key".utf8) {
       place = .key
     } else if index.isOfDocuments {
-      place = name.first == UInt8(ascii: "$") ? name.withUnsafeBytes { try? JSONPath($0) }.map(Place.path) ?? .nowhere : .nowhere
+      place =
+        name.first == UInt8(ascii: "$")
+        ? name.withUnsafeBytes { try? JSONPath($0) }.map(Place.path) ?? .nowhere : .nowhere
     } else {
       place = .field(name)
     }
@@ -61,14 +64,16 @@ struct DocumentColumn: Sendable {
     case .key: return .text(Array(entry.keyBytes))
     case .nowhere: return nil
     case .field(let name):
-      guard entry.type == .hash, let text: [UInt8] = name.withUnsafeBytes({ entry.value(ofField: $0, at: now)?.copy }) else { return nil }
+      guard entry.type == .hash, let text: [UInt8] = name.withUnsafeBytes({ entry.value(ofField: $0, at: now)?.copy })
+      else { return nil }
       guard isNumber, !asText || isSortable, let number: Double = text.withUnsafeBytes(ArgumentReader.number) else {
         value = .text(text)
         break
       }
       value =
         !asText
-        ? .number(number) : .text(DoubleText.integer(number).map { Array(String($0).utf8) } ?? DoubleText.with(number) { Array($0) })
+        ? .number(number)
+        : .text(DoubleText.integer(number).map { Array(String($0).utf8) } ?? DoubleText.with(number) { Array($0) })
     case .path(let path):
       guard let document: JSONView = JSONView.document(entry) else { return nil }
       var list: [UInt8] = []
@@ -110,7 +115,9 @@ struct DocumentColumn: Sendable {
       if listsMatches { text.append(UInt8(ascii: "]")) }
       all.append(([UInt8(ascii: "$")], .text(text)))
     } else if entry.type == .hash {
-      entry.forEachField { name, value, expiry in if expiry ?? .max > now { all.append((Array(name), .text(Array(value)))) } }
+      entry.forEachField { name, value, expiry in
+        if expiry ?? .max > now { all.append((Array(name), .text(Array(value)))) }
+      }
     }
     return all
   }

@@ -6,7 +6,8 @@ package import TernVectors
 
 /// Finds the indexed values in a key.
 package protocol DocumentReader: Sendable {
-  /// Adds the values of one field after the other. Returns false if the key is not a document. Called under the node's lock.
+  /// Adds the values of one field after the other. Returns false if the key is not a document. Called under the node's
+  /// lock.
   func read(_ entry: Entry, _ fields: [IndexField], into values: inout DocumentValues) throws(IndexingFailure) -> Bool
 }
 
@@ -25,8 +26,8 @@ package struct IndexingFailure: Error, Sendable {
   }
 }
 
-/// The values of one document, checked and in the form that the index needs. Nothing changes in the index before they are complete. An index
-/// keeps one of these, so that a write allocates nothing.
+/// The values of one document, checked and in the form that the index needs. Nothing changes in the index before they
+/// are complete. An index keeps one of these, so that a write allocates nothing.
 package struct DocumentValues {
   struct Span: BitwiseCopyable {
     var start: Int = 0
@@ -72,13 +73,19 @@ package struct DocumentValues {
   }
 
   /// They take more than half of a limit.
-  var areLarge: Bool { textBytes > Self.textBytesMax / 2 || items.count > Self.itemsMax / 2 || vectors.count > Self.vectorsMax / 2 }
+  var areLarge: Bool {
+    textBytes > Self.textBytesMax / 2 || items.count > Self.itemsMax / 2 || vectors.count > Self.vectorsMax / 2
+  }
 
-  func name(_ item: UInt64) -> RawBytes { RawBytes(names[Int(item >> 32)..<Int(item >> 32) &+ Int(item & 0xFFFF_FFFF)]) }
+  func name(_ item: UInt64) -> RawBytes {
+    RawBytes(names[Int(item >> 32)..<Int(item >> 32) &+ Int(item & 0xFFFF_FFFF)])
+  }
 
   /// The field is not missing, even if it has no values.
   package mutating func notePresent(_ field: Int) {
-    if !spans.elements[field].isPresent { spans.elements[field] = Span(start: items.count, end: items.count, isPresent: true) }
+    if !spans.elements[field].isPresent {
+      spans.elements[field] = Span(start: items.count, end: items.count, isPresent: true)
+    }
   }
 
   private mutating func endValue(of field: Int) throws(IndexingFailure) {
@@ -96,7 +103,10 @@ package struct DocumentValues {
       throw IndexingFailure(beyond: Self.textBytesMax, "bytes of indexed text", field: number)
     }
     switch field.kind {
-    case .text: if !field.options.contains(.noIndex) { addWords(text, to: number, indexesEmpty: field.options.contains(.indexEmpty)) }
+    case .text:
+      if !field.options.contains(.noIndex) {
+        addWords(text, to: number, indexesEmpty: field.options.contains(.indexEmpty))
+      }
     case .tags(let separator, let isCaseSensitive):
       var start: Int = 0
       while start <= text.count, !field.options.contains(.noIndex) {
@@ -104,7 +114,9 @@ package struct DocumentValues {
         var tag: Slice<RawBytes> = text[start..<end]
         while tag.first.map(Self.isSpace) == true { tag.removeFirst() }
         while tag.last.map(Self.isSpace) == true { tag.removeLast() }
-        if !tag.isEmpty || field.options.contains(.indexEmpty) { addTag(RawBytes(rebasing: tag), to: number, folds: !isCaseSensitive) }
+        if !tag.isEmpty || field.options.contains(.indexEmpty) {
+          addTag(RawBytes(rebasing: tag), to: number, folds: !isCaseSensitive)
+        }
         start = end + 1
       }
     case .number:
@@ -113,7 +125,8 @@ package struct DocumentValues {
       }
       items.append(ValueKey.of(value))
     case .place: items.append(try Self.place(text, field: number))
-    case .vector: throw IndexingFailure("Invalid JSON type: String type can represent only TEXT, TAG and GEO fields", field: number)
+    case .vector:
+      throw IndexingFailure("Invalid JSON type: String type can represent only TEXT, TAG and GEO fields", field: number)
     }
     try endValue(of: number)
   }
@@ -130,7 +143,8 @@ package struct DocumentValues {
       throw IndexingFailure(beyond: Self.vectorsMax, "vectors", field: field)
     }
     let span: Span = spans.elements[field]
-    spans.elements[field] = Span(start: span.start == span.end ? vectors.count : span.start, end: vectors.count + 1, isPresent: true)
+    spans.elements[field] = Span(
+      start: span.start == span.end ? vectors.count : span.start, end: vectors.count + 1, isPresent: true)
     vectors.append(vector)
   }
 
@@ -141,19 +155,25 @@ package struct DocumentValues {
     if items.count > spans.elements[field].start { items.append(Self.gap) }
     if text.isEmpty, indexesEmpty { Self.append(text, in: space, &names, &items) }
     tokenizer.forEachWord(in: text) { word, range in
-      if !stopWords.contains(word) || Ideographs.adjoin(range, in: text) { Self.append(word, in: space, &names, &items) }
+      if !stopWords.contains(word) || Ideographs.adjoin(range, in: text) {
+        Self.append(word, in: space, &names, &items)
+      }
     }
   }
 
   private mutating func addTag(_ tag: RawBytes, to field: Int, folds: Bool) {
     let space: UInt16 = TermTable.space(ofTags: field)
-    guard folds, tag.contains(where: { $0 &- 65 < 26 || $0 > 127 }) else { return Self.append(tag, in: space, &names, &items) }
+    guard folds, tag.contains(where: { $0 &- 65 < 26 || $0 > 127 }) else {
+      return Self.append(tag, in: space, &names, &items)
+    }
     folded.removeAll(keepingCapacity: folded.count < 1024)
     CaseFolding.append(tag, to: &folded)
     folded.withUnsafeBytes { Self.append($0, in: space, &names, &items) }
   }
 
-  private static func append(_ text: RawBytes, in space: UInt16, _ names: inout Scratch<UInt8>, _ items: inout Scratch<UInt64>) {
+  private static func append(
+    _ text: RawBytes, in space: UInt16, _ names: inout Scratch<UInt8>, _ items: inout Scratch<UInt64>
+  ) {
     items.append(UInt64(truncatingIfNeeded: names.count &<< 32 | (text.count &+ 2)))
     let name: UnsafeMutableRawPointer = UnsafeMutableRawPointer(names.extend(by: text.count &+ 2))
     name.storeBytes(of: space.bigEndian, as: UInt16.self)

@@ -3,8 +3,8 @@ internal import TernIndex
 internal import TernQueryLanguage
 internal import TernVectors
 
-/// Makes an index agree with the values of a document. It changes only the entries that differ from the document's record, so a vector stays in
-/// its graph when another field changes.
+/// Makes an index agree with the values of a document. It changes only the entries that differ from the document's
+/// record, so a vector stays in its graph when another field changes.
 struct IndexWriter {
   var values: DocumentValues
   /// All keys of the index have this many leading bytes in common.
@@ -34,7 +34,9 @@ struct IndexWriter {
   /// - Parameters:
   ///   - root: editable
   ///   - key: nil frees the slot; `values` must be empty then
-  mutating func write(_ key: RawBytes?, at slot: UInt32, _ fields: [IndexField], _ root: SearchRoot, _ hash: ByteHash, _ heap: ValueHeap)
+  mutating func write(
+    _ key: RawBytes?, at slot: UInt32, _ fields: [IndexField], _ root: SearchRoot, _ hash: ByteHash, _ heap: ValueHeap
+  )
     -> Int
   {
     let (header, old): (UnsafeMutablePointer<SearchRoot.Header>, DocumentRecord?) = (root.header, root.record(slot))
@@ -54,7 +56,8 @@ struct IndexWriter {
         for i in items.indices where items[i] != DocumentValues.gap {
           let name: RawBytes = values.name(items[i])
           let code: UInt32 = hash.short(name)
-          let term: UInt32 = header.pointee.terms.number(of: name, hash: code) ?? header.pointee.terms.add(name, hash: code, heap)
+          let term: UInt32 =
+            header.pointee.terms.number(of: name, hash: code) ?? header.pointee.terms.add(name, hash: code, heap)
           let count: UnsafeMutablePointer<TermCount> = place(of: term)
           if count.pointee.term == 0, old == nil || header.pointee.terms[term]?.documents.contains(slot) != true {
             header.pointee.terms.insert(slot, into: term, heap)
@@ -68,7 +71,8 @@ struct IndexWriter {
         root.fields[number].column.set(items, of: slot, old: { old?.section(number)?.values ?? [] }, heap)
         if span.isPresent { record.append(values: items) }
       case .vector(let layout):
-        root.fields[number].vectors.set(span.start == span.end ? [] : Array(values.vectors[span.start..<span.end]), of: slot, layout, heap)
+        root.fields[number].vectors.set(
+          span.start == span.end ? [] : Array(values.vectors[span.start..<span.end]), of: slot, layout, heap)
         nanoseconds += (span.end - span.start) * 1000
         if span.isPresent { record.append(values: items) }
       }
@@ -96,7 +100,8 @@ struct IndexWriter {
   }
 
   private func removeLostTerms(
-    of old: DocumentRecord, at slot: UInt32, _ fields: [IndexField], _ header: UnsafeMutablePointer<SearchRoot.Header>, _ heap: ValueHeap
+    of old: DocumentRecord, at slot: UInt32, _ fields: [IndexField], _ header: UnsafeMutablePointer<SearchRoot.Header>,
+    _ heap: ValueHeap
   ) {
     old.forEachSection { field, section in
       switch fields[field].kind {

@@ -6,8 +6,8 @@ internal import TernVectors
 
 /// One index of an engine. It never changes: FT.ALTER and aliases give its value to a new one.
 ///
-/// `follow` looks at a key, and makes the index agree with it, however it has changed. The build does the same for all keys, while writes go
-/// on. Both run under the node's lock. Snapshots read only the constants.
+/// `follow` looks at a key, and makes the index agree with it, however it has changed. The build does the same for all
+/// keys, while writes go on. Both run under the node's lock. Snapshots read only the constants.
 package final class SearchIndex: KeyFollower, @unchecked Sendable {
   /// The estimated time of one step of the build.
   private static let stepNanoseconds: Int = 200_000
@@ -28,7 +28,10 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
 
   package convenience init(_ definition: IndexDefinition) { self.init(definition, omitted: []) }
 
-  init(_ definition: IndexDefinition, omitted: [String], skipsScan: Bool = false, statistics: IndexStatistics = IndexStatistics()) {
+  init(
+    _ definition: IndexDefinition, omitted: [String], skipsScan: Bool = false,
+    statistics: IndexStatistics = IndexStatistics()
+  ) {
     (self.definition, self.omitted, self.skipsScan, self.statistics) = (definition, omitted, skipsScan, statistics)
     stopWords = definition.stopWords ?? .standard
     writer = IndexWriter(stopWords: stopWords, prefixes: definition.prefixes)
@@ -55,7 +58,9 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   }
 
   /// The index with this name, or else with this alias.
-  static func find(_ name: RawBytes, in followers: [any KeyFollower], byAlias: Bool = true) -> (number: Int, index: SearchIndex)? {
+  static func find(_ name: RawBytes, in followers: [any KeyFollower], byAlias: Bool = true) -> (
+    number: Int, index: SearchIndex
+  )? {
     var aliased: (number: Int, index: SearchIndex)?
     for (number, follower) in followers.enumerated() {
       guard let index: SearchIndex = stored(follower) else { continue }
@@ -112,20 +117,26 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
 
   /// Returns false if all graphs were complete.
   private func advanceGraph(_ root: SearchRoot, at place: DerivedPlace) -> Bool {
-    guard let field = graphFields.first(where: { root.fields[$0.number].vectors.graphStepCount > 0 }) else { return false }
+    guard let field = graphFields.first(where: { root.fields[$0.number].vectors.graphStepCount > 0 }) else {
+      return false
+    }
     editableRoot(at: place)?.fields[field.number].vectors.advanceGraph(field.layout, place.heap)
     return true
   }
 
   /// Whether so many vectors wait for their graphs that searches are noticeably slower.
-  func isBehind(_ root: SearchRoot) -> Bool { graphFields.contains { root.fields[$0.number].vectors.graphStepCount > 1000 } }
+  func isBehind(_ root: SearchRoot) -> Bool {
+    graphFields.contains { root.fields[$0.number].vectors.graphStepCount > 1000 }
+  }
 
   func hasPrefix(_ key: RawBytes) -> Bool { definition.prefixes.contains { key.starts(with: $0) } }
 
   /// Whether the key belongs into the index. It leaves its values in `writer`.
   func accepts(_ entry: Entry) throws(IndexingFailure) -> Bool {
     if let filter: Expression = definition.filter?.expression {
-      guard (try? filter.evaluate(columns.filter.map { $0.value(in: entry, at: .min) }))?.isTrue == true else { return false }
+      guard (try? filter.evaluate(columns.filter.map { $0.value(in: entry, at: .min) }))?.isTrue == true else {
+        return false
+      }
     }
     writer.values.reset(fields: definition.fields.count)
     writer.values.language = definition.language
@@ -162,7 +173,8 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
     let slot: UInt32 = known ?? header.pointee.slots.add(code, heap)
     setExpiry(of: document, at: slot, place)
     if let scoreColumn: DocumentColumn = columns.score, let document {
-      let score: Double = scoreColumn.value(in: document, at: .min)?.asNumber.flatMap { $0.isFinite ? $0 : nil } ?? definition.score
+      let score: Double =
+        scoreColumn.value(in: document, at: .min)?.asNumber.flatMap { $0.isFinite ? $0 : nil } ?? definition.score
       header.pointee.scores.editable(Int(slot), heap).pointee = Float(score)
     }
     if document == nil { writer.values.reset(fields: definition.fields.count) }
@@ -172,18 +184,23 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
 
   private func setExpiry(of document: Entry?, at slot: UInt32, _ place: DerivedPlace) {
     var key: UInt64 = document?.expiry.map(SearchRoot.expiryKey) ?? ValueKey.none
-    guard place.root.map(SearchRoot.init)?.header.pointee.expiries[slot] != key, let root: SearchRoot = editableRoot(at: place) else {
+    guard place.root.map(SearchRoot.init)?.header.pointee.expiries[slot] != key,
+      let root: SearchRoot = editableRoot(at: place)
+    else {
       return
     }
     let count: Int = key == ValueKey.none ? 0 : 1
     withUnsafeMutablePointer(to: &key) {
-      root.header.pointee.expiries.set(UnsafeMutableBufferPointer(start: $0, count: count), of: slot, old: { [] }, place.heap)
+      root.header.pointee.expiries.set(
+        UnsafeMutableBufferPointer(start: $0, count: count), of: slot, old: { [] }, place.heap)
     }
   }
 
   /// `writer` has the document's values.
   @inline(never)
-  private func sort(_ document: Entry?, at slot: UInt32, by column: DocumentColumn, _ root: SearchRoot, _ heap: ValueHeap) {
+  private func sort(
+    _ document: Entry?, at slot: UInt32, by column: DocumentColumn, _ root: SearchRoot, _ heap: ValueHeap
+  ) {
     guard let field: Int = column.field else { return }
     let span: DocumentValues.Span = writer.values.spans.elements[field]
     let entry: [UInt8]? = document.flatMap { document in
@@ -194,18 +211,24 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
       default: if isNumber || value == .null { root.fields[field].sorted.hadOtherValues = true }
       }
       guard isNumber else { return SortOrder.entry(value, key: document.keyBytes) }
-      return writer.values.items[span.start..<span.end].first.map { SortOrder.entry(number: $0, key: document.keyBytes) }
+      return writer.values.items[span.start..<span.end].first.map {
+        SortOrder.entry(number: $0, key: document.keyBytes)
+      }
     }
     root.fields[field].sorted.set(entry, of: slot, heap)
   }
 
-  /// A write that takes a document beyond a limit is refused. Where that is impossible, queries fail until the document fits.
+  /// A write that takes a document beyond a limit is refused. Where that is impossible, queries fail until the document
+  /// fits.
   @inline(never)
   private func note(_ excess: IndexingFailure?, of key: RawBytes, at place: DerivedPlace) {
-    guard editableRoot(at: place)?.header.pointee.oversized.set(key, isIncluded: excess != nil, place.reader.hash, place.heap) == true,
+    guard
+      editableRoot(at: place)?.header.pointee.oversized.set(
+        key, isIncluded: excess != nil, place.reader.hash, place.heap) == true,
       let excess
     else { return }
-    place.writes.refuse(CommandError("ERR \(excess.reason), which is the limit of the index '\(printable(definition.name))'"))
+    place.writes.refuse(
+      CommandError("ERR \(excess.reason), which is the limit of the index '\(printable(definition.name))'"))
   }
 
   /// Creates the root, or makes room for new fields.
@@ -215,7 +238,11 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
     if !omitted.isEmpty {
       place.log(
         .warning,
-        "The index '\(printable(definition.name))' uses \(omitted.joined(separator: ", ")), which Tern does not support. It works without.")
+        """
+        The index '\(printable(definition.name))' uses \(omitted.joined(separator: ", ")), which Tern does not \
+        support. It works without.
+        """
+      )
       omitted = []
     }
     place.root = SearchRoot(fields: definition.fields.count, replacing: old, place.heap).block

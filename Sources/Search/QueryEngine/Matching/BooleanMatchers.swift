@@ -16,7 +16,8 @@ final class AllMatcher: Matcher {
   /// There is at least one part.
   init(_ parts: [Matcher], slop: Int?, isInOrder: Bool, _ root: SearchRoot, _ limit: WorkLimit) {
     self.parts = parts
-    byCost = zip(parts, parts.dropFirst()).allSatisfy { $0.cost <= $1.cost } ? parts : parts.sorted { $0.cost < $1.cost }
+    byCost =
+      zip(parts, parts.dropFirst()).allSatisfy { $0.cost <= $1.cost } ? parts : parts.sorted { $0.cost < $1.cost }
     worded = parts.filter(\.hasPositions)
     proximity = worded.count > 1 && (slop != nil || isInOrder) ? (min(slop ?? .max, Self.fieldGap / 2), isInOrder) : nil
     super.init(root, limit, cost: byCost.first?.cost)
@@ -39,14 +40,20 @@ final class AllMatcher: Matcher {
     limit.allows(nanoseconds: 10 * parts.count) && byCost.allSatisfy { $0.matches(slot) } && isClose(slot)
   }
 
-  override func score(_ slot: UInt32, _ scorer: Scorer) -> Double { parts.reduce(0) { $0 + $1.weight * $1.score(slot, scorer) } }
+  override func score(_ slot: UInt32, _ scorer: Scorer) -> Double {
+    parts.reduce(0) { $0 + $1.weight * $1.score(slot, scorer) }
+  }
 
   override func exactBits() -> SlotBits? {
-    guard proximity == nil, parts.count <= Self.combinedPartsMax, var all: SlotBits = byCost.first?.exactBits() else { return nil }
+    guard proximity == nil, parts.count <= Self.combinedPartsMax, var all: SlotBits = byCost.first?.exactBits() else {
+      return nil
+    }
     for part in byCost.dropFirst() where !part.matchesAll {
       if let range: RangeMatcher = part as? RangeMatcher, range.retain(bits: &all) { continue }
       let excluded: Matcher? = (part as? NotMatcher)?.part
-      guard limit.allows(nanoseconds: root.count / 32), let bits: SlotBits = (excluded ?? part).exactBits() else { return nil }
+      guard limit.allows(nanoseconds: root.count / 32), let bits: SlotBits = (excluded ?? part).exactBits() else {
+        return nil
+      }
       if excluded == nil { all.combine(with: bits, &) } else { all.combine(with: bits) { $0 & ~$1 } }
     }
     return all
@@ -93,7 +100,8 @@ final class AllMatcher: Matcher {
     return false
   }
 
-  /// What TFIDF divides by: the root of the summed squares of the least distances between the words of successive parts.
+  /// What TFIDF divides by: the root of the summed squares of the least distances between the words of successive
+  /// parts.
   func spread(_ slot: UInt32) -> Double {
     guard worded.count > 1 else { return 1 }
     findPositions(slot, fieldGap: 0)
@@ -121,7 +129,9 @@ final class AnyMatcher: Matcher {
 
   private func union() -> SlotBits {
     var bits: SlotBits = SlotBits(root)
-    for part in parts where limit.allows(nanoseconds: 3 * part.cost) { for slot in part.collect() { bits.insert(slot) } }
+    for part in parts where limit.allows(nanoseconds: 3 * part.cost) {
+      for slot in part.collect() { bits.insert(slot) }
+    }
     return bits
   }
 
@@ -143,7 +153,9 @@ final class AnyMatcher: Matcher {
     slots.keep(limit, nanosecondsEach: 2, where: bits.contains)
   }
 
-  override func matches(_ slot: UInt32) -> Bool { limit.allows(nanoseconds: 10 * parts.count) && parts.contains { $0.matches(slot) } }
+  override func matches(_ slot: UInt32) -> Bool {
+    limit.allows(nanoseconds: 10 * parts.count) && parts.contains { $0.matches(slot) }
+  }
 
   override func score(_ slot: UInt32, _ scorer: Scorer) -> Double {
     guard limit.allows(nanoseconds: 20 * parts.count) else { return 0 }
@@ -193,6 +205,8 @@ final class OptionalMatcher: Matcher {
 
   override var matchesAll: Bool { true }
   override var hasUniformScore: Bool { false }
-  override func score(_ slot: UInt32, _ scorer: Scorer) -> Double { part.matches(slot) ? part.weight * part.score(slot, scorer) : 0 }
+  override func score(_ slot: UInt32, _ scorer: Scorer) -> Double {
+    part.matches(slot) ? part.weight * part.score(slot, scorer) : 0
+  }
   override var words: [UInt32] { part.words }
 }

@@ -17,7 +17,9 @@ struct FirstPage {
   func candidates(of total: Int, _ matcher: Matcher, in reader: IndexReader, isMatch: (UInt32) -> Bool) -> [UInt32]? {
     guard count > 0 else { return [] }
     guard let (number, isDescending) = order, count < total, reader.isBuilt else { return nil }
-    let (field, stored): (IndexField, SearchRoot.Field) = (reader.index.definition.fields[number], reader.root.fields[number])
+    let (field, stored): (IndexField, SearchRoot.Field) = (
+      reader.index.definition.fields[number], reader.root.fields[number]
+    )
     // To sort a number is cheaper than to visit an entry, and to sort a text is much dearer.
     var steps: Int = 16 + (field.isNumber ? total / 2 : total * 4)
     var slots: [UInt32] = []
@@ -25,7 +27,8 @@ struct FirstPage {
     var last: [UInt8]?
     let isSorted: Bool = field.options.contains(.sortable) && stored.sorted.isComplete
     func visit(_ entry: RawBytes) -> Bool {
-      let rank: RawBytes = isSorted && includesTies ? SortOrder.value(in: entry, isNumber: field.isNumber) : entry.first(entry.count - 4)
+      let rank: RawBytes =
+        isSorted && includesTies ? SortOrder.value(in: entry, isNumber: field.isNumber) : entry.first(entry.count - 4)
       if let last, !last.elementsEqual(rank) { return false }
       let slot: UInt32 = UInt32(bigEndian: entry.loadUnaligned(fromByteOffset: entry.count - 4, as: UInt32.self))
       if isMatch(slot) { slots.append(slot) }
@@ -50,7 +53,9 @@ extension FirstPage {
     guard let number: Int = index.field(named: sort.name) else { return nil }
     let field: IndexField = index.fields[number]
     if sort.isLoaded, field.sortsFolded && !field.isNumber || index.isOfDocuments && listsMatches { return nil }
-    if index.isOfDocuments, !field.options.contains(.sortable) || reader.root.fields[number].sorted.hadOtherValues { return nil }
+    if index.isOfDocuments, !field.options.contains(.sortable) || reader.root.fields[number].sorted.hadOtherValues {
+      return nil
+    }
     self.init(count: sort.count, order: (number, !sort.isAscending), includesTies: sort.hasFurtherKeys)
   }
 }

@@ -36,7 +36,9 @@ package struct QueryOptions: Sendable {
   func requireComplete(_ root: SearchRoot) throws(CommandError) {
     try requireReady(0, in: root)
     guard !acceptsPartial, let key: [UInt8] = root.header.pointee.oversized.example else { return }
-    throw CommandError("ERR The index lacks '\(printable(key, count: 256))', which is beyond its limits: shorten or delete that document")
+    throw CommandError(
+      "ERR The index lacks '\(printable(key, count: 256))', which is beyond its limits: shorten or delete that document"
+    )
   }
 
   func requireReady(_ field: Int, in root: SearchRoot) throws(CommandError) {
@@ -62,7 +64,8 @@ package final class Hits {
 
   /// - Parameter isIncluded: a further condition for a document
   package init(
-    _ query: Query, in reader: IndexReader, _ options: QueryOptions, _ limit: WorkLimit, isIncluded: ((UInt32) -> Bool)? = nil
+    _ query: Query, in reader: IndexReader, _ options: QueryOptions, _ limit: WorkLimit,
+    isIncluded: ((UInt32) -> Bool)? = nil
   ) throws(CommandError) {
     (self.reader, self.options, self.limit) = (reader, options, limit)
     var builder: MatcherBuilder = MatcherBuilder(reader, options, limit)
@@ -81,7 +84,8 @@ package final class Hits {
       try limit.spend(nanoseconds: 0)
       return
     }
-    distanceNames = [clause.distanceName ?? Array("__".utf8) + clause.field + Array("_score".utf8)] + builder.distances.map(\.name)
+    distanceNames =
+      [clause.distanceName ?? Array("__".utf8) + clause.field + Array("_score".utf8)] + builder.distances.map(\.name)
     var found: [Neighbor] = []
     if let probe: VectorProbe = try builder.probe(clause) {
       let isUnfiltered: Bool = matcher.matchesAll && options.keys == nil && isIncluded == nil
@@ -130,7 +134,8 @@ package final class Hits {
     let root: SearchRoot = reader.root
     var slots: [UInt32]
     if let keys: [[UInt8]] = options.keys {
-      slots = Set(keys.compactMap { $0.withUnsafeBytes { root.slot(of: $0, hash: reader.keys.hash.short($0)) } }).sorted()
+      slots = Set(keys.compactMap { $0.withUnsafeBytes { root.slot(of: $0, hash: reader.keys.hash.short($0)) } })
+        .sorted()
       matcher.retain(&slots)
     } else {
       slots = matcher.collect()
@@ -151,7 +156,9 @@ package final class Hits {
     guard nearest == nil || type(of: matcher) != Matcher.self else { return slots.map { _ in 0 } }
     let scores: [Double] = Scorer(options.scorer, reader).scores(of: slots, matcher, limit)
     try limit.spend(nanoseconds: 0)
-    guard options.normalizesScores, let highest: Double = scores.max(), highest > 0, highest.isFinite else { return scores }
+    guard options.normalizesScores, let highest: Double = scores.max(), highest > 0, highest.isFinite else {
+      return scores
+    }
     return scores.map { $0 / highest }
   }
 
@@ -166,7 +173,9 @@ package final class Hits {
   /// - Parameters:
   ///   - reversesTies: reverses `KeyOrder`
   ///   - compare: decides between rows with equal sort keys, as negative, zero or positive
-  package func first(_ count: Int, reversesTies: Bool = false, compare: ((Int, Int) -> Int)? = nil, key: (Int) -> UInt64)
+  package func first(
+    _ count: Int, reversesTies: Bool = false, compare: ((Int, Int) -> Int)? = nil, key: (Int) -> UInt64
+  )
     throws(CommandError) -> [Int]
   {
     let count: Int = min(count, slots.count)
@@ -185,7 +194,8 @@ package final class Hits {
     // Once there are enough, only rows before this one matter.
     var bound: Rank?
     for (row, slot) in slots.enumerated() {
-      let rank: Rank = Rank(key: key(row), keyHead: root.document(slot)?.keyHead ?? 0, row: UInt32(truncatingIfNeeded: row))
+      let rank: Rank = Rank(
+        key: key(row), keyHead: root.document(slot)?.keyHead ?? 0, row: UInt32(truncatingIfNeeded: row))
       if let bound, !precedes(rank, bound) { continue }
       if count <= 32 {
         if ranks.count == count { ranks.removeLast() }
@@ -205,7 +215,9 @@ package final class Hits {
   }
 
   /// The first `count` rows by descending scores.
-  package func best(_ count: Int, _ scores: [Double]) throws(CommandError) -> [Int] { try first(count) { ~ValueKey.of(scores[$0]) } }
+  package func best(_ count: Int, _ scores: [Double]) throws(CommandError) -> [Int] {
+    try first(count) { ~ValueKey.of(scores[$0]) }
+  }
 
   private struct Rank {
     let key: UInt64

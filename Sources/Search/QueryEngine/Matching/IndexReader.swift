@@ -37,7 +37,9 @@ package struct IndexReader {
   func isExpired(_ slot: UInt32) -> Bool { past.contains(root.header.pointee.expiries[slot]) }
 
   /// Of the documents that have expired, and are not removed yet.
-  var expiredCount: Int { root.header.pointee.expiries.order.count == 0 ? 0 : root.header.pointee.expiries.count(in: past) }
+  var expiredCount: Int {
+    root.header.pointee.expiries.order.count == 0 ? 0 : root.header.pointee.expiries.count(in: past)
+  }
 
   var expiredSlots: [UInt32] {
     var slots: [UInt32] = []
@@ -53,6 +55,8 @@ package struct IndexReader {
   }
 
   func term(_ text: some Sequence<UInt8>, in space: UInt16) -> UInt32? {
-    TermTable.name(text, in: space).withUnsafeBytes { root.header.pointee.terms.number(of: $0, hash: keys.hash.short($0)) }
+    TermTable.name(text, in: space).withUnsafeBytes {
+      root.header.pointee.terms.number(of: $0, hash: keys.hash.short($0))
+    }
   }
 }

@@ -1,10 +1,10 @@
 internal import TernQueryLanguage
 
-/// A part of a query, resolved against an index. One part finds candidates, and the others test them: so the time of a conjunction depends on
-/// its most selective part.
+/// A part of a query, resolved against an index. One part finds candidates, and the others test them: so the time of a
+/// conjunction depends on its most selective part.
 ///
-/// When the limit of work is exceeded, the methods return early with any result. The caller checks the limit at the end. This class itself
-/// matches every document.
+/// When the limit of work is exceeded, the methods return early with any result. The caller checks the limit at the
+/// end. This class itself matches every document.
 class Matcher {
   /// For `exactBits`, where each part costs a pass over all slots.
   static let combinedPartsMax: Int = 32
@@ -15,7 +15,9 @@ class Matcher {
   /// About the number of candidates that `collect` looks at.
   @exclusivity(unchecked) final var cost: Int
 
-  init(_ root: SearchRoot, _ limit: WorkLimit, cost: Int? = nil) { (self.root, self.limit, self.cost) = (root, limit, cost ?? root.count) }
+  init(_ root: SearchRoot, _ limit: WorkLimit, cost: Int? = nil) {
+    (self.root, self.limit, self.cost) = (root, limit, cost ?? root.count)
+  }
 
   /// The documents that match, each once, in any order.
   func collect() -> [UInt32] {
@@ -31,7 +33,9 @@ class Matcher {
   var matchesAll: Bool { type(of: self) == Matcher.self }
 
   /// The number of matches, if it is known without finding them.
-  var knownCount: Int? { matchesAll ? root.count : cost > root.header.pointee.slots.last / 64 ? exactBits()?.count : nil }
+  var knownCount: Int? {
+    matchesAll ? root.count : cost > root.header.pointee.slots.last / 64 ? exactBits()?.count : nil
+  }
   /// The matches, if the sets of terms alone decide. They are combined 64 documents at a time.
   func exactBits() -> SlotBits? { nil }
   /// The `ValueKey`s that all matches have in a field, if it limits them.
@@ -117,7 +121,9 @@ extension [UInt32] {
     var kept: Int = 0
     withUnsafeMutableBufferPointer { slots in
       var start: Int = 0
-      while start < slots.count, case let width = Swift.min(slots.count &- start, 64), limit.allows(nanoseconds: width &* nanosecondsEach) {
+      while start < slots.count, case let width = Swift.min(slots.count &- start, 64),
+        limit.allows(nanoseconds: width &* nanosecondsEach)
+      {
         var bits: UInt64 = 0
         for i in 0..<width { bits |= (isKept(slots[start &+ i]) ? 1 : 0) &<< UInt64(truncatingIfNeeded: i) }
         while bits != 0 {

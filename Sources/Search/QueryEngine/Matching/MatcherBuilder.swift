@@ -2,7 +2,8 @@ internal import TernEngine
 internal import TernIndex
 internal import TernQueryLanguage
 
-/// Looks up the fields and the terms of a query. As in Redis Stack, a field that is unknown or of another type matches nothing.
+/// Looks up the fields and the terms of a query. As in Redis Stack, a field that is unknown or of another type matches
+/// nothing.
 struct MatcherBuilder {
   private let reader: IndexReader
   private let options: QueryOptions
@@ -34,7 +35,9 @@ struct MatcherBuilder {
     return matcher
   }
 
-  func narrow(_ scope: [Int], to names: [[UInt8]]) -> [Int] { scope.filter { names.contains(reader.index.definition.fields[$0].name) } }
+  func narrow(_ scope: [Int], to names: [[UInt8]]) -> [Int] {
+    scope.filter { names.contains(reader.index.definition.fields[$0].name) }
+  }
 
   private mutating func unweighted(_ node: QueryNode, scope: [Int]) throws(CommandError) -> Matcher {
     switch node.kind {
@@ -43,7 +46,8 @@ struct MatcherBuilder {
       parts.reserveCapacity(nodes.count)
       for part in nodes { parts.append(try matcher(part, scope: scope)) }
       guard case .all = node.kind, !parts.isEmpty else { return AnyMatcher(parts, root, limit) }
-      return AllMatcher(parts, slop: node.slop ?? options.slop, isInOrder: node.isInOrder ?? options.isInOrder, root, limit)
+      return AllMatcher(
+        parts, slop: node.slop ?? options.slop, isInOrder: node.isInOrder ?? options.isInOrder, root, limit)
     case .not(let part):
       let before: Bool = stems
       defer { stems = before }
@@ -59,19 +63,24 @@ struct MatcherBuilder {
     switch kind {
     case .everything: return Matcher(root, limit)
     case .word(let pattern):
-      guard let phrases: [[TermPattern]] = try pattern.splitAtIdeographs() else { return try word(pattern, scope: scope, stems: stems) }
+      guard let phrases: [[TermPattern]] = try pattern.splitAtIdeographs() else {
+        return try word(pattern, scope: scope, stems: stems)
+      }
       var parts: [Matcher] = []
       for words in phrases where words.count > 1 || !words[0].isStopWord(of: reader.index.stopWords) {
         parts.append(try phrase(words, scope: scope, stems: stems))
       }
       return parts.count <= 1 ? parts.first ?? nothing : AllMatcher(parts, slop: nil, isInOrder: false, root, limit)
-    case .phrase(let words): return try phrase((words.isEmpty ? [[]] : words).map(TermPattern.exact), scope: scope, stems: false)
+    case .phrase(let words):
+      return try phrase((words.isEmpty ? [[]] : words).map(TermPattern.exact), scope: scope, stems: false)
     case .tags(let name, let patterns): return try tags(patterns, in: name)
     case .range(let name, let range):
       guard let (number, field) = try field(name), field.isNumber, range.lower <= range.upper else { return nothing }
       return RangeMatcher(field: number, ValueKey.of(range.lower)...ValueKey.of(range.upper), root, limit)
     case .circle(let name, let longitude, let latitude, let meters):
-      guard let (number, field) = try field(name), case .place = field.kind, abs(longitude) <= 180, abs(latitude) <= 90, meters >= 0 else {
+      guard let (number, field) = try field(name), case .place = field.kind, abs(longitude) <= 180, abs(latitude) <= 90,
+        meters >= 0
+      else {
         return nothing
       }
       return RangeMatcher(field: number, longitude: longitude, latitude: latitude, meters: meters, root, limit)
@@ -103,7 +112,8 @@ struct MatcherBuilder {
   }
 
   private func field(_ name: [UInt8]) throws(CommandError) -> (number: Int, field: IndexField)? {
-    guard let number: Int = reader.index.definition.field(named: name), case let field = reader.index.definition.fields[number],
+    guard let number: Int = reader.index.definition.field(named: name),
+      case let field = reader.index.definition.fields[number],
       !field.options.contains(.noIndex)
     else { return nil }
     try options.requireReady(number, in: root)
@@ -119,10 +129,15 @@ struct MatcherBuilder {
     guard let (number, field) = try field(name), case .tags(_, let isCaseSensitive) = field.kind else { return nothing }
     var members: [TermMatcher.Member] = []
     for pattern in patterns {
-      if case .exact(let text) = pattern, text.isEmpty, !field.options.contains(.indexEmpty) { throw Self.emptyIsNotIndexed }
-      try expand(isCaseSensitive ? pattern : pattern.map(CaseFolding.folded), in: TermTable.space(ofTags: number), into: &members)
+      if case .exact(let text) = pattern, text.isEmpty, !field.options.contains(.indexEmpty) {
+        throw Self.emptyIsNotIndexed
+      }
+      try expand(
+        isCaseSensitive ? pattern : pattern.map(CaseFolding.folded), in: TermTable.space(ofTags: number), into: &members
+      )
     }
-    return members.isEmpty ? nothing : TermMatcher(members, groups: members.count, uses: [], tagField: number, root, limit)
+    return members.isEmpty
+      ? nothing : TermMatcher(members, groups: members.count, uses: [], tagField: number, root, limit)
   }
 
   private mutating func phrase(_ words: [TermPattern], scope: [Int], stems: Bool) throws(CommandError) -> Matcher {
@@ -138,13 +153,17 @@ struct MatcherBuilder {
     let fields: [IndexField] = reader.index.definition.fields
     try limit.spend(nanoseconds: 10 * fields.count)
     var uses: [TermMatcher.FieldUse] = fields.map { field in
-      guard case .text(let weight) = field.kind, !field.options.contains(.noIndex) else { return TermMatcher.FieldUse() }
+      guard case .text(let weight) = field.kind, !field.options.contains(.noIndex) else {
+        return TermMatcher.FieldUse()
+      }
       return TermMatcher.FieldUse(isText: true, allowsStems: !field.options.contains(.noStem), weight: weight)
     }
     for number in scope { uses[number].isIncluded = true }
     var members: [TermMatcher.Member] = []
     if case .exact(let text) = pattern {
-      if text.isEmpty, !scope.contains(where: { fields[$0].options.contains(.indexEmpty) }) { throw Self.emptyIsNotIndexed }
+      if text.isEmpty, !scope.contains(where: { fields[$0].options.contains(.indexEmpty) }) {
+        throw Self.emptyIsNotIndexed
+      }
       members = try forms(of: text, stems: stems && !text.isEmpty)
     } else {
       for language in languages { try expand(pattern, in: TermTable.space(ofWordsIn: language), into: &members) }
@@ -175,7 +194,9 @@ struct MatcherBuilder {
   }
 
   /// Adds each term that matches, in a group of its own.
-  private func expand(_ pattern: TermPattern, in space: UInt16, into members: inout [TermMatcher.Member]) throws(CommandError) {
+  private func expand(_ pattern: TermPattern, in space: UInt16, into members: inout [TermMatcher.Member])
+    throws(CommandError)
+  {
     func add(_ term: UInt32) { members.append(TermMatcher.Member(term: term, group: members.count, isStemmed: false)) }
     var nanoseconds: Int = 40
     switch pattern {
@@ -187,7 +208,8 @@ struct MatcherBuilder {
     }
     root.header.pointee.terms.forEach(beginningWith: pattern.literalPrefix, in: space) { term, text in
       if pattern.matches(text) { add(term) }
-      return limit.allows(nanoseconds: nanoseconds * (1 + text.count / 32)) && members.count <= QueryOptions.expansionsMax
+      return limit.allows(nanoseconds: nanoseconds * (1 + text.count / 32))
+        && members.count <= QueryOptions.expansionsMax
     }
     guard members.count <= QueryOptions.expansionsMax else {
       throw CommandError("The pattern matches more than \(QueryOptions.expansionsMax) terms")

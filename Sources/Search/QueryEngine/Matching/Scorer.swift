@@ -2,15 +2,17 @@ internal import CTern
 internal import TernIndex
 internal import TernQueryLanguage
 
-/// How relevant a document is. The formulas are those of https://redis.io/docs/latest/develop/ai/search-and-query/advanced-concepts/scoring/
-/// with the constants, and the rounding, of recorded replies.
+/// How relevant a document is. The formulas are those of
+/// https://redis.io/docs/latest/develop/ai/search-and-query/advanced-concepts/scoring/ with the constants, and the
+/// rounding, of recorded replies.
 package struct Scorer {
   package enum Kind: Sendable {
     case tfidf, tfidfByLength, bm25, standardBM25, disMax, documentScore
 
     /// In the order of the cases.
     static let names: [(Kind, String)] = [
-      (.tfidf, "TFIDF"), (.tfidfByLength, "TFIDF.DOCNORM"), (.bm25, "BM25"), (.standardBM25, "BM25STD"), (.disMax, "DISMAX"),
+      (.tfidf, "TFIDF"), (.tfidfByLength, "TFIDF.DOCNORM"), (.bm25, "BM25"), (.standardBM25, "BM25STD"),
+      (.disMax, "DISMAX"),
       (.documentScore, "DOCSCORE"),
     ]
   }
@@ -29,7 +31,8 @@ package struct Scorer {
     documentScore = reader.index.definition.scoreField == nil ? reader.index.definition.score : nil
   }
 
-  /// The inverse document frequency of a term that this many documents have. Except for BM25STD, Redis Stack counts one more in the index.
+  /// The inverse document frequency of a term that this many documents have. Except for BM25STD, Redis Stack counts one
+  /// more in the index.
   func rarity(_ count: Int) -> Double {
     guard kind == .standardBM25 else { return Double((1 + Double(root.count + 1) / Double(max(1, count))).exponent) }
     return tern_log(Double(1 + (Float(root.count - count) + 0.5) / (Float(count) + 0.5)))
@@ -52,11 +55,14 @@ package struct Scorer {
 
   /// As in Redis Stack, TFIDF is infinite for a document without any word.
   func scores(of slots: [UInt32], _ matcher: Matcher, _ limit: WorkLimit) -> [Double] {
-    let dividesBySpread: Bool = kind != .disMax && kind != .standardBM25 && type(of: matcher) == AllMatcher.self && matcher.hasPositions
+    let dividesBySpread: Bool =
+      kind != .disMax && kind != .standardBM25 && type(of: matcher) == AllMatcher.self && matcher.hasPositions
     let all: AllMatcher? = dividesBySpread ? unsafeDowncast(matcher, to: AllMatcher.self) : nil
-    let uniform: Double? = kind != .standardBM25 && matcher.hasUniformScore ? slots.first.map { matcher.score($0, self) } : nil
+    let uniform: Double? =
+      kind != .standardBM25 && matcher.hasUniformScore ? slots.first.map { matcher.score($0, self) } : nil
     var scores: [Double] = [Double](repeating: 0, count: slots.count)
-    for start in stride(from: 0, to: slots.count, by: 64) where limit.allows(nanoseconds: 64 * (uniform == nil ? 100 : 5)) {
+    for start in stride(from: 0, to: slots.count, by: 64)
+    where limit.allows(nanoseconds: 64 * (uniform == nil ? 100 : 5)) {
       let batch: Range<Int> = start..<min(start + 64, slots.count)
       root.prefetch(slots[batch], withRecords: uniform == nil || kind == .tfidfByLength)
       for row in batch {

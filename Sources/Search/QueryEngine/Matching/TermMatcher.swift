@@ -35,8 +35,12 @@ final class TermMatcher: Matcher {
   @exclusivity(unchecked) private var bits: SlotBits?
 
   init(_ members: [Member], groups: Int, uses: [FieldUse], tagField: Int?, _ root: SearchRoot, _ limit: WorkLimit) {
-    (self.members, self.uses, self.tagField) = (members.count > 1 ? members.sorted { $0.term < $1.term } : members, uses, tagField)
-    needsRecord = uses.contains { $0.isText && (!$0.isIncluded || !$0.allowsStems && members.contains(where: \.isStemmed)) }
+    (self.members, self.uses, self.tagField) = (
+      members.count > 1 ? members.sorted { $0.term < $1.term } : members, uses, tagField
+    )
+    needsRecord = uses.contains {
+      $0.isText && (!$0.isIncluded || !$0.allowsStems && members.contains(where: \.isStemmed))
+    }
     var (sets, counts, last): ([SlotSet], [Int], UInt32) = ([], [Int](repeating: 0, count: groups), 0)
     for member in self.members {
       guard let set: SlotSet = root.header.pointee.terms[member.term]?.documents else { continue }
@@ -88,7 +92,9 @@ final class TermMatcher: Matcher {
   }
 
   /// Calls `body` for each group of each occurrence.
-  private func scan(_ record: DocumentRecord, fieldGap: Int, _ body: (_ group: Int, _ weight: Double, _ position: Int) -> Void) {
+  private func scan(
+    _ record: DocumentRecord, fieldGap: Int, _ body: (_ group: Int, _ weight: Double, _ position: Int) -> Void
+  ) {
     guard let least: UInt32 = members.first?.term, let greatest: UInt32 = members.last?.term else { return }
     var position: Int = 0
     record.forEachSection { field, section in
@@ -99,7 +105,9 @@ final class TermMatcher: Matcher {
         position &+= term == 0 ? max(100, fieldGap) : 1
         guard term &- least <= greatest &- least, use.isIncluded else { continue }
         var (low, high): (Int, Int) = (0, members.count)
-        while low < high { if members[(low + high) / 2].term < term { low = (low + high) / 2 + 1 } else { high = (low + high) / 2 } }
+        while low < high {
+          if members[(low + high) / 2].term < term { low = (low + high) / 2 + 1 } else { high = (low + high) / 2 }
+        }
         while low < members.count, members[low].term == term {
           if use.allowsStems || !members[low].isStemmed { body(members[low].group, use.weight, position) }
           low += 1

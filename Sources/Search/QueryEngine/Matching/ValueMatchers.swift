@@ -4,26 +4,32 @@ internal import TernIndex
 internal import TernQueryLanguage
 internal import TernVectors
 
-/// The documents with a number in a range, or with a place in a circle. The range of a circle is the band of its latitudes.
+/// The documents with a number in a range, or with a place in a circle. The range of a circle is the band of its
+/// latitudes.
 final class RangeMatcher: Matcher {
   private let field: Int
   private let range: ClosedRange<UInt64>
   private let circle: (centre: GeoPoint, meters: Double)?
 
-  init(field: Int, _ range: ClosedRange<UInt64>, circle: (centre: GeoPoint, meters: Double)? = nil, _ root: SearchRoot, _ limit: WorkLimit)
-  {
+  init(
+    field: Int, _ range: ClosedRange<UInt64>, circle: (centre: GeoPoint, meters: Double)? = nil, _ root: SearchRoot,
+    _ limit: WorkLimit
+  ) {
     (self.field, self.range, self.circle) = (field, range, circle)
     // Testing a number is cheaper than testing a term, so a term finds the candidates unless it has many more.
     super.init(root, limit, cost: min(3 * root.fields[field].column.count(in: range), root.count))
   }
 
-  convenience init(field: Int, longitude: Double, latitude: Double, meters: Double, _ root: SearchRoot, _ limit: WorkLimit) {
+  convenience init(
+    field: Int, longitude: Double, latitude: Double, meters: Double, _ root: SearchRoot, _ limit: WorkLimit
+  ) {
     let degrees: Double = min(meters / GeoPoint.earthRadius * 180 / .pi + 1e-6, 180)
     let south: UInt64 = ValueKey.of(longitude: -180, latitude: max(-90, latitude - degrees))
     // Rounded like the places, so that one at the centre has the distance 0.
     let centre: GeoPoint = ValueKey.point(ValueKey.of(longitude: longitude, latitude: latitude))
     self.init(
-      field: field, south...ValueKey.of(longitude: 180, latitude: min(90, latitude + degrees)), circle: (centre, meters), root, limit)
+      field: field, south...ValueKey.of(longitude: 180, latitude: min(90, latitude + degrees)),
+      circle: (centre, meters), root, limit)
   }
 
   override func collect() -> [UInt32] {
@@ -81,7 +87,9 @@ final class RangeMatcher: Matcher {
     range.contains(value) && (circle.map { $0.distance(to: ValueKey.point(value)) <= $1 } ?? true)
   }
 
-  override func score(_ slot: UInt32, _ scorer: Scorer) -> Double { scorer.kind == .standardBM25 ? 0 : super.score(slot, scorer) }
+  override func score(_ slot: UInt32, _ scorer: Scorer) -> Double {
+    scorer.kind == .standardBM25 ? 0 : super.score(slot, scorer)
+  }
 }
 
 /// A vector of a query, and the field that it is compared with.
@@ -94,7 +102,8 @@ struct VectorProbe {
     guard let vector: Vector = clause.vector.withUnsafeBytes({ try? layout.vector(blob: $0) }) else {
       let reason: String =
         clause.vector.count == layout.byteCount
-        ? "has NaN or an infinity" : "blob size (\(clause.vector.count)) does not match index's expected size (\(layout.byteCount))."
+        ? "has NaN or an infinity"
+        : "blob size (\(clause.vector.count)) does not match index's expected size (\(layout.byteCount))."
       throw CommandError("Error parsing vector similarity query: query vector \(reason)")
     }
     guard layout.graph != nil || clause.candidates == nil && clause.epsilon == nil else {
@@ -105,7 +114,9 @@ struct VectorProbe {
     case .radius(let radius): request = VectorSearch(vector, limit: .radius(radius))
     }
     (self.field, self.layout) = (field, layout)
-    (request.candidates, request.epsilon, request.isExhaustive) = (clause.candidates, clause.epsilon, clause.isExhaustive)
+    (request.candidates, request.epsilon, request.isExhaustive) = (
+      clause.candidates, clause.epsilon, clause.isExhaustive
+    )
     request.includesTies = true
   }
 
@@ -117,7 +128,9 @@ struct VectorProbe {
 
   /// nil if the document has no vector, or none within the radius.
   func distance(to slot: UInt32, _ root: SearchRoot) -> Double? {
-    guard let distance: Double = root.fields[field].vectors.distance(from: request.vector, to: slot, layout) else { return nil }
+    guard let distance: Double = root.fields[field].vectors.distance(from: request.vector, to: slot, layout) else {
+      return nil
+    }
     if case .radius(let radius) = request.limit, distance > radius { return nil }
     return distance
   }

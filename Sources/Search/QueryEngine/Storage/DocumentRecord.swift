@@ -1,8 +1,8 @@
 internal import TernEngine
 internal import TernIndex
 
-/// What an index has of one document. With it, a write finds the entries to remove, and a query finds the fields, frequencies and positions
-/// of words. So the terms need only sets of documents.
+/// What an index has of one document. With it, a write finds the entries to remove, and a query finds the fields,
+/// frequencies and positions of words. So the terms need only sets of documents.
 ///
 /// ```
 /// record   heap header │ length Float │ count │ key │ a section for each field
@@ -44,7 +44,9 @@ struct DocumentRecord {
   @inline(__always)
   func forEachSection(_ body: (_ field: Int, Section) -> Void) {
     var place: UnsafeRawPointer = UnsafeRawPointer(block + 12)
-    let (keyCount, end): (Int, UnsafeRawPointer) = (Self.varint(&place), UnsafeRawPointer(block + ValueHeap.byteCount(block)))
+    let (keyCount, end): (Int, UnsafeRawPointer) = (
+      Self.varint(&place), UnsafeRawPointer(block + ValueHeap.byteCount(block))
+    )
     place += keyCount
     var field: Int = 0
     while place < end {
@@ -103,7 +105,8 @@ struct RecordBuilder {
 
   mutating func append(values: UnsafeMutableBufferPointer<UInt64>) {
     let count: Int = values.count == 1 ? 0 : values.count * 8
-    UnsafeMutableRawBufferPointer(start: section(bytes: count, isWide: false), count: count).copyMemory(from: RawBytes(values).first(count))
+    UnsafeMutableRawBufferPointer(start: section(bytes: count, isWide: false), count: count).copyMemory(
+      from: RawBytes(values).first(count))
   }
 
   /// Returns `old` if it is equal, and discards it otherwise.
@@ -112,7 +115,9 @@ struct RecordBuilder {
     let content: UnsafeMutableRawBufferPointer = UnsafeMutableRawBufferPointer(bytes.elements)
     content.storeBytes(of: length, as: Float.self)
     if let old {
-      if RawBytes(start: old.block + 8, count: ValueHeap.byteCount(old.block) - 8).compare(RawBytes(content)) == 0 { return old }
+      if RawBytes(start: old.block + 8, count: ValueHeap.byteCount(old.block) - 8).compare(RawBytes(content)) == 0 {
+        return old
+      }
       heap.discard(old.block)
     }
     let block: ValueBlock = heap.allocateUninitialized(content.count)

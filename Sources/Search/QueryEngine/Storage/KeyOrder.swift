@@ -1,7 +1,8 @@
 internal import TernEngine
 internal import TernIndex
 
-/// The order of documents that are otherwise equal. It depends only on their keys, so it is the same on every node, however the index was built.
+/// The order of documents that are otherwise equal. It depends only on their keys, so it is the same on every node,
+/// however the index was built.
 ///
 /// Shorter keys come first, and those of one length in the order of their bytes. So `doc:9` precedes `doc:10`.
 enum KeyOrder {

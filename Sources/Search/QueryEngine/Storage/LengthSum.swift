@@ -1,5 +1,5 @@
-/// The sum of the documents' lengths, in fixed point. A floating-point sum would keep the rounding errors of removed documents, so that scores
-/// would differ between nodes. All zero bytes are zero.
+/// The sum of the documents' lengths, in fixed point. A floating-point sum would keep the rounding errors of removed
+/// documents, so that scores would differ between nodes. All zero bytes are zero.
 struct LengthSum {
   /// Parts in a whole. It is also the greatest length that counts, so that 2^31 documents overflow neither sum.
   private static let scale: Double = 0x1p31

@@ -1,4 +1,5 @@
-/// A growing buffer without an array's checks for sharing, which would take a third of the time of a write. Its owner deallocates it.
+/// A growing buffer without an array's checks for sharing, which would take a third of the time of a write. Its owner
+/// deallocates it.
 struct Scratch<Element: BitwiseCopyable> {
   private static var keptMax: Int { 1 << 14 }
 

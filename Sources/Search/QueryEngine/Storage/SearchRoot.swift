@@ -3,8 +3,8 @@ internal import TernEngine
 internal import TernIndex
 internal import TernVectors
 
-/// All state of an index that rollbacks and snapshots must include. Each document has a *slot*, a small number that the other parts use in
-/// place of its key.
+/// All state of an index that rollbacks and snapshots must include. Each document has a *slot*, a small number that the
+/// other parts use in place of its key.
 struct SearchRoot: HeapValue, @unchecked Sendable {
   struct Document {
     /// nil for a free slot.
@@ -50,7 +50,8 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
   init(fields: Int, replacing old: SearchRoot?, _ heap: ValueHeap) {
     block = heap.allocate(MemoryLayout<Header>.stride + fields * MemoryLayout<Field>.stride)
     if let old {
-      UnsafeMutableRawPointer(header).copyMemory(from: old.header, byteCount: ValueHeap.byteCount(old.block) - ValueHeap.headerBytes)
+      UnsafeMutableRawPointer(header).copyMemory(
+        from: old.header, byteCount: ValueHeap.byteCount(old.block) - ValueHeap.headerBytes)
       heap.discard(old.block)
     }
     (header.pointee.fieldCount, header.pointee.position) = (fields, 0)
@@ -76,7 +77,9 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
     if withRecords { for slot in slots { tern_prefetch(document(slot)?.block) } }
   }
 
-  func slot(of key: RawBytes, hash: UInt32) -> UInt32? { header.pointee.slots.find(hash) { record($0)?.key.isEqual(to: key) == true } }
+  func slot(of key: RawBytes, hash: UInt32) -> UInt32? {
+    header.pointee.slots.find(hash) { record($0)?.key.isEqual(to: key) == true }
+  }
 
   /// In ascending order.
   var allSlots: [UInt32] {

@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// The documents that have one term, in the manner of a Roaring bitmap (Chambi et al., 2016). A change copies the blocks that a snapshot can
-/// reach.
+/// The documents that have one term, in the manner of a Roaring bitmap (Chambi et al., 2016). A change copies the
+/// blocks that a snapshot can reach.
 ///
 /// ```
 /// word     0: empty │ slot << 1 | 1: a single one │ a block
@@ -19,7 +19,9 @@ struct SlotSet {
   @inline(__always) var count: Int { root?.count ?? Int(word & 1) }
   var isEmpty: Bool { word == 0 }
 
-  @inline(__always) private static func offset(_ slot: UInt32) -> UInt16 { UInt16(truncatingIfNeeded: slot & (1 &<< chunkBits &- 1)) }
+  @inline(__always) private static func offset(_ slot: UInt32) -> UInt16 {
+    UInt16(truncatingIfNeeded: slot & (1 &<< chunkBits &- 1))
+  }
 
   @inline(__always)
   func contains(_ slot: UInt32) -> Bool {
@@ -34,7 +36,9 @@ struct SlotSet {
   @inline(__always)
   func forEach(_ body: (UInt32) -> Void) {
     guard let root else { return word == 0 ? () : body(UInt32(truncatingIfNeeded: word &>> 1)) }
-    guard !root.isSparse else { return UnsafeBufferPointer(start: root.elements(UInt32.self), count: root.count).forEach(body) }
+    guard !root.isSparse else {
+      return UnsafeBufferPointer(start: root.elements(UInt32.self), count: root.count).forEach(body)
+    }
     for number in 0..<root.capacity(Part?.self) {
       let base: UInt32 = UInt32(truncatingIfNeeded: number) &<< Self.chunkBits
       root.elements(Part?.self)[number]?.forEachOffset { body(base | UInt32($0)) }
@@ -53,7 +57,9 @@ struct SlotSet {
         continue
       }
       let first: Int = Int(base &>> 6)
-      for i in 0..<min(Self.bitmapBytes / 8, words.count - first) { words[first &+ i] |= chunk.elements(UInt64.self)[i] }
+      for i in 0..<min(Self.bitmapBytes / 8, words.count - first) {
+        words[first &+ i] |= chunk.elements(UInt64.self)[i]
+      }
     }
   }
 
@@ -71,7 +77,8 @@ struct SlotSet {
   /// The slot must not be in the set.
   mutating func insert(_ slot: UInt32, _ heap: ValueHeap) {
     guard word != 0 else { return word = UInt(slot) &<< 1 | 1 }
-    var top: Part = root?.editable(heap) ?? Part(bytes: 8, isSparse: true, heap).adding(UInt32(truncatingIfNeeded: word &>> 1), heap)
+    var top: Part =
+      root?.editable(heap) ?? Part(bytes: 8, isSparse: true, heap).adding(UInt32(truncatingIfNeeded: word &>> 1), heap)
     // Chunks pay off when each gets several slots.
     if top.isSparse, top.count >= min(1000, 8 + Int(max(slot, top.elements(UInt32.self)[top.count - 1]) >> 11)) {
       let sparse: Part = top
@@ -104,8 +111,14 @@ struct SlotSet {
     top.count -= 1
     let place: UnsafeMutablePointer<Part?> = top.elements(Part?.self) + Int(slot &>> Self.chunkBits)
     guard var chunk: Part = place.pointee?.editable(heap) else { return }
-    if chunk.isSparse { chunk = chunk.removing(Self.offset(slot), heap) } else { chunk.flip(Self.offset(slot), count: -1) }
-    if !chunk.isSparse, chunk.count < Self.bitmapBytes / 4 { chunk = chunk.converted(bytes: Self.bitmapBytes / 2, heap) }
+    if chunk.isSparse {
+      chunk = chunk.removing(Self.offset(slot), heap)
+    } else {
+      chunk.flip(Self.offset(slot), count: -1)
+    }
+    if !chunk.isSparse, chunk.count < Self.bitmapBytes / 4 {
+      chunk = chunk.converted(bytes: Self.bitmapBytes / 2, heap)
+    }
     place.pointee = chunk.count == 0 ? nil : chunk
     if chunk.count == 0 { heap.discard(chunk.block) }
   }
@@ -137,7 +150,9 @@ private struct Part {
   }
   var isSparse: Bool { block.load(fromByteOffset: 12, as: UInt32.self) == 1 }
 
-  func elements<Element>(_: Element.Type) -> UnsafeMutablePointer<Element> { (block + 16).assumingMemoryBound(to: Element.self) }
+  func elements<Element>(_: Element.Type) -> UnsafeMutablePointer<Element> {
+    (block + 16).assumingMemoryBound(to: Element.self)
+  }
   func capacity<Element>(_: Element.Type) -> Int { (ValueHeap.byteCount(block) &- 16) / MemoryLayout<Element>.stride }
   func editable(_ heap: ValueHeap) -> Part { Part(heap.editable(block)) }
 
@@ -164,7 +179,8 @@ private struct Part {
 
   func adding<Element: FixedWidthInteger>(_ value: Element, _ heap: ValueHeap) -> Part {
     let (count, stride): (Int, Int) = (count, MemoryLayout<Element>.stride)
-    let part: Part = count < capacity(Element.self) ? self : resized(to: min(count + count / 2 + 2, 1024) * stride, heap)
+    let part: Part =
+      count < capacity(Element.self) ? self : resized(to: min(count + count / 2 + 2, 1024) * stride, heap)
     let elements: UnsafeMutablePointer<Element> = part.elements(Element.self)
     let position: Int = count == 0 || elements[count &- 1] < value ? count : part.search(value).position
     if position < count { (elements + position + 1).update(from: elements + position, count: count &- position) }
@@ -177,7 +193,8 @@ private struct Part {
     let place: UnsafeMutablePointer<Element> = elements(Element.self) + search(value).position
     count -= 1
     place.update(from: place + 1, count: elements(Element.self) + count - place)
-    return count * 4 + 16 < capacity(Element.self) ? resized(to: (count * 2 + 2) * MemoryLayout<Element>.stride, heap) : self
+    return count * 4 + 16 < capacity(Element.self)
+      ? resized(to: (count * 2 + 2) * MemoryLayout<Element>.stride, heap) : self
   }
 
   func hasBit(_ offset: UInt16) -> Bool { elements(UInt64.self)[Int(offset &>> 6)] &>> UInt64(offset) & 1 == 1 }

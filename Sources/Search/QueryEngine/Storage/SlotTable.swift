@@ -2,8 +2,9 @@ internal import CTern
 internal import TernEngine
 internal import TernIndex
 
-/// Gives names small numbers, from 1 on, and reuses them. The caller keeps the names. It uses linear hashing (Litwin, 1980): each new name
-/// splits at most one bucket, so no write waits for the table to grow. All zero bytes are an empty table.
+/// Gives names small numbers, from 1 on, and reuses them. The caller keeps the names. It uses linear hashing (Litwin,
+/// 1980): each new name splits at most one bucket, so no write waits for the table to grow. All zero bytes are an empty
+/// table.
 struct SlotTable {
   struct Link {
     /// The next slot in the bucket, or in the list of free slots; 0 at the end.

@@ -37,8 +37,12 @@ struct SortOrder {
     entry.first(isNumber ? 9 : 1 + (entry.dropFirst().firstIndex { $0 <= 1 } ?? 0))
   }
 
-  private static func ending(_ key: RawBytes) -> [UInt8] { [0] + bytes(UInt32(truncatingIfNeeded: key.count)) + key.prefix(bytesMax) }
-  private static func bytes(_ number: some FixedWidthInteger) -> [UInt8] { withUnsafeBytes(of: number.bigEndian) { Array($0) } }
+  private static func ending(_ key: RawBytes) -> [UInt8] {
+    [0] + bytes(UInt32(truncatingIfNeeded: key.count)) + key.prefix(bytesMax)
+  }
+  private static func bytes(_ number: some FixedWidthInteger) -> [UInt8] {
+    withUnsafeBytes(of: number.bigEndian) { Array($0) }
+  }
 
   /// - Parameter entry: without the slot; nil removes the document
   mutating func set(_ entry: [UInt8]?, of slot: UInt32, _ heap: ValueHeap) {
@@ -58,10 +62,14 @@ struct SortOrder {
   /// - Parameter numbers: for a numeric field, the `ValueKey`s to visit
   func walk(_ numbers: ClosedRange<UInt64>?, isDescending: Bool, _ body: (RawBytes) -> Bool) {
     guard let numbers else { return walk([0], [1], isDescending: isDescending, body) }
-    walk([0] + Self.bytes(numbers.lowerBound), [0] + Self.bytes(numbers.upperBound) + [1], isDescending: isDescending, body)
+    walk(
+      [0] + Self.bytes(numbers.lowerBound), [0] + Self.bytes(numbers.upperBound) + [1], isDescending: isDescending, body
+    )
   }
 
   private func walk(_ lower: [UInt8], _ upper: [UInt8], isDescending: Bool, _ body: (RawBytes) -> Bool) {
-    _ = lower.withUnsafeBytes { lower in upper.withUnsafeBytes { entries.walk(from: lower, to: $0, isDescending: isDescending, body) } }
+    _ = lower.withUnsafeBytes { lower in
+      upper.withUnsafeBytes { entries.walk(from: lower, to: $0, isDescending: isDescending, body) }
+    }
   }
 }

@@ -4,8 +4,9 @@ internal import TernQueryLanguage
 
 /// The words and tags of an index, each with a number and its documents. A term exists as long as a document has it.
 ///
-/// A term's name begins with two bytes for its space: that of the words of one language, or that of one tag field. Stems are not terms: `order` lists the
-/// words of each stem, so a word is stemmed when it first appears, and not for each document.
+/// A term's name begins with two bytes for its space: that of the words of one language, or that of one tag field.
+/// Stems are not terms: `order` lists the words of each stem, so a word is stemmed when it first appears, and not for
+/// each document.
 ///
 /// ```
 /// key in `order`   name, or a language's space of stems and the stem of a word (at most `orderedBytesMax`) │ 0 │ number UInt32
@@ -16,7 +17,9 @@ struct TermTable {
     fileprivate var block: ValueBlock?
     fileprivate(set) var documents: SlotSet
 
-    var name: RawBytes { RawBytes(start: block.map { $0 + 12 }, count: Int(block?.load(fromByteOffset: 8, as: UInt32.self) ?? 0)) }
+    var name: RawBytes {
+      RawBytes(start: block.map { $0 + 12 }, count: Int(block?.load(fromByteOffset: 8, as: UInt32.self) ?? 0))
+    }
 
     func discard(_ heap: ValueHeap) -> Int {
       guard let block else { return 0 }
@@ -32,7 +35,9 @@ struct TermTable {
 
   static func space(ofWordsIn language: Language) -> UInt16 { words + UInt16(language.number) }
   static func space(ofTags field: Int) -> UInt16 { UInt16(truncatingIfNeeded: field + 1) }
-  static func name(_ text: some Sequence<UInt8>, in space: UInt16) -> [UInt8] { [UInt8(space >> 8), UInt8(space & 255)] + text }
+  static func name(_ text: some Sequence<UInt8>, in space: UInt16) -> [UInt8] {
+    [UInt8(space >> 8), UInt8(space & 255)] + text
+  }
 
   private(set) var numbers: SlotTable
   private(set) var terms: PagedArray<Term>
@@ -43,14 +48,19 @@ struct TermTable {
   @inline(__always) subscript(number: UInt32) -> Term? { terms.address(Int(number))?.pointee }
 
   @inline(__always)
-  func number(of name: RawBytes, hash: UInt32) -> UInt32? { numbers.find(hash) { self[$0]?.name.isEqual(to: name) == true } }
+  func number(of name: RawBytes, hash: UInt32) -> UInt32? {
+    numbers.find(hash) { self[$0]?.name.isEqual(to: name) == true }
+  }
 
   /// The number of words and stems.
   var wordCount: Int { order.count - rank(Self.words) }
-  func hasWords(in language: Language) -> Bool { rank(Self.space(ofWordsIn: language) + 1) > rank(Self.space(ofWordsIn: language)) }
+  func hasWords(in language: Language) -> Bool {
+    rank(Self.space(ofWordsIn: language) + 1) > rank(Self.space(ofWordsIn: language))
+  }
   private func rank(_ space: UInt16) -> Int { Self.name([], in: space).withUnsafeBytes(order.rank) }
 
-  /// Visits the terms whose text begins with `prefix`, and perhaps others if it is very long, until `body` returns false.
+  /// Visits the terms whose text begins with `prefix`, and perhaps others if it is very long, until `body` returns
+  /// false.
   func forEach(beginningWith prefix: [UInt8], in space: UInt16, _ body: (_ number: UInt32, _ text: RawBytes) -> Bool) {
     walk(Array(Self.name(prefix, in: space).prefix(Self.orderedBytesMax))) { number, key in
       body(number, (key.count < Self.orderedBytesMax ? key : self[number]?.name ?? key).after(2))
@@ -75,7 +85,9 @@ struct TermTable {
     _ = prefix.withUnsafeBytes { lower in
       upper.withUnsafeBytes { upper in
         order.walk(from: lower, to: upper) { key in
-          body(UInt32(bigEndian: key.loadUnaligned(fromByteOffset: key.count - 4, as: UInt32.self)), key.first(key.count - 5))
+          body(
+            UInt32(bigEndian: key.loadUnaligned(fromByteOffset: key.count - 4, as: UInt32.self)),
+            key.first(key.count - 5))
         }
       }
     }
@@ -134,11 +146,14 @@ extension RawBytes {
   @inline(__always)
   func isEqual(to other: RawBytes) -> Bool {
     guard count == other.count else { return false }
-    guard count >= 4, count <= 16, let own: UnsafeRawPointer = baseAddress, let theirs: UnsafeRawPointer = other.baseAddress else {
+    guard count >= 4, count <= 16, let own: UnsafeRawPointer = baseAddress,
+      let theirs: UnsafeRawPointer = other.baseAddress
+    else {
       return compare(other) == 0
     }
     func differ(at offset: Int) -> UInt32 {
-      own.loadUnaligned(fromByteOffset: offset, as: UInt32.self) ^ theirs.loadUnaligned(fromByteOffset: offset, as: UInt32.self)
+      own.loadUnaligned(fromByteOffset: offset, as: UInt32.self)
+        ^ theirs.loadUnaligned(fromByteOffset: offset, as: UInt32.self)
     }
     let middle: Int = (count &>> 3) &<< 2
     return differ(at: 0) | differ(at: middle) | differ(at: count &- 4 &- middle) | differ(at: count &- 4) == 0

@@ -19,7 +19,8 @@ enum ValueKey {
   }
 
   static func point(_ key: UInt64) -> GeoPoint {
-    GeoPoint(longitude: Double(key & 0xFFFF_FFFF) / stepsPerDegree - 180, latitude: Double(key >> 32) / stepsPerDegree - 180)
+    GeoPoint(
+      longitude: Double(key & 0xFFFF_FFFF) / stepsPerDegree - 180, latitude: Double(key >> 32) / stepsPerDegree - 180)
   }
 }
 
@@ -53,7 +54,8 @@ struct ValueColumn {
   }
 
   /// - Parameter old: the values in the document's record
-  mutating func set(_ new: UnsafeMutableBufferPointer<UInt64>, of slot: UInt32, old: () -> [UInt64], _ heap: ValueHeap) {
+  mutating func set(_ new: UnsafeMutableBufferPointer<UInt64>, of slot: UInt32, old: () -> [UInt64], _ heap: ValueHeap)
+  {
     let (before, after): (UInt64, UInt64) = (self[slot], new.count > 1 ? ValueKey.several : new.first ?? ValueKey.none)
     if before == ValueKey.several {
       let old: [UInt64] = old()

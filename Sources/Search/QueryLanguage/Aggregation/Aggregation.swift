@@ -56,7 +56,9 @@ package struct Aggregation: Sendable {
       case .apply(_, let name): computed.append(name)
       case .filter, .group: return nil
       case .arrange(let sort):
-        guard let key: (name: [UInt8], isAscending: Bool) = sort.keys.first, !computed.contains(key.name) else { return nil }
+        guard let key: (name: [UInt8], isAscending: Bool) = sort.keys.first, !computed.contains(key.name) else {
+          return nil
+        }
         return FirstSort(
           name: key.name, isAscending: key.isAscending, hasFurtherKeys: sort.keys.count > 1,
           isLoaded: loadsAll || loaded.contains(key.name),
@@ -89,7 +91,8 @@ package struct Aggregation: Sendable {
       try parseLimit(&reader)
     } else if reader.take("APPLY") {
       let text: Bytes = try reader.view(for: "APPLY")
-      steps.append(.apply(try Expression(parsing: text), name: reader.take("AS") ? try reader.bytes(for: "AS") : Array(text)))
+      steps.append(
+        .apply(try Expression(parsing: text), name: reader.take("AS") ? try reader.bytes(for: "AS") : Array(text)))
     } else if reader.take("FILTER") {
       steps.append(.filter(try Expression(parsing: try reader.view(for: "FILTER"))))
     } else if reader.take("WITHCURSOR") {
@@ -102,13 +105,17 @@ package struct Aggregation: Sendable {
   }
 
   private mutating func count(_ more: Int) throws(CommandError) {
-    guard more <= Self.partsMax - parts else { throw CommandError("The aggregation has more than \(Self.partsMax) steps and fields") }
+    guard more <= Self.partsMax - parts else {
+      throw CommandError("The aggregation has more than \(Self.partsMax) steps and fields")
+    }
     parts += more
   }
 
   /// A count, and that many arguments.
   @_optimize(none)
-  private mutating func list(_ reader: inout ArgumentReader, for option: StaticString) throws(CommandError) -> ArraySlice<[UInt8]> {
+  private mutating func list(_ reader: inout ArgumentReader, for option: StaticString) throws(CommandError)
+    -> ArraySlice<[UInt8]>
+  {
     var ahead: ArgumentReader = reader
     try count(min(try ahead.integer(for: option), ahead.remaining))
     return try reader.list(for: option)[...]
@@ -125,7 +132,9 @@ package struct Aggregation: Sendable {
         continue
       }
       words.removeFirst()
-      guard let name: [UInt8] = words.popFirst() else { throw CommandError("LOAD path AS name - must be accompanied with NAME") }
+      guard let name: [UInt8] = words.popFirst() else {
+        throw CommandError("LOAD path AS name - must be accompanied with NAME")
+      }
       steps.append(.load(path: path, name: name))
     }
   }
@@ -173,7 +182,8 @@ package struct Aggregation: Sendable {
     steps.append(.arrange(sort))
   }
 
-  /// The LIMIT becomes part of the SORTBY before it, which then keeps only that many rows, unless a step between them changes their number.
+  /// The LIMIT becomes part of the SORTBY before it, which then keeps only that many rows, unless a step between them
+  /// changes their number.
   @_optimize(none)
   private mutating func parseLimit(_ reader: inout ArgumentReader) throws(CommandError) {
     guard let offset: Int = try? reader.integer(for: "LIMIT"), let count: Int = try? reader.integer(for: "LIMIT") else {
@@ -185,7 +195,9 @@ package struct Aggregation: Sendable {
       if case .filter = steps[i] { isFiltered = true }
       guard case .arrange(var sort) = steps[i] else { continue }
       if sort.hasLimit { break }
-      if !isFiltered { return steps[i] = .arrange(Arrangement(keys: sort.keys, offset: offset, count: count, hasLimit: true)) }
+      if !isFiltered {
+        return steps[i] = .arrange(Arrangement(keys: sort.keys, offset: offset, count: count, hasLimit: true))
+      }
       sort.count = sort.count ?? .max
       steps[i] = .arrange(sort)
       break
@@ -200,7 +212,8 @@ package struct Aggregation: Sendable {
       if reader.take("COUNT") {
         options.count = try reader.integer(for: "COUNT", in: 1...Int.max)
       } else if reader.take("MAXIDLE") {
-        options.idleMilliseconds = min(try reader.integer(for: "MAXIDLE", in: 1...Int.max), CursorOptions.idleMillisecondsMax)
+        options.idleMilliseconds = min(
+          try reader.integer(for: "MAXIDLE", in: 1...Int.max), CursorOptions.idleMillisecondsMax)
       } else {
         return cursor = options
       }

@@ -79,22 +79,28 @@ package final class Cursors: Sendable {
   package let countMax: Int
   private let bytesMax: Int
 
-  package init(countMax: Int = 1024, bytesMax: Int = 512 << 20) { (self.countMax, self.bytesMax) = (countMax, bytesMax) }
+  package init(countMax: Int = 1024, bytesMax: Int = 512 << 20) {
+    (self.countMax, self.bytesMax) = (countMax, bytesMax)
+  }
 
   /// Writes the first page.
   ///
   /// - Parameter seed: random, so that the cursor's id means nothing to another node, or after a restart
   package func open(
-    _ rows: Rows, _ options: CursorOptions, for owner: Owner, seed: UInt64, now: Int64, _ limit: WorkLimit, reply: ReplyBuffer
+    _ rows: Rows, _ options: CursorOptions, for owner: Owner, seed: UInt64, now: Int64, _ limit: WorkLimit,
+    reply: ReplyBuffer
   ) throws(CommandError) {
     var cursor: Cursor = Cursor(rows: rows, owner: owner, options: options, lastUse: now)
     let (table, isLast) = try cursor.nextPage(limit)
     if !isLast {
       expire(now: now)
       cursor.id = try state.withLock { (state: inout State) throws(CommandError) -> Int64 in
-        guard state.cursors.count < countMax else { throw CommandError("Too many cursors allocated: the limit is \(countMax)") }
+        guard state.cursors.count < countMax else {
+          throw CommandError("Too many cursors allocated: the limit is \(countMax)")
+        }
         guard state.bytes + rows.size.bytes <= min(bytesMax, state.share) else {
-          throw CommandError("Too many cursors allocated: their rows would take more than \(min(bytesMax, state.share)) bytes")
+          throw CommandError(
+            "Too many cursors allocated: their rows would take more than \(min(bytesMax, state.share)) bytes")
         }
         var random: SplitMix64 = SplitMix64(seed: seed)
         while cursor.id == 0 || state.cursors.contains(where: { $0.id == cursor.id }) {
@@ -125,8 +131,8 @@ package final class Cursors: Sendable {
 
   package func owner(of id: Int64) -> Owner? { state.withLock { $0.cursors.first { $0.id == id }?.owner } }
 
-  /// Limits the rows of all cursors to `share` bytes, and returns how many they have. If they exceed that together with what snapshots keep,
-  /// the oldest cursor that has a snapshot is closed.
+  /// Limits the rows of all cursors to `share` bytes, and returns how many they have. If they exceed that together with
+  /// what snapshots keep, the oldest cursor that has a snapshot is closed.
   package func limit(to share: Int, snapshotBytes: Int) -> Int {
     let excess: Int64? = state.withLock { state in
       state.share = share

@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// GROUPBY with its reducers. Groups keep the order of their first rows. A row whose key is a list belongs to a group for each element.
+/// GROUPBY with its reducers. Groups keep the order of their first rows. A row whose key is a list belongs to a group
+/// for each element.
 final class GroupStage: Stage {
   typealias Input = (reducer: Reducer, value: Slot, sortKey: Slot)
 
@@ -14,7 +15,9 @@ final class GroupStage: Stage {
   /// The current row's.
   @exclusivity(unchecked) private var key: [RowValue] = []
 
-  init(_ run: AggregationRun, keys: [Slot], _ inputs: [Input]) { (self.run, keySlots, self.inputs) = (run, keys, inputs) }
+  init(_ run: AggregationRun, keys: [Slot], _ inputs: [Input]) {
+    (self.run, keySlots, self.inputs) = (run, keys, inputs)
+  }
 
   func take(_ row: inout PendingRow) throws(CommandError) -> Verdict {
     key.removeAll(keepingCapacity: true)
@@ -53,7 +56,9 @@ final class GroupStage: Stage {
       states += repeatElement(Reducer.State(), count: inputs.count)
     }
     for i in inputs.indices {
-      let (value, sortKey): (RowValue?, RowValue?) = (try run.value(inputs[i].value, row), try run.value(inputs[i].sortKey, row))
+      let (value, sortKey): (RowValue?, RowValue?) = (
+        try run.value(inputs[i].value, row), try run.value(inputs[i].sortKey, row)
+      )
       try run.hold(inputs[i].reducer.add(value, sortKey: sortKey, to: &states[group * inputs.count + i]))
     }
   }
@@ -62,7 +67,9 @@ final class GroupStage: Stage {
     run.total = keys.count
     for group in keys.indices {
       var row: PendingRow = PendingRow(number: group, values: keys[group])
-      for i in inputs.indices { row.values.append(try inputs[i].reducer.result(states[group * inputs.count + i], run.limit)) }
+      for i in inputs.indices {
+        row.values.append(try inputs[i].reducer.result(states[group * inputs.count + i], run.limit))
+      }
       guard try body(&row) else { return }
     }
   }

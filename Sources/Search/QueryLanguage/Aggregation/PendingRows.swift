@@ -1,6 +1,7 @@
 package import TernEngine
 
-/// The result of an aggregation without the values of its documents, which are read for one page at a time. Only one thread may use it at a time.
+/// The result of an aggregation without the values of its documents, which are read for one page at a time. Only one
+/// thread may use it at a time.
 package struct PendingRows: @unchecked Sendable {
   private let source: any RowSource
   private let bytesMax: Int
@@ -55,7 +56,9 @@ package struct PendingRows: @unchecked Sendable {
             cells.append(cell)
           }
         }
-        guard position < properties.count, let value: RowValue = try run.value(properties[position].slot, row) else { continue }
+        guard position < properties.count, let value: RowValue = try run.value(properties[position].slot, row) else {
+          continue
+        }
         // The name is shared, but each row of the reply repeats it.
         try hold(properties[position].name.count + value.bytes)
         cells.append((properties[position].name, value))

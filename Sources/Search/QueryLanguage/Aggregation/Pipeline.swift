@@ -28,11 +28,14 @@ struct Pipeline {
     case .apply(let expression, let name):
       stages.append(ExpressionStage(run, expression, try slots(of: expression), isFilter: false))
       defineValue(name)
-    case .filter(let expression): stages.append(ExpressionStage(run, expression, try slots(of: expression), isFilter: true))
+    case .filter(let expression):
+      stages.append(ExpressionStage(run, expression, try slots(of: expression), isFilter: true))
     case .group(let keys, let reducers): try addGroup(keys, reducers)
     case .arrange(let arrangement):
       var keys: [(slot: Slot, isAscending: Bool)] = []
-      for key in arrangement.keys { keys.append((try slot(key.name, "Property", " not loaded nor in schema"), key.isAscending)) }
+      for key in arrangement.keys {
+        keys.append((try slot(key.name, "Property", " not loaded nor in schema"), key.isAscending))
+      }
       stages.append(keys.isEmpty ? LimitStage(arrangement.range) : SortStage(run, keys, arrangement.range))
     }
   }
@@ -81,18 +84,24 @@ struct Pipeline {
   @_optimize(none)
   private mutating func slots(of expression: Expression) throws(CommandError) -> [Slot] {
     var slots: [Slot] = []
-    for name in expression.properties { slots.append(try slot(name, "Property", " not loaded nor in pipeline", mustBeSortable: true)) }
+    for name in expression.properties {
+      slots.append(try slot(name, "Property", " not loaded nor in pipeline", mustBeSortable: true))
+    }
     return slots
   }
 
-  /// An attribute of the schema becomes part of the reply when a step first names it. `before` and `after` surround the name in the error.
+  /// An attribute of the schema becomes part of the reply when a step first names it. `before` and `after` surround the
+  /// name in the error.
   @_optimize(none)
-  private mutating func slot(_ name: [UInt8], _ before: String, _ after: String, mustBeSortable: Bool = false) throws(CommandError) -> Slot
+  private mutating func slot(_ name: [UInt8], _ before: String, _ after: String, mustBeSortable: Bool = false)
+    throws(CommandError) -> Slot
   {
     if let position: Int = positions[name] { return properties[position].slot }
     try run.limit.spend(nanoseconds: 500)
     if loadAllPosition != nil, let column: Int = try fieldColumn(name) { return .column(column) }
-    guard !isGrouped, let column = try run.source.column(named: name, isLoaded: false), column.isSortable || !mustBeSortable else {
+    guard !isGrouped, let column = try run.source.column(named: name, isLoaded: false),
+      column.isSortable || !mustBeSortable
+    else {
       throw CommandError("\(before) `\(excerpt(name))`\(after)")
     }
     define(name, .column(column.number))
@@ -108,7 +117,9 @@ struct Pipeline {
       guard try push(&row, from: 0, into: &result, rowsMax) else { break }
     }
     for i in stages.indices {
-      try stages[i].flush { (row: inout PendingRow) throws(CommandError) -> Bool in try push(&row, from: i + 1, into: &result, rowsMax) }
+      try stages[i].flush { (row: inout PendingRow) throws(CommandError) -> Bool in
+        try push(&row, from: i + 1, into: &result, rowsMax)
+      }
     }
     result.total = run.total
     return result
@@ -116,7 +127,9 @@ struct Pipeline {
 
   /// Returns false if no more rows are needed.
   @inline(never)
-  private func push(_ row: inout PendingRow, from first: Int, into result: inout PendingRows, _ rowsMax: Int) throws(CommandError) -> Bool {
+  private func push(_ row: inout PendingRow, from first: Int, into result: inout PendingRows, _ rowsMax: Int)
+    throws(CommandError) -> Bool
+  {
     try run.limit.spend(nanoseconds: 20 * (stages.count - first + 1))
     var needsMore: Bool = true
     for i in first..<stages.count {
@@ -124,7 +137,9 @@ struct Pipeline {
       if verdict == .taken { return needsMore }
       if verdict == .passLast { needsMore = false }
     }
-    guard result.count < rowsMax else { throw CommandError("The aggregation has more than \(rowsMax) rows: add a LIMIT") }
+    guard result.count < rowsMax else {
+      throw CommandError("The aggregation has more than \(rowsMax) rows: add a LIMIT")
+    }
     try run.hold(result.append(row))
     return needsMore
   }

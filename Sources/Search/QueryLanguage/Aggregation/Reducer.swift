@@ -41,14 +41,18 @@ struct Reducer {
       if arguments.count > 3, arguments[3].spells("asc") || arguments[3].spells("desc") { expected = 4 }
     } else if expected == 2 {
       amount = RowValue.text(arguments[1]).asNumber ?? -1
-      guard kind != .quantile || (amount >= 0 && amount <= 1) else { throw CommandError("Percentage must be between 0.0 and 1.0") }
+      guard kind != .quantile || (amount >= 0 && amount <= 1) else {
+        throw CommandError("Percentage must be between 0.0 and 1.0")
+      }
       guard amount >= 0, amount <= Double(Self.sampleSizeMax) else {
         throw CommandError("Sample size must be between 0 and \(Self.sampleSizeMax)")
       }
       // The resolution of an estimate, which an exact quantile does not need.
       if kind == .quantile, arguments.count == 3 { expected = 3 }
     }
-    guard arguments.count == expected else { throw CommandError("Unknown argument `\(excerpt(arguments[expected]))` for \(title)") }
+    guard arguments.count == expected else {
+      throw CommandError("Unknown argument `\(excerpt(arguments[expected]))` for \(title)")
+    }
   }
 
   /// What a reducer knows of one group.
@@ -79,7 +83,9 @@ struct Reducer {
 
   private func offer(_ value: RowValue, _ key: RowValue, _ state: inout State) -> Int {
     if let best: RowValue = state.values.last {
-      guard let order, key != .null, best == .null || key.compare(best) == (order.isAscending ? -1 : 1) else { return 0 }
+      guard let order, key != .null, best == .null || key.compare(best) == (order.isAscending ? -1 : 1) else {
+        return 0
+      }
     }
     let before: Int = state.values.reduce(0) { $0 + $1.bytes }
     state.values = [value, key]
@@ -138,7 +144,9 @@ struct Reducer {
     case .firstValue: return state.values.first ?? .null
     case .quantile:
       guard state.count > 0 else { return .number(.nan) }
-      let order: [Int] = try sortedIndices(state.count, limit, nanoseconds: 20) { state.values[$0].compare(state.values[$1]) < 0 }
+      let order: [Int] = try sortedIndices(state.count, limit, nanoseconds: 20) {
+        state.values[$0].compare(state.values[$1]) < 0
+      }
       return state.values[order[Swift.max(1, Int((amount * Double(state.count)).rounded(.up))) - 1]]
     }
   }

@@ -6,7 +6,8 @@ package struct RowTable: Sendable {
   package typealias Row = [(name: [UInt8], value: RowValue)]
 
   package var rows: [Row] = []
-  /// The hits or groups that passed the filters, before LIMIT. If a LIMIT ended the work early, the rest count as passed.
+  /// The hits or groups that passed the filters, before LIMIT. If a LIMIT ended the work early, the rest count as
+  /// passed.
   package var total: Int = 0
   /// An estimate of its memory.
   package internal(set) var bytes: Int = 0

@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// SORTBY. It keeps about twice as many rows as are asked for; after each sort, the last of those turns away most others.
+/// SORTBY. It keeps about twice as many rows as are asked for; after each sort, the last of those turns away most
+/// others.
 final class SortStage: Stage {
   private struct Entry {
     let row: PendingRow
@@ -85,7 +86,9 @@ final class SortStage: Stage {
 /// A sort that the time limit can end.
 /// - Parameter nanoseconds: for one comparison
 @inline(never)
-func sortedIndices(_ count: Int, _ limit: WorkLimit, nanoseconds: Int, by precedes: (Int, Int) -> Bool) throws(CommandError) -> [Int] {
+func sortedIndices(_ count: Int, _ limit: WorkLimit, nanoseconds: Int, by precedes: (Int, Int) -> Bool)
+  throws(CommandError) -> [Int]
+{
   let order: [Int]? = try? (0..<count).sorted {
     try limit.spend(nanoseconds: nanoseconds)
     return precedes($0, $1)

@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// A row on its way through the stages. It holds only computed values: those of its document are read where they are needed.
+/// A row on its way through the stages. It holds only computed values: those of its document are read where they are
+/// needed.
 struct PendingRow {
   /// The number of its hit or its group.
   var number: Int
@@ -50,7 +51,9 @@ final class AggregationRun {
 
   /// For memory that is freed before the next row.
   func check(adding more: Int) throws(CommandError) {
-    guard bytes + more <= bytesMax else { throw CommandError("The aggregation needs more than \(bytesMax) bytes of memory") }
+    guard bytes + more <= bytesMax else {
+      throw CommandError("The aggregation needs more than \(bytesMax) bytes of memory")
+    }
   }
 }
 

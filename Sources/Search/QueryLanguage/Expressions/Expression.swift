@@ -1,7 +1,8 @@
 internal import CTern
 package import TernEngine
 
-/// An expression of APPLY or FILTER, compiled for a stack machine, so that a long chain of operators needs no recursion.
+/// An expression of APPLY or FILTER, compiled for a stack machine, so that a long chain of operators needs no
+/// recursion.
 package struct Expression: Sendable {
   package static let bytesMax: Int = 1 << 20
   package static let depthMax: Int = 64
@@ -21,7 +22,10 @@ package struct Expression: Sendable {
     case jump(target: Int)
   }
 
-  enum Operator { case or, and, equal, unequal, less, lessOrEqual, greater, greaterOrEqual, add, subtract, multiply, divide, modulo, power }
+  enum Operator {
+    case or, and, equal, unequal, less, lessOrEqual, greater, greaterOrEqual, add, subtract, multiply, divide, modulo,
+      power
+  }
 
   /// The names after `@`, each once, in the order of their first use.
   package let properties: [[UInt8]]
@@ -53,7 +57,9 @@ package struct Expression: Sendable {
 
     mutating func spend(_ bytes: Int) throws(CommandError) {
       work += bytes
-      guard work <= workMax else { throw CommandError("An expression has processed more than \(workMax) bytes for one row") }
+      guard work <= workMax else {
+        throw CommandError("An expression has processed more than \(workMax) bytes for one row")
+      }
     }
 
     fileprivate mutating func pop() -> RowValue { stack.popLast() ?? .null }
@@ -97,7 +103,8 @@ package struct Expression: Sendable {
     return state.pop()
   }
 
-  private static func apply(_ operation: Operator, _ left: RowValue, _ right: RowValue) throws(CommandError) -> RowValue {
+  private static func apply(_ operation: Operator, _ left: RowValue, _ right: RowValue) throws(CommandError) -> RowValue
+  {
     switch operation {
     case .equal: return RowValue(left.compare(right) == 0)
     case .unequal: return RowValue(left.compare(right) != 0)
@@ -107,7 +114,9 @@ package struct Expression: Sendable {
     case .greaterOrEqual: return RowValue(left.compare(right) >= 0)
     default: break
     }
-    guard let a: Double = left.asNumber, let b: Double = right.asNumber else { throw CommandError("Could not convert value to a number") }
+    guard let a: Double = left.asNumber, let b: Double = right.asNumber else {
+      throw CommandError("Could not convert value to a number")
+    }
     switch operation {
     case .add: return .number(a + b)
     case .subtract: return .number(a - b)

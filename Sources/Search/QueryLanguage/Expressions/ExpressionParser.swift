@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Compiles an expression by precedence climbing. All operators group from the left, even `^`, and a minus before a digit is its sign.
+/// Compiles an expression by precedence climbing. All operators group from the left, even `^`, and a minus before a
+/// digit is its sign.
 struct ExpressionParser {
   private enum Token: Equatable {
     case end, invalid, number, text, property, name, open, close, comma, not
@@ -98,7 +99,9 @@ struct ExpressionParser {
     guard token == .open else { throw CommandError("Unknown symbol '\(excerpt(name))'") }
     advance()
     if name.spells("case") { return try choice() }
-    guard let (function, arity) = Function.named(name) else { throw CommandError("Unknown function name '\(excerpt(name))'") }
+    guard let (function, arity) = Function.named(name) else {
+      throw CommandError("Unknown function name '\(excerpt(name))'")
+    }
     let start: Int = code.count
     var count: Int = 0
     while token != .close {
@@ -107,7 +110,9 @@ struct ExpressionParser {
       count += 1
     }
     advance()
-    guard arity.contains(count) else { throw CommandError("Invalid number of arguments (\(count)) for function '\(excerpt(name))'") }
+    guard arity.contains(count) else {
+      throw CommandError("Invalid number of arguments (\(count)) for function '\(excerpt(name))'")
+    }
     if function == .exists, code.count == start + 1, case .property(let number) = code[start] {
       code[start] = .exists(number)
     } else {
@@ -159,7 +164,9 @@ struct ExpressionParser {
       (value, position) = (text.part((first == "@" ? offset + 1 : offset)..<end), end)
       token = value.isEmpty ? .invalid : first == "@" ? .property : .name
     } else {
-      let sign = Self.signs.first { text.has(Bytes(start: $0.text.utf8Start, count: $0.text.utf8CodeUnitCount), at: offset) }
+      let sign = Self.signs.first {
+        text.has(Bytes(start: $0.text.utf8Start, count: $0.text.utf8CodeUnitCount), at: offset)
+      }
       (token, position) = (sign?.token ?? .invalid, offset + (sign?.text.utf8CodeUnitCount ?? 1))
     }
   }
@@ -170,7 +177,8 @@ struct ExpressionParser {
     ("<=", .binary(.lessOrEqual, precedence: 3)), (">=", .binary(.greaterOrEqual, precedence: 3)),
     ("<", .binary(.less, precedence: 3)), (">", .binary(.greater, precedence: 3)),
     ("+", .binary(.add, precedence: 4)), ("-", .binary(.subtract, precedence: 4)),
-    ("*", .binary(.multiply, precedence: 5)), ("/", .binary(.divide, precedence: 5)), ("%", .binary(.modulo, precedence: 5)),
+    ("*", .binary(.multiply, precedence: 5)), ("/", .binary(.divide, precedence: 5)),
+    ("%", .binary(.modulo, precedence: 5)),
     ("^", .binary(.power, precedence: 6)), ("(", .open), (")", .close), (",", .comma), ("!", .not),
   ]
 }

@@ -1,7 +1,8 @@
 internal import CTern
 internal import TernEngine
 
-/// The functions of expressions. A value of the wrong type gives NaN in mathematics, and null for times and for upper and lower.
+/// The functions of expressions. A value of the wrong type gives NaN in mathematics, and null for times and for upper
+/// and lower.
 enum Function: String {
   case log, log2, exp, sqrt, abs, ceil, floor
   case upper, lower, strlen, startswith, contains, substr, format, split
@@ -50,7 +51,8 @@ enum Function: String {
       let prefix: [UInt8] = try text(arguments, 1)
       try state.spend(prefix.count)
       return RowValue(try text(arguments, 0).starts(with: prefix))
-    case .contains: return .number(Double(try Self.occurrences(of: try text(arguments, 1), in: try text(arguments, 0), &state)))
+    case .contains:
+      return .number(Double(try Self.occurrences(of: try text(arguments, 1), in: try text(arguments, 0), &state)))
     case .substr: return try substring(arguments, &state)
     case .format: return try formatted(arguments, &state)
     case .split: return try parts(arguments, &state)
@@ -103,7 +105,9 @@ enum Function: String {
     CommandError("Invalid type for argument \(index) in function '\(rawValue)': expected \(expected)")
   }
 
-  private static func occurrences(of part: [UInt8], in text: [UInt8], _ state: inout Expression.Evaluation) throws(CommandError) -> Int {
+  private static func occurrences(of part: [UInt8], in text: [UInt8], _ state: inout Expression.Evaluation)
+    throws(CommandError) -> Int
+  {
     guard !part.isEmpty else { return text.count + 1 }
     try state.spend(text.count)
     var count: Int = 0
@@ -117,7 +121,8 @@ enum Function: String {
   }
 
   /// Counts bytes. A negative offset counts from the end, and a negative length leaves out that many at the end.
-  private func substring(_ arguments: [RowValue], _ state: inout Expression.Evaluation) throws(CommandError) -> RowValue {
+  private func substring(_ arguments: [RowValue], _ state: inout Expression.Evaluation) throws(CommandError) -> RowValue
+  {
     let text: [UInt8] = try text(arguments, 0)
     guard let offset: Double = arguments[1].asNumber, !offset.isNaN else { throw wrongType(1, "a number") }
     guard let length: Double = arguments[2].asNumber, !length.isNaN else { throw wrongType(2, "a number") }
@@ -128,7 +133,8 @@ enum Function: String {
     return .text(Array(text[start..<end]))
   }
 
-  private func formatted(_ arguments: [RowValue], _ state: inout Expression.Evaluation) throws(CommandError) -> RowValue {
+  private func formatted(_ arguments: [RowValue], _ state: inout Expression.Evaluation) throws(CommandError) -> RowValue
+  {
     let format: [UInt8] = try text(arguments, 0)
     try state.spend(format.count)
     var result: [UInt8] = []
@@ -175,7 +181,9 @@ enum Function: String {
     var angles: [Double] = []
     for argument in arguments {
       var numbers: [RowValue] = [argument]
-      if case .text(let text) = argument, text.count <= 128 { numbers = text.split { $0 == 44 || $0 == 32 }.map { .text(Array($0)) } }
+      if case .text(let text) = argument, text.count <= 128 {
+        numbers = text.split { $0 == 44 || $0 == 32 }.map { .text(Array($0)) }
+      }
       for number in numbers { angles.append((number.asNumber ?? .nan) * .pi / 180) }
     }
     guard angles.count == 4 else { return .number(.nan) }

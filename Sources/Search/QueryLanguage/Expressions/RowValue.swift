@@ -15,7 +15,11 @@ package enum RowValue: Hashable, Sendable {
     switch self {
     case .null: reply.null()
     case .number(let value):
-      if let integer: Int64 = Int64(exactly: value) { reply.bulk(integer: integer) } else { reply.bulk(Self.text(of: value)) }
+      if let integer: Int64 = Int64(exactly: value) {
+        reply.bulk(integer: integer)
+      } else {
+        reply.bulk(Self.text(of: value))
+      }
     case .text(let text): reply.bulk(text)
     case .list(let values):
       reply.array(values.count)
@@ -81,7 +85,9 @@ package enum RowValue: Hashable, Sendable {
   }
 
   /// NaN precedes all numbers.
-  private static func compare(_ a: Double, _ b: Double) -> Int { a < b ? -1 : a > b ? 1 : (a.isNaN ? 0 : 1) - (b.isNaN ? 0 : 1) }
+  private static func compare(_ a: Double, _ b: Double) -> Int {
+    a < b ? -1 : a > b ? 1 : (a.isNaN ? 0 : 1) - (b.isNaN ? 0 : 1)
+  }
 
   private static func compare(_ a: [UInt8], _ b: [UInt8]) -> Int {
     let order: Int32 = tern_memcmp(a, b, min(a.count, b.count))

@@ -7,7 +7,8 @@ struct TimeFields {
   private(set) var month: Int = 1, day: Int = 1
   private(set) var hour: Int = 0, minute: Int = 0, second: Int = 0
 
-  private static let months: [[UInt8]] = names("January February March April May June July August September October November December")
+  private static let months: [[UInt8]] = names(
+    "January February March April May June July August September October November December")
   private static let weekdays: [[UInt8]] = names("Sunday Monday Tuesday Wednesday Thursday Friday Saturday")
   private static func names(_ text: String) -> [[UInt8]] { text.utf8.split(separator: 32).map { Array($0) } }
 
@@ -25,7 +26,9 @@ struct TimeFields {
   }
 
   /// From 1970 to the first of the month.
-  private static func days(_ year: Int, _ month: Int) -> Int { Int(CivilTime.days(year: Int64(year), month: Int64(month), day: 1)) }
+  private static func days(_ year: Int, _ month: Int) -> Int {
+    Int(CivilTime.days(year: Int64(year), month: Int64(month), day: 1))
+  }
 
   var days: Int { Self.days(year, month) + day - 1 }
   var timestamp: Int { ((days * 24 + hour) * 60 + minute) * 60 + second }
@@ -67,7 +70,11 @@ struct TimeFields {
     var result: [UInt8] = []
     var rest: ArraySlice<UInt8> = Self.expanded(format)
     while let byte: UInt8 = rest.popFirst() {
-      if byte.character == "%", let letter: UInt8 = rest.popFirst() { result += text(for: letter) } else { result.append(byte) }
+      if byte.character == "%", let letter: UInt8 = rest.popFirst() {
+        result += text(for: letter)
+      } else {
+        result.append(byte)
+      }
     }
     return result
   }
@@ -131,7 +138,8 @@ struct TimeFields {
     }
     func name(_ names: [[UInt8]]) -> Int {
       for (index, name) in names.enumerated() {
-        for part in [name[...], name.prefix(3)] where input.starts(with: part, by: { $0.asciiLowercased == $1.asciiLowercased }) {
+        for part in [name[...], name.prefix(3)]
+        where input.starts(with: part, by: { $0.asciiLowercased == $1.asciiLowercased }) {
           input = input.dropFirst(part.count)
           return index
         }

@@ -1,4 +1,5 @@
-/// A parsed query. It knows nothing of an index. Parameters are already replaced by their values, and escapes are removed.
+/// A parsed query. It knows nothing of an index. Parameters are already replaced by their values, and escapes are
+/// removed.
 package struct Query: Sendable {
   package var root: QueryNode
   /// `root=>[KNN …]`
@@ -51,7 +52,8 @@ package enum TermPattern: Hashable, Sendable {
 }
 
 package struct NumberRange: Hashable, Sendable {
-  /// Both ends are included: an excluded one is moved to the next `Double`. Neither is NaN. The range is empty if `lower > upper`.
+  /// Both ends are included: an excluded one is moved to the next `Double`. Neither is NaN. The range is empty if
+  /// `lower > upper`.
   package let lower: Double
   package let upper: Double
 
@@ -76,5 +78,7 @@ package struct VectorClause: Sendable {
   /// `HYBRID_POLICY ADHOC_BF`: compares all documents that pass the filter.
   package var isExhaustive: Bool = false
 
-  package init(field: [UInt8], vector: [UInt8], limit: Limit) { (self.field, self.vector, self.limit) = (field, vector, limit) }
+  package init(field: [UInt8], vector: [UInt8], limit: Limit) {
+    (self.field, self.vector, self.limit) = (field, vector, limit)
+  }
 }

@@ -90,7 +90,9 @@ struct QueryLexer {
   /// Passes at least one byte.
   private mutating func scan() -> Token? {
     let start: Int = position
-    if text[start].character == "w", !isFirstDialect, text.byte(at: start + 1).character == "'", scanQuoted(at: start + 1) {
+    if text[start].character == "w", !isFirstDialect, text.byte(at: start + 1).character == "'",
+      scanQuoted(at: start + 1)
+    {
       return .wildcard
     }
     if let term: Token = scanTerm(at: start) { return term }
@@ -114,7 +116,8 @@ struct QueryLexer {
       return isInBrackets ? .openBracket : .closeBracket
     case "\"": return scanQuoted(at: start) ? .quoted : .unclosedQuote
     // After a letter it is an apostrophe.
-    case "'": return !isFirstDialect && (start == 0 || !text[start - 1].isPartOfWord) && scanQuoted(at: start) ? .quoted : nil
+    case "'":
+      return !isFirstDialect && (start == 0 || !text[start - 1].isPartOfWord) && scanQuoted(at: start) ? .quoted : nil
     case "(": return .open
     case ")": return .close
     case "{": return .openBrace

@@ -7,7 +7,9 @@ extension QueryParser {
     try lexer.expect(.openBracket)
     guard lexer.isPlainWord, lexer.value.spells("knn") else { throw lexer.syntaxError }
     lexer.advance()
-    guard lexer.token == .parameter || (lexer.token == .number && lexer.value.allSatisfy(\.isDigit)) else { throw lexer.syntaxError }
+    guard lexer.token == .parameter || (lexer.token == .number && lexer.value.allSatisfy(\.isDigit)) else {
+      throw lexer.syntaxError
+    }
     let text: [UInt8] = try plainValue()
     guard let count: Int = Self.integer(text), count >= 0 else { throw Self.invalid("K", text) }
     var clause: VectorClause = VectorClause(field: try fieldName(), vector: try vector(), limit: .count(count))
@@ -28,7 +30,11 @@ extension QueryParser {
     let radius: Double = try number("Bad radius")
     guard radius >= 0 else {
       throw CommandError(
-        "Error parsing vector similarity query: negative radius (\(excerpt(RowValue.text(of: radius)))) given in a range query")
+        """
+        Error parsing vector similarity query: negative radius (\(excerpt(RowValue.text(of: radius)))) given in a \
+        range query
+        """
+      )
     }
     return VectorClause(field: field, vector: try vector(), limit: .radius(radius))
   }
@@ -77,13 +83,16 @@ extension QueryParser {
   }
 
   /// Returns false for an unknown option. The size of batches and the share of a shard are checked, but have no effect.
-  private static func set(_ name: Bytes, to value: [UInt8], in clause: inout VectorClause) throws(CommandError) -> Bool {
+  private static func set(_ name: Bytes, to value: [UInt8], in clause: inout VectorClause) throws(CommandError) -> Bool
+  {
     let isRange: Bool = if case .radius = clause.limit { true } else { false }
     if name.spells("as") || name.spells("yield_distance_as") {
       guard clause.distanceName == nil else { throw badOption("Parameter was specified twice") }
       clause.distanceName = value
     } else if name.spells("epsilon") || name.spells("shard_k_ratio") {
-      guard let number: Double = value.withUnsafeBytes(ArgumentReader.number), number > 0, number.isFinite else { throw badValue }
+      guard let number: Double = value.withUnsafeBytes(ArgumentReader.number), number > 0, number.isFinite else {
+        throw badValue
+      }
       guard name.spells("epsilon") else { return true }
       guard isRange else { throw badOption("range query attributes were sent for a non-range query") }
       clause.epsilon = number
@@ -101,7 +110,9 @@ extension QueryParser {
     return true
   }
 
-  private static func integer(_ text: [UInt8]) -> Int? { text.withUnsafeBytes { Decimal.parse($0) as Int64? }.map { Int($0) } }
+  private static func integer(_ text: [UInt8]) -> Int? {
+    text.withUnsafeBytes { Decimal.parse($0) as Int64? }.map { Int($0) }
+  }
 
   private static func boolean(_ name: StaticString, _ value: [UInt8]) throws(CommandError) -> Bool {
     if value.withUnsafeBytes({ $0.spells("true") || $0.spells("1") }) { return true }

@@ -2,7 +2,8 @@ package import TernEngine
 
 // Tags, numbers and places.
 extension QueryParser {
-  /// Begins at the field's token. For a text clause it returns nil, and stops after the colon or at the bar before another field.
+  /// Begins at the field's token. For a text clause it returns nil, and stops after the colon or at the bar before
+  /// another field.
   @inline(never)
   mutating func filter(on field: [UInt8]) throws(CommandError) -> QueryNode? {
     if let (sign, orEqual) = lexer.takeComparison() {
@@ -60,13 +61,16 @@ extension QueryParser {
       let word: Bytes = lexer.value
       lexer.advance()
       if word.spells("vector_range") { return .vectorRange(try vectorRange(field)) }
-      guard word.spells("within") || word.spells("contains") || word.spells("intersects") || word.spells("disjoint") else {
+      guard word.spells("within") || word.spells("contains") || word.spells("intersects") || word.spells("disjoint")
+      else {
         throw lexer.syntaxError
       }
       throw CommandError("\(excerpt(word).uppercased()) is not supported: there are no GEOSHAPE fields")
     }
     let lower: NumberRange.Bound = try bound("Bad lower range")
-    if lexer.token == .closeBracket, !lower.isExcluded { return .range(field: field, NumberRange(lower.value, lower.value)) }
+    if lexer.token == .closeBracket, !lower.isExcluded {
+      return .range(field: field, NumberRange(lower.value, lower.value))
+    }
     let upper: NumberRange.Bound = try bound("Bad upper range")
     if lexer.token == .closeBracket || lower.isExcluded || upper.isExcluded {
       return .range(field: field, NumberRange(lower: lower, upper: upper))
@@ -81,14 +85,18 @@ extension QueryParser {
     return (try number(problem), isExcluded)
   }
 
-  private var isAtInfinity: Bool { lexer.token == .word && (lexer.value.spells("inf") || lexer.value.spells("infinity")) }
+  private var isAtInfinity: Bool {
+    lexer.token == .word && (lexer.value.spells("inf") || lexer.value.spells("infinity"))
+  }
 
   /// - Parameter problem: begins the error for a parameter that is not a number
   mutating func number(_ problem: StaticString) throws(CommandError) -> Double {
     let sign: Double = lexer.take(.minus) ? -1 : 1
     if lexer.token == .parameter {
       let text: [UInt8] = try plainValue()
-      guard let value: Double = text.withUnsafeBytes(ArgumentReader.number) else { throw CommandError("\(problem): \(excerpt(text))") }
+      guard let value: Double = text.withUnsafeBytes(ArgumentReader.number) else {
+        throw CommandError("\(problem): \(excerpt(text))")
+      }
       return sign * value
     }
     guard !lexer.hasStar, lexer.token == .number || isAtInfinity,
@@ -107,7 +115,8 @@ extension NumberRange {
     if (lower.isExcluded && lower.value == .infinity) || (upper.isExcluded && upper.value == -.infinity) {
       self.init(.infinity, -.infinity)
     } else {
-      self.init(lower.isExcluded ? lower.value.nextUp : lower.value, upper.isExcluded ? upper.value.nextDown : upper.value)
+      self.init(
+        lower.isExcluded ? lower.value.nextUp : lower.value, upper.isExcluded ? upper.value.nextDown : upper.value)
     }
   }
 

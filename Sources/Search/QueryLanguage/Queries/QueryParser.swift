@@ -15,7 +15,8 @@ extension Query {
 
   /// Dialects above 2 parse as 2.
   package init(
-    parsing text: UnsafeRawBufferPointer, dialect: Int, parameters: [(name: [UInt8], value: [UInt8])], stopWords: StopWords
+    parsing text: UnsafeRawBufferPointer, dialect: Int, parameters: [(name: [UInt8], value: [UInt8])],
+    stopWords: StopWords
   ) throws(CommandError) {
     guard text.count <= Self.bytesMax else { throw QueryParser.tooLarge(Self.bytesMax, "bytes") }
     guard isValidUTF8(text) else { throw CommandError("The query is not valid UTF-8") }
@@ -51,7 +52,9 @@ struct QueryParser {
 
   init(_ lexer: QueryLexer, _ parameters: [(name: [UInt8], value: [UInt8])], _ stopWords: StopWords) {
     (self.lexer, self.parameters, self.stopWords) = (lexer, parameters, stopWords)
-    if parameters.count > 16 { parametersByName = Dictionary(parameters.map { ($0.name, $0.value) }) { first, _ in first } }
+    if parameters.count > 16 {
+      parametersByName = Dictionary(parameters.map { ($0.name, $0.value) }) { first, _ in first }
+    }
   }
 
   @inline(never) static func tooLarge(_ limit: Int, _ unit: StaticString) -> CommandError {
@@ -70,11 +73,14 @@ struct QueryParser {
     return query
   }
 
-  private mutating func expression() throws(CommandError) -> QueryNode? { lexer.isFirstDialect ? try intersection() : try union() }
+  private mutating func expression() throws(CommandError) -> QueryNode? {
+    lexer.isFirstDialect ? try intersection() : try union()
+  }
 
   private var beginsClause: Bool {
     switch lexer.token {
-    case .word, .number, .field, .parameter, .quoted, .wildcard, .unclosedQuote, .open, .minus, .tilde, .percent, .star: true
+    case .word, .number, .field, .parameter, .quoted, .wildcard, .unclosedQuote, .open, .minus, .tilde, .percent, .star:
+      true
     default: false
     }
   }
@@ -85,7 +91,11 @@ struct QueryParser {
     repeat {
       let beginsWithWord: Bool = parsed == nil && lexer.isPlainWord
       let child: QueryNode? = lexer.isFirstDialect ? try union() : try clause()
-      if beginsWithWord, case .all(let words)? = child?.kind { for word in words { children.append(word) } } else { children.append(child) }
+      if beginsWithWord, case .all(let words)? = child?.kind {
+        for word in words { children.append(word) }
+      } else {
+        children.append(child)
+      }
     } while beginsClause && !endsOperand(of: sign)
     return children.node(isUnion: false)
   }
@@ -98,7 +108,8 @@ struct QueryParser {
   private mutating func union(isInField: Bool = false) throws(CommandError) -> QueryNode? {
     var children: Children = Children()
     repeat {
-      children.append(!lexer.isFirstDialect ? try intersection() : parsed == nil && lexer.isPlainWord ? try words() : try clause())
+      children.append(
+        !lexer.isFirstDialect ? try intersection() : parsed == nil && lexer.isPlainWord ? try words() : try clause())
     } while lexer.token == .bar && !(isInField && lexer.following == .field) && lexer.take(.bar)
     return children.node(isUnion: true)
   }
@@ -109,8 +120,8 @@ struct QueryParser {
     return children.node(isUnion: false)
   }
 
-  /// Libraries combine a list of filters as `(((a | b) | c) | d)`. So parentheses that open together are parsed in a loop, and a long chain
-  /// of one operator becomes one node.
+  /// Libraries combine a list of filters as `(((a | b) | c) | d)`. So parentheses that open together are parsed in a
+  /// loop, and a long chain of one operator becomes one node.
   @inline(never)
   private mutating func group() throws(CommandError) -> QueryNode? {
     var levels: Int = 0
@@ -137,7 +148,9 @@ struct QueryParser {
   private mutating func clause() throws(CommandError) -> QueryNode? {
     if parsed != nil { return parsed.take() ?? nil }
     try countTerm()
-    if depth == 0 { outermost = (outermost.count + 1, outermost.hasField || lexer.token == .field || lexer.token == .open) }
+    if depth == 0 {
+      outermost = (outermost.count + 1, outermost.hasField || lexer.token == .field || lexer.token == .open)
+    }
     guard depth <= Query.depthMax else { throw Self.tooLarge(Query.depthMax, "levels of nesting") }
     depth += 1
     defer { depth -= 1 }
@@ -215,7 +228,9 @@ struct QueryParser {
 
   /// Stop words, and the punctuation of ideographs.
   private func isSkipped(_ word: [UInt8]) -> Bool {
-    guard let phrases: [[[UInt8]]] = Ideographs.phrases(in: word) else { return word.withUnsafeBytes(stopWords.contains) }
+    guard let phrases: [[[UInt8]]] = Ideographs.phrases(in: word) else {
+      return word.withUnsafeBytes(stopWords.contains)
+    }
     return phrases.allSatisfy { $0.count == 1 && $0[0].withUnsafeBytes(stopWords.contains) }
   }
 
@@ -263,10 +278,14 @@ struct QueryParser {
 
   private mutating func parameter(named name: Bytes) throws(CommandError) -> [UInt8] {
     let found: [UInt8]? =
-      if let parametersByName { parametersByName[Array(name)] } else { parameters.first { $0.name.elementsEqual(name) }?.value }
+      if let parametersByName { parametersByName[Array(name)] } else {
+        parameters.first { $0.name.elementsEqual(name) }?.value
+      }
     guard let found else { throw CommandError("No such parameter `\(excerpt(name))`") }
     parameterBytes += found.count
-    guard parameterBytes <= Query.parameterBytesMax else { throw Self.tooLarge(Query.parameterBytesMax, "bytes of parameters") }
+    guard parameterBytes <= Query.parameterBytesMax else {
+      throw Self.tooLarge(Query.parameterBytesMax, "bytes of parameters")
+    }
     return found
   }
 
@@ -299,7 +318,8 @@ extension QueryNode {
   /// Makes `(a | b) | c` into `a | b | c`, and the same for conjunctions. Returns false if it has another form.
   @inline(never)
   fileprivate mutating func absorbFirstPart() -> Bool {
-    guard case let parts = kind.parts, let first: QueryNode = parts.first, first.fields == nil, first.weight == 1, first.slop == nil,
+    guard case let parts = kind.parts, let first: QueryNode = parts.first, first.fields == nil, first.weight == 1,
+      first.slop == nil,
       first.isInOrder == nil
     else { return false }
     switch (kind, first.kind) {

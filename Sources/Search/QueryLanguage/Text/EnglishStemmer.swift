@@ -21,28 +21,37 @@ package enum EnglishStemmer {
 private typealias Rule = (suffix: StaticString, replacement: StaticString)
 
 private let exceptions: [Rule] = [
-  ("skis", "ski"), ("skies", "sky"), ("dying", "die"), ("lying", "lie"), ("tying", "tie"), ("idly", "idl"), ("gently", "gentl"),
-  ("ugly", "ugli"), ("early", "earli"), ("only", "onli"), ("singly", "singl"), ("sky", "sky"), ("news", "news"), ("howe", "howe"),
+  ("skis", "ski"), ("skies", "sky"), ("dying", "die"), ("lying", "lie"), ("tying", "tie"), ("idly", "idl"),
+  ("gently", "gentl"),
+  ("ugly", "ugli"), ("early", "earli"), ("only", "onli"), ("singly", "singl"), ("sky", "sky"), ("news", "news"),
+  ("howe", "howe"),
   ("atlas", "atlas"), ("cosmos", "cosmos"), ("bias", "bias"), ("andes", "andes"),
 ]
-private let invariants: [StaticString] = ["inning", "outing", "canning", "herring", "earring", "proceed", "exceed", "succeed"]
+private let invariants: [StaticString] = [
+  "inning", "outing", "canning", "herring", "earring", "proceed", "exceed", "succeed",
+]
 private let prefixes: [StaticString] = ["gener", "commun", "arsen"]
 
 // In each list, a suffix precedes the shorter ones that it ends with.
 private let apostrophes: [Rule] = [("'s'", ""), ("'s", ""), ("'", "")]
 private let rules1b: [Rule] = [("eedly", "ee"), ("eed", "ee"), ("ingly", ""), ("edly", ""), ("ing", ""), ("ed", "")]
 private let rules2: [Rule] = [
-  ("ational", "ate"), ("tional", "tion"), ("enci", "ence"), ("anci", "ance"), ("abli", "able"), ("entli", "ent"), ("izer", "ize"),
-  ("ization", "ize"), ("ation", "ate"), ("ator", "ate"), ("alism", "al"), ("aliti", "al"), ("alli", "al"), ("fulness", "ful"),
-  ("ousli", "ous"), ("ousness", "ous"), ("iveness", "ive"), ("iviti", "ive"), ("biliti", "ble"), ("bli", "ble"), ("ogi", "og"),
+  ("ational", "ate"), ("tional", "tion"), ("enci", "ence"), ("anci", "ance"), ("abli", "able"), ("entli", "ent"),
+  ("izer", "ize"),
+  ("ization", "ize"), ("ation", "ate"), ("ator", "ate"), ("alism", "al"), ("aliti", "al"), ("alli", "al"),
+  ("fulness", "ful"),
+  ("ousli", "ous"), ("ousness", "ous"), ("iveness", "ive"), ("iviti", "ive"), ("biliti", "ble"), ("bli", "ble"),
+  ("ogi", "og"),
   ("fulli", "ful"), ("lessli", "less"), ("li", ""),
 ]
 private let rules3: [Rule] = [
-  ("ational", "ate"), ("tional", "tion"), ("alize", "al"), ("icate", "ic"), ("iciti", "ic"), ("ical", "ic"), ("ful", ""), ("ness", ""),
+  ("ational", "ate"), ("tional", "tion"), ("alize", "al"), ("icate", "ic"), ("iciti", "ic"), ("ical", "ic"),
+  ("ful", ""), ("ness", ""),
   ("ative", ""),
 ]
 private let rules4: [Rule] = [
-  ("al", ""), ("ance", ""), ("ence", ""), ("er", ""), ("ic", ""), ("able", ""), ("ible", ""), ("ant", ""), ("ement", ""), ("ment", ""),
+  ("al", ""), ("ance", ""), ("ence", ""), ("er", ""), ("ic", ""), ("able", ""), ("ible", ""), ("ant", ""),
+  ("ement", ""), ("ment", ""),
   ("ent", ""), ("ism", ""), ("ate", ""), ("iti", ""), ("ous", ""), ("ive", ""), ("ize", ""), ("ion", ""),
 ]
 
@@ -64,7 +73,9 @@ private struct Stem {
     return index
   }
 
-  private func has(_ set: StaticString, at index: Int) -> Bool { letters.indices.contains(index) && set.bytes.contains(letters[index]) }
+  private func has(_ set: StaticString, at index: Int) -> Bool {
+    letters.indices.contains(index) && set.bytes.contains(letters[index])
+  }
   private func isVowel(_ index: Int) -> Bool { has("aeiouy", at: index) }
   private func hasVowel(before end: Int) -> Bool { (0..<max(0, end)).contains(where: isVowel) }
 
@@ -137,11 +148,16 @@ private struct Stem {
 
   mutating func steps2To4() {
     if let (start, replacement) = match(rules2), start >= r1 {
-      let isAllowed: Bool = ends("ogi") ? has("l", at: start - 1) : replacement.utf8CodeUnitCount > 0 || has("cdeghkmnrt", at: start - 1)
+      let isAllowed: Bool =
+        ends("ogi") ? has("l", at: start - 1) : replacement.utf8CodeUnitCount > 0 || has("cdeghkmnrt", at: start - 1)
       if isAllowed { replace(from: start, with: replacement) }
     }
-    if let (start, replacement) = match(rules3), start >= (ends("ative") ? r2 : r1) { replace(from: start, with: replacement) }
-    if let (start, _) = match(rules4), start >= r2, !ends("ion") || has("st", at: start - 1) { replace(from: start, with: "") }
+    if let (start, replacement) = match(rules3), start >= (ends("ative") ? r2 : r1) {
+      replace(from: start, with: replacement)
+    }
+    if let (start, _) = match(rules4), start >= r2, !ends("ion") || has("st", at: start - 1) {
+      replace(from: start, with: "")
+    }
   }
 
   mutating func step5() {

@@ -1,20 +1,25 @@
 package import TernEngine
 
-/// Chinese, Japanese and Korean, whose words have no spaces between them. An index has each of their characters as a word, and a query looks for
-/// them as a phrase. So it finds every part of a sentence, without a dictionary.
+/// Chinese, Japanese and Korean, whose words have no spaces between them. An index has each of their characters as a
+/// word, and a query looks for them as a phrase. So it finds every part of a sentence, without a dictionary.
 package enum Ideographs {
-  /// The word between two of them that a space or punctuation separates, so that no phrase runs from one into the other.
+  /// The word between two of them that a space or punctuation separates, so that no phrase runs from one into the
+  /// other.
   package static let gap: [UInt8] = [UInt8(ascii: " ")]
 
-  /// A `mark` is punctuation that other scripts share. It only separates words beside ideographs, as Redis keeps it in its words.
+  /// A `mark` is punctuation that other scripts share. It only separates words beside ideographs, as Redis keeps it in
+  /// its words.
   private enum Kind { case letter, separator, mark }
 
   private static func kind(of scalar: Unicode.Scalar) -> Kind? {
     switch scalar.value {
-    case 0x3000...0x3004, 0x3008...0x303F, 0x30FB, 0xFF01...0xFF0F, 0xFF1A...0xFF20, 0xFF3B...0xFF40, 0xFF5B...0xFF65: .separator
+    case 0x3000...0x3004, 0x3008...0x303F, 0x30FB, 0xFF01...0xFF0F, 0xFF1A...0xFF20, 0xFF3B...0xFF40, 0xFF5B...0xFF65:
+      .separator
     case 0xB7, 0x2010...0x2027: .mark
     // Kana, Han and Hangul.
-    case 0x3005...0x30FF, 0x31F0...0x31FF, 0x3400...0x9FFF, 0xAC00...0xD7AF, 0xF900...0xFAFF, 0xFF66...0xFF9F, 0x20000...0x3FFFF: .letter
+    case 0x3005...0x30FF, 0x31F0...0x31FF, 0x3400...0x9FFF, 0xAC00...0xD7AF, 0xF900...0xFAFF, 0xFF66...0xFF9F,
+      0x20000...0x3FFFF:
+      .letter
     default: nil
     }
   }
@@ -26,7 +31,9 @@ package enum Ideographs {
 
   /// Whether the word in `range` is part of a longer one, as the A in 维生素A.
   package static func adjoin(_ range: Range<Int>, in text: UnsafeRawBufferPointer) -> Bool {
-    guard text.byte(at: range.upperBound) >= 0x80 || (range.lowerBound > 0 && text[range.lowerBound - 1] >= 0x80) else { return false }
+    guard text.byte(at: range.upperBound) >= 0x80 || (range.lowerBound > 0 && text[range.lowerBound - 1] >= 0x80) else {
+      return false
+    }
     return isLetter(text.part(range))
       || (3...4).contains { length in
         isLetter(text.part(max(0, range.lowerBound - length)..<range.lowerBound))
@@ -34,7 +41,8 @@ package enum Ideographs {
       }
   }
 
-  /// The ranges of the words in a text that has no other separators; nil if it has neither ideographs nor their own punctuation.
+  /// The ranges of the words in a text that has no other separators; nil if it has neither ideographs nor their own
+  /// punctuation.
   ///
   /// - Parameter splitsLetters: otherwise only punctuation separates words
   package static func ranges(in text: UnsafeRawBufferPointer, splitsLetters: Bool = true) -> [Range<Int>]? {
@@ -62,7 +70,8 @@ package enum Ideographs {
     return ranges
   }
 
-  /// The words that an index has for a word of a query, in the runs between its punctuation; nil if that is the word itself.
+  /// The words that an index has for a word of a query, in the runs between its punctuation; nil if that is the word
+  /// itself.
   package static func phrases(in word: [UInt8]) -> [[[UInt8]]]? {
     guard let ranges: [Range<Int>] = word.withUnsafeBytes({ ranges(in: $0) }) else { return nil }
     var phrases: [[[UInt8]]] = []
@@ -77,7 +86,8 @@ package enum Ideographs {
 }
 
 extension TermPattern {
-  /// The phrases that stand for a pattern with ideographs; nil if it has none. They must match exactly, as each is a word.
+  /// The phrases that stand for a pattern with ideographs; nil if it has none. They must match exactly, as each is a
+  /// word.
   package func splitAtIdeographs() throws(CommandError) -> [[TermPattern]]? {
     var text: [UInt8]
     var isOpen: (before: Bool, after: Bool) = (false, false)
@@ -104,7 +114,8 @@ extension TermPattern {
       words.map { word in
         place += 1
         guard !word.withUnsafeBytes(Ideographs.isLetter) else { return .exact(word) }
-        return place == 1 && isOpen.before ? .suffix(word) : place == count && isOpen.after ? .prefix(word) : .exact(word)
+        return place == 1 && isOpen.before
+          ? .suffix(word) : place == count && isOpen.after ? .prefix(word) : .exact(word)
       }
     }
   }

@@ -6,8 +6,10 @@ package import TernEngine
 package struct Language: Hashable, Sendable {
   /// In the order of their numbers in files.
   package static let names: [String] = [
-    "english", "arabic", "basque", "catalan", "chinese", "danish", "dutch", "finnish", "french", "german", "greek", "hindi", "hungarian",
-    "italian", "indonesian", "irish", "lithuanian", "nepali", "norwegian", "portuguese", "romanian", "russian", "spanish", "swedish",
+    "english", "arabic", "basque", "catalan", "chinese", "danish", "dutch", "finnish", "french", "german", "greek",
+    "hindi", "hungarian",
+    "italian", "indonesian", "irish", "lithuanian", "nepali", "norwegian", "portuguese", "romanian", "russian",
+    "spanish", "swedish",
     "tamil", "turkish", "armenian", "serbian", "yiddish",
   ]
   package static let all: [Language] = names.indices.map { Language(number: $0) }
@@ -20,7 +22,10 @@ package struct Language: Hashable, Sendable {
   /// A longer word is its own stem.
   private static let wordBytesMax: Int = 160
   private static let lacksLibrary: String =
-    "needs Snowball's libstemmer: install the package libstemmer0d or name its file in TERN_STEMMER_LIBRARY, and start again"
+    """
+    needs Snowball's libstemmer: install the package libstemmer0d or name its file in TERN_STEMMER_LIBRARY, and \
+    start again
+    """
   private static let stemmers: [Stemmer] = names.map(Stemmer.init)
 
   package let number: Int
@@ -29,20 +34,26 @@ package struct Language: Hashable, Sendable {
 
   /// Ignores case.
   package init?(_ name: some Collection<UInt8>) {
-    guard let number: Int = Self.names.firstIndex(where: { $0.utf8.elementsEqual(name.lazy.map(\.asciiLowercased)) }) else { return nil }
+    guard let number: Int = Self.names.firstIndex(where: { $0.utf8.elementsEqual(name.lazy.map(\.asciiLowercased)) })
+    else { return nil }
     self.number = number
   }
 
   package var name: String { Self.names[number] }
 
-  /// nil if its words can be stemmed. That does not change while the process runs, or an index would lack the stems of its earlier words.
+  /// nil if its words can be stemmed. That does not change while the process runs, or an index would lack the stems of
+  /// its earlier words.
   package var problem: String? {
-    guard self != .english, self != Self.chinese, Self.stemmers[number].stem(Bytes(start: nil, count: 0)) == nil else { return nil }
+    guard self != .english, self != Self.chinese, Self.stemmers[number].stem(Bytes(start: nil, count: 0)) == nil else {
+      return nil
+    }
     return "the language \(name) \(Self.lacksLibrary)"
   }
 
   /// The same for an index whose documents name their languages.
-  package static var problemOfField: String? { german.problem.map { _ in "a language for each document \(lacksLibrary)" } }
+  package static var problemOfField: String? {
+    german.problem.map { _ in "a language for each document \(lacksLibrary)" }
+  }
 
   package func requireStems() throws(CommandError) { if let problem { throw CommandError("ERR \(problem)") } }
 
@@ -53,14 +64,18 @@ package struct Language: Hashable, Sendable {
     guard isValidUTF8(word) else { return Array(word) }
     let stemmer: Stemmer = Self.stemmers[number]
     let stem: [UInt8]? =
-      self == Self.turkish ? Self.inHarmony(word).withUnsafeBytes(stemmer.stem).map(CaseFolding.foldedWord) : stemmer.stem(word)
+      self == Self.turkish
+      ? Self.inHarmony(word).withUnsafeBytes(stemmer.stem).map(CaseFolding.foldedWord) : stemmer.stem(word)
     return stem.flatMap { $0.isEmpty ? nil : $0 } ?? Array(word)
   }
 
-  /// Folding has made each ı an i, but Turkish endings must agree with the vowel before them: after a, o and u it is an ı again.
+  /// Folding has made each ı an i, but Turkish endings must agree with the vowel before them: after a, o and u it is an
+  /// ı again.
   private static func inHarmony(_ word: Bytes) -> [UInt8] {
     let letters: String.UnicodeScalarView = String(decoding: word, as: UTF8.self).unicodeScalars
-    let (back, others): (String.UnicodeScalarView, String.UnicodeScalarView) = ("aou".unicodeScalars, "aoueöü".unicodeScalars)
+    let (back, others): (String.UnicodeScalarView, String.UnicodeScalarView) = (
+      "aou".unicodeScalars, "aoueöü".unicodeScalars
+    )
     var isBack: Bool = letters.first(where: others.contains).map(back.contains) ?? false
     return letters.flatMap { (letter: Unicode.Scalar) -> Unicode.Scalar.UTF8View in
       if others.contains(letter) { isBack = back.contains(letter) }

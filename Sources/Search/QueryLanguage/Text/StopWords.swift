@@ -1,8 +1,11 @@
 /// Words that are neither indexed nor searched for.
 package struct StopWords: Sendable {
   package static let standard: StopWords = StopWords(
-    "a an and are as at be but by for if in into is it no not of on or such that the their then there these they this to was will with"
-      .utf8.split(separator: 32).map { Array($0) })
+    """
+    a an and are as at be but by for if in into is it no not of on or such that the their then there these they \
+    this to was will with
+    """
+    .utf8.split(separator: 32).map { Array($0) })
 
   /// Sorted and folded.
   package let words: [[UInt8]]

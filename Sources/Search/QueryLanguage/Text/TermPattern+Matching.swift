@@ -29,13 +29,15 @@ extension TermPattern {
     }
   }
 
-  /// Allocates nothing. At worst it takes time in proportion to the product of both lengths. A fuzzy distance counts up to 3.
+  /// Allocates nothing. At worst it takes time in proportion to the product of both lengths. A fuzzy distance counts up
+  /// to 3.
   package func matches(_ term: UnsafeRawBufferPointer) -> Bool {
     switch self {
     case .exact(let text): text.count == term.count && text.withUnsafeBytes { term.has($0, at: 0) }
     case .prefix(let text): text.withUnsafeBytes { term.has($0, at: 0) }
     case .suffix(let text): text.withUnsafeBytes { term.has($0, at: term.count - text.count) }
-    case .infix(let text): text.withUnsafeBytes { text in (0...max(0, term.count - text.count)).contains { term.has(text, at: $0) } }
+    case .infix(let text):
+      text.withUnsafeBytes { text in (0...max(0, term.count - text.count)).contains { term.has(text, at: $0) } }
     case .wildcard(let pattern): pattern.withUnsafeBytes { Self.matches(term, wildcard: $0) }
     case .fuzzy(let text, let distance): text.withUnsafeBytes { Self.isNear($0, term, edits: min(distance, 3)) }
     }
@@ -83,7 +85,9 @@ extension TermPattern {
 extension UnsafeRawBufferPointer {
   func has(_ text: Bytes, at offset: Int) -> Bool {
     guard offset >= 0, text.count <= count - offset else { return false }
-    guard let base: UnsafeRawPointer = baseAddress, let other: UnsafeRawPointer = text.baseAddress, !text.isEmpty else { return true }
+    guard let base: UnsafeRawPointer = baseAddress, let other: UnsafeRawPointer = text.baseAddress, !text.isEmpty else {
+      return true
+    }
     return self[offset] == text[0] && tern_memcmp(base + offset, other, text.count) == 0
   }
 }

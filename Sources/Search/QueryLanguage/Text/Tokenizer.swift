@@ -1,7 +1,7 @@
 /// Splits text into words as RediSearch does.
 ///
-/// Spaces, tabs and ASCII punctuation other than `_` separate words, unless a backslash precedes them. Other control characters, even line
-/// breaks, are dropped without ending the word. Unlike there, each of the `Ideographs` is a word.
+/// Spaces, tabs and ASCII punctuation other than `_` separate words, unless a backslash precedes them. Other control
+/// characters, even line breaks, are dropped without ending the word. Unlike there, each of the `Ideographs` is a word.
 package struct Tokenizer {
   private var word: [UInt8] = Array(repeating: 0, count: 64)
   private var folded: [UInt8] = []
@@ -19,8 +19,9 @@ package struct Tokenizer {
   package init(splitsIdeographs: Bool = true) { self.splitsIdeographs = splitsIdeographs }
 
   /// `body` gets each word folded, valid while it runs, and its place in `text`. Stop words are included.
-  package mutating func forEachWord(in text: UnsafeRawBufferPointer, _ body: (_ word: UnsafeRawBufferPointer, _ range: Range<Int>) -> Void)
-  {
+  package mutating func forEachWord(
+    in text: UnsafeRawBufferPointer, _ body: (_ word: UnsafeRawBufferPointer, _ range: Range<Int>) -> Void
+  ) {
     let classes: [UInt8] = Self.classes
     var i: Int = 0
     ideographEnd = nil
@@ -42,7 +43,9 @@ package struct Tokenizer {
 
   /// For a word beyond ASCII, of which `word` has a copy with this length.
   @inline(never)
-  private mutating func forEachWord(in text: Bytes, _ range: Range<Int>, _ length: Int, _ body: (Bytes, Range<Int>) -> Void) {
+  private mutating func forEachWord(
+    in text: Bytes, _ range: Range<Int>, _ length: Int, _ body: (Bytes, Range<Int>) -> Void
+  ) {
     guard let parts: [Range<Int>] = Ideographs.ranges(in: text.part(range), splitsLetters: splitsIdeographs) else {
       ideographEnd = nil
       return fold(length) { body($0, range) }
@@ -58,7 +61,9 @@ package struct Tokenizer {
         continue
       }
       let isIdeograph: Bool = splitsIdeographs && Ideographs.isLetter(text.part(place))
-      if isIdeograph, let end: Int = ideographEnd, end < place.lowerBound { Ideographs.gap.withUnsafeBytes { body($0, end..<end) } }
+      if isIdeograph, let end: Int = ideographEnd, end < place.lowerBound {
+        Ideographs.gap.withUnsafeBytes { body($0, end..<end) }
+      }
       ideographEnd = isIdeograph ? place.upperBound : nil
       fold(length) { body($0, place) }
     }
@@ -74,7 +79,8 @@ package struct Tokenizer {
   /// Returns false if `out` is full before the word ends. `all` collects the bits of the word's bytes.
   @inline(__always)
   private static func copyWord(
-    _ text: Bytes, _ i: inout Int, _ classes: [UInt8], to out: UnsafeMutableRawBufferPointer, _ length: inout Int, _ all: inout UInt8
+    _ text: Bytes, _ i: inout Int, _ classes: [UInt8], to out: UnsafeMutableRawBufferPointer, _ length: inout Int,
+    _ all: inout UInt8
   ) -> Bool {
     while i < text.count {
       guard length < out.count else { return false }

@@ -39,7 +39,9 @@ extension UnsafeRawBufferPointer {
       guard self[i].isContinuation else { return nil }
       value = value << 6 | UInt32(self[i] & 0x3F)
     }
-    guard value >= (length == 2 ? 0x80 : length == 3 ? 0x800 : 0x10000), let scalar = Unicode.Scalar(value) else { return nil }
+    guard value >= (length == 2 ? 0x80 : length == 3 ? 0x800 : 0x10000), let scalar = Unicode.Scalar(value) else {
+      return nil
+    }
     return (scalar, length)
   }
 }

@@ -17,7 +17,8 @@ extension BloomCommands {
     func filter(_ call: Call, in heap: ValueHeap) throws(CommandError) -> BloomFilter {
       guard creates else { throw notFound }
       // The further layers share the other half of the rate.
-      guard let layer = BloomFilter.Layer(capacity: UInt64(capacity), errorRate: isScaling ? errorRate / 2 : errorRate) else {
+      guard let layer = BloomFilter.Layer(capacity: UInt64(capacity), errorRate: isScaling ? errorRate / 2 : errorRate)
+      else {
         throw CommandError("ERR could not create filter: it would need more than 1 GB")
       }
       return try create(BloomFilter.Header(isScaling: isScaling, expansion: UInt64(expansion)), [layer], call, in: heap)
@@ -26,12 +27,15 @@ extension BloomCommands {
 
   private static let notFound: CommandError = CommandError("ERR not found")
 
-  /// A filter allocates memory as it fills, so one that could never fit is refused here, unless the command comes from a primary.
+  /// A filter allocates memory as it fills, so one that could never fit is refused here, unless the command comes from
+  /// a primary.
   private static func create(
     _ header: BloomFilter.Header, _ layers: [BloomFilter.Layer], _ call: Call, in heap: ValueHeap
   ) throws(CommandError) -> BloomFilter {
     let limit: Int = call.engine.settings.memory.bytesMax
-    if limit > 0, layers.reduce(0, { $0 + $1.bits.byteCount }) > limit, call.session.gates.isDisjoint(with: [.primaryLink, .loader]) {
+    if limit > 0, layers.reduce(0, { $0 + $1.bits.byteCount }) > limit,
+      call.session.gates.isDisjoint(with: [.primaryLink, .loader])
+    {
       throw CommandError("OOM the filter would need more than 'maxmemory'.")
     }
     return BloomFilter(header, layers, in: heap)
@@ -56,7 +60,9 @@ extension BloomCommands {
       guard word + 1 < call.count else { throw CommandError("ERR no expansion") }
       options.expansion = try call.integer(word + 1, or: CommandError("ERR bad expansion"))
       guard options.expansion >= 1 else { throw CommandError("ERR expansion should be greater or equal to 1") }
-      guard options.expansion <= Options.expansionMax else { throw CommandError("ERR expansion must be at most \(Options.expansionMax)") }
+      guard options.expansion <= Options.expansionMax else {
+        throw CommandError("ERR expansion must be at most \(Options.expansionMax)")
+      }
       guard options.isScaling else { throw CommandError("Nonscaling filters cannot expand") }
     }
     try call.changeValue(of: BloomFilter.self) { (root, heap) throws(CommandError) in
@@ -101,7 +107,9 @@ extension BloomCommands {
       i += 1
     }
     guard i + 1 < call.count else { throw .wrongArity(call.name) }
-    guard options.capacity > 0, options.errorRate > 0, options.errorRate < 1, (1...Options.expansionMax).contains(options.expansion) else {
+    guard options.capacity > 0, options.errorRate > 0, options.errorRate < 1,
+      (1...Options.expansionMax).contains(options.expansion)
+    else {
       throw CommandError("Bad argument received")
     }
     try add(call, from: i + 1, options)
@@ -155,7 +163,8 @@ extension BloomCommands {
   }
 
   static func count(_ call: Call) throws(CommandError) {
-    call.reply.integer(Int64(clamping: try call.value(of: BloomFilter.self).map { BloomFilter($0).header.itemCount } ?? 0))
+    call.reply.integer(
+      Int64(clamping: try call.value(of: BloomFilter.self).map { BloomFilter($0).header.itemCount } ?? 0))
   }
 
   static func info(_ call: Call) throws(CommandError) {
@@ -165,8 +174,10 @@ extension BloomCommands {
     let all: [(word: StaticString, name: StaticString, value: UInt64?)] = [
       ("CAPACITY", "Capacity", filter.layers.reduce(0) { $0 &+ $1.capacity }),
       // As RedisBloom counts it. MEMORY USAGE has the memory that is in use here.
-      ("SIZE", "Size", UInt64(32 + 64 * header.layerCount + filter.fullBytes)), ("FILTERS", "Number of filters", UInt64(header.layerCount)),
-      ("ITEMS", "Number of items inserted", header.itemCount), ("EXPANSION", "Expansion rate", header.isScaling ? header.expansion : nil),
+      ("SIZE", "Size", UInt64(32 + 64 * header.layerCount + filter.fullBytes)),
+      ("FILTERS", "Number of filters", UInt64(header.layerCount)),
+      ("ITEMS", "Number of items inserted", header.itemCount),
+      ("EXPANSION", "Expansion rate", header.isScaling ? header.expansion : nil),
     ]
     let fields = all.filter { call.count == 2 || call.is(2, $0.word) }
     guard !fields.isEmpty else { throw CommandError("Invalid information value") }
@@ -187,8 +198,8 @@ extension BloomCommands {
         text.withMemoryRebound(to: CChar.self) { Int(tern_format_short(layer.errorRate, $0.baseAddress)) }
       }
       call.reply.bulk(
-        "bytes:\(layer.bits.byteCount) bits:\(layer.bitCount) hashes:\(layer.hashCount) hashwidth:64 capacity:\(layer.capacity) "
-          + "size:\(layer.itemCount) ratio:\(rate)")
+        "bytes:\(layer.bits.byteCount) bits:\(layer.bitCount) hashes:\(layer.hashCount) hashwidth:64 "
+          + "capacity:\(layer.capacity) size:\(layer.itemCount) ratio:\(rate)")
     }
   }
 

@@ -7,7 +7,8 @@ internal import TernEngine
 /// for each layer: bytes 8, bits 8, items 8, error rate 8, bits per item 8, hashes 4, capacity 8, a zero 1
 /// ```
 ///
-/// The others have the bits of one layer after the other. A chunk's cursor is 1 plus the number of these bytes up to its end.
+/// The others have the bits of one layer after the other. A chunk's cursor is 1 plus the number of these bytes up to
+/// its end.
 extension BloomFilter {
   private static let chunkBytesMax: Int = 256 << 10
   private static let headerBytes: Int = 20
@@ -32,12 +33,15 @@ extension BloomFilter {
 
   private var description: [UInt8] {
     var bytes: [UInt8] = []
-    func add(_ value: UInt64, _ width: Int = 8) { withUnsafeBytes(of: value.littleEndian) { bytes += $0.prefix(width) } }
+    func add(_ value: UInt64, _ width: Int = 8) {
+      withUnsafeBytes(of: value.littleEndian) { bytes += $0.prefix(width) }
+    }
     add(header.itemCount)
     for value in [UInt64(header.layerCount), header.options, header.expansion] { add(value, 4) }
     for layer in layers {
       for value in [
-        UInt64(layer.bits.byteCount), layer.bitCount, layer.itemCount, layer.errorRate.bitPattern, layer.bitsPerItem.bitPattern,
+        UInt64(layer.bits.byteCount), layer.bitCount, layer.itemCount, layer.errorRate.bitPattern,
+        layer.bitsPerItem.bitPattern,
       ] {
         add(value)
       }
@@ -61,7 +65,9 @@ extension BloomFilter {
     var layers: [Layer] = []
     while !rest.isEmpty {
       let (bytes, bits, items): (UInt64, UInt64, UInt64) = (take(), take(), take())
-      let (rate, perItem, hashes): (Double, Double, UInt64) = (Double(bitPattern: take()), Double(bitPattern: take()), take(4))
+      let (rate, perItem, hashes): (Double, Double, UInt64) = (
+        Double(bitPattern: take()), Double(bitPattern: take()), take(4)
+      )
       guard
         var layer: Layer = Layer(
           capacity: take(), errorRate: rate, hashCount: hashes, bitsPerItem: perItem, bitCount: bits, byteCount: bytes),
@@ -76,8 +82,12 @@ extension BloomFilter {
   /// Writes a chunk of bits.
   mutating func load(_ chunk: UnsafeRawBufferPointer, cursor: Int, in heap: ValueHeap) throws(CommandError) {
     guard cursor > chunk.count else { throw .badChunk }
-    guard let (layer, offset) = place(of: cursor - 1 - chunk.count) else { throw CommandError("ERR invalid offset - no link found") }
-    guard chunk.count <= layers[layer].bits.byteCount - offset else { throw CommandError("ERR invalid chunk - Too big for current filter") }
+    guard let (layer, offset) = place(of: cursor - 1 - chunk.count) else {
+      throw CommandError("ERR invalid offset - no link found")
+    }
+    guard chunk.count <= layers[layer].bits.byteCount - offset else {
+      throw CommandError("ERR invalid chunk - Too big for current filter")
+    }
     makeEditable(in: heap)
     layers[layer].bits.write(chunk, at: offset, in: heap)
   }

@@ -15,7 +15,9 @@ extension BloomFilter: DataType, @unchecked Sendable {
     let layers: UnsafeMutableBufferPointer<Layer> = BloomFilter(root).layers
     var (layer, page): (Int, Int) = Int(cursor ?? 0).quotientAndRemainder(dividingBy: 1 << 32)
     var left: Int = steps
-    while layer < layers.count, layers[layer].bits.free(from: &page, steps: &left, in: heap) { (layer, page) = (layer + 1, 0) }
+    while layer < layers.count, layers[layer].bits.free(from: &page, steps: &left, in: heap) {
+      (layer, page) = (layer + 1, 0)
+    }
     cursor = layer < layers.count ? UInt64(layer << 32 | page) : nil
     if cursor == nil { heap.discard(root) }
     return steps - left
@@ -56,7 +58,8 @@ extension BloomFilter: DataType, @unchecked Sendable {
     init(_ filter: BloomFilter) {
       self.filter = filter
       let header: Header = filter.header
-      ready = [header.itemCount, UInt64(header.layerCount), header.options, header.expansion].reversed().map(ValueItem.unsigned)
+      ready = [header.itemCount, UInt64(header.layerCount), header.options, header.expansion].reversed().map(
+        ValueItem.unsigned)
     }
 
     mutating func next() -> ValueItem? {
@@ -66,7 +69,8 @@ extension BloomFilter: DataType, @unchecked Sendable {
       guard let start: Int = offset else {
         offset = 0
         ready = [
-          .double(present.errorRate), .unsigned(present.hashCount), .double(present.bitsPerItem), .unsigned(present.bitCount), .unsigned(0),
+          .double(present.errorRate), .unsigned(present.hashCount), .double(present.bitsPerItem),
+          .unsigned(present.bitCount), .unsigned(0),
           .string(count: present.bits.byteCount),
         ].reversed()
         return .unsigned(present.capacity)
@@ -103,10 +107,14 @@ extension BloomFilter: DataType, @unchecked Sendable {
         self.header = Header(itemCount: items, layerCount: count, options: options, expansion: expansion)
         return self.header != nil
       }
-      guard case (.unsigned(let capacity), .double(let rate), .unsigned(let hashes)) = (fields[0], fields[1], fields[2]),
-        case (.double(let perItem), .unsigned(let bits), .unsigned(0), .string(let bytes)) = (fields[3], fields[4], fields[5], fields[6]),
+      guard
+        case (.unsigned(let capacity), .double(let rate), .unsigned(let hashes)) = (fields[0], fields[1], fields[2]),
+        case (.double(let perItem), .unsigned(let bits), .unsigned(0), .string(let bytes)) = (
+          fields[3], fields[4], fields[5], fields[6]
+        ),
         let layer: Layer = Layer(
-          capacity: capacity, errorRate: rate, hashCount: hashes, bitsPerItem: perItem, bitCount: bits, byteCount: UInt64(bytes)),
+          capacity: capacity, errorRate: rate, hashCount: hashes, bitsPerItem: perItem, bitCount: bits,
+          byteCount: UInt64(bytes)),
         layers.count < header.layerCount, layers.reduce(bytes, { $0 + $1.bits.byteCount }) <= BloomFilter.bytesMax
       else { return false }
       layers.append(layer)

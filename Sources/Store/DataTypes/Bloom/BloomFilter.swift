@@ -3,8 +3,9 @@ internal import TernEngine
 
 /// A scalable Bloom filter (Almeida et al., 2007): a chain of plain filters, here called layers.
 ///
-/// An item that no layer has goes into the last one. When that holds its capacity, a larger one with half the error rate is added, so the
-/// rates add up to the one that was asked for. Sizes and hashes are those of RedisBloom, so both give the same answers and the same files.
+/// An item that no layer has goes into the last one. When that holds its capacity, a larger one with half the error
+/// rate is added, so the rates add up to the one that was asked for. Sizes and hashes are those of RedisBloom, so both
+/// give the same answers and the same files.
 ///
 /// ```
 /// root   the heap's header │ Header │ Layer │ Layer …
@@ -58,8 +59,12 @@ struct BloomFilter {
   }
 
   var header: Header {
-    @inline(__always) unsafeAddress { UnsafePointer((root + ValueHeap.rootHeaderBytes).assumingMemoryBound(to: Header.self)) }
-    @inline(__always) nonmutating unsafeMutableAddress { (root + ValueHeap.rootHeaderBytes).assumingMemoryBound(to: Header.self) }
+    @inline(__always) unsafeAddress {
+      UnsafePointer((root + ValueHeap.rootHeaderBytes).assumingMemoryBound(to: Header.self))
+    }
+    @inline(__always) nonmutating unsafeMutableAddress {
+      (root + ValueHeap.rootHeaderBytes).assumingMemoryBound(to: Header.self)
+    }
   }
 
   /// At least one.
@@ -100,7 +105,8 @@ struct BloomFilter {
     guard header.isScaling else { throw CommandError("ERR non scaling filter is full") }
     let last: Layer = layers[header.layerCount - 1]
     let (capacity, overflow): (UInt64, Bool) = last.capacity.multipliedReportingOverflow(by: header.expansion)
-    guard !overflow, header.layerCount < Self.layersMax, let next: Layer = Layer(capacity: capacity, errorRate: last.errorRate / 2),
+    guard !overflow, header.layerCount < Self.layersMax,
+      let next: Layer = Layer(capacity: capacity, errorRate: last.errorRate / 2),
       fullBytes + next.bits.byteCount <= Self.bytesMax
     else { throw CommandError("ERR the filter is full: it cannot grow beyond 1 GB, or \(Self.layersMax) sub-filters") }
     let old: ValueBlock = root
@@ -113,20 +119,25 @@ extension BloomFilter.Layer {
   /// The smallest rate, 2⁻¹⁰⁷⁴, needs fewer.
   private static var hashesMax: UInt64 { 2048 }
 
-  /// An empty layer of the best size; nil if it would be too large. The constants are ln 2 and its square, rounded as RedisBloom has them.
+  /// An empty layer of the best size; nil if it would be too large. The constants are ln 2 and its square, rounded as
+  /// RedisBloom has them.
   init?(capacity: UInt64, errorRate: Double) {
     let bitsPerItem: Double = -tern_log(errorRate) / 0.480453013918201
     let bits: Double = Double(capacity) * bitsPerItem
     guard bitsPerItem > 0, bits <= Double(BloomFilter.bytesMax) * 8 else { return nil }
     let bitCount: UInt64 = (max(1, UInt64(bits)) + 63) & ~63
     self.init(
-      capacity: capacity, errorRate: errorRate, hashCount: UInt64((0.693147180559945 * bitsPerItem).rounded(.up)), bitsPerItem: bitsPerItem,
+      capacity: capacity, errorRate: errorRate, hashCount: UInt64((0.693147180559945 * bitsPerItem).rounded(.up)),
+      bitsPerItem: bitsPerItem,
       bitCount: bitCount, byteCount: bitCount / 8)
   }
 
   /// An empty layer as a file describes it; nil if the numbers contradict each other.
-  init?(capacity: UInt64, errorRate: Double, hashCount: UInt64, bitsPerItem: Double, bitCount: UInt64, byteCount: UInt64) {
-    guard (1...UInt64(BloomFilter.bytesMax)).contains(byteCount), (1...byteCount * 8).contains(bitCount), capacity > 0, errorRate > 0,
+  init?(
+    capacity: UInt64, errorRate: Double, hashCount: UInt64, bitsPerItem: Double, bitCount: UInt64, byteCount: UInt64
+  ) {
+    guard (1...UInt64(BloomFilter.bytesMax)).contains(byteCount), (1...byteCount * 8).contains(bitCount), capacity > 0,
+      errorRate > 0,
       errorRate < 1, (1...Self.hashesMax).contains(hashCount)
     else { return nil }
     self.init(
@@ -148,7 +159,8 @@ extension BloomFilter.Layer {
 
   @inline(__always)
   fileprivate mutating func insert(_ hash: BloomFilter.Hash, in heap: ValueHeap) {
-    bits.insert(count: hashCount, in: heap) { [bitCount] in Int(truncatingIfNeeded: (hash.a &+ $0 &* hash.b) % bitCount) }
+    bits.insert(count: hashCount, in: heap) { [bitCount] in Int(truncatingIfNeeded: (hash.a &+ $0 &* hash.b) % bitCount)
+    }
     itemCount &+= 1
   }
 }

@@ -2,8 +2,8 @@ internal import TernEngine
 
 /// An array of bits in pages of 1 KB, under a radix tree.
 ///
-/// A write during a snapshot copies one page and the nodes above it, however large the array is. A page without any set bit need not exist,
-/// so creating an array takes no time.
+/// A write during a snapshot copies one page and the nodes above it, however large the array is. A page without any set
+/// bit need not exist, so creating an array takes no time.
 ///
 /// ```
 /// depth 0   the root is the only page, as long as the array    up to 1 KB
@@ -51,14 +51,17 @@ struct PagedBits {
 
   @inline(__always)
   private mutating func editableRoot(in heap: ValueHeap) -> ValueBlock {
-    let block: ValueBlock = root.map(heap.editable) ?? newBlock(rootShift == Self.pageShift ? byteCount : Self.pageBytes, in: heap)
+    let block: ValueBlock =
+      root.map(heap.editable) ?? newBlock(rootShift == Self.pageShift ? byteCount : Self.pageBytes, in: heap)
     root = block
     return block
   }
 
   /// The place of the byte at `offset`, in a page that may be changed.
   @inline(__always)
-  private mutating func editable(_ offset: Int, below editableRoot: ValueBlock, in heap: ValueHeap) -> UnsafeMutablePointer<UInt8> {
+  private mutating func editable(_ offset: Int, below editableRoot: ValueBlock, in heap: ValueHeap)
+    -> UnsafeMutablePointer<UInt8>
+  {
     var block: ValueBlock = editableRoot
     var shift: Int = rootShift
     while shift > Self.pageShift {
@@ -111,7 +114,9 @@ struct PagedBits {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(min(limit, byteCount - offset))
     Self.forEachPart(of: offset..<min(byteCount, offset + limit)) { part in
-      guard let start: UnsafeMutablePointer<UInt8> = find(part.lowerBound) else { return bytes += repeatElement(0, count: part.count) }
+      guard let start: UnsafeMutablePointer<UInt8> = find(part.lowerBound) else {
+        return bytes += repeatElement(0, count: part.count)
+      }
       bytes += UnsafeBufferPointer(start: start, count: part.count)
     }
     return bytes
@@ -120,10 +125,12 @@ struct PagedBits {
   /// The bytes end within the array.
   mutating func write(_ bytes: UnsafeRawBufferPointer, at offset: Int, in heap: ValueHeap) {
     Self.forEachPart(of: offset..<(offset + bytes.count)) { part in
-      let source: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: bytes[(part.lowerBound - offset)..<(part.upperBound - offset)])
+      let source: UnsafeRawBufferPointer = UnsafeRawBufferPointer(
+        rebasing: bytes[(part.lowerBound - offset)..<(part.upperBound - offset)])
       guard find(part.lowerBound) != nil || source.contains(where: { $0 != 0 }) else { return }
       let top: ValueBlock = editableRoot(in: heap)
-      UnsafeMutableRawBufferPointer(start: editable(part.lowerBound, below: top, in: heap), count: part.count).copyMemory(from: source)
+      UnsafeMutableRawBufferPointer(start: editable(part.lowerBound, below: top, in: heap), count: part.count)
+        .copyMemory(from: source)
     }
   }
 
@@ -132,7 +139,9 @@ struct PagedBits {
   func copy(in heap: ValueHeap) -> PagedBits {
     func copied(_ block: ValueBlock, _ level: Int) -> ValueBlock {
       let copy: ValueBlock = heap.copy(block)
-      for i in 0..<Self.fanout where level > 0 { Self.children(copy)[i] = Self.children(block)[i].map { copied($0, level - 1) } }
+      for i in 0..<Self.fanout where level > 0 {
+        Self.children(copy)[i] = Self.children(block)[i].map { copied($0, level - 1) }
+      }
       return copy
     }
     var other: PagedBits = self
@@ -140,7 +149,8 @@ struct PagedBits {
     return other
   }
 
-  /// Discards the pages from number `page` on, and each node after its last page, while there are `steps`. Returns whether all are gone.
+  /// Discards the pages from number `page` on, and each node after its last page, while there are `steps`. Returns
+  /// whether all are gone.
   func free(from page: inout Int, steps: inout Int, in heap: ValueHeap) -> Bool {
     func release(_ block: ValueBlock?, _ level: Int, first: Int) -> Bool {
       let span: Int = 1 << (level * Self.fanoutShift)

@@ -13,7 +13,9 @@ extension GeoCommands {
     return point
   }
 
-  private static func fixed(_ value: Double, _ digits: Int32) -> String { withFixed(value, digits) { String(decoding: $0, as: UTF8.self) } }
+  private static func fixed(_ value: Double, _ digits: Int32) -> String {
+    withFixed(value, digits) { String(decoding: $0, as: UTF8.self) }
+  }
 
   /// `%.<digits>f`.
   static func withFixed<R>(_ value: Double, _ digits: Int32, _ body: (UnsafeRawBufferPointer) -> R) -> R {
@@ -54,7 +56,9 @@ extension GeoCommands {
   static func reply(_ call: Call, distance: Double) {
     // printf takes longer than the search. Only it can round a product that is almost halfway between two results.
     let scaled: Double = distance * 10_000
-    guard scaled > 0, scaled < 1e12, abs(scaled - scaled.rounded()) < 0.499 else { return withFixed(distance, 4) { call.reply.bulk($0) } }
+    guard scaled > 0, scaled < 1e12, abs(scaled - scaled.rounded()) < 0.499 else {
+      return withFixed(distance, 4) { call.reply.bulk($0) }
+    }
     let (whole, fraction): (Int64, Int64) = Int64(scaled.rounded()).quotientAndRemainder(dividingBy: 10_000)
     withUnsafeTemporaryAllocation(byteCount: 32, alignment: 8) { text in
       guard let start: UnsafeMutableRawPointer = text.baseAddress else { return }
@@ -111,7 +115,11 @@ extension GeoCommands {
     let set = try call.database.sortedSet(call.key(1))
     call.reply.array(call.count - 2)
     for i in 2..<max(2, call.count) {
-      if let score = set?.score(call[i].buffer) { call.reply.bulk(GeoCell(score: score).text) } else { call.reply.null() }
+      if let score = set?.score(call[i].buffer) {
+        call.reply.bulk(GeoCell(score: score).text)
+      } else {
+        call.reply.null()
+      }
     }
   }
 
@@ -119,7 +127,9 @@ extension GeoCommands {
     guard call.count <= 5 else { throw .syntax }
     let unit = call.count == 5 ? try unit(call, 4) : 1
     let set = try call.database.sortedSet(call.key(1))
-    guard let set, let from = set.place(call[2].buffer), let to = set.place(call[3].buffer) else { return call.reply.null() }
+    guard let set, let from = set.place(call[2].buffer), let to = set.place(call[3].buffer) else {
+      return call.reply.null()
+    }
     reply(call, distance: from.distance(to: to) / unit)
   }
 }

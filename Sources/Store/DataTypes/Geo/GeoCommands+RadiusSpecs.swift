@@ -7,10 +7,12 @@ extension GeoCommands {
     keys: [
       .one([.readOnly, .access]),
       KeySpec([.overwrite, .update], begin: .keyword("STORE", startFrom: 6), find: .range(last: 0, step: 1, limit: 0)),
-      KeySpec([.overwrite, .update], begin: .keyword("STOREDIST", startFrom: 6), find: .range(last: 0, step: 1, limit: 0)),
+      KeySpec(
+        [.overwrite, .update], begin: .keyword("STOREDIST", startFrom: 6), find: .range(last: 0, step: 1, limit: 0)),
     ],
     categories: [.geo], group: .geo, since: "3.2.0",
-    summary: "Finds the places around a point, and may keep them.", complexity: "O(N + M log M): N places in the area searched, M found",
+    summary: "Finds the places around a point, and may keep them.",
+    complexity: "O(N + M log M): N places in the area searched, M found",
     deprecated: .init(since: "6.2.0", replacedBy: "`GEOSEARCH` or `GEOSEARCHSTORE`, `BYRADIUS`"),
     history: [.init("6.2.0", "Option `ANY` of `COUNT`."), .init("7.0.0", "Units in capitals.")],
     arguments: [
@@ -69,10 +71,12 @@ extension GeoCommands {
     keys: [
       .one([.readOnly, .access]),
       KeySpec([.overwrite, .update], begin: .keyword("STORE", startFrom: 5), find: .range(last: 0, step: 1, limit: 0)),
-      KeySpec([.overwrite, .update], begin: .keyword("STOREDIST", startFrom: 5), find: .range(last: 0, step: 1, limit: 0)),
+      KeySpec(
+        [.overwrite, .update], begin: .keyword("STOREDIST", startFrom: 5), find: .range(last: 0, step: 1, limit: 0)),
     ],
     categories: [.geo], group: .geo, since: "3.2.0",
-    summary: "Finds the places around a place, and may keep them.", complexity: "O(N + M log M): N places in the area searched, M found",
+    summary: "Finds the places around a place, and may keep them.",
+    complexity: "O(N + M log M): N places in the area searched, M found",
     deprecated: .init(since: "6.2.0", replacedBy: "`GEOSEARCH` or `GEOSEARCHSTORE`, `FROMMEMBER` and `BYRADIUS`"),
     history: [.init("7.0.0", "Units in capitals.")],
     arguments: [

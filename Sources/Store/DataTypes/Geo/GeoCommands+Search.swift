@@ -79,12 +79,16 @@ extension GeoCommands {
   }
 
   /// The position of a member. A missing key is allowed, but a missing member is an error.
-  private static func readMember(_ call: Call, _ index: Int, _ set: SortedSetView?, _ request: inout Request) throws(CommandError) {
+  private static func readMember(_ call: Call, _ index: Int, _ set: SortedSetView?, _ request: inout Request)
+    throws(CommandError)
+  {
     guard let set else {
       request.isNowhere = true
       return
     }
-    guard let point = set.place(call[index].buffer) else { throw CommandError("ERR could not decode requested zset member") }
+    guard let point = set.place(call[index].buffer) else {
+      throw CommandError("ERR could not decode requested zset member")
+    }
     request.centre = point
   }
 
@@ -145,11 +149,15 @@ extension GeoCommands {
     return i + 1
   }
 
-  private static func readArea(_ call: Call, _ i: Int, _ set: SortedSetView?, _ request: inout Request) throws(CommandError) -> Int {
+  private static func readArea(_ call: Call, _ i: Int, _ set: SortedSetView?, _ request: inout Request)
+    throws(CommandError) -> Int
+  {
     let left = call.count - i - 1
     // A polygon has its own centre.
     if case .polygon? = request.shape { throw .syntax }
-    if call.is(i, "BYPOLYGON"), left >= 2, !request.hasCentre, request.shape == nil { return try readPolygon(call, i + 1, &request) }
+    if call.is(i, "BYPOLYGON"), left >= 2, !request.hasCentre, request.shape == nil {
+      return try readPolygon(call, i + 1, &request)
+    }
     let isFromPoint = request.hasCentre && !request.isFromMember
     let isBox: Bool =
       switch request.shape {
@@ -197,7 +205,9 @@ extension GeoCommands {
   static func radius(_ call: Call) throws(CommandError) { try search(call, .radius(stores: true)) }
   static func radiusReadOnly(_ call: Call) throws(CommandError) { try search(call, .radius(stores: false)) }
   static func radiusByMember(_ call: Call) throws(CommandError) { try search(call, .radiusByMember(stores: true)) }
-  static func radiusByMemberReadOnly(_ call: Call) throws(CommandError) { try search(call, .radiusByMember(stores: false)) }
+  static func radiusByMemberReadOnly(_ call: Call) throws(CommandError) {
+    try search(call, .radiusByMember(stores: false))
+  }
 
   private static func search(_ call: Call, _ form: Form) throws(CommandError) {
     var source = 1
@@ -243,7 +253,8 @@ extension GeoCommands {
   }
 
   private static func store(
-    _ call: Call, _ destination: Int, _ set: SortedSetView?, _ found: [GeoMatch], _ request: Request, event: StaticString
+    _ call: Call, _ destination: Int, _ set: SortedSetView?, _ found: [GeoMatch], _ request: Request,
+    event: StaticString
   ) {
     let database = call.database
     let key = call.key(destination)
@@ -253,12 +264,15 @@ extension GeoCommands {
       set?.forEach(match.rank..<match.rank + 1, withScores: false) { member, _ in builder.append(member, score) }
     }
     let existed = database.peek(key) != nil
-    database.replaceSortedSet(key, builder.finish(), event: event) { recordWhole(key, in: database, replacing: existed, event: event) }
+    database.replaceSortedSet(key, builder.finish(), event: event) {
+      recordWhole(key, in: database, replacing: existed, event: event)
+    }
     if found.count > 1 { call.engine.dirty &+= Int64(found.count - 1) }
     call.reply.integer(found.count)
   }
 
-  /// Logs the new sorted set with ZADD commands. Searches could have other results elsewhere, as the sines of machines differ.
+  /// Logs the new sorted set with ZADD commands. Searches could have other results elsewhere, as the sines of machines
+  /// differ.
   private static func recordWhole(_ key: KeyView, in database: Database, replacing: Bool, event: StaticString) {
     let (effects, index): (Effects, Int) = (database.effects, database.index)
     if replacing {

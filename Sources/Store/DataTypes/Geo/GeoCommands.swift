@@ -78,7 +78,8 @@ package enum GeoCommands {
     "GEOSEARCH", arity: -7, flags: [.readonly],
     keys: [.one([.readOnly, .access])],
     categories: [.geo], group: .geo, since: "6.2.0",
-    summary: "Finds the places inside a circle or a box.", complexity: "O(N + M log M): N places in the area searched, M found",
+    summary: "Finds the places inside a circle or a box.",
+    complexity: "O(N + M log M): N places in the area searched, M found",
     history: [.init("7.0.0", "Units in capitals.")],
     arguments: [
       .key,
@@ -128,7 +129,8 @@ package enum GeoCommands {
     "GEOSEARCHSTORE", arity: -8, flags: [.write, .denyOOM],
     keys: [.one([.overwrite, .update]), .one([.readOnly, .access], at: 2)],
     categories: [.geo], group: .geo, since: "6.2.0",
-    summary: "Keeps the places inside a circle or a box.", complexity: "O(N + M log M): N places in the area searched, M found",
+    summary: "Keeps the places inside a circle or a box.",
+    complexity: "O(N + M log M): N places in the area searched, M found",
     history: [.init("7.0.0", "Units in capitals.")],
     arguments: [
       CommandArgument("destination", .key, keySpec: 0),
@@ -180,6 +182,7 @@ extension CommandArgument {
     "polygon",
     .block([
       CommandArgument("num-vertices", .integer, token: "BYPOLYGON"),
-      CommandArgument("vertex", .block([CommandArgument("longitude", .double), CommandArgument("latitude", .double)]), multiple: true),
+      CommandArgument(
+        "vertex", .block([CommandArgument("longitude", .double), CommandArgument("latitude", .double)]), multiple: true),
     ]), since: "9.0.0")
 }

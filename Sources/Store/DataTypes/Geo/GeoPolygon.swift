@@ -9,14 +9,17 @@ struct GeoPolygon {
   var centre: GeoPoint {
     var (x, y, z): (Double, Double, Double) = (0, 0, 0)
     for vertex in vertices {
-      let (longitude, latitude): (Double, Double) = (GeoPoint.radians(vertex.longitude), GeoPoint.radians(vertex.latitude))
+      let (longitude, latitude): (Double, Double) = (
+        GeoPoint.radians(vertex.longitude), GeoPoint.radians(vertex.latitude)
+      )
       x += tern_cos(latitude) * tern_cos(longitude)
       y += tern_cos(latitude) * tern_sin(longitude)
       z += tern_sin(latitude)
     }
     let latitude: Double = GeoPoint.degrees(tern_atan2(z, (x * x + y * y).squareRoot()))
     return GeoPoint(
-      longitude: GeoPoint.degrees(tern_atan2(y, x)), latitude: min(max(latitude, -GeoPoint.latitudeMax), GeoPoint.latitudeMax))
+      longitude: GeoPoint.degrees(tern_atan2(y, x)),
+      latitude: min(max(latitude, -GeoPoint.latitudeMax), GeoPoint.latitudeMax))
   }
 
   /// The south-western and the north-eastern corner of the enclosing box.

@@ -23,7 +23,9 @@ struct GeoArea {
     case .box(let width, let height):
       // The cheaper check comes first.
       if GeoPoint.distance(fromLatitude: point.latitude, to: centre.latitude) > height * unit / 2 { return nil }
-      if point.distance(to: GeoPoint(longitude: centre.longitude, latitude: point.latitude)) > width * unit / 2 { return nil }
+      if point.distance(to: GeoPoint(longitude: centre.longitude, latitude: point.latitude)) > width * unit / 2 {
+        return nil
+      }
       return centre.distance(to: point)
     case .polygon(let polygon): return polygon.contains(point) ? centre.distance(to: point) : nil
     }
@@ -52,7 +54,8 @@ struct GeoArea {
     let side = centre.latitude < 0 ? centre.latitude - north : centre.latitude + north
     let east = GeoPoint.degrees(width / GeoPoint.earthRadius / tern_cos(GeoPoint.radians(side)))
     return Bounds(
-      west: centre.longitude - east, south: centre.latitude - north, east: centre.longitude + east, north: centre.latitude + north)
+      west: centre.longitude - east, south: centre.latitude - north, east: centre.longitude + east,
+      north: centre.latitude + north)
   }
 
   /// The finest grid on which nine cells cover a circle with this radius in metres.
@@ -66,16 +69,16 @@ struct GeoArea {
       radius *= 2
       steps += 1
     }
-    // One step for the halving, and one since the area may be anywhere in its cell. Near the poles, where cells are narrow, one or two
-    // more.
+    // One step for the halving, and one since the area may be anywhere in its cell. Near the poles, where cells are
+    // narrow, one or two more.
     steps -= 2
     if abs(latitude) > 66 { steps -= 1 }
     if abs(latitude) > 80 { steps -= 1 }
     return min(max(steps, 1), GeoCell.stepsMax)
   }
 
-  /// The cells that cover the area, without duplicates, in the order in which Redis searches them: the middle, north, south, east, west,
-  /// and the corners. Unsorted replies have this order.
+  /// The cells that cover the area, without duplicates, in the order in which Redis searches them: the middle, north,
+  /// south, east, west, and the corners. Unsorted replies have this order.
   var cover: [GeoCell] {
     let radius: Double =
       switch shape {
@@ -109,8 +112,10 @@ struct GeoArea {
 
   /// Whether the middle cell and its neighbours cover the area.
   private static func reaches(_ bounds: Bounds, around middle: GeoCell) -> Bool {
-    !(middle.neighbour(east: 0, north: 1).north < bounds.north || middle.neighbour(east: 0, north: -1).south > bounds.south
-      || middle.neighbour(east: 1, north: 0).east < bounds.east || middle.neighbour(east: -1, north: 0).west > bounds.west)
+    !(middle.neighbour(east: 0, north: 1).north < bounds.north
+      || middle.neighbour(east: 0, north: -1).south > bounds.south
+      || middle.neighbour(east: 1, north: 0).east < bounds.east
+      || middle.neighbour(east: -1, north: 0).west > bounds.west)
   }
 }
 

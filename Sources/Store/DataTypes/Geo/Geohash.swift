@@ -15,7 +15,8 @@ package struct GeoPoint {
   package init(longitude: Double, latitude: Double) { (self.longitude, self.latitude) = (longitude, latitude) }
 
   package var isValid: Bool {
-    longitude >= -Self.longitudeMax && longitude <= Self.longitudeMax && latitude >= -Self.latitudeMax && latitude <= Self.latitudeMax
+    longitude >= -Self.longitudeMax && longitude <= Self.longitudeMax && latitude >= -Self.latitudeMax
+      && latitude <= Self.latitudeMax
   }
 
   @inline(__always) static func radians(_ degrees: Double) -> Double { degrees * (Double.pi / 180) }
@@ -24,8 +25,8 @@ package struct GeoPoint {
   /// Metres along the meridian.
   static func distance(fromLatitude a: Double, to b: Double) -> Double { earthRadius * abs(radians(b) - radians(a)) }
 
-  /// The distance along the great circle in metres, by the haversine formula. The order of operations is Redis's, so that the last digits
-  /// agree.
+  /// The distance along the great circle in metres, by the haversine formula. The order of operations is Redis's, so
+  /// that the last digits agree.
   package func distance(to other: GeoPoint) -> Double {
     let v = tern_sin((Self.radians(other.longitude) - Self.radians(longitude)) / 2)
     if v == 0 { return Self.distance(fromLatitude: latitude, to: other.latitude) }
@@ -37,10 +38,11 @@ package struct GeoPoint {
   }
 }
 
-/// A cell of a grid that halves longitudes and latitudes `steps` times, with its column and row counted from the south-west.
+/// A cell of a grid that halves longitudes and latitudes `steps` times, with its column and row counted from the
+/// south-west.
 ///
-/// The number of a cell interleaves the bits of column and row, so that the cells within a cell form a range. As in Redis, a point exactly
-/// on the eastern or northern edge has column or row 2^steps.
+/// The number of a cell interleaves the bits of column and row, so that the cells within a cell form a range. As in
+/// Redis, a point exactly on the eastern or northern edge has column or row 2^steps.
 struct GeoCell: Equatable {
   /// The finest grid: 52 bits, which a score holds exactly.
   static let stepsMax = 26
@@ -125,12 +127,14 @@ struct GeoCell: Equatable {
   /// The cell this many columns to the east and rows to the north. It wraps around at the edges.
   func neighbour(east: Int, north: Int) -> GeoCell {
     let mask = UInt32(truncatingIfNeeded: (UInt64(1) << UInt64(steps)) - 1)
-    func moved(_ index: UInt32, _ by: Int) -> UInt32 { by == 0 ? index : UInt32(truncatingIfNeeded: Int(index) + by) & mask }
+    func moved(_ index: UInt32, _ by: Int) -> UInt32 {
+      by == 0 ? index : UInt32(truncatingIfNeeded: Int(index) + by) & mask
+    }
     return GeoCell(steps: steps, column: moved(column, east), row: moved(row, north))
   }
 
-  /// The standard geohash of the cell's centre, with 11 characters. The last one is always 0, as 52 bits do not reach it. The standard grid
-  /// extends from pole to pole.
+  /// The standard geohash of the cell's centre, with 11 characters. The last one is always 0, as 52 bits do not reach
+  /// it. The standard grid extends from pole to pole.
   var text: [UInt8] {
     let alphabet = Array("0123456789bcdefghjkmnpqrstuvwxyz".utf8)
     let number = GeoCell(centre, latitudeMax: 90).number

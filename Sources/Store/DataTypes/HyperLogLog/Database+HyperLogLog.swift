@@ -24,7 +24,9 @@ extension Database {
   }
 
   /// Adds `count` elements. Returns whether a register has changed or the key was created.
-  package func addToHyperLogLog(_ key: KeyView, _ count: Int, _ element: (Int) -> UnsafeRawBufferPointer) throws(CommandError) -> Bool {
+  package func addToHyperLogLog(_ key: KeyView, _ count: Int, _ element: (Int) -> UnsafeRawBufferPointer)
+    throws(CommandError) -> Bool
+  {
     let position = try hyperLogLogForWrite(key)
     var updates: Int64 = position == nil ? 1 : 0
     if let position, HyperLogLog.isDense(position.entry.sketch) {
@@ -59,8 +61,8 @@ extension Database {
     return true
   }
 
-  /// Returns the estimate for a key, and caches it in the value. This is logged, since replicas must have the same bytes. A replica itself
-  /// only computes the estimate.
+  /// Returns the estimate for a key, and caches it in the value. This is logged, since replicas must have the same
+  /// bytes. A replica itself only computes the estimate.
   package func hyperLogLogCount(_ key: KeyView) throws(CommandError) -> UInt64 {
     guard let entry = try hyperLogLog(key) else { return 0 }
     if let cached = HyperLogLog.cachedCardinality(entry.sketch) { return cached }
@@ -98,7 +100,9 @@ extension Database {
     return isDense
   }
 
-  private func withRegisters<R>(_ body: (UnsafeMutableBufferPointer<UInt8>) throws(CommandError) -> R) throws(CommandError) -> R {
+  private func withRegisters<R>(_ body: (UnsafeMutableBufferPointer<UInt8>) throws(CommandError) -> R)
+    throws(CommandError) -> R
+  {
     let maxima = UnsafeMutableBufferPointer<UInt8>.allocate(capacity: HyperLogLog.registers)
     defer { maxima.deallocate() }
     maxima.initialize(repeating: 0)
@@ -155,7 +159,8 @@ extension Database {
 }
 
 extension Entry {
-  /// The bytes of a string. A string that is stored as an integer is too short to be a HyperLogLog, and counts as empty.
+  /// The bytes of a string. A string that is stored as an integer is too short to be a HyperLogLog, and counts as
+  /// empty.
   var sketch: UnsafeRawBufferPointer {
     if case .bytes(let bytes)? = string { bytes } else { UnsafeRawBufferPointer(start: nil, count: 0) }
   }

@@ -1,8 +1,8 @@
 internal import CTern
 internal import TernEngine
 
-/// An approximate count of distinct elements (Flajolet et al., 2007; the estimator of Ertl, 2017), in Redis's format, so that either server
-/// can continue with the other's data.
+/// An approximate count of distinct elements (Flajolet et al., 2007; the estimator of Ertl, 2017), in Redis's format,
+/// so that either server can continue with the other's data.
 ///
 /// ```
 ///  0  "HYLL"
@@ -31,7 +31,9 @@ enum HyperLogLog {
 
   /// Whether the bytes may be one: the rest is found out when they are used.
   static func isValid(_ bytes: UnsafeRawBufferPointer) -> Bool {
-    guard bytes.count >= headerBytes, bytes[0] == 0x48, bytes[1] == 0x59, bytes[2] == 0x4c, bytes[3] == 0x4c, bytes[4] <= 1 else {
+    guard bytes.count >= headerBytes, bytes[0] == 0x48, bytes[1] == 0x59, bytes[2] == 0x4c, bytes[3] == 0x4c,
+      bytes[4] <= 1
+    else {
       return false
     }
     return bytes[4] == 1 || bytes.count == denseBytes
@@ -135,7 +137,9 @@ enum HyperLogLog {
 
   /// Calls `body` for each run of equal registers, in order.
   @inline(__always)
-  static func forEachRun(_ bytes: UnsafeRawBufferPointer, _ body: (_ first: Int, _ count: Int, _ value: UInt8) -> Void) throws(Corrupted) {
+  static func forEachRun(_ bytes: UnsafeRawBufferPointer, _ body: (_ first: Int, _ count: Int, _ value: UInt8) -> Void)
+    throws(Corrupted)
+  {
     if isDense(bytes) {
       // Three bytes hold four registers.
       for group in 0..<registers / 4 {
@@ -158,7 +162,9 @@ enum HyperLogLog {
 
   /// Raises each of `maxima` to this one's register.
   static func merge(_ bytes: UnsafeRawBufferPointer, into maxima: UnsafeMutableBufferPointer<UInt8>) throws(Corrupted) {
-    if isDense(bytes) { return tern_raise_to_packed(maxima.baseAddress, bytes.baseAddress?.advanced(by: headerBytes), registers) }
+    if isDense(bytes) {
+      return tern_raise_to_packed(maxima.baseAddress, bytes.baseAddress?.advanced(by: headerBytes), registers)
+    }
     try forEachRun(bytes) { first, count, value in
       guard value > 0 else { return }
       for i in first..<first + count { maxima[i] = max(maxima[i], value) }
@@ -181,8 +187,8 @@ enum HyperLogLog {
   }
 
   // MARK: the estimate
-  // O. Ertl, "New cardinality estimation algorithms for HyperLogLog sketches", 2017, algorithm 6; the order of the sums decides the last
-  // bits of the result, and is the paper's.
+  // O. Ertl, "New cardinality estimation algorithms for HyperLogLog sketches", 2017, algorithm 6; the order of the sums
+  // decides the last bits of the result, and is the paper's.
 
   private static func estimate(_ histogram: [Int]) -> UInt64 {
     let m = Double(registers)

@@ -10,7 +10,8 @@ extension HyperLogLogCommands {
   static func count(_ call: Call) throws(CommandError) {
     let count: UInt64 =
       call.count == 2
-      ? try call.database.hyperLogLogCount(call.key(1)) : try call.database.hyperLogLogUnionCount(call.count - 1) { call.key(1 + $0) }
+      ? try call.database.hyperLogLogCount(call.key(1))
+      : try call.database.hyperLogLogUnionCount(call.count - 1) { call.key(1 + $0) }
     call.reply.integer(Int64(clamping: count))
   }
 
@@ -23,7 +24,9 @@ extension HyperLogLogCommands {
   static func debug(_ call: Call) throws(CommandError) {
     let database = call.database
     let key = call.key(2)
-    guard let entry = try database.hyperLogLogForWrite(key)?.entry else { throw CommandError("ERR The specified key does not exist") }
+    guard let entry = try database.hyperLogLogForWrite(key)?.entry else {
+      throw CommandError("ERR The specified key does not exist")
+    }
     if call.is(1, "GETREG") {
       _ = try database.makeHyperLogLogDense(key)
       guard let entry = try database.hyperLogLogForWrite(key)?.entry else { return call.reply.nullArray() }
@@ -54,7 +57,8 @@ extension HyperLogLogCommands {
         text += run.value > 0 ? "v:\(run.value),\(run.count)" : run.byteCount == 1 ? "z:\(run.count)" : "Z:\(run.count)"
         offset += run.byteCount
       }
-      // Half of a run, as APPEND and similar commands may leave it. Redis reads the terminating zero of its string as the other half.
+      // Half of a run, as APPEND and similar commands may leave it. Redis reads the terminating zero of its string as
+      // the other half.
       if offset == bytes.count - 1, bytes[offset] & 0xc0 == 0x40 {
         text += (text.isEmpty ? "" : " ") + "Z:\(Int(bytes[offset] & 0x3f) << 8 + 1)"
       }
@@ -62,8 +66,8 @@ extension HyperLogLogCommands {
     call.reply.bulk(text)
   }
 
-  /// Checks that registers of all values can be written next to each other and read back, and that estimates are within four standard
-  /// errors.
+  /// Checks that registers of all values can be written next to each other and read back, and that estimates are within
+  /// four standard errors.
   static func selfTest(_ call: Call) throws(CommandError) {
     let bytes = UnsafeMutableRawBufferPointer.allocate(byteCount: HyperLogLog.denseBytes, alignment: 16)
     defer { bytes.deallocate() }

@@ -3,8 +3,8 @@ internal import TernEngine
 
 /// The bytes of a HyperLogLog that is being changed, with room to grow.
 ///
-/// The sparse form is edited run by run exactly as Redis does it (which runs are joined, when it turns dense), so that both servers
-/// hold the same bytes after the same additions; digests and replicas are compared by them.
+/// The sparse form is edited run by run exactly as Redis does it (which runs are joined, when it turns dense), so that
+/// both servers hold the same bytes after the same additions; digests and replicas are compared by them.
 struct HyperLogLogEditor: ~Copyable {
   private let base: UnsafeMutableRawPointer
   private let capacity: Int
@@ -112,7 +112,9 @@ struct HyperLogLogEditor: ~Copyable {
       append(Self.valueRun(value, 1))
       appendRest(first + run.count - 1 - index)
       let growth = parts.1 - run.byteCount
-      if growth > 0, count + growth > sparseBytesMax || count + growth > capacity { return try raiseAfterPromotion(index, to: value) }
+      if growth > 0, count + growth > sparseBytesMax || count + growth > capacity {
+        return try raiseAfterPromotion(index, to: value)
+      }
       let behind = offset + run.byteCount
       (base + behind + growth).copyMemory(from: base + behind, byteCount: count - behind)
       count += growth
@@ -131,7 +133,9 @@ struct HyperLogLogEditor: ~Copyable {
     var stepsLeft = 5
     while offset < count, stepsLeft > 0, let run = HyperLogLog.Run(bytes, at: offset) {
       stepsLeft -= 1
-      if run.value > 0, let next = HyperLogLog.Run(bytes, at: offset + 1), next.value == run.value, run.count + next.count <= 4 {
+      if run.value > 0, let next = HyperLogLog.Run(bytes, at: offset + 1), next.value == run.value,
+        run.count + next.count <= 4
+      {
         (base + offset).copyMemory(from: base + offset + 1, byteCount: count - offset - 1)
         count -= 1
         editable[offset] = Self.valueRun(run.value, run.count + next.count)

@@ -82,7 +82,9 @@ extension AccessRules {
     // Every user may call AUTH, HELLO, QUIT and RESET.
     if !record.pointee.flags.contains(.noAuth), !commands.allows(record, call.arguments, call.count) { return .command }
     if !keys.allowsAll, record.pointee.touchesKeys, let index = deniedKey(call) { return .key(index) }
-    if !channels.allowsAll, let use = ChannelUse(record), let index = deniedChannel(call, use) { return .channel(index) }
+    if !channels.allowsAll, let use = ChannelUse(record), let index = deniedChannel(call, use) {
+      return .channel(index)
+    }
     return nil
   }
 
@@ -98,12 +100,16 @@ extension AccessRules {
 
   /// The argument with the key, or the last one if the key's name consists of several.
   private func deniedKey(_ call: Call, _ custom: CustomCommandSpec) -> Int? {
-    guard let key = custom.keys(call).first(where: { $0.withUnsafeBytes { !keys.allows($0, .all) } }) else { return nil }
+    guard let key = custom.keys(call).first(where: { $0.withUnsafeBytes { !keys.allows($0, .all) } }) else {
+      return nil
+    }
     return (0..<call.count).first { call[$0].buffer.elementsEqual(key) } ?? call.count - 1
   }
 
   private func deniedChannel(_ call: Call, _ use: ChannelUse) -> Int? {
-    (1..<(use == .publishing ? 2 : call.count)).first { !channels.allows(call[$0].buffer, isPattern: use == .listeningToPatterns) }
+    (1..<(use == .publishing ? 2 : call.count)).first {
+      !channels.allows(call[$0].buffer, isPattern: use == .listeningToPatterns)
+    }
   }
 }
 
@@ -122,14 +128,16 @@ private enum ChannelUse {
   }
 }
 
-/// The position of the key for the many commands with exactly one key in a fixed place. This avoids a search through the arguments.
+/// The position of the key for the many commands with exactly one key in a fixed place. This avoids a search through
+/// the arguments.
 struct OnlyKey {
   let index: Int
   let permissions: KeyPermissions
 
   init?(_ spec: CommandSpec) {
     guard spec.keys.count == 1, let key = spec.keys.first, case .index(let index) = key.begin,
-      case .range(last: 0, step: _, limit: _) = key.find, key.flags.isDisjoint(with: [.notKey, .variableFlags, .incomplete]),
+      case .range(last: 0, step: _, limit: _) = key.find,
+      key.flags.isDisjoint(with: [.notKey, .variableFlags, .incomplete]),
       abs(spec.arity) > index, !["MIGRATE", "SORT"].contains("\(spec.name)")
     else { return nil }
     self.index = index

@@ -8,9 +8,13 @@ extension AccessControl {
     for words in lines {
       guard let name = words.first else { continue }
       let shown = String(decoding: name, as: UTF8.self)
-      guard !name.hasSpace else { return "Error in user declaration '\(shown)': Usernames can't contain spaces or null characters" }
+      guard !name.hasSpace else {
+        return "Error in user declaration '\(shown)': Usernames can't contain spaces or null characters"
+      }
       let (rules, unmatched) = Self.joinSelectors(Array(words.dropFirst()))
-      guard unmatched == nil else { return "Error in user declaration '\(shown)': Unmatched parenthesis in selector definition." }
+      guard unmatched == nil else {
+        return "Error in user declaration '\(shown)': Unmatched parenthesis in selector definition."
+      }
       var problem: AccessRuleProblem?
       let rights = newRights(rules) { if !ignoresUnknown || $0.error != .unknownCommand { problem = problem ?? $0 } }
       if let problem {
@@ -24,8 +28,8 @@ extension AccessControl {
     return nil
   }
 
-  /// The words after `user` for each user that a configuration must contain. The default user is omitted if `requirepass` describes it
-  /// completely.
+  /// The words after `user` for each user that a configuration must contain. The default user is omitted if
+  /// `requirepass` describes it completely.
   package func configurationLines(requirepass: [UInt8]?) -> [[[UInt8]]] {
     let plain = AccessControl(table)
     plain.setDefaultPassword(requirepass)

@@ -80,8 +80,8 @@ package final class AccessControl {
     return user
   }
 
-  /// Replaces all users by those of a file or a configuration. Those that stay keep their identity, and so their connections. If the default
-  /// user is not described, it may do everything.
+  /// Replaces all users by those of a file or a configuration. Those that stay keep their identity, and so their
+  /// connections. If the default user is not described, it may do everything.
   func replaceAll(with described: [[UInt8]: UserRights]) {
     for name in users.keys where described[name] == nil { _ = remove(name) }
     defaultUser.rights = described[Self.defaultName] ?? .unlimited(table)

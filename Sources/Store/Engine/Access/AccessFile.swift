@@ -7,7 +7,9 @@ package struct AccessFile {
   /// - Parameter name: the name of the file for errors
   package init(_ contents: [UInt8], name: String, _ access: AccessControl) throws(AccessFileError) {
     let text: [UInt8]
-    do throws(TextFileError) { text = try TextFile.normalized(contents) } catch { throw AccessFileError("\(name): \(error). ") }
+    do throws(TextFileError) { text = try TextFile.normalized(contents) } catch {
+      throw AccessFileError("\(name): \(error). ")
+    }
     var users: [[UInt8]: UserRights] = [:]
     var errors = ""
     for (i, line) in text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).enumerated() {
@@ -33,7 +35,8 @@ package struct AccessFile {
         if problem.error == .unknownCommand {
           errors += "\(name):\(i + 1): Error in applying operation '\(rule)': \(problem.error.text). "
         } else if !hasOtherError {
-          // Rules may contain passwords, so they are not quoted. After one error, others in the line are often its consequence.
+          // Rules may contain passwords, so they are not quoted. After one error, others in the line are often its
+          // consequence.
           errors += "\(name):\(i + 1): \(problem.error.text). "
           hasOtherError = true
         }

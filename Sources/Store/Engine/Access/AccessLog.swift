@@ -46,7 +46,8 @@ package struct AccessLog {
       return entries.insert(entry, at: 0)
     }
     let entry = Entry(
-      id: nextID, reason: reason, context: context, object: object, user: user, client: client, createdAt: now, updatedAt: now)
+      id: nextID, reason: reason, context: context, object: object, user: user, client: client, createdAt: now,
+      updatedAt: now)
     nextID += 1
     entries.insert(entry, at: 0)
     trim()

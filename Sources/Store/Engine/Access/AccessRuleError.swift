@@ -10,11 +10,18 @@ package enum AccessRuleError: Error, Equatable {
     case .unknownCommand: "Unknown command or category name in ACL"
     case .firstArgumentOfSubcommand: "Allowing first-arg of a subcommand is not supported"
     case .patternAfterAllKeys:
-      "Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any effect. Try 'resetkeys' to start with an empty list of patterns"
+      """
+      Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any effect. Try \
+      'resetkeys' to start with an empty list of patterns
+      """
     case .patternAfterAllChannels:
-      "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have any effect. Try 'resetchannels' to start with an empty list of channels"
+      """
+      Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have any effect. \
+      Try 'resetchannels' to start with an empty list of channels
+      """
     case .noSuchPassword: "The password you are trying to remove from the user does not exist"
-    case .malformedHash: "The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters"
+    case .malformedHash:
+      "The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters"
     }
   }
 }

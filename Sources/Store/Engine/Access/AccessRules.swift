@@ -1,5 +1,5 @@
-/// A set of rules that allows or denies commands with all their keys and channels. A user has one, and another one for each selector in
-/// parentheses.
+/// A set of rules that allows or denies commands with all their keys and channels. A user has one, and another one for
+/// each selector in parentheses.
 package struct AccessRules {
   package var commands: CommandRights
   package var keys = KeyRights()
@@ -22,7 +22,8 @@ package struct AccessRules {
     } else if rule.isWord("resetchannels") {
       channels.allowAll(false)
     } else if rule.isWord("alldbs") {
-      // Valkey 9.1 writes this for every user. Its other rules about databases stay errors: ignoring one would grant too much.
+      // Valkey 9.1 writes this for every user. Its other rules about databases stay errors: ignoring one would grant
+      // too much.
     } else if rule.isWord("allcommands") {
       commands.allowAll(true)
     } else if rule.isWord("nocommands") {

@@ -1,6 +1,7 @@
 /// The commands that a set of rules allows.
 ///
-/// Checks use one bit for each command and subcommand. The text of the rules is kept as well, for ACL LIST and for files.
+/// Checks use one bit for each command and subcommand. The text of the rules is kept as well, for ACL LIST and for
+/// files.
 package struct CommandRights {
   private var bits: [UInt64]
   /// Whether commands of later versions are allowed, as the rules start with all commands.
@@ -16,7 +17,9 @@ package struct CommandRights {
   @inline(__always)
   func contains(_ id: Int) -> Bool { bits[id &>> 6] &>> UInt64(id & 63) & 1 != 0 }
 
-  func allows(_ record: UnsafeMutablePointer<CommandRecord>, _ arguments: UnsafePointer<ArgumentView>, _ count: Int) -> Bool {
+  func allows(_ record: UnsafeMutablePointer<CommandRecord>, _ arguments: UnsafePointer<ArgumentView>, _ count: Int)
+    -> Bool
+  {
     if contains(record.pointee.id) { return true }
     guard !firstArguments.isEmpty, count > 1, let words = firstArguments[record.pointee.id] else { return false }
     return words.contains { $0.elementsEqual(arguments[1].buffer.lazy.map(uppercased)) }
@@ -75,12 +78,16 @@ package struct CommandRights {
     allowsEverything = bits.allSatisfy { $0 == .max }
   }
 
-  private mutating func allow(firstArgument word: [UInt8], of name: [UInt8], _ table: CommandTable) throws(AccessRuleError) {
+  private mutating func allow(firstArgument word: [UInt8], of name: [UInt8], _ table: CommandTable)
+    throws(AccessRuleError)
+  {
     guard let record = table.find(named: name) else { throw .unknownCommand }
     guard !word.isEmpty else { throw .syntax }
     guard !record.pointee.hasSubcommands, !word.contains(UInt8(ascii: "|")) else { throw .unknownCommand }
     let word = word.map(uppercased)
-    if !firstArguments[record.pointee.id, default: []].contains(word) { firstArguments[record.pointee.id, default: []].append(word) }
+    if !firstArguments[record.pointee.id, default: []].contains(word) {
+      firstArguments[record.pointee.id, default: []].append(word)
+    }
   }
 
   private mutating func set(_ category: ACLCategories, _ isAllowed: Bool, _ table: CommandTable) {
@@ -100,7 +107,9 @@ package struct CommandRights {
   private mutating func note(_ rule: [UInt8]) {
     let rule = rule.map(lowercased)
     let name = rule.dropFirst()
-    rules.removeAll { $0.dropFirst().starts(with: name) && ($0.count == rule.count || $0[rule.count] == UInt8(ascii: "|")) }
+    rules.removeAll {
+      $0.dropFirst().starts(with: name) && ($0.count == rule.count || $0[rule.count] == UInt8(ascii: "|"))
+    }
     rules.append(rule)
   }
 }
@@ -118,4 +127,6 @@ extension CommandTable {
   }
 }
 
-private func lowercased(_ byte: UInt8) -> UInt8 { byte >= UInt8(ascii: "A") && byte <= UInt8(ascii: "Z") ? byte + 32 : byte }
+private func lowercased(_ byte: UInt8) -> UInt8 {
+  byte >= UInt8(ascii: "A") && byte <= UInt8(ascii: "Z") ? byte + 32 : byte
+}

@@ -1,14 +1,16 @@
-/// A user's own rules, compiled so that checking a request costs next to nothing: a byte for each command, and the first prefixes of the
-/// user's key patterns.
+/// A user's own rules, compiled so that checking a request costs next to nothing: a byte for each command, and the
+/// first prefixes of the user's key patterns.
 ///
-/// This can only confirm that a call is allowed. All other calls need `User.denial`, which checks all rules and knows the reason.
+/// This can only confirm that a call is allowed. All other calls need `User.denial`, which checks all rules and knows
+/// the reason.
 ///
 /// ```
 /// 4 × 4 slots of 32 bytes     four for each set of required permissions: a prefix's length plus 1, then its bytes; 0 ends the four
 /// 1 byte for each command     unknown │ allowed │ keyed + the permissions that its only key needs
 /// ```
 ///
-/// Sessions have a plain pointer to it, so that requests do no reference counting. It lives as long as the user, which sessions retain.
+/// Sessions have a plain pointer to it, so that requests do no reference counting. It lives as long as the user, which
+/// sessions retain.
 struct CompiledRights {
   private static let slots = 4
   private static let slotBytes = 32
@@ -32,7 +34,9 @@ struct CompiledRights {
   func update(_ rules: AccessRules, _ table: CommandTable) {
     memory.initializeMemory(as: UInt8.self, repeating: 0, count: Self.prefixesBytes + table.capacity)
     for needed in 0..<4 {
-      let prefixes = rules.keys.prefixes(KeyPermissions(rawValue: UInt8(needed))).lazy.filter { $0.count < Self.slotBytes }
+      let prefixes = rules.keys.prefixes(KeyPermissions(rawValue: UInt8(needed))).lazy.filter {
+        $0.count < Self.slotBytes
+      }
       for (i, prefix) in prefixes.prefix(Self.slots).enumerated() {
         let slot = slot(needed, i)
         slot.storeBytes(of: UInt8(prefix.count + 1), as: UInt8.self)
@@ -54,11 +58,15 @@ struct CompiledRights {
   }
 
   @inline(__always)
-  private func slot(_ needed: Int, _ i: Int) -> UnsafeMutableRawPointer { memory + (needed &* Self.slots &+ i) &* Self.slotBytes }
+  private func slot(_ needed: Int, _ i: Int) -> UnsafeMutableRawPointer {
+    memory + (needed &* Self.slots &+ i) &* Self.slotBytes
+  }
 
   /// Whether the rules certainly allow the call. The number of arguments must have been checked.
   @inline(__always)
-  func allow(_ record: UnsafeMutablePointer<CommandRecord>, _ arguments: UnsafePointer<ArgumentView>, _ count: Int) -> Bool {
+  func allow(_ record: UnsafeMutablePointer<CommandRecord>, _ arguments: UnsafePointer<ArgumentView>, _ count: Int)
+    -> Bool
+  {
     let verdict = memory.load(fromByteOffset: Self.prefixesBytes &+ record.pointee.id, as: UInt8.self)
     if verdict < Verdict.keyed { return verdict == Verdict.allowed }
     guard let index = record.pointee.onlyKey?.index ?? record.pointee.changedKey?.index(count) else { return false }

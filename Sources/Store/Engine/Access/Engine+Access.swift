@@ -16,8 +16,8 @@ extension Engine {
     }
   }
 
-  /// Applies changed rights of one user, or of all, to existing sessions. Clients that listen to a forbidden channel are disconnected, and
-  /// so are those of removed users.
+  /// Applies changed rights of one user, or of all, to existing sessions. Clients that listen to a forbidden channel
+  /// are disconnected, and so are those of removed users.
   ///
   /// - Parameter spared: sessions of removed users that stay open for a last reply
   package func accessHasChanged(for changed: User? = nil, caller: Session? = nil, sparing spared: [Session] = []) {
@@ -26,7 +26,9 @@ extension Engine {
       guard let user = session.user, changed == nil || user === changed else { continue }
       updateAccess(of: session)
       guard !spared.contains(where: { $0 === session }) else { continue }
-      if user.isDeleted || session.hasRevokedLogin || user.isRestricted && !mayListenOn(session, user) { kill(session, caller: caller) }
+      if user.isDeleted || session.hasRevokedLogin || user.isRestricted && !mayListenOn(session, user) {
+        kill(session, caller: caller)
+      }
     }
   }
 
@@ -58,7 +60,8 @@ extension Engine {
   /// Returns an error if the session's user may not make this call. The refusal is counted and logged.
   func accessRefusal(_ call: Call) -> CommandError? {
     // A replica sends only acknowledgements, and an error would end up in its replication stream.
-    guard call.session.gates.contains(.restricted), !call.session.gates.contains(.replica), let user = call.session.user,
+    guard call.session.gates.contains(.restricted), !call.session.gates.contains(.replica),
+      let user = call.session.user,
       let denial = call.denial, !access.implies(call, user)
     else { return nil }
     // The client's line in ACL LOG names this command.
@@ -86,7 +89,8 @@ extension Engine {
     guard let user = access.users[name], user.accepts(hash: hash) else {
       statistics.refusals[.auth, default: 0] += 1
       access.log.add(
-        .auth, call.session.gates.contains(.inMulti) || isInTransaction ? .multi : .toplevel, object: call.bytes(0), user: name,
+        .auth, call.session.gates.contains(.inMulti) || isInTransaction ? .multi : .toplevel, object: call.bytes(0),
+        user: name,
         client: call.describe(call.session), now: now)
       // Clients give up after WRONGPASS.
       if let authority = access.authority, authority.isSharing, authority.isStarting, !access.isPerMember(name) {
@@ -100,20 +104,23 @@ extension Engine {
     updateAccess(of: call.session)
   }
 
-  /// Logs a new session in without a password, as the first of these users that exists and is enabled. Without one, it does nothing.
+  /// Logs a new session in without a password, as the first of these users that exists and is enabled. Without one, it
+  /// does nothing.
   package func logIn(_ session: Session, asFirstOf names: [[UInt8]], evenIfOff: Bool = false) {
-    guard let user = names.lazy.compactMap({ self.access.users[$0] }).first(where: { evenIfOff || $0.rights.isOn }) else { return }
+    guard let user = names.lazy.compactMap({ self.access.users[$0] }).first(where: { evenIfOff || $0.rights.isOn })
+    else { return }
     session.user = user
     session.hasLoggedIn = true
     UserRouting(engine: self).noteLogin(of: session, hash: [])
     updateAccess(of: session)
   }
 
-  /// Whether a session with gates can still use the fast path. Its only gate must be that of a restricted user, and the user's rules must
-  /// allow the call.
+  /// Whether a session with gates can still use the fast path. Its only gate must be that of a restricted user, and the
+  /// user's rules must allow the call.
   @inline(never)
   func mayTakeShortWay(
-    _ session: Session, _ record: UnsafeMutablePointer<CommandRecord>, _ arguments: UnsafePointer<ArgumentView>, _ count: Int
+    _ session: Session, _ record: UnsafeMutablePointer<CommandRecord>, _ arguments: UnsafePointer<ArgumentView>,
+    _ count: Int
   ) -> Bool {
     guard session.gates == .restricted, let rights = session.hot.pointee.rights else { return false }
     return rights.allow(record, arguments, count) || isAllowed(session, record, arguments, count)
@@ -122,15 +129,18 @@ extension Engine {
   /// Checks all of the user's rules.
   @inline(never)
   func isAllowed(
-    _ session: Session, _ record: UnsafeMutablePointer<CommandRecord>, _ arguments: UnsafePointer<ArgumentView>, _ count: Int
+    _ session: Session, _ record: UnsafeMutablePointer<CommandRecord>, _ arguments: UnsafePointer<ArgumentView>,
+    _ count: Int
   ) -> Bool {
     guard session.user != nil else { return false }
     let call = Call(
-      engine: self, session: session, command: record, arguments: arguments, count: count, firstHash: 0, reply: session.reply)
+      engine: self, session: session, command: record, arguments: arguments, count: count, firstHash: 0,
+      reply: session.reply)
     return call.denial == nil
   }
 
-  /// Makes the users those of another server, as far as this one has their commands. Connections of users who remain stay open.
+  /// Makes the users those of another server, as far as this one has their commands. Connections of users who remain
+  /// stay open.
   package func copyUsers(_ lines: [[[UInt8]]]) {
     let names: Set<[UInt8]> = Set(lines.compactMap(\.first))
     for user in access.sortedUsers where !names.contains(user.name) { _ = access.remove(user.name) }

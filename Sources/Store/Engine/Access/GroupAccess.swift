@@ -10,21 +10,26 @@ package struct GroupAccess: Sendable, Equatable {
   package init() {}
 }
 
-/// Rights that follow from a user's part in the group. Redis's documented rules for replicas and sentinels cannot name Tern's commands, and
-/// must be enough. A user whose rules forbid any command gets nothing beyond them.
+/// Rights that follow from a user's part in the group. Redis's documented rules for replicas and sentinels cannot name
+/// Tern's commands, and must be enough. A user whose rules forbid any command gets nothing beyond them.
 extension AccessControl {
   /// Commands that Tern's sentinels send in addition to Redis's. None is more powerful than SLAVEOF.
   private static let failoverCommands: Set<String> = [
-    "tern|prepare", "tern|fence", "tern|promote", "tern|follow", "failover", "client|pause", "client|unpause", "client|durability",
+    "tern|prepare", "tern|fence", "tern|promote", "tern|follow", "failover", "client|pause", "client|unpause",
+    "client|durability",
   ]
   private static let sentinelCommands: Set<String> = failoverCommands.union([
-    "ping", "info", "role", "multi", "exec", "slaveof", "config|rewrite", "client|setname", "client|kill", "script|kill",
+    "ping", "info", "role", "multi", "exec", "slaveof", "config|rewrite", "client|setname", "client|kill",
+    "script|kill",
     "sentinel|is-master-down-by-addr",
   ])
   /// Commands with which a client asks a sentinel for the primary.
   private static let discoveryCommands: Set<String> = Set(
-    ["get-master-addr-by-name", "get-primary-addr-by-name", "master", "masters", "primary", "primaries", "replicas", "slaves", "sentinels"]
-      .map { "sentinel|" + $0 })
+    [
+      "get-master-addr-by-name", "get-primary-addr-by-name", "master", "masters", "primary", "primaries", "replicas",
+      "slaves", "sentinels",
+    ]
+    .map { "sentinel|" + $0 })
   private static let helloChannel: [UInt8] = Array("__sentinel__:hello".utf8)
 
   /// Whether a call that the user's rules do not allow is allowed nevertheless.
@@ -33,14 +38,19 @@ extension AccessControl {
     if group.isOfMemberSentinel, Self.discoveryCommands.contains(name) { return true }
     if name == "tern|members" || name == "tern|handover", runsSentinels(user) { return true }
     if runsSentinels(user) {
-      if name == "publish" || name == "subscribe" && call.count == 2 { return call[1].buffer.elementsEqual(Self.helloChannel) }
+      if name == "publish" || name == "subscribe" && call.count == 2 {
+        return call[1].buffer.elementsEqual(Self.helloChannel)
+      }
       if Self.sentinelCommands.contains(name) { return true }
     }
-    return Self.failoverCommands.contains(name) && call.session.name.starts(with: "sentinel-".utf8) && user.rights.own.commands.onlyGrants
+    return Self.failoverCommands.contains(name) && call.session.name.starts(with: "sentinel-".utf8)
+      && user.rights.own.commands.onlyGrants
       && allows(user, "slaveof")
   }
 
-  func impliesListening(to channel: [UInt8], _ user: User) -> Bool { channel == Self.helloChannel && runsSentinels(user) }
+  func impliesListening(to channel: [UInt8], _ user: User) -> Bool {
+    channel == Self.helloChannel && runsSentinels(user)
+  }
 
   /// Whether the session may speak as a member of the quorum: count as a copy, and report a newer epoch.
   package func isMember(_ session: Session) -> Bool {
@@ -48,7 +58,8 @@ extension AccessControl {
     return user.name == group.memberUser || allows(user, "tern|member")
   }
 
-  /// Whether the user may send the writes of another instance. Their records are not checked, since that instance may have newer types.
+  /// Whether the user may send the writes of another instance. Their records are not checked, since that instance may
+  /// have newer types.
   package func mayForwardWrites(_ user: User) -> Bool {
     user.name == group.memberUser || ["tern|member", "psync", "client|force-records"].contains { allows(user, $0) }
   }

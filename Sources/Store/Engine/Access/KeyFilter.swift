@@ -4,7 +4,9 @@ package struct KeyFilter: Sendable {
   fileprivate let rights: [[KeyRights]]
   fileprivate let needed: KeyPermissions
 
-  package func allows(_ key: UnsafeRawBufferPointer) -> Bool { rights.allSatisfy { $0.contains { $0.allows(key, needed) } } }
+  package func allows(_ key: UnsafeRawBufferPointer) -> Bool {
+    rights.allSatisfy { $0.contains { $0.allows(key, needed) } }
+  }
 
   package func allowsKeys(beginningWith prefix: [UInt8]) -> Bool {
     rights.allSatisfy { $0.contains { $0.allowsKeys(beginningWith: prefix, needed) } }
@@ -19,10 +21,15 @@ extension Call {
 
   /// Only the sets of rules that allow the command count.
   private func keyFilter(_ needed: KeyPermissions) -> KeyFilter? {
-    guard session.user?.isRestricted == true || session.secondUser != nil, session.gates.isDisjoint(with: [.primaryLink, .loader]) else {
+    guard session.user?.isRestricted == true || session.secondUser != nil,
+      session.gates.isDisjoint(with: [.primaryLink, .loader])
+    else {
       return nil
     }
-    let rights: [[KeyRights]] = users.map { $0.rights.all.filter { $0.commands.allows(command, arguments, count) }.map(\.keys) }
-    return rights.allSatisfy { $0.contains { $0.allowsEveryKey(needed) } } ? nil : KeyFilter(rights: rights, needed: needed)
+    let rights: [[KeyRights]] = users.map {
+      $0.rights.all.filter { $0.commands.allows(command, arguments, count) }.map(\.keys)
+    }
+    return rights.allSatisfy { $0.contains { $0.allowsEveryKey(needed) } }
+      ? nil : KeyFilter(rights: rights, needed: needed)
   }
 }

@@ -5,7 +5,8 @@ struct KeyPermissions: OptionSet, Hashable {
   static let write = Self(rawValue: 2)
   static let all: Self = [.read, .write]
 
-  /// The permissions that a command needs. Commands such as EXISTS need none in particular, so any matching pattern is enough.
+  /// The permissions that a command needs. Commands such as EXISTS need none in particular, so any matching pattern is
+  /// enough.
   init(neededFor flags: KeySpec.Flags) {
     self = flags.contains(.access) ? .read : []
     if !flags.isDisjoint(with: [.insert, .delete, .update]) { insert(.write) }
@@ -74,7 +75,9 @@ package struct KeyRights: Sendable {
     if permissions[pattern] == nil { patterns.append(pattern) }
     let all = permissions[pattern, default: []].union(given)
     permissions[pattern] = all
-    for needed in 0..<4 where all.isSuperset(of: KeyPermissions(rawValue: UInt8(needed))) { sets[needed].insert(pattern) }
+    for needed in 0..<4 where all.isSuperset(of: KeyPermissions(rawValue: UInt8(needed))) {
+      sets[needed].insert(pattern)
+    }
   }
 
   /// `~a* %R~b`, as in ACL GETUSER.

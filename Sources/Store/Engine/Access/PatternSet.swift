@@ -2,8 +2,8 @@ internal import CTern
 
 /// The texts that match some glob patterns.
 ///
-/// Nearly all patterns in rules are a name, or a prefix with a star. These are found by binary search, so a user may have very many of
-/// them. Only the others are tried one by one.
+/// Nearly all patterns in rules are a name, or a prefix with a star. These are found by binary search, so a user may
+/// have very many of them. Only the others are tried one by one.
 struct PatternSet {
   /// Patterns without special characters, sorted.
   private var names: [[UInt8]] = []
@@ -12,7 +12,9 @@ struct PatternSet {
   private var others: [[UInt8]] = []
 
   mutating func insert(_ pattern: [UInt8]) {
-    let special = pattern.firstIndex { [UInt8(ascii: "*"), UInt8(ascii: "?"), UInt8(ascii: "["), UInt8(ascii: "\\")].contains($0) }
+    let special = pattern.firstIndex {
+      [UInt8(ascii: "*"), UInt8(ascii: "?"), UInt8(ascii: "["), UInt8(ascii: "\\")].contains($0)
+    }
     guard let special else { return Self.insert(pattern, into: &names) }
     guard special == pattern.count - 1, pattern[special] == UInt8(ascii: "*") else { return others.append(pattern) }
     insert(prefix: Array(pattern.dropLast()))
@@ -48,7 +50,8 @@ struct PatternSet {
     if prefixes.contains(where: { prefix.starts(with: $0) }) { return true }
     // The second text rules out a last star that is escaped, or part of a class.
     return others.contains { pattern in
-      pattern.last == UInt8(ascii: "*") && [prefix, prefix + [0, 0]].allSatisfy { $0.withUnsafeBytes { Glob.matches(pattern, $0) } }
+      pattern.last == UInt8(ascii: "*")
+        && [prefix, prefix + [0, 0]].allSatisfy { $0.withUnsafeBytes { Glob.matches(pattern, $0) } }
     }
   }
 

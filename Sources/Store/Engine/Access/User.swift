@@ -57,7 +57,8 @@ package final class User {
     return fits && rights.isOn
   }
 
-  /// Whether any set of rules allows the channel. An existing subscription does not need permission for SUBSCRIBE itself.
+  /// Whether any set of rules allows the channel. An existing subscription does not need permission for SUBSCRIBE
+  /// itself.
   func mayListen(to channel: [UInt8], isPattern: Bool) -> Bool {
     channel.withUnsafeBytes { name in rights.all.contains { $0.channels.allows(name, isPattern: isPattern) } }
   }

@@ -11,7 +11,8 @@ package enum UserChange: Equatable, Sendable {
   package static let channel: String = "__tern:users"
 }
 
-/// The node's part in the users of a cluster with discovery. Other servers have none, and change their users as Redis does.
+/// The node's part in the users of a cluster with discovery. Other servers have none, and change their users as Redis
+/// does.
 package protocol UserAuthority: AnyObject {
   /// False while the node follows a server that does not share users.
   var isSharing: Bool { get }
@@ -33,8 +34,8 @@ package protocol UserAuthority: AnyObject {
 }
 
 extension AccessControl {
-  /// Whether each member defines this user for itself. Members must be able to log in to each other before they have any log, and
-  /// `requirepass` and `masterauth` change one member at a time.
+  /// Whether each member defines this user for itself. Members must be able to log in to each other before they have
+  /// any log, and `requirepass` and `masterauth` change one member at a time.
   package func isPerMember(_ name: [UInt8]) -> Bool { name == Self.defaultName || name == group.memberUser }
 
   /// Whether the cluster may have changed the session's user without this member's knowledge.
@@ -79,7 +80,9 @@ extension UserRights {
 extension Call {
   /// Whether this is an ACL SETUSER or DELUSER that goes into the cluster's log.
   package var changesSharedUsers: Bool {
-    guard command.pointee.flags.contains(.admin), count > 2, let authority = engine.access.authority else { return false }
+    guard command.pointee.flags.contains(.admin), count > 2, let authority = engine.access.authority else {
+      return false
+    }
     switch command.pointee.fullName {
     case "acl|setuser": return authority.isSharing && !engine.access.isPerMember(bytes(2))
     case "acl|deluser": return authority.isSharing && !(2..<count).contains { engine.access.isPerMember(bytes($0)) }

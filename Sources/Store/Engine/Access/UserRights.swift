@@ -82,7 +82,9 @@ package struct UserRights {
   }
 
   /// `(+get ~a)`
-  private func selector(_ rule: [UInt8], _ table: CommandTable, _ allChannels: Bool) throws(AccessRuleError) -> AccessRules {
+  private func selector(_ rule: [UInt8], _ table: CommandTable, _ allChannels: Bool) throws(AccessRuleError)
+    -> AccessRules
+  {
     guard rule.count > 1, rule.last == UInt8(ascii: ")") else { throw .syntax }
     var rules = AccessRules(table, allChannels: allChannels)
     for word in rule.dropFirst().dropLast().split(separator: UInt8(ascii: " ")) { try rules.apply(Array(word), table) }
@@ -91,7 +93,9 @@ package struct UserRights {
 
   /// `on`, `nopass` …, as in ACL GETUSER.
   package var flags: [StaticString] {
-    [isOn ? "on" : "off"] + (needsNoPassword ? ["nopass"] : []) + [sanitizesPayload ? "sanitize-payload" : "skip-sanitize-payload"]
+    [isOn ? "on" : "off"] + (needsNoPassword ? ["nopass"] : []) + [
+      sanitizesPayload ? "sanitize-payload" : "skip-sanitize-payload"
+    ]
   }
 
   /// Rules that create an equal user, for ACL LIST and files.

@@ -1,4 +1,5 @@
-/// Keeps a member from acting on outdated users, and takes their changes to the leader. It adds these cases to `Routing`:
+/// Keeps a member from acting on outdated users, and takes their changes to the leader. It adds these cases to
+/// `Routing`:
 ///
 ///     command                                           on a follower                  without a leader
 ///     ACL SETUSER, ACL DELUSER                          is forwarded                   NOLEADER
@@ -10,20 +11,27 @@
 struct UserRouting {
   unowned(unsafe) let engine: Engine
 
-  private static let neverDeferred: Session.Gates = [.subscribed, .monitor, .replica, .primaryLink, .undeferred, .superseded, .surplus]
-  private static let listingCommands: Set<String> = ["acl|list", "acl|users", "acl|getuser", "acl|dryrun", "acl|save", "config|rewrite"]
+  private static let neverDeferred: Session.Gates = [
+    .subscribed, .monitor, .replica, .primaryLink, .undeferred, .superseded, .surplus,
+  ]
+  private static let listingCommands: Set<String> = [
+    "acl|list", "acl|users", "acl|getuser", "acl|dryrun", "acl|save", "config|rewrite",
+  ]
 
   /// Sets the command aside if it needs the leader.
   @inline(__always)
   func defers(_ call: Call) -> Bool {
-    guard call.session.hasNamedUser || !call.command.pointee.flags.isDisjoint(with: [.admin, .noAuth]) else { return false }
+    guard call.session.hasNamedUser || !call.command.pointee.flags.isDisjoint(with: [.admin, .noAuth]) else {
+      return false
+    }
     return setsAside(call)
   }
 
   @inline(never)
   private func setsAside(_ call: Call) -> Bool {
     let session: Session = call.session
-    guard let deferral = session.deferral, session.gates.isDisjoint(with: Self.neverDeferred), !engine.gates.contains(.busy),
+    guard let deferral = session.deferral, session.gates.isDisjoint(with: Self.neverDeferred),
+      !engine.gates.contains(.busy),
       let authority = engine.access.authority, let kind: Deferral.Kind = kind(of: call, authority), authority.isSharing
     else { return false }
     (deferral.kind, deferral.count, deferral.isMuted) = (kind, 1, session.gates.contains(.replySkipped))
@@ -51,7 +59,9 @@ struct UserRouting {
       return authority.hasResponsiveLeader ? .read : nil
     }
     guard !session.gates.contains(.unauthenticated) else { return nil }
-    if call.changesSharedUsers, !call.isQueued, isAllowed(call) { return session.unconfirmedLogin == nil ? .forward : .read }
+    if call.changesSharedUsers, !call.isQueued, isAllowed(call) {
+      return session.unconfirmedLogin == nil ? .forward : .read
+    }
     guard !isConfirmed else { return nil }
     if session.unconfirmedLogin != nil, !call.isQueued, call.reachesData { return .read }
     if readsOwnCopy(call), !authority.isCurrent(for: session) { return .read }
@@ -62,7 +72,8 @@ struct UserRouting {
   /// The error for a read that no leader vouches for, by a user whom the cluster may have removed.
   func refusal(_ call: Call) -> CommandError? {
     let session: Session = call.session
-    guard session.hasNamedUser, engine.gates.contains(.noLease) || !session.gates.isDisjoint(with: [.undeferred, .superseded, .monitor]),
+    guard session.hasNamedUser,
+      engine.gates.contains(.noLease) || !session.gates.isDisjoint(with: [.undeferred, .superseded, .monitor]),
       readsOwnCopy(call), engine.access.mayBeOutdated(for: session)
     else { return nil }
     return CommandError("NOLEADER this member is out of touch with the cluster, which may have changed your user")
@@ -74,11 +85,14 @@ struct UserRouting {
       && hasSharedUser(call.session)
   }
 
-  private func hasSharedUser(_ session: Session) -> Bool { session.user.map { !engine.access.isPerMember($0.name) } ?? false }
+  private func hasSharedUser(_ session: Session) -> Bool {
+    session.user.map { !engine.access.isPerMember($0.name) } ?? false
+  }
 
   private func isAllowed(_ call: Call) -> Bool {
     let session: Session = call.session
-    return !session.gates.contains(.restricted) || session.hot.pointee.rights?.allow(call.command, call.arguments, call.count) == true
+    return !session.gates.contains(.restricted)
+      || session.hot.pointee.rights?.allow(call.command, call.arguments, call.count) == true
       || engine.isAllowed(session, call.command, call.arguments, call.count)
   }
 
@@ -87,7 +101,8 @@ struct UserRouting {
   /// - Parameter hash: that of the password; empty for a login without one
   func noteLogin(of session: Session, hash: [UInt8]) {
     session.unconfirmedLogin = nil
-    guard let authority = engine.access.authority, session.gates.isDisjoint(with: [.confirmed, .forwarded]), hasSharedUser(session),
+    guard let authority = engine.access.authority, session.gates.isDisjoint(with: [.confirmed, .forwarded]),
+      hasSharedUser(session),
       authority.isSharing, !authority.holdsLease
     else { return }
     session.unconfirmedLogin = hash

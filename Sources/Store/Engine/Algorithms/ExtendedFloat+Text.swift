@@ -1,7 +1,8 @@
 extension ExtendedFloat {
   private static let textBytesMax: Int = 5119
 
-  /// Reads what strtold does, in decimal or hexadecimal. Like Redis, it refuses spaces, NaN, and a number that becomes infinite or zero.
+  /// Reads what strtold does, in decimal or hexadecimal. Like Redis, it refuses spaces, NaN, and a number that becomes
+  /// infinite or zero.
   package init?(_ text: UnsafeRawBufferPointer) {
     guard text.count <= Self.textBytesMax else { return nil }
     var reader: NumberReader = NumberReader(text: text)
@@ -70,7 +71,9 @@ private struct NumberReader {
 
   private mutating func takeDigit(radix: UInt64) -> UInt64? {
     guard !isAtEnd else { return nil }
-    let (decimal, letter): (UInt8, UInt8) = (text[position] &- UInt8(ascii: "0"), (text[position] | 0x20) &- UInt8(ascii: "a"))
+    let (decimal, letter): (UInt8, UInt8) = (
+      text[position] &- UInt8(ascii: "0"), (text[position] | 0x20) &- UInt8(ascii: "a")
+    )
     guard decimal < 10 || radix == 16 && letter < 6 else { return nil }
     position += 1
     return UInt64(decimal < 10 ? decimal : letter + 10)
@@ -126,7 +129,9 @@ private struct Natural {
   init(_ value: UInt64) { low = UInt128(value) }
 
   var isZero: Bool { low == 0 && high.isEmpty }
-  var bitCount: Int { high.last.map { 128 + 64 * high.count - $0.leadingZeroBitCount } ?? 128 - low.leadingZeroBitCount }
+  var bitCount: Int {
+    high.last.map { 128 + 64 * high.count - $0.leadingZeroBitCount } ?? 128 - low.leadingZeroBitCount
+  }
 
   mutating func multiply(by factor: UInt64, adding addend: UInt64 = 0) {
     var carry: UInt64 = addend
@@ -156,7 +161,9 @@ private struct Natural {
     return rest
   }
 
-  mutating func shiftLeft(by count: Int) { for left in stride(from: count, to: 0, by: -63) { multiply(by: 1 << min(left, 63)) } }
+  mutating func shiftLeft(by count: Int) {
+    for left in stride(from: count, to: 0, by: -63) { multiply(by: 1 << min(left, 63)) }
+  }
 
   /// The nearest to `self × 5^fives × 2^twos`.
   consuming func rounded(fives: Int, twos: Int) -> ExtendedFloat {

@@ -1,13 +1,19 @@
-/// The 80-bit numbers of x86, in which Redis computes INCRBYFLOAT. C's long double is another type on arm64 and on macOS, and would give
-/// other digits there.
+/// The 80-bit numbers of x86, in which Redis computes INCRBYFLOAT. C's long double is another type on arm64 and on
+/// macOS, and would give other digits there.
 ///
 /// The value is `significand × 2^exponent`. Results are rounded to the nearest, and ties to even.
 package struct ExtendedFloat: Comparable, Sendable {
   private static let exponents: ClosedRange<Int> = -16_445...16_320
 
-  package static var zero: ExtendedFloat { ExtendedFloat(isNegative: false, significand: 0, exponent: exponents.lowerBound) }
-  static var greatest: ExtendedFloat { ExtendedFloat(isNegative: false, significand: .max, exponent: exponents.upperBound) }
-  static var infinity: ExtendedFloat { ExtendedFloat(isNegative: false, significand: 1 << 63, exponent: exponents.upperBound + 1) }
+  package static var zero: ExtendedFloat {
+    ExtendedFloat(isNegative: false, significand: 0, exponent: exponents.lowerBound)
+  }
+  static var greatest: ExtendedFloat {
+    ExtendedFloat(isNegative: false, significand: .max, exponent: exponents.upperBound)
+  }
+  static var infinity: ExtendedFloat {
+    ExtendedFloat(isNegative: false, significand: 1 << 63, exponent: exponents.upperBound + 1)
+  }
 
   private(set) var isNegative: Bool
   /// Its highest bit is set, unless the exponent is the lowest.
@@ -37,7 +43,8 @@ package struct ExtendedFloat: Comparable, Sendable {
     let distance: Int = large.exponent - small.exponent
     // The lowest bit stands for all that were shifted out. It is far below those that decide the rounding.
     let aligned: UInt128 = exact >> distance | (exact.trailingZeroBitCount < distance && exact != 0 ? 1 : 0)
-    let size: ExtendedFloat = rounding(large.isNegative == small.isNegative ? base + aligned : base - aligned, times: large.exponent - 63)
+    let size: ExtendedFloat = rounding(
+      large.isNegative == small.isNegative ? base + aligned : base - aligned, times: large.exponent - 63)
     return large.isNegative ? -size : size
   }
 
@@ -47,7 +54,8 @@ package struct ExtendedFloat: Comparable, Sendable {
     var target: Int = max(exponent + 64 - bits.leadingZeroBitCount, exponents.lowerBound)
     var rounded: UInt128 = shiftRounding(bits, by: target - exponent)
     if rounded > UInt64.max { (rounded, target) = (rounded >> 1, target + 1) }
-    return target > exponents.upperBound ? infinity : ExtendedFloat(isNegative: false, significand: UInt64(rounded), exponent: target)
+    return target > exponents.upperBound
+      ? infinity : ExtendedFloat(isNegative: false, significand: UInt64(rounded), exponent: target)
   }
 
   /// `bits / 2^count`, rounded.

@@ -1,5 +1,5 @@
-/// The parts into which a Valkey or Redis Cluster divides the keyspace. A slot is the CRC-16 of the key, or of its hash tag: what stands
-/// between the first `{` and the next `}`, if that is not empty.
+/// The parts into which a Valkey or Redis Cluster divides the keyspace. A slot is the CRC-16 of the key, or of its hash
+/// tag: what stands between the first `{` and the next `}`, if that is not empty.
 /// Source: https://valkey.io/topics/cluster-spec/
 package enum HashSlot {
   package static let count = 16_384
@@ -14,7 +14,8 @@ package enum HashSlot {
 
   /// The part of the key that decides about its slot.
   package static func tag(of key: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
-    guard let open = key.firstIndex(of: UInt8(ascii: "{")), let close = key[(open + 1)...].firstIndex(of: UInt8(ascii: "}")),
+    guard let open = key.firstIndex(of: UInt8(ascii: "{")),
+      let close = key[(open + 1)...].firstIndex(of: UInt8(ascii: "}")),
       close > open + 1
     else { return key }
     return UnsafeRawBufferPointer(rebasing: key[(open + 1)..<close])

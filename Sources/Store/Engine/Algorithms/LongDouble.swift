@@ -7,14 +7,18 @@ enum LongDouble {
     return sum.text
   }
 
-  /// For INCREX: the sum, and the part of the increment that was applied, both as text. `isApplied` is false if the sum is out of bounds
-  /// and was not clamped.
+  /// For INCREX: the sum, and the part of the increment that was applied, both as text. `isApplied` is false if the sum
+  /// is out of bounds and was not clamped.
   static func sum(
     _ value: [UInt8], _ increment: [UInt8], lower: [UInt8]?, upper: [UInt8]?, saturates: Bool
   ) throws(CommandError) -> (value: [UInt8], applied: [UInt8], isApplied: Bool) {
-    func number(_ text: [UInt8]?, _ name: String, default missing: ExtendedFloat = .zero) throws(CommandError) -> ExtendedFloat {
+    func number(_ text: [UInt8]?, _ name: String, default missing: ExtendedFloat = .zero) throws(CommandError)
+      -> ExtendedFloat
+    {
       guard let text else { return missing }
-      guard let number: ExtendedFloat = ExtendedFloat(text) else { throw CommandError("ERR \(name) is not a valid float") }
+      guard let number: ExtendedFloat = ExtendedFloat(text) else {
+        throw CommandError("ERR \(name) is not a valid float")
+      }
       return number
     }
     let step: ExtendedFloat = try number(increment, "Increment")

@@ -2,7 +2,9 @@
 package enum SHA1 {
   private static let initial: [UInt32] = [0x6745_2301, 0xefcd_ab89, 0x98ba_dcfe, 0x1032_5476, 0xc3d2_e1f0]
 
-  package static func digest(_ bytes: some Sequence<UInt8>) -> [UInt8] { SecureHash.digest(bytes, initial: initial, compress) }
+  package static func digest(_ bytes: some Sequence<UInt8>) -> [UInt8] {
+    SecureHash.digest(bytes, initial: initial, compress)
+  }
 
   private static func compress(_ state: SecureHash.Words, _ w: SecureHash.Words) {
     var (a, b, c, d, e): (UInt32, UInt32, UInt32, UInt32, UInt32) = (state[0], state[1], state[2], state[3], state[4])

@@ -15,7 +15,9 @@ package enum SHA256 {
     0x748f_82ee, 0x78a5_636f, 0x84c8_7814, 0x8cc7_0208, 0x90be_fffa, 0xa450_6ceb, 0xbef9_a3f7, 0xc671_78f2,
   ]
 
-  package static func digest(_ bytes: some Sequence<UInt8>) -> [UInt8] { SecureHash.digest(bytes, initial: initial, compress) }
+  package static func digest(_ bytes: some Sequence<UInt8>) -> [UInt8] {
+    SecureHash.digest(bytes, initial: initial, compress)
+  }
 
   private static func compress(_ state: SecureHash.Words, _ w: SecureHash.Words) {
     for t in 16..<64 {

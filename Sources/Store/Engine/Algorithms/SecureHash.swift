@@ -4,9 +4,12 @@
 enum SecureHash {
   typealias Words = UnsafeMutablePointer<UInt32>
 
-  /// - Parameter compress: updates the state by a block. The schedule begins with the block's 16 words, and has room for 80.
+  /// - Parameter compress: updates the state by a block. The schedule begins with the block's 16 words, and has room
+  ///   for 80.
   @inline(__always)
-  static func digest(_ bytes: some Sequence<UInt8>, initial: [UInt32], _ compress: (_ state: Words, _ schedule: Words) -> Void) -> [UInt8] {
+  static func digest(
+    _ bytes: some Sequence<UInt8>, initial: [UInt32], _ compress: (_ state: Words, _ schedule: Words) -> Void
+  ) -> [UInt8] {
     func digest(_ message: UnsafeRawBufferPointer) -> [UInt8] {
       withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 88) { words in
         guard let schedule: Words = words.baseAddress else { return [] }
@@ -26,7 +29,8 @@ enum SecureHash {
     return Array(bytes).withUnsafeBytes(digest)
   }
 
-  /// Reads a block of the padded message (§5.1.1): a one bit follows the message, and its length in bits ends the last block.
+  /// Reads a block of the padded message (§5.1.1): a one bit follows the message, and its length in bits ends the last
+  /// block.
   private static func load(_ message: UnsafeRawBufferPointer, from start: Int, into words: Words) {
     let block = UnsafeMutableRawBufferPointer(start: words, count: 64)
     let left: Int = message.count - start

@@ -1,7 +1,7 @@
 /// Removes expired keys that no command touches.
 ///
-/// A primary walks its tables. A replica waits for its primary's DEL, except for keys that its own clients have set (`replica-read-only
-/// no`): the primary does not know these, so they are listed here.
+/// A primary walks its tables. A replica waits for its primary's DEL, except for keys that its own clients have set
+/// (`replica-read-only no`): the primary does not know these, so they are listed here.
 final class ActiveExpiry {
   private struct LocalKey: Hashable {
     var database: Int
@@ -19,14 +19,14 @@ final class ActiveExpiry {
 
   init(_ databases: Databases) { self.databases = databases }
 
-  /// Successive calls go through all databases, up to `segments` segments at a time. Returns the number of remaining segments if `isLate`
-  /// has ended the call, and otherwise 0.
+  /// Successive calls go through all databases, up to `segments` segments at a time. Returns the number of remaining
+  /// segments if `isLate` has ended the call, and otherwise 0.
   func cycle(segments: Int, isLate: () -> Bool) -> Int {
     var left: Int = segments
     // Limits the time under the lock if many keys expire together.
     var keysLeft: Int = 20_000
-    // The keys of visited segments must be removed. The step is small at first, so that there are few of them before the clock is read
-    // again.
+    // The keys of visited segments must be removed. The step is small at first, so that there are few of them before
+    // the clock is read again.
     var step: Int = 1
     for _ in databases.indices where left > 0 && keysLeft > 0 {
       let database: Database = databases[cursor.database % databases.count]
@@ -60,7 +60,8 @@ final class ActiveExpiry {
 
   /// Commands that set an expiry, or copy one to another name.
   private static let expiringCommands: Set<String> = [
-    "set", "setex", "psetex", "getex", "expire", "pexpire", "expireat", "pexpireat", "rename", "renamenx", "move", "copy", "restore",
+    "set", "setex", "psetex", "getex", "expire", "pexpire", "expireat", "pexpireat", "rename", "renamenx", "move",
+    "copy", "restore",
   ]
 
   var localCount: Int { localKeys.count }
@@ -71,7 +72,9 @@ final class ActiveExpiry {
   @inline(never)
   func noteLocalWrite(_ call: Call) {
     let command: String = call.command.pointee.fullName
-    guard Self.expiringCommands.contains(command), call.session.gates.isDisjoint(with: [.primaryLink, .loader]) else { return }
+    guard Self.expiringCommands.contains(command), call.session.gates.isDisjoint(with: [.primaryLink, .loader]) else {
+      return
+    }
     let crosses: Bool = command == "move" || command == "copy"
     for reference in KeyReference.find(call.command.pointee.spec, call.arguments, call.count) {
       for index in databases.indices where crosses || index == call.session.databaseIndex {

@@ -44,7 +44,8 @@ package final class ChangeRecorder {
 
   private let hot: UnsafeMutablePointer<Engine.Hot>
   @exclusivity(unchecked) package private(set) var pending: ChangeSet = ChangeSet()
-  /// Called when an index was added, removed or built further, also within a command. Earlier snapshots must serve no new reads then.
+  /// Called when an index was added, removed or built further, also within a command. Earlier snapshots must serve no
+  /// new reads then.
   package var onIndexChange: (() -> Void)?
 
   init(_ hot: UnsafeMutablePointer<Engine.Hot>) { self.hot = hot }

@@ -1,5 +1,5 @@
-/// Builds a collection of any type from the elements in a file or a payload. It contains the builder for the type, and the operations that
-/// all types share.
+/// Builds a collection of any type from the elements in a file or a payload. It contains the builder for the type, and
+/// the operations that all types share.
 package struct CollectionBuilder {
   package let type: ValueType
   package var list: ListBuilder?
@@ -27,7 +27,8 @@ package struct CollectionBuilder {
     }
   }
 
-  /// Returns nil if nothing was appended, as there are no empty collections, or if the groups of a stream contradict each other.
+  /// Returns nil if nothing was appended, as there are no empty collections, or if the groups of a stream contradict
+  /// each other.
   package mutating func finish() -> CollectionValue? {
     switch type {
     case .list, .string: list?.finish()
@@ -63,7 +64,8 @@ extension Entry {
     }
   }
 
-  /// The value's listpack if it equals one of Redis: a small list, set or sorted set, or a small hash without expiring fields.
+  /// The value's listpack if it equals one of Redis: a small list, set or sorted set, or a small hash without expiring
+  /// fields.
   package var flatBytes: UnsafeRawBufferPointer? { layout == .flat ? ListpackBlock(valueBlock).listpack.bytes : nil }
 
   /// The listpack of a small hash with expiring fields: field, value, expiry.
@@ -72,7 +74,9 @@ extension Entry {
   }
 
   /// The value's intset, if it has this encoding.
-  package var intsetBytes: UnsafeRawBufferPointer? { type == .set && layout == .integers ? IntsetBlock(valueBlock).intset.bytes : nil }
+  package var intsetBytes: UnsafeRawBufferPointer? {
+    type == .set && layout == .integers ? IntsetBlock(valueBlock).intset.bytes : nil
+  }
 
   /// The listpacks of a list, from head to tail.
   package func forEachListpack(_ body: (UnsafeRawBufferPointer) -> Void) { ListReader(self).forEachListpack(body) }

@@ -50,8 +50,8 @@ package struct BitfieldOperation: Sendable {
     case .get: return old
     case .set:
       sum = value
-      // As in Redis. Without a sign, a negative number counts as a very large one. With a sign, a number counts as too large if its
-      // distance to the greatest one overflows.
+      // As in Redis. Without a sign, a negative number counts as a very large one. With a sign, a number counts as too
+      // large if its distance to the greatest one overflows.
       isAbove = value > greatest || (isSigned ? bits < 64 && greatest &- value < 0 : value < 0)
       isBelow = !isAbove && value < least
     case .increment:
@@ -71,19 +71,23 @@ package struct BitfieldOperation: Sendable {
 
 /// Operations on the bits of strings.
 extension Database {
-  /// The maximum length of strings made by bit operations. The primary's stream may contain longer ones, as its limit may differ.
+  /// The maximum length of strings made by bit operations. The primary's stream may contain longer ones, as its limit
+  /// may differ.
   package var bitStringBytesMax: Int {
     let limit = engine.settings.bulkBytesMax
     return hot.pointee.sparesExpired ? max(limit, Engine.valueBytesMax) : limit
   }
 
   /// The string at `key` for writing, padded with zeros to `count` bytes. Integers are converted to text.
-  private func editableBits(_ key: KeyView, count: Int) throws(CommandError) -> (bytes: UnsafeMutableRawBufferPointer, isLonger: Bool)? {
+  private func editableBits(_ key: KeyView, count: Int) throws(CommandError) -> (
+    bytes: UnsafeMutableRawBufferPointer, isLonger: Bool
+  )? {
     if let position = try stringForWrite(key) {
       let old = position.entry.stringCount
       return (table.editableString(key, at: position, count: max(old, count), access: accessClock), old < count)
     }
-    table.setByteString(key, at: nil, UnsafeRawBufferPointer(start: nil, count: 0), isRaw: true, expiry: nil, access: accessClock)
+    table.setByteString(
+      key, at: nil, UnsafeRawBufferPointer(start: nil, count: 0), isRaw: true, expiry: nil, access: accessClock)
     guard let position = table.locate(key.hash, key.bytes, key.count) else { return nil }
     let bytes = table.editableString(key, at: position, count: count, access: accessClock)
     added(key)
@@ -107,7 +111,9 @@ extension Database {
   }
 
   /// Performs the operations in turn, and passes each result to `body`, or nil if the operation failed.
-  package func bitfield(_ key: KeyView, _ operations: [BitfieldOperation], _ body: (Int64?) -> Void) throws(CommandError) {
+  package func bitfield(_ key: KeyView, _ operations: [BitfieldOperation], _ body: (Int64?) -> Void)
+    throws(CommandError)
+  {
     let writes = operations.filter { $0.kind != .get }
     guard let end = writes.map({ $0.offset + $0.bits }).max() else {
       guard let entry = try stringEntry(key) else {
@@ -115,14 +121,17 @@ extension Database {
         return
       }
       entry.withStringBytes { bytes in
-        for operation in operations { body(operation.reading(BitString.integer(bytes, at: operation.offset, bits: operation.bits))) }
+        for operation in operations {
+          body(operation.reading(BitString.integer(bytes, at: operation.offset, bits: operation.bits)))
+        }
       }
       return
     }
     guard let (bytes, isLonger) = try editableBits(key, count: (end + 7) >> 3) else { return }
     var changes: Int64 = 0
     for operation in operations {
-      let old = operation.reading(BitString.integer(UnsafeRawBufferPointer(bytes), at: operation.offset, bits: operation.bits))
+      let old = operation.reading(
+        BitString.integer(UnsafeRawBufferPointer(bytes), at: operation.offset, bits: operation.bits))
       guard operation.kind != .get else {
         body(old)
         continue
@@ -158,8 +167,8 @@ extension Database {
 
   private static let bitsJoinedApartMax = 64 << 10
 
-  /// Combines the strings at `count` keys, stores the result at `destination`, and returns its length, which is that of the longest string.
-  /// An empty result removes the key and returns 0.
+  /// Combines the strings at `count` keys, stores the result at `destination`, and returns its length, which is that of
+  /// the longest string. An empty result removes the key and returns 0.
   package func combineBits(
     _ combination: BitCombination, to destination: KeyView, _ count: Int, _ source: (Int) -> KeyView
   ) throws(CommandError) -> Int {
@@ -179,13 +188,15 @@ extension Database {
     } else {
       // Combines long strings directly in their new place, which takes half the memory and half the time.
       table.setByteString(
-        destination, at: position, UnsafeRawBufferPointer(start: nil, count: 0), isRaw: true, expiry: nil, access: accessClock)
+        destination, at: position, UnsafeRawBufferPointer(start: nil, count: 0), isRaw: true, expiry: nil,
+        access: accessClock)
       guard let place = table.locate(destination.hash, destination.bytes, destination.count) else { return 0 }
       result = table.editableString(destination, at: place, count: length, access: accessClock)
     }
     combination.apply(to: entries, into: result)
     if isSource || length <= Self.bitsJoinedApartMax {
-      table.setByteString(destination, at: position, UnsafeRawBufferPointer(result), isRaw: true, expiry: nil, access: accessClock)
+      table.setByteString(
+        destination, at: position, UnsafeRawBufferPointer(result), isRaw: true, expiry: nil, access: accessClock)
       result.deallocate()
     }
     if effects.isRecording {

@@ -27,12 +27,16 @@ extension Database {
     package init() {}
   }
 
-  /// Returns the new number as text, and the applied increment. The effect is a SET, or a DEL if the new expiry has passed.
-  package func increment(_ key: KeyView, _ change: BoundedIncrement) throws(CommandError) -> (value: [UInt8], applied: [UInt8]) {
+  /// Returns the new number as text, and the applied increment. The effect is a SET, or a DEL if the new expiry has
+  /// passed.
+  package func increment(_ key: KeyView, _ change: BoundedIncrement) throws(CommandError) -> (
+    value: [UInt8], applied: [UInt8]
+  ) {
     let position = try stringForWrite(key)
     let old = position.map { Array(copying: $0.entry) } ?? [UInt8(ascii: "0")]
     let isWanted = change.wantsKey.map { $0 == (position != nil) } ?? true
-    let (value, applied, isApplied) = try Self.sum(old, isWanted ? change.amount : change.amount.none, saturates: change.saturates)
+    let (value, applied, isApplied) = try Self.sum(
+      old, isWanted ? change.amount : change.amount.none, saturates: change.saturates)
     guard isWanted, isApplied else { return (value, applied) }
     let present = position?.entry.expiry
     let setsExpiry = change.expiry != nil && (present == nil || !change.sparesExpiry)
@@ -77,7 +81,9 @@ extension Database {
     }
   }
 
-  func recordSum(_ key: KeyView, _ value: UnsafeRawBufferPointer, expiry: Int64?, keepsExpiry: Bool, event: StaticString) {
+  func recordSum(
+    _ key: KeyView, _ value: UnsafeRawBufferPointer, expiry: Int64?, keepsExpiry: Bool, event: StaticString
+  ) {
     guard effects.isRecording else { return }
     effects.begin(index, expiry != nil ? 5 : keepsExpiry ? 4 : 3, "SET", event: event)
     effects.argument(key)

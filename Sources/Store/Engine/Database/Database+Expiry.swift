@@ -30,8 +30,8 @@ extension Database {
     return entry.expiry.map { .at($0) } ?? .never
   }
 
-  /// Sets the expiry to `time` (ms since 1970). If that time has passed, the key is removed at once. Returns false if the key does not
-  /// exist or does not meet the condition.
+  /// Sets the expiry to `time` (ms since 1970). If that time has passed, the key is removed at once. Returns false if
+  /// the key does not exist or does not meet the condition.
   package func setExpiry(_ key: KeyView, at time: Int64, if condition: ExpiryCondition = []) -> Bool {
     guard let position = locateForWrite(key) else { return false }
     guard condition.holds(now: position.entry.expiry, new: time) else { return false }

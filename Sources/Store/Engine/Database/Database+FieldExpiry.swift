@@ -8,8 +8,8 @@ extension Database {
   /// The maximum number of fields in a logged HDEL.
   private static let fieldsPerEffect = 512
 
-  /// Fields with this time or an earlier one are hidden from the present caller. Streams and files see all fields, as they contain the
-  /// deletions.
+  /// Fields with this time or an earlier one are hidden from the present caller. Streams and files see all fields, as
+  /// they contain the deletions.
   var fieldHorizon: Int64 { hot.pointee.sparesExpired || !engine.settings.lazyExpireEnabled ? .min : now }
 
   /// The position of the hash for a command that writes the given fields. Those of them that had expired are gone.
@@ -81,7 +81,9 @@ extension Database {
   private func noteExpired(_ key: KeyView, _ count: Int, isEmpty: Bool, _ field: (Int) -> UnsafeRawBufferPointer) {
     if effects.isRecording, hot.pointee.expiresKeys {
       for start in stride(from: 0, to: count, by: Self.fieldsPerEffect) {
-        recordRemoval(key, min(Self.fieldsPerEffect, count - start), event: start == 0 ? "hexpired" : "") { field(start + $0) }
+        recordRemoval(key, min(Self.fieldsPerEffect, count - start), event: start == 0 ? "hexpired" : "") {
+          field(start + $0)
+        }
       }
     }
     engine.statistics.expiredFields += Int64(count)
@@ -89,7 +91,8 @@ extension Database {
     if isEmpty { removeEmptied(key) }
   }
 
-  /// Updates when the table checks this hash again: a field now expires earlier, or only some of the expired fields were removed.
+  /// Updates when the table checks this hash again: a field now expires earlier, or only some of the expired fields
+  /// were removed.
   func noteTimes(_ key: KeyView) {
     guard let position = table.locate(key.hash, key.bytes, key.count), position.entry.holdsTimedFields else { return }
     table.noteFieldExpiry(position.segment, position.entry)
@@ -115,7 +118,9 @@ extension Database {
     case removed = 2
   }
 
-  func recordExpiry(_ key: KeyView, _ time: Int64, _ count: Int, event: StaticString? = nil, _ field: (Int) -> UnsafeRawBufferPointer) {
+  func recordExpiry(
+    _ key: KeyView, _ time: Int64, _ count: Int, event: StaticString? = nil, _ field: (Int) -> UnsafeRawBufferPointer
+  ) {
     effects.begin(index, 5 + count, "HPEXPIREAT", event: event)
     effects.argument(key)
     effects.argument(time)
@@ -124,10 +129,11 @@ extension Database {
     for i in 0..<count { effects.argument(field(i)) }
   }
 
-  /// Sets the expiry of `count` fields to `time` (ms since 1970), if they meet the condition. `body` gets the result for each field. If
-  /// that time has passed, the fields are removed.
+  /// Sets the expiry of `count` fields to `time` (ms since 1970), if they meet the condition. `body` gets the result
+  /// for each field. If that time has passed, the fields are removed.
   package func setFieldExpiry(
-    _ key: KeyView, at time: Int64, if condition: ExpiryCondition, _ count: Int, _ field: (Int) -> UnsafeRawBufferPointer,
+    _ key: KeyView, at time: Int64, if condition: ExpiryCondition, _ count: Int,
+    _ field: (Int) -> UnsafeRawBufferPointer,
     _ body: (FieldExpiryResult) -> Void
   ) throws(CommandError) {
     guard let position = try hashForWrite(key, count, field) else {
@@ -173,7 +179,8 @@ extension Database {
     }
   }
 
-  /// Removes the expiry of `count` fields. `body` gets -2 for a missing field, -1 for one without an expiry, and otherwise 1.
+  /// Removes the expiry of `count` fields. `body` gets -2 for a missing field, -1 for one without an expiry, and
+  /// otherwise 1.
   package func removeFieldExpiry(
     _ key: KeyView, _ count: Int, _ field: (Int) -> UnsafeRawBufferPointer, _ body: (Int) -> Void
   ) throws(CommandError) {

@@ -35,7 +35,8 @@ extension Database {
   /// Sets `count` fields, and returns the number of new ones. This removes their expiry, unless `keepsExpiry` is set.
   @inline(__always)
   package func setFields(
-    _ key: KeyView, _ count: Int, keepsExpiry: Bool = false, _ pair: (Int) -> (field: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer)
+    _ key: KeyView, _ count: Int, keepsExpiry: Bool = false,
+    _ pair: (Int) -> (field: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer)
   ) throws(CommandError) -> Int {
     let position = try hashForWrite(key, count) { pair($0).field }
     var editor = position.map { hashEditor($0.entry) } ?? HashEditor(table.heap, byteHash, hot.pointee.limits)
@@ -73,14 +74,18 @@ extension Database {
   package func setFieldIfAbsent(
     _ key: KeyView, _ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer
   ) throws(CommandError) -> Bool {
-    if let position = try hashForWrite(key, 1, { _ in field }), HashView(position.entry).field(field) != nil { return false }
+    if let position = try hashForWrite(key, 1, { _ in field }), HashView(position.entry).field(field) != nil {
+      return false
+    }
     _ = try setFields(key, 1) { _ in (field, value) }
     return true
   }
 
   /// Removes `count` fields, and returns how many existed. An empty hash is removed.
   @inline(__always)
-  package func removeFields(_ key: KeyView, _ count: Int, _ field: (Int) -> UnsafeRawBufferPointer) throws(CommandError) -> Int {
+  package func removeFields(_ key: KeyView, _ count: Int, _ field: (Int) -> UnsafeRawBufferPointer) throws(CommandError)
+    -> Int
+  {
     guard let position = try hashForWrite(key, count, field) else { return 0 }
     var editor = hashEditor(position.entry)
     var removed = 0
@@ -95,7 +100,8 @@ extension Database {
   }
 
   /// - Parameter event: only for fields that have expired
-  func recordRemoval(_ key: KeyView, _ count: Int, event: StaticString? = nil, _ field: (Int) -> UnsafeRawBufferPointer) {
+  func recordRemoval(_ key: KeyView, _ count: Int, event: StaticString? = nil, _ field: (Int) -> UnsafeRawBufferPointer)
+  {
     if let event {
       effects.beginRemoval(index, 2 + count, "HDEL", event: event)
     } else {
@@ -106,7 +112,8 @@ extension Database {
   }
 
   /// Logs the expiry times again, as the logged HSET removes them.
-  private func recordExpiries(_ key: KeyView, _ view: HashView, _ count: Int, _ field: (Int) -> UnsafeRawBufferPointer) {
+  private func recordExpiries(_ key: KeyView, _ view: HashView, _ count: Int, _ field: (Int) -> UnsafeRawBufferPointer)
+  {
     for i in 0..<count {
       if let time = view.field(field(i))?.expiry { recordExpiry(key, time, 1, event: "") { _ in field(i) } }
     }
@@ -115,7 +122,9 @@ extension Database {
   // MARK: numbers
 
   /// Adds `delta` to the integer in a field, or to 0 if there is none, and returns the sum. The field's expiry stays.
-  package func incrementField(_ key: KeyView, _ field: UnsafeRawBufferPointer, by delta: Int64) throws(CommandError) -> Int64 {
+  package func incrementField(_ key: KeyView, _ field: UnsafeRawBufferPointer, by delta: Int64) throws(CommandError)
+    -> Int64
+  {
     let position = try hashForWrite(key, 1) { _ in field }
     var old: Int64 = 0
     switch position.flatMap({ HashView($0.entry).field(field) })?.value {
@@ -145,8 +154,8 @@ extension Database {
     return sum
   }
 
-  /// Adds `delta`, the text of a float, to a field, or to 0 if there is none, and returns the sum as text. The field's expiry stays. The log
-  /// gets the result, since a Redis on another processor would compute other digits.
+  /// Adds `delta`, the text of a float, to a field, or to 0 if there is none, and returns the sum as text. The field's
+  /// expiry stays. The log gets the result, since a Redis on another processor would compute other digits.
   package func incrementField(
     _ key: KeyView, _ field: UnsafeRawBufferPointer, byFloat delta: UnsafeRawBufferPointer
   ) throws(CommandError) -> [UInt8] {

@@ -7,7 +7,8 @@ extension Database {
     return string
   }
 
-  package func set(_ name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, expiry: Int64?) throws(CommandError) {
+  package func set(_ name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, expiry: Int64?) throws(CommandError)
+  {
     try checkSize(name, value)
     setString(key(name), value, expiry: expiry)
   }
@@ -23,7 +24,9 @@ extension Database {
     return try increment(key(name), by: amount)
   }
 
-  package func hashField(_ name: UnsafeRawBufferPointer, _ field: UnsafeRawBufferPointer) throws(CommandError) -> ListpackElement? {
+  package func hashField(_ name: UnsafeRawBufferPointer, _ field: UnsafeRawBufferPointer) throws(CommandError)
+    -> ListpackElement?
+  {
     guard let (view, horizon) = try hashView(key(name)) else { return nil }
     return view.value(field, horizon: horizon)
   }

@@ -2,8 +2,8 @@ internal import CTern
 
 /// Operations on keys of any type.
 extension Database {
-  /// Calls `body` for `count` keys in order. Keys are hashed in groups, and their buckets and entries are prefetched. With thousands of
-  /// keys in a command, this hides most of the memory latency.
+  /// Calls `body` for `count` keys in order. Keys are hashed in groups, and their buckets and entries are prefetched.
+  /// With thousands of keys in a command, this hides most of the memory latency.
   @inline(__always)
   func forEachKey(_ count: Int, _ key: (Int) -> KeyView, _ body: (Int, KeyView) -> Void) {
     let groupMax = 32
@@ -37,7 +37,8 @@ extension Database {
     return true
   }
 
-  /// Removes `count` keys, and returns how many existed. They are logged as one effect, which is an UNLINK with `isLazy`.
+  /// Removes `count` keys, and returns how many existed. They are logged as one effect, which is an UNLINK with
+  /// `isLazy`.
   @discardableResult
   package func remove(_ count: Int, isLazy: Bool = false, _ key: (Int) -> KeyView) -> Int {
     let isRecording = effects.isRecording
@@ -57,10 +58,12 @@ extension Database {
     return removedCount
   }
 
-  /// Counts lazily freed objects like Redis: UNLINK has removed a value with more than 64 parts. A value that is freed in steps counts at
-  /// the end.
+  /// Counts lazily freed objects like Redis: UNLINK has removed a value with more than 64 parts. A value that is freed
+  /// in steps counts at the end.
   private func removeCounted(_ position: KeyTable.Position, _ key: KeyView, isLazy: Bool) {
-    guard isLazy || engine.settings.deletesLazily, position.entry.partCount > 64 else { return table.removeKey(position, key.hash) }
+    guard isLazy || engine.settings.deletesLazily, position.entry.partCount > 64 else {
+      return table.removeKey(position, key.hash)
+    }
     let before = table.heap.deferredFreeCount
     table.removeKey(position, key.hash)
     if table.heap.deferredFreeCount == before { engine.reclaimer.noteFreed(1) }
@@ -106,13 +109,15 @@ extension Database {
   func forEachKey(matching pattern: UnsafeRawBufferPointer, _ body: (Entry) -> Void) {
     let matchesAll = pattern.count == 1 && pattern[0] == UInt8(ascii: "*")
     table.tree.forEach { entry in
-      guard matchesAll || Glob.matches(pattern, entry.keyBytes, ignoringCase: false), !entry.hasExpiry || !isOver(entry) else { return }
+      guard matchesAll || Glob.matches(pattern, entry.keyBytes, ignoringCase: false), !entry.hasExpiry || !isOver(entry)
+      else { return }
       body(entry)
     }
   }
 
-  /// A step of SCAN: visits about `count` entries from `cursor` on. Returns matching keys, and the next cursor, which is 0 at the end. Any
-  /// number is a valid cursor. Matching keys that have expired are removed. As in Redis, a filter by type counts hits and misses.
+  /// A step of SCAN: visits about `count` entries from `cursor` on. Returns matching keys, and the next cursor, which
+  /// is 0 at the end. Any number is a valid cursor. Matching keys that have expired are removed. As in Redis, a filter
+  /// by type counts hits and misses.
   package func scan(
     from cursor: UInt64, count: Int, matching: (UnsafeRawBufferPointer) -> Bool = { _ in true },
     ofType isOfType: ((_ name: StaticString) -> Bool)? = nil
@@ -143,8 +148,8 @@ extension Database {
 
   // MARK: names and places
 
-  /// Renames `source` to `destination`, whose old value is lost. Returns false if `replacing` is false and `destination` exists. Throws if
-  /// `source` does not exist.
+  /// Renames `source` to `destination`, whose old value is lost. Returns false if `replacing` is false and
+  /// `destination` exists. Throws if `source` does not exist.
   package func rename(_ source: KeyView, to destination: KeyView, replacing: Bool = true) throws(CommandError) -> Bool {
     guard locateForWrite(source) != nil else { throw .noSuchKey }
     if source.hasSameBytes(as: destination) { return replacing }
@@ -166,9 +171,11 @@ extension Database {
     return true
   }
 
-  /// Copies the value at `source` with its expiry to `destination` in `target`. Returns false if `source` does not exist, or if
-  /// `destination` exists and `replacing` is false.
-  package func copy(_ source: KeyView, to destination: KeyView, in target: Database, replacing: Bool) throws(CommandError) -> Bool {
+  /// Copies the value at `source` with its expiry to `destination` in `target`. Returns false if `source` does not
+  /// exist, or if `destination` exists and `replacing` is false.
+  package func copy(_ source: KeyView, to destination: KeyView, in target: Database, replacing: Bool)
+    throws(CommandError) -> Bool
+  {
     if target.index == index, source.hasSameBytes(as: destination) { throw .sameObject }
     guard find(source) != nil else { return false }
     if let taken = target.locateForWrite(destination) {
@@ -221,12 +228,14 @@ extension Database {
   /// Whether the key exists for a command that writes.
   package func existsForWrite(_ key: KeyView) -> Bool { locateForWrite(key) != nil }
 
-  /// Replaces the key's value. The caller records the effect. `access` is the state for LRU or LFU; nil means just used.
+  /// Replaces the key's value. The caller records the effect. `access` is the state for LRU or LFU; nil means just
+  /// used.
   package func restore(_ key: KeyView, _ value: RestoredValue, expiry: Int64?, access: UInt32?) {
     let position = locateForWrite(key)
     let access = access ?? accessClock
     switch value {
-    case .bytes(let bytes): bytes.withUnsafeBytes { table.setString(key, at: position, $0, expiry: expiry, access: access) }
+    case .bytes(let bytes):
+      bytes.withUnsafeBytes { table.setString(key, at: position, $0, expiry: expiry, access: access) }
     case .integer(let integer): table.setInteger(key, at: position, integer, expiry: expiry, access: access)
     case .collection(let collection): table.putCollection(key, at: position, collection, expiry: expiry, access: access)
     }

@@ -3,7 +3,9 @@ extension Database {
   private var listLimits: ListLimits { @inline(__always) get { ListLimits(size: hot.pointee.limits.listSize) } }
 
   @inline(__always)
-  private func listValue(_ entry: Entry) -> ListValue { ListValue(table.heap, listLimits, entry.layout, entry.valueBlock) }
+  private func listValue(_ entry: Entry) -> ListValue {
+    ListValue(table.heap, listLimits, entry.layout, entry.valueBlock)
+  }
 
   @inline(__always)
   private func store(_ value: ListValue, _ key: KeyView, at position: KeyTable.Position) {
@@ -18,7 +20,9 @@ extension Database {
   }
 
   /// Stores a list, or removes the key if the list is empty, with the event for that.
-  private func storeOrRemove(_ value: ListValue, _ key: KeyView, at position: KeyTable.Position, _ event: StaticString, _ changes: Int) {
+  private func storeOrRemove(
+    _ value: ListValue, _ key: KeyView, at position: KeyTable.Position, _ event: StaticString, _ changes: Int
+  ) {
     let isEmpty = value.count == 0
     store(value, key, at: position)
     noteRemoved(key, event, changes)
@@ -33,8 +37,8 @@ extension Database {
 
   // MARK: ends
 
-  /// Adds `count` elements at an end, one after the other. Returns the new length, or 0 if the list does not exist and `onlyIfExists` is
-  /// set.
+  /// Adds `count` elements at an end, one after the other. Returns the new length, or 0 if the list does not exist and
+  /// `onlyIfExists` is set.
   @inline(__always)
   package func push(
     _ key: KeyView, at end: ListEnd, onlyIfExists: Bool = false, count: Int, _ element: (Int) -> UnsafeRawBufferPointer
@@ -55,7 +59,8 @@ extension Database {
 
   @inline(__always)
   private func pushLocated(
-    _ key: KeyView, _ position: KeyTable.Position?, at end: ListEnd, count: Int, _ element: (Int) -> UnsafeRawBufferPointer
+    _ key: KeyView, _ position: KeyTable.Position?, at end: ListEnd, count: Int,
+    _ element: (Int) -> UnsafeRawBufferPointer
   ) -> Int {
     var bytes = 0
     for i in 0..<count { bytes &+= element(i).count }
@@ -72,11 +77,12 @@ extension Database {
     return value.count
   }
 
-  /// Removes up to `count` elements, at least one, from an end. `begin` gets the number of elements, then `body` each of them. Returns
-  /// false if there is no list. `isPlain` logs a pop without a count.
+  /// Removes up to `count` elements, at least one, from an end. `begin` gets the number of elements, then `body` each
+  /// of them. Returns false if there is no list. `isPlain` logs a pop without a count.
   @inline(__always)
   package func pop(
-    _ key: KeyView, from end: ListEnd, count: Int, isPlain: Bool, _ begin: (Int) -> Void, _ body: (ListpackElement) -> Void
+    _ key: KeyView, from end: ListEnd, count: Int, isPlain: Bool, _ begin: (Int) -> Void,
+    _ body: (ListpackElement) -> Void
   ) throws(CommandError) -> Bool {
     guard let position = try collectionForWrite(key, .list) else { return false }
     let entry = position.entry
@@ -107,8 +113,8 @@ extension Database {
     return true
   }
 
-  /// Moves an element from one end of a list to an end of another one, or of the same one. `body` gets the element. Returns false if the
-  /// source does not exist.
+  /// Moves an element from one end of a list to an end of another one, or of the same one. `body` gets the element.
+  /// Returns false if the source does not exist.
   package func move(
     _ source: KeyView, from: ListEnd, to destination: KeyView, at end: ListEnd, isPopPush: Bool = false,
     _ body: (UnsafeRawBufferPointer) -> Void
@@ -161,7 +167,8 @@ extension Database {
   }
 
   private func transfer(
-    _ source: KeyView, _ from: ListEnd, _ destination: KeyView, _ end: ListEnd, _ bytes: UnsafeRawBufferPointer, sourceAccess: UInt32
+    _ source: KeyView, _ from: ListEnd, _ destination: KeyView, _ end: ListEnd, _ bytes: UnsafeRawBufferPointer,
+    sourceAccess: UInt32
   ) {
     let target = table.locate(destination.hash, destination.bytes, destination.count)
     _ = pushLocated(destination, target, at: end, count: 1) { _ in bytes }
@@ -208,8 +215,8 @@ extension Database {
     return index >= 0 && index < Int64(count) ? Int(index) : nil
   }
 
-  /// Inserts an element before or after the first one that equals `pivot`. Returns the new length, -1 without such an element, and 0
-  /// without a list.
+  /// Inserts an element before or after the first one that equals `pivot`. Returns the new length, -1 without such an
+  /// element, and 0 without a list.
   package func insertListElement(
     _ key: KeyView, _ element: UnsafeRawBufferPointer, before: Bool, pivot: UnsafeRawBufferPointer
   ) throws(CommandError) -> Int {
@@ -231,7 +238,9 @@ extension Database {
   }
 
   /// Removes elements that equal the bytes: the first `count`, the last `-count`, or all (0). Returns their number.
-  package func removeListElements(_ key: KeyView, _ element: UnsafeRawBufferPointer, count: Int64) throws(CommandError) -> Int {
+  package func removeListElements(_ key: KeyView, _ element: UnsafeRawBufferPointer, count: Int64) throws(CommandError)
+    -> Int
+  {
     guard let position = try collectionForWrite(key, .list) else { return 0 }
     var value = listValue(position.entry)
     let limit = count == 0 ? Int.max : Int(clamping: count.magnitude)
@@ -321,8 +330,8 @@ extension ListReader {
     return found
   }
 
-  /// Calls `body` with the positions of elements that equal the bytes, until it returns false. It starts with match number `rank`, which
-  /// counts from the tail if negative. At most `lengthMax` elements are compared (0: all).
+  /// Calls `body` with the positions of elements that equal the bytes, until it returns false. It starts with match
+  /// number `rank`, which counts from the tail if negative. At most `lengthMax` elements are compared (0: all).
   package func forEachPosition(of bytes: UnsafeRawBufferPointer, rank: Int64, lengthMax: Int64, _ body: (Int) -> Bool) {
     let base = bytes.baseAddress ?? emptyBytes
     let integer = bytes.count <= 20 ? Decimal.parse(base, bytes.count) : nil

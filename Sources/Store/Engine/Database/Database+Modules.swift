@@ -7,7 +7,9 @@ extension Database {
   }
 
   /// nil if the key does not exist.
-  package func stringPlace(_ key: KeyView) throws(CommandError) -> StringPlace? { try stringForWrite(key).map(StringPlace.init) }
+  package func stringPlace(_ key: KeyView) throws(CommandError) -> StringPlace? {
+    try stringForWrite(key).map(StringPlace.init)
+  }
 
   /// The string's bytes, to be changed in place. The caller records the effect and the event.
   package func editBytes(_ key: KeyView, at place: StringPlace) -> UnsafeMutableRawBufferPointer {

@@ -13,7 +13,9 @@ extension Database {
 
   /// Adds `count` members, and returns the number of new ones.
   @inline(__always)
-  package func addToSet(_ key: KeyView, _ count: Int, _ member: (Int) -> UnsafeRawBufferPointer) throws(CommandError) -> Int {
+  package func addToSet(_ key: KeyView, _ count: Int, _ member: (Int) -> UnsafeRawBufferPointer) throws(CommandError)
+    -> Int
+  {
     let position = try collectionForWrite(key, .set)
     var editor: SetEditor
     if let position {
@@ -46,7 +48,9 @@ extension Database {
 
   /// Removes `count` members, and returns how many existed. An empty set is removed.
   @inline(__always)
-  package func removeFromSet(_ key: KeyView, _ count: Int, _ member: (Int) -> UnsafeRawBufferPointer) throws(CommandError) -> Int {
+  package func removeFromSet(_ key: KeyView, _ count: Int, _ member: (Int) -> UnsafeRawBufferPointer)
+    throws(CommandError) -> Int
+  {
     guard let position = try collectionForWrite(key, .set) else { return 0 }
     var editor = setEditor(position.entry)
     var removed = 0
@@ -61,7 +65,9 @@ extension Database {
   }
 
   /// Moves `member` from one set to another. Returns false if the first set does not have it.
-  package func moveMember(_ member: UnsafeRawBufferPointer, from source: KeyView, to destination: KeyView) throws(CommandError) -> Bool {
+  package func moveMember(_ member: UnsafeRawBufferPointer, from source: KeyView, to destination: KeyView)
+    throws(CommandError) -> Bool
+  {
     guard try collectionForWrite(source, .set) != nil else { return false }
     let sourceAccess = accessClock
     _ = try collectionForWrite(destination, .set)
@@ -103,8 +109,8 @@ extension Database {
   /// The maximum number of members in one effect of SPOP, as in Redis, which limits the size of log entries.
   private static let poppedPerEffect = 1024
 
-  /// Removes up to `count` random members, at least one. `start` gets their number, then `body` each of them. Without a key, neither is
-  /// called.
+  /// Removes up to `count` random members, at least one. `start` gets their number, then `body` each of them. Without a
+  /// key, neither is called.
   package func popFromSet(
     _ key: KeyView, count: Int, start: (Int) -> Void, _ body: (ListpackElement) -> Void
   ) throws(CommandError) {
@@ -149,7 +155,9 @@ extension Database {
   }
 
   /// Calls `body` with each member that all sets have, until it returns false.
-  package func intersectSets(_ count: Int, _ key: (Int) -> KeyView, while body: (ListpackElement) -> Bool) throws(CommandError) {
+  package func intersectSets(_ count: Int, _ key: (Int) -> KeyView, while body: (ListpackElement) -> Bool)
+    throws(CommandError)
+  {
     let views = try sets(count, key)
     var present = views.compactMap { $0 }
     guard present.count == views.count, !present.isEmpty else { return }
@@ -162,7 +170,8 @@ extension Database {
   }
 
   /// Calls `body` once with each member of any set.
-  package func uniteSets(_ count: Int, _ key: (Int) -> KeyView, _ body: (ListpackElement) -> Void) throws(CommandError) {
+  package func uniteSets(_ count: Int, _ key: (Int) -> KeyView, _ body: (ListpackElement) -> Void) throws(CommandError)
+  {
     let union = try united(count, key)
     union.view.forEach(body)
     union.discard()
@@ -175,15 +184,20 @@ extension Database {
     return union
   }
 
-  private func newSet() -> SetEditor { SetEditor(table.heap, byteHash, hot.pointee.limits, count: 0, areIntegers: true) }
+  private func newSet() -> SetEditor {
+    SetEditor(table.heap, byteHash, hot.pointee.limits, count: 0, areIntegers: true)
+  }
 
   /// Calls `body` with each member of the first set that is in no other one.
-  package func subtractSets(_ count: Int, _ key: (Int) -> KeyView, _ body: (ListpackElement) -> Void) throws(CommandError) {
+  package func subtractSets(_ count: Int, _ key: (Int) -> KeyView, _ body: (ListpackElement) -> Void)
+    throws(CommandError)
+  {
     let views = try sets(count, key)
     guard let first = views[0] else { return }
     let others = views.dropFirst().compactMap { $0 }
     if others.contains(where: { $0.block == first.block }) { return }
-    // Either looks up each member in the other sets, or removes the others' members from a copy, whichever is less work.
+    // Either looks up each member in the other sets, or removes the others' members from a copy, whichever is less
+    // work.
     let total = others.reduce(first.count) { $0 &+ $1.count }
     if first.count &* others.count / 2 <= total {
       let ordered = others.sorted { $0.count > $1.count }
@@ -216,7 +230,8 @@ extension Database {
     }
   }
 
-  /// Stores the result of the operation at `destination`, and returns the number of members. An empty result removes the key.
+  /// Stores the result of the operation at `destination`, and returns the number of members. An empty result removes
+  /// the key.
   package func storeSet(
     _ operation: SetOperation, to destination: KeyView, _ count: Int, _ key: (Int) -> KeyView
   ) throws(CommandError) -> Int {

@@ -113,7 +113,9 @@ extension Database {
   }
 
   /// Members of all of the sets: each with its score, until `body` returns false.
-  func intersectScored(_ sources: [ScoredSource], _ aggregate: ScoreAggregate, _ body: (UnsafeRawBufferPointer, Double) -> Bool) {
+  func intersectScored(
+    _ sources: [ScoredSource], _ aggregate: ScoreAggregate, _ body: (UnsafeRawBufferPointer, Double) -> Bool
+  ) {
     // An array would be retained for each member.
     sorted(sources).withUnsafeBufferPointer { sources in
       guard let first = sources.first, first.count > 0 else { return }

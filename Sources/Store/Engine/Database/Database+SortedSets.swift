@@ -91,14 +91,16 @@ extension Database {
     }
   }
 
-  /// Adds `delta` to the score of a member, or to 0 if it does not exist, and returns the sum. Returns nil if the condition is not met.
+  /// Adds `delta` to the score of a member, or to 0 if it does not exist, and returns the sum. Returns nil if the
+  /// condition is not met.
   package func incrementScore(
     _ key: KeyView, _ member: UnsafeRawBufferPointer, by delta: Double, _ condition: ScoreCondition = ScoreCondition()
   ) throws(CommandError) -> Double? {
     let position = try collectionForWrite(key, .sortedSet)
     if position == nil, condition.presence == .ifPresent { return nil }
     var editor =
-      position.map { SortedSetEditor(table, hot.pointee.limits, $0.entry) } ?? SortedSetEditor(table, hot.pointee.limits)
+      position.map { SortedSetEditor(table, hot.pointee.limits, $0.entry) }
+      ?? SortedSetEditor(table, hot.pointee.limits)
     var sum: Double?
     var isNaN = false
     let (_, hasChanged) = editor.update(member) { old in
@@ -120,7 +122,9 @@ extension Database {
   // MARK: removal
 
   /// Removes `count` members. Returns how many existed. An empty set is removed.
-  package func removeScored(_ key: KeyView, _ count: Int, _ member: (Int) -> UnsafeRawBufferPointer) throws(CommandError) -> Int {
+  package func removeScored(_ key: KeyView, _ count: Int, _ member: (Int) -> UnsafeRawBufferPointer)
+    throws(CommandError) -> Int
+  {
     guard let position = try collectionForWrite(key, .sortedSet) else { return 0 }
     var editor = SortedSetEditor(table, hot.pointee.limits, position.entry)
     var removed = 0
@@ -167,7 +171,8 @@ extension Database {
 
   /// Removes up to `count` members from an end. `found` gets their number, then `body` each of them.
   package func popScored(
-    _ key: KeyView, fromEnd: Bool, count: Int, isPlain: Bool = false, found: (Int) -> Void, _ body: (UnsafeRawBufferPointer, Double) -> Void
+    _ key: KeyView, fromEnd: Bool, count: Int, isPlain: Bool = false, found: (Int) -> Void,
+    _ body: (UnsafeRawBufferPointer, Double) -> Void
   ) throws(CommandError) -> Int {
     guard let position = try collectionForWrite(key, .sortedSet) else { return 0 }
     let view = SortedSetView(position.entry)
@@ -195,10 +200,12 @@ extension Database {
 
   // MARK: whole sets
 
-  /// Replaces the value at `key` with a built sorted set; nil removes the key. The caller must record the effect first, except for a
-  /// removal. Returns whether anything has changed.
+  /// Replaces the value at `key` with a built sorted set; nil removes the key. The caller must record the effect first,
+  /// except for a removal. Returns whether anything has changed.
   @discardableResult
-  package func replaceSortedSet(_ key: KeyView, _ value: CollectionValue?, event: StaticString, recordingEffect: () -> Void) -> Bool {
+  package func replaceSortedSet(
+    _ key: KeyView, _ value: CollectionValue?, event: StaticString, recordingEffect: () -> Void
+  ) -> Bool {
     guard let value else { return remove(key) }
     setCollectionValue(key, value, expiry: nil)
     if effects.isRecording { recordingEffect() }

@@ -15,10 +15,11 @@ extension Database {
     package init() {}
   }
 
-  /// Claims those of `count` pending entries that have been idle long enough, and passes them to `body`. References to deleted entries are
-  /// removed.
+  /// Claims those of `count` pending entries that have been idle long enough, and passes them to `body`. References to
+  /// deleted entries are removed.
   package func claimFromStream(
-    _ key: KeyView, _ name: UnsafeRawBufferPointer, by consumer: UnsafeRawBufferPointer, _ claim: StreamClaim, _ count: Int,
+    _ key: KeyView, _ name: UnsafeRawBufferPointer, by consumer: UnsafeRawBufferPointer, _ claim: StreamClaim,
+    _ count: Int,
     _ id: (Int) -> StreamID, _ body: (StreamEntry) -> Void
   ) throws(CommandError) {
     guard let position = try collectionForWrite(key, .stream), position.entry.streamView.group(name) != nil else {
@@ -64,14 +65,17 @@ extension Database {
     hot.pointee.dirty &+= 1
   }
 
-  /// The claiming consumer, which is created if necessary. If `isKnown` is false, the first logged XCLAIM creates it on replicas.
+  /// The claiming consumer, which is created if necessary. If `isKnown` is false, the first logged XCLAIM creates it on
+  /// replicas.
   private func claimant(_ key: KeyView, _ group: StreamGroup, _ consumer: Name) -> (slot: Int, isKnown: Bool) {
     guard let slot = group.view.consumer(consumer)?.slot else { return (addConsumer(key, group, consumer), false) }
     group.writableConsumer(slot)?.seenTime = now
     return (slot, true)
   }
 
-  private func give(_ key: KeyView, _ group: StreamGroup, _ item: StreamGroupView.Pending, to consumer: Name, _ slot: Int) {
+  private func give(
+    _ key: KeyView, _ group: StreamGroup, _ item: StreamGroupView.Pending, to consumer: Name, _ slot: Int
+  ) {
     group.setPending(item.id, owner: slot, deliveryTime: item.deliveryTime, deliveryCount: item.deliveryCount)
     group.writableConsumer(slot)?.activeTime = now
     if effects.isRecording { recordClaim(key, group.view, consumer, item) }
@@ -80,17 +84,20 @@ extension Database {
 
   /// Removes a reference to a deleted entry. The logged claim has the same result elsewhere.
   private func forget(_ key: KeyView, _ group: StreamGroup, _ item: StreamGroupView.Pending) {
-    if effects.isRecording, let owner = group.view.consumer(at: item.owner) { recordClaim(key, group.view, owner.name, item) }
+    if effects.isRecording, let owner = group.view.consumer(at: item.owner) {
+      recordClaim(key, group.view, owner.name, item)
+    }
     hot.pointee.dirty &+= 1
     _ = group.removePending(item.id)
   }
 
-  /// Claims up to `count` pending entries from `start` on that have been idle long enough, and passes them to `body`. References to deleted
-  /// entries are removed. At most ten times as many entries are checked.
+  /// Claims up to `count` pending entries from `start` on that have been idle long enough, and passes them to `body`.
+  /// References to deleted entries are removed. At most ten times as many entries are checked.
   ///
   /// - Returns: where to continue (0-0 at the end), and the ids of deleted entries
   package func autoClaimFromStream(
-    _ key: KeyView, _ name: UnsafeRawBufferPointer, by consumer: UnsafeRawBufferPointer, minIdleTime: Int64, from start: StreamID,
+    _ key: KeyView, _ name: UnsafeRawBufferPointer, by consumer: UnsafeRawBufferPointer, minIdleTime: Int64,
+    from start: StreamID,
     count: Int, isSilent: Bool, _ body: (StreamEntry) -> Void
   ) throws(CommandError) -> (next: StreamID, forgotten: [StreamID]) {
     guard let position = try collectionForWrite(key, .stream), position.entry.streamView.group(name) != nil else {
@@ -149,11 +156,13 @@ extension Database {
     }
   }
 
-  /// Gives pending entries back to the group, and returns their number. They are logged as claims of `StreamRecords.releasedConsumer`.
+  /// Gives pending entries back to the group, and returns their number. They are logged as claims of
+  /// `StreamRecords.releasedConsumer`.
   ///
   /// - Parameters:
   ///   - isForced: also takes entries that are not pending
-  ///   - keepsDeleted: for Redis's stream. Otherwise a reference to a deleted entry is removed, as the logged claim does elsewhere.
+  ///   - keepsDeleted: for Redis's stream. Otherwise a reference to a deleted entry is removed, as the logged claim
+  ///     does elsewhere.
   ///   - deliveries: maps an entry's number of deliveries to the new one
   func releaseFromStream(
     _ key: KeyView, _ name: Name, _ ids: [StreamID], isForced: Bool, keepsDeleted: Bool, deliveries: (UInt64) -> UInt64
@@ -167,8 +176,11 @@ extension Database {
         if let pending, !exists, !keepsDeleted {
           forget(key, group, pending)
         } else {
-          let item = StreamGroupView.Pending(id: id, deliveryTime: 0, deliveryCount: deliveries(pending?.deliveryCount ?? 0), owner: 0)
-          give(key, group, item, to: consumer, group.view.consumer(consumer)?.slot ?? group.addConsumer(consumer, seenTime: now))
+          let item = StreamGroupView.Pending(
+            id: id, deliveryTime: 0, deliveryCount: deliveries(pending?.deliveryCount ?? 0), owner: 0)
+          give(
+            key, group, item, to: consumer,
+            group.view.consumer(consumer)?.slot ?? group.addConsumer(consumer, seenTime: now))
         }
         return true
       }
@@ -195,9 +207,11 @@ extension Database {
 }
 
 extension StreamView {
-  /// Up to `most` (0: all) pending entries of the group that have not been delivered for this number of milliseconds, the longest ones
-  /// first. O(n) in the number of pending entries.
-  func idlePending(of group: StreamGroupView, for minIdleTime: Int64, now: Int64, most: Int) -> [StreamGroupView.Pending] {
+  /// Up to `most` (0: all) pending entries of the group that have not been delivered for this number of milliseconds,
+  /// the longest ones first. O(n) in the number of pending entries.
+  func idlePending(of group: StreamGroupView, for minIdleTime: Int64, now: Int64, most: Int) -> [StreamGroupView
+    .Pending]
+  {
     let latest = now.subtractingReportingOverflow(minIdleTime)
     guard !latest.overflow else { return [] }
     var found: [StreamGroupView.Pending] = []

@@ -1,16 +1,20 @@
 /// Delivery of entries to consumer groups, and acknowledgements.
 extension Database {
-  /// Delivers up to `count` (0: all) new entries of the group to a consumer, which is created if necessary. `total` gets their number, then
-  /// `body` each of them. Returns false if there are none. Delivered entries are pending until they are acknowledged, unless
-  /// `isAcknowledged` is set.
+  /// Delivers up to `count` (0: all) new entries of the group to a consumer, which is created if necessary. `total`
+  /// gets their number, then `body` each of them. Returns false if there are none. Delivered entries are pending until
+  /// they are acknowledged, unless `isAcknowledged` is set.
   package func deliverFromStream(
-    _ key: KeyView, _ name: UnsafeRawBufferPointer, to consumer: UnsafeRawBufferPointer, count: Int, isAcknowledged: Bool,
+    _ key: KeyView, _ name: UnsafeRawBufferPointer, to consumer: UnsafeRawBufferPointer, count: Int,
+    isAcknowledged: Bool,
     total: (Int) -> Void, _ body: (StreamEntry) -> Void
   ) throws(CommandError) -> Bool {
-    guard let position = try collectionForWrite(key, .stream), let present = position.entry.streamView.group(name) else {
+    guard let position = try collectionForWrite(key, .stream), let present = position.entry.streamView.group(name)
+    else {
       throw .noGroupToRead(key, name)
     }
-    guard let start = present.lastID.next, position.entry.streamView.hasEntries(behind: present.lastID) else { return false }
+    guard let start = present.lastID.next, position.entry.streamView.hasEntries(behind: present.lastID) else {
+      return false
+    }
     let stream = writableStream(key, at: position)
     guard let group = stream.writableGroup(name) else { return false }
     let slot: Int
@@ -31,7 +35,9 @@ extension Database {
       guard !isAcknowledged else { continue }
       group.setPending(entry.id, owner: slot, deliveryTime: now, deliveryCount: 1)
       if effects.isRecording {
-        recordClaim(key, group.view, consumer, StreamGroupView.Pending(id: entry.id, deliveryTime: now, deliveryCount: 1, owner: 0))
+        recordClaim(
+          key, group.view, consumer,
+          StreamGroupView.Pending(id: entry.id, deliveryTime: now, deliveryCount: 1, owner: 0))
       }
     }
     if !isAcknowledged { group.writableConsumer(slot)?.activeTime = now }
@@ -52,10 +58,11 @@ extension Database {
     group.lastID = id
   }
 
-  /// Delivers the pending entries of a consumer again, from `start` on, up to `count` (0: all). `total` gets their number, then `body` each
-  /// of them, with nil for a deleted entry. The consumer is created if necessary.
+  /// Delivers the pending entries of a consumer again, from `start` on, up to `count` (0: all). `total` gets their
+  /// number, then `body` each of them, with nil for a deleted entry. The consumer is created if necessary.
   package func redeliverFromStream(
-    _ key: KeyView, _ name: UnsafeRawBufferPointer, to consumer: UnsafeRawBufferPointer, behind id: StreamID, count: Int,
+    _ key: KeyView, _ name: UnsafeRawBufferPointer, to consumer: UnsafeRawBufferPointer, behind id: StreamID,
+    count: Int,
     total: (Int) -> Void, _ body: (StreamID, StreamEntry?) -> Void
   ) throws(CommandError) {
     guard let position = try collectionForWrite(key, .stream), position.entry.streamView.group(name) != nil else {
@@ -64,7 +71,9 @@ extension Database {
     let stream = writableStream(key, at: position)
     guard let group = stream.writableGroup(name) else { throw .noGroupToRead(key, name) }
     let slot = group.view.consumer(consumer)?.slot ?? addConsumer(key, group, consumer)
-    if group.view.consumer(at: UInt32(truncatingIfNeeded: slot))?.pendingCount == 0 { recordConsumer(key, group.view, consumer) }
+    if group.view.consumer(at: UInt32(truncatingIfNeeded: slot))?.pendingCount == 0 {
+      recordConsumer(key, group.view, consumer)
+    }
     guard let writable = group.writableConsumer(slot) else { return total(0) }
     writable.seenTime = now
     let ids = writable.pending
@@ -95,7 +104,8 @@ extension Database {
   package func acknowledgeStream(
     _ key: KeyView, _ name: UnsafeRawBufferPointer, _ count: Int, _ id: (Int) -> StreamID
   ) throws(CommandError) -> Int {
-    guard let position = try collectionForWrite(key, .stream), let present = position.entry.streamView.group(name) else { return 0 }
+    guard let position = try collectionForWrite(key, .stream), let present = position.entry.streamView.group(name)
+    else { return 0 }
     guard present.pendingCount > 0 else { return 0 }
     let stream = writableStream(key, at: position)
     guard let group = stream.writableGroup(name) else { return 0 }

@@ -6,7 +6,8 @@ extension Database {
 
   /// Creates a group that starts after `id`; nil: after the last entry.
   package func createStreamGroup(
-    _ key: KeyView, _ name: UnsafeRawBufferPointer, from id: StreamID?, entriesRead: Int64 = -1, makesStream: Bool = false
+    _ key: KeyView, _ name: UnsafeRawBufferPointer, from id: StreamID?, entriesRead: Int64 = -1,
+    makesStream: Bool = false
   ) throws(CommandError) {
     let position = try collectionForWrite(key, .stream)
     if position == nil, !makesStream { throw .streamMustExist }
@@ -150,6 +151,6 @@ extension Database {
 
 extension CommandError {
   static let streamMustExist = CommandError(
-    "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty "
-      + "stream automatically.")
+    "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM "
+      + "option to create an empty stream automatically.")
 }

@@ -1,6 +1,8 @@
-/// The messages that producers have sent to a stream, by which `XADD … IDMP` recognizes a repetition. See `StreamRecords`.
+/// The messages that producers have sent to a stream, by which `XADD … IDMP` recognizes a repetition. See
+/// `StreamRecords`.
 extension Database {
-  /// Records of other producers that are checked with each message, so that those of a producer that has stopped do not stay for ever.
+  /// Records of other producers that are checked with each message, so that those of a producer that has stopped do not
+  /// stay for ever.
   private static let recordsSampled: Int = 2
 
   func idempotence(of stream: StreamView) -> StreamIdempotence { stream.idempotence ?? engine.settings.idempotence }
@@ -13,7 +15,9 @@ extension Database {
   func sentEntry(_ key: KeyView, producer: Name, message: [UInt8]) throws(CommandError) -> StreamID? {
     guard let stream: StreamView = try collectionForWrite(key, .stream)?.entry.streamView else { return nil }
     var found: StreamID?
-    stream.forEachRecord(withPrefix: StreamRecords.prefix(producer: producer, message: message)) { found = StreamRecords.parse($0)?.id }
+    stream.forEachRecord(withPrefix: StreamRecords.prefix(producer: producer, message: message)) {
+      found = StreamRecords.parse($0)?.id
+    }
     return found.flatMap { isOverdue($0, idempotence(of: stream)) ? nil : $0 }
   }
 
@@ -21,31 +25,44 @@ extension Database {
   func noteSent(_ key: KeyView, producer: Name, message: [UInt8], id: StreamID) throws(CommandError) {
     guard let stream: StreamView = try collectionForWrite(key, .stream)?.entry.streamView else { return }
     let settings: StreamIdempotence = idempotence(of: stream)
-    let (ownPrefix, samePrefix) = (StreamRecords.prefix(producer: producer), StreamRecords.prefix(producer: producer, message: message))
+    let (ownPrefix, samePrefix) = (
+      StreamRecords.prefix(producer: producer), StreamRecords.prefix(producer: producer, message: message)
+    )
     var obsolete: [[UInt8]] = []
     var kept: [(record: UnsafeRawBufferPointer, id: StreamID)] = []
     stream.forEachRecord(withPrefix: ownPrefix) { record in
       guard let (_, old) = StreamRecords.parse(record) else { return }
-      if isOverdue(old, settings) || record.starts(with: samePrefix) { obsolete.append(Array(record)) } else { kept.append((record, old)) }
+      if isOverdue(old, settings) || record.starts(with: samePrefix) {
+        obsolete.append(Array(record))
+      } else {
+        kept.append((record, old))
+      }
     }
     while kept.count >= settings.messagesMax, let oldest: Int = kept.indices.min(by: { kept[$0].id < kept[$1].id }) {
       obsolete.append(Array(kept.remove(at: oldest).record))
     }
     if let names: NameTable = stream.producers?.consumers, names.count > 0 {
       for _ in 0..<Self.recordsSampled {
-        let record = StreamConsumerView(names.block(at: names.slot(at: Int.random(in: 0..<names.count, using: &engine.random)))).name
+        let record = StreamConsumerView(
+          names.block(at: names.slot(at: Int.random(in: 0..<names.count, using: &engine.random)))
+        ).name
         if let (_, old) = StreamRecords.parse(record), isOverdue(old, settings) { obsolete.append(Array(record)) }
       }
     }
-    try changeRecords(key, removing: obsolete, adding: StreamRecords.record(producer: producer, message: message, id: id))
+    try changeRecords(
+      key, removing: obsolete, adding: StreamRecords.record(producer: producer, message: message, id: id))
   }
 
   /// XCFGSET. Other settings than the present ones also forget all messages.
   func setIdempotence(_ key: KeyView, _ settings: StreamIdempotence) throws(CommandError) {
-    guard let stream: StreamView = try collectionForWrite(key, .stream)?.entry.streamView, settings != idempotence(of: stream) else {
+    guard let stream: StreamView = try collectionForWrite(key, .stream)?.entry.streamView,
+      settings != idempotence(of: stream)
+    else {
       return
     }
-    if stream.producers != nil { try withProducers { name throws(CommandError) in _ = try destroyStreamGroup(key, name) } }
+    if stream.producers != nil {
+      try withProducers { name throws(CommandError) in _ = try destroyStreamGroup(key, name) }
+    }
     try changeRecords(key, removing: [], adding: StreamRecords.record(settings))
   }
 
@@ -66,7 +83,9 @@ extension Database {
   private func changeRecords(_ key: KeyView, removing obsolete: [[UInt8]], adding new: [UInt8]) throws(CommandError) {
     try withProducers { name throws(CommandError) in
       if peek(key)?.streamView.producers == nil { try createStreamGroup(key, name, from: .max) }
-      for record in obsolete { try record.withName { consumer throws(CommandError) in _ = try deleteStreamConsumer(key, name, consumer) } }
+      for record in obsolete {
+        try record.withName { consumer throws(CommandError) in _ = try deleteStreamConsumer(key, name, consumer) }
+      }
       try new.withName { consumer throws(CommandError) in _ = try createStreamConsumer(key, name, consumer) }
     }
   }

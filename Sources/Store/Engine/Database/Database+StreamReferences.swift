@@ -1,5 +1,5 @@
-/// The options of Redis 8.2 for references of consumer groups to removed entries. An entry is pending in a group until it is acknowledged
-/// there.
+/// The options of Redis 8.2 for references of consumer groups to removed entries. An entry is pending in a group until
+/// it is acknowledged there.
 package enum StreamReferences: Sendable {
   /// References stay and lead nowhere.
   case keep
@@ -39,7 +39,8 @@ extension Database {
     let acknowledged = ids.indices.filter { isPending[$0] }.map { ids[$0] }
     _ = try acknowledgeStream(key, name, acknowledged.count) { acknowledged[$0] }
     if case .delete = references { try dropReferences(key, to: acknowledged) }
-    var removals = try remove(key, acknowledged, sparesReferenced: references == .onlyAcknowledged, mustExist: false)[...]
+    var removals = try remove(key, acknowledged, sparesReferenced: references == .onlyAcknowledged, mustExist: false)[
+      ...]
     return isPending.map { $0 ? removals.popFirst() ?? .notFound : .notFound }
   }
 
@@ -84,7 +85,9 @@ extension Database {
       // Includes references to entries that were removed earlier.
       let end = stream.firstEntry?.id
       var pending: Set<StreamID> = []
-      stream.forEachGroup { group in group.forEachPending { id, _, _ in if end.map({ id < $0 }) ?? true { pending.insert(id) } } }
+      stream.forEachGroup { group in
+        group.forEachPending { id, _, _ in if end.map({ id < $0 }) ?? true { pending.insert(id) } }
+      }
       try dropReferences(key, to: pending.sorted())
       return removed
     case .onlyAcknowledged:
@@ -103,8 +106,8 @@ extension StreamView {
     return isReferenced
   }
 
-  /// The entries that a trim removes if it skips referenced ones. Later entries are removed instead. An approximate trim visits no more
-  /// entries than its limit.
+  /// The entries that a trim removes if it skips referenced ones. Later entries are removed instead. An approximate
+  /// trim visits no more entries than its limit.
   fileprivate func acknowledged(_ trim: StreamTrim) -> [StreamID] {
     var ids: [StreamID] = []
     var most = UInt64.max

@@ -31,7 +31,9 @@ package struct StreamTrim: Sendable {
 /// Operations on streams and their entries. `Database+StreamGroups.swift` has those on consumer groups.
 extension Database {
   /// A stream that a command is about to change; nil if the key does not exist.
-  func existingStream(_ key: KeyView) throws(CommandError) -> StreamView? { try collectionForWrite(key, .stream)?.entry.streamView }
+  func existingStream(_ key: KeyView) throws(CommandError) -> StreamView? {
+    try collectionForWrite(key, .stream)?.entry.streamView
+  }
 
   /// The stream for reading; nil if the key does not exist.
   @inline(__always)
@@ -55,8 +57,8 @@ extension Database {
 
   // MARK: XADD
 
-  /// Adds an entry with `pairs` fields and values, which `argument` returns in turn, then trims the stream. Returns the entry's id, or nil
-  /// if the key does not exist and `makesStream` is false.
+  /// Adds an entry with `pairs` fields and values, which `argument` returns in turn, then trims the stream. Returns the
+  /// entry's id, or nil if the key does not exist and `makesStream` is false.
   @inline(__always)
   package func addToStream(
     _ key: KeyView, _ choice: StreamIDChoice, makesStream: Bool = true, trim: StreamTrim? = nil, pairs: Int,
@@ -87,7 +89,9 @@ extension Database {
 
   @inline(__always)
   private func nextID(_ choice: StreamIDChoice, behind last: StreamID) throws(CommandError) -> StreamID {
-    guard last < .max else { throw CommandError("ERR The stream has exhausted the last possible ID, unable to add more items") }
+    guard last < .max else {
+      throw CommandError("ERR The stream has exhausted the last possible ID, unable to add more items")
+    }
     switch choice {
     case .automatic:
       let time = UInt64(clamping: now)
@@ -104,7 +108,8 @@ extension Database {
 
   @inline(never)
   private func recordAddition(
-    _ key: KeyView, _ id: StreamID, _ stream: Stream, _ trim: StreamTrim?, _ pairs: Int, _ argument: (Int) -> UnsafeRawBufferPointer
+    _ key: KeyView, _ id: StreamID, _ stream: Stream, _ trim: StreamTrim?, _ pairs: Int,
+    _ argument: (Int) -> UnsafeRawBufferPointer
   ) {
     effects.begin(index, 3 + (trim == nil ? 0 : 3) + 2 * pairs, "XADD")
     effects.argument(key)
@@ -189,7 +194,9 @@ extension Database {
       throw CommandError("ERR The ID specified in XSETID is smaller than current max_deleted_entry_id")
     }
     if let last = position.entry.streamView.lastEntry {
-      guard id >= last.id else { throw CommandError("ERR The ID specified in XSETID is smaller than the target stream top item") }
+      guard id >= last.id else {
+        throw CommandError("ERR The ID specified in XSETID is smaller than the target stream top item")
+      }
       if let entriesAdded, position.entry.streamView.count > UInt64(clamping: entriesAdded) {
         throw CommandError("ERR The entries_added specified in XSETID is smaller than the target stream length")
       }
@@ -221,15 +228,18 @@ extension Effects {
 
 extension CommandError {
   static let streamID = CommandError("ERR Invalid stream ID specified as stream command argument")
-  static let streamIDTooSmall = CommandError("ERR The ID specified in XADD is equal or smaller than the target stream top item")
+  static let streamIDTooSmall = CommandError(
+    "ERR The ID specified in XADD is equal or smaller than the target stream top item")
 
   /// An error with two names from the client.
   private static func line(
-    _ start: StaticString, _ first: UnsafeRawBufferPointer, _ middle: StaticString, _ second: UnsafeRawBufferPointer, _ end: StaticString
+    _ start: StaticString, _ first: UnsafeRawBufferPointer, _ middle: StaticString, _ second: UnsafeRawBufferPointer,
+    _ end: StaticString
   ) -> CommandError {
     // As in Redis, which formats C strings, a name ends before a zero byte.
     let bytes =
-      Array("\(start)".utf8) + first.prefix { $0 != 0 } + Array("\(middle)".utf8) + second.prefix { $0 != 0 } + Array("\(end)".utf8)
+      Array("\(start)".utf8) + first.prefix { $0 != 0 } + Array("\(middle)".utf8) + second.prefix { $0 != 0 }
+      + Array("\(end)".utf8)
     var error = CommandError(String(decoding: bytes, as: UTF8.self))
     error.bytes = bytes
     return error

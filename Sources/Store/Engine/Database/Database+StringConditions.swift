@@ -17,7 +17,9 @@ package enum StringCondition {
 
 extension Database {
   /// Whether the condition is met; nil if the key does not exist. Does not count as access.
-  func meets(_ key: KeyView, _ condition: StringCondition, or wrongType: CommandError = .wrongType) throws(CommandError) -> Bool? {
+  func meets(_ key: KeyView, _ condition: StringCondition, or wrongType: CommandError = .wrongType) throws(CommandError)
+    -> Bool?
+  {
     guard let position = locateForWrite(key) else { return nil }
     guard position.entry.type == .string else { throw wrongType }
     switch condition {

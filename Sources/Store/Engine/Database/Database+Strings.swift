@@ -108,8 +108,9 @@ extension Database {
     }
   }
 
-  /// Adds `delta`, the text of a float, to the value at `key`, or to 0 if there is none, and returns the sum as text. The expiry stays. As
-  /// in Redis, the type is long double. The effect is a SET, since long double differs between machines.
+  /// Adds `delta`, the text of a float, to the value at `key`, or to 0 if there is none, and returns the sum as text.
+  /// The expiry stays. As in Redis, the type is long double. The effect is a SET, since long double differs between
+  /// machines.
   package func increment(_ key: KeyView, byFloat delta: UnsafeRawBufferPointer) throws(CommandError) -> [UInt8] {
     let position = try stringForWrite(key)
     let old = position.map { Array(copying: $0.entry) } ?? [UInt8(ascii: "0")]
@@ -126,14 +127,17 @@ extension Database {
 
   // MARK: parts
 
-  /// The maximum length of strings that a stream creates. The primary's limit is not known, but no length may exhaust this process.
+  /// The maximum length of strings that a stream creates. The primary's limit is not known, but no length may exhaust
+  /// this process.
   private static let streamBytesMax = Engine.valueBytesMax
 
   /// Throws if a string would become longer than clients may send one.
   private func checkLength(_ count: Int, plus more: Int) throws(CommandError) {
     let (total, overflow) = count.addingReportingOverflow(more)
     let limit = engine.settings.bulkBytesMax
-    if overflow || total > (hot.pointee.sparesExpired ? max(limit, Self.streamBytesMax) : limit) { throw .stringTooLong }
+    if overflow || total > (hot.pointee.sparesExpired ? max(limit, Self.streamBytesMax) : limit) {
+      throw .stringTooLong
+    }
   }
 
   /// Appends `bytes` to the string at `key`, and returns its new length.
@@ -159,8 +163,8 @@ extension Database {
     return length
   }
 
-  /// Overwrites the string at `key` from `offset` on, pads it with zero bytes if it is shorter, and returns its new length. Empty `bytes`
-  /// change nothing, and do not create a key.
+  /// Overwrites the string at `key` from `offset` on, pads it with zero bytes if it is shorter, and returns its new
+  /// length. Empty `bytes` change nothing, and do not create a key.
   package func setRange(_ key: KeyView, at offset: Int, _ bytes: UnsafeRawBufferPointer) throws(CommandError) -> Int {
     let position = try stringForWrite(key)
     let old = position?.entry.stringCount ?? 0
@@ -171,7 +175,8 @@ extension Database {
       let all = table.editableString(key, at: position, count: length, access: accessClock)
       UnsafeMutableRawBufferPointer(rebasing: all[offset..<offset + bytes.count]).copyMemory(from: bytes)
     } else {
-      table.setByteString(key, at: nil, UnsafeRawBufferPointer(start: nil, count: 0), isRaw: true, expiry: nil, access: accessClock)
+      table.setByteString(
+        key, at: nil, UnsafeRawBufferPointer(start: nil, count: 0), isRaw: true, expiry: nil, access: accessClock)
       guard let made = table.locate(key.hash, key.bytes, key.count) else { return old }
       let all = table.editableString(key, at: made, count: length, access: accessClock)
       UnsafeMutableRawBufferPointer(rebasing: all[offset...]).copyMemory(from: bytes)

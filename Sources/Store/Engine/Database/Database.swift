@@ -2,8 +2,8 @@
 package struct Database {
   package let index: Int
   let table: KeyTable
-  /// The engine's state that every operation needs. A reference to the engine would have to be counted, which takes as long as finding a
-  /// key.
+  /// The engine's state that every operation needs. A reference to the engine would have to be counted, which takes as
+  /// long as finding a key.
   let hot: UnsafeMutablePointer<Engine.Hot>
   package var engine: Engine { @inline(__always) get { hot.pointee.engine } }
   package var effects: Effects { @inline(__always) get { hot.pointee.effects } }
@@ -32,9 +32,10 @@ package struct Database {
 
   // MARK: lookup
 
-  /// The position of the key for a command that writes. An expired key is removed first, and logged if this node decides about expiry. This
-  /// also happens on a replica that accepts writes, since the hidden entry would become a duplicate. The position is valid until the next
-  /// change of the table, which looking up another key for writing may cause.
+  /// The position of the key for a command that writes. An expired key is removed first, and logged if this node
+  /// decides about expiry. This also happens on a replica that accepts writes, since the hidden entry would become a
+  /// duplicate. The position is valid until the next change of the table, which looking up another key for writing may
+  /// cause.
   @inline(__always)
   func locateForWrite(_ key: KeyView) -> KeyTable.Position? {
     guard let position = table.locate(key.hash, key.bytes, key.count) else {
@@ -59,7 +60,8 @@ package struct Database {
   /// Looks up the key for a command that reads. Counts a hit or a miss, and notes the access.
   @inline(__always)
   package func find(_ key: KeyView) -> Entry? {
-    guard let position = table.locate(key.hash, key.bytes, key.count), !position.entry.hasExpiry || !isExpired(position.entry, key)
+    guard let position = table.locate(key.hash, key.bytes, key.count),
+      !position.entry.hasExpiry || !isExpired(position.entry, key)
     else {
       noteMiss(key)
       return nil
@@ -91,7 +93,8 @@ package struct Database {
 
   /// Like `find`, without any side effect.
   package func peek(_ key: KeyView) -> Entry? {
-    guard let position = table.locate(key.hash, key.bytes, key.count), !position.entry.hasExpiry || !isExpired(position.entry, key)
+    guard let position = table.locate(key.hash, key.bytes, key.count),
+      !position.entry.hasExpiry || !isExpired(position.entry, key)
     else { return nil }
     return position.entry
   }

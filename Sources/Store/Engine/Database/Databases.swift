@@ -5,7 +5,8 @@ struct Databases {
 
   var indices: Range<Int> { tables.indices }
   var count: Int { tables.count }
-  /// Milliseconds since 1970. A follower in a quorum corrects its clock by its leader's, so that keys expire on both at the same moment.
+  /// Milliseconds since 1970. A follower in a quorum corrects its clock by its leader's, so that keys expire on both at
+  /// the same moment.
   var now: Int64 { hot.pointee.now &+ hot.pointee.leaderClockOffset }
 
   subscript(index: Int) -> Database { Database(index: index, table: tables[index], hot: hot) }

@@ -2,9 +2,9 @@ internal import CTern
 
 /// The checksum of DEBUG DIGEST. It equals that of redis-server 7.0, so that tests can compare the data of both.
 ///
-/// There are two operations on 20 bytes. *xor* adds the SHA-1 of something, in any order. *mix* does the same and then hashes the result,
-/// so that the order matters. The digest of a key mixes its name, type code and value, and a mark if it expires. The total mixes the number
-/// of each database, and xors the digests of its keys.
+/// There are two operations on 20 bytes. *xor* adds the SHA-1 of something, in any order. *mix* does the same and then
+/// hashes the result, so that the order matters. The digest of a key mixes its name, type code and value, and a mark if
+/// it expires. The total mixes the number of each database, and xors the digests of its keys.
 struct DatasetDigest {
   private(set) var bytes = [UInt8](repeating: 0, count: 20)
 
@@ -88,7 +88,9 @@ struct DatasetDigest {
   }
 
   /// Redis counts the type of modules before streams.
-  private static func code(_ type: ValueType) -> UInt32 { type == .stream ? 6 : type == .module ? 5 : UInt32(type.rawValue) }
+  private static func code(_ type: ValueType) -> UInt32 {
+    type == .stream ? 6 : type == .module ? 5 : UInt32(type.rawValue)
+  }
 
   /// C's `%.17g`.
   private static func text(_ score: Double) -> [UInt8] {
@@ -99,8 +101,8 @@ struct DatasetDigest {
 }
 
 extension Entry {
-  /// A fingerprint of the value, and of whether the key expires, as `DEBUG DIGEST-VALUE` has it. O(n) in the elements. On any thread, while
-  /// a snapshot holds the entry.
+  /// A fingerprint of the value, and of whether the key expires, as `DEBUG DIGEST-VALUE` has it. O(n) in the elements.
+  /// On any thread, while a snapshot holds the entry.
   package var valueDigest: [UInt8] {
     var digest = DatasetDigest()
     digest.mixValue(of: self)

@@ -1,11 +1,12 @@
-/// Keeps a value on the heap that is derived from the keys of database 0 with some prefixes, such as an index. It is neither logged nor
-/// saved: each node derives its own. Rollbacks and snapshots include it, as it consists of heap blocks below one root.
+/// Keeps a value on the heap that is derived from the keys of database 0 with some prefixes, such as an index. It is
+/// neither logged nor saved: each node derives its own. Rollbacks and snapshots include it, as it consists of heap
+/// blocks below one root.
 ///
 /// Calls are made under the node's lock, also in the middle of a command. They must not change keys.
 package protocol KeyFollower: AnyObject, Sendable {
   var prefixes: [[UInt8]] { get }
-  /// Commands have defined the follower, and not the program. It is part of the data then: files have it (`DefinitionFormat`), and a flush
-  /// removes it.
+  /// Commands have defined the follower, and not the program. It is part of the data then: files have it
+  /// (`DefinitionFormat`), and a flush removes it.
   var isStored: Bool { get }
   /// Frees the value.
   var valueType: any HeapValue.Type { get }
@@ -80,7 +81,8 @@ package final class DerivedData {
     package var roots: [ValueBlock?] = []
   }
 
-  /// The steps that are taken at once when the keys are replaced, or a follower is added. They are enough for a small keyspace.
+  /// The steps that are taken at once when the keys are replaced, or a follower is added. They are enough for a small
+  /// keyspace.
   private static let promptSteps: Int = 4
 
   private let databases: Databases
@@ -107,7 +109,9 @@ package final class DerivedData {
 
   /// One of 64 bits, by the first two bytes of a key. It lets most other keys skip the comparison of prefixes.
   @inline(__always)
-  static func bit(_ key: UnsafeRawPointer) -> UInt64 { 1 &<< UInt64(key.load(as: UInt8.self) &* 7 &+ (key + 1).load(as: UInt8.self)) }
+  static func bit(_ key: UnsafeRawPointer) -> UInt64 {
+    1 &<< UInt64(key.load(as: UInt8.self) &* 7 &+ (key + 1).load(as: UInt8.self))
+  }
 
   /// A rollback removes the follower again.
   package func add(_ follower: any KeyFollower) {
@@ -130,7 +134,9 @@ package final class DerivedData {
   package func remove(at number: Int) {
     var state: State = state
     let follower: any KeyFollower = state.followers.remove(at: number)
-    if let root: ValueBlock = state.roots.remove(at: number) { databases.tables[0].heap.discard(root, of: follower.valueType) }
+    if let root: ValueBlock = state.roots.remove(at: number) {
+      databases.tables[0].heap.discard(root, of: follower.valueType)
+    }
     adopt(state)
     changes.noteAll()
     changes.onIndexChange?()
@@ -153,14 +159,17 @@ package final class DerivedData {
 
   /// Must follow each change of a key in database 0.
   func follow(_ key: KeyView) {
-    for i in prefixes.indices where roots[i].pointee != nil && prefixes[i].contains(where: { key.buffer.starts(with: $0) }) {
+    for i in prefixes.indices
+    where roots[i].pointee != nil && prefixes[i].contains(where: { key.buffer.starts(with: $0) }) {
       DeepStack.run { followers[i].follow(key.buffer, at: place(of: i)) }
     }
   }
 
   /// The same after the event that the change has caused.
   func follow(_ key: KeyView, after kind: KeyEventKind, _ event: StaticString) {
-    guard kind == .generic, event.utf8CodeUnitCount > 3, ["expire", "persist"].contains("\(event)") else { return follow(key) }
+    guard kind == .generic, event.utf8CodeUnitCount > 3, ["expire", "persist"].contains("\(event)") else {
+      return follow(key)
+    }
     writes.change = .expiry
     follow(key)
     writes.change = .any
@@ -179,11 +188,14 @@ package final class DerivedData {
   }
 
   /// That of the first follower that has a reason. All are asked.
-  package func unreadiness() -> String? { followers.indices.compactMap { followers[$0].unreadiness(at: place(of: $0)) }.first }
+  package func unreadiness() -> String? {
+    followers.indices.compactMap { followers[$0].unreadiness(at: place(of: $0)) }.first
+  }
 
   // MARK: building
 
-  /// Whether `build` has something to do. It waits for the end of a load, which replays old values, or replaces all keys.
+  /// Whether `build` has something to do. It waits for the end of a load, which replays old values, or replaces all
+  /// keys.
   package var needsBuilding: Bool { isIncomplete && !databases.hot.pointee.gates.contains(.loading) }
 
   /// Takes up to `steps` steps for each follower. Returns whether there is more to do.
@@ -195,7 +207,9 @@ package final class DerivedData {
     let before: State = state
     defer { if !hasRoots(of: before) { changes.onIndexChange?() } }
     DeepStack.run {
-      for i in followers.indices where (0..<steps).allSatisfy({ _ in followers[i].build(at: place(of: i)) }) { isIncomplete = true }
+      for i in followers.indices where (0..<steps).allSatisfy({ _ in followers[i].build(at: place(of: i)) }) {
+        isIncomplete = true
+      }
     }
     return isIncomplete
   }

@@ -8,7 +8,8 @@ extension Engine {
     let countsFrequency = settings.memory.policy.order == .frequency
     switch access {
     case .new: return nil
-    case .idle(let seconds): return countsFrequency ? nil : (hot.pointee.accessClock &- UInt32(min(seconds, 0x00ff_ffff))) & 0x00ff_ffff
+    case .idle(let seconds):
+      return countsFrequency ? nil : (hot.pointee.accessClock &- UInt32(min(seconds, 0x00ff_ffff))) & 0x00ff_ffff
     case .frequency(let counter): return countsFrequency ? AccessFrequency.minutes(now) << 8 | UInt32(counter) : nil
     }
   }

@@ -10,7 +10,8 @@ package enum KeyChange {
 
 /// What a command that writes a hash or a JSON document, and the indexes that follow its key, tell each other.
 package final class IndexedWrites {
-  /// A shorter command cannot take a document from half of an index's limits to beyond them, unless it is repeated within the document.
+  /// A shorter command cannot take a document from half of an index's limits to beyond them, unless it is repeated
+  /// within the document.
   private static let smallBytesMax: Int = 64 << 10
   private static let comparedArgumentsMax: Int = 64
 
@@ -28,9 +29,12 @@ package final class IndexedWrites {
   package func noteRemoved(_ key: UnsafeRawBufferPointer) { if !largeKeys.isEmpty { largeKeys.remove(Array(key)) } }
 
   @inline(never)
-  fileprivate func run(_ call: Call, _ change: KeyChange, _ handler: (Call) throws(CommandError) -> Void) throws(CommandError) {
+  fileprivate func run(_ call: Call, _ change: KeyChange, _ handler: (Call) throws(CommandError) -> Void)
+    throws(CommandError)
+  {
     let engine: Engine = call.engine
-    let isLarge: Bool = call.argumentBytes > Self.smallBytesMax || !largeKeys.isEmpty && largeKeys.contains(call.bytes(1))
+    let isLarge: Bool =
+      call.argumentBytes > Self.smallBytesMax || !largeKeys.isEmpty && largeKeys.contains(call.bytes(1))
     // There is only one savepoint, and a replica must apply what its primary has.
     guard isLarge, !engine.hasHostChanges, call.session.gates.isDisjoint(with: [.primaryLink, .loader]) else {
       return try name(change, of: call, handler)
@@ -50,7 +54,9 @@ package final class IndexedWrites {
     }
   }
 
-  private func name(_ change: KeyChange, of call: Call, _ handler: (Call) throws(CommandError) -> Void) throws(CommandError) {
+  private func name(_ change: KeyChange, of call: Call, _ handler: (Call) throws(CommandError) -> Void)
+    throws(CommandError)
+  {
     self.change = change
     defer { self.change = .any }
     // Such a command may also remove fields that have expired.
@@ -64,10 +70,16 @@ package final class IndexedWrites {
 }
 
 extension Call {
-  /// Runs the handler of a command that changes the hash or the document at its first key. The command fails if an index cannot take the
-  /// result.
+  /// Runs the handler of a command that changes the hash or the document at its first key. The command fails if an
+  /// index cannot take the result.
   @inline(__always)
-  package func writeDocument(_ change: @autoclosure () -> KeyChange, _ handler: (Call) throws(CommandError) -> Void) throws(CommandError) {
-    if engine.hot.pointee.followedKeys == 0 { try handler(self) } else { try engine.derived.writes.run(self, change(), handler) }
+  package func writeDocument(_ change: @autoclosure () -> KeyChange, _ handler: (Call) throws(CommandError) -> Void)
+    throws(CommandError)
+  {
+    if engine.hot.pointee.followedKeys == 0 {
+      try handler(self)
+    } else {
+      try engine.derived.writes.run(self, change(), handler)
+    }
   }
 }

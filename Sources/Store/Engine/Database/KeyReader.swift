@@ -1,6 +1,7 @@
 internal import CTern
 
-/// Finds the keys of one database without any side effect: under the node's lock until the next change, or in a snapshot.
+/// Finds the keys of one database without any side effect: under the node's lock until the next change, or in a
+/// snapshot.
 package struct KeyReader: Sendable {
   package let tree: KeyTree
   package let hash: ByteHash
@@ -17,15 +18,20 @@ package struct KeyReader: Sendable {
   package func forEachEntry(_ count: Int, _ name: (Int) -> UnsafeRawBufferPointer, _ body: (Int, Entry) -> Void) {
     guard let root: Block = tree.root else { return }
     withUnsafeTemporaryAllocation(of: KeyView.self, capacity: count) { keys in
-      func bucket(_ i: Int) -> Block { Bucket(KeyTable.segment(in: root, for: keys[i].hash), KeyTable.home(keys[i].hash)).line }
+      func bucket(_ i: Int) -> Block {
+        Bucket(KeyTable.segment(in: root, for: keys[i].hash), KeyTable.home(keys[i].hash)).line
+      }
       for i in 0..<count {
         let bytes: UnsafeRawBufferPointer = name(i)
-        keys.initializeElement(at: i, to: KeyView(bytes: bytes.baseAddress ?? emptyBytes, count: bytes.count, hash: hash.of(bytes)))
+        keys.initializeElement(
+          at: i, to: KeyView(bytes: bytes.baseAddress ?? emptyBytes, count: bytes.count, hash: hash.of(bytes)))
         tern_prefetch(bucket(i))
       }
       for i in 0..<count { KeyTable.prefetchEntry(keys[i].hash, in: bucket(i)) }
       for i in 0..<count {
-        if let entry: Entry = KeyTable.locate(in: root, keys[i].hash, keys[i].bytes, keys[i].count)?.entry { body(i, entry) }
+        if let entry: Entry = KeyTable.locate(in: root, keys[i].hash, keys[i].bytes, keys[i].count)?.entry {
+          body(i, entry)
+        }
       }
     }
   }
@@ -33,7 +39,9 @@ package struct KeyReader: Sendable {
   /// Begins to load what `entry` reads first, so that the cache misses of several keys overlap.
   package func prefetch(_ name: UnsafeRawBufferPointer) {
     let hash: UInt64 = hash.of(name)
-    if let root: Block = tree.root { tern_prefetch(Bucket(KeyTable.segment(in: root, for: hash), KeyTable.home(hash)).line) }
+    if let root: Block = tree.root {
+      tern_prefetch(Bucket(KeyTable.segment(in: root, for: hash), KeyTable.home(hash)).line)
+    }
   }
 }
 

@@ -8,11 +8,13 @@ package protocol RecordGuard: KeyFollower {
 
 /// Refuses the writes of Redis clients that would leave an unreadable record, or break one of the `RecordRules`.
 ///
-/// The check sees the stored result, so it does not need to know what a command does. A command that may store something at the key of a
-/// record runs in a transaction. The index decodes the new value as always, and calls `refuse` if it cannot. The command is then undone.
-/// There is only one savepoint, so a script is stopped and undone as a whole.
+/// The check sees the stored result, so it does not need to know what a command does. A command that may store
+/// something at the key of a record runs in a transaction. The index decodes the new value as always, and calls
+/// `refuse` if it cannot. The command is then undone. There is only one savepoint, so a script is stopped and undone as
+/// a whole.
 ///
-/// The handlers are replaced when the first collection is declared, and again when the rules are turned on. A node pays only for what it uses.
+/// The handlers are replaced when the first collection is declared, and again when the rules are turned on. A node pays
+/// only for what it uses.
 package final class RecordChecks {
   /// The commands that can create a key without needing memory.
   private static let movingCommands: Set<String> = ["rename", "renamenx", "move", "smove"]
@@ -60,7 +62,8 @@ package final class RecordChecks {
     guard isOn, rules != nil else { return }
     for id in 0..<engine.table.declaredCount {
       let record: UnsafeMutablePointer<CommandRecord> = engine.table.storage + id
-      let removes: Bool = record.pointee.flags.contains(.write) && [.generic, .string].contains(record.pointee.spec.group)
+      let removes: Bool =
+        record.pointee.flags.contains(.write) && [.generic, .string].contains(record.pointee.spec.group)
       guard removes || Self.stores(record), record.pointee.touchesKeys else { continue }
       record.pointee.uncheckedHandler = record.pointee.uncheckedHandler ?? record.pointee.handler
       record.pointee.handler = { call throws(CommandError) in
@@ -83,7 +86,8 @@ package final class RecordChecks {
   private static func error(_ key: UnsafeRawBufferPointer, _ reason: String) -> CommandError {
     // The reason may quote the value, and a line break would end the reply.
     let line = String(decoding: reason.utf8.prefix(500).map { max($0, UInt8(ascii: " ")) }, as: UTF8.self)
-    return CommandError("NOTCONVERTIBLE the write is refused, because after it the record '\(printable(key))' \(line). \(advice)")
+    return CommandError(
+      "NOTCONVERTIBLE the write is refused, because after it the record '\(printable(key))' \(line). \(advice)")
   }
 
   /// A counter's key begins with `tern:ids:`, or with the hash tag of a partition.
@@ -91,7 +95,8 @@ package final class RecordChecks {
   private static func mayNameCounter(_ call: Call) -> Bool {
     func fits(_ index: Int) -> Bool {
       let key: UnsafeRawBufferPointer = call[index].buffer
-      return key.count > 9 && (key[0] == UInt8(ascii: "{") || key[0] == UInt8(ascii: "t") && key[8] == UInt8(ascii: ":"))
+      return key.count > 9
+        && (key[0] == UInt8(ascii: "{") || key[0] == UInt8(ascii: "t") && key[8] == UInt8(ascii: ":"))
     }
     return call.command.pointee.changedKey?.index(call.count).map(fits) ?? (1..<call.count).contains(where: fits)
   }
@@ -99,7 +104,9 @@ package final class RecordChecks {
   @inline(__always)
   private static func mayNameRecord(_ call: Call) -> Bool {
     let followed: UInt64 = call.engine.hot.pointee.followedKeys
-    func isFollowed(_ index: Int) -> Bool { call[index].count > 1 && followed & DerivedData.bit(call[index].bytes) != 0 }
+    func isFollowed(_ index: Int) -> Bool {
+      call[index].count > 1 && followed & DerivedData.bit(call[index].bytes) != 0
+    }
     if let index: Int = call.command.pointee.changedKey?.index(call.count) { return isFollowed(index) }
     return (1..<call.count).contains(where: isFollowed)
   }
@@ -110,7 +117,8 @@ package final class RecordChecks {
     guard client.id > 0, client.origin == nil, !client.gates.contains(.program) else { return false }
     guard client.gates.contains(.forcesRecords) else { return true }
     // The connection may have another user by now, or its user other rights.
-    return [client.user, client.secondUser].contains { user in user.map { !call.engine.access.allows($0, "client|force-records") } ?? false
+    return [client.user, client.secondUser].contains { user in
+      user.map { !call.engine.access.allows($0, "client|force-records") } ?? false
     }
   }
 
@@ -150,7 +158,9 @@ package final class RecordChecks {
   }
 
   @inline(__always)
-  private func runUndoably(_ call: Call, _ handler: CommandSpec.Handler, checksValues: Bool, then check: RecordRules.Check?)
+  private func runUndoably(
+    _ call: Call, _ handler: CommandSpec.Handler, checksValues: Bool, then check: RecordRules.Check?
+  )
     throws(CommandError)
   {
     let engine: Engine = call.engine
@@ -191,7 +201,9 @@ package final class RecordChecks {
   private func noteKey(_ index: Int, of call: Call) -> Bool {
     var isTolerant: Bool?
     call.engine.derived.forEachGuard(of: call[index].buffer) { follower, place in
-      if isTolerant != false { isTolerant = follower.toleratesForeignValue(at: call[index].buffer, place) ?? isTolerant }
+      if isTolerant != false {
+        isTolerant = follower.toleratesForeignValue(at: call[index].buffer, place) ?? isTolerant
+      }
     }
     if isTolerant == true { tolerantKeys.insert(call.bytes(index)) }
     return isTolerant != nil
@@ -206,7 +218,8 @@ package final class RecordChecks {
       database.table.tree.forEach { entry in
         derived.forEachGuard(of: entry.keyBytes) { follower, _ in
           if enforcesRules, refusal == nil, rules?.constrains(entry.keyBytes, in: call.engine) == true {
-            refusal = CommandError("ERR SWAPDB cannot check the records of database \(database.index) against their rules. \(Self.advice)")
+            refusal = CommandError(
+              "ERR SWAPDB cannot check the records of database \(database.index) against their rules. \(Self.advice)")
           }
           if entry.type == .string { budget -= entry.stringCount >> 10 }
           guard budget >= 0, !database.isOver(entry), let reason: String = follower.objection(to: entry) else { return }
@@ -215,6 +228,8 @@ package final class RecordChecks {
       }
     }
     if let refusal: CommandError = refusal.take() { throw refusal }
-    if budget < 0 { throw CommandError("ERR database \(database.index) is too large to check for unreadable records. \(Self.advice)") }
+    if budget < 0 {
+      throw CommandError("ERR database \(database.index) is too large to check for unreadable records. \(Self.advice)")
+    }
   }
 }

@@ -32,7 +32,8 @@ extension StagedKeyspace {
 
   /// Inserts at most `count` records from `progress.index` on. `onExpired` gets the names of skipped keys.
   package func insert(
-    _ batch: LoadBatch, _ progress: inout BatchProgress, count: Int, _ rules: BatchRules, onExpired: ([UInt8], Int) -> Void
+    _ batch: LoadBatch, _ progress: inout BatchProgress, count: Int, _ rules: BatchRules,
+    onExpired: ([UInt8], Int) -> Void
   ) -> BatchStop {
     let end = min(batch.records.count, progress.index + count)
     let newAccess = engine.hot.pointee.newAccess
@@ -60,7 +61,8 @@ extension StagedKeyspace {
   }
 
   /// Returns false if the key exists and may not be replaced.
-  private func insert(_ record: LoadBatch.Record, _ name: UnsafeRawPointer, _ newAccess: UInt32, replaces: Bool) -> Bool {
+  private func insert(_ record: LoadBatch.Record, _ name: UnsafeRawPointer, _ newAccess: UInt32, replaces: Bool) -> Bool
+  {
     guard let table = table(record.database) else { return true }
     let key = KeyView(bytes: name, count: record.nameCount, hash: record.hash)
     let position = table.locate(key.hash, key.bytes, key.count)

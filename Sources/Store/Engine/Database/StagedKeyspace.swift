@@ -1,4 +1,5 @@
-/// Databases that are loaded separately, and then replace those in use in one step. For full syncs, DEBUG RELOAD and the start.
+/// Databases that are loaded separately, and then replace those in use in one step. For full syncs, DEBUG RELOAD and
+/// the start.
 package final class StagedKeyspace {
   private let tables: UnsafeMutableBufferPointer<KeyTable>
   package unowned let engine: Engine
@@ -22,7 +23,8 @@ package final class StagedKeyspace {
     case integer(Int64)
   }
 
-  /// A later entry with the same key replaces the earlier one. `access` is the state for LRU or LFU; nil means just used.
+  /// A later entry with the same key replaces the earlier one. `access` is the state for LRU or LFU; nil means just
+  /// used.
   package func insert(_ name: [UInt8], _ value: Value, expiry: Int64?, access: UInt32? = nil, into database: Int) {
     guard tables.indices.contains(database) else { return }
     let table = tables[database]
@@ -33,14 +35,19 @@ package final class StagedKeyspace {
       let access = access ?? engine.hot.pointee.newAccess
       switch value {
       case .integer(let integer): table.setInteger(key, at: position, integer, expiry: expiry, access: access)
-      case .bytes(let bytes): bytes.withUnsafeBytes { table.setString(key, at: position, $0, expiry: expiry, access: access) }
+      case .bytes(let bytes):
+        bytes.withUnsafeBytes { table.setString(key, at: position, $0, expiry: expiry, access: access) }
       }
     }
   }
 
   /// Inserts a built collection.
-  package func insert(_ name: [UInt8], _ value: CollectionValue, expiry: Int64?, access: UInt32? = nil, into database: Int) {
-    guard tables.indices.contains(database) else { return engine.heap.discardCollection(value.type, value.layout, value.block) }
+  package func insert(
+    _ name: [UInt8], _ value: CollectionValue, expiry: Int64?, access: UInt32? = nil, into database: Int
+  ) {
+    guard tables.indices.contains(database) else {
+      return engine.heap.discardCollection(value.type, value.layout, value.block)
+    }
     let table = tables[database]
     name.withUnsafeBytes { bytes in
       let base = bytes.baseAddress ?? emptyBytes
@@ -64,7 +71,8 @@ package final class StagedKeyspace {
       let base = bytes.baseAddress ?? emptyBytes
       let key = KeyView(bytes: base, count: bytes.count, hash: table.hash(base, bytes.count))
       table.putLongString(
-        key, at: table.locate(key.hash, key.bytes, key.count), string, expiry: expiry, access: access ?? engine.hot.pointee.newAccess)
+        key, at: table.locate(key.hash, key.bytes, key.count), string, expiry: expiry,
+        access: access ?? engine.hot.pointee.newAccess)
     }
   }
 
@@ -80,8 +88,8 @@ package final class StagedKeyspace {
     return Array(tables)
   }
 
-  /// Reserves space in `database` for this number of keys, none of which exists yet, in steps. `position` starts at 0. Returns false after
-  /// the last step.
+  /// Reserves space in `database` for this number of keys, none of which exists yet, in steps. `position` starts at 0.
+  /// Returns false after the last step.
   package func reserve(_ count: Int, in database: Int, _ position: inout UInt64) -> Bool {
     guard let table = table(database) else { return false }
     let depth = KeyTable.depth(for: count)

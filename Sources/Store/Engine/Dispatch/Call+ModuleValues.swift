@@ -7,13 +7,14 @@ extension Call {
     return root
   }
 
-  /// Creates or changes the value. After a change, the call is logged as it was received, so it must have the same result on a replica.
+  /// Creates or changes the value. After a change, the call is logged as it was received, so it must have the same
+  /// result on a replica.
   ///
   /// - Parameters:
   ///   - event: for keyspace notifications
   ///   - isLogged: false for all changes of one call but the first
-  ///   - body: gets the root, or nil if the key does not exist. Returns the root after a change, and otherwise nil. It may throw only
-  ///     before its first change
+  ///   - body: gets the root, or nil if the key does not exist. Returns the root after a change, and otherwise nil. It
+  ///     may throw only before its first change
   package func changeValue(
     of type: any DataType.Type, at index: Int = 1, event: StaticString = "", isLogged: Bool = true,
     _ body: (ValueBlock?, ValueHeap) throws(CommandError) -> ValueBlock?

@@ -40,20 +40,24 @@ package struct Call {
   package func `is`(_ index: Int, _ word: StaticString) -> Bool {
     let argument = arguments[index]
     guard argument.count == word.utf8CodeUnitCount else { return false }
-    for i in 0..<argument.count where uppercased(argument.bytes.load(fromByteOffset: i, as: UInt8.self)) != word.utf8Start[i] {
+    for i in 0..<argument.count
+    where uppercased(argument.bytes.load(fromByteOffset: i, as: UInt8.self)) != word.utf8Start[i] {
       return false
     }
     return true
   }
 
   @inline(__always)
-  package func integer(_ index: Int, or error: @autoclosure () -> CommandError = .notInteger) throws(CommandError) -> Int64 {
+  package func integer(_ index: Int, or error: @autoclosure () -> CommandError = .notInteger) throws(CommandError)
+    -> Int64
+  {
     let argument = arguments[index]
     guard let value = Decimal.parse(argument.bytes, argument.count) else { throw error() }
     return value
   }
 
-  package func integer(_ index: Int, in range: ClosedRange<Int64>, or error: @autoclosure () -> CommandError) throws(CommandError) -> Int64
+  package func integer(_ index: Int, in range: ClosedRange<Int64>, or error: @autoclosure () -> CommandError)
+    throws(CommandError) -> Int64
   {
     let value = try integer(index)
     guard range.contains(value) else { throw error() }

@@ -63,16 +63,22 @@ package enum CommandDescription {
     switch key.begin {
     case .index(let index): search("index", [("index", .integer(Int64(index)))], reply)
     case .keyword(let word, let start):
-      search("keyword", [("keyword", .bulkString(Array("\(word)".utf8))), ("startfrom", .integer(Int64(start)))], reply)
+      search(
+        "keyword", [("keyword", .bulkString(Array("\(word)".utf8))), ("startfrom", .integer(Int64(start)))], reply)
     case .unknown: search("unknown", [], reply)
     }
     reply.bulk("find_keys")
     switch key.find {
     case .range(let last, let step, let limit):
-      search("range", [("lastkey", .integer(Int64(last))), ("keystep", .integer(Int64(step))), ("limit", .integer(Int64(limit)))], reply)
+      search(
+        "range",
+        [("lastkey", .integer(Int64(last))), ("keystep", .integer(Int64(step))), ("limit", .integer(Int64(limit)))],
+        reply)
     case .keyCount(let at, let first, let step):
       search(
-        "keynum", [("keynumidx", .integer(Int64(at))), ("firstkey", .integer(Int64(first))), ("keystep", .integer(Int64(step)))], reply)
+        "keynum",
+        [("keynumidx", .integer(Int64(at))), ("firstkey", .integer(Int64(first))), ("keystep", .integer(Int64(step)))],
+        reply)
     case .unknown: search("unknown", [], reply)
     }
   }
@@ -192,7 +198,8 @@ package enum CommandDescription {
       // Arguments that only group others have no name in the syntax.
       let display = inner.isEmpty ? argument.display ?? argument.name : nil
       let optional = [
-        display != nil, argument.token != nil, argument.keySpec != nil, argument.since != nil, argument.deprecatedSince != nil,
+        display != nil, argument.token != nil, argument.keySpec != nil, argument.since != nil,
+        argument.deprecatedSince != nil,
       ]
       reply.map(2 + optional.filter { $0 }.count + (flags.isEmpty ? 0 : 1) + (inner.isEmpty ? 0 : 1))
       field("name", argument.name, reply)

@@ -14,8 +14,8 @@ package struct CommandError: Error, Hashable, Sendable, CustomStringConvertible 
     self.isCounted = isCounted
   }
 
-  /// A line that quotes input from a client. As in Redis, which formats C strings, the quoted part ends before a zero byte, and the line
-  /// before its last line break.
+  /// A line that quotes input from a client. As in Redis, which formats C strings, the quoted part ends before a zero
+  /// byte, and the line before its last line break.
   package init(_ start: StaticString, quoting parts: [UnsafeRawBufferPointer], between: StaticString = "") {
     var bytes = Array("\(start)".utf8)
     for (i, part) in parts.enumerated() {
@@ -47,8 +47,10 @@ package struct CommandError: Error, Hashable, Sendable, CustomStringConvertible 
   private static let codeLengthMax = 32
 
   package static let syntax = CommandError("ERR syntax error")
-  package static let primaryIsDown = CommandError("MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.")
-  static let noDebugger = CommandError("ERR The script was not run: SCRIPT DEBUG came before it, and this server has no debugger")
+  package static let primaryIsDown = CommandError(
+    "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.")
+  static let noDebugger = CommandError(
+    "ERR The script was not run: SCRIPT DEBUG came before it, and this server has no debugger")
   package static let noScript = CommandError("NOSCRIPT No matching script. Please use EVAL.")
   package static let notInteger = CommandError("ERR value is not an integer or out of range")
   package static let notFloat = CommandError("ERR value is not a valid float")
@@ -60,18 +62,24 @@ package struct CommandError: Error, Hashable, Sendable, CustomStringConvertible 
   package static let stringTooLong = CommandError("ERR string exceeds maximum allowed size (proto-max-bulk-len)")
   package static let databaseOutOfRange = CommandError("ERR DB index is out of range")
   package static let debugNotAllowed = CommandError(
-    "ERR DEBUG command not allowed. If the enable-debug-command option is set to \"local\", you can run it from a local connection, "
-      + "otherwise you need to set this option in the configuration file, and then restart the server.")
+    "ERR DEBUG command not allowed. If the enable-debug-command option is set to \"local\", you can run it from a "
+      + "local connection, otherwise you need to set this option in the configuration file, and then restart the "
+      + "server.")
   package static let outOfMemory = CommandError("OOM command not allowed when used memory > 'maxmemory'.")
   package static let nestedMulti = CommandError("ERR MULTI calls can not be nested")
 
-  package static func wrongArity(_ name: String) -> CommandError { CommandError("ERR wrong number of arguments for '\(name)' command") }
-  package static func invalidExpire(_ name: String) -> CommandError { CommandError("ERR invalid expire time in '\(name)' command") }
+  package static func wrongArity(_ name: String) -> CommandError {
+    CommandError("ERR wrong number of arguments for '\(name)' command")
+  }
+  package static func invalidExpire(_ name: String) -> CommandError {
+    CommandError("ERR invalid expire time in '\(name)' command")
+  }
 
   /// Like `unknownSubcommand`, for a known subcommand with too many arguments.
   package static func subcommandSyntax(_ call: Call) -> CommandError {
     let name = call.text(0).uppercased()
-    return CommandError("ERR unknown subcommand or wrong number of arguments for '\(call.text(1).prefix(128))'. Try \(name) HELP.")
+    return CommandError(
+      "ERR unknown subcommand or wrong number of arguments for '\(call.text(1).prefix(128))'. Try \(name) HELP.")
   }
 
   /// `command` in upper case, `sub` as it was sent.
@@ -79,7 +87,8 @@ package struct CommandError: Error, Hashable, Sendable, CustomStringConvertible 
     let end = Array("\(command) HELP.".utf8)
     return end.withUnsafeBytes {
       CommandError(
-        "ERR unknown subcommand '", quoting: [UnsafeRawBufferPointer(rebasing: sub.buffer.prefix(128)), $0], between: "'. Try ")
+        "ERR unknown subcommand '", quoting: [UnsafeRawBufferPointer(rebasing: sub.buffer.prefix(128)), $0],
+        between: "'. Try ")
     }
   }
 

@@ -11,7 +11,8 @@ extension CommandSpec {
     return all
   }
 
-  /// The keys in the format before key specs: first, last (counted from the end if negative) and step. All are zero without keys.
+  /// The keys in the format before key specs: first, last (counted from the end if negative) and step. All are zero
+  /// without keys.
   package var legacyKeyRange: (first: Int, last: Int, step: Int) {
     if keys.count == 1, case .index(let index) = keys[0].begin, case .range(let last, let step, _) = keys[0].find {
       return (index, last >= 0 ? index + last : last, step)

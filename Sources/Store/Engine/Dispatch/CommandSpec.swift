@@ -1,5 +1,5 @@
-/// The declaration of a command, next to its handler. Dispatch, arity errors, key extraction, propagation, COMMAND, COMMAND DOCS, COMMAND
-/// GETKEYS, commandstats and the table in the documentation follow from it.
+/// The declaration of a command, next to its handler. Dispatch, arity errors, key extraction, propagation, COMMAND,
+/// COMMAND DOCS, COMMAND GETKEYS, commandstats and the table in the documentation follow from it.
 ///
 /// Source of the fields' meaning: https://redis.io/docs/latest/commands/command/ and …/command-docs/
 package struct CommandSpec: Sendable {
@@ -42,11 +42,14 @@ package struct CommandSpec: Sendable {
     }
   }
 
-  // Inlined into hundreds of declarations, it would only slow the build down. The same goes for the parts of a declaration.
+  // Inlined into hundreds of declarations, it would only slow the build down. The same goes for the parts of a
+  // declaration.
   @inline(never)
   package init(
-    _ name: StaticString, arity: Int, flags: CommandFlags, keys: [KeySpec] = [], categories: ACLCategories = [], group: CommandGroup,
-    since: StaticString, summary: StaticString, complexity: StaticString, deprecated: Deprecation? = nil, history: [History] = [],
+    _ name: StaticString, arity: Int, flags: CommandFlags, keys: [KeySpec] = [], categories: ACLCategories = [],
+    group: CommandGroup,
+    since: StaticString, summary: StaticString, complexity: StaticString, deprecated: Deprecation? = nil,
+    history: [History] = [],
     tips: [StaticString] = [], arguments: [CommandArgument] = [], subcommands: [CommandSpec] = [],
     handler: @escaping Handler = CommandSpec.containerOnly
   ) {
@@ -72,7 +75,9 @@ package struct CommandSpec: Sendable {
     // Of the modules, only Bloom filters have no nested input.
     let isNesting: Bool = group.moduleName != nil && group.moduleName != "bf"
     // Commands that run a script check the stack themselves.
-    guard group == .scripting && !flags.contains(.runsScript) || isNesting || name.description == "RESTORE" else { return handler }
+    guard group == .scripting && !flags.contains(.runsScript) || isNesting || name.description == "RESTORE" else {
+      return handler
+    }
     return { [handler] call throws(CommandError) in try DeepStack.run { () throws(CommandError) in try handler(call) } }
   }
 
@@ -109,8 +114,8 @@ package struct CommandFlags: OptionSet, Sendable {
   package static let onlySentinel = Self(rawValue: 1 << 22)
   /// Runs immediately within MULTI instead of being queued (EXEC, DISCARD, MULTI, WATCH, QUIT, RESET).
   package static let notQueued = Self(rawValue: 1 << 23)
-  /// Takes the fast path through dispatch, like every `fast` command, without a time measurement of its own. For SET, which Redis does not
-  /// call `fast`.
+  /// Takes the fast path through dispatch, like every `fast` command, without a time measurement of its own. For SET,
+  /// which Redis does not call `fast`.
   package static let direct = Self(rawValue: 1 << 24)
 
   /// EVAL, FCALL and their variants. The script declares what it may do (`Scripting.flags`).
@@ -119,9 +124,11 @@ package struct CommandFlags: OptionSet, Sendable {
   /// A command about scripts, which scripts may not call. Derived from the group.
   static let ofScripting = Self(rawValue: 1 << 27)
 
-  /// The reply depends on data, although Redis does not call the command `readonly`. It passes the same gates as a read.
+  /// The reply depends on data, although Redis does not call the command `readonly`. It passes the same gates as a
+  /// read.
   package static let showsData: Self = Self(rawValue: 1 << 28)
-  /// It reads something that is not in the log, such as the order of a table for a cursor. A follower that can forward it does so.
+  /// It reads something that is not in the log, such as the order of a table for a cursor. A follower that can forward
+  /// it does so.
   package static let prefersLeader: Self = Self(rawValue: 1 << 29)
   /// Any of these means that a command needs a node that can vouch for its data.
   static let touchesData: Self = [.write, .readonly, .showsData]
@@ -131,10 +138,13 @@ package struct CommandFlags: OptionSet, Sendable {
 
   /// In the order of COMMAND INFO. Redis shows neither `mayReplicate` nor `protected`.
   package static let names: [(CommandFlags, StaticString)] = [
-    (.write, "write"), (.readonly, "readonly"), (.denyOOM, "denyoom"), (.admin, "admin"), (.pubsub, "pubsub"), (.noScript, "noscript"),
-    (.blocking, "blocking"), (.loading, "loading"), (.stale, "stale"), (.skipMonitor, "skip_monitor"), (.skipSlowlog, "skip_slowlog"),
+    (.write, "write"), (.readonly, "readonly"), (.denyOOM, "denyoom"), (.admin, "admin"), (.pubsub, "pubsub"),
+    (.noScript, "noscript"),
+    (.blocking, "blocking"), (.loading, "loading"), (.stale, "stale"), (.skipMonitor, "skip_monitor"),
+    (.skipSlowlog, "skip_slowlog"),
     (.asking, "asking"), (.fast, "fast"), (.noAuth, "no_auth"), (.noMandatoryKeys, "no_mandatory_keys"),
-    (.noAsyncLoading, "no_async_loading"), (.noMulti, "no_multi"), (.movableKeys, "movablekeys"), (.allowBusy, "allow_busy"),
+    (.noAsyncLoading, "no_async_loading"), (.noMulti, "no_multi"), (.movableKeys, "movablekeys"),
+    (.allowBusy, "allow_busy"),
   ]
 }
 
@@ -168,15 +178,20 @@ package struct ACLCategories: OptionSet, Sendable {
   package static let ofModules: Self = [.json, .search]
 
   package static let names: [(ACLCategories, StaticString)] = [
-    (.keyspace, "@keyspace"), (.read, "@read"), (.write, "@write"), (.set, "@set"), (.sortedSet, "@sortedset"), (.list, "@list"),
-    (.hash, "@hash"), (.string, "@string"), (.bitmap, "@bitmap"), (.hyperLogLog, "@hyperloglog"), (.geo, "@geo"), (.stream, "@stream"),
-    (.pubsub, "@pubsub"), (.admin, "@admin"), (.fast, "@fast"), (.slow, "@slow"), (.blocking, "@blocking"), (.dangerous, "@dangerous"),
-    (.connection, "@connection"), (.transaction, "@transaction"), (.scripting, "@scripting"), (.json, "@json"), (.search, "@search"),
+    (.keyspace, "@keyspace"), (.read, "@read"), (.write, "@write"), (.set, "@set"), (.sortedSet, "@sortedset"),
+    (.list, "@list"),
+    (.hash, "@hash"), (.string, "@string"), (.bitmap, "@bitmap"), (.hyperLogLog, "@hyperloglog"), (.geo, "@geo"),
+    (.stream, "@stream"),
+    (.pubsub, "@pubsub"), (.admin, "@admin"), (.fast, "@fast"), (.slow, "@slow"), (.blocking, "@blocking"),
+    (.dangerous, "@dangerous"),
+    (.connection, "@connection"), (.transaction, "@transaction"), (.scripting, "@scripting"), (.json, "@json"),
+    (.search, "@search"),
   ]
 }
 
 package enum CommandGroup: Hashable, Sendable {
-  case generic, string, list, set, sortedSet, hash, pubsub, transactions, connection, server, scripting, hyperLogLog, cluster, geo, stream
+  case generic, string, list, set, sortedSet, hash, pubsub, transactions, connection, server, scripting, hyperLogLog,
+    cluster, geo, stream
   case bitmap, sentinel
   indirect case module(Module)
 
@@ -203,8 +218,10 @@ package struct KeySpec: Sendable {
     package static let variableFlags = Self(rawValue: 1 << 10)
 
     package static let names: [(Flags, StaticString)] = [
-      (.readOnly, "RO"), (.readWrite, "RW"), (.overwrite, "OW"), (.remove, "RM"), (.access, "access"), (.update, "update"),
-      (.insert, "insert"), (.delete, "delete"), (.notKey, "not_key"), (.incomplete, "incomplete"), (.variableFlags, "variable_flags"),
+      (.readOnly, "RO"), (.readWrite, "RW"), (.overwrite, "OW"), (.remove, "RM"), (.access, "access"),
+      (.update, "update"),
+      (.insert, "insert"), (.delete, "delete"), (.notKey, "not_key"), (.incomplete, "incomplete"),
+      (.variableFlags, "variable_flags"),
     ]
   }
   package enum Begin: Sendable {
@@ -213,7 +230,8 @@ package struct KeySpec: Sendable {
     case unknown
   }
   package enum Find: Sendable {
-    /// `last` is relative to the first key, or to the end if negative. `limit` is the part of the arguments to search; 0 and 1 mean all.
+    /// `last` is relative to the first key, or to the end if negative. `limit` is the part of the arguments to search;
+    /// 0 and 1 mean all.
     case range(last: Int, step: Int, limit: Int)
     case keyCount(at: Int, first: Int, step: Int)
     case unknown
@@ -277,7 +295,8 @@ package struct CommandArgument: Sendable {
 
   @inline(never)
   package init(
-    _ name: StaticString, _ type: CommandArgumentType, token: StaticString? = nil, keySpec: Int? = nil, since: StaticString? = nil,
+    _ name: StaticString, _ type: CommandArgumentType, token: StaticString? = nil, keySpec: Int? = nil,
+    since: StaticString? = nil,
     deprecatedSince: StaticString? = nil, display: StaticString? = nil, optional: Bool = false, multiple: Bool = false,
     tokenRepeated: Bool = false
   ) {

@@ -46,9 +46,11 @@ package struct CommandRecord {
   }
 }
 
-/// Finds commands by name. It uses a perfect hash of names that are folded to one word. The multiplier is searched at the start.
+/// Finds commands by name. It uses a perfect hash of names that are folded to one word. The multiplier is searched at
+/// the start.
 ///
-/// The program can add its own commands while other threads use the table. Their records follow the declared ones, in reserved memory.
+/// The program can add its own commands while other threads use the table. Their records follow the declared ones, in
+/// reserved memory.
 package final class CommandTable: @unchecked Sendable {
   let storage: UnsafeMutablePointer<CommandRecord>
   let recordCount: Atomic<Int>
@@ -68,7 +70,8 @@ package final class CommandTable: @unchecked Sendable {
   let custom = Mutex<[[UInt8]: Int]>([:])
   /// Whether the program may add commands. Set before other threads use the table.
   package var isOpen = false
-  /// Commands that `rename-command` has renamed or removed, by their declared names in upper case. The log contains the declared names.
+  /// Commands that `rename-command` has renamed or removed, by their declared names in upper case. The log contains the
+  /// declared names.
   private let renamed: [String: Renamed]
   package let hasRenamed: Bool
   /// Whether there are names that the hash does not cover.
@@ -80,7 +83,8 @@ package final class CommandTable: @unchecked Sendable {
   /// The reply of COMMAND INFO for each declared command, in RESP2 and RESP3; empty until it is asked for.
   let descriptions: Mutex<[[UInt8]]>
 
-  /// With n names, about exp(n² / (2 × slots)) attempts are needed: 30 for 330 names, and half a million with a quarter of the slots.
+  /// With n names, about exp(n² / (2 × slots)) attempts are needed: 30 for 330 names, and half a million with a quarter
+  /// of the slots.
   @inline(__always) private static var slotBits: UInt64 { 14 }
 
   private struct Renamed {
@@ -111,7 +115,8 @@ package final class CommandTable: @unchecked Sendable {
             let middle = count &>> 1
             let last = count &- 1
             head =
-              UInt64(bytes.load(as: UInt8.self)) | UInt64(bytes.load(fromByteOffset: middle, as: UInt8.self)) &<< UInt64(middle &* 8)
+              UInt64(bytes.load(as: UInt8.self)) | UInt64(bytes.load(fromByteOffset: middle, as: UInt8.self))
+              &<< UInt64(middle &* 8)
               | UInt64(bytes.load(fromByteOffset: last, as: UInt8.self)) &<< UInt64(last &* 8)
           }
         }
@@ -132,8 +137,8 @@ package final class CommandTable: @unchecked Sendable {
     }
   }
 
-  /// - Parameter renames: applied one after the other. An empty new name removes the command. Unknown names and existing new names are
-  ///   ignored
+  /// - Parameter renames: applied one after the other. An empty new name removes the command. Unknown names and
+  ///   existing new names are ignored
   package init(_ specs: [CommandSpec], renames: [(from: [UInt8], to: [UInt8])] = []) {
     var flat: [(spec: CommandSpec, fullName: String)] = []
     var topLevel: [Int] = []
@@ -161,7 +166,8 @@ package final class CommandTable: @unchecked Sendable {
           spec: item.spec, handler: item.spec.guardedHandler,
           flags: Self.flags(item.spec),
           arity: item.spec.arity, id: i, fullName: item.fullName,
-          hasSubcommands: !item.spec.subcommands.isEmpty, memberArgument: item.spec.memberArgument, onlyKey: OnlyKey(item.spec),
+          hasSubcommands: !item.spec.subcommands.isEmpty, memberArgument: item.spec.memberArgument,
+          onlyKey: OnlyKey(item.spec),
           changedKey: ChangedKey(item.spec)))
     }
     let renamed = CommandTable.newNames(topLevel.map { ($0, flat[$0].fullName.uppercased()) }, renames)
@@ -170,7 +176,8 @@ package final class CommandTable: @unchecked Sendable {
     hasOthers = Atomic(!renamed.isEmpty)
     declaredTopLevel = topLevel.filter { id in !renamed.values.contains { $0.id == id && $0.name == nil } }
     self.children = children + Array(repeating: [], count: Self.customCommandsMax)
-    // There may be no multiplier that separates names chosen by a user. So these are compared one by one if the hash finds nothing.
+    // There may be no multiplier that separates names chosen by a user. So these are compared one by one if the hash
+    // finds nothing.
     topLevel.removeAll { id in renamed.values.contains { $0.id == id } }
 
     let keys = topLevel.map { id in
@@ -210,7 +217,8 @@ package final class CommandTable: @unchecked Sendable {
     names.deallocate()
   }
 
-  /// Fast commands take the short path, and so do those with `direct`. Commands that have subcommands or can wait cannot.
+  /// Fast commands take the short path, and so do those with `direct`. Commands that have subcommands or can wait
+  /// cannot.
   private static func flags(_ spec: CommandSpec) -> CommandFlags {
     if case .scripting = spec.group { return spec.flags.union(.ofScripting) }
     guard spec.subcommands.isEmpty, !spec.flags.contains(.blocking) else { return spec.flags.subtracting(.direct) }
@@ -255,9 +263,12 @@ package final class CommandTable: @unchecked Sendable {
     return name.withUTF8 { find(declared: UnsafeRawBufferPointer($0)) }
   }
 
-  /// Whether `rename-command` has disabled the command with this declared name or, with `ifRenamed`, has given it another.
+  /// Whether `rename-command` has disabled the command with this declared name or, with `ifRenamed`, has given it
+  /// another.
   func hides(_ name: UnsafeRawBufferPointer, ifRenamed: Bool) -> Bool {
-    guard hasRenamed, let new: Renamed = renamed[String(decoding: name, as: UTF8.self).uppercased()] else { return false }
+    guard hasRenamed, let new: Renamed = renamed[String(decoding: name, as: UTF8.self).uppercased()] else {
+      return false
+    }
     return ifRenamed || new.name == nil
   }
 
@@ -274,7 +285,9 @@ package final class CommandTable: @unchecked Sendable {
       if !new.isEmpty { ids[new] = id }
       renamed[id] = Renamed(id: id, name: new.isEmpty ? nil : new)
     }
-    return Dictionary(commands.compactMap { command in renamed[command.id].map { (command.name, $0) } }) { first, _ in first }
+    return Dictionary(commands.compactMap { command in renamed[command.id].map { (command.name, $0) } }) { first, _ in
+      first
+    }
   }
 
   package func find(_ name: String) -> UnsafeMutablePointer<CommandRecord>? {
@@ -282,14 +295,18 @@ package final class CommandTable: @unchecked Sendable {
     return name.withUTF8 { bytes in bytes.baseAddress.flatMap { find($0, bytes.count) } }
   }
 
-  package func find(subcommand name: UnsafeRawPointer, _ count: Int, of command: Int) -> UnsafeMutablePointer<CommandRecord>? {
+  package func find(subcommand name: UnsafeRawPointer, _ count: Int, of command: Int) -> UnsafeMutablePointer<
+    CommandRecord
+  >? {
     for id in children[command] where matches(records[id].spec.name, name, count) { return storage + id }
     return nil
   }
 
   private func matches(_ name: StaticString, _ bytes: UnsafeRawPointer, _ count: Int) -> Bool {
     guard name.utf8CodeUnitCount == count else { return false }
-    for i in 0..<count where uppercased(bytes.load(fromByteOffset: i, as: UInt8.self)) != name.utf8Start[i] { return false }
+    for i in 0..<count where uppercased(bytes.load(fromByteOffset: i, as: UInt8.self)) != name.utf8Start[i] {
+      return false
+    }
     return true
   }
 }

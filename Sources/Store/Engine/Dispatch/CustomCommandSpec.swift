@@ -1,6 +1,7 @@
 internal import Synchronization
 
-/// A command defined by the embedding program. Like a script, it runs as one transaction on the leader, and its effects are logged.
+/// A command defined by the embedding program. Like a script, it runs as one transaction on the leader, and its effects
+/// are logged.
 package final class CustomCommandSpec: Sendable {
   /// The name for clients, in upper case.
   package let name: String
@@ -10,7 +11,8 @@ package final class CustomCommandSpec: Sendable {
   package let arity: Int
   /// The type that defined it. Adding the same one again is not an error.
   let identity: ObjectIdentifier
-  /// The keys that a call uses, to check the user's rights. Empty if the arguments are invalid; `run` then throws the reason.
+  /// The keys that a call uses, to check the user's rights. Empty if the arguments are invalid; `run` then throws the
+  /// reason.
   let keys: @Sendable (Call) -> [[UInt8]]
   /// Runs a call within `Engine.runCustom`.
   let run: @Sendable (Call) throws(CommandError) -> RESPValue
@@ -58,7 +60,8 @@ extension CommandTable {
 
   package var customRecords: Slice<UnsafeMutableBufferPointer<CommandRecord>> { records[declaredCount...] }
 
-  /// Why clients could not call a command by this name; nil if they can. The dot keeps it apart from the commands of later Redis versions.
+  /// Why clients could not call a command by this name; nil if they can. The dot keeps it apart from the commands of
+  /// later Redis versions.
   package static func problem(withName name: String) -> String? {
     let isPlain = name.utf8.allSatisfy { $0 > UInt8(ascii: " ") && $0 < 0x7f && !"\"'|@~&%()\\".utf8.contains($0) }
     guard isPlain, !name.isEmpty, name.utf8.count <= 128 else {
@@ -83,10 +86,13 @@ extension CommandTable {
         return .success(id)
       }
       let id = recordCount.load(ordering: .relaxed)
-      guard id < capacity else { return .failure(CommandError("ERR a program can define \(Self.customCommandsMax) commands at most")) }
+      guard id < capacity else {
+        return .failure(CommandError("ERR a program can define \(Self.customCommandsMax) commands at most"))
+      }
       let spec = command.spec
       var record = CommandRecord(
-        spec: spec, handler: spec.handler, flags: spec.flags, arity: spec.arity, id: id, fullName: command.name.lowercased(),
+        spec: spec, handler: spec.handler, flags: spec.flags, arity: spec.arity, id: id,
+        fullName: command.name.lowercased(),
         hasSubcommands: false, memberArgument: 0, onlyKey: nil, changedKey: nil)
       record.custom = command
       (storage + id).initialize(to: record)

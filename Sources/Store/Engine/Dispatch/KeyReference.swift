@@ -4,9 +4,11 @@ package struct KeyReference: Equatable {
   package var index: Int
   package var flags: KeySpec.Flags
 
-  /// Finds all keys of a command with a valid number of arguments. Keys that no spec describes (`unknown`, `incomplete`) are omitted.
-  /// Returns none if an argument is missing where there must be a key.
-  package static func find(_ spec: CommandSpec, _ arguments: UnsafePointer<ArgumentView>, _ count: Int) -> [KeyReference] {
+  /// Finds all keys of a command with a valid number of arguments. Keys that no spec describes (`unknown`,
+  /// `incomplete`) are omitted. Returns none if an argument is missing where there must be a key.
+  package static func find(_ spec: CommandSpec, _ arguments: UnsafePointer<ArgumentView>, _ count: Int)
+    -> [KeyReference]
+  {
     switch "\(spec.name)" {
     case "MIGRATE": return keysOfMigrate(spec, arguments, count)
     case "SORT": return keysOfSort(spec, arguments, count)
@@ -37,7 +39,9 @@ package struct KeyReference: Equatable {
     _ flags: KeySpec.Flags, _ spec: CommandSpec, _ arguments: UnsafePointer<ArgumentView>, _ count: Int
   ) -> KeySpec.Flags {
     switch "\(spec.name)" {
-    case "SET": (3..<max(3, count)).contains { arguments[$0].is("GET") || asksForValue(arguments[$0]) } ? flags : [.overwrite, .update]
+    case "SET":
+      (3..<max(3, count)).contains { arguments[$0].is("GET") || asksForValue(arguments[$0]) }
+        ? flags : [.overwrite, .update]
     case "DELEX": count > 2 ? flags : [.remove, .delete]
     case "BITFIELD": isBitfieldReading(arguments, count) ? [.readOnly, .access] : flags
     default: flags
@@ -58,13 +62,16 @@ extension KeyReference {
   }
 
   /// The single key, or the keys after KEYS if it is empty.
-  private static func keysOfMigrate(_ spec: CommandSpec, _ arguments: UnsafePointer<ArgumentView>, _ count: Int) -> [KeyReference] {
+  private static func keysOfMigrate(_ spec: CommandSpec, _ arguments: UnsafePointer<ArgumentView>, _ count: Int)
+    -> [KeyReference]
+  {
     guard count > 3, let first = spec.keys.first else { return [] }
     var i = 6
     while i < count {
       if arguments[i].is("KEYS") {
         // MIGRATE refuses a call that has both.
-        return arguments[3].count > 0 ? [] : (i + 1..<max(i + 1, count)).map { KeyReference(index: $0, flags: first.flags) }
+        return arguments[3].count > 0
+          ? [] : (i + 1..<max(i + 1, count)).map { KeyReference(index: $0, flags: first.flags) }
       }
       i += 1 + skipped(arguments[i])
     }
@@ -72,7 +79,9 @@ extension KeyReference {
   }
 
   /// The key, and the destination after the last STORE.
-  private static func keysOfSort(_ spec: CommandSpec, _ arguments: UnsafePointer<ArgumentView>, _ count: Int) -> [KeyReference] {
+  private static func keysOfSort(_ spec: CommandSpec, _ arguments: UnsafePointer<ArgumentView>, _ count: Int)
+    -> [KeyReference]
+  {
     guard count > 1, let source = spec.keys.first, let target = spec.keys.last else { return [] }
     var store: Int?
     var i = 2
@@ -106,7 +115,9 @@ extension KeyReference {
   }
 
   /// The keys after STREAMS. A group or a consumer can be called STREAMS, too.
-  private static func keysOfStreams(_ spec: CommandSpec, _ arguments: UnsafePointer<ArgumentView>, _ count: Int) -> [KeyReference] {
+  private static func keysOfStreams(_ spec: CommandSpec, _ arguments: UnsafePointer<ArgumentView>, _ count: Int)
+    -> [KeyReference]
+  {
     guard let streams = spec.keys.first else { return [] }
     var i = 1
     while i + 1 < count, !arguments[i].is("STREAMS") {
@@ -138,7 +149,9 @@ extension ArgumentView {
   /// Whether the argument equals `word`, which is given in upper case. Ignores case.
   func `is`(_ word: StaticString) -> Bool {
     guard count == word.utf8CodeUnitCount else { return false }
-    for i in 0..<count where uppercased(bytes.load(fromByteOffset: i, as: UInt8.self)) != word.utf8Start[i] { return false }
+    for i in 0..<count where uppercased(bytes.load(fromByteOffset: i, as: UInt8.self)) != word.utf8Start[i] {
+      return false
+    }
     return true
   }
 }
@@ -170,7 +183,9 @@ extension KeySpec.Find {
       let end = last >= 0 ? first + last : limit <= 1 ? count + last : first + (count - first) / limit + last
       return end < first ? [] : Array(stride(from: first, through: min(end, count - 1), by: step))
     case .keyCount(let at, let offset, let step):
-      guard step > 0, first + at < count, let keys = Decimal.parse(arguments[first + at].buffer), keys > 0 else { return [] }
+      guard step > 0, first + at < count, let keys = Decimal.parse(arguments[first + at].buffer), keys > 0 else {
+        return []
+      }
       let start = first + offset
       guard start < count, keys <= (count - start + step - 1) / step else { return [] }
       return (0..<Int(keys)).map { start + $0 * step }

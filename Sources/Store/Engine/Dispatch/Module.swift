@@ -1,12 +1,14 @@
-/// What Redis has in a module with this name and version: libraries look for them in MODULE LIST. Each command names its module as its
-/// group, so a command table knows the types and the definitions that its node can load.
+/// What Redis has in a module with this name and version: libraries look for them in MODULE LIST. Each command names
+/// its module as its group, so a command table knows the types and the definitions that its node can load.
 package struct Module: Hashable, Sendable {
   package let name: String
   package let version: Int
   package let types: [any DataType.Type]
   package let definitions: (any DefinitionFormat.Type)?
 
-  package init(_ name: String, version: Int, types: [any DataType.Type] = [], definitions: (any DefinitionFormat.Type)? = nil) {
+  package init(
+    _ name: String, version: Int, types: [any DataType.Type] = [], definitions: (any DefinitionFormat.Type)? = nil
+  ) {
     (self.name, self.version, self.types, self.definitions) = (name, version, types, definitions)
   }
 
@@ -14,8 +16,9 @@ package struct Module: Hashable, Sendable {
   package func hash(into hasher: inout Hasher) { hasher.combine(name) }
 }
 
-/// Saves the followers that a module's commands define (`KeyFollower.isStored`). Files have the definitions in front of the keys, but not
-/// the derived values. The functions ignore followers of other modules, and may be called on any thread.
+/// Saves the followers that a module's commands define (`KeyFollower.isStored`). Files have the definitions in front of
+/// the keys, but not the derived values. The functions ignore followers of other modules, and may be called on any
+/// thread.
 package protocol DefinitionFormat: Sendable {
   /// The name and the version in files: see `ModuleID`.
   static var id: UInt64 { get }

@@ -12,7 +12,8 @@ extension Engine {
     return record
   }
 
-  /// Runs `body` as one transaction, within a client's command, an EXEC or a closure of the program. If it throws, everything is undone.
+  /// Runs `body` as one transaction, within a client's command, an EXEC or a closure of the program. If it throws,
+  /// everything is undone.
   ///
   /// - Parameter session: the client's session; nil if the program has called the command itself
   package func runCustom<Value>(_ name: String, for session: Session?, _ body: () throws -> Value) throws -> Value {
@@ -33,8 +34,8 @@ extension Engine {
     return value
   }
 
-  /// Runs `body` within a transaction that can be undone. There is only one savepoint. If there were writes before `body`, they must be
-  /// undone, too.
+  /// Runs `body` within a transaction that can be undone. There is only one savepoint. If there were writes before
+  /// `body`, they must be undone, too.
   package func runNested<Value>(_ name: String, _ body: () throws -> Value) throws -> Value {
     let before = hostChanges
     do { return try body() } catch {
@@ -42,7 +43,8 @@ extension Engine {
       if before == HostChanges() {
         undoHostChanges()
       } else {
-        hostTransaction.failure = CommandError("ERR the transaction is undone: \(name) failed in it after it had written")
+        hostTransaction.failure = CommandError(
+          "ERR the transaction is undone: \(name) failed in it after it had written")
       }
       throw error
     }
@@ -52,7 +54,8 @@ extension Engine {
   ///
   /// - Parameter words: returns the call as a client would send it; only used if it is shown
   package func accountForCustom(
-    _ record: UnsafeMutablePointer<CommandRecord>, database: Int, nanoseconds: Int64, failure: CommandError?, words: () -> [[UInt8]]
+    _ record: UnsafeMutablePointer<CommandRecord>, database: Int, nanoseconds: Int64, failure: CommandError?,
+    words: () -> [[UInt8]]
   ) {
     if let failure {
       record.pointee.failed &+= 1
@@ -85,27 +88,34 @@ extension Engine {
         guard let first = views.baseAddress else { return }
         body(
           Call(
-            engine: self, session: session, command: record, arguments: first, count: views.count, firstHash: 0, reply: session.reply))
+            engine: self, session: session, command: record, arguments: first, count: views.count, firstHash: 0,
+            reply: session.reply))
       }
     }
   }
 
   /// The keys of the program's command that starts at argument `start`.
   package func keysOfCustom(_ call: Call, from start: Int) -> [[UInt8]] {
-    guard start < call.count, let record = table.find(call[start].bytes, call[start].count), let custom = record.pointee.custom else {
+    guard start < call.count, let record = table.find(call[start].bytes, call[start].count),
+      let custom = record.pointee.custom
+    else {
       return []
     }
     return custom.keys(
       Call(
-        engine: self, session: call.session, command: record, arguments: call.arguments + start, count: call.count - start, firstHash: 0,
+        engine: self, session: call.session, command: record, arguments: call.arguments + start,
+        count: call.count - start, firstHash: 0,
         reply: call.reply))
   }
 
-  /// Returns an error if the user of `call` may not make the inner call that starts at argument `start`. `body` gets the inner call.
+  /// Returns an error if the user of `call` may not make the inner call that starts at argument `start`. `body` gets
+  /// the inner call.
   package func withInnerCall<Value>(
     of call: Call, from start: Int, _ body: (Call, CustomCommandSpec) throws(CommandError) -> Value
   ) throws(CommandError) -> Value {
-    guard start < call.count, let record = table.find(call[start].bytes, call[start].count), let custom = record.pointee.custom else {
+    guard start < call.count, let record = table.find(call[start].bytes, call[start].count),
+      let custom = record.pointee.custom
+    else {
       let name = start < call.count ? printable(call[start].buffer.prefix(128)) : ""
       throw CommandError("ERR '\(name)' is not a command that the program of this server has defined")
     }
@@ -114,7 +124,8 @@ extension Engine {
       throw .wrongArity(record.pointee.fullName)
     }
     let inner = Call(
-      engine: self, session: call.session, command: record, arguments: call.arguments + start, count: count, firstHash: 0, reply: call.reply
+      engine: self, session: call.session, command: record, arguments: call.arguments + start, count: count,
+      firstHash: 0, reply: call.reply
     )
     if let refusal = accessRefusal(inner) { throw refusal }
     return try body(inner, custom)

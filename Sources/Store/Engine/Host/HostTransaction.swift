@@ -1,9 +1,10 @@
-/// A transaction of the embedding program. All its effects are one unit, as between MULTI and EXEC, and nothing of it stays if the
-/// program's closure throws.
+/// A transaction of the embedding program. All its effects are one unit, as between MULTI and EXEC, and nothing of it
+/// stays if the program's closure throws.
 ///
-/// Undoing uses a savepoint of the heap, which is opened at the first change (`Engine.willChange`), the roots of the tables, a few
-/// counters, and a mark in the collected effects. A few short changes need no savepoint (`KeyJournal`).
-/// Notifications of changes (watches, caches, blocked clients, events, messages) cannot be undone, so they wait for the commit.
+/// Undoing uses a savepoint of the heap, which is opened at the first change (`Engine.willChange`), the roots of the
+/// tables, a few counters, and a mark in the collected effects. A few short changes need no savepoint (`KeyJournal`).
+/// Notifications of changes (watches, caches, blocked clients, events, messages) cannot be undone, so they wait for the
+/// commit.
 struct HostTransaction {
   /// The state before the first change.
   struct Restorable {
@@ -57,15 +58,15 @@ extension Effects {
 }
 
 extension Engine {
-  /// Begins a unit of the embedding program. Until it ends, commands behave as within EXEC: they do not block, and are not units of their
-  /// own.
+  /// Begins a unit of the embedding program. Until it ends, commands behave as within EXEC: they do not block, and are
+  /// not units of their own.
   package func beginHostTransaction(isUndoable: Bool) {
     hostTransaction.depth += 1
     hostTransaction.isUndoable = isUndoable
   }
 
-  /// Makes the changes of a script undoable, as it may be stopped at any time. Returns false within a closure whose transaction already
-  /// does that.
+  /// Makes the changes of a script undoable, as it may be stopped at any time. Returns false within a closure whose
+  /// transaction already does that.
   func beginScript() -> Bool {
     guard !hostTransaction.isUndoable else {
       hostTransaction.depth += 1
@@ -112,7 +113,9 @@ extension Engine {
   @inline(__always)
   func noteChange(_ key: KeyView, in database: Int) {
     if hostTransaction.restorable == nil { beginChanges() }
-    if hostTransaction.loans > 0 || !hostTransaction.journal.note(key, in: tables[database], database: database) { openSavepoint() }
+    if hostTransaction.loans > 0 || !hostTransaction.journal.note(key, in: tables[database], database: database) {
+      openSavepoint()
+    }
   }
 
   /// Precedes changes without a command: reading removes expired keys and fields.
@@ -121,7 +124,9 @@ extension Engine {
   /// Like `willChange`, for a change of function libraries.
   func willChangeLibraries() {
     willChange()
-    if hostTransaction.isUndoable, hostTransaction.libraries == nil { hostTransaction.libraries = scripting.librarySources }
+    if hostTransaction.isUndoable, hostTransaction.libraries == nil {
+      hostTransaction.libraries = scripting.librarySources
+    }
   }
 
   /// The library's state for the commits of all instances.

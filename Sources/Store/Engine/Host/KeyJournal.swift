@@ -1,8 +1,8 @@
 /// Copies of keys before their change, with which a few short changes can be undone.
 ///
-/// A savepoint makes the whole keyspace undoable, but costs some microseconds, as the next writes copy their blocks, segments and
-/// directories. Most scripts and closures only change a few short values. Their keys are copied here, and a savepoint is opened only for a
-/// command that changes several keys or a long value.
+/// A savepoint makes the whole keyspace undoable, but costs some microseconds, as the next writes copy their blocks,
+/// segments and directories. Most scripts and closures only change a few short values. Their keys are copied here, and
+/// a savepoint is opened only for a command that changes several keys or a long value.
 ///
 /// ```
 /// record   database UInt32 │ key's length UInt32 │ entry's length UInt32 │ value block's length UInt32
@@ -49,7 +49,9 @@ struct KeyJournal {
     start.storeBytes(of: UInt32(truncatingIfNeeded: valueBytes), toByteOffset: 12, as: UInt32.self)
     if let entry {
       (start + Self.headerBytes).copyMemory(from: entry.block, byteCount: entryBytes)
-      if valueBytes > 0 { (start + (Self.headerBytes &+ entryBytes)).copyMemory(from: entry.valueBlock, byteCount: valueBytes) }
+      if valueBytes > 0 {
+        (start + (Self.headerBytes &+ entryBytes)).copyMemory(from: entry.valueBlock, byteCount: valueBytes)
+      }
     } else {
       (start + Self.headerBytes).copyMemory(from: key.bytes, byteCount: key.count)
     }
@@ -96,7 +98,8 @@ struct ChangedKey {
   private let countMax: Int
 
   init?(_ spec: CommandSpec) {
-    guard spec.flags.contains(.write), spec.keys.count == 1, let key = spec.keys.first, case .index(let index) = key.begin,
+    guard spec.flags.contains(.write), spec.keys.count == 1, let key = spec.keys.first,
+      case .index(let index) = key.begin,
       case .range(let last, let step, limit: 0) = key.find, key.flags.isDisjoint(with: [.notKey, .incomplete]),
       abs(spec.arity) > index,
       // It also changes the same key in another database.
@@ -117,7 +120,9 @@ struct ChangedKey {
 extension Entry {
   /// The block of a small collection, which contains no pointers.
   fileprivate var shortValueBlock: Block? {
-    guard layout == .flat || layout == .flatLarge || layout == .integers && type == .set, Heap.sizedBytes(valueBlock) <= 1024 else {
+    guard layout == .flat || layout == .flatLarge || layout == .integers && type == .set,
+      Heap.sizedBytes(valueBlock) <= 1024
+    else {
       return nil
     }
     return valueBlock

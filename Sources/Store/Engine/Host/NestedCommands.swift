@@ -20,11 +20,15 @@ package struct NestedCommands {
   ///
   /// - Parameter isEffect: it comes from a rehearsal, and must be a plain write
   @discardableResult
-  package func check(_ arguments: [ArgumentView], isEffect: Bool) throws(CommandError) -> UnsafeMutablePointer<CommandRecord> {
+  package func check(_ arguments: [ArgumentView], isEffect: Bool) throws(CommandError) -> UnsafeMutablePointer<
+    CommandRecord
+  > {
     try arguments.withUnsafeBufferPointer { (arguments) throws(CommandError) in
       let record: UnsafeMutablePointer<CommandRecord> = try engine.table.hostCommand(arguments)
       let flags: CommandFlags = record.pointee.flags
-      if isEffect, flags.isDisjoint(with: [.write, .mayReplicate]) || flags.contains(.runsScript) || record.pointee.custom != nil {
+      if isEffect,
+        flags.isDisjoint(with: [.write, .mayReplicate]) || flags.contains(.runsScript) || record.pointee.custom != nil
+      {
         throw CommandError("ERR '\(record.pointee.fullName)' cannot be the effect of a transaction")
       }
       guard session.id != 0, let call: Call = call(record, arguments) else { return record }
@@ -43,10 +47,16 @@ package struct NestedCommands {
   }
 
   /// Runs a checked command within a transaction, and appends its reply.
-  package func run(_ record: UnsafeMutablePointer<CommandRecord>, _ arguments: [ArgumentView], into replies: inout [UInt8]) {
+  package func run(
+    _ record: UnsafeMutablePointer<CommandRecord>, _ arguments: [ArgumentView], into replies: inout [UInt8]
+  ) {
     arguments.withUnsafeBufferPointer { arguments in
       guard let call: Call = call(record, arguments) else { return }
-      if record.pointee.flags.contains([.ofScripting, .write]) { engine.willChangeLibraries() } else { engine.willChange(call) }
+      if record.pointee.flags.contains([.ofScripting, .write]) {
+        engine.willChangeLibraries()
+      } else {
+        engine.willChange(call)
+      }
       let start: Int = session.reply.count
       let toldWrites: Bool = exchange(&session.referral.tellsScriptWrites, with: true)
       session.reply.unmuted { engine.perform(call) }
@@ -56,10 +66,13 @@ package struct NestedCommands {
     }
   }
 
-  private func call(_ record: UnsafeMutablePointer<CommandRecord>, _ arguments: UnsafeBufferPointer<ArgumentView>) -> Call? {
+  private func call(_ record: UnsafeMutablePointer<CommandRecord>, _ arguments: UnsafeBufferPointer<ArgumentView>)
+    -> Call?
+  {
     guard let first: UnsafePointer<ArgumentView> = arguments.baseAddress else { return nil }
     let hash: UInt64 = arguments.count > 1 ? engine.hash(arguments[1].bytes, arguments[1].count) : 0
     return Call(
-      engine: engine, session: session, command: record, arguments: first, count: arguments.count, firstHash: hash, reply: session.reply)
+      engine: engine, session: session, command: record, arguments: first, count: arguments.count, firstHash: hash,
+      reply: session.reply)
   }
 }

@@ -1,5 +1,5 @@
-/// A snapshot that the engine can return to: its keys, indexes and functions. The time for that depends neither on the size of the data nor
-/// on what has changed (`Heap+Rewind.swift`). The log stays as it is.
+/// A snapshot that the engine can return to: its keys, indexes and functions. The time for that depends neither on the
+/// size of the data nor on what has changed (`Heap+Rewind.swift`). The log stays as it is.
 package struct RestorePoint {
   /// An index that began after the snapshot is corrected for this many keys, and otherwise built again.
   private static let correctedKeysMax: Int = 50_000
@@ -23,8 +23,12 @@ package struct RestorePoint {
 
   /// Call this between commands. Returns false, and changes nothing, unless the point is usable.
   package func restore(in engine: Engine) -> Bool {
-    let indexes: RestoredFollowers = RestoredFollowers(present: engine.derived.state, saved: snapshot.derived) { changedKeys(in: engine) }
-    guard engine.reclaimer.rewind(to: snapshot, backlog, abandoning: Array(engine.tables), indexes.abandoned) else { return false }
+    let indexes: RestoredFollowers = RestoredFollowers(present: engine.derived.state, saved: snapshot.derived) {
+      changedKeys(in: engine)
+    }
+    guard engine.reclaimer.rewind(to: snapshot, backlog, abandoning: Array(engine.tables), indexes.abandoned) else {
+      return false
+    }
     let all: Set<Int> = Set(tables.indices)
     engine.watches.breakAll(inDatabases: all)
     engine.derived.adopt(indexes.state)

@@ -2,8 +2,8 @@ internal import Synchronization
 
 /// Database 0 for readers on several threads. It is valid as long as nobody else uses the engine.
 ///
-/// A lookup changes nothing but the entry's access time, which it reads and writes atomically. Reads with any other effect are left to a
-/// caller that has the engine to itself.
+/// A lookup changes nothing but the entry's access time, which it reads and writes atomically. Reads with any other
+/// effect are left to a caller that has the engine to itself.
 package struct SharedKeyspace {
   package enum Outcome {
     case found(Entry)
@@ -41,8 +41,9 @@ package struct SharedKeyspace {
 }
 
 extension Entry {
-  /// Sets `access` without writing the tag beside it. All concurrent readers store the same time, so the two parts cannot disagree in the
-  /// end. An equal value is not stored, as that would take the cache line from the other readers.
+  /// Sets `access` without writing the tag beside it. All concurrent readers store the same time, so the two parts
+  /// cannot disagree in the end. An equal value is not stored, as that would take the cache line from the other
+  /// readers.
   @inline(__always)
   fileprivate func noteSharedAccess(_ time: UInt32) {
     let low: UnsafeMutablePointer<Atomic<UInt8>> = (block + 9).assumingMemoryBound(to: Atomic<UInt8>.self)
@@ -53,7 +54,9 @@ extension Entry {
   }
 
   /// The value of a field, in a hash without fields that expire.
-  package func value(ofField field: UnsafeRawBufferPointer) -> ListpackElement? { HashView(self).value(field, horizon: .min) }
+  package func value(ofField field: UnsafeRawBufferPointer) -> ListpackElement? {
+    HashView(self).value(field, horizon: .min)
+  }
 
   /// The score of a member of a sorted set.
   package func score(of member: UnsafeRawBufferPointer) -> Double? { SortedSetView(self).score(member) }

@@ -1,4 +1,5 @@
-/// A consistent, immutable view of all databases, which takes O(1) to create. Any thread can read it while writes continue.
+/// A consistent, immutable view of all databases, which takes O(1) to create. Any thread can read it while writes
+/// continue.
 ///
 /// `release` must be called once, under the node's lock. Memory that only the snapshot needed is then freed in steps.
 package struct Snapshot: @unchecked Sendable {
@@ -70,8 +71,8 @@ extension Engine {
 
   package func release(_ snapshot: Snapshot) { heap.dropSnapshot(snapshot.number) }
 
-  /// Call this at each tick, between commands. Once in two billion snapshots, it takes the steps of `Heap+Renewal.swift`: enough for a
-  /// billion blocks in an hour and a half.
+  /// Call this at each tick, between commands. Once in two billion snapshots, it takes the steps of
+  /// `Heap+Renewal.swift`: enough for a billion blocks in an hour and a half.
   package func renewEpochsIfNeeded() {
     if heap.needsRenewal, !hot.pointee.keepsNotices, !reclaimer.isRewinding { heap.renewEpochs(steps: 20_000) }
   }

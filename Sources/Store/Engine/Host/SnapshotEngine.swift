@@ -22,11 +22,12 @@ extension Engine {
     }
   }
 
-  /// Creates an engine for reading a snapshot. Its time does not change, and nothing that it does affects the snapshot. Its own heap
-  /// considers all blocks frozen, so writes such as the cached count of a HyperLogLog go to copies. Use it from one thread at a time, while
-  /// the snapshot exists.
+  /// Creates an engine for reading a snapshot. Its time does not change, and nothing that it does affects the snapshot.
+  /// Its own heap considers all blocks frozen, so writes such as the cached count of a HyperLogLog go to copies. Use it
+  /// from one thread at a time, while the snapshot exists.
   package convenience init(
-    viewing snapshot: Snapshot, _ context: SnapshotContext, table: CommandTable, monotonicNanoseconds: @escaping @Sendable () -> Int64
+    viewing snapshot: Snapshot, _ context: SnapshotContext, table: CommandTable,
+    monotonicNanoseconds: @escaping @Sendable () -> Int64
   ) {
     self.init(
       databases: snapshot.databases.count, table: table, hash: snapshot.hash, random: SplitMix64(seed: context.seed),

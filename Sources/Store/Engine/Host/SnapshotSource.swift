@@ -6,14 +6,18 @@ package struct SnapshotSource {
 
   /// False while the program's reads are refused, or must announce their misses.
   package var allowsReads: Bool { engine.gates.isDisjoint(with: .hostReads) && !announcesMisses }
-  package var announcesMisses: Bool { engine.hot.pointee.notifies && engine.settings.notifications?.includes(.miss) == true }
+  package var announcesMisses: Bool {
+    engine.hot.pointee.notifies && engine.settings.notifications?.includes(.miss) == true
+  }
   /// Whether eviction must hear of the keys that are read.
   package var countsAccesses: Bool { engine.settings.memory.policy.order != .none }
   @inline(__always) package var recordsChanges: Bool { engine.hot.pointee.recordsChanges }
   /// False if MONITOR must show each command, or if the leader must see each access to choose keys for eviction.
   package var allowsCommands: Bool { !engine.gates.contains(.monitors) && !countsAccesses }
   /// The data are exactly those of the log's end, and no savepoint is open.
-  package var isAtRest: Bool { !engine.isExecutingTransaction && !engine.effects.isPending && !engine.effects.isSuspended }
+  package var isAtRest: Bool {
+    !engine.isExecutingTransaction && !engine.effects.isPending && !engine.effects.isSuspended
+  }
   /// Includes the copies that snapshots have caused.
   package var longValueBytes: Int { engine.heap.state.pointee.large.liveBytes }
 
@@ -22,7 +26,8 @@ package struct SnapshotSource {
 
   /// Whether the databases and indexes are still those of a live snapshot. Any change copies a root.
   package func isCurrent(_ snapshot: Snapshot) -> Bool {
-    snapshot.databases.elementsEqual(engine.tables) { $0.root == $1.state.pointee.root } && engine.derived.hasRoots(of: snapshot.derived)
+    snapshot.databases.elementsEqual(engine.tables) { $0.root == $1.state.pointee.root }
+      && engine.derived.hasRoots(of: snapshot.derived)
   }
 
   /// Frees some blocks of released snapshots.

@@ -1,8 +1,11 @@
 /// An engine that shows one snapshot after another, without the node's lock. One thread uses it at a time.
 package final class SnapshotViewer {
   private static let groups: Set<CommandGroup> = [.string, .bitmap, .hash, .list, .set, .sortedSet, .geo]
-  private static let others: Set<String> = ["exists", "type", "ttl", "pttl", "expiretime", "pexpiretime", "xlen", "xrange", "xrevrange"]
-  /// Their cursors and orders differ between members, and callers may combine the results of several calls. LCS depends on a setting.
+  private static let others: Set<String> = [
+    "exists", "type", "ttl", "pttl", "expiretime", "pexpiretime", "xlen", "xrange", "xrevrange",
+  ]
+  /// Their cursors and orders differ between members, and callers may combine the results of several calls. LCS depends
+  /// on a setting.
   private static let exceptions: Set<String> = ["hscan", "sscan", "zscan", "hkeys", "hvals", "lcs"]
 
   package let engine: Engine
@@ -10,7 +13,8 @@ package final class SnapshotViewer {
 
   /// - Parameter snapshot: any of the node's
   package init(
-    like snapshot: Snapshot, table: CommandTable, random: some RandomNumberGenerator, monotonicNanoseconds: @escaping @Sendable () -> Int64
+    like snapshot: Snapshot, table: CommandTable, random: some RandomNumberGenerator,
+    monotonicNanoseconds: @escaping @Sendable () -> Int64
   ) {
     engine = Engine(
       databases: snapshot.databases.count, table: table, hash: snapshot.hash, random: random, now: 0,
@@ -24,16 +28,21 @@ package final class SnapshotViewer {
   package var isReusable: Bool { engine.heap.usedBytes == 0 }
 
   /// Whether a command's reply depends on nothing but its keys.
-  package static func isSameOnAllMembers(_ arguments: UnsafeBufferPointer<ArgumentView>, in table: CommandTable) -> Bool {
+  package static func isSameOnAllMembers(_ arguments: UnsafeBufferPointer<ArgumentView>, in table: CommandTable) -> Bool
+  {
     guard let record: UnsafeMutablePointer<CommandRecord> = try? table.hostCommand(arguments) else { return false }
     return record.pointee.flags.contains(.readonly) && !exceptions.contains(record.pointee.fullName)
       && (groups.contains(record.pointee.spec.group) || others.contains(record.pointee.fullName))
   }
 
   /// Whether the key, or one of its fields, has expired by this time and has not been removed yet.
-  package static func hasExpired(_ key: UnsafeRawBufferPointer, in snapshot: Snapshot, database: Int = 0, at now: Int64) -> Bool {
+  package static func hasExpired(_ key: UnsafeRawBufferPointer, in snapshot: Snapshot, database: Int = 0, at now: Int64)
+    -> Bool
+  {
     let keys: KeyReader = snapshot.reader(of: database)
-    guard keys.tree.expiryCount > 0 || keys.tree.timedHashCount > 0, let entry: Entry = keys.entry(key) else { return false }
+    guard keys.tree.expiryCount > 0 || keys.tree.timedHashCount > 0, let entry: Entry = keys.entry(key) else {
+      return false
+    }
     return entry.isExpired(at: now) || entry.holdsTimedFields && HashView(entry).nextExpiry ?? .max <= now
   }
 

@@ -13,8 +13,8 @@ package struct CommandLog {
   private static let argumentsMax = 32
   private static let argumentBytesMax = 128
 
-  /// Oldest first, so that adding takes constant time. The first `dropped` ones are obsolete, and are removed when they are as many as the
-  /// others.
+  /// Oldest first, so that adding takes constant time. The first `dropped` ones are obsolete, and are removed when they
+  /// are as many as the others.
   private var stored: [Item] = []
   private var dropped = 0
   package var items: ReversedCollection<ArraySlice<Item>> { stored.dropFirst(dropped).reversed() }
@@ -38,7 +38,8 @@ package struct CommandLog {
     }
     stored.append(
       Item(
-        id: nextID, time: time, amount: amount, arguments: arguments, address: call.session.address, name: call.session.name))
+        id: nextID, time: time, amount: amount, arguments: arguments, address: call.session.address,
+        name: call.session.name))
     nextID += 1
     trim(to: lengthMax)
   }

@@ -32,7 +32,9 @@ extension Engine {
     guard let unfinished = session.unfinished else { return }
     session.unfinished = nil
     if hasFailed { unfinished.command.pointee.failed &+= 1 }
-    unfinished.arguments.withCall(of: self, session, unfinished.command) { account(for: $0, nanoseconds: unfinished.nanoseconds) }
+    unfinished.arguments.withCall(of: self, session, unfinished.command) {
+      account(for: $0, nanoseconds: unfinished.nanoseconds)
+    }
   }
 
   /// A command took longer than the threshold.
@@ -40,11 +42,12 @@ extension Engine {
   private func noteLatency(_ call: Call, _ nanoseconds: Int64) {
     // The commands within an EXEC are reported individually.
     guard call.command.pointee.fullName != "exec" else { return }
-    latency.note(call.command.pointee.flags.contains(.fast) ? "fast-command" : "command", nanoseconds: nanoseconds, now: now)
+    latency.note(
+      call.command.pointee.flags.contains(.fast) ? "fast-command" : "command", nanoseconds: nanoseconds, now: now)
   }
 
-  // Short commands cannot afford to be measured one by one, so sizes are only worked out when all requests or all replies of a session
-  // in a round are large together.
+  // Short commands cannot afford to be measured one by one, so sizes are only worked out when all requests or all
+  // replies of a session in a round are large together.
 
   /// - Parameter start: the size of the session's replies before the first of these commands
   @inline(never)
@@ -54,7 +57,8 @@ extension Engine {
       let command: Round.Parsed = round.commands[i]
       guard command.end <= command.input.pointee.consumed else { return }
       // A command on the fast path has exactly one reply.
-      let end: Int = (command.record == nil ? command.replyEnd : ReplyScan.end(of: session.reply.bytes, from: position)) ?? position
+      let end: Int =
+        (command.record == nil ? command.replyEnd : ReplyScan.end(of: session.reply.bytes, from: position)) ?? position
       noteLarge(round.arguments + command.first, command.count, of: session, replyBytes: end - position)
       position = end
     }
@@ -64,15 +68,20 @@ extension Engine {
     func lineBytes(_ number: Int) -> Int { Decimal.digitCount(UInt64(number)) + 3 }
     var requestBytes: Int = lineBytes(count)
     for i in 0..<count { requestBytes += lineBytes(arguments[i].count) + arguments[i].count + 2 }
-    guard max(requestBytes, replyBytes) >= hot.pointee.largeBytesMin, session.gates.isDisjoint(with: [.primaryLink, .loader]),
+    guard max(requestBytes, replyBytes) >= hot.pointee.largeBytesMin,
+      session.gates.isDisjoint(with: [.primaryLink, .loader]),
       let record = table.find(arguments, count), !record.pointee.flags.contains(.skipSlowlog)
     else { return }
-    let call = Call(engine: self, session: session, command: record, arguments: arguments, count: count, firstHash: 0, reply: session.reply)
+    let call = Call(
+      engine: self, session: session, command: record, arguments: arguments, count: count, firstHash: 0,
+      reply: session.reply)
     if requestBytes >= settings.largeRequests.bytesMin {
-      commandLogs.largeRequests.add(call, amount: Int64(requestBytes), time: now / 1000, lengthMax: settings.largeRequests.lengthMax)
+      commandLogs.largeRequests.add(
+        call, amount: Int64(requestBytes), time: now / 1000, lengthMax: settings.largeRequests.lengthMax)
     }
     if replyBytes >= settings.largeReplies.bytesMin {
-      commandLogs.largeReplies.add(call, amount: Int64(replyBytes), time: now / 1000, lengthMax: settings.largeReplies.lengthMax)
+      commandLogs.largeReplies.add(
+        call, amount: Int64(replyBytes), time: now / 1000, lengthMax: settings.largeReplies.lengthMax)
     }
   }
 

@@ -91,6 +91,8 @@ extension EngineInfo {
 
   package static func errorstats(_ engine: Engine, into info: inout InfoBuilder) {
     info.section("Errorstats")
-    for (code, count) in engine.statistics.errors.sorted(by: { $0.code < $1.code }) { info.field("errorstat_\(code)", "count=\(count)") }
+    for (code, count) in engine.statistics.errors.sorted(by: { $0.code < $1.code }) {
+      info.field("errorstat_\(code)", "count=\(count)")
+    }
   }
 }

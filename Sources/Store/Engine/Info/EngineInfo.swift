@@ -1,4 +1,5 @@
-/// The sections of INFO that the engine provides. The node adds server, persistence, replication and cpu, and the values in `Process`.
+/// The sections of INFO that the engine provides. The node adds server, persistence, replication and cpu, and the
+/// values in `Process`.
 package enum EngineInfo {
   /// Values that only the driver can measure.
   package struct Process: Sendable {
@@ -91,7 +92,9 @@ package enum EngineInfo {
     info.field("lazyfreed_objects", engine.reclaimer.freedCount)
   }
 
-  private static func percent(_ part: Int, of whole: Int) -> Double { whole > 0 ? Double(part) / Double(whole) * 100 : 0 }
+  private static func percent(_ part: Int, of whole: Int) -> Double {
+    whole > 0 ? Double(part) / Double(whole) * 100 : 0
+  }
 
   // MARK: small sections
 
@@ -102,7 +105,8 @@ package enum EngineInfo {
     let areLinked: Bool = modules.count { $0.name == "ReJSON" || $0.name == "search" } == 2
     for module in modules {
       let (isJSON, isSearch): (Bool, Bool) = (module.name == "ReJSON", module.name == "search")
-      let links: String = "usedby=[\(areLinked && isJSON ? "search" : "")],using=[\(areLinked && isSearch ? "ReJSON" : "")]"
+      let links: String =
+        "usedby=[\(areLinked && isJSON ? "search" : "")],using=[\(areLinked && isSearch ? "ReJSON" : "")]"
       let options: String = isJSON || isSearch ? "handle-io-errors" : ""
       info.field("module", "name=\(module.name),ver=\(module.version),api=1,filters=0,\(links),options=[\(options)]")
     }
@@ -117,7 +121,9 @@ package enum EngineInfo {
     info.section("Keyspace")
     for count in counts {
       let ttl: String = "\(count.expiring > 0 ? engine.database(count.database).averageTTL() : 0)"
-      info.field("db\(count.database)", "keys=\(count.keys),expires=\(count.expiring),avg_ttl=\(ttl),subexpiry=\(count.timedHashes)")
+      info.field(
+        "db\(count.database)",
+        "keys=\(count.keys),expires=\(count.expiring),avg_ttl=\(ttl),subexpiry=\(count.timedHashes)")
     }
   }
 }

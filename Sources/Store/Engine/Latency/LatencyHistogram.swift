@@ -1,6 +1,6 @@
-/// Counts durations from 1 ns to 1 s with an error below one per cent. Values below 256 are exact, and each power of two above has 128
-/// steps. This is the layout of an HDR histogram with two significant digits, so that derived values equal Redis's. Source:
-/// http://hdrhistogram.org
+/// Counts durations from 1 ns to 1 s with an error below one per cent. Values below 256 are exact, and each power of
+/// two above has 128 steps. This is the layout of an HDR histogram with two significant digits, so that derived values
+/// equal Redis's. Source: http://hdrhistogram.org
 ///
 /// A handle, which `init` allocates and `destroy` frees.
 package struct LatencyHistogram {
@@ -51,12 +51,15 @@ package struct LatencyHistogram {
     var sum: Int64 = 0
     for i in 0..<LatencyHistogram.countsMax {
       sum += Int64(counts[i])
-      if sum >= wanted { return percentile == 0 ? LatencyHistogram.range(i).lowerBound : LatencyHistogram.range(i).upperBound }
+      if sum >= wanted {
+        return percentile == 0 ? LatencyHistogram.range(i).lowerBound : LatencyHistogram.range(i).upperBound
+      }
     }
     return 0
   }
 
-  /// The number of calls that took at most this many microseconds, for each power of two of 1024 ns at which the number changes.
+  /// The number of calls that took at most this many microseconds, for each power of two of 1024 ns at which the number
+  /// changes.
   package var cumulative: [(microseconds: Int64, count: Int64)] {
     var steps: [(Int64, Int64)] = []
     var sum: Int64 = 0

@@ -11,7 +11,8 @@ package struct CommandScan {
   package mutating func read(_ bytes: UnsafeRawBufferPointer, at start: Int) -> Int? {
     arguments.removeAll(keepingCapacity: true)
     var next: Int = start
-    guard let base: UnsafeRawPointer = bytes.baseAddress, let count: Int = Self.header("*", in: bytes, &next), count > 0 else { return nil }
+    guard let base: UnsafeRawPointer = bytes.baseAddress, let count: Int = Self.header("*", in: bytes, &next), count > 0
+    else { return nil }
     for _ in 0..<count {
       guard let length: Int = Self.header("$", in: bytes, &next), length + 2 <= bytes.count - next else { return nil }
       arguments.append(ArgumentView(base + next, length))
@@ -53,7 +54,8 @@ package struct CommandScan {
 }
 
 extension CommandScan {
-  /// The offset after the next EXEC, or the end of the bytes. It does not parse them, so it may also stop within a value.
+  /// The offset after the next EXEC, or the end of the bytes. It does not parse them, so it may also stop within a
+  /// value.
   package static func likelyTransactionEnd(in bytes: UnsafeRawBufferPointer, from start: Int) -> Int {
     var at: Int = start
     while let base: UnsafeRawPointer = bytes.baseAddress, at < bytes.count {

@@ -1,5 +1,5 @@
-/// Collects the effects of writes as canonical, deterministic commands. At the end of each unit (a command or an EXEC), they are appended
-/// to the log. Several effects are surrounded by MULTI and EXEC.
+/// Collects the effects of writes as canonical, deterministic commands. At the end of each unit (a command or an EXEC),
+/// they are appended to the log. Several effects are surrounded by MULTI and EXEC.
 package struct Effects: @unchecked Sendable {
   private struct State {
     var count = 0
@@ -7,8 +7,8 @@ package struct Effects: @unchecked Sendable {
     var selectedDatabase = -1
     /// Set while a stream is executed that is logged as it was received.
     var isSuspended = false
-    /// The log of a replica is exactly the primary's stream. Effects of its own clients (PUBLISH, or writes to a writable replica) are not
-    /// logged, as the offsets would differ.
+    /// The log of a replica is exactly the primary's stream. Effects of its own clients (PUBLISH, or writes to a
+    /// writable replica) are not logged, as the offsets would differ.
     var isFollowing = false
     var marksEvents: Bool = false
     var marksRemovals: Bool = false
@@ -33,7 +33,9 @@ package struct Effects: @unchecked Sendable {
     state.deallocate()
   }
 
-  @inline(__always) package var isRecording: Bool { log.isActive && !state.pointee.isSuspended && !state.pointee.isFollowing }
+  @inline(__always) package var isRecording: Bool {
+    log.isActive && !state.pointee.isSuspended && !state.pointee.isFollowing
+  }
 
   package var isSuspended: Bool {
     get { state.pointee.isSuspended }
@@ -92,7 +94,8 @@ package struct Effects: @unchecked Sendable {
   /// An effect of the leader is about to be applied; nil afterwards.
   func replay(_ mark: EventMark?) { state.pointee.replayedMark = mark }
 
-  /// Returns whether the leader has published this event, too. `publish` gets the one that it has published before or instead.
+  /// Returns whether the leader has published this event, too. `publish` gets the one that it has published before or
+  /// instead.
   func isLeadersEvent(_ kind: KeyEventKind, publish: (KeyEventKind, StaticString) -> Void) -> Bool {
     guard kind != .new else { return !exchange(&state.pointee.isReplacingKey, with: false) }
     guard let mark: EventMark = state.pointee.replayedMark.take() else { return true }
@@ -172,7 +175,9 @@ package struct Effects: @unchecked Sendable {
     for i in 1..<max(1, call.count) { argument(call[i].buffer) }
   }
 
-  var mark: Mark { Mark(bytes: staging.count, count: state.pointee.count, selectedDatabase: state.pointee.selectedDatabase) }
+  var mark: Mark {
+    Mark(bytes: staging.count, count: state.pointee.count, selectedDatabase: state.pointee.selectedDatabase)
+  }
 
   /// Removes the effects after the mark.
   func rewind(to mark: Mark) {

@@ -1,8 +1,8 @@
 /// Lets followers publish the same keyspace events as their leader.
 ///
-/// An effect is often another command than its cause: an expiry is logged as DEL, and SPOP as SREM. The leader of a quorum therefore spells
-/// the names of such effects in mixed case. That costs no byte, and every reader of the log, including Redis, ignores the case.
-/// Every other node marks only expiries and evictions, for its change feeds.
+/// An effect is often another command than its cause: an expiry is logged as DEL, and SPOP as SREM. The leader of a
+/// quorum therefore spells the names of such effects in mixed case. That costs no byte, and every reader of the log,
+/// including Redis, ignores the case. Every other node marks only expiries and evictions, for its change feeds.
 struct EventMark: Sendable {
   let name: StaticString
   let spelling: StaticString

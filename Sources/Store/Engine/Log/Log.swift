@@ -1,8 +1,8 @@
-/// The log with the effects of all writes, as RESP commands in order of execution. Replicas, the AOF writer and all other readers are
-/// cursors in it. The end offset is Redis's master_repl_offset.
+/// The log with the effects of all writes, as RESP commands in order of execution. Replicas, the AOF writer and all
+/// other readers are cursors in it. The end offset is Redis's master_repl_offset.
 ///
-/// Bytes are stored in chunks. `trim` frees complete chunks before an offset that all cursors have passed. This is a handle, and all calls
-/// are made under the node's lock.
+/// Bytes are stored in chunks. `trim` frees complete chunks before an offset that all cursors have passed. This is a
+/// handle, and all calls are made under the node's lock.
 package struct Log: @unchecked Sendable {
   private struct Chunk {
     var base: UnsafeMutableRawPointer
@@ -75,7 +75,8 @@ package struct Log: @unchecked Sendable {
   private func addChunk(for bytes: Int) {
     let previous = state.pointee.chunks.last?.capacity ?? 8 << 10
     let capacity = min(previous * 2, Log.chunkBytesMax)
-    state.pointee.chunks.append(Chunk(base: .allocate(byteCount: capacity, alignment: 16), count: 0, capacity: capacity))
+    state.pointee.chunks.append(
+      Chunk(base: .allocate(byteCount: capacity, alignment: 16), count: 0, capacity: capacity))
   }
 
   /// Frees complete chunks before `offset`.
@@ -93,9 +94,10 @@ package struct Log: @unchecked Sendable {
     }
   }
 
-  /// Calls `body` with up to `limit` contiguous bytes from `offset` on, or with none at the end. Returns nil if the log no longer contains
-  /// the offset.
-  package func withBytes<R>(from offset: Int64, limit: Int, _ body: (UnsafeRawBufferPointer) throws -> R) rethrows -> R? {
+  /// Calls `body` with up to `limit` contiguous bytes from `offset` on, or with none at the end. Returns nil if the log
+  /// no longer contains the offset.
+  package func withBytes<R>(from offset: Int64, limit: Int, _ body: (UnsafeRawBufferPointer) throws -> R) rethrows -> R?
+  {
     guard offset >= startOffset, offset <= endOffset else { return nil }
     var chunkStart = state.pointee.start
     // Searches backwards, as readers are usually close to the end.
@@ -107,13 +109,16 @@ package struct Log: @unchecked Sendable {
       end = chunkStart
       i -= 1
     }
-    guard i >= state.pointee.first, offset < endOffset else { return try body(UnsafeRawBufferPointer(start: nil, count: 0)) }
+    guard i >= state.pointee.first, offset < endOffset else {
+      return try body(UnsafeRawBufferPointer(start: nil, count: 0))
+    }
     let chunk = state.pointee.chunks[i]
     let skip = Int(offset - chunkStart)
     return try body(UnsafeRawBufferPointer(start: chunk.base + skip, count: min(limit, chunk.count - skip)))
   }
 
-  /// Up to `limit` bytes from `offset` on, from any number of chunks. Returns nil if the log no longer contains the offset.
+  /// Up to `limit` bytes from `offset` on, from any number of chunks. Returns nil if the log no longer contains the
+  /// offset.
   package func bytes(from offset: Int64, limit: Int = .max) -> [UInt8]? {
     var out: [UInt8] = []
     var at = offset

@@ -8,8 +8,8 @@ enum AccessMode: UInt8 {
   case untouched
 }
 
-/// The LFU field of an entry. The counter grows with the logarithm of the number of accesses, since the probability that an access
-/// increments it decreases. It falls by one for each `lfu-decay-time` without an access. Source:
+/// The LFU field of an entry. The counter grows with the logarithm of the number of accesses, since the probability
+/// that an access increments it decreases. It falls by one for each `lfu-decay-time` without an access. Source:
 /// https://redis.io/docs/latest/develop/reference/eviction/#lfu-eviction
 struct AccessFrequency {
   let logFactor: Int
@@ -59,7 +59,8 @@ extension Engine.Hot {
     if accessMode == .frequency { entry.access = accessClock }
   }
 
-  /// A command that writes has looked up `entry`. It will store `accessClock` in this entry, or in the one that replaces it.
+  /// A command that writes has looked up `entry`. It will store `accessClock` in this entry, or in the one that
+  /// replaces it.
   @inline(never)
   mutating func noteWriteAccess(_ entry: Entry) {
     switch accessMode {

@@ -57,7 +57,8 @@ final class ClientMemory {
       let isQuiet: Bool = abs(now - session.lastInteraction) >= Self.quietMilliseconds
       if isQuiet, shrinkBuffers(of: session) { shrunk.append(session) }
     }
-    // The driver must replace its buffers as well. It sends replies in this order, so the order of a dictionary must not decide it.
+    // The driver must replace its buffers as well. It sends replies in this order, so the order of a dictionary must
+    // not decide it.
     for session in shrunk.sorted(by: { $0.id < $1.id }) { sessions.touch(session) }
     walk.sessions.removeLast(min(limit, walk.sessions.count))
     if walk.sessions.isEmpty { sums = walk.sums }
@@ -71,7 +72,8 @@ final class ClientMemory {
 
   /// Frees the reply buffer of a quiet session, once after each period of activity. Returns whether it has.
   private func shrinkBuffers(of session: Session) -> Bool {
-    guard let account = accounts[session.id], account.shrunkAfter != session.lastInteraction, session.reply.count == 0 else {
+    guard let account = accounts[session.id], account.shrunkAfter != session.lastInteraction, session.reply.count == 0
+    else {
       return false
     }
     accounts[session.id]?.shrunkAfter = session.lastInteraction
@@ -119,12 +121,14 @@ final class ClientMemory {
 
   /// The connections that may be evicted, those with the most memory first.
   func largest() -> [(session: Session, bytes: Int)] {
-    sessions.values.filter { Self.isLimited($0) && accounts[$0.id]?.isEvicted != true }.map { (session: $0, bytes: count($0).clients) }
-      .sorted { $0.bytes != $1.bytes ? $0.bytes > $1.bytes : $0.session.id < $1.session.id }
+    sessions.values.filter { Self.isLimited($0) && accounts[$0.id]?.isEvicted != true }.map {
+      (session: $0, bytes: count($0).clients)
+    }
+    .sorted { $0.bytes != $1.bytes ? $0.bytes > $1.bytes : $0.session.id < $1.session.id }
   }
 
-  /// The connection will be closed before anything else runs, so no further one needs to be closed for its memory. Returns false if it was
-  /// marked already.
+  /// The connection will be closed before anything else runs, so no further one needs to be closed for its memory.
+  /// Returns false if it was marked already.
   func markEvicted(_ session: Session) -> Bool {
     guard accounts[session.id]?.isEvicted != true else { return false }
     total.clients -= accounts[session.id]?.share.clients ?? 0

@@ -1,8 +1,8 @@
 /// Gives memory back to the system after data have shrunk, in short steps:
 ///
 /// 1. Long free lists are drained into their slabs. Slabs that become empty can take blocks of any size.
-/// 2. If many slabs remain partly used, a pass over all keys moves blocks together. Snapshots keep the originals, so after
-///    `retiredBytesMax` the pass waits until those snapshots are gone.
+/// 2. If many slabs remain partly used, a pass over all keys moves blocks together. Snapshots keep the originals, so
+///    after `retiredBytesMax` the pass waits until those snapshots are gone.
 /// 3. The driver purges memory that has been free for a second (`takeIdlePages`).
 ///
 /// The inner blocks of large lists, streams, module values and indexes do not move.
@@ -13,7 +13,8 @@ package final class Compactor {
     let emptiedBytes: Int
     var database: Int = 0
     var position: UInt64? = 0
-    /// The keys of large collections in the last segment. They are looked up at each step, since commands run in between.
+    /// The keys of large collections in the last segment. They are looked up at each step, since commands run in
+    /// between.
     var collections: [[UInt8]] = []
     var positionInCollection: UInt64 = 0
     /// The originals that it has left to snapshots since its last wait.
@@ -22,8 +23,8 @@ package final class Compactor {
     var awaitedSnapshot: UInt64?
   }
 
-  /// A member's snapshots free their copies about once a second, and the next writes use that memory again. So while there are
-  /// any, the fragmentation must last this long.
+  /// A member's snapshots free their copies about once a second, and the next writes use that memory again. So while
+  /// there are any, the fragmentation must last this long.
   private static let patienceTicks: Int = 30
   private static let retiredBytesMax: Int = 4 << 20
 
@@ -113,7 +114,8 @@ package final class Compactor {
       pass.positionInCollection = next ?? 0
       if next == nil { pass.collections.removeLast() }
     } else if let position: UInt64 = pass.position {
-      pass.position = table.compact(at: position, visit: { if $0.holdsFieldTable { pass.collections.append(Array($0.keyBytes)) } })
+      pass.position = table.compact(
+        at: position, visit: { if $0.holdsFieldTable { pass.collections.append(Array($0.keyBytes)) } })
     } else {
       (pass.database, pass.position) = (pass.database + 1, 0)
     }

@@ -16,11 +16,13 @@ extension Entry {
 extension Database {
   /// Call this after each write of a key that belongs to `ExemptKeys`.
   package func exemptFromMemoryLimit(_ key: [UInt8], valueBytes: Int) {
-    if engine.eviction.exempt.note(key, valueBytes: valueBytes, database: index, in: engine.databases) { engine.applyHeapLimit() }
+    if engine.eviction.exempt.note(key, valueBytes: valueBytes, database: index, in: engine.databases) {
+      engine.applyHeapLimit()
+    }
   }
 
-  /// The memory of a key and its value: the entry's block, the value's blocks, and the place in the table. Large collections are sampled,
-  /// and the others are exact.
+  /// The memory of a key and its value: the entry's block, the value's blocks, and the place in the table. Large
+  /// collections are sampled, and the others are exact.
   package func memoryUsage(of entry: Entry, samples: Int) -> Int {
     var bytes = entry.byteCount + tableBytesPerKey
     switch entry.layout {

@@ -7,8 +7,8 @@ extension Engine {
   /// The part of `usedMemory` that does not cause evictions.
   package var uncountedMemory: Int { memory.uncounted + retiredBytes + eviction.exempt.byteCount }
 
-  /// Updates the account, and applies the limits. O(connections). `inParts` is for periodic calls: with many connections, it only counts
-  /// some hundreds of them each time.
+  /// Updates the account, and applies the limits. O(connections). `inParts` is for periodic calls: with many
+  /// connections, it only counts some hundreds of them each time.
   package func measureMemory(inParts: Bool = false) {
     clientMemory.countAll(inParts: inParts, now: now)
     delegate?.trimLog()
@@ -138,6 +138,8 @@ extension Engine {
     statistics.evictedClients += 1
     kill(session)
     delegate?.report(
-      .log(.notice, "Evicting client: id=\(session.id) addr=\(session.address) laddr=\(session.localAddress) tot-mem=\(bytes)"))
+      .log(
+        .notice,
+        "Evicting client: id=\(session.id) addr=\(session.address) laddr=\(session.localAddress) tot-mem=\(bytes)"))
   }
 }

@@ -1,10 +1,11 @@
 /// Evicts keys while memory exceeds `maxmemory`.
 ///
-/// LRU, LFU and TTL are approximations. Some entries are sampled, and a small pool keeps the best candidates of all samples. With the
-/// default of 5 samples, this is close to the exact order, and costs only a few cache misses and no memory per key. Source:
-/// https://redis.io/docs/latest/develop/reference/eviction/
+/// LRU, LFU and TTL are approximations. Some entries are sampled, and a small pool keeps the best candidates of all
+/// samples. With the default of 5 samples, this is close to the exact order, and costs only a few cache misses and no
+/// memory per key. Source: https://redis.io/docs/latest/develop/reference/eviction/
 ///
-/// No policy evicts the embedding program's records, or the keys of its jobs, locks, id counters and calls that run once.
+/// No policy evicts the embedding program's records, or the keys of its jobs, locks, id counters and calls that run
+/// once.
 final class Eviction {
   private struct Candidate {
     /// Keys with a higher score are evicted first.
@@ -14,7 +15,8 @@ final class Eviction {
   }
   private static let poolMax = 16
   private static let keptPrefixes: [[UInt8]] = [
-    "tern:ids:", "tern:version:", "tern:jobs:", "{tern:jobs}:", "tern:locks:", "{tern:locks}:", "__tern:once:", "__tern:commit:",
+    "tern:ids:", "tern:version:", "tern:jobs:", "{tern:jobs}:", "tern:locks:", "{tern:locks}:", "__tern:once:",
+    "__tern:commit:",
     "{tern:cache}:tag:", "{tern:cache}:number", "{tern:cache}:horizon:",
   ].map { Array($0.utf8) }
   /// A search for a victim gives up after it has met this many keys that are kept.
@@ -63,7 +65,8 @@ final class Eviction {
     pool.insert(Candidate(score: score, database: database, key: Array(key)), at: place)
   }
 
-  /// Evicts keys until the heap is within `limit`, or the time is over. No savepoint may be open. Also returns how long that took.
+  /// Evicts keys until the heap is within `limit`, or the time is over. No savepoint may be open. Also returns how long
+  /// that took.
   func run(until limit: Int) -> (EvictionOutcome, Int64) {
     let heap: Heap = tables[0].heap
     if exceededSince == nil { exceededSince = monotonicNanoseconds() }
@@ -135,14 +138,18 @@ final class Eviction {
   }
 
   private func isKept(_ key: UnsafeRawBufferPointer, in database: Int) -> Bool {
-    let mayBeOwn: Bool = key.first == UInt8(ascii: "t") || key.first == UInt8(ascii: "{") || key.first == UInt8(ascii: "_")
-    return mayBeOwn && Self.keptPrefixes.contains { key.starts(with: $0) } || database == 0 && databases[0].engine.derived.keeps(key)
+    let mayBeOwn: Bool =
+      key.first == UInt8(ascii: "t") || key.first == UInt8(ascii: "{") || key.first == UInt8(ascii: "_")
+    return mayBeOwn && Self.keptPrefixes.contains { key.starts(with: $0) }
+      || database == 0 && databases[0].engine.derived.keeps(key)
   }
 
   private func randomVictim(_ deadline: Int64) -> Search {
     for _ in 0..<Self.keptMax {
       let search: Search = randomKey(deadline)
-      guard case .found(let found) = search, found.key.withUnsafeBytes({ isKept($0, in: found.database) }) else { return search }
+      guard case .found(let found) = search, found.key.withUnsafeBytes({ isKept($0, in: found.database) }) else {
+        return search
+      }
     }
     return .none
   }
@@ -205,8 +212,8 @@ final class Eviction {
     return (entry.hasExpiry || !settings.policy.onlyExpiring) && !isKept(entry.keyBytes, in: candidate.database)
   }
 
-  /// Samples entries of a database that may be evicted. If few of very many keys have an expiry, the search may take too long. Then this
-  /// returns false, and the next search continues from there.
+  /// Samples entries of a database that may be evicted. If few of very many keys have an expiry, the search may take
+  /// too long. Then this returns false, and the next search continues from there.
   private func sample(_ index: Int, _ count: Int, deadline: Int64, _ body: (Entry) -> Void) -> Bool {
     if positions.count != tables.count { positions = Array(repeating: 0, count: tables.count) }
     let onlyExpiring = settings.policy.onlyExpiring
@@ -215,7 +222,9 @@ final class Eviction {
     let seed = hot.pointee.random.next()
     var isFirst = true
     while true {
-      let next = tables[index].sample(count - met, expiringOnly: onlyExpiring, from: position, seed: seed, segments: 256) { entry in
+      let next = tables[index].sample(
+        count - met, expiringOnly: onlyExpiring, from: position, seed: seed, segments: 256
+      ) { entry in
         met += 1
         body(entry)
       }

@@ -1,5 +1,5 @@
-/// Long strings that only exist for a moment, such as the receipts with the results of calls that are under way. They do not count towards
-/// `maxmemory`, since users' keys would be evicted to make room for them.
+/// Long strings that only exist for a moment, such as the receipts with the results of calls that are under way. They
+/// do not count towards `maxmemory`, since users' keys would be evicted to make room for them.
 struct ExemptKeys {
   private struct Name: Hashable {
     let key: [UInt8]
@@ -23,7 +23,9 @@ struct ExemptKeys {
 
   private mutating func measure(_ name: Name, in databases: Databases) {
     byteCount -= sizes.removeValue(forKey: name) ?? 0
-    guard case .bytes(let value)? = databases.entry(name.key, in: name.database)?.string, value.count >= Self.valueBytesMin else { return }
+    guard case .bytes(let value)? = databases.entry(name.key, in: name.database)?.string,
+      value.count >= Self.valueBytesMin
+    else { return }
     sizes[name] = value.count
     byteCount += value.count
   }

@@ -1,4 +1,5 @@
-/// Lets a transaction run while memory is full, and refuses it afterwards if the data have grown. So a program can still read and delete.
+/// Lets a transaction run while memory is full, and refuses it afterwards if the data have grown. So a program can
+/// still read and delete.
 package struct GrowthGuard {
   private let heap: Heap
   private let bytesMax: Int

@@ -12,10 +12,11 @@
 /// | tables for tracking, subscriptions and the slowlog | `used_memory_overhead` | `maxmemory` |
 /// | the interpreter, scripts and function libraries | `used_memory_vm_total`, `used_memory_scripts` | `maxmemory` |
 ///
-/// Memory that grows when keys are evicted does not count towards `maxmemory`. Otherwise each eviction would cause the next one.
+/// Memory that grows when keys are evicted does not count towards `maxmemory`. Otherwise each eviction would cause the
+/// next one.
 ///
-/// A connection's share is updated when its driver reports it (`noteBuffers`), when a command has increased it, and when the connection
-/// closes. Everything is updated ten times a second, and for INFO and MEMORY STATS.
+/// A connection's share is updated when its driver reports it (`noteBuffers`), when a command has increased it, and
+/// when the connection closes. Everything is updated ten times a second, and for INFO and MEMORY STATS.
 package struct MemoryUse: Sendable {
   /// The sum for all connections.
   package internal(set) var sessions = SessionMemory()
@@ -62,7 +63,11 @@ package struct SessionMemory: Sendable, Equatable {
       replicas = bytes
       uncounted = session.outputBytes
     } else {
-      if session.gates.isDisjoint(with: [.primaryLink, .loader, .noEvict]) { clients = bytes } else { sparedClients = bytes }
+      if session.gates.isDisjoint(with: [.primaryLink, .loader, .noEvict]) {
+        clients = bytes
+      } else {
+        sparedClients = bytes
+      }
       uncounted = session.origin == nil ? min(session.outputBytes, invalidationBytes) : session.outputBytes
     }
   }

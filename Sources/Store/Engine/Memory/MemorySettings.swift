@@ -19,8 +19,8 @@ package struct MemorySettings: Sendable, Equatable {
   package var backlogBytes = 1 << 20
   package init() {}
 
-  /// The time limit for an eviction cycle in microseconds; nil is no limit. Up to a tenacity of 10 it grows by 50 µs for each step, then by
-  /// 15 %.
+  /// The time limit for an eviction cycle in microseconds; nil is no limit. Up to a tenacity of 10 it grows by 50 µs
+  /// for each step, then by 15 %.
   var evictionMicrosecondsMax: Double? {
     if tenacity >= 100 { return nil }
     if tenacity <= 10 { return Double(50 * tenacity) }

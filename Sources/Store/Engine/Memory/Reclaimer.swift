@@ -1,5 +1,5 @@
-/// Frees removed data in steps, so that no command takes time in proportion to their size: flushed databases, large values, and blocks that
-/// only released snapshots needed.
+/// Frees removed data in steps, so that no command takes time in proportion to their size: flushed databases, large
+/// values, and blocks that only released snapshots needed.
 final class Reclaimer {
   /// The content of a database that was flushed or replaced.
   fileprivate struct Flushed {
@@ -65,7 +65,8 @@ final class Reclaimer {
   @discardableResult
   func reclaim(steps: Int) -> Bool {
     if isRewinding { continueRewind(steps: steps) }
-    let left: Int = flushed.isEmpty && !heap.hasDeferredFrees ? steps : dismantle(&flushed, steps: steps) { noteFreed($0.count) }
+    let left: Int =
+      flushed.isEmpty && !heap.hasDeferredFrees ? steps : dismantle(&flushed, steps: steps) { noteFreed($0.count) }
     if left > 0 { heap.reclaim(steps: left) }
     return !flushed.isEmpty || heap.hasGarbage || isRewinding
   }
@@ -88,16 +89,22 @@ final class Reclaimer {
   var isRewinding: Bool { !abandoned.isEmpty }
   var backlog: Backlog { Backlog(flushed: flushed, deferredFrees: heap.state.pointee.deferredFrees) }
 
-  /// Takes over the content of the tables and the followers' values. The caller then gives them the snapshot's roots. Returns false if the
-  /// heap cannot return to that snapshot.
-  func rewind(to snapshot: Snapshot, _ backlog: Backlog, abandoning tables: [KeyTable], _ derived: DerivedData.State) -> Bool {
-    guard var rewind: Heap.Rewind = heap.beginRewind(to: snapshot.number, deferredFrees: backlog.deferredFrees) else { return false }
+  /// Takes over the content of the tables and the followers' values. The caller then gives them the snapshot's roots.
+  /// Returns false if the heap cannot return to that snapshot.
+  func rewind(to snapshot: Snapshot, _ backlog: Backlog, abandoning tables: [KeyTable], _ derived: DerivedData.State)
+    -> Bool
+  {
+    guard var rewind: Heap.Rewind = heap.beginRewind(to: snapshot.number, deferredFrees: backlog.deferredFrees) else {
+      return false
+    }
     heap.abandoning(&rewind) {
       for case (let follower, let root?) in zip(derived.followers, derived.roots) where !heap.isRestored(root) {
         heap.discard(root, of: follower.valueType)
       }
     }
-    for (table, restored) in zip(tables, snapshot.databases) where table.tree.root != restored.root { add(table.tree, of: table) }
+    for (table, restored) in zip(tables, snapshot.databases) where table.tree.root != restored.root {
+      add(table.tree, of: table)
+    }
     abandoned.append(Abandoned(rewind: rewind, flushed: exchange(&flushed, with: backlog.flushed)))
     replaceTables(by: tables[0])
     return true

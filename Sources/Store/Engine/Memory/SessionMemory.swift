@@ -1,13 +1,14 @@
 extension Session {
   /// The approximate size of a session's own objects.
   static let ownBytes = 1 << 10
-  /// The maximum size of the reply buffer of a quiet client. Active clients keep buffers of up to 64 KB. Only their contents count, as
-  /// otherwise the account would change with every reply.
+  /// The maximum size of the reply buffer of a quiet client. Active clients keep buffers of up to 64 KB. Only their
+  /// contents count, as otherwise the account would change with every reply.
   package static let quietReplyBytesMax = 1 << 10
 
   /// The memory that this connection uses.
   package var memoryBytes: Int {
-    Session.ownBytes + max(inputBytes, inputCapacity) + (partial?.memoryBytes ?? 0) + outputBytes + transaction.memoryBytes
+    Session.ownBytes + max(inputBytes, inputCapacity) + (partial?.memoryBytes ?? 0) + outputBytes
+      + transaction.memoryBytes
       + subscriptions.memoryBytes + (tracking?.memoryBytes ?? 0) + name.count + libraryName.count + libraryVersion.count
   }
 

@@ -1,5 +1,5 @@
-/// The largest command or transaction that a member takes with its present memory. All members apply a write at once, so one that does not
-/// fit would end the whole cluster.
+/// The largest command or transaction that a member takes with its present memory. All members apply a write at once,
+/// so one that does not fit would end the whole cluster.
 package struct WriteLimit: Sendable {
   /// Smaller writes are never refused. The largest record is one of them.
   static let floor: Int = 1 << 20 + 16 << 10
@@ -26,7 +26,7 @@ package struct WriteLimit: Sendable {
   @inline(never)
   private func error(_ count: Int) -> CommandError {
     CommandError(
-      "OOM a request of at least \(count) bytes is too large: this member now takes \(bytes), an eighth of its free memory. "
-        + "Split it, or try again later")
+      "OOM a request of at least \(count) bytes is too large: this member now takes \(bytes), an eighth of its free "
+        + "memory. Split it, or try again later")
   }
 }

@@ -8,7 +8,9 @@ package enum DoubleText {
   /// The value as an integer, where its text is that integer's: up to 2^62.
   @inline(__always)
   package static func integer(_ value: Double) -> Int64? {
-    guard let integer = Int64(exactly: value), integer.magnitude <= 1 << 62, integer != 0 || value.sign == .plus else { return nil }
+    guard let integer = Int64(exactly: value), integer.magnitude <= 1 << 62, integer != 0 || value.sign == .plus else {
+      return nil
+    }
     return integer
   }
 
@@ -58,7 +60,9 @@ package enum DoubleText {
   }
 
   /// The digits of the value without zeros around them, and the power of ten of the last one.
-  private static func shortestDigits(of value: Double, _ digits: UnsafeMutableRawBufferPointer) -> (count: Int, exponent: Int) {
+  private static func shortestDigits(of value: Double, _ digits: UnsafeMutableRawBufferPointer) -> (
+    count: Int, exponent: Int
+  ) {
     var count = 0
     var exponent = 0
     var isFraction = false

@@ -1,5 +1,5 @@
-/// A request that arrives in pieces. Remembers the arguments found so far, so that nothing is parsed twice. Pass the same unconsumed bytes
-/// each time, with more after them.
+/// A request that arrives in pieces. Remembers the arguments found so far, so that nothing is parsed twice. Pass the
+/// same unconsumed bytes each time, with more after them.
 struct PartialRequest {
   enum Outcome {
     /// The request is complete, and took this many bytes; its parts are in `arguments`.
@@ -35,7 +35,9 @@ struct PartialRequest {
     while i < input.count {
       if input[i] == 13 {
         guard i + 1 < input.count else { return (.partial, start) }
-        guard let base = input.baseAddress, let value = Decimal.parse(base + start, i - start) else { return (.failed, i + 2) }
+        guard let base = input.baseAddress, let value = Decimal.parse(base + start, i - start) else {
+          return (.failed, i + 2)
+        }
         return (.value(Int(value)), i + 2)
       }
       i += 1
@@ -44,7 +46,9 @@ struct PartialRequest {
   }
 
   /// - Parameter room: applies to a request that has not arrived whole
-  mutating func resume(_ input: UnsafeRawBufferPointer, limits: RequestParser.Limits, bulkBytesMax: Int, room: WriteLimit = WriteLimit())
+  mutating func resume(
+    _ input: UnsafeRawBufferPointer, limits: RequestParser.Limits, bulkBytesMax: Int, room: WriteLimit = WriteLimit()
+  )
     -> Outcome
   {
     if bytesToSkip > 0 { return skip(input, from: 0) }

@@ -2,7 +2,8 @@ internal import CTern
 
 /// Where replies are written: a growable run of bytes that speaks RESP2 or RESP3.
 ///
-/// A handle, so that handlers can pass it on for nothing; copies write into the same bytes. Made with `init`, given back with `destroy`.
+/// A handle, so that handlers can pass it on for nothing; copies write into the same bytes. Made with `init`, given
+/// back with `destroy`.
 package struct ReplyBuffer: @unchecked Sendable {
   private struct State {
     var base: UnsafeMutableRawPointer
@@ -35,7 +36,9 @@ package struct ReplyBuffer: @unchecked Sendable {
   }
 
   @inline(__always) package var count: Int { state.pointee.count }
-  @inline(__always) package var bytes: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: state.pointee.base, count: count) }
+  @inline(__always) package var bytes: UnsafeRawBufferPointer {
+    UnsafeRawBufferPointer(start: state.pointee.base, count: count)
+  }
   package var capacity: Int { state.pointee.capacity }
   /// The number of error replies written so far. An increase shows that a command failed.
   @inline(__always) package var errorCount: Int { state.pointee.errorCount }
@@ -49,8 +52,9 @@ package struct ReplyBuffer: @unchecked Sendable {
     nonmutating set { state.pointee.isMuted = newValue }
   }
 
-  /// Receives the future size of the buffer, and returns whether that is too much for the client. Then the replies are dropped and the
-  /// buffer is muted, so that an endless reply takes no more memory. It receives `Int.max` if the system has no memory for the reply.
+  /// Receives the future size of the buffer, and returns whether that is too much for the client. Then the replies are
+  /// dropped and the buffer is muted, so that an endless reply takes no more memory. It receives `Int.max` if the
+  /// system has no memory for the reply.
   package var cutsOff: ((_ bytes: Int) -> Bool)? {
     get { state.pointee.cutsOff }
     nonmutating set { state.pointee.cutsOff = newValue }
@@ -100,8 +104,8 @@ package struct ReplyBuffer: @unchecked Sendable {
     state.pointee.count = remaining
   }
 
-  /// Exchanges the bytes, but not the protocol version, with another buffer in O(1). A driver takes the output this way while it holds the
-  /// lock.
+  /// Exchanges the bytes, but not the protocol version, with another buffer in O(1). A driver takes the output this way
+  /// while it holds the lock.
   package func exchangeBytes(with other: ReplyBuffer) {
     swap(&state.pointee.base, &other.state.pointee.base)
     swap(&state.pointee.count, &other.state.pointee.count)
@@ -180,7 +184,9 @@ package struct ReplyBuffer: @unchecked Sendable {
 
   /// Writes a type's letter, a number and a newline to `out`, which must have room for 32 bytes; returns the end.
   @inline(__always)
-  private static func putHeader(_ type: UInt8, _ value: Int64, at out: UnsafeMutableRawPointer) -> UnsafeMutableRawPointer {
+  private static func putHeader(_ type: UInt8, _ value: Int64, at out: UnsafeMutableRawPointer)
+    -> UnsafeMutableRawPointer
+  {
     // Up to 99, which most are, all of it is one store.
     let small = UInt64(bitPattern: value)
     if small < 10 {
@@ -189,7 +195,8 @@ package struct ReplyBuffer: @unchecked Sendable {
     }
     if small < 100 {
       let tens = small / 10
-      out.storeBytes(of: UInt64(type) | (48 &+ tens) &<< 8 | (48 &+ small &- tens &* 10) &<< 16 | 0x0a_0d00_0000, as: UInt64.self)
+      out.storeBytes(
+        of: UInt64(type) | (48 &+ tens) &<< 8 | (48 &+ small &- tens &* 10) &<< 16 | 0x0a_0d00_0000, as: UInt64.self)
       return out + 5
     }
     out.storeBytes(of: type, as: UInt8.self)
@@ -200,14 +207,17 @@ package struct ReplyBuffer: @unchecked Sendable {
 
   /// Writes a bulk string to `out`, which must have room for 32 bytes more than it has; returns the end.
   @inline(__always)
-  private static func putBulk(_ bytes: UnsafeRawBufferPointer, at out: UnsafeMutableRawPointer) -> UnsafeMutableRawPointer {
+  private static func putBulk(_ bytes: UnsafeRawBufferPointer, at out: UnsafeMutableRawPointer)
+    -> UnsafeMutableRawPointer
+  {
     let content = putHeader(UInt8(ascii: "$"), Int64(bytes.count), at: out)
     if let base = bytes.baseAddress { content.copyMemory(from: base, byteCount: bytes.count) }
     (content + bytes.count).storeBytes(of: 0x0a0d, as: UInt16.self)
     return content + bytes.count + 2
   }
 
-  // Hundreds of places write replies. Inlined, these methods would make up a sixth of the engine's code and of its build time.
+  // Hundreds of places write replies. Inlined, these methods would make up a sixth of the engine's code and of its
+  // build time.
   @inline(never)
   private func header(_ type: UInt8, _ value: Int64) { headerAtOnce(type, value) }
 

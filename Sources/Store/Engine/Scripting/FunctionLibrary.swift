@@ -24,7 +24,8 @@ struct LibraryHeader {
 
   init(_ source: [UInt8]) throws(CommandError) {
     guard source.starts(with: "#!".utf8) else { throw CommandError("ERR Missing library metadata") }
-    guard let end = source.firstIndex(of: UInt8(ascii: "\n")), let words = QuotedArguments.split(source[..<end]), let first = words.first
+    guard let end = source.firstIndex(of: UInt8(ascii: "\n")), let words = QuotedArguments.split(source[..<end]),
+      let first = words.first
     else { throw CommandError("ERR Invalid library metadata") }
     let engine = Array(first.dropFirst(2))
     guard engine.map(uppercased) == Array("LUA".utf8) else {
@@ -35,7 +36,9 @@ struct LibraryHeader {
       guard word.prefix(5).map(uppercased) == Array("NAME=".utf8) else {
         throw ScriptHeader.error("ERR Invalid metadata value given: ", word)
       }
-      guard name == nil else { throw CommandError("ERR Invalid metadata value, name argument was given multiple times") }
+      guard name == nil else {
+        throw CommandError("ERR Invalid metadata value, name argument was given multiple times")
+      }
       name = Array(word.dropFirst(5))
     }
     guard let name else { throw CommandError("ERR Library name was not given") }
@@ -48,14 +51,17 @@ struct LibraryHeader {
   static func check(_ name: [UInt8]) throws(CommandError) {
     let isWord = name.allSatisfy { byte in
       switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "0")...UInt8(ascii: "9"),
+      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
+        UInt8(ascii: "0")...UInt8(ascii: "9"),
         UInt8(ascii: "_"):
         true
       default: false
       }
     }
     guard isWord, !name.isEmpty else {
-      throw CommandError("ERR Library names can only contain letters, numbers, or underscores(_) and must be at least one character long")
+      throw CommandError(
+        "ERR Library names can only contain letters, numbers, or underscores(_) and must be at least one character long"
+      )
     }
   }
 }

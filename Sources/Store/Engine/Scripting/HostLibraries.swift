@@ -8,7 +8,8 @@ package struct HostLibraries {
 
   static func unusable(_ name: String, _ reason: CommandError) -> CommandError {
     let line = reason.line
-    return CommandError("the function library \(name) cannot be used: \(line.hasPrefix("ERR ") ? String(line.dropFirst(4)) : line)")
+    return CommandError(
+      "the function library \(name) cannot be used: \(line.hasPrefix("ERR ") ? String(line.dropFirst(4)) : line)")
   }
 
   /// Throws if one of these cannot be loaded together with the others.

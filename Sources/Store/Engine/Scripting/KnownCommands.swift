@@ -1,4 +1,5 @@
-/// The commands that scripts have called lately, by their spelling. This takes a third of the time of the command table, which ignores case.
+/// The commands that scripts have called lately, by their spelling. This takes a third of the time of the command
+/// table, which ignores case.
 struct KnownCommands {
   private struct Known {
     var word: UInt64 = 0
@@ -15,7 +16,9 @@ struct KnownCommands {
 
   /// Like `Engine.find`. The name must be in the interpreter's memory, where eight bytes can be read at any string.
   @inline(__always)
-  func find(_ arguments: UnsafePointer<ArgumentView>, _ count: Int, _ engine: Engine) -> UnsafeMutablePointer<CommandRecord>? {
+  func find(_ arguments: UnsafePointer<ArgumentView>, _ count: Int, _ engine: Engine) -> UnsafeMutablePointer<
+    CommandRecord
+  >? {
     let name: ArgumentView = arguments[0]
     guard UInt(bitPattern: name.count &- 1) < 8 else { return engine.table.find(arguments, count) }
     let word: UInt64 = load8(name.bytes, 0) &<< UInt64(truncatingIfNeeded: 64 &- name.count &* 8)

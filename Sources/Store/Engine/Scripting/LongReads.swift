@@ -1,12 +1,13 @@
 internal import TernLua
 
-/// A read-only script that has been running for some milliseconds. It was abandoned, which has no visible effect, and starts again in
-/// another thread, on a snapshot of the same state. Only its client waits.
+/// A read-only script that has been running for some milliseconds. It was abandoned, which has no visible effect, and
+/// starts again in another thread, on a snapshot of the same state. Only its client waits.
 package struct LongRead: Sendable {
   package enum Outcome: Sendable {
     /// In the client's protocol version.
     case reply([UInt8])
-    /// The script has called a command that needs more than data, or has changed a variable of its library. It must run in the node.
+    /// The script has called a command that needs more than data, or has changed a variable of its library. It must run
+    /// in the node.
     case needsNode
   }
 
@@ -43,7 +44,8 @@ package struct LongRead: Sendable {
 
     func note(_ call: Call) {
       guard keys.count < Self.keysMax else { return }
-      let references = KeyReference.find(call.command.pointee.spec, call.arguments, call.count).prefix(Self.keysMax - keys.count)
+      let references = KeyReference.find(call.command.pointee.spec, call.arguments, call.count).prefix(
+        Self.keysMax - keys.count)
       for reference in references { keys.append((call.session.databaseIndex, call.bytes(reference.index))) }
     }
   }
@@ -73,7 +75,8 @@ package struct LongRead: Sendable {
     scripting.onCommand = tally.note
     engine.execute(session, arguments)
     (tally.hits, tally.misses) = (engine.keyspaceHits, engine.keyspaceMisses)
-    let hasChangedState: Bool = isFunction && scripting.scripts?.libraries.library(ofFunction: arguments[1])?.state?.isUnchanged == false
+    let hasChangedState: Bool =
+      isFunction && scripting.scripts?.libraries.library(ofFunction: arguments[1])?.state?.isUnchanged == false
     return scripting.needsNode || hasChangedState ? .needsNode : .reply(Array(session.reply.bytes))
   }
 
@@ -94,24 +97,29 @@ extension Scripts {
   /// Shorter scripts may block other clients.
   static let readMillisecondsMax = 5
 
-  /// Whether the script gives the same answer on a snapshot. A user's keys and the node's gates can only be checked here, and a function
-  /// would find the variables of a library that was just loaded.
+  /// Whether the script gives the same answer on a snapshot. A user's keys and the node's gates can only be checked
+  /// here, and a function would find the variables of a library that was just loaded.
   func mayLeave(_ run: ScriptRun) -> Bool {
     let session = run.call.session
-    guard run.isReadOnly, !run.staysHere, !mustStay, engine.scripting.onLongRead != nil, engine.hostTransaction.depth == 1,
+    guard run.isReadOnly, !run.staysHere, !mustStay, engine.scripting.onLongRead != nil,
+      engine.hostTransaction.depth == 1,
       session.driver != nil, session.gates.isDisjoint(with: [.tracking, .inMulti, .restricted]),
       engine.gates.isDisjoint(with: [.monitors, .moved]), engine.dataRefusal(.readonly, session) == nil
     else { return false }
-    guard run.isFunction, libraries.library(ofFunction: run.call[1].buffer)?.state?.isUnchanged != true else { return true }
+    guard run.isFunction, libraries.library(ofFunction: run.call[1].buffer)?.state?.isUnchanged != true else {
+      return true
+    }
     self.run?.staysHere = true
     return false
   }
 
-  /// Ends a run that did not complete: restarts the script on a snapshot if it was abandoned for that, and throws its error otherwise. If
-  /// another node forwarded the script, the error also says whether the script has changed data.
+  /// Ends a run that did not complete: restarts the script on a snapshot if it was abandoned for that, and throws its
+  /// error otherwise. If another node forwarded the script, the error also says whether the script has changed data.
   @inline(never)
   func settle(_ error: CommandError, _ call: Call, changesBefore: Int64) throws(CommandError) {
-    guard isLeaving else { throw call.session.referral.tellsScriptWrites && engine.dirty != changesBefore ? error.withWrittenMark : error }
+    guard isLeaving else {
+      throw call.session.referral.tellsScriptWrites && engine.dirty != changesBefore ? error.withWrittenMark : error
+    }
     isLeaving = false
     // Its reads will be counted again.
     if let beforeRead { (hot.pointee.hits, hot.pointee.misses) = (beforeRead.hits, beforeRead.misses) }
@@ -124,7 +132,9 @@ extension Scripting {
   package static func snapshotCommands(_ commands: [CommandSpec]) -> [CommandSpec] {
     var known: [String: CommandSpec] = [:]
     for spec in Engine.snapshotCommands(commands) { known["\(spec.name)"] = spec }
-    for spec in EngineCommands.all where ["ECHO", "PING", "SELECT", "TIME"].contains("\(spec.name)") { known["\(spec.name)"] = spec }
+    for spec in EngineCommands.all where ["ECHO", "PING", "SELECT", "TIME"].contains("\(spec.name)") {
+      known["\(spec.name)"] = spec
+    }
     return commands.map { spec in
       if spec.flags.contains(.runsScript) { return spec }
       var changed = spec
@@ -153,8 +163,10 @@ extension Engine {
   fileprivate func readBeside(_ call: Call, _ source: [UInt8], _ carriedState: LuaCarriedState?) {
     let read = LongRead(
       sessionID: call.session.id, arguments: call.copiedArguments, source: source,
-      isFunction: call.command.pointee.fullName.hasPrefix("fcall"), database: call.session.databaseIndex, isRESP3: call.reply.isRESP3,
-      isStale: gates.contains(.stale), startedAt: monotonicNanoseconds(), settings: scripting.settings, carriedState: carriedState,
+      isFunction: call.command.pointee.fullName.hasPrefix("fcall"), database: call.session.databaseIndex,
+      isRESP3: call.reply.isRESP3,
+      isStale: gates.contains(.stale), startedAt: monotonicNanoseconds(), settings: scripting.settings,
+      carriedState: carriedState,
       snapshot: takeSnapshot(), context: snapshotContext,
       tally: LongRead.Tally(replyBytesMax: delegate?.replyBytesMax(of: call.session) ?? .max - 1))
     block(call.session, .host("script"))

@@ -5,7 +5,8 @@ internal import TernLua
 package enum LongScriptPhase {
   /// With a line for the log.
   case begins(String)
-  /// Sent about every millisecond while the script runs. The driver can then answer other clients with `Engine.executeBesideScript`.
+  /// Sent about every millisecond while the script runs. The driver can then answer other clients with
+  /// `Engine.executeBesideScript`.
   case goesOn
   case ends
 }
@@ -25,7 +26,8 @@ package final class ScriptStopRequest: Sendable {
   }
 }
 
-/// Handling of long scripts. Every 65 536 steps, the interpreter checks whether to continue. Slow commands of scripts check it, too.
+/// Handling of long scripts. Every 65 536 steps, the interpreter checks whether to continue. Slow commands of scripts
+/// check it, too.
 extension Scripts {
   /// No check is necessary before a script's commands have taken this long.
   private static let commandNanosecondsMax: Int64 = 1_000_000
@@ -52,8 +54,8 @@ extension Scripts {
       let command = run.isFunction ? "FUNCTION KILL" : "SCRIPT KILL"
       scripting.onLongScript?(
         .begins(
-          "Slow script detected: still in execution after \(milliseconds) milliseconds. You can try killing the script using the \(command) "
-            + "command. Script name is: \(name(of: run))."))
+          "Slow script detected: still in execution after \(milliseconds) milliseconds. You can try killing the "
+            + "script using the \(command) command. Script name is: \(name(of: run))."))
     }
   }
 
@@ -63,11 +65,17 @@ extension Scripts {
       return "ERR the script has taken longer than tern-script-time-limit allows"
     }
     if let limit = settings.blockingMillisecondsMax, milliseconds >= limit {
-      return "ERR the script has blocked the cluster for \(limit) ms, and is undone. Split it, or raise tern-script-time-limit"
+      return
+        """
+        ERR the script has blocked the cluster for \(limit) ms, and is undone. Split it, or raise \
+        tern-script-time-limit
+        """
     }
     switch engine.scripting.stopRequest.reason {
     case .killed: return Self.killedText
-    case .shutdown where milliseconds >= (settings.busyMilliseconds > 0 ? settings.busyMilliseconds : ScriptSettings().busyMilliseconds):
+    case .shutdown
+    where milliseconds
+      >= (settings.busyMilliseconds > 0 ? settings.busyMilliseconds : ScriptSettings().busyMilliseconds):
       return Self.shutdownText
     default: break
     }
@@ -94,8 +102,8 @@ extension Scripts {
 extension ScriptRun {
   var isReplayed: Bool { !call.session.gates.isDisjoint(with: [.primaryLink, .loader]) }
   var isFunction: Bool { call.command.pointee.fullName.hasPrefix("fcall") }
-  /// In the simulator, time does not pass while a script runs, but scripts must be stopped there, too. So each check counts for this time
-  /// at least, which 65 536 steps take.
+  /// In the simulator, time does not pass while a script runs, but scripts must be stopped there, too. So each check
+  /// counts for this time at least, which 65 536 steps take.
   private static let nanosecondsPerPause: Int64 = 50_000
 
   func milliseconds(_ engine: Engine) -> Int {
@@ -110,8 +118,8 @@ extension Scripting {
     return CommandError("BUSY Redis is busy running a script. You can only call \(command) KILL or SHUTDOWN NOSAVE.")
   }
 
-  /// SHUTDOWN NOSAVE while a script runs. The script is stopped, and the shutdown follows. A script from the primary must not be stopped,
-  /// as the node would continue after it when it restarts.
+  /// SHUTDOWN NOSAVE while a script runs. The script is stopped, and the shutdown follows. A script from the primary
+  /// must not be stopped, as the node would continue after it when it restarts.
   package func shutDownBesideScript() throws(CommandError) {
     if scripts?.run?.isReplayed ?? false { throw busyError }
     scripts?.stop(Scripts.shutdownText)
@@ -129,7 +137,11 @@ extension Scripting {
     }
     if run.isReplayed {
       throw CommandError(
-        "UNKILLABLE The busy script was sent by a master instance in the context of replication and cannot be sessions.killed.")
+        """
+        UNKILLABLE The busy script was sent by a master instance in the context of replication and cannot be \
+        sessions.killed.
+        """
+      )
     }
     guard run.isFunction == isFunction else { throw busyError }
     scripts.stop(Scripts.killedText)
@@ -137,11 +149,12 @@ extension Scripting {
 }
 
 extension Engine {
-  /// Executes the first request of `input` while a script runs, if it is allowed then (`CommandFlags.allowBusy`). Otherwise it writes an
-  /// error. Call this from `Scripting.onLongScript`. Returns the number of consumed bytes, or 0 if the request is incomplete or must be
-  /// repeated after the script.
+  /// Executes the first request of `input` while a script runs, if it is allowed then (`CommandFlags.allowBusy`).
+  /// Otherwise it writes an error. Call this from `Scripting.onLongScript`. Returns the number of consumed bytes, or 0
+  /// if the request is incomplete or must be repeated after the script.
   ///
-  /// The script's transaction is open, so the time does not change, no waiting client is served, and the buffers of the round are in use.
+  /// The script's transaction is open, so the time does not change, no waiting client is served, and the buffers of the
+  /// round are in use.
   package func executeBesideScript(_ session: Session, _ input: UnsafeRawBufferPointer) -> Int {
     let tracker = tracking.tracker
     let accessMode = hot.pointee.accessMode
@@ -169,7 +182,8 @@ extension Engine {
     else { return false }
     while input.pointee.consumed < input.pointee.count, !session.gates.contains(.closing) {
       let at = input.pointee.consumed
-      let consumed = executeBesideScript(session, UnsafeRawBufferPointer(start: input.pointee.bytes + at, count: input.pointee.count - at))
+      let consumed = executeBesideScript(
+        session, UnsafeRawBufferPointer(start: input.pointee.bytes + at, count: input.pointee.count - at))
       if consumed == 0 { break }
       input.pointee.consumed += consumed
     }

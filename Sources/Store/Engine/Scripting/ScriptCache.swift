@@ -23,7 +23,8 @@ final class Script {
 
   /// Takes over what was known before the compilation, and shares the memory of that text.
   func inherit(from texts: ScriptTexts) {
-    guard let known: ScriptChange = Array(sha1.utf8).withUnsafeBytes({ texts[$0] })?.addition, known.source == source else { return }
+    guard let known: ScriptChange = Array(sha1.utf8).withUnsafeBytes({ texts[$0] })?.addition, known.source == source
+    else { return }
     source = known.source
     if known.kind == .loaded { isLoaded = true }
   }
@@ -40,8 +41,8 @@ struct ScriptCode {
 
 /// Compiled scripts by text and by SHA1.
 ///
-/// Some clients insert values into the text of a script, and so send a new one each time. As in Redis 7.4, only the latest scripts from
-/// EVAL are kept.
+/// Some clients insert values into the text of a script, and so send a new one each time. As in Redis 7.4, only the
+/// latest scripts from EVAL are kept.
 struct ScriptCache {
   static let evaluatedMax = 500
 
@@ -50,8 +51,8 @@ struct ScriptCache {
   /// Scripts from EVAL, unordered.
   private var evaluated: [Script] = []
   private var uses = 0
-  /// The last scripts for EVALSHA, by the client's spelling of the SHA1. Its first bytes determine the index. Clients often repeat a few
-  /// scripts.
+  /// The last scripts for EVALSHA, by the client's spelling of the SHA1. Its first bytes determine the index. Clients
+  /// often repeat a few scripts.
   private var recent = [Recent](repeating: Recent(), count: Self.recentCount)
   private var recentScripts = [Script?](repeating: nil, count: Self.recentCount)
   private static let recentCount = 16
@@ -61,7 +62,9 @@ struct ScriptCache {
   func contains(_ key: SHA1Key) -> Bool { bySHA1[key] != nil }
 
   mutating func find(text: UnsafeRawBufferPointer, hash: UInt64) -> Script? {
-    guard let script = byText[hash], script.source.count == text.count, script.source.elementsEqual(text) else { return nil }
+    guard let script = byText[hash], script.source.count == text.count, script.source.elementsEqual(text) else {
+      return nil
+    }
     return note(script)
   }
 
@@ -92,7 +95,8 @@ struct ScriptCache {
   private mutating func remember(sha1: UnsafeRawBufferPointer, at place: Int) -> ScriptCode? {
     guard let script = find(sha1: sha1) else { return nil }
     noteRecentUses()
-    recent[place] = Recent(name: sha1.loadUnaligned(as: SHA1Text.self), code: script.code, lastUse: uses, isEvictable: !script.isLoaded)
+    recent[place] = Recent(
+      name: sha1.loadUnaligned(as: SHA1Text.self), code: script.code, lastUse: uses, isEvictable: !script.isLoaded)
     recentScripts[place] = script
     return script.code
   }
@@ -135,7 +139,8 @@ struct ScriptCache {
     guard !script.isLoaded else { return [] }
     evaluated.append(script)
     noteRecentUses()
-    guard evaluated.count > Self.evaluatedMax, let oldest = evaluated.indices.min(by: { evaluated[$0].lastUse < evaluated[$1].lastUse })
+    guard evaluated.count > Self.evaluatedMax,
+      let oldest = evaluated.indices.min(by: { evaluated[$0].lastUse < evaluated[$1].lastUse })
     else { return [] }
     let dropped = evaluated[oldest]
     evaluated.swapAt(oldest, evaluated.count - 1)

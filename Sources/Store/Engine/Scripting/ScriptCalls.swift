@@ -18,7 +18,8 @@ extension Scripts {
     return lua.give(a, try reader.value(&lua))
   }
 
-  /// The refused value is still stored. Only a rollback of the whole script removes it, so the script must not catch the error.
+  /// The refused value is still stored. Only a rollback of the whole script removes it, so the script must not catch
+  /// the error.
   @inline(never)
   private func stopAfterRefusedRecord() throws(LuaError) {
     guard let refusal: CommandError = engine.derived.checks.scriptRefusal.take() else { return }
@@ -28,7 +29,9 @@ extension Scripts {
 
   /// An error is a table with the field `err`. Another field marks it as counted in INFO.
   @inline(never)
-  private func giveError(_ lua: inout LuaInterpreter, _ a: LuaArguments, _ line: [UInt8], raises: Bool) throws(LuaError) -> Int {
+  private func giveError(_ lua: inout LuaInterpreter, _ a: LuaArguments, _ line: [UInt8], raises: Bool) throws(LuaError)
+    -> Int
+  {
     let table = try lua.makeTable(fieldCount: 2)
     try lua.setField(table, "err", try lua.makeString(line))
     try lua.setField(table, "ignore_error_stats_update", .boolean(true))
@@ -36,8 +39,8 @@ extension Scripts {
     return lua.give(a, table)
   }
 
-  /// Prepares a Lua function's arguments for a command. `views` refers to them without a copy, since the interpreter neither moves nor
-  /// frees memory before the command ends.
+  /// Prepares a Lua function's arguments for a command. `views` refers to them without a copy, since the interpreter
+  /// neither moves nor frees memory before the command ends.
   @inline(__always)
   func takeArguments(_ lua: inout LuaInterpreter, _ a: LuaArguments) throws(LuaError) -> CommandError? {
     if a.count > views.count { makeRoom(forArguments: a.count) }
@@ -48,7 +51,9 @@ extension Scripts {
   @inline(__always)
   private func viewArguments(_ lua: inout LuaInterpreter, _ a: LuaArguments) throws(LuaError) -> Bool {
     guard let first = views.baseAddress else { return false }
-    return try first.withMemoryRebound(to: LuaBytes.self, capacity: a.count) { texts throws(LuaError) in try lua.texts(a, into: texts) }
+    return try first.withMemoryRebound(to: LuaBytes.self, capacity: a.count) { texts throws(LuaError) in
+      try lua.texts(a, into: texts)
+    }
   }
 
   /// Converts fractions and very large numbers, and refuses other values.
@@ -56,10 +61,13 @@ extension Scripts {
   private func convertArguments(_ lua: inout LuaInterpreter, _ a: LuaArguments) throws(LuaError) -> CommandError? {
     guard a.count > 0 else { return refuse("ERR Please specify at least one argument for this redis lib call") }
     for i in 0..<a.count where !a[i].isText {
-      guard let number = a[i].asNumber else { return refuse("ERR Lua redis lib command arguments must be strings or integers") }
+      guard let number = a[i].asNumber else {
+        return refuse("ERR Lua redis lib command arguments must be strings or integers")
+      }
       // `viewArguments` converts integers.
       if Int64(exactly: number) != nil { continue }
-      let text: Result<LuaValue, LuaError> = DoubleText.with(number) { bytes in Result { () throws(LuaError) in try lua.makeString(bytes) }
+      let text: Result<LuaValue, LuaError> = DoubleText.with(number) { bytes in
+        Result { () throws(LuaError) in try lua.makeString(bytes) }
       }
       a.replace(i, try text.get())
     }
@@ -74,7 +82,8 @@ extension Scripts {
 
   /// The engine and the session are parameters, since each use of the properties would need reference counting.
   private func execute(_ count: Int, _ engine: Engine, _ session: Session) -> CommandError? {
-    guard let arguments = views.baseAddress.map({ UnsafePointer($0) }), let run, let record = knownCommands.find(arguments, count, engine)
+    guard let arguments = views.baseAddress.map({ UnsafePointer($0) }), let run,
+      let record = knownCommands.find(arguments, count, engine)
     else {
       return refuse("ERR Unknown Redis command called from script")
     }
@@ -83,7 +92,9 @@ extension Scripts {
       return reject(record, CommandError("ERR Wrong number of args calling Redis command from script"))
     }
     let flags = record.pointee.flags
-    if !flags.isDisjoint(with: run.doubtful) || !hot.pointee.gates.isEmpty, let refusal = refusal(flags) { return reject(record, refusal) }
+    if !flags.isDisjoint(with: run.doubtful) || !hot.pointee.gates.isEmpty, let refusal = refusal(flags) {
+      return reject(record, refusal)
+    }
     let call = Call(
       engine: engine, session: session, command: record, arguments: arguments, count: count,
       firstHash: count > 1 ? engine.hash(arguments[1].bytes, arguments[1].count) : 0, reply: session.reply)
@@ -119,7 +130,8 @@ extension Scripts {
   private func accessRefusal(_ call: Call) -> CommandError? {
     guard let user = session.user, let denial = call.denial else { return nil }
     engine.note(denial, call, user, .lua, client: run?.call.session)
-    return CommandError("ERR ACL failure in script: \(denial.error(user, call.command).line.dropFirst("NOPERM ".count))")
+    return CommandError(
+      "ERR ACL failure in script: \(denial.error(user, call.command).line.dropFirst("NOPERM ".count))")
   }
 
   @inline(never)
@@ -145,7 +157,9 @@ extension Scripts {
     }
     guard let run, session.gates.isDisjoint(with: [.primaryLink, .loader]) else { return nil }
     let gates = engine.gates
-    if gates.contains(.stale), !flags.contains(.stale) { return CommandError("ERR Can not execute the command on a stale replica") }
+    if gates.contains(.stale), !flags.contains(.stale) {
+      return CommandError("ERR Can not execute the command on a stale replica")
+    }
     if run.isReadOnly, !flags.isDisjoint(with: [.write, .mayReplicate]) {
       return CommandError("ERR Write commands are not allowed from read-only scripts.")
     }
@@ -173,7 +187,8 @@ enum ScriptNumber {
 }
 
 extension Scripting {
-  /// The monotonic time that TIME uses in the running script. It is the same for each call; nil if no script is running.
+  /// The monotonic time that TIME uses in the running script. It is the same for each call; nil if no script is
+  /// running.
   func momentOfScript(_ engine: Engine) -> Int64? {
     guard let scripts, let run = scripts.run else { return nil }
     if let moment = run.moment { return moment }

@@ -51,7 +51,8 @@ struct ScriptHeader {
     }
     guard let end = source.firstIndex(of: UInt8(ascii: "\n")) else { throw CommandError("ERR Invalid script shebang") }
     bodyStart = end
-    guard let words = QuotedArguments.split(UnsafeRawBufferPointer(rebasing: source[..<end])), let engine = words.first else {
+    guard let words = QuotedArguments.split(UnsafeRawBufferPointer(rebasing: source[..<end])), let engine = words.first
+    else {
       throw CommandError("ERR Invalid engine in script shebang")
     }
     guard engine == Array("#!lua".utf8) else { throw Self.error("ERR Unexpected engine in script shebang: ", engine) }
@@ -60,7 +61,9 @@ struct ScriptHeader {
       let names = word.dropFirst(6)
       if names.isEmpty { continue }
       for name in names.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false) {
-        guard let flag = ScriptFlags(name: name) else { throw Self.error("ERR Unexpected flag in script shebang: ", Array(name)) }
+        guard let flag = ScriptFlags(name: name) else {
+          throw Self.error("ERR Unexpected flag in script shebang: ", Array(name))
+        }
         flags.insert(flag)
       }
     }

@@ -4,7 +4,8 @@ internal import TernLua
 /// Source: https://redis.io/docs/latest/develop/interact/programmability/lua-api/#redis_object
 extension Scripts {
   private static let constants: [(name: StaticString, value: Double)] = [
-    ("LOG_DEBUG", 0), ("LOG_VERBOSE", 1), ("LOG_NOTICE", 2), ("LOG_WARNING", 3), ("REPL_NONE", 0), ("REPL_AOF", 1), ("REPL_SLAVE", 2),
+    ("LOG_DEBUG", 0), ("LOG_VERBOSE", 1), ("LOG_NOTICE", 2), ("LOG_WARNING", 3), ("REPL_NONE", 0), ("REPL_AOF", 1),
+    ("REPL_SLAVE", 2),
     ("REPL_REPLICA", 2), ("REPL_ALL", 3), ("REDIS_VERSION_NUM", Double(CompatibleVersion.number)),
   ]
 
@@ -17,7 +18,9 @@ extension Scripts {
     for (name, raises) in [("call", true), ("pcall", false)] as [(StaticString, Bool)] {
       let function = try lua.makeFunction { lua, a throws(LuaError) in
         try scripts._withUnsafeGuaranteedRef { scripts -> Result<Int, LuaError> in
-          do throws(LuaError) { return .success(try scripts.call(&lua, a, raises: raises)) } catch { return .failure(error) }
+          do throws(LuaError) { return .success(try scripts.call(&lua, a, raises: raises)) } catch {
+            return .failure(error)
+          }
         }.get()
       }
       try lua.setField(redis, name, function)
@@ -53,7 +56,9 @@ extension Scripts {
     try add("breakpoint", to: redis) { _, lua, a throws(LuaError) in lua.give(a, .boolean(false)) }
     try add("debug", to: redis) { _, lua, a throws(LuaError) in lua.give(a) }
     try add("acl_check_cmd", to: redis) { scripts, lua, a throws(LuaError) in
-      if let refusal = try scripts.takeArguments(&lua, a) { throw try scripts.raise(&lua, String(refusal.line.dropFirst(4))) }
+      if let refusal = try scripts.takeArguments(&lua, a) {
+        throw try scripts.raise(&lua, String(refusal.line.dropFirst(4)))
+      }
       guard let isAllowed = scripts.mayCall(a.count) else {
         throw try scripts.raise(&lua, "Invalid command passed to redis.acl_check_cmd()")
       }
@@ -65,9 +70,11 @@ extension Scripts {
 
   /// Whether the caller may execute the command in `views`; nil if it does not exist.
   private func mayCall(_ count: Int) -> Bool? {
-    guard let arguments = views.baseAddress.map({ UnsafePointer($0) }), let record = engine.table.find(arguments, count) else { return nil }
+    guard let arguments = views.baseAddress.map({ UnsafePointer($0) }), let record = engine.table.find(arguments, count)
+    else { return nil }
     let call = Call(
-      engine: engine, session: session, command: record, arguments: arguments, count: count, firstHash: 0, reply: session.reply)
+      engine: engine, session: session, command: record, arguments: arguments, count: count, firstHash: 0,
+      reply: session.reply)
     return call.denial == nil
   }
 
@@ -115,7 +122,9 @@ extension Scripts {
   private func log(_ lua: inout LuaInterpreter, _ a: LuaArguments) throws(LuaError) -> Int {
     guard a.count >= 2 else { throw try raise(&lua, "redis.log() requires two arguments or more.") }
     guard let level = lua.number(a[0]) else { throw try raise(&lua, "First argument must be a number (log level).") }
-    guard let level = Int(exactly: level.rounded(.towardZero)), 0...3 ~= level else { throw try raise(&lua, "Invalid log level.") }
+    guard let level = Int(exactly: level.rounded(.towardZero)), 0...3 ~= level else {
+      throw try raise(&lua, "Invalid log level.")
+    }
     var text: [UInt8] = []
     for i in 1..<a.count where a[i].type == .string || a[i].type == .number {
       if !text.isEmpty { text.append(UInt8(ascii: " ")) }

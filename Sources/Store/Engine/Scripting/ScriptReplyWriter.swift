@@ -1,7 +1,7 @@
 internal import TernLua
 
-/// Converts the value that a script returns to the client's reply. Types of RESP3 without a counterpart in Lua are tables with one field,
-/// such as `{double = 1.5}` and `{map = {…}}`. Source:
+/// Converts the value that a script returns to the client's reply. Types of RESP3 without a counterpart in Lua are
+/// tables with one field, such as `{double = 1.5}` and `{map = {…}}`. Source:
 /// https://redis.io/docs/latest/develop/interact/programmability/lua-api/#data-type-conversion
 struct ScriptReplyWriter {
   /// The version that the script has chosen with redis.setresp. `true` is a boolean only in RESP3.
@@ -11,7 +11,8 @@ struct ScriptReplyWriter {
   /// Clients cannot parse anything nearly as deep.
   static let depthMax = 1000
 
-  /// A table that is being written. Nested ones are in an array instead of on the stack, as scripts can return any depth.
+  /// A table that is being written. Nested ones are in an array instead of on the stack, as scripts can return any
+  /// depth.
   private struct Container {
     enum Kind { case list, map, set }
     let table: LuaValue
@@ -76,10 +77,13 @@ struct ScriptReplyWriter {
     return nil
   }
 
-  /// Truncates the fraction. Numbers that exceed 64 bits become the lowest integer, as on the processors that Redis runs on.
+  /// Truncates the fraction. Numbers that exceed 64 bits become the lowest integer, as on the processors that Redis
+  /// runs on.
   static func integer(_ number: Double) -> Int64 { abs(number) < 0x1p63 ? Int64(number) : .min }
 
-  private func beginTable(_ table: LuaValue, _ lua: inout LuaInterpreter, to reply: ReplyBuffer, depth: Int) -> Container? {
+  private func beginTable(_ table: LuaValue, _ lua: inout LuaInterpreter, to reply: ReplyBuffer, depth: Int)
+    -> Container?
+  {
     guard depth < Self.depthMax else {
       reply.error("ERR reached lua stack limit")
       return nil
@@ -106,7 +110,8 @@ struct ScriptReplyWriter {
   private func writeScalar(_ table: LuaValue, _ lua: inout LuaInterpreter, to reply: ReplyBuffer) -> Bool {
     let error = lua.getField(table, "err")
     if error.type == .string {
-      let line = CommandError(bytes: Array(lua.bytes(error)), isCounted: lua.getField(table, "ignore_error_stats_update").isTrue)
+      let line = CommandError(
+        bytes: Array(lua.bytes(error)), isCounted: lua.getField(table, "ignore_error_stats_update").isTrue)
       if !line.isCounted { onError(line) }
       reply.error(line)
       return true
@@ -122,7 +127,11 @@ struct ScriptReplyWriter {
     }
     let number = lua.getField(table, "big_number")
     if number.type == .string {
-      if reply.isRESP3 { reply.line("(", lua.bytes(number)) } else { reply.bulk(lua.bytes(number).map { $0 == 13 || $0 == 10 ? 32 : $0 }) }
+      if reply.isRESP3 {
+        reply.line("(", lua.bytes(number))
+      } else {
+        reply.bulk(lua.bytes(number).map { $0 == 13 || $0 == 10 ? 32 : $0 })
+      }
       return true
     }
     let verbatim = lua.getField(table, "verbatim_string")

@@ -15,13 +15,16 @@ package struct ScriptChange: Sendable {
   package let sha1: [UInt8]
   package let source: [UInt8]
 
-  package init(_ kind: Kind, sha1: [UInt8] = [], source: [UInt8] = []) { (self.kind, self.sha1, self.source) = (kind, sha1, source) }
+  package init(_ kind: Kind, sha1: [UInt8] = [], source: [UInt8] = []) {
+    (self.kind, self.sha1, self.source) = (kind, sha1, source)
+  }
 
   package var isAddition: Bool { kind == .evaluated || kind == .loaded }
   var key: SHA1Key? { sha1.withUnsafeBytes(SHA1Key.init) }
 }
 
-/// The texts of all scripts that EVALSHA finds. Those from another member, or from the node of a snapshot, are compiled at their first use.
+/// The texts of all scripts that EVALSHA finds. Those from another member, or from the node of a snapshot, are compiled
+/// at their first use.
 ///
 /// A copy costs nothing until the next change.
 package struct ScriptTexts: Sendable {
@@ -48,7 +51,8 @@ package struct ScriptTexts: Sendable {
 
   /// The scripts from EVAL that were added before the one with this number, oldest first.
   func evaluated(before number: Int) -> [ScriptChange] {
-    entries.values.filter { $0.addition.kind == .evaluated && $0.number < number }.sorted { $0.number < $1.number }.map(\.addition)
+    entries.values.filter { $0.addition.kind == .evaluated && $0.number < number }.sorted { $0.number < $1.number }.map(
+      \.addition)
   }
 
   /// Returns false if the change makes no difference.

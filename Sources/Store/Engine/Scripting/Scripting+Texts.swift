@@ -20,7 +20,9 @@ extension Scripting {
   package func apply(_ change: ScriptChange, isNews: Bool) {
     known.apply(change, isNews: isNews)
     if change.kind == .flushed { return discardCompiled() }
-    guard let scripts, let script: Script = change.sha1.withUnsafeBytes({ scripts.cache.find(sha1: $0) }) else { return }
+    guard let scripts, let script: Script = change.sha1.withUnsafeBytes({ scripts.cache.find(sha1: $0) }) else {
+      return
+    }
     if change.kind == .loaded { scripts.cache.keep(script) }
     if change.kind == .evicted { scripts.discard(script) }
   }
@@ -28,13 +30,16 @@ extension Scripting {
   /// Adds a script that has not run here.
   package func adopt(_ addition: ScriptChange, isNews: Bool) {
     apply(addition, isNews: isNews)
-    if known.texts.evaluatedCount > Self.evaluatedTextsMax { evictUncompiled(before: .max, atMost: ScriptCache.evaluatedMax) }
+    if known.texts.evaluatedCount > Self.evaluatedTextsMax {
+      evictUncompiled(before: .max, atMost: ScriptCache.evaluatedMax)
+    }
   }
 
   /// The texts stay.
   package func discardCompiled() { scripts?.flush() }
 
-  /// The cache has dropped its least recently used script. Older texts that it has never compiled have been unused for even longer.
+  /// The cache has dropped its least recently used script. Older texts that it has never compiled have been unused for
+  /// even longer.
   func noteEviction(of script: Script) {
     let sha1: [UInt8] = Array(script.sha1.utf8)
     let number: Int = sha1.withUnsafeBytes { known.texts[$0]?.number } ?? 0
@@ -44,7 +49,9 @@ extension Scripting {
   }
 
   private func evictUncompiled(before number: Int, atMost count: Int) {
-    let unused: [ScriptChange] = known.texts.evaluated(before: number).filter { $0.key.flatMap { scripts?.cache.contains($0) } != true }
+    let unused: [ScriptChange] = known.texts.evaluated(before: number).filter {
+      $0.key.flatMap { scripts?.cache.contains($0) } != true
+    }
     for text in unused.prefix(count) {
       evictedScripts += 1
       known.apply(ScriptChange(.evicted, sha1: text.sha1))
@@ -62,7 +69,8 @@ extension Scripting {
     }.get()
   }
 
-  /// Keeps the script of a client's command that does not run here. Some clients send a script once for each connection, whatever the reply.
+  /// Keeps the script of a client's command that does not run here. Some clients send a script once for each
+  /// connection, whatever the reply.
   package func learn(from call: Call, isNews: Bool) {
     func keep(_ kind: ScriptChange.Kind, _ source: [UInt8]) {
       adopt(ScriptChange(kind, sha1: Array(Hex.text(SHA1.digest(source)).utf8), source: source), isNews: isNews)

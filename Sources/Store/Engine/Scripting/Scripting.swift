@@ -46,7 +46,8 @@ package final class Scripting {
         let name = (try? LibraryHeader(source).name).map { String(decoding: $0, as: UTF8.self) } ?? "without a name"
         scripts.unusable.append(source)
         // It is still saved and replicated.
-        engine.delegate?.report(.log(.warning, "The function library '\(name)' cannot be used, and is kept unchanged: \(error.line)"))
+        engine.delegate?.report(
+          .log(.warning, "The function library '\(name)' cannot be used, and is kept unchanged: \(error.line)"))
       }
     }
     return scripts
@@ -79,7 +80,8 @@ package final class Scripting {
 
   /// The script for EVALSHA, with its interpreter.
   @inline(__always)
-  func stored(_ sha1: UnsafeRawBufferPointer, _ engine: Engine) throws(CommandError) -> (Unmanaged<Scripts>, ScriptCode) {
+  func stored(_ sha1: UnsafeRawBufferPointer, _ engine: Engine) throws(CommandError) -> (Unmanaged<Scripts>, ScriptCode)
+  {
     if let runner, let code = runner._withUnsafeGuaranteedRef({ $0.cache.code(sha1: sha1) }) { return (runner, code) }
     let (scripts, code) = try compile(sha1, engine)
     return (.passUnretained(scripts), code)
@@ -121,10 +123,15 @@ package final class Scripting {
   /// The number of libraries, and the size of their texts.
   var librarySizes: (count: Int, bytes: Int) {
     let others: [[UInt8]] = (scripts?.unusable ?? []) + unread
-    return (others.count + (scripts?.libraries.count ?? 0), others.reduce(scripts?.libraries.sourceBytes ?? 0) { $0 + $1.count })
+    return (
+      others.count + (scripts?.libraries.count ?? 0),
+      others.reduce(scripts?.libraries.sourceBytes ?? 0) { $0 + $1.count }
+    )
   }
 
-  package var hasLibraries: Bool { !unread.isEmpty || scripts.map { $0.libraries.count > 0 || !$0.unusable.isEmpty } ?? false }
+  package var hasLibraries: Bool {
+    !unread.isEmpty || scripts.map { $0.libraries.count > 0 || !$0.unusable.isEmpty } ?? false
+  }
 
   /// Replaces all libraries by those of the loaded data.
   package func replaceLibraries(_ sources: [[UInt8]]) {

@@ -79,7 +79,9 @@ extension Scripts {
     unusable = []
   }
 
-  private func release(_ library: FunctionLibrary?) { for function in library?.functions ?? [] { lua.release(function.reference) } }
+  private func release(_ library: FunctionLibrary?) {
+    for function in library?.functions ?? [] { lua.release(function.reference) }
+  }
 
   /// The name of a function must be unique among the new libraries and those that stay.
   private func checkNames(of new: [FunctionLibrary], stays: (_ library: [UInt8]) -> Bool) throws(CommandError) {
@@ -100,7 +102,8 @@ extension Scripts {
       code = try lua.compile(Array(source[header.bodyStart...]), name: "@user_function")
     } catch {
       defer { lua.finishRun() }
-      throw ScriptHeader.error("ERR Error compiling function: ", Array((error == .raised ? lua.errorText() : "not enough memory").utf8))
+      throw ScriptHeader.error(
+        "ERR Error compiling function: ", Array((error == .raised ? lua.errorText() : "not enough memory").utf8))
     }
     defer { lua.release(code) }
     loading = FunctionLibrary(name: header.name, source: source)
@@ -117,10 +120,14 @@ extension Scripts {
     } catch {
       let reason = loadingFailure(error)
       if let loading { release(loading) }
-      do throws(LuaError) { try showGlobals() } catch { throw CommandError("ERR Error registering functions: not enough memory") }
+      do throws(LuaError) { try showGlobals() } catch {
+        throw CommandError("ERR Error registering functions: not enough memory")
+      }
       throw ScriptHeader.error("ERR Error registering functions: ", reason)
     }
-    guard var library: FunctionLibrary = loading, !library.functions.isEmpty else { throw CommandError("ERR No functions registered") }
+    guard var library: FunctionLibrary = loading, !library.functions.isEmpty else {
+      throw CommandError("ERR No functions registered")
+    }
     lua.finishRun()
     library.state = lua.watchState(of: library.functions.map(\.reference))
     return library

@@ -2,8 +2,8 @@ internal import TernLua
 
 /// The interpreter, with compiled and running scripts. Created when the first script arrives.
 ///
-/// The interpreter does not know the keyspace. Scripts access it with host functions (`ScriptCalls`, `ScriptLibrary`). These get the
-/// interpreter as an argument, and must not use `lua`, which is being modified while a script runs.
+/// The interpreter does not know the keyspace. Scripts access it with host functions (`ScriptCalls`, `ScriptLibrary`).
+/// These get the interpreter as an argument, and must not use `lua`, which is being modified while a script runs.
 final class Scripts {
   unowned(unsafe) let engine: Engine
   /// `engine.hot`, for access without reference counting.
@@ -102,7 +102,8 @@ final class Scripts {
       lua.finishRun()
       throw ScriptHeader.error("ERR Error compiling script (new function): ", Array(reason.utf8))
     }
-    let script = Script(source: Array(text), textHash: hash, function: function, flags: header.flags, isLoaded: isLoaded)
+    let script = Script(
+      source: Array(text), textHash: hash, function: function, flags: header.flags, isLoaded: isLoaded)
     script.inherit(from: engine.scripting.known.texts)
     engine.scripting.known.apply(script.addition)
     for dropped in cache.add(script) {
@@ -133,8 +134,10 @@ final class Scripts {
       let value: LuaValue
       do throws(LuaError) {
         let count: Int = call.count &- 3
-        value = try (call.arguments + 3).withMemoryRebound(to: LuaBytes.self, capacity: count) { items throws(LuaError) in
-          try lua.run(script.function, inputs.keys, inputs.arguments, items: items, counts: (keyCount, count &- keyCount))
+        value = try (call.arguments + 3).withMemoryRebound(to: LuaBytes.self, capacity: count) {
+          items throws(LuaError) in
+          try lua.run(
+            script.function, inputs.keys, inputs.arguments, items: items, counts: (keyCount, count &- keyCount))
         }
       } catch {
         throw failure(error)
@@ -180,13 +183,15 @@ final class Scripts {
       let text = lua.getField(value, "err")
       if text.type == .string {
         run?.isUndone = leavesNothing
-        throw CommandError(bytes: Array(lua.bytes(text)), isCounted: lua.getField(value, "ignore_error_stats_update").isTrue)
+        throw CommandError(
+          bytes: Array(lua.bytes(text)), isCounted: lua.getField(value, "ignore_error_stats_update").isTrue)
       }
     }
     let engine = self.engine
     let start: Int = call.reply.count
     do throws(LuaError) {
-      try ScriptReplyWriter(isRESP3: session.reply.isRESP3) { engine.statistics.noteError($0.code) }.write(value, &lua, to: call.reply)
+      try ScriptReplyWriter(isRESP3: session.reply.isRESP3) { engine.statistics.noteError($0.code) }.write(
+        value, &lua, to: call.reply)
     } catch {
       call.reply.truncate(to: start)
       throw failure(error)
@@ -212,7 +217,9 @@ final class Scripts {
       throw CommandError("ERR Can not execute a script with write flag using *_ro command.")
     }
     // Scripts with flags in their first line were checked by `ScriptFlags.commandFlags`.
-    if flags.contains(.unmarked), hot.pointee.gates.contains(.stale), caller.pointee.gates.isDisjoint(with: [.primaryLink, .loader]) {
+    if flags.contains(.unmarked), hot.pointee.gates.contains(.stale),
+      caller.pointee.gates.isDisjoint(with: [.primaryLink, .loader])
+    {
       throw .primaryIsDown
     }
     // FUNCTION LOAD may have set a lower limit.
@@ -243,7 +250,8 @@ final class Scripts {
     call.session.hot.pointee.commandFlags |= session.hot.pointee.commandFlags
     session.reply.restore()
     engine.scripting.tookLong =
-      run.pauses > 0 || engine.round.scriptedNanoseconds > Self.briefNanosecondsMax || lua.stepsSincePause() > Self.briefStepsMax
+      run.pauses > 0 || engine.round.scriptedNanoseconds > Self.briefNanosecondsMax
+      || lua.stepsSincePause() > Self.briefStepsMax
     if run.isBusy { engine.scripting.onLongScript?(.ends) }
     self.run = nil
     if stopReason != nil { stopReason = nil }
@@ -255,7 +263,9 @@ final class Scripts {
   private static let briefStepsMax = 2000
 
   /// Whether the running script's writes are undone if it fails.
-  private var leavesNothing: Bool { engine.scripting.settings.undoesOnError || run?.flags.contains(.undoOnError) ?? false }
+  private var leavesNothing: Bool {
+    engine.scripting.settings.undoesOnError || run?.flags.contains(.undoOnError) ?? false
+  }
 
   /// The error for the client of a script that did not complete.
   @inline(never)
@@ -306,7 +316,8 @@ struct ScriptRun {
   var isLogged = true
   /// Other clients get BUSY.
   var isBusy = false
-  /// The script must not start again on a snapshot: it has done more than read data, or needs the variables of its library.
+  /// The script must not start again on a snapshot: it has done more than read data, or needs the variables of its
+  /// library.
   var staysHere = false
   /// See `Scripting.momentOfScript`.
   var moment: Int64?
@@ -330,7 +341,9 @@ extension Scripts {
   func name(of run: ScriptRun) -> String {
     let word = run.call[1].buffer
     if run.isFunction { return String(decoding: function(word)?.name ?? [], as: UTF8.self) }
-    if run.call.command.pointee.fullName.hasPrefix("evalsha") { return String(decoding: word, as: UTF8.self).lowercased() }
+    if run.call.command.pointee.fullName.hasPrefix("evalsha") {
+      return String(decoding: word, as: UTF8.self).lowercased()
+    }
     return Hex.text(SHA1.digest(Array(word)))
   }
 }

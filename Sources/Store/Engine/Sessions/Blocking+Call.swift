@@ -18,15 +18,17 @@ extension Call {
     return engine.blocking.isTryingAgain
   }
 
-  /// Blocks the session until one of `keys` has a value of `type` and `attempt` succeeds, or until `deadline`, which gives a null reply.
-  /// Before, the handler must have tried once, and checked `mayBlock`. It writes no reply itself.
+  /// Blocks the session until one of `keys` has a value of `type` and `attempt` succeeds, or until `deadline`, which
+  /// gives a null reply. Before, the handler must have tried once, and checked `mayBlock`. It writes no reply itself.
   ///
   /// - Parameters:
   ///   - nextTry: see `KeyWait.nextTry`
-  ///   - attempt: see `KeyWait.Attempt`; the calls that both closures get have the same arguments, session and reply as this one
+  ///   - attempt: see `KeyWait.Attempt`; the calls that both closures get have the same arguments, session and reply as
+  ///     this one
   package func block(
     on keys: some Sequence<KeyView>, for type: ValueType, wakesOnRemoval: Bool = false, deadline: Int64?,
-    nextTry: ((_ call: Call) -> Int64?)? = nil, attempt: @escaping (_ call: Call, _ ready: KeyView) throws(CommandError) -> Bool
+    nextTry: ((_ call: Call) -> Int64?)? = nil,
+    attempt: @escaping (_ call: Call, _ ready: KeyView) throws(CommandError) -> Bool
   ) {
     if keepsWaiting() { return }
     let engine = self.engine
@@ -37,10 +39,13 @@ extension Call {
       { [unowned engine, unowned session] in owned.withCall(of: engine, session, command) { nextTry($0) } }
     }
     engine.block(
-      session, on: Array(keys), in: session.databaseIndex, for: type, wakesOnRemoval: wakesOnRemoval, deadline: deadline, command: command,
+      session, on: Array(keys), in: session.databaseIndex, for: type, wakesOnRemoval: wakesOnRemoval,
+      deadline: deadline, command: command,
       arguments: owned, nextTry: ownNextTry
     ) { [unowned engine, unowned session] (ready: KeyView) throws(CommandError) -> Bool in
-      try owned.withCall(of: engine, session, command) { (call: Call) throws(CommandError) -> Bool in try attempt(call, ready) }
+      try owned.withCall(of: engine, session, command) { (call: Call) throws(CommandError) -> Bool in
+        try attempt(call, ready)
+      }
     }
   }
 
@@ -75,8 +80,8 @@ extension Call {
   }
 }
 
-/// Copies of a call's arguments, in the form that the handler needs for each attempt. So a client that waits for thousands of keys can be
-/// woken without visiting all of them.
+/// Copies of a call's arguments, in the form that the handler needs for each attempt. So a client that waits for
+/// thousands of keys can be woken without visiting all of them.
 package final class OwnedArguments {
   private let bytes: UnsafeMutableRawPointer
   private let views: UnsafeMutablePointer<ArgumentView>
@@ -110,6 +115,7 @@ package final class OwnedArguments {
   ) throws(Failure) -> R {
     try body(
       Call(
-        engine: engine, session: session, command: command, arguments: views, count: count, firstHash: firstHash, reply: session.reply))
+        engine: engine, session: session, command: command, arguments: views, count: count, firstHash: firstHash,
+        reply: session.reply))
   }
 }

@@ -1,22 +1,24 @@
 /// Serves blocked clients after changes of keys.
 ///
-/// When a key with waiting clients changes, it is added to a list. After the present unit (a command or a whole EXEC) was logged, the keys
-/// in the list are served in order, and their clients in order of arrival. Each client's command is tried again with that key. As in Redis,
-/// each success is a unit of its own in the log. It may add further keys to the list (BLMOVE). This ends, since each success removes a
-/// waiting client.
+/// When a key with waiting clients changes, it is added to a list. After the present unit (a command or a whole EXEC)
+/// was logged, the keys in the list are served in order, and their clients in order of arrival. Each client's command
+/// is tried again with that key. As in Redis, each success is a unit of its own in the log. It may add further keys to
+/// the list (BLMOVE). This ends, since each success removes a waiting client.
 extension Engine {
   /// Blocks `session` until one of the keys of `database` can serve it.
   ///
   /// - Parameter completion: see `KeyWait.completion`; if nil, the result is written as a reply to the session
   package func block(
-    _ session: Session, on keys: [KeyView], in database: Int, for type: ValueType, wakesOnRemoval: Bool = false, deadline: Int64?,
+    _ session: Session, on keys: [KeyView], in database: Int, for type: ValueType, wakesOnRemoval: Bool = false,
+    deadline: Int64?,
     command: UnsafeMutablePointer<CommandRecord>? = nil, arguments: OwnedArguments? = nil,
     nextTry: (() -> Int64?)? = nil, completion: ((KeyWait.Outcome) -> Void)? = nil,
     attempt: @escaping KeyWait.Attempt
   ) {
     abandonWait(of: session)
     let wait = KeyWait(
-      session, command: command, arguments: arguments, type: type, wakesOnRemoval: wakesOnRemoval, deadline: deadline, attempt: attempt,
+      session, command: command, arguments: arguments, type: type, wakesOnRemoval: wakesOnRemoval, deadline: deadline,
+      attempt: attempt,
       nextTry: nextTry, completion: completion)
     blocking.add(wait, on: keys, in: database)
     hot.pointee.keyWaits = blocking.waitCount
@@ -59,7 +61,9 @@ extension Engine {
   package func endUnit() {
     effects.commit()
     if hot.pointee.hasReadyKeys { serveReadyKeys() }
-    if hot.pointee.gates.contains(.paused), hostTransaction.depth == 0, !pause.endsAfterTransaction.isEmpty { endPausesAfterTransaction() }
+    if hot.pointee.gates.contains(.paused), hostTransaction.depth == 0, !pause.endsAfterTransaction.isEmpty {
+      endPausesAfterTransaction()
+    }
   }
 
   // MARK: serving
@@ -88,7 +92,9 @@ extension Engine {
         let wait = waits[i]
         if wait.isOver { continue }
         // An expired key serves no client. As in Redis, it stays until another command removes it.
-        let type = database.table.locate(key.hash, key.bytes, key.count).flatMap { database.isOver($0.entry) ? nil : $0.entry.type }
+        let type = database.table.locate(key.hash, key.bytes, key.count).flatMap {
+          database.isOver($0.entry) ? nil : $0.entry.type
+        }
         if type == nil, !queue.wakesOnRemoval { break }
         guard type == wait.type || wait.wakesOnRemoval else { continue }
         attempt(wait, key)
@@ -136,7 +142,8 @@ extension Engine {
     guard wait.queues.count > 1 else { return false }
     // An earlier key may now have a value of another type, which is an error.
     guard wait.type == .stream else { return true }
-    // XREADGROUP is notified of removals. XREAD's attempt reads all of its streams. A new execution would interpret `$` as the present end.
+    // XREADGROUP is notified of removals. XREAD's attempt reads all of its streams. A new execution would interpret `$`
+    // as the present end.
     return wait.wakesOnRemoval && hasSeveralReadyKeys && wait.queues.contains(where: \.isReady)
   }
 
@@ -224,8 +231,8 @@ extension Engine {
     }
   }
 
-  /// This node has become a replica. Redirects blocked clients to the primary, except those that may read here. `disconnectBlocked` handles
-  /// all others.
+  /// This node has become a replica. Redirects blocked clients to the primary, except those that may read here.
+  /// `disconnectBlocked` handles all others.
   package func referBlocked() {
     guard let primary = settings.primary else { return }
     for session in sessions.inOrder where routing.redirects(session) {

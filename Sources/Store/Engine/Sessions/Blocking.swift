@@ -1,10 +1,11 @@
 /// The state of a session that is blocked on keys: BLPOP, BZPOPMIN, XREAD and similar commands, also in the typed API.
 ///
-/// A wait ends once, with one of the results in `Outcome`. Until then, the session has the gate `blocked`, and `session.blocked` is `.keys`
-/// with this object.
+/// A wait ends once, with one of the results in `Outcome`. Until then, the session has the gate `blocked`, and
+/// `session.blocked` is `.keys` with this object.
 package final class KeyWait: @unchecked Sendable {
-  /// Tries the command again with the key `ready` and no other one, at the end of the unit that has changed it. On success, writes the
-  /// reply and returns true. Otherwise changes nothing and returns false, and the wait continues. An error ends the wait.
+  /// Tries the command again with the key `ready` and no other one, at the end of the unit that has changed it. On
+  /// success, writes the reply and returns true. Otherwise changes nothing and returns false, and the wait continues.
+  /// An error ends the wait.
   package typealias Attempt = (_ ready: KeyView) throws(CommandError) -> Bool
 
   package enum Outcome: Sendable {
@@ -41,7 +42,8 @@ package final class KeyWait: @unchecked Sendable {
   fileprivate var ticket: UInt64 = 0
 
   init(
-    _ session: Session, command: UnsafeMutablePointer<CommandRecord>?, arguments: OwnedArguments?, type: ValueType, wakesOnRemoval: Bool,
+    _ session: Session, command: UnsafeMutablePointer<CommandRecord>?, arguments: OwnedArguments?, type: ValueType,
+    wakesOnRemoval: Bool,
     deadline: Int64?, attempt: @escaping Attempt, nextTry: (() -> Int64?)?, completion: ((Outcome) -> Void)?
   ) {
     self.session = session
@@ -160,8 +162,8 @@ package struct BlockedKeys {
     waitCount += 1
     for key in keys {
       let queue = queue(key, in: database) ?? newQueue(key, in: database)
-      // The command has repeated a key, so this wait is already the last one in the queue. A search among thousands of keys would take too
-      // long.
+      // The command has repeated a key, so this wait is already the last one in the queue. A search among thousands of
+      // keys would take too long.
       if queue.waits.last === wait { continue }
       let hadRemovals = queue.wakesOnRemoval
       queue.append(wait)

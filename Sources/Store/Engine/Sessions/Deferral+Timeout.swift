@@ -1,4 +1,5 @@
-/// A blocking command that moves to another leader keeps its deadline. Libraries such as RQ give up a connection whose reply is overdue.
+/// A blocking command that moves to another leader keeps its deadline. Libraries such as RQ give up a connection whose
+/// reply is overdue.
 extension Deferral {
   /// Rewrites the timeout of the blocking command in `run`, unless it has none or an invalid one.
   ///
@@ -9,7 +10,8 @@ extension Deferral {
       return scan.read(bytes, at: 0) == bytes.count ? scan.arguments.map { Array($0.buffer) } : []
     }
     guard let (index, isInSeconds) = Self.timeoutArgument(in: words), words[index].count <= 255 else { return }
-    let old: Int64? = isInSeconds ? words[index].withUnsafeBytes { ExtendedFloat($0)?.milliseconds } : Decimal.parse(words[index])
+    let old: Int64? =
+      isInSeconds ? words[index].withUnsafeBytes { ExtendedFloat($0)?.milliseconds } : Decimal.parse(words[index])
     guard let old, old > 0 else { return }
     // 0 would wait for ever.
     let new: Int64 = max(1, change(old))

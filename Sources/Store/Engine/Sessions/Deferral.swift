@@ -12,8 +12,8 @@ package struct DeferralRules {
   package var arrivals: [Session] = []
 }
 
-/// Commands of a client that wait for the leader. Everything that has arrived with them is set aside, too. So one position of the leader
-/// serves a whole pipeline, and no command that came after it was asked for.
+/// Commands of a client that wait for the leader. Everything that has arrived with them is set aside, too. So one
+/// position of the leader serves a whole pipeline, and no command that came after it was asked for.
 package final class Deferral {
   package enum Kind {
     case read
@@ -31,7 +31,8 @@ package final class Deferral {
     case final
     /// They show this node's data, and their commands have changed nothing.
     case reads
-    /// They show this node's data, and may have changed something else, such as the selected database or a cursor of a search.
+    /// They show this node's data, and may have changed something else, such as the selected database or a cursor of a
+    /// search.
     case readsAndMore
   }
 

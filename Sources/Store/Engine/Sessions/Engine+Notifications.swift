@@ -1,11 +1,14 @@
 /// Messages of clients, and notifications of changed keys.
 extension Engine {
-  /// The prefix of channels with messages between members of a cluster, which are part of the log. Clients may not publish to these.
+  /// The prefix of channels with messages between members of a cluster, which are part of the log. Clients may not
+  /// publish to these.
   package static let reservedChannelPrefix = Array("__tern:".utf8)
 
   /// Publishes to this node's subscribers. Returns their number.
   @discardableResult
-  package func publish(_ message: UnsafeRawBufferPointer, to channel: UnsafeRawBufferPointer, sharded: Bool = false) -> Int {
+  package func publish(_ message: UnsafeRawBufferPointer, to channel: UnsafeRawBufferPointer, sharded: Bool = false)
+    -> Int
+  {
     if hot.pointee.keepsNotices {
       keep(.message(Array(message), channel: Array(channel), sharded: sharded))
       return pubsub.receiverCount(channel, sharded: sharded)
@@ -26,7 +29,8 @@ extension Engine {
     session.gates.insert(session.reply.isRESP3 ? .hearsMessages : .subscribed)
   }
 
-  /// Notifies observers of a changed key. As in Redis, watches and caches come first. An empty `event` is not published.
+  /// Notifies observers of a changed key. As in Redis, watches and caches come first. An empty `event` is not
+  /// published.
   @inline(never)
   func tellObservers(_ kind: KeyEventKind, _ event: StaticString, _ key: KeyView, in database: Int) {
     if hot.pointee.keepsNotices { return keep(.change(kind, event, key: key.copy, database: database)) }

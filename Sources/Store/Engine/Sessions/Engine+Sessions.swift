@@ -6,8 +6,11 @@ extension Engine {
     return session
   }
 
-  /// For the primary's stream, a file or the program. It has no user, so that no later change of rights can make it skip commands.
-  package func openOwnSession(address: String) -> Session { sessions.open(address: address, localAddress: "", now: now) }
+  /// For the primary's stream, a file or the program. It has no user, so that no later change of rights can make it
+  /// skip commands.
+  package func openOwnSession(address: String) -> Session {
+    sessions.open(address: address, localAddress: "", now: now)
+  }
 
   package func closeSession(_ session: Session) {
     guard sessions.remove(session) else { return }
@@ -71,7 +74,8 @@ extension Engine {
     // The capabilities of the client stay.
     session.referral.readsHere = false
     session.gates.subtract([
-      .subscribed, .hearsMessages, .replyOff, .replySkipped, .replySkipArmed, .noTouch, .noEvict, .expectsDebugger, .forcesRecords,
+      .subscribed, .hearsMessages, .replyOff, .replySkipped, .replySkipArmed, .noTouch, .noEvict, .expectsDebugger,
+      .forcesRecords,
     ])
     session.reply.isMuted = false
   }

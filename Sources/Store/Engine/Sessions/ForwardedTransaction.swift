@@ -1,7 +1,7 @@
 /// The transaction of a follower's client, on its way to the leader.
 ///
-/// Commands about the connection or the member stay behind. They run when the leader has executed the others, and their replies take their
-/// places in the reply to EXEC. They touch no data, so the transaction is still atomic.
+/// Commands about the connection or the member stay behind. They run when the leader has executed the others, and their
+/// replies take their places in the reply to EXEC. They touch no data, so the transaction is still atomic.
 package struct ForwardedTransaction {
   private enum Place {
     case leader
@@ -32,7 +32,9 @@ package struct ForwardedTransaction {
       item.withCall(of: engine, session) { call in
         let place: Place = Self.place(of: call, &expectsDebugger)
         if place != .leader { places[index] = place }
-        if place == .here, ["client|tracking", "client|caching"].contains(call.command.pointee.fullName) { changesTracking = true }
+        if place == .here, ["client|tracking", "client|caching"].contains(call.command.pointee.fullName) {
+          changesTracking = true
+        }
         guard place == .leader || place == .both else { return }
         skips += 1
         Self.encode(call, into: &bytes)
@@ -44,7 +46,8 @@ package struct ForwardedTransaction {
   /// Leaves out passwords. The leader refuses a login anyway.
   private static func encode(_ call: Call, into bytes: inout [UInt8]) {
     if call.changesSharedUsers {
-      RESPCommand.encode(UserRouting.hashingPasswords((0..<call.count).map { call.bytes($0) }, of: call.command), into: &bytes)
+      RESPCommand.encode(
+        UserRouting.hashingPasswords((0..<call.count).map { call.bytes($0) }, of: call.command), into: &bytes)
     } else if call.command.pointee.flags.contains(.noAuth), isInseparable(call) {
       bytes += RESPCommand.encode("AUTH", "(redacted)")
     } else {
@@ -65,8 +68,8 @@ package struct ForwardedTransaction {
 
   static func setsMode(_ call: Call) -> Bool { modes.contains(call.command.pointee.fullName) && !isInseparable(call) }
 
-  /// Whether running it later would be wrong: commands would have the previous user's rights, or a subscriber would miss messages. The leader
-  /// refuses it, which aborts the transaction.
+  /// Whether running it later would be wrong: commands would have the previous user's rights, or a subscriber would
+  /// miss messages. The leader refuses it, which aborts the transaction.
   static func isInseparable(_ call: Call) -> Bool {
     switch call.command.pointee.fullName {
     case "auth", "subscribe", "psubscribe", "ssubscribe": true
@@ -90,7 +93,8 @@ package struct ForwardedTransaction {
     if let refusal, reply.starts(with: Self.genericAbort) {
       return session.reply.raw(Array("-EXECABORT Transaction discarded because of: ".utf8) + refusal)
     }
-    guard !places.isEmpty, reply.first == UInt8(ascii: "*"), !reply.starts(with: "*-".utf8), let newline: Int = reply.firstIndex(of: 10),
+    guard !places.isEmpty, reply.first == UInt8(ascii: "*"), !reply.starts(with: "*-".utf8),
+      let newline: Int = reply.firstIndex(of: 10),
       !session.gates.contains(.closing)
     else { return session.reply.raw(reply) }
     merge(UnsafeRawBufferPointer(rebasing: reply[(newline + 1)...]), for: session, engine)

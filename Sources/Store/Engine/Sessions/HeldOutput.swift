@@ -1,7 +1,8 @@
 /// Output of a session that must wait until the log is as durable as promised. Most sessions never need it.
 ///
-/// The order is: `ready`, which can be sent, then the parts, each with its own offset, and finally the session's reply buffer while there
-/// are parts. Parts are released one by one, so that a client that sends requests without pause gets its replies.
+/// The order is: `ready`, which can be sent, then the parts, each with its own offset, and finally the session's reply
+/// buffer while there are parts. Parts are released one by one, so that a client that sends requests without pause gets
+/// its replies.
 package final class HeldOutput {
   /// The output of one turn under the lock.
   package final class Part {
@@ -46,7 +47,8 @@ package final class HeldOutput {
     return part
   }
 
-  /// Appends output that need not wait itself, but must follow output that does. It stays as it is if that output fails.
+  /// Appends output that need not wait itself, but must follow output that does. It stays as it is if that output
+  /// fails.
   package func follow(_ bytes: UnsafeRawBufferPointer) {
     guard isWaiting || awaitsFile else { return ready.append(contentsOf: bytes) }
     guard isWaiting, let last = parts.last, last.isFinal else { return _ = add(bytes, offset: .min, isPush: false) }
@@ -91,7 +93,11 @@ package final class HeldOutput {
     part.bytes.withUnsafeBytes { bytes in
       var at = 0
       while at < bytes.count, let end = ReplyScan.end(of: bytes, from: at) {
-        if bytes[at] == UInt8(ascii: ">") { pushes.append(contentsOf: bytes[at..<end]) } else { ready.append(contentsOf: error) }
+        if bytes[at] == UInt8(ascii: ">") {
+          pushes.append(contentsOf: bytes[at..<end])
+        } else {
+          ready.append(contentsOf: error)
+        }
         at = end
       }
     }
@@ -148,8 +154,11 @@ extension Session {
     hot.pointee.commandFlags & (CommandFlags.touchesData.rawValue | CommandFlags.mayReplicate.rawValue) != 0
   }
   /// The same for a command that may have written.
-  package var mayHaveWritten: Bool { hot.pointee.commandFlags & (CommandFlags.write.rawValue | CommandFlags.mayReplicate.rawValue) != 0 }
-  /// Unlike `mayHaveWritten`, this leaves out commands that only reach the log, such as PUBLISH. A script counts if it has called a write.
+  package var mayHaveWritten: Bool {
+    hot.pointee.commandFlags & (CommandFlags.write.rawValue | CommandFlags.mayReplicate.rawValue) != 0
+  }
+  /// Unlike `mayHaveWritten`, this leaves out commands that only reach the log, such as PUBLISH. A script counts if it
+  /// has called a write.
   package var hasRunWrite: Bool { hot.pointee.commandFlags & CommandFlags.write.rawValue != 0 }
   /// None of those commands can have changed the data or the server.
   package var hasOnlyRead: Bool { !mayHaveWritten && hot.pointee.commandFlags & CommandFlags.admin.rawValue == 0 }

@@ -1,4 +1,5 @@
-/// The state of a connection that exists only on one leader. A connection to Redis ends with its server, so clients do not expect to lose it.
+/// The state of a connection that exists only on one leader. A connection to Redis ends with its server, so clients do
+/// not expect to lose it.
 package struct LeaderTies {
   /// A marker of the log names no more epochs than this, so the fate of older writes is unknown anyway.
   private static let epochsMax: Int = 16
@@ -27,11 +28,14 @@ package struct LeaderTies {
     return unawaited.contains { $0.epoch != epoch }
   }
 
-  /// Notes a command that the leader of `epoch` is about to run. Returns false if it continues a cursor of an earlier leader.
+  /// Notes a command that the leader of `epoch` is about to run. Returns false if it continues a cursor of an earlier
+  /// leader.
   package mutating func keepsCursor(for call: Call, in epoch: UInt64) -> Bool {
     guard call.movesCursor || call.opensCursor else { return true }
     let now: Int64 = call.engine.steadyTime
-    if call.movesCursor, let cursor, cursor.epoch != epoch, now - cursor.usedAt <= Self.cursorMilliseconds { return false }
+    if call.movesCursor, let cursor, cursor.epoch != epoch, now - cursor.usedAt <= Self.cursorMilliseconds {
+      return false
+    }
     cursor = (epoch, now)
     return true
   }
@@ -40,7 +44,9 @@ package struct LeaderTies {
 extension Call {
   /// For the commands that open or continue a cursor. Returns false if it has closed the connection.
   package func keepsCursor() throws(CommandError) -> Bool {
-    guard let epoch: UInt64 = engine.deferring.leadingEpoch, session.deferral?.ties.keepsCursor(for: self, in: epoch) == false else {
+    guard let epoch: UInt64 = engine.deferring.leadingEpoch,
+      session.deferral?.ties.keepsCursor(for: self, in: epoch) == false
+    else {
       return true
     }
     try closeForLostState()
@@ -50,6 +56,8 @@ extension Call {
   /// Closes the connection without a reply. Within EXEC, whose reply must be complete, it also throws.
   package func closeForLostState() throws(CommandError) {
     session.gates.insert(.closing)
-    if engine.isExecutingTransaction { throw CommandError("ERR the state of this connection was lost with the previous leader") }
+    if engine.isExecutingTransaction {
+      throw CommandError("ERR the state of this connection was lost with the previous leader")
+    }
   }
 }

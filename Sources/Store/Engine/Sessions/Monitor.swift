@@ -22,7 +22,8 @@ extension Call {
       // HELLO 3 AUTH name password …
       guard index > 2, let auth = (2..<count).first(where: { self.is($0, "AUTH") }) else { return false }
       return index == auth + 1 || index == auth + 2
-    case "config|set": return index > 2 && index % 2 == 1 && engine.settings.secretDirectives.contains(text(index - 1).lowercased())
+    case "config|set":
+      return index > 2 && index % 2 == 1 && engine.settings.secretDirectives.contains(text(index - 1).lowercased())
     case "acl|setuser": return index > 1
     case "publish": return index == 2 && self[1].buffer.elementsEqual(UserChange.channel.utf8)
     case "replconf": return index > 1 && self.is(1, "TERN-USERS") || index > 6 && self.is(1, "TERN-RUN")

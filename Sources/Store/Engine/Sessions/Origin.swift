@@ -1,8 +1,9 @@
 /// The sender of a connection on which another member passes on writes.
 ///
-/// A connection that its sender has given up can still deliver, even much later. An old write would then overwrite a newer one that was
-/// sent after the sender had reported UNCERTAIN. So the sender numbers its connections, and each one supersedes those with lower numbers.
-/// The end of a leadership supersedes them all, as newer writes may go to the next leader.
+/// A connection that its sender has given up can still deliver, even much later. An old write would then overwrite a
+/// newer one that was sent after the sender had reported UNCERTAIN. So the sender numbers its connections, and each one
+/// supersedes those with lower numbers. The end of a leadership supersedes them all, as newer writes may go to the next
+/// leader.
 ///
 /// Such a connection serves many callers, so the limits of a single client do not apply to it.
 package struct Origin {
@@ -26,5 +27,7 @@ extension SessionTable {
   }
 
   /// This node does not take writes any more.
-  package func supersedeAll() { for session in values where session.origin != nil { session.gates.insert(.superseded) } }
+  package func supersedeAll() {
+    for session in values where session.origin != nil { session.gates.insert(.superseded) }
+  }
 }

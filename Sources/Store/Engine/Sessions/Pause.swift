@@ -1,5 +1,5 @@
-/// Pauses for commands of clients, or only for writes. Each purpose is separate, so that CLIENT UNPAUSE does not end the pause of a
-/// failover or a shutdown.
+/// Pauses for commands of clients, or only for writes. Each purpose is separate, so that CLIENT UNPAUSE does not end
+/// the pause of a failover or a shutdown.
 package struct Pause {
   package enum Purpose: Int, Sendable, CaseIterable {
     /// CLIENT PAUSE.
@@ -39,7 +39,8 @@ package struct Pause {
 
   mutating func start(_ purpose: Purpose, until: Int64, allCommands: Bool) {
     let order = orders[purpose.rawValue]
-    orders[purpose.rawValue] = Order(until: max(until, order?.until ?? until), allCommands: allCommands || order?.allCommands == true)
+    orders[purpose.rawValue] = Order(
+      until: max(until, order?.until ?? until), allCommands: allCommands || order?.allCommands == true)
     endsAfterTransaction.removeAll { $0 == purpose }
     sum()
   }
@@ -61,7 +62,9 @@ package struct Pause {
   private mutating func sum() {
     isOn = orders.contains { $0 != nil }
     allCommands = orders.contains { $0?.allCommands == true }
-    isForLag = isOn && Purpose.allCases.allSatisfy { orders[$0.rawValue] == nil || $0 == .backpressure || $0 == .disk || $0 == .turn }
+    isForLag =
+      isOn
+      && Purpose.allCases.allSatisfy { orders[$0.rawValue] == nil || $0 == .backpressure || $0 == .disk || $0 == .turn }
     nextEnd = orders.compactMap { $0?.until }.min() ?? .max
   }
 }
@@ -69,7 +72,8 @@ package struct Pause {
 extension Engine {
   func holdsBack(_ call: Call) -> Bool {
     let session = call.session
-    guard !session.gates.contains(.primaryLink), !session.gates.contains(.replica), !session.gates.contains(.loader) else { return false }
+    guard !session.gates.contains(.primaryLink), !session.gates.contains(.replica), !session.gates.contains(.loader)
+    else { return false }
     // The commands that a relay carries wait one by one.
     if pause.allCommands { return session.origin == nil || call.command.pointee.fullName != "replconf" }
     if pause.isForLag, call.isSentinelHello { return false }
@@ -147,14 +151,16 @@ extension Engine {
 extension Engine {
   /// See `Pause.isForLag`.
   package var writersLag: Bool { gates.contains(.paused) && pause.isForLag }
-  /// Whether the embedding program's writes may have to wait. Defined here because other modules would call `Gates` through a witness table.
+  /// Whether the embedding program's writes may have to wait. Defined here because other modules would call `Gates`
+  /// through a witness table.
   package var mayDelayWriters: Bool { !gates.isDisjoint(with: [.paused, .noLease]) }
   /// Nothing may change, not even by expiry.
   var holdsStill: Bool { gates.contains(.paused) && !pause.isForLag }
 }
 
 extension Call {
-  /// The hello messages of sentinels. They arrive on the same connection as their PINGs, so a delay would make this node look dead.
+  /// The hello messages of sentinels. They arrive on the same connection as their PINGs, so a delay would make this
+  /// node look dead.
   var isSentinelHello: Bool {
     count == 3 && command.pointee.fullName == "publish" && self[1].buffer.elementsEqual("__sentinel__:hello".utf8)
   }

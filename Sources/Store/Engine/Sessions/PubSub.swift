@@ -29,7 +29,9 @@ package struct PubSub {
   package var shardChannelCount: Int { shardChannels.count }
   package var patternCount: Int { patterns.count }
   package var channelNames: [[UInt8]] { channels.keys.map(\.bytes).sorted { $0.lexicographicallyPrecedes($1) } }
-  package var shardChannelNames: [[UInt8]] { shardChannels.keys.map(\.bytes).sorted { $0.lexicographicallyPrecedes($1) } }
+  package var shardChannelNames: [[UInt8]] {
+    shardChannels.keys.map(\.bytes).sorted { $0.lexicographicallyPrecedes($1) }
+  }
   package func subscriberCount(_ channel: [UInt8]) -> Int { channels[ByteName(channel)]?.count ?? 0 }
   package func shardSubscriberCount(_ channel: [UInt8]) -> Int { shardChannels[ByteName(channel)]?.count ?? 0 }
 
@@ -71,7 +73,8 @@ package struct PubSub {
     }
   }
 
-  /// Subscribes for the embedding program. The session is not in the engine's table, so CLIENT KILL and the limits of clients do not end it.
+  /// Subscribes for the embedding program. The session is not in the engine's table, so CLIENT KILL and the limits of
+  /// clients do not end it.
   ///
   /// - Parameter listener: nil for a subscriber of another member, which is only counted here
   package mutating func addListener(to names: [[UInt8]], _ kind: SubscriptionKind, _ listener: Listener?) -> Session {
@@ -87,9 +90,11 @@ package struct PubSub {
     removeAll(of: session)
   }
 
-  /// Writes the message to the buffers of all subscribers, and calls `receive` for each. Returns the number of deliveries.
+  /// Writes the message to the buffers of all subscribers, and calls `receive` for each. Returns the number of
+  /// deliveries.
   func deliver(
-    _ message: UnsafeRawBufferPointer, to channel: UnsafeRawBufferPointer, sharded: Bool, skipsPatterns: Bool, _ receive: (Session) -> Void
+    _ message: UnsafeRawBufferPointer, to channel: UnsafeRawBufferPointer, sharded: Bool, skipsPatterns: Bool,
+    _ receive: (Session) -> Void
   ) -> Int {
     var count = 0
     // All listeners share one copy.

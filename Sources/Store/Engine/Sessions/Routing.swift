@@ -1,4 +1,5 @@
-/// Decides where a client's command runs in a cluster: here, here after the leader has named its position, or on the leader.
+/// Decides where a client's command runs in a cluster: here, here after the leader has named its position, or on the
+/// leader.
 package struct Routing {
   unowned(unsafe) let engine: Engine
 
@@ -22,17 +23,25 @@ package struct Routing {
   func defers(_ call: Call) -> Bool {
     let session: Session = call.session
     guard let deferral = session.deferral, !engine.gates.contains(.busy) else { return false }
-    let kind: Deferral.Kind? = session.gates.isDisjoint(with: Self.neverDeferred) && !isBarred(call) ? kind(of: call, deferral) : nil
+    let kind: Deferral.Kind? =
+      session.gates.isDisjoint(with: Self.neverDeferred) && !isBarred(call) ? kind(of: call, deferral) : nil
     let flags: CommandFlags = call.command.pointee.flags
     let isQueued: Bool = session.gates.contains(.inMulti) && !flags.contains(.notQueued)
     if session.gates.contains(.confirmed) {
-      let onlyReads: Bool = session.gates.contains(.inMulti) ? session.transaction.commonFlags.contains(.readonly) : !call.movesCursor
+      let onlyReads: Bool =
+        session.gates.contains(.inMulti) ? session.transaction.commonFlags.contains(.readonly) : !call.movesCursor
       deferral.note(kind != .read || isQueued ? .final : onlyReads ? .reads : .readsAndMore, from: session.reply.count)
     }
     if session.gates.contains(.undeferred), !isQueued {
-      if call.command.pointee.fullName == "exec" { forEachQueued(of: session, keepScript) } else { keepScript(of: call) }
+      if call.command.pointee.fullName == "exec" {
+        forEachQueued(of: session, keepScript)
+      } else {
+        keepScript(of: call)
+      }
     }
-    guard let kind, !engine.belongsToPrimary(call, engine.flags(of: call).any), !engine.gates.contains(.moved) else { return false }
+    guard let kind, !engine.belongsToPrimary(call, engine.flags(of: call).any), !engine.gates.contains(.moved) else {
+      return false
+    }
     guard !isQueued || !flags.contains(.noMulti),
       !session.gates.contains(.restricted) || engine.isAllowed(session, call.command, call.arguments, call.count)
     else { return false }
@@ -78,7 +87,8 @@ package struct Routing {
     if name.hasPrefix("ft.") || name.hasPrefix("wait") { deferral.ties.areNeeded = true }
   }
 
-  /// Whether the mode of the connection forbids the command on any member. That error must not be hidden by one about the leader.
+  /// Whether the mode of the connection forbids the command on any member. That error must not be hidden by one about
+  /// the leader.
   func isBarred(_ call: Call) -> Bool {
     let gates: Session.Gates = call.session.gates
     return gates.contains(.subscribed)
@@ -102,12 +112,15 @@ package struct Routing {
 
   /// For an EXEC whose watches have ended with their leader.
   func keepScripts(ofOutdated session: Session) {
-    if session.deferral?.ties.watchesKeys == true || engine.gates.contains(.notLeader) { forEachQueued(of: session, keepScript) }
+    if session.deferral?.ties.watchesKeys == true || engine.gates.contains(.notLeader) {
+      forEachQueued(of: session, keepScript)
+    }
   }
 
   /// Whether a transaction without writes has a command that would go to the leader by itself.
   private func queuePrefersLeader(of session: Session, _ deferral: Deferral) -> Bool {
-    guard session.transaction.flags.contains(.prefersLeader) || !session.transaction.commonFlags.contains(.readonly) else { return false }
+    guard session.transaction.flags.contains(.prefersLeader) || !session.transaction.commonFlags.contains(.readonly)
+    else { return false }
     var (prefers, isSeparable): (Bool, Bool) = (false, true)
     forEachQueued(of: session) { call in
       if kind(of: call, deferral) == .forward { prefers = true }
@@ -127,7 +140,9 @@ package struct Routing {
       return rules.writes && !onlyReads ? .forward : read
     }
     if flags.contains(.write) { return rules.writes ? .forward : nil }
-    if !flags.isDisjoint(with: .touchesData) { return read != nil && rules.writes && call.prefersLeader ? .forward : read }
+    if !flags.isDisjoint(with: .touchesData) {
+      return read != nil && rules.writes && call.prefersLeader ? .forward : read
+    }
     if call.countsSubscribers { return rules.writes && rules.subscribers ? .forward : nil }
     if flags.contains(.mayReplicate) { return rules.writes && !call.isSentinelHello ? .forward : nil }
     if flags.contains(.admin) { return rules.reads && call.isOrder ? .forward : nil }
@@ -148,7 +163,8 @@ package struct Routing {
     return !queued.isDisjoint(with: [.touchesData, .runsScript]) || session.transaction.watchCount > 0 ? read : nil
   }
 
-  /// For a command that has waited in vain for a leader. This member's own answer would be partial, or an error that clients do not retry.
+  /// For a command that has waited in vain for a leader. This member's own answer would be partial, or an error that
+  /// clients do not retry.
   func needsLeader(_ call: Call) -> Bool {
     let (session, flags): (Session, CommandFlags) = (call.session, call.command.pointee.flags)
     guard let deferral = session.deferral, !flags.contains(.admin) else { return false }
@@ -163,8 +179,10 @@ package struct Routing {
 
   /// Takes a command that has arrived after a deferred one.
   @inline(never)
-  func setAside(_ session: Session, _ record: UnsafeMutablePointer<CommandRecord>?, _ arguments: UnsafePointer<ArgumentView>, _ count: Int)
-  {
+  func setAside(
+    _ session: Session, _ record: UnsafeMutablePointer<CommandRecord>?, _ arguments: UnsafePointer<ArgumentView>,
+    _ count: Int
+  ) {
     guard let deferral = session.deferral else { return }
     // CLIENT CACHING applies to one command, and keys that are tracked here survive a change of the leader.
     if deferral.isOpen, let record, Self.joinsRun(record.pointee.flags), !record.pointee.hasSubcommands,
@@ -180,8 +198,8 @@ package struct Routing {
     Self.encode(arguments, count, into: &deferral.later)
   }
 
-  /// Only whole requests are set aside. Anything else stays with the driver until the deferred commands have run: they must not meet the
-  /// parser's state of a later request, and a protocol error must follow their replies.
+  /// Only whole requests are set aside. Anything else stays with the driver until the deferred commands have run: they
+  /// must not meet the parser's state of a later request, and a protocol error must follow their replies.
   static func beginsWithWholeRequest(_ input: UnsafeRawBufferPointer, limits: RequestParser.Limits) -> Bool {
     guard input.first == UInt8(ascii: "*") else {
       guard let newline: Int = input.firstIndex(of: 10), newline <= RequestParser.inlineBytesMax else { return false }
@@ -198,8 +216,8 @@ package struct Routing {
     for i in 0..<count { RESPCommand.bulk(arguments[i].buffer, into: &bytes) }
   }
 
-  /// The leader has changed. Returns whether a client that waits for keys goes on: a reader here, and any other at the next leader, as it
-  /// has taken nothing so far.
+  /// The leader has changed. Returns whether a client that waits for keys goes on: a reader here, and any other at the
+  /// next leader, as it has taken nothing so far.
   func continues(_ wait: KeyWait) -> Bool {
     let session: Session = wait.session
     if session.gates.contains(.deferring) { return true }
@@ -228,7 +246,8 @@ package struct Routing {
   ///   - name: nil for the other server itself
   ///   - foreign: that user on the other server, if it is restricted there
   package func impersonate(_ name: [UInt8]?, foreign: User?, in session: Session) {
-    let isKnown: Bool = session.user?.name == name && session.gates.intersection([.forwarded, .unauthenticated]) == .forwarded
+    let isKnown: Bool =
+      session.user?.name == name && session.gates.intersection([.forwarded, .unauthenticated]) == .forwarded
     if isKnown, foreign == nil, session.secondUser == nil { return }
     session.gates.insert(.forwarded)
     // `off` only prevents new logins, and the client's member has checked that of a shared user by the same rules.
@@ -236,7 +255,9 @@ package struct Routing {
     if !isKnown { engine.logIn(session, asFirstOf: [name ?? AccessControl.defaultName], evenIfOff: isShared) }
     session.secondUser = foreign?.limits == session.user?.limits ? nil : foreign
     engine.updateAccess(of: session)
-    if session.user?.name != name ?? AccessControl.defaultName || !isKnown && !isShared && session.user?.rights.isOn != true {
+    if session.user?.name != name ?? AccessControl.defaultName
+      || !isKnown && !isShared && session.user?.rights.isOn != true
+    {
       session.gates.insert(.unauthenticated)
     }
   }
@@ -250,7 +271,11 @@ package struct Routing {
       return rules.writes ? nil : CommandError("READONLY The leader does not have 'tern-forward yes'.")
     }
     let name: String = call.command.pointee.fullName
-    if call.isOrder || call.countsSubscribers || Self.leadersCommands.contains(name) || Self.harmlessCommands.contains(name) { return nil }
+    if call.isOrder || call.countsSubscribers || Self.leadersCommands.contains(name)
+      || Self.harmlessCommands.contains(name)
+    {
+      return nil
+    }
     if ForwardedTransaction.setsMode(call) { return nil }
     return CommandError("ERR '\(name)' cannot be forwarded to the leader")
   }
@@ -262,7 +287,9 @@ extension Call {
   }
 
   /// The server keeps this cursor, so a second attempt would skip rows.
-  var movesCursor: Bool { command.pointee.flags.contains(.prefersLeader) && command.pointee.fullName == "ft.cursor|read" }
+  var movesCursor: Bool {
+    command.pointee.flags.contains(.prefersLeader) && command.pointee.fullName == "ft.cursor|read"
+  }
 
   var opensCursor: Bool { command.pointee.fullName == "ft.aggregate" && prefersLeader }
   package var awaitsCopies: Bool { command.pointee.fullName == "wait" || command.pointee.fullName == "waitaof" }
@@ -274,5 +301,7 @@ extension Call {
   }
 
   /// A change of the members or of the leader.
-  fileprivate var isOrder: Bool { command.pointee.fullName == "tern|handover" || command.pointee.fullName == "tern|members" && count > 2 }
+  fileprivate var isOrder: Bool {
+    command.pointee.fullName == "tern|handover" || command.pointee.fullName == "tern|members" && count > 2
+  }
 }

@@ -1,5 +1,5 @@
-/// Exchanges data between a driver and a session at the end of a turn under the lock. There is a single call, since calls between modules
-/// are expensive.
+/// Exchanges data between a driver and a session at the end of a turn under the lock. There is a single call, since
+/// calls between modules are expensive.
 extension Session {
   package struct TurnEnd {
     /// The size of the replies in the driver's buffer.
@@ -14,6 +14,7 @@ extension Session {
   package func endTurn(output: ReplyBuffer) -> TurnEnd {
     let replyBytes = held == nil ? reply.move(to: output) : 0
     return TurnEnd(
-      replyBytes: replyBytes, neededBytes: hot.pointee.neededBytes, isStopped: !hot.pointee.gates.isDisjoint(with: [.blocked, .closing]))
+      replyBytes: replyBytes, neededBytes: hot.pointee.neededBytes,
+      isStopped: !hot.pointee.gates.isDisjoint(with: [.blocked, .closing]))
   }
 }

@@ -108,7 +108,8 @@ package final class Session {
   package var libraryVersion: [UInt8] = []
   /// nil for the server itself: calls of the embedding program and the primary's stream.
   @exclusivity(unchecked) package var user: User? { didSet { hot.pointee.rights = nil } }
-  /// For a forwarded client: its user on its own member, if that has other rights than `user`. Both must allow a command.
+  /// For a forwarded client: its user on its own member, if that has other rights than `user`. Both must allow a
+  /// command.
   @exclusivity(unchecked) var secondUser: User?
   /// By AUTH, or because no login was required when the client connected.
   var hasLoggedIn = false
@@ -229,8 +230,8 @@ extension Session {
 
 /// The reason why a session waits. Whatever unblocks it writes the reply.
 package enum BlockedState: Sendable {
-  /// WAIT: until `replicas` have the log up to `offset`. With `local`, WAITAOF: until this number of local files, 0 or 1, and those of
-  /// `replicas` have it on disk. `deadline` is in `Engine.steadyTime`, or nil for none.
+  /// WAIT: until `replicas` have the log up to `offset`. With `local`, WAITAOF: until this number of local files, 0 or
+  /// 1, and those of `replicas` have it on disk. `deadline` is in `Engine.steadyTime`, or nil for none.
   case wait(offset: Int64, local: Int?, replicas: Int, deadline: Int64?)
   /// BLPOP and similar commands: until one of the keys can serve it.
   case keys(KeyWait)

@@ -27,7 +27,10 @@ package struct Transaction {
         let count: Int = header.pointee
         let hash: UInt64 = count > 1 ? engine.hash(views[1].bytes, views[1].count) : 0
         let reply: ReplyBuffer = reply ?? session.reply
-        body(Call(engine: engine, session: session, command: command, arguments: views, count: count, firstHash: hash, reply: reply))
+        body(
+          Call(
+            engine: engine, session: session, command: command, arguments: views, count: count, firstHash: hash,
+            reply: reply))
       }
     }
   }
@@ -35,8 +38,8 @@ package struct Transaction {
   /// The flags that any of the queued commands has, and those that all of them have.
   var flags: CommandFlags = []
   var commonFlags = CommandFlags.all
-  /// The value is true if the key had already expired at WATCH but was not removed yet. Then its removal is not a change. This is a
-  /// dictionary, as a client may watch very many keys.
+  /// The value is true if the key had already expired at WATCH but was not removed yet. Then its removal is not a
+  /// change. This is a dictionary, as a client may watch very many keys.
   var watched: [Watches.Key: Bool] = [:]
   /// The size of the queue in bytes.
   package internal(set) var queuedBytes = 0
@@ -100,7 +103,8 @@ extension Engine {
     return (flags.union(call.session.transaction.flags), flags.intersection(call.session.transaction.commonFlags))
   }
 
-  /// While memory is short, a transaction can still read and delete, as in Redis 7.4. But its queue must not grow without limit.
+  /// While memory is short, a transaction can still read and delete, as in Redis 7.4. But its queue must not grow
+  /// without limit.
   func growsLongQueue(_ call: Call) -> Bool {
     guard call.session.transaction.queuedBytes >= 16 << 20 else { return false }
     let name = call.command.pointee.fullName
@@ -146,7 +150,9 @@ extension Engine {
   }
 
   func performQueued(_ call: Call) {
-    guard call.session.gates.contains(.restricted), let error: CommandError = refusalInExec(call) else { return perform(call) }
+    guard call.session.gates.contains(.restricted), let error: CommandError = refusalInExec(call) else {
+      return perform(call)
+    }
     call.command.pointee.rejected &+= 1
     statistics.noteError(error.code)
     call.reply.error(error)

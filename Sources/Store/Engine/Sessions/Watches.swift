@@ -50,8 +50,8 @@ package final class Watches {
     for session in sessions { breakWatch(of: session, changed, exists: exists) }
   }
 
-  /// For FLUSHALL, FLUSHDB, SWAPDB and full syncs: every existing watched key in these databases counts as changed. Call this before the
-  /// change.
+  /// For FLUSHALL, FLUSHDB, SWAPDB and full syncs: every existing watched key in these databases counts as changed.
+  /// Call this before the change.
   func breakAll(inDatabases indices: Set<Int>) {
     guard databases.hot.pointee.watchers > 0 else { return }
     for (watched, sessions) in watchers where indices.contains(watched.database) {
@@ -60,7 +60,8 @@ package final class Watches {
     }
   }
 
-  /// For SWAPDB: compares each watched key with the one that replaces it. Expired keys count as missing. Call this before the exchange.
+  /// For SWAPDB: compares each watched key with the one that replaces it. Expired keys count as missing. Call this
+  /// before the exchange.
   func breakAll(bySwapping a: Int, _ b: Int) {
     guard databases.hot.pointee.watchers > 0 else { return }
     for (watched, sessions) in watchers where watched.database == a || watched.database == b {
@@ -88,7 +89,9 @@ package final class Watches {
   }
 
   /// nil if the key does not exist.
-  private func isExpired(_ watched: Key) -> Bool? { databases.entry(watched.key, in: watched.database)?.isExpired(at: databases.now) }
+  private func isExpired(_ watched: Key) -> Bool? {
+    databases.entry(watched.key, in: watched.database)?.isExpired(at: databases.now)
+  }
 
   /// A watched key that has expired since WATCH counts as changed. One that had expired before does not.
   func hasExpired(for session: Session) -> Bool {
@@ -104,7 +107,9 @@ package final class Watches {
   }
 
   /// A watched key has changed or expired.
-  package func isBroken(_ watch: HostWatch) -> Bool { watch.session.gates.contains(.watchBroken) || hasExpired(for: watch.session) }
+  package func isBroken(_ watch: HostWatch) -> Bool {
+    watch.session.gates.contains(.watchBroken) || hasExpired(for: watch.session)
+  }
 
   package func end(_ watch: HostWatch) { removeAll(of: watch.session) }
 }

@@ -1,8 +1,11 @@
-/// What a leader adds to its log about the writes of a forwarded client, so that the client's own member recognizes them.
+/// What a leader adds to its log about the writes of a forwarded client, so that the client's own member recognizes
+/// them.
 package final class WriteSignature {
-  /// A receipt is the message `label database reply` on this channel. It is the last effect of its unit, so a log has both or neither.
+  /// A receipt is the message `label database reply` on this channel. It is the last effect of its unit, so a log has
+  /// both or neither.
   package static let receiptChannel: String = "__tern:reply"
-  /// Longer replies are left out of their receipts. An element has been in the log before, while a transaction may read much and write little.
+  /// Longer replies are left out of their receipts. An element has been in the log before, while a transaction may read
+  /// much and write little.
   private static let replyBytesMax: (blocking: Int, other: Int) = (64 << 10, 4 << 10)
 
   /// For CLIENT TRACKING NOLOOP: a command that precedes each unit.

@@ -1,7 +1,8 @@
 /// The keyspace's hash: a multiply-and-fold mix in the manner of wyhash, 3-5 ns for a short key.
 ///
-/// All three secrets are random for each process (they are arguments, so that a simulation can fix them). With published constants a client
-/// could choose keys that make one factor of a product zero, and so collide for every seed.
+/// All three secrets are random for each process (they are arguments, so that a simulation can fix them). With
+/// published constants a client could choose keys that make one factor of a product zero, and so collide for every
+/// seed.
 package struct ByteHash: Sendable {
   let seed: UInt64
   let secret0: UInt64
@@ -26,7 +27,8 @@ package struct ByteHash: Sendable {
         b = (load4(bytes, count &- 4) &<< 32) | load4(bytes, count &- 4 &- middle)
       } else if count > 0 {
         a =
-          (UInt64(bytes.load(as: UInt8.self)) &<< 16) | (UInt64(bytes.load(fromByteOffset: count &>> 1, as: UInt8.self)) &<< 8)
+          (UInt64(bytes.load(as: UInt8.self)) &<< 16)
+          | (UInt64(bytes.load(fromByteOffset: count &>> 1, as: UInt8.self)) &<< 8)
           | UInt64(bytes.load(fromByteOffset: count &- 1, as: UInt8.self))
         b = 0
       } else {
@@ -58,7 +60,9 @@ package struct ByteHash: Sendable {
 func load8(_ p: UnsafeRawPointer, _ offset: Int) -> UInt64 { p.loadUnaligned(fromByteOffset: offset, as: UInt64.self) }
 
 @inline(__always)
-func load4(_ p: UnsafeRawPointer, _ offset: Int) -> UInt64 { UInt64(p.loadUnaligned(fromByteOffset: offset, as: UInt32.self)) }
+func load4(_ p: UnsafeRawPointer, _ offset: Int) -> UInt64 {
+  UInt64(p.loadUnaligned(fromByteOffset: offset, as: UInt32.self))
+}
 
 @inline(__always)
 func bytesEqual(_ a: UnsafeRawPointer, _ b: UnsafeRawPointer, _ count: Int) -> Bool {

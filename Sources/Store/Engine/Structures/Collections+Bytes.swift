@@ -1,6 +1,7 @@
 /// How much memory a value takes.
 extension Heap {
-  /// The memory behind an entry's pointer. Estimated from a sample of the elements if the collection is large, otherwise exact.
+  /// The memory behind an entry's pointer. Estimated from a sample of the elements if the collection is large,
+  /// otherwise exact.
   static func valueBytes(_ type: ValueType, _ layout: ValueLayout, _ block: Block, samples: Int) -> Int {
     switch layout {
     // A small hash whose fields have expiry times.
@@ -14,7 +15,8 @@ extension Heap {
     switch type {
     case .hash, .set: return sizedBytes(block) + FieldTable(block).table.byteCount(samples: samples)
     case .list: return listBytes(ListRoot(block), samples: samples)
-    case .sortedSet: return sizedBytes(block) + FieldTable(block).table.byteCount(samples: samples) + LargeSortedSet(block).treeBytes
+    case .sortedSet:
+      return sizedBytes(block) + FieldTable(block).table.byteCount(samples: samples) + LargeSortedSet(block).treeBytes
     case .stream: return streamBytes(StreamView(block), samples: samples)
     case .module: return ValueHeap.type(of: block).byteCount(block)
     case .string: return sizedBytes(block)

@@ -11,17 +11,21 @@ extension Heap {
     var owner: (any HeapValue.Type)?
   }
 
-  /// The number of steps (elements or nodes) that are done at once when a value is removed. Small values are gone when the command ends.
+  /// The number of steps (elements or nodes) that are done at once when a value is removed. Small values are gone when
+  /// the command ends.
   static let promptSteps = 256
 
-  /// Releases a collection's block. For a large tree, the first steps of dismantling are done at once, the rest by `continueDeferredFrees`.
+  /// Releases a collection's block. For a large tree, the first steps of dismantling are done at once, the rest by
+  /// `continueDeferredFrees`.
   func discardCollection(_ type: ValueType, _ layout: ValueLayout, _ block: Block) {
     guard layout == .tree || (type == .hash && layout == HashView.timedTree) else { return discard(block, .sized) }
     discard(DeferredFree(type: type, root: block))
   }
 
   /// The same for a value that belongs to no key.
-  func discard(_ root: Block, of owner: any HeapValue.Type) { discard(DeferredFree(type: .module, root: root, owner: owner)) }
+  func discard(_ root: Block, of owner: any HeapValue.Type) {
+    discard(DeferredFree(type: .module, root: root, owner: owner))
+  }
 
   private func discard(_ value: DeferredFree) {
     var value: DeferredFree = value
@@ -55,7 +59,9 @@ extension Heap {
     case .list: dismantleList(&value, steps: steps)
     case .stream: dismantleStream(value.root, &value.next, steps: steps)
     case .sortedSet: dismantleSortedSet(&value, steps: steps)
-    case .module: (value.owner ?? ValueHeap.type(of: value.root)).free(value.root, in: ValueHeap(self), from: &value.next, steps: steps)
+    case .module:
+      (value.owner ?? ValueHeap.type(of: value.root)).free(
+        value.root, in: ValueHeap(self), from: &value.next, steps: steps)
     case .string: finish(&value)
     }
   }

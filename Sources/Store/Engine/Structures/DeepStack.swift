@@ -1,7 +1,8 @@
 public import CTern
 
-/// Runs recursive code: scripts, and the parsers and evaluators of JSON, paths, queries and patterns. Their limits count levels, which is the
-/// same on every thread, but a thread of the embedding program may have too little stack for them. Then `body` runs on a spare one.
+/// Runs recursive code: scripts, and the parsers and evaluators of JSON, paths, queries and patterns. Their limits
+/// count levels, which is the same on every thread, but a thread of the embedding program may have too little stack for
+/// them. Then `body` runs on a spare one.
 @usableFromInline
 package enum DeepStack {
   @inlinable @inline(__always)
@@ -24,7 +25,9 @@ package enum DeepStack {
   private static func onSpareStack(_ body: () -> Void) {
     withoutActuallyEscaping(body) { body in
       var body: () -> Void = body
-      _ = withUnsafeMutablePointer(to: &body) { tern_call_on_deep_stack({ $0?.assumingMemoryBound(to: (() -> Void).self).pointee() }, $0) }
+      _ = withUnsafeMutablePointer(to: &body) {
+        tern_call_on_deep_stack({ $0?.assumingMemoryBound(to: (() -> Void).self).pointee() }, $0)
+      }
     }
   }
 }

@@ -1,8 +1,9 @@
 internal import CTern
 
-/// Shortens the input of a 64-bit CRC (reflected, without inversions) if the processor can multiply polynomials: it reduces any number of
-/// bytes to 16 with the same remainder, at several bytes per cycle. Tables take a cycle or two per byte. Source: Gopal et al., Fast CRC
-/// Computation for Generic Polynomials Using PCLMULQDQ Instruction, Intel 2009.
+/// Shortens the input of a 64-bit CRC (reflected, without inversions) if the processor can multiply polynomials: it
+/// reduces any number of bytes to 16 with the same remainder, at several bytes per cycle. Tables take a cycle or two
+/// per byte. Source: Gopal et al., Fast CRC Computation for Generic Polynomials Using PCLMULQDQ Instruction,
+/// Intel 2009.
 package struct PolynomialFold: Sendable {
   private let near: (UInt64, UInt64)
   private let far: (UInt64, UInt64)
@@ -25,7 +26,8 @@ package struct PolynomialFold: Sendable {
     return value
   }
 
-  /// Calls `body` with 16 bytes that replace the first `64 * n` of `bytes`, preceded by `state`; returns how many bytes they replace.
+  /// Calls `body` with 16 bytes that replace the first `64 * n` of `bytes`, preceded by `state`; returns how many bytes
+  /// they replace.
   package func fold(_ bytes: UnsafeRawBufferPointer, state: UInt64, _ body: (UnsafeRawBufferPointer) -> Void) -> Int {
     let count = bytes.count & ~63
     guard count > 0, let base = bytes.baseAddress else { return 0 }

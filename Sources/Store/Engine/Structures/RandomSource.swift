@@ -1,5 +1,5 @@
-/// Wraps a generator in a concrete type. The compiler cannot specialize code that uses an `any RandomNumberGenerator`, which makes it
-/// much slower.
+/// Wraps a generator in a concrete type. The compiler cannot specialize code that uses an `any RandomNumberGenerator`,
+/// which makes it much slower.
 package struct RandomSource: RandomNumberGenerator {
   private var generator: any RandomNumberGenerator
 

@@ -1,7 +1,7 @@
 internal import CTern
 
-/// Walks over a value's elements. It can stop between any two and continue later, on any thread, so that a snapshot can be written in
-/// pieces. The value must not change meanwhile.
+/// Walks over a value's elements. It can stop between any two and continue later, on any thread, so that a snapshot can
+/// be written in pieces. The value must not change meanwhile.
 
 /// A list's listpacks, head to tail.
 package struct ListWalk {

@@ -1,4 +1,5 @@
-/// The settings of CLIENT TRACKING for a connection. Source: https://redis.io/docs/latest/develop/reference/client-side-caching/
+/// The settings of CLIENT TRACKING for a connection. Source:
+/// https://redis.io/docs/latest/develop/reference/client-side-caching/
 package struct SessionTracking {
   package var isBroadcasting = false
   package var isOptIn = false
@@ -32,7 +33,8 @@ package struct TrackingTable {
   struct Prefix {
     var bytes: [UInt8]
     var sessions: [Int64] = []
-    /// Keys that have changed since the last message, each with the session that changed it last (0 if it does not track keys).
+    /// Keys that have changed since the last message, each with the session that changed it last (0 if it does not
+    /// track keys).
     var changed: [[UInt8]: Int64] = [:]
   }
   enum Message {

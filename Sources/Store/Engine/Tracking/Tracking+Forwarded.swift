@@ -1,4 +1,5 @@
-/// Only the leader knows which keys a forwarded command reads, and when. So it tracks them, and its invalidations travel with the replies.
+/// Only the leader knows which keys a forwarded command reads, and when. So it tracks them, and its invalidations
+/// travel with the replies.
 extension Tracking {
   /// On the leader, before the commands of a follower's client.
   package func prepare(forwarded session: Session, remembers: Bool, isNoLoop: Bool) {

@@ -10,12 +10,15 @@ package final class Tracking {
   private var keysMax: Int = EngineSettings().trackingKeysMax
   /// The session whose command is being executed, if it tracks keys. It is notified of its own changes after the reply.
   unowned(unsafe) var tracker: Session?
-  /// On a follower: the session with NOLOOP that has caused the next unit of the stream; 0 for none. See `Session.signature`.
+  /// On a follower: the session with NOLOOP that has caused the next unit of the stream; 0 for none. See
+  /// `Session.signature`.
   package var writer: Int64 = 0
   /// The clients of a member that have just begun broadcast tracking. The member empties this after each event.
   @exclusivity(unchecked) package var newBroadcasters: [Session] = []
 
-  init(_ sessions: SessionTable, _ memory: ClientMemory, _ notices: PendingNotices, _ hot: UnsafeMutablePointer<Engine.Hot>) {
+  init(
+    _ sessions: SessionTable, _ memory: ClientMemory, _ notices: PendingNotices, _ hot: UnsafeMutablePointer<Engine.Hot>
+  ) {
     (self.sessions, self.memory, self.notices, self.hot) = (sessions, memory, notices, hot)
   }
 
@@ -45,7 +48,9 @@ package final class Tracking {
   // MARK: commands of sessions with special gates
 
   func beginSpecial(_ call: Call) {
-    if call.session.gates.contains(.noTouch), call.command.pointee.fullName != "touch" { hot.pointee.accessMode = .untouched }
+    if call.session.gates.contains(.noTouch), call.command.pointee.fullName != "touch" {
+      hot.pointee.accessMode = .untouched
+    }
     if call.session.tracking != nil { tracker = call.session }
     if call.session.gates.contains(.signsWrites), !call.engine.isInTransaction { call.session.signature?.begin(call) }
   }
@@ -54,7 +59,9 @@ package final class Tracking {
   func rememberKeys(of call: Call, for session: Session) {
     // A script may name keys that it does not read. Its commands come here one by one.
     let flags: CommandFlags = call.command.pointee.flags
-    guard let state = session.tracking, state.remembers, flags.contains(.readonly), !flags.contains(.runsScript) else { return }
+    guard let state = session.tracking, state.remembers, flags.contains(.readonly), !flags.contains(.runsScript) else {
+      return
+    }
     let countBefore = table.keyCount
     for reference in KeyReference.find(call.command.pointee.spec, call.arguments, call.count) {
       table.remember(call.bytes(reference.index), session.id)
@@ -77,9 +84,12 @@ package final class Tracking {
     }
   }
 
-  /// A command of the stream has run outside of a transaction. Unless it only leads up to a unit, that unit is complete.
+  /// A command of the stream has run outside of a transaction. Unless it only leads up to a unit, that unit is
+  /// complete.
   func endReplay(of call: Call) {
-    guard writer != 0, !["select", "multi"].contains(call.command.pointee.fullName), !call.isReservedMessage else { return }
+    guard writer != 0, !["select", "multi"].contains(call.command.pointee.fullName), !call.isReservedMessage else {
+      return
+    }
     writer = 0
   }
 
@@ -94,7 +104,11 @@ package final class Tracking {
       guard let session = sessions[id], let state = session.tracking, !state.isBroadcasting else { continue }
       let isOwn = session === tracker
       if isOwn || id == writer, state.isNoLoop, !byLimit { continue }
-      if isOwn { session.tracking?.ownChanges.append(.keys([name])) } else { sendInvalidation(.keys([name]), to: session) }
+      if isOwn {
+        session.tracking?.ownChanges.append(.keys([name]))
+      } else {
+        sendInvalidation(.keys([name]), to: session)
+      }
     }
   }
 
@@ -109,8 +123,8 @@ package final class Tracking {
     }
   }
 
-  /// Sends one message for each prefix and client, with all keys that have changed since the last one. Called when the driver takes the
-  /// output.
+  /// Sends one message for each prefix and client, with all keys that have changed since the last one. Called when the
+  /// driver takes the output.
   package func sendBroadcasts() {
     guard table.hasBroadcasts else { return }
     table.hasBroadcasts = false
@@ -138,8 +152,8 @@ package final class Tracking {
     table.forgetAll()
   }
 
-  /// `tracking-table-max-keys`: forgets random keys and notifies their clients. It removes as many keys as the command has `added`, so that
-  /// the table cannot grow, and a few more, so that it gradually reaches a lower limit.
+  /// `tracking-table-max-keys`: forgets random keys and notifies their clients. It removes as many keys as the command
+  /// has `added`, so that the table cannot grow, and a few more, so that it gradually reaches a lower limit.
   private func limitKeys(added: Int) {
     guard keysMax > 0 else { return }
     var effort = 100 + added

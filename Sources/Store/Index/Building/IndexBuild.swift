@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// One step of the build of an `IndexSet`. Inserting keys in the order of their hashes would search and split pages all the time. So the
-/// build sorts them first, and fills each page once.
+/// One step of the build of an `IndexSet`. Inserting keys in the order of their hashes would search and split pages all
+/// the time. So the build sorts them first, and fills each page once.
 ///
 /// ```
 /// phase        a step                                                 a write meanwhile
@@ -10,8 +10,8 @@ internal import TernEngine
 /// catching up  updates changed documents, then reports duplicates     updates the trees
 /// ```
 ///
-/// The scan reads each document at most once, so the trees agree with each other after sorting, even where they are out of date. All state
-/// between steps is below the `IndexRoot`.
+/// The scan reads each document at most once, so the trees agree with each other after sorting, even where they are out
+/// of date. All state between steps is below the `IndexRoot`.
 struct IndexBuild {
   enum Phase {
     /// Keys with lower hashes have been read.
@@ -47,7 +47,9 @@ struct IndexBuild {
       if case .scanning(let position) = root.phase { scan(at: position, into: &sorter) }
       if case .sorting(_, let bytes) = root.phase {
         var done: Int = 0
-        while done < batchBytes, !sorter.isFinished { done += sorter.step(batchBytes: batchBytes, place.heap, emit: append) }
+        while done < batchBytes, !sorter.isFinished {
+          done += sorter.step(batchBytes: batchBytes, place.heap, emit: append)
+        }
         root.phase = sorter.isFinished ? .catchingUp : .sorting(bytesLeft: sorter.byteCount, bytes: bytes)
       }
       root.sorter = sorter.stored(in: place.heap)
@@ -64,7 +66,9 @@ struct IndexBuild {
     let hash: ByteHash = place.reader.hash
     let heap: ValueHeap = place.heap
     for (i, entry) in entries.enumerated() {
-      if i + 2 < entries.count, set.layout.hasPrefix(of: entries[i + 2].keyBytes), case .bytes(let value)? = entries[i + 2].string {
+      if i + 2 < entries.count, set.layout.hasPrefix(of: entries[i + 2].keyBytes),
+        case .bytes(let value)? = entries[i + 2].string
+      {
         value.prefetch()
       }
       // The segment may have been merged with one that was scanned already.
@@ -72,7 +76,9 @@ struct IndexBuild {
       let postings: RawPostings = set.read(entry, id: id, at: place)
       guard !postings.bytes.isEmpty else { continue }
       sorter.add(postings.bytes, to: IndexRoot.documents, isUnique: false, heap)
-      postings.forEach { posting in posting.withKey(id) { sorter.add($0, to: posting.tree, isUnique: set.isUnique(posting), heap) } }
+      postings.forEach { posting in
+        posting.withKey(id) { sorter.add($0, to: posting.tree, isUnique: set.isUnique(posting), heap) }
+      }
     }
     root.phase = next.map(Phase.scanning) ?? .sorting(bytesLeft: sorter.byteCount, bytes: sorter.byteCount)
   }
@@ -81,7 +87,8 @@ struct IndexBuild {
     func values(_ key: RawBytes) -> RawBytes { key.first(key.count - 1 - key.id(inTree: tree).count) }
     for i in 0..<batch.count where batch.isUnique(i) {
       let isTaken: Bool =
-        i == 0 ? root.trees[tree].hasKey(withValues: values(batch[0])) : values(batch[i - 1]).compare(values(batch[i])) == 0
+        i == 0
+        ? root.trees[tree].hasKey(withValues: values(batch[0])) : values(batch[i - 1]).compare(values(batch[i])) == 0
       if isTaken { root.noteSuspect(batch[i].id(inTree: tree), place.heap) }
     }
     root.trees[tree].append(batch, place.heap)
@@ -92,7 +99,9 @@ struct IndexBuild {
       if let id: [UInt8] = root.changed.popLast(place.heap) {
         id.withUnsafeBytes { set.update($0, set.layout.key(of: $0).withUnsafeBytes(place.entry), at: place) }
       } else if let id: [UInt8] = root.suspects.popLast(place.heap) {
-        id.withUnsafeBytes { id in root.postings(of: id).forEach { if set.isUnique($0) { set.logClash(of: $0, id: id, at: place) } } }
+        id.withUnsafeBytes { id in
+          root.postings(of: id).forEach { if set.isUnique($0) { set.logClash(of: $0, id: id, at: place) } }
+        }
       } else {
         root.phase = .complete
         return

@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Unsorted keys for one tree: a stack of chunks on the heap. Only the top chunk changes, so a copy of this value is a snapshot.
+/// Unsorted keys for one tree: a stack of chunks on the heap. Only the top chunk changes, so a copy of this value is a
+/// snapshot.
 ///
 /// ```
 /// chunk   heap header │ the chunk below │ used bytes │ key …
@@ -17,7 +18,9 @@ struct KeyPile {
     let block: ValueBlock
 
     var below: Chunk? { block.load(fromByteOffset: 8, as: ValueBlock?.self).map(Chunk.init) }
-    var keys: RawBytes { RawBytes(start: block + Self.headerBytes, count: block.load(fromByteOffset: 16, as: Int.self)) }
+    var keys: RawBytes {
+      RawBytes(start: block + Self.headerBytes, count: block.load(fromByteOffset: 16, as: Int.self))
+    }
     fileprivate var freeBytes: Int { ValueHeap.byteCount(block) &- Self.headerBytes &- keys.count }
 
     fileprivate func setUsedBytes(_ count: Int) { block.storeBytes(of: count, toByteOffset: 16, as: Int.self) }
@@ -35,7 +38,8 @@ struct KeyPile {
   @inline(__always)
   mutating func append(_ key: RawBytes, isUnique: Bool, _ heap: ValueHeap) {
     let size: Int = Self.lengthBytes &+ key.count
-    let chunk: Chunk = if let top, top.freeBytes >= size { Chunk(block: heap.editable(top.block)) } else { newChunk(for: size, heap) }
+    let chunk: Chunk =
+      if let top, top.freeBytes >= size { Chunk(block: heap.editable(top.block)) } else { newChunk(for: size, heap) }
     let used: Int = chunk.keys.count
     let end: UnsafeMutableRawPointer = chunk.block + (Chunk.headerBytes &+ used)
     end.storeBytes(of: UInt16(truncatingIfNeeded: key.count) | (isUnique ? Self.uniqueFlag : 0), as: UInt16.self)
@@ -46,7 +50,8 @@ struct KeyPile {
   }
 
   private func newChunk(for size: Int, _ heap: ValueHeap) -> Chunk {
-    let chunk = Chunk(block: heap.allocateUninitialized(max(Page.bytes, Chunk.headerBytes + size) - ValueHeap.headerBytes))
+    let chunk = Chunk(
+      block: heap.allocateUninitialized(max(Page.bytes, Chunk.headerBytes + size) - ValueHeap.headerBytes))
     chunk.block.storeBytes(of: top?.block, toByteOffset: 8, as: ValueBlock?.self)
     chunk.setUsedBytes(0)
     return chunk

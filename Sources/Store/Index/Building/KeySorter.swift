@@ -2,9 +2,10 @@ internal import TernEngine
 
 /// Sorts the keys of all trees in bounded steps: a sample sort over a stack of `KeyPile`s.
 ///
-/// A pile that fits into one batch is sorted and handed out. A larger one is split: its first batch provides the splitters, and batch after
-/// batch is distributed among new piles, the one with the lowest keys on top. The scan finds keys in the order of their hashes, so a batch
-/// is a fair sample. Chunks are freed as they are read, so each key is in memory once.
+/// A pile that fits into one batch is sorted and handed out. A larger one is split: its first batch provides the
+/// splitters, and batch after batch is distributed among new piles, the one with the lowest keys on top. The scan finds
+/// keys in the order of their hashes, so a batch is a fair sample. Chunks are freed as they are read, so each key is in
+/// memory once.
 ///
 /// Between steps the piles are listed in one heap block, so rollbacks, snapshots and `maxmemory` include them.
 struct KeySorter {
@@ -50,7 +51,9 @@ struct KeySorter {
 
   /// Only before the first step.
   @inline(__always)
-  mutating func add(_ key: RawBytes, to tree: Int, isUnique: Bool, _ heap: ValueHeap) { stack[tree].append(key, isUnique: isUnique, heap) }
+  mutating func add(_ key: RawBytes, to tree: Int, isUnique: Bool, _ heap: ValueHeap) {
+    stack[tree].append(key, isUnique: isUnique, heap)
+  }
 
   /// Sorts about `batchBytes`, and returns the number of bytes.
   ///
@@ -67,7 +70,9 @@ struct KeySorter {
       return size
     }
     // Parts are uneven. With a margin, few have to be split again.
-    if isNewPile { beginSplit(into: min(size / (batchBytes * 5 / 8) + 1, Self.partsMax, batch.count), sample: batch, heap) }
+    if isNewPile {
+      beginSplit(into: min(size / (batchBytes * 5 / 8) + 1, Self.partsMax, batch.count), sample: batch, heap)
+    }
     distribute(batch, heap)
     while source.isEmpty, !splitters.isEmpty { splitters.discardTop(heap) }
     return size - source.byteCount

@@ -79,7 +79,8 @@ struct SortedBatch: ~Copyable {
       let header: UInt16 = bytes.loadUnaligned(fromByteOffset: start, as: UInt16.self)
       start &+= KeyPile.lengthBytes
       let item = Item(
-        start: UInt32(truncatingIfNeeded: start), length: header & ~KeyPile.uniqueFlag, isUnique: header >= KeyPile.uniqueFlag)
+        start: UInt32(truncatingIfNeeded: start), length: header & ~KeyPile.uniqueFlag,
+        isUnique: header >= KeyPile.uniqueFlag)
       (items + count).initialize(to: item)
       count &+= 1
       start &+= Int(item.length)
@@ -98,7 +99,8 @@ struct SortedBatch: ~Copyable {
 
   // MARK: sorting
 
-  /// A radix sort from the first byte, which skips the bytes that a group shares. It has its own stack, since keys can be long.
+  /// A radix sort from the first byte, which skips the bytes that a group shares. It has its own stack, since keys can
+  /// be long.
   private func sort() {
     let spare: UnsafeMutablePointer<Item> = .allocate(capacity: count)
     defer { spare.deallocate() }
@@ -129,7 +131,9 @@ struct SortedBatch: ~Copyable {
   }
 
   /// Orders a group by eight bits of its words. Sorts the small groups that result, and appends the others.
-  private func distribute(_ group: Group, shift: UInt64, through spare: UnsafeMutablePointer<Item>, _ groups: inout [Group]) {
+  private func distribute(
+    _ group: Group, shift: UInt64, through spare: UnsafeMutablePointer<Item>, _ groups: inout [Group]
+  ) {
     withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 256) { ends in
       ends.initialize(repeating: 0)
       var lowest: Int = 255

@@ -3,7 +3,8 @@ package import TernEngine
 /// Reads the indexed fields of documents, which are the keys with one prefix.
 package protocol DocumentSchema: AnyObject, Sendable {
   var layout: DocumentLayout { get }
-  /// Appends the values of all of `layout.fields`, in their order, to empty `values`. Called under the node's lock, with any bytes.
+  /// Appends the values of all of `layout.fields`, in their order, to empty `values`. Called under the node's lock,
+  /// with any bytes.
   func readFields(of value: RawBytes, id: RawBytes, into values: inout FieldValues) throws(DocumentError)
   /// Why a client must not store this entry, even if this node can read it.
   func objection(toStoring entry: Entry, at place: DerivedPlace) -> String?
@@ -97,7 +98,9 @@ package struct DocumentLayout: Sendable {
   }
 
   /// `(owner, opened)`
-  package func name(of index: Index) -> String { "(" + index.fields.map { fields[$0].name }.joined(separator: ", ") + ")" }
+  package func name(of index: Index) -> String {
+    "(" + index.fields.map { fields[$0].name }.joined(separator: ", ") + ")"
+  }
 
   package func key(of id: RawBytes) -> [UInt8] {
     ByteWriter.with(capacity: prefix.count + IDFormat.nameBytesMax(of: id)) { key in

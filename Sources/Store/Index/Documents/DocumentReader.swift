@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Turns keys into ids, and values into postings, without allocating. A result is valid until the next call of the same method.
+/// Turns keys into ids, and values into postings, without allocating. A result is valid until the next call of the same
+/// method.
 final class DocumentReader {
   /// The values of a larger document are not kept for reuse.
   private static let keptBytesMax: Int = 64 << 10
@@ -37,7 +38,9 @@ final class DocumentReader {
       // `withStringBytes` is slower, as it is not specialized for this module.
       try schema.readFields(of: value, id: id, into: &fields)
     } else {
-      try entry.withStringBytes { (value) throws(DocumentError) in try schema.readFields(of: value, id: id, into: &fields) }
+      try entry.withStringBytes { (value) throws(DocumentError) in
+        try schema.readFields(of: value, id: id, into: &fields)
+      }
     }
     return try RawPostings(fields, id: id, expiry: entry.expiry, layout, in: newRoom)
   }

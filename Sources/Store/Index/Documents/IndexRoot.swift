@@ -29,12 +29,17 @@ struct IndexRoot: HeapValue, @unchecked Sendable {
   init(indexes: Int, in heap: ValueHeap) {
     let count: Int = Self.firstIndex + indexes + Self.buildTrees
     block = heap.allocate(MemoryLayout<Header>.stride + count * MemoryLayout<ByteTree>.stride)
-    header.initialize(to: Header(treeCount: count, sorter: KeySorter(trees: Self.firstIndex + indexes).stored(in: heap)))
+    header.initialize(
+      to: Header(treeCount: count, sorter: KeySorter(trees: Self.firstIndex + indexes).stored(in: heap)))
     trees.initialize(repeating: ByteTree(), count: count)
   }
 
-  private var header: UnsafeMutablePointer<Header> { (block + ValueHeap.headerBytes).assumingMemoryBound(to: Header.self) }
-  var trees: UnsafeMutablePointer<ByteTree> { UnsafeMutableRawPointer(header + 1).assumingMemoryBound(to: ByteTree.self) }
+  private var header: UnsafeMutablePointer<Header> {
+    (block + ValueHeap.headerBytes).assumingMemoryBound(to: Header.self)
+  }
+  var trees: UnsafeMutablePointer<ByteTree> {
+    UnsafeMutableRawPointer(header + 1).assumingMemoryBound(to: ByteTree.self)
+  }
   private var treeCount: Int { header.pointee.treeCount }
   var hasRejections: Bool { trees[Self.foreign].count > 0 || trees[Self.unreadable].count > 0 }
 
@@ -60,13 +65,16 @@ struct IndexRoot: HeapValue, @unchecked Sendable {
     nonmutating set { trees[treeCount - 2] = newValue }
   }
 
-  /// The ids of documents that seem to violate a unique index. The other entry may be out of date until the build has caught up.
+  /// The ids of documents that seem to violate a unique index. The other entry may be out of date until the build has
+  /// caught up.
   var suspects: ByteTree {
     get { trees[treeCount - 1] }
     nonmutating set { trees[treeCount - 1] = newValue }
   }
 
-  func noteSuspect(_ id: RawBytes, _ heap: ValueHeap) { if suspects.count < Self.suspectsMax { suspects.insert(id, heap) } }
+  func noteSuspect(_ id: RawBytes, _ heap: ValueHeap) {
+    if suspects.count < Self.suspectsMax { suspects.insert(id, heap) }
+  }
 
   /// The entries that the indexes have for a document.
   func postings(of id: RawBytes) -> Postings {
@@ -78,11 +86,12 @@ struct IndexRoot: HeapValue, @unchecked Sendable {
     return postings
   }
 
-  /// The cursor has the number of a tree in 16 bits, and that of its discarded keys in 48. The sorter's piles are numbered after the trees,
-  /// and use the 48 bits for the address of their next chunk.
+  /// The cursor has the number of a tree in 16 bits, and that of its discarded keys in 48. The sorter's piles are
+  /// numbered after the trees, and use the 48 bits for the address of their next chunk.
   static func free(_ block: ValueBlock, in heap: ValueHeap, from cursor: inout UInt64?, steps: Int) -> Int {
     let root = IndexRoot(block)
-    let piles: UnsafeBufferPointer<KeyPile> = root.sorter.map(KeySorter.piles) ?? UnsafeBufferPointer(start: nil, count: 0)
+    let piles: UnsafeBufferPointer<KeyPile> =
+      root.sorter.map(KeySorter.piles) ?? UnsafeBufferPointer(start: nil, count: 0)
     var part: Int = Int((cursor ?? 0) >> 48)
     var done: Int = Int((cursor ?? 0) & (1 << 48 - 1))
     var left: Int = steps
@@ -95,7 +104,9 @@ struct IndexRoot: HeapValue, @unchecked Sendable {
         root.trees[part].discard(from: &done, steps: &left, heap)
         if done < root.trees[part].count { continue }
         done = 0
-      } else if let chunk: KeyPile.Chunk = ValueBlock(bitPattern: done).map(KeyPile.Chunk.init) ?? piles[part - root.treeCount].top {
+      } else if let chunk: KeyPile.Chunk = ValueBlock(bitPattern: done).map(KeyPile.Chunk.init)
+        ?? piles[part - root.treeCount].top
+      {
         done = Int(bitPattern: chunk.below?.block)
         heap.discard(chunk.block)
         left -= 1

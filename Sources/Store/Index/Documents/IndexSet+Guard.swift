@@ -2,8 +2,9 @@ package import TernEngine
 
 /// Decides which values a client may leave at the key of a document.
 ///
-/// A value that makes queries fail is always refused. A foreign value, such as a hash, only makes reads of that one key fail. It is
-/// tolerated where the key has another purpose: it holds such a value already, or has a name like `user:ada:cart`.
+/// A value that makes queries fail is always refused. A foreign value, such as a hash, only makes reads of that one key
+/// fail. It is tolerated where the key has another purpose: it holds such a value already, or has a name like
+/// `user:ada:cart`.
 extension IndexSet: RecordGuard {
   package func toleratesForeignValue(at key: RawBytes, _ place: DerivedPlace) -> Bool? {
     guard reader.id(of: key) != nil else { return nil }
@@ -16,14 +17,18 @@ extension IndexSet: RecordGuard {
   package func objection(to entry: Entry) -> String? {
     guard let id: RawBytes = reader.id(of: entry.keyBytes) else { return nil }
     return DeepStack.run {
-      do throws(DocumentError) { _ = try reader.postings(of: entry, id: id) } catch { return error.isForeign ? nil : error.reason }
+      do throws(DocumentError) { _ = try reader.postings(of: entry, id: id) } catch {
+        return error.isForeign ? nil : error.reason
+      }
       return nil
     }
   }
 
   /// Returns true if the present command will be undone because of this error.
   func refuses(_ entry: Entry, _ error: DocumentError, at place: DerivedPlace) -> Bool {
-    guard place.checks.isChecking, !error.isForeign || !place.checks.toleratesForeignValue(at: entry.keyBytes) else { return false }
+    guard place.checks.isChecking, !error.isForeign || !place.checks.toleratesForeignValue(at: entry.keyBytes) else {
+      return false
+    }
     place.checks.refuse(entry.keyBytes, error.reason)
     return true
   }

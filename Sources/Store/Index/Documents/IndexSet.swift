@@ -2,8 +2,8 @@ package import TernEngine
 
 /// The indexes of one set of documents in one engine.
 ///
-/// `IndexBuild` fills them. After that there is one way to change them: `update` looks at a document, and makes the indexes agree with it. It
-/// does not matter how the key has changed, or whether it has.
+/// `IndexBuild` fills them. After that there is one way to change them: `update` looks at a document, and makes the
+/// indexes agree with it. It does not matter how the key has changed, or whether it has.
 ///
 /// Used under the node's lock. Snapshots only read `schema`, `layout` and `places`.
 package final class IndexSet: KeyFollower, @unchecked Sendable {
@@ -14,7 +14,8 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   /// Apart, so that many bad keys do not silence the other kind.
   private let keyWarnings: Warnings = Warnings()
   let queryWarnings: Warnings = Warnings()
-  /// The node has served the present keys while it could read them all. One bad write must not make all members unready at once.
+  /// The node has served the present keys while it could read them all. One bad write must not make all members unready
+  /// at once.
   private var hasBeenReady: Bool = false
   private let batchBytes: Int
   private var buildLog: BuildLog
@@ -68,7 +69,9 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
       place.root = IndexRoot(indexes: layout.indexes.count, in: place.heap).block
       buildLog.begin()
     }
-    guard place.root.map(IndexRoot.init)?.phase.progress != nil, let root: IndexRoot = editableRoot(place) else { return false }
+    guard place.root.map(IndexRoot.init)?.phase.progress != nil, let root: IndexRoot = editableRoot(place) else {
+      return false
+    }
     IndexBuild(set: self, root: root, place: place).step(batchBytes: batchBytes)
     buildLog.noteStep(of: layout.name, root, at: place)
     guard case .complete = root.phase else { return true }
@@ -77,7 +80,9 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
 
   package func follow(_ key: RawBytes, at place: DerivedPlace) {
     guard let block: ValueBlock = place.root, let id: RawBytes = reader.id(of: key) else { return }
-    if place.checks.isChecking, let reason: String = place.entry(key).flatMap({ schema.objection(toStoring: $0, at: place) }) {
+    if place.checks.isChecking,
+      let reason: String = place.entry(key).flatMap({ schema.objection(toStoring: $0, at: place) })
+    {
       place.checks.refuse(key, reason)
     }
     switch IndexRoot(block).phase {
@@ -87,7 +92,9 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     }
     // The build reads the key later, which is too late to refuse it.
     guard place.checks.isChecking, let entry: Entry = place.entry(key) else { return }
-    do throws(DocumentError) { _ = try reader.postings(of: entry, id: id) } catch { _ = refuses(entry, error, at: place) }
+    do throws(DocumentError) { _ = try reader.postings(of: entry, id: id) } catch {
+      _ = refuses(entry, error, at: place)
+    }
   }
 
   /// Makes the trees agree with a document.
@@ -111,7 +118,8 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     } catch {
       if let entry, refuses(entry, error, at: place) { return RawPostings() }
       let consequence: String = error.isForeign ? "leave it out" : "fail"
-      keyWarnings.log("'\(printable(layout.key(of: id)))' \(error.reason). Queries of '\(layout.name)' \(consequence).", at: place)
+      keyWarnings.log(
+        "'\(printable(layout.key(of: id)))' \(error.reason). Queries of '\(layout.name)' \(consequence).", at: place)
       noteRejection(of: id, in: error.isForeign ? IndexRoot.foreign : IndexRoot.unreadable, at: place)
       return RawPostings()
     }

@@ -36,7 +36,8 @@ extension IndexView {
     reads.note(set, tree: source.tree, visited)
   }
 
-  /// Empties the batch. Returns the key in the tree at which `body` has ended the walk; it is valid until the next `add`.
+  /// Empties the batch. Returns the key in the tree at which `body` has ended the walk; it is valid until the next
+  /// `add`.
   private func visit(_ pending: inout PendingHits, _ body: (Hit) -> Bool) -> RawBytes? {
     let batch: PendingHits = pending
     pending.removeAll()
@@ -51,7 +52,8 @@ extension IndexView {
       let key: RawBytes = batch.key(i)
       let id: RawBytes = key.id(inTree: batch.tree)
       let cut: RawBytes? =
-        isIndex && key.count - 1 - id.count > DocumentLayout.entryBytesMax ? key.first(DocumentLayout.entryBytesMax) : nil
+        isIndex && key.count - 1 - id.count > DocumentLayout.entryBytesMax
+        ? key.first(DocumentLayout.entryBytesMax) : nil
       var sortKey: RawBytes?
       if let start: Int = batch.sortKeyStart, cut == nil, start < key.count {
         sortKey = isIndex ? key.first(key.count - 1).after(start) : id
@@ -68,7 +70,8 @@ extension IndexView {
   }
 }
 
-/// Keys of a tree, each followed by the name of its document. The documents are looked up together, so that their cache misses overlap.
+/// Keys of a tree, each followed by the name of its document. The documents are looked up together, so that their cache
+/// misses overlap.
 private struct PendingHits {
   struct Item {
     let key: Range<Int>
@@ -126,5 +129,7 @@ private struct PendingHits {
 
 extension Entry {
   /// Empty unless it is a string that is stored as bytes.
-  fileprivate var stringBytes: RawBytes { if case .bytes(let bytes)? = string { bytes } else { RawBytes(start: nil, count: 0) } }
+  fileprivate var stringBytes: RawBytes {
+    if case .bytes(let bytes)? = string { bytes } else { RawBytes(start: nil, count: 0) }
+  }
 }

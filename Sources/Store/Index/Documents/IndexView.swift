@@ -1,7 +1,7 @@
 package import TernEngine
 
-/// The indexes of a set of documents at one moment: under the node's lock until the next change, or in a snapshot. Documents that have
-/// expired are left out, whether or not their keys are removed yet.
+/// The indexes of a set of documents at one moment: under the node's lock until the next change, or in a snapshot.
+/// Documents that have expired are left out, whether or not their keys are removed yet.
 package struct IndexView {
   package let set: IndexSet
   private let origin: Origin
@@ -76,7 +76,11 @@ package struct IndexView {
 
   /// Logs something about a query, once.
   package func warn(_ text: String) {
-    if case .engine(let place, true) = origin { set.queryWarnings.log(text, at: place) } else { notes?.warn(text, about: set) }
+    if case .engine(let place, true) = origin {
+      set.queryWarnings.log(text, at: place)
+    } else {
+      notes?.warn(text, about: set)
+    }
   }
 
   /// The number of keys whose values are not documents, or cannot be read.
@@ -119,7 +123,9 @@ package struct IndexView {
   package func exists(_ key: RawBytes) -> Bool { keys.entry(key).map(isLive) ?? false }
 
   /// The value of a document that is in the indexes.
-  package func value(of id: RawBytes) -> [UInt8]? { postings(of: id).bytes.isEmpty ? nil : entry(of: id)?.withStringBytes { Array($0) } }
+  package func value(of id: RawBytes) -> [UInt8]? {
+    postings(of: id).bytes.isEmpty ? nil : entry(of: id)?.withStringBytes { Array($0) }
+  }
 
   // MARK: uniqueness
 
@@ -135,8 +141,9 @@ package struct IndexView {
     }
     let layout: DocumentLayout = set.layout
     return other.map {
-      "'\(printable(layout.key(of: id)))' has the same \(layout.name(of: layout.indexes[posting.tree - IndexRoot.firstIndex])) as "
-        + "'\(printable($0))', but the index is unique."
+      "'\(printable(layout.key(of: id)))' has the same "
+        + "\(layout.name(of: layout.indexes[posting.tree - IndexRoot.firstIndex])) as '\(printable($0))', but the "
+        + "index is unique."
     }
   }
 
@@ -169,7 +176,8 @@ package struct IndexView {
     case unknown(Missed)
   }
 
-  /// Whether a document can get these entries. Values that it has already are no obstacle, even if others have them, too.
+  /// Whether a document can get these entries. Values that it has already are no obstacle, even if others have them,
+  /// too.
   ///
   /// - Parameter old: its earlier entries, if the indexes have the new ones already
   package func uniqueness(of new: Postings, id: RawBytes, replacing old: Postings? = nil) -> Uniqueness {
@@ -188,7 +196,8 @@ package struct IndexView {
     return .unknown(missed)
   }
 
-  /// Keys whose values are not documents, and documents that violate a unique index. Takes time in proportion to the documents.
+  /// Keys whose values are not documents, and documents that violate a unique index. Takes time in proportion to the
+  /// documents.
   package func problems(limit: Int) -> [(key: [UInt8], message: String, error: DocumentError?)] {
     var found: [(key: [UInt8], message: String, error: DocumentError?)] = []
     for number in [IndexRoot.unreadable, IndexRoot.foreign] {
@@ -205,7 +214,9 @@ package struct IndexView {
       var postings: Postings = Postings()
       postings.bytes = Array(key)
       postings.forEach { posting in
-        guard set.isUnique(posting), let clash: String = clash(of: posting, id: id), entry(of: id) != nil else { return }
+        guard set.isUnique(posting), let clash: String = clash(of: posting, id: id), entry(of: id) != nil else {
+          return
+        }
         found.append((set.layout.key(of: id), clash, nil))
       }
       return found.count < limit

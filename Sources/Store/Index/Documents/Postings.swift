@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// All index entries of one document. The tree of documents has them as one key, so that they can be removed without the old value: an
-/// index stays right even if its schema reads the same bytes differently the next time.
+/// All index entries of one document. The tree of documents has them as one key, so that they can be removed without
+/// the old value: an index stays right even if its schema reads the same bytes differently the next time.
 ///
 /// ```
 /// key in an index             values │ id │ length of the id
@@ -10,8 +10,8 @@ internal import TernEngine
 /// length                      one byte; or 255, then a UInt16
 /// ```
 ///
-/// Values beyond `entryBytesMax` are cut there, and followed by 00 and their hash. Entries with the same beginning are then next to each
-/// other in no order, and the hash tells unique indexes whether they are equal.
+/// Values beyond `entryBytesMax` are cut there, and followed by 00 and their hash. Entries with the same beginning are
+/// then next to each other in no order, and the hash tells unique indexes whether they are equal.
 package struct Postings {
   package struct Posting {
     package let tree: Int
@@ -62,7 +62,8 @@ struct RawPostings {
       let isLong: Bool = bytes[start &+ 1] == 255
       let length: Int = isLong ? Int(bytes[start &+ 2]) | Int(bytes[start &+ 3]) << 8 : Int(bytes[start &+ 1])
       let posting = Postings.Posting(
-        tree: Int(bytes[start] & 0x7F), values: bytes.after(start &+ (isLong ? 4 : 2)).first(length), hasNull: bytes[start] >= 0x80)
+        tree: Int(bytes[start] & 0x7F), values: bytes.after(start &+ (isLong ? 4 : 2)).first(length),
+        hasNull: bytes[start] >= 0x80)
       body(posting)
       start &+= posting.byteCount
     }
@@ -83,7 +84,9 @@ extension RawPostings {
   init(_ fields: FieldValues, id: RawBytes, expiry: Int64?, _ layout: DocumentLayout, in room: UnsafeMutableRawPointer)
     throws(DocumentError)
   {
-    if let field: Int = fields.fieldWithNaN { throw DocumentError("has NaN in the indexed field '\(layout.fields[field].name)'") }
+    if let field: Int = fields.fieldWithNaN {
+      throw DocumentError("has NaN in the indexed field '\(layout.fields[field].name)'")
+    }
     var writer = ByteWriter(room)
     writer.append(id)
     if let expiry {

@@ -1,13 +1,14 @@
 internal import TernEngine
 
-/// The document that a query is looking at. It gives the value of any indexed field from the cheapest place that has it:
+/// The document that a query is looking at. It gives the value of any indexed field from the cheapest place that has
+/// it:
 ///
 /// 1. the entry that has led to the document;
 /// 2. its other entries, which the tree of documents has by its id;
 /// 3. the decoded document, for a value that was cut.
 ///
-/// The length of a value without a `ValueFormat` is learned from the first document that has it. That holds for all entries with these
-/// bytes, since no value is a prefix of another.
+/// The length of a value without a `ValueFormat` is learned from the first document that has it. That holds for all
+/// entries with these bytes, since no value is a prefix of another.
 package final class Candidate {
   /// More expired documents are looked up one by one.
   private static let listedExpiredMax: Int = 256
@@ -34,7 +35,8 @@ package final class Candidate {
     places = view.set.places
     let count: Int = view.expiredCount
     hasExpired = count > 0
-    expired = (1...Self.listedExpiredMax).contains(count) ? IDSet(tree: IndexRoot.expiries, [0..<count], in: view, meter) : nil
+    expired =
+      (1...Self.listedExpiredMax).contains(count) ? IDSet(tree: IndexRoot.expiries, [0..<count], in: view, meter) : nil
   }
 
   package convenience init(in view: IndexView) { self.init(in: view, QueryMeter(budget: .max, view.notes)) }
@@ -102,7 +104,9 @@ package final class Candidate {
       guard posting.tree == IndexRoot.firstIndex + home.index, result == false, isArray || count == 0 else { return }
       count += 1
       let isWhole: Bool = home.fieldCount == 1 && posting.values.count <= DocumentLayout.entryBytesMax
-      result = (isWhole ? posting.values : value(of: field, in: posting.values, ofIndex: home.index, needsEnd: needsEnd)).map(test)
+      result =
+        (isWhole ? posting.values : value(of: field, in: posting.values, ofIndex: home.index, needsEnd: needsEnd)).map(
+          test)
     }
     return count == 0 && !home.isComplete ? nil : result
   }

@@ -29,7 +29,8 @@ package struct CountedPlan {
   /// Each match has exactly one entry, and there are no others. They are then all in one tree.
   var isCountable: Bool { plan.isExact && !plan.mayRepeat }
 
-  /// For a plan with one tree: the ascending ranks of its entries whose documents have expired, but are not removed yet.
+  /// For a plan with one tree: the ascending ranks of its entries whose documents have expired, but are not removed
+  /// yet.
   func expiredRanks(in view: IndexView, _ meter: QueryMeter) -> [Int] {
     guard view.expiredCount > 0, let tree: Int = sources.first?.tree else { return [] }
     guard view.expiredCount <= count else { return expiredRanks(byWalking: tree, in: view, meter) }

@@ -42,14 +42,17 @@ final class FilterCheck {
 
   func verdict(on candidate: Candidate) -> Verdict {
     switch kind {
-    case .field(let field, let ranges, let isWanted): hasValue(of: field, in: ranges, candidate) == isWanted ? .holds : .fails
+    case .field(let field, let ranges, let isWanted):
+      hasValue(of: field, in: ranges, candidate) == isWanted ? .holds : .fails
     case .all(let checks): Self.verdict(of: checks, on: candidate, decisive: .fails, otherwise: .holds)
     case .any(let checks): Self.verdict(of: checks, on: candidate, decisive: .holds, otherwise: .fails)
     case .opaque: .undecided
     }
   }
 
-  private static func verdict(of checks: [FilterCheck], on candidate: Candidate, decisive: Verdict, otherwise: Verdict) -> Verdict {
+  private static func verdict(of checks: [FilterCheck], on candidate: Candidate, decisive: Verdict, otherwise: Verdict)
+    -> Verdict
+  {
     var result: Verdict = otherwise
     for check in checks {
       let verdict: Verdict = check.verdict(on: candidate)
@@ -69,14 +72,16 @@ final class FilterCheck {
     return candidate.hasValue(of: field, needsEnd: false, where: ranges.contains)
   }
 
-  /// Reads all ids of the ranges from the field's own index, once that costs no more than the lookups that are past or certain.
+  /// Reads all ids of the ranges from the field's own index, once that costs no more than the lookups that are past or
+  /// certain.
   private func collectIDs(of field: Int, in ranges: [ByteRange], _ candidate: Candidate) {
     let (view, paid): (IndexView, Int) = (candidate.view, max(lookups, expected))
     // Counting a range takes two lookups.
     nextReview = 2 * ranges.count
     guard paid >= nextReview else { return }
     nextReview = .max
-    guard let home: FieldPlaces.Home = view.set.places[field].home, home.position == 0, home.isComplete, !ranges.contains(where: \.isLong)
+    guard let home: FieldPlaces.Home = view.set.places[field].home, home.position == 0, home.isComplete,
+      !ranges.contains(where: \.isLong)
     else { return }
     let tree: Int = IndexRoot.firstIndex + home.index
     let parts: [Range<Int>] = ranges.map(view.tree(tree).ranks)

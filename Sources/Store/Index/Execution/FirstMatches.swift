@@ -36,7 +36,9 @@ struct FirstMatches {
 
   /// Linear if the matches have come in order.
   private mutating func trim() {
-    items.sort { [keys] a, b in a.word != b.word ? a.word < b.word : keys.with(a.number) { keys.with(b.number, $0.compare) } < 0 }
+    items.sort { [keys] a, b in
+      a.word != b.word ? a.word < b.word : keys.with(a.number) { keys.with(b.number, $0.compare) } < 0
+    }
     guard items.count >= limit else { return }
     last = keys[items[limit - 1].number]
     guard items.count > limit else { return }
@@ -52,7 +54,8 @@ struct FirstMatches {
     trim()
     return items.dropFirst(offset).map { item in
       let key: [UInt8] = keys[item.number]
-      return SortedMatch(sortKey: key, id: key.suffix(item.idLength).map { hasInvertedIDs ? ~$0 : $0 }, decoded: item.decoded)
+      return SortedMatch(
+        sortKey: key, id: key.suffix(item.idLength).map { hasInvertedIDs ? ~$0 : $0 }, decoded: item.decoded)
     }
   }
 }

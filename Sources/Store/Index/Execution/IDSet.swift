@@ -31,7 +31,9 @@ final class IDSet {
 
   @inline(__always)
   private func bit(of id: RawBytes) -> (word: Int, mask: UInt64)? {
-    guard !bits.isEmpty, case (let number, false) = FieldValues.integer(id), number / 64 < bits.count else { return nil }
+    guard !bits.isEmpty, case (let number, false) = FieldValues.integer(id), number / 64 < bits.count else {
+      return nil
+    }
     return (Int(number / 64), 1 &<< number)
   }
 

@@ -1,6 +1,7 @@
 /// The values of one indexed field in a query's matches, for groups, sums and subqueries.
 extension IndexQuery {
-  /// Gets a value, a number of matches that have it, and one document with it. A value may come again, for other matches.
+  /// Gets a value, a number of matches that have it, and one document with it. A value may come again, for other
+  /// matches.
   package typealias ValueVisitor = (_ value: RawBytes, _ count: Int, Candidate) -> Void
 
   /// After so many entries with one value, the ranks tell how many follow.
@@ -46,7 +47,8 @@ extension IndexQuery {
       var finder = RankFinder(tree)
       while let key: RawBytes = cursor.key(in: room.start), meter.spend(QueryMeter.lookup) {
         candidate.move(to: key, inTree: source.tree)
-        let value: RawBytes? = candidate.value(of: field, in: candidate.entryValues, ofIndex: source.tree - IndexRoot.firstIndex)
+        let value: RawBytes? = candidate.value(
+          of: field, in: candidate.entryValues, ofIndex: source.tree - IndexRoot.firstIndex)
         let first: Int = cursor.ranks.lowerBound
         cursor.advance()
         if let value { Self.skip(key.first(start + value.count), &cursor, &finder, nextRoom.start) }
@@ -66,7 +68,9 @@ extension IndexQuery {
   }
 
   /// Moves past the entries that begin with these values.
-  private static func skip(_ values: RawBytes, _ cursor: inout TreeCursor, _ finder: inout RankFinder, _ room: UnsafeMutableRawPointer) {
+  private static func skip(
+    _ values: RawBytes, _ cursor: inout TreeCursor, _ finder: inout RankFinder, _ room: UnsafeMutableRawPointer
+  ) {
     for _ in 0..<stepsBeforeJump {
       guard cursor.key(in: room)?.sharedCount(with: values) == values.count else { return }
       cursor.advance()
@@ -82,7 +86,9 @@ extension IndexQuery {
     let isArray: Bool = view.set.layout.fields[field].isArray
     var known = ByteTable(view)
     _ = candidate.hasDecodedValue(of: field) { value in
-      if !isArray || start + value.count > DocumentLayout.entryBytesMax, known.add(value).isNew { body(value, 1, candidate) }
+      if !isArray || start + value.count > DocumentLayout.entryBytesMax, known.add(value).isNew {
+        body(value, 1, candidate)
+      }
       return false
     }
   }

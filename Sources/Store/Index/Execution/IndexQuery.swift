@@ -1,10 +1,12 @@
-/// Answers one query from the indexes of one moment. The caller only decodes the documents that it returns, and those about which the
-/// indexes cannot decide.
+/// Answers one query from the indexes of one moment. The caller only decodes the documents that it returns, and those
+/// about which the indexes cannot decide.
 ///
-/// The trees count the entries of every plan, so there are no statistics. The *narrowest* plan finds the candidates, and a `FilterCheck`
-/// intersects them with the other filters. A page also tries the plans that have its order: see `PageRace`.
+/// The trees count the entries of every plan, so there are no statistics. The *narrowest* plan finds the candidates,
+/// and a `FilterCheck` intersects them with the other filters. A page also tries the plans that have its order: see
+/// `PageRace`.
 ///
-/// Every plan has all matches. So the ranges of any one plan are a complete footprint, whatever else the query has read.
+/// Every plan has all matches. So the ranges of any one plan are a complete footprint, whatever else the query has
+/// read.
 package final class IndexQuery {
   /// A transaction sends its ranges to the leader. Beyond this, neighbours are joined.
   private static let notedRangesMax: Int = 4096
@@ -34,9 +36,12 @@ package final class IndexQuery {
     self.order = order
     self.after = after
     meter = QueryMeter(budget: budget, view.notes)
-    let found: (plans: [Plan], scans: Bool) = Planner(view.set.layout).candidates(filters, order: order, limits: [.max, 0], in: view)
+    let found: (plans: [Plan], scans: Bool) = Planner(view.set.layout).candidates(
+      filters, order: order, limits: [.max, 0], in: view)
     scans = found.scans
-    var plans: [CountedPlan] = found.plans.map { plan in CountedPlan(after.map { plan.part(.after, $0) } ?? plan, in: view) }
+    var plans: [CountedPlan] = found.plans.map { plan in
+      CountedPlan(after.map { plan.part(.after, $0) } ?? plan, in: view)
+    }
     guard plans.count != 1 else {
       narrowest = plans[0]
       ordered = narrowest.isOrdered ? plans : []
@@ -49,7 +54,8 @@ package final class IndexQuery {
     narrowest = plans.first ?? CountedPlan(Plan(), in: view)
     plans.removeAll { !$0.isOrdered }
     // No plan can beat one without misses, and a plan without filters beats none.
-    let others: [CountedPlan] = plans.first?.plan.isExact == true ? [] : plans.dropFirst().filter { $0.plan.usedFilters > 0 }
+    let others: [CountedPlan] =
+      plans.first?.plan.isExact == true ? [] : plans.dropFirst().filter { $0.plan.usedFilters > 0 }
     ordered = Array(plans.prefix(1) + others.prefix(Self.orderedPlansMax - 1))
   }
 
@@ -82,19 +88,23 @@ package final class IndexQuery {
     return isFound
   }
 
-  /// Visits each document that may match once, in no order. `body` returns false if that document alone decides the caller's result.
+  /// Visits each document that may match once, in no order. `body` returns false if that document alone decides the
+  /// caller's result.
   package func forEachCandidate(mayStop: Bool = false, _ body: (Candidate, _ isMatch: Bool) -> Bool) {
     let seen: IDSet? = narrowest.plan.mayRepeat ? IDSet(expecting: mayStop ? 0 : narrowest.count, in: view) : nil
     let isComplete: Bool = scan(expecting: mayStop ? 0 : narrowest.count, seen) { candidate, isMatch in
       guard !body(candidate, isMatch) else { return true }
-      view.reads?.note(view.set, tree: candidate.tree, ByteRange(lower: Array(candidate.key), upper: candidate.key + [0]))
+      view.reads?.note(
+        view.set, tree: candidate.tree, ByteRange(lower: Array(candidate.key), upper: candidate.key + [0]))
       return false
     }
     if isComplete { noteFootprint(through: nil) }
   }
 
   /// Walks the narrowest plan. Returns false if `body` has ended that.
-  func scan(expecting expected: Int, isDescending: Bool = false, _ seen: IDSet?, _ body: (Candidate, _ isMatch: Bool) -> Bool) -> Bool {
+  func scan(
+    expecting expected: Int, isDescending: Bool = false, _ seen: IDSet?, _ body: (Candidate, _ isMatch: Bool) -> Bool
+  ) -> Bool {
     guard narrowest.count > 0 else { return true }
     let (candidate, check): (Candidate, FilterCheck) = (candidate, .all(narrowest.plan.rest, expecting: expected))
     let room = KeyRoom()
@@ -119,10 +129,13 @@ package final class IndexQuery {
 
   // MARK: pages
 
-  /// The first `limit` matches in the query's order, after `offset` others. That takes O(log n) if one range has exactly the matches.
+  /// The first `limit` matches in the query's order, after `offset` others. That takes O(log n) if one range has
+  /// exactly the matches.
   ///
   /// - Parameter keepsDecoded: whether the result may hold on to what `decode` returns
-  package func first(_ limit: Int, skipping offset: Int = 0, keepsDecoded: Bool = true, _ decode: PageRace.Decoder) -> [SortedMatch] {
+  package func first(_ limit: Int, skipping offset: Int = 0, keepsDecoded: Bool = true, _ decode: PageRace.Decoder)
+    -> [SortedMatch]
+  {
     guard limit > 0 else { return [] }
     let shifted: CountedPlan? = offset > 0 ? plan(skipping: offset) : nil
     let skipped: Int = shifted == nil ? offset : 0
@@ -134,10 +147,13 @@ package final class IndexQuery {
 
   /// The narrowest plan without its first matches; nil if the ranks cannot tell where they end.
   private func plan(skipping offset: Int) -> CountedPlan? {
-    guard narrowest.isCountable, narrowest.isOrdered, narrowest.sources.count == 1, let source = narrowest.sources.first else { return nil }
+    guard narrowest.isCountable, narrowest.isOrdered, narrowest.sources.count == 1, let source = narrowest.sources.first
+    else { return nil }
     var rest: CountedPlan = narrowest
     let all: Range<Int> = rest.ranks[0]
-    let expired: [Int] = rest.expiredRanks(in: view, meter).map { source.isDescending ? all.upperBound - 1 - $0 : $0 - all.lowerBound }
+    let expired: [Int] = rest.expiredRanks(in: view, meter).map {
+      source.isDescending ? all.upperBound - 1 - $0 : $0 - all.lowerBound
+    }
     var skipped: Int = min(offset, all.count)
     for position in expired.sorted() where position < skipped { skipped += 1 }
     rest.ranks[0] = source.isDescending ? all.dropLast(skipped) : all.dropFirst(skipped)
@@ -159,8 +175,11 @@ package final class IndexQuery {
     guard view.reads != nil, !hasNotedAll else { return }
     hasNotedAll = last == nil
     guard let last else { return note(narrowest.sources) }
-    // An index without a filter has every new document near its end. So a selective filter is touched less often, even with more entries.
-    if !narrowest.isOrdered, let first: CountedPlan = ordered.first, first.plan.usedFilters > 0 || narrowest.count > first.count / 8 {
+    // An index without a filter has every new document near its end. So a selective filter is touched less often, even
+    // with more entries.
+    if !narrowest.isOrdered, let first: CountedPlan = ordered.first,
+      first.plan.usedFilters > 0 || narrowest.count > first.count / 8
+    {
       let part: Plan = first.plan.part(.through, last)
       if part.entryCount(in: view) < narrowest.count { return note(part.sources) }
     }
@@ -173,7 +192,9 @@ package final class IndexQuery {
     var rest: ArraySlice<Plan.Source> = sources[...]
     while var joined: Plan.Source = rest.popFirst() {
       for _ in 1..<joinedMax {
-        if rest.first?.tree == joined.tree, let next: ByteRange = rest.popFirst()?.range { joined.range = joined.range.hull(next) }
+        if rest.first?.tree == joined.tree, let next: ByteRange = rest.popFirst()?.range {
+          joined.range = joined.range.hull(next)
+        }
       }
       reads.note(view.set, joined)
     }

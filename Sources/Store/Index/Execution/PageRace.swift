@@ -1,8 +1,9 @@
 /// Finds the first matches of a query without guessing where they are.
 ///
-/// A plan in the query's order can stop at a full page, but may pass any number of misses first. The narrowest plan has a known cost, but
-/// must be read to its end and sorted. So the ordered plans take turns, and the first to finish wins. When they have read as many entries as
-/// the narrowest plan has, that one does the rest. The cost is therefore at most that of the best plan, times the number of plans.
+/// A plan in the query's order can stop at a full page, but may pass any number of misses first. The narrowest plan has
+/// a known cost, but must be read to its end and sorted. So the ordered plans take turns, and the first to finish wins.
+/// When they have read as many entries as the narrowest plan has, that one does the rest. The cost is therefore at most
+/// that of the best plan, times the number of plans.
 package final class PageRace {
   /// Gets an id and a stored value, and returns nil unless that matches.
   package typealias Decoder = (RawBytes, RawBytes) -> (sortKey: [UInt8], decoded: any AnyObject & Sendable)?
@@ -37,7 +38,8 @@ package final class PageRace {
     }
     if !race(rivals, entriesMax: narrowest.isOrdered ? .max : narrowest.count * Self.weight(of: narrowest), decode) {
       // Ids usually ascend with time. Then the page comes first, and all later candidates are dropped at once.
-      _ = query.scan(expecting: narrowest.count, isDescending: query.order.first?.isDescending == true, seen) { candidate, isMatch in
+      _ = query.scan(expecting: narrowest.count, isDescending: query.order.first?.isDescending == true, seen) {
+        candidate, isMatch in
         take(candidate, isMatch: isMatch, hasSortKey: false, decode)
         return true
       }
@@ -46,7 +48,9 @@ package final class PageRace {
   }
 
   /// An entry counts more often if it must pass many tests, as with a long chain of alternatives.
-  private static func weight(of counted: CountedPlan) -> Int { 1 + counted.plan.rest.reduce(0) { $0 + $1.fields.count } / 4 }
+  private static func weight(of counted: CountedPlan) -> Int {
+    1 + counted.plan.rest.reduce(0) { $0 + $1.fields.count } / 4
+  }
 
   /// Returns whether one of the plans has finished.
   private func race(_ plans: ArraySlice<CountedPlan>, entriesMax: Int, _ decode: Decoder) -> Bool {
@@ -98,7 +102,9 @@ package final class PageRace {
     sortKey.withUnsafeBytes { matches.add($0, idLength: candidate.id.count, decoded: keepsDecoded ? decoded : nil) }
   }
 
-  private var isWanted: Bool { query.after?.precedes(sortKey) != false && !sortKey.withUnsafeBytes { matches.isTooLate($0) } }
+  private var isWanted: Bool {
+    query.after?.precedes(sortKey) != false && !sortKey.withUnsafeBytes { matches.isTooLate($0) }
+  }
 
   private func readSortKey(of candidate: Candidate) {
     sortKey.removeAll(keepingCapacity: true)

@@ -1,7 +1,7 @@
 /// Merges the sources of an ordered plan lazily: a binary heap has the first remaining entry of each.
 ///
-/// Entries come in the order of their *bounds*. That is their sort key, or as much of it as a cut entry has. So no later entry has a sort key
-/// below the present bound.
+/// Entries come in the order of their *bounds*. That is their sort key, or as much of it as a cut entry has. So no
+/// later entry has a sort key below the present bound.
 final class SourceMerge {
   struct Head {
     let tree: Int
@@ -41,9 +41,11 @@ final class SourceMerge {
     for (source, ranks) in zip(plan.sources, plan.ranks) {
       // The previous lane is usually near.
       let isNear: Bool = count > 0 && lanes[count - 1].tree == source.tree
-      var cursor: TreeCursor = isNear ? lanes[count - 1].cursor : TreeCursor(view.tree(source.tree), ranks, isDescending: isDescending)
+      var cursor: TreeCursor =
+        isNear ? lanes[count - 1].cursor : TreeCursor(view.tree(source.tree), ranks, isDescending: isDescending)
       cursor.ranks = ranks
-      lanes.initializeElement(at: count, to: Lane(cursor: cursor, tree: source.tree, sortKeyStart: source.sortKeyStart ?? 0))
+      lanes.initializeElement(
+        at: count, to: Lane(cursor: cursor, tree: source.tree, sortKeyStart: source.sortKeyStart ?? 0))
       if load(count) { count += 1 }
     }
     for i in (0..<count / 2).reversed() { sink(i) }

@@ -14,7 +14,8 @@ package final class FootprintWatch: @unchecked Sendable {
 
   package init() {}
 
-  /// The ids of the documents that have changed since the last call, some of them twice. nil if anything else may have, as at first.
+  /// The ids of the documents that have changed since the last call, some of them twice. nil if anything else may have,
+  /// as at first.
   package func takeChanges() -> ByteStrings? {
     defer { ids = ByteStrings() }
     return ids
@@ -33,7 +34,8 @@ package final class FootprintWatches {
   @exclusivity(unchecked) private var all: Group = [:]
   @exclusivity(unchecked) private var unbounded: Group = [:]
   @exclusivity(unchecked) private var byKey: [UInt64: Group] = [:]
-  /// One for each watched `IndexSet`. Only the footprints keep a replaced set alive, and a later one may get its address.
+  /// One for each watched `IndexSet`. Only the footprints keep a replaced set alive, and a later one may get its
+  /// address.
   @exclusivity(unchecked) private var sets: [(owner: Int, ranges: RangeWatches)] = []
 
   package init() {}

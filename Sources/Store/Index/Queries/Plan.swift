@@ -59,8 +59,8 @@ package struct Plan: Sendable {
     /// O(log n).
     package func entryCount(in view: IndexView) -> Int { view.tree(tree).count(in: range) }
 
-    /// The part after a sort key, or the part up to and including it. A source with another order stays as it is, and a long key leaves
-    /// entries that begin like it.
+    /// The part after a sort key, or the part up to and including it. A source with another order stays as it is, and a
+    /// long key leaves entries that begin like it.
     ///
     /// - Parameter sortKey: with inverted bytes if the order is descending
     package func part(_ side: Side, _ sortKey: [UInt8]) -> Source {
@@ -68,7 +68,8 @@ package struct Plan: Sendable {
       let bound: [UInt8] = isDescending ? fixed + sortKey.map(~) : fixed + sortKey + [ByteRange.last]
       let isUpperPart: Bool = (side == .after) != isDescending
       var part: Source = self
-      let half: ByteRange = isUpperPart ? ByteRange(lower: bound, upper: range.upper) : ByteRange(lower: [], upper: bound)
+      let half: ByteRange =
+        isUpperPart ? ByteRange(lower: bound, upper: range.upper) : ByteRange(lower: [], upper: bound)
       part.range = range.intersection(half.widened)
       return part
     }

@@ -1,7 +1,8 @@
 /// Lists the ways in which indexes can serve a query.
 ///
-/// An index serves the filters on its first fields, as long as they name single values, and then one with ranges. The id is the last field
-/// of every index, and the only one of the documents' tree. `IndexQuery` counts the plans, and chooses among them as it runs.
+/// An index serves the filters on its first fields, as long as they name single values, and then one with ranges. The
+/// id is the last field of every index, and the only one of the documents' tree. `IndexQuery` counts the plans, and
+/// chooses among them as it runs.
 package struct Planner {
   /// The values of several fields multiply. Beyond this, the later field is checked for each entry.
   private static let combinationsMax: Int = 256
@@ -43,7 +44,9 @@ package struct Planner {
         for case (let i, .field(field, let values)) in filters.enumerated() where choice == nil || i == preferred {
           choice = (i, values.ranges)
         }
-        guard let (number, found) = choice, min(combinations, found.count) <= 1 || combinations * found.count <= Self.combinationsMax else {
+        guard let (number, found) = choice,
+          min(combinations, found.count) <= 1 || combinations * found.count <= Self.combinationsMax
+        else {
           break
         }
         match.used.append(number)
@@ -59,18 +62,24 @@ package struct Planner {
     }
   }
 
-  /// The order of the index that serves most filters, for a query that asks for none. It does not depend on the data, so that all pages
-  /// of the query have the same.
+  /// The order of the index that serves most filters, for a query that asks for none. It does not depend on the data,
+  /// so that all pages of the query have the same.
   package func naturalOrder(_ filters: [Filter]) -> [SortField] {
     var best: (used: Int, fields: ArraySlice<Int>) = (0, [SortField.id])
-    for match in matches(filters) where match.usedFilters > best.used { best = (match.usedFilters, match.fields[match.points.count...]) }
-    return (best.fields.contains(where: isArray) ? [SortField.id] : best.fields).map { SortField($0, isDescending: false) }
+    for match in matches(filters) where match.usedFilters > best.used {
+      best = (match.usedFilters, match.fields[match.points.count...])
+    }
+    return (best.fields.contains(where: isArray) ? [SortField.id] : best.fields).map {
+      SortField($0, isDescending: false)
+    }
   }
 
   /// An index has the order if it ends with its fields, and all before these are points.
   private func hasOrder(_ match: Match, _ order: [SortField]) -> Bool {
     let fixedCount: Int = match.fields.count - order.count
-    guard let isDescending: Bool = order.last?.isDescending, (0...match.points.count).contains(fixedCount) else { return false }
+    guard let isDescending: Bool = order.last?.isDescending, (0...match.points.count).contains(fixedCount) else {
+      return false
+    }
     return zip(match.fields[fixedCount...], order).allSatisfy { $1 == SortField($0, isDescending: isDescending) }
   }
 
@@ -87,7 +96,8 @@ package struct Planner {
         }
       }
     }
-    var plan = Plan(rest: filters.indices.filter { !match.used.contains($0) }.map { filters[$0] }, usedFilters: match.usedFilters)
+    var plan = Plan(
+      rest: filters.indices.filter { !match.used.contains($0) }.map { filters[$0] }, usedFilters: match.usedFilters)
     let ranges: [ByteRange] = match.ranges ?? [.all]
     plan.sources.reserveCapacity(prefixes.count * ranges.count)
     for prefix in prefixes {
@@ -98,7 +108,9 @@ package struct Planner {
             isDescending: isOrdered && isDescending))
       }
     }
-    plan.mayRepeat = match.fields.indices.contains { isArray(match.fields[$0]) && ($0 >= match.points.count || match.points[$0].count > 1) }
+    plan.mayRepeat = match.fields.indices.contains {
+      isArray(match.fields[$0]) && ($0 >= match.points.count || match.points[$0].count > 1)
+    }
     for i in plan.sources.indices where plan.sources[i].range.isLong {
       plan.sources[i].range = plan.sources[i].range.widened
       plan.rest = filters
@@ -107,11 +119,15 @@ package struct Planner {
     return plan
   }
 
-  /// The range that has exactly the documents of a query, in its order; nil if there is none. Most queries have one: they name single values
-  /// for the first fields of an index, perhaps a range for the next, and sort by the rest. That needs no candidates and no counts.
+  /// The range that has exactly the documents of a query, in its order; nil if there is none. Most queries have one:
+  /// they name single values for the first fields of an index, perhaps a range for the next, and sort by the rest. That
+  /// needs no candidates and no counts.
   package func onlySource(_ filters: [Filter], order: [SortField]) -> Plan.Source? {
     for number in layout.indexes.indices {
-      if let source: Plan.Source = source(IndexRoot.firstIndex + number, layout.indexes[number].fields, filters, order) { return source }
+      if let source: Plan.Source = source(IndexRoot.firstIndex + number, layout.indexes[number].fields, filters, order)
+      {
+        return source
+      }
     }
     return source(IndexRoot.documents, [], filters, order)
   }
@@ -119,7 +135,9 @@ package struct Planner {
   /// - Parameter fields: without the id
   private func source(_ tree: Int, _ fields: [Int], _ filters: [Filter], _ order: [SortField]) -> Plan.Source? {
     let fixedCount: Int = fields.count + 1 - order.count
-    guard let isDescending: Bool = order.last?.isDescending, fixedCount >= 0, (0...1).contains(filters.count - fixedCount) else {
+    guard let isDescending: Bool = order.last?.isDescending, fixedCount >= 0,
+      (0...1).contains(filters.count - fixedCount)
+    else {
       return nil
     }
     for i in order.indices {
@@ -134,7 +152,8 @@ package struct Planner {
     var range: ByteRange = .all
     for i in 0..<filters.count {
       let field: Int = i < fixedCount ? fields[i] : order[0].field
-      guard !fields[..<i].contains(field), let next: ByteRange = onlyRange(of: field), next.isPoint || i == fixedCount else { return nil }
+      guard !fields[..<i].contains(field), let next: ByteRange = onlyRange(of: field), next.isPoint || i == fixedCount
+      else { return nil }
       range = next.after(fixed)
       if i < fixedCount { fixed = range.lower }
     }
@@ -144,11 +163,16 @@ package struct Planner {
   /// All plans that are worth counting, and whether none of them narrows the search.
   ///
   /// - Parameter limits: for each, the branches of an `either` are planned once
-  func candidates(_ filters: [Filter], order: [SortField], limits: [Int], in view: IndexView?) -> (plans: [Plan], scans: Bool) {
-    if let source: Plan.Source = onlySource(filters, order: order) { return ([Plan(sources: [source], usedFilters: filters.count)], false) }
+  func candidates(_ filters: [Filter], order: [SortField], limits: [Int], in view: IndexView?) -> (
+    plans: [Plan], scans: Bool
+  ) {
+    if let source: Plan.Source = onlySource(filters, order: order) {
+      return ([Plan(sources: [source], usedFilters: filters.count)], false)
+    }
     var all: [Match] = matches(filters)
     // Any of several conditions on an array may be the rarest.
-    for case (let i, .field(let field, _)) in filters.enumerated() where isArray(field) && !all.contains(where: { $0.used.contains(i) }) {
+    for case (let i, .field(let field, _)) in filters.enumerated()
+    where isArray(field) && !all.contains(where: { $0.used.contains(i) }) {
       all += matches(filters, preferring: i).filter { $0.used.contains(i) }
     }
     // A plan without misses that has the order cannot be beaten, so the others need not be built.
@@ -158,23 +182,31 @@ package struct Planner {
     var plans: [Plan] = []
     for match in all {
       // Without a filter or the order, an index is no better than the documents' tree.
-      guard match.usedFilters > 0 || match.tree == IndexRoot.documents || match.fields.count == order.count else { continue }
+      guard match.usedFilters > 0 || match.tree == IndexRoot.documents || match.fields.count == order.count else {
+        continue
+      }
       let plan: Plan = plan(match, filters, order)
-      if plan.isExact, plan.isOrdered || order.isEmpty, !plan.mayRepeat, plan.sources.count <= 1 { return ([plan], false) }
+      if plan.isExact, plan.isOrdered || order.isEmpty, !plan.mayRepeat, plan.sources.count <= 1 {
+        return ([plan], false)
+      }
       if plan.usedFilters > 0 || plan.isOrdered || match.tree == IndexRoot.documents { plans.append(plan) }
     }
     for limit in limits { plans += unions(filters, order: order, limit: limit, in: view) }
     return (plans, plans.allSatisfy { $0.usedFilters == 0 })
   }
 
-  /// A plan with exactly one entry for each match and value of the field, whose sources begin their sort keys with that value.
+  /// A plan with exactly one entry for each match and value of the field, whose sources begin their sort keys with that
+  /// value.
   func plan(_ filters: [Filter], groupedBy field: Int) -> Plan? {
     let isFiltered: Bool = filters.contains { if case .field(field, _) = $0 { true } else { false } }
     // The ranges of a condition on an array lack the other elements of its matches.
     guard field >= 0, !isFiltered || !isArray(field) else { return nil }
     let all: [Filter] = isFiltered ? filters : filters + [.field(field, ValueRanges([.all]))]
-    for match in matches(all) where match.usedFilters == all.count && match.fields.firstIndex(of: field) == all.count - 1 {
-      guard !(0..<all.count - 1).contains(where: { isArray(match.fields[$0]) && match.points[$0].count > 1 }) else { continue }
+    for match in matches(all)
+    where match.usedFilters == all.count && match.fields.firstIndex(of: field) == all.count - 1 {
+      guard !(0..<all.count - 1).contains(where: { isArray(match.fields[$0]) && match.points[$0].count > 1 }) else {
+        continue
+      }
       let plan: Plan = plan(match, all, match.fields[(all.count - 1)...].map { SortField($0, isDescending: false) })
       if plan.isExact { return plan }
     }
@@ -207,7 +239,9 @@ package struct Planner {
     filters.indices.compactMap { i -> Plan? in
       guard case .either(let branches) = filters[i] else { return nil }
       // The other alternatives are not multiplied out.
-      let others: [Filter] = filters.indices.filter { $0 != i }.map { if case .either = filters[$0] { .opaque } else { filters[$0] } }
+      let others: [Filter] = filters.indices.filter { $0 != i }.map {
+        if case .either = filters[$0] { .opaque } else { filters[$0] }
+      }
       var union: Plan = Plan(mayRepeat: true, usedFilters: 1)
       for branch in branches {
         let part: Plan = plan(branch + others, order: order, limit: limit, in: view)

@@ -1,4 +1,5 @@
-/// What the queries of one read have met in a snapshot. It also ends their walks when the caller no longer wants the result.
+/// What the queries of one read have met in a snapshot. It also ends their walks when the caller no longer wants the
+/// result.
 package final class QueryNotes {
   package static let expiredMax: Int = 1024
   private static let stepsBetweenChecks: Int = 256
@@ -14,10 +15,14 @@ package final class QueryNotes {
 
   package init() {}
 
-  package func noteExpired(_ key: UnsafeRawBufferPointer) { if expired.count < Self.expiredMax { expired.append(Array(key)) } }
+  package func noteExpired(_ key: UnsafeRawBufferPointer) {
+    if expired.count < Self.expiredMax { expired.append(Array(key)) }
+  }
 
   func warn(_ text: String, about set: IndexSet) {
-    if warnings.count < Self.warningsMax, !warnings.contains(where: { $0.text == text }) { warnings.append((set, text)) }
+    if warnings.count < Self.warningsMax, !warnings.contains(where: { $0.text == text }) {
+      warnings.append((set, text))
+    }
   }
 
   /// Counts the keys that were read. A short read is never interrupted.

@@ -53,7 +53,8 @@ package struct RangeUnion {
   }
 }
 
-/// A range is unchanged if it has as many entries as before, and none of them belongs to a document that has changed or expired.
+/// A range is unchanged if it has as many entries as before, and none of them belongs to a document that has changed or
+/// expired.
 extension IndexView {
   /// nil if there is no such tree. O(log n).
   package func entryCount(tree number: Int, in range: ByteRange) -> Int? {
@@ -81,7 +82,9 @@ extension IndexView {
   package func hasExpiry(between first: Int64, and second: Int64, in ranges: RangeUnion) -> Bool {
     guard first != second, tree(IndexRoot.expiries).count > 0 else { return false }
     var isFound: Bool = false
-    tree(IndexRoot.expiries).walk(ByteRange(lower: Self.bound(after: min(first, second)), upper: Self.bound(after: max(first, second)))) {
+    tree(IndexRoot.expiries).walk(
+      ByteRange(lower: Self.bound(after: min(first, second)), upper: Self.bound(after: max(first, second)))
+    ) {
       isFound = mayHaveEntry(id: $0.id(inTree: IndexRoot.expiries), in: ranges)
       return !isFound
     }

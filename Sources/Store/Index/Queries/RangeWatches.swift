@@ -1,5 +1,6 @@
-/// The watched ranges of an `IndexSet`: an interval tree for each index, so that a change costs O(log n) for n ranges that it does not touch.
-/// The trees are treaps by lower bound, in which each node knows the greatest upper bound below it.
+/// The watched ranges of an `IndexSet`: an interval tree for each index, so that a change costs O(log n) for n ranges
+/// that it does not touch. The trees are treaps by lower bound, in which each node knows the greatest upper bound below
+/// it.
 final class RangeWatches {
   /// Counting references would be most of the cost of a search.
   typealias Node = UnsafeMutablePointer<Interval>
@@ -64,12 +65,15 @@ final class RangeWatches {
   func insert(_ range: ByteRange, inTree tree: Int, for watch: FootprintWatch) -> Node {
     precondition(roots.indices.contains(tree))
     serial += 1
-    let bounds: UnsafeMutableRawBufferPointer = .allocate(byteCount: range.lower.count + range.upper.count, alignment: 1)
+    let bounds: UnsafeMutableRawBufferPointer = .allocate(
+      byteCount: range.lower.count + range.upper.count, alignment: 1)
     bounds.copyBytes(from: range.lower + range.upper)
     let lower = Bound(RawBytes(start: bounds.baseAddress, count: range.lower.count))
     let upper = Bound(RawBytes(rebasing: bounds[range.lower.count...]))
     let node: Node = .allocate(capacity: 1)
-    node.initialize(to: Interval(tree: tree, lower: lower, upper: upper, serial: serial, watch: .passUnretained(watch), upperMax: upper))
+    node.initialize(
+      to: Interval(
+        tree: tree, lower: lower, upper: upper, serial: serial, watch: .passUnretained(watch), upperMax: upper))
     let (before, after): (Node?, Node?) = Self.split(roots[tree], at: node)
     roots[tree] = Self.join(Self.join(before, node), after)
     return node

@@ -13,7 +13,9 @@ package struct ReadFootprint: Equatable, @unchecked Sendable {
   /// Whether the read could have another result before the changes, or at any time between them.
   package func isTouched(by changes: ChangeSet) -> Bool {
     guard !changes.isEmpty else { return false }
-    if isUnbounded || changes.isUnbounded || !keys.isEmpty && changes.keys.contains(where: keys.contains) { return true }
+    if isUnbounded || changes.isUnbounded || !keys.isEmpty && changes.keys.contains(where: keys.contains) {
+      return true
+    }
     guard !ranges.isEmpty, !changes.entries.isEmpty else { return false }
     let unions: [Int: RangeUnion] = Dictionary(grouping: ranges, by: \.owner).mapValues {
       RangeUnion($0.map { ($0.watchedTree, $0.range) })

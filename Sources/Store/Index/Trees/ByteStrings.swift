@@ -7,18 +7,24 @@ extension RawBytes {
   package func first(_ length: Int) -> RawBytes { RawBytes(start: baseAddress, count: length) }
 
   @inline(__always)
-  package func after(_ length: Int) -> RawBytes { RawBytes(start: baseAddress.map { $0 + length }, count: count &- length) }
+  package func after(_ length: Int) -> RawBytes {
+    RawBytes(start: baseAddress.map { $0 + length }, count: count &- length)
+  }
 
   /// Asks for the first kilobyte, so that its cache misses overlap.
   @inline(__always)
   func prefetch() {
-    if let baseAddress { for offset in stride(from: 0, through: Swift.min(count, 1024), by: 64) { tern_prefetch(baseAddress + offset) } }
+    if let baseAddress {
+      for offset in stride(from: 0, through: Swift.min(count, 1024), by: 64) { tern_prefetch(baseAddress + offset) }
+    }
   }
 
   /// Negative, zero or positive, in the order of bytes.
   @inline(__always)
   package func compare(_ other: RawBytes) -> Int {
-    guard let own: UnsafeRawPointer = baseAddress, let theirs: UnsafeRawPointer = other.baseAddress else { return count &- other.count }
+    guard let own: UnsafeRawPointer = baseAddress, let theirs: UnsafeRawPointer = other.baseAddress else {
+      return count &- other.count
+    }
     let order: Int32 = tern_memcmp(own, theirs, Swift.min(count, other.count))
     return order != 0 ? Int(order) : count &- other.count
   }
@@ -59,18 +65,22 @@ extension [UInt8] {
 }
 
 extension UnsafeRawPointer {
-  /// `RawBytes.leadingWord` with one load, for a string that follows at least seven readable bytes. It reads nothing after the string.
+  /// `RawBytes.leadingWord` with one load, for a string that follows at least seven readable bytes. It reads nothing
+  /// after the string.
   @inline(__always)
   func leadingWord(of length: Int) -> UInt64 {
     guard length < 8 else { return loadUnaligned(as: UInt64.self).bigEndian }
     guard length > 0 else { return 0 }
-    return (self + (length &- 8)).loadUnaligned(as: UInt64.self).bigEndian &<< UInt64(truncatingIfNeeded: 64 &- 8 &* length)
+    return (self + (length &- 8)).loadUnaligned(as: UInt64.self).bigEndian
+      &<< UInt64(truncatingIfNeeded: 64 &- 8 &* length)
   }
 }
 
 extension UnsafeMutableRawPointer {
   @inline(__always)
-  func copy(_ bytes: RawBytes) { if let base: UnsafeRawPointer = bytes.baseAddress { copyMemory(from: base, byteCount: bytes.count) } }
+  func copy(_ bytes: RawBytes) {
+    if let base: UnsafeRawPointer = bytes.baseAddress { copyMemory(from: base, byteCount: bytes.count) }
+  }
 }
 
 /// Byte strings, one after the other in one array.
@@ -95,7 +105,9 @@ package struct ByteStrings: Sendable {
   package var count: Int { ends.count }
 
   func range(_ i: Int) -> Range<Int> { (i == 0 ? 0 : ends[i - 1])..<ends[i] }
-  func byteCount(_ part: Range<Int>) -> Int { part.isEmpty ? 0 : ends[part.upperBound - 1] - range(part.lowerBound).lowerBound }
+  func byteCount(_ part: Range<Int>) -> Int {
+    part.isEmpty ? 0 : ends[part.upperBound - 1] - range(part.lowerBound).lowerBound
+  }
 
   @inline(__always)
   package func with<Value>(_ i: Int, _ body: (RawBytes) throws -> Value) rethrows -> Value {
@@ -105,7 +117,8 @@ package struct ByteStrings: Sendable {
   package subscript(i: Int) -> [UInt8] { with(i) { Array($0) } }
   package var all: [[UInt8]] { (0..<count).map { self[$0] } }
 
-  /// The positions of the strings in their order. Sorting arrays would spend most of its time on their reference counts.
+  /// The positions of the strings in their order. Sorting arrays would spend most of its time on their reference
+  /// counts.
   package var order: [Int] {
     bytes.withUnsafeBytes { bytes in
       var items: [(word: UInt64, string: RawBytes, position: Int)] = (0..<count).map { position in

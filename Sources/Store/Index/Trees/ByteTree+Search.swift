@@ -8,8 +8,9 @@ extension ByteTree {
     return finder.rank(of: key)
   }
 
-  /// The key that begins with `name`, in two parts that are valid until the tree changes. Only for a tree in which each key begins with
-  /// its own name, and no name is a prefix of another. Separators are then no longer than names, so one descent finds the key.
+  /// The key that begins with `name`, in two parts that are valid until the tree changes. Only for a tree in which each
+  /// key begins with its own name, and no name is a prefix of another. Separators are then no longer than names, so one
+  /// descent finds the key.
   @inline(__always)
   func key(named name: RawBytes) -> (head: RawBytes, tail: RawBytes)? {
     guard var page: Page = root else { return nil }
@@ -29,7 +30,8 @@ extension ByteTree {
     withUnsafeTemporaryAllocation(byteCount: values.count + 1, alignment: 1) { upper in
       upper.baseAddress?.copy(values)
       upper[values.count] = ByteRange.last
-      return root.map { !Self.walk($0, values, RawBytes(upper).first(values.count + 1), false) { _, _ in false } } ?? false
+      return root.map { !Self.walk($0, values, RawBytes(upper).first(values.count + 1), false) { _, _ in false } }
+        ?? false
     }
   }
 
@@ -41,15 +43,20 @@ extension ByteTree {
     return finder.ranks(of: range)
   }
 
-  /// Passes the keys in the range to `body` until it returns false. Returns false in that case. Keys are valid only during the call.
+  /// Passes the keys in the range to `body` until it returns false. Returns false in that case. Keys are valid only
+  /// during the call.
   @discardableResult
   func walk(_ range: ByteRange, isDescending: Bool = false, _ body: (RawBytes) -> Bool) -> Bool {
-    range.lower.withUnsafeBytes { lower in range.upper.withUnsafeBytes { walk(from: lower, to: $0, isDescending: isDescending, body) } }
+    range.lower.withUnsafeBytes { lower in
+      range.upper.withUnsafeBytes { walk(from: lower, to: $0, isDescending: isDescending, body) }
+    }
   }
 
   /// The same for the keys from `lower` on that are less than `upper`.
   @discardableResult
-  package func walk(from lower: RawBytes, to upper: RawBytes, isDescending: Bool = false, _ body: (RawBytes) -> Bool) -> Bool {
+  package func walk(from lower: RawBytes, to upper: RawBytes, isDescending: Bool = false, _ body: (RawBytes) -> Bool)
+    -> Bool
+  {
     guard let root, lower.compare(upper) < 0 else { return true }
     return Self.walk(root, lower, upper, isDescending) { page, part in
       withUnsafeTemporaryAllocation(byteCount: page.usedBytes, alignment: 1) { room in
@@ -66,7 +73,8 @@ extension ByteTree {
     }
   }
 
-  /// For keys that end with a number of 32 bits, most significant byte first: appends the numbers of the keys in the range.
+  /// For keys that end with a number of 32 bits, most significant byte first: appends the numbers of the keys in the
+  /// range.
   package func appendNumbers(from lower: RawBytes, to upper: RawBytes, into numbers: inout [UInt32]) {
     guard let root, lower.compare(upper) < 0 else { return }
     _ = Self.walk(root, lower, upper, false) { page, part in
@@ -83,7 +91,9 @@ extension ByteTree {
   }
 
   /// - Parameter lower: nil, like `upper`, if it does not limit this page
-  private static func walk(_ page: Page, _ lower: RawBytes?, _ upper: RawBytes?, _ isDescending: Bool, _ body: (Page, Range<Int>) -> Bool)
+  private static func walk(
+    _ page: Page, _ lower: RawBytes?, _ upper: RawBytes?, _ isDescending: Bool, _ body: (Page, Range<Int>) -> Bool
+  )
     -> Bool
   {
     page.prefetch()
@@ -91,11 +101,15 @@ extension ByteTree {
       let (first, last): (Int, Int) = (lower.map(page.route) ?? 0, upper.map(page.route) ?? page.count - 1)
       for step in 0...last - first {
         let i: Int = isDescending ? last - step : first + step
-        guard walk(page.child(i), i == first ? lower : nil, i == last ? upper : nil, isDescending, body) else { return false }
+        guard walk(page.child(i), i == first ? lower : nil, i == last ? upper : nil, isDescending, body) else {
+          return false
+        }
       }
       return true
     }
-    let (start, end): (Int, Int) = (lower.map { page.rank(of: $0).rank } ?? 0, upper.map { page.rank(of: $0).rank } ?? page.count)
+    let (start, end): (Int, Int) = (
+      lower.map { page.rank(of: $0).rank } ?? 0, upper.map { page.rank(of: $0).rank } ?? page.count
+    )
     return start >= end || body(page, start..<end)
   }
 }

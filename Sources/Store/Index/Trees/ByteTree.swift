@@ -1,9 +1,10 @@
 package import TernEngine
 
-/// An ordered set of byte strings: a B+ tree on the engine's heap, which counts the keys below each child. A change copies the pages that a
-/// snapshot can reach, so a copy of this value is a snapshot of the set.
+/// An ordered set of byte strings: a B+ tree on the engine's heap, which counts the keys below each child. A change
+/// copies the pages that a snapshot can reach, so a copy of this value is a snapshot of the set.
 ///
-/// Keys have at most `keyBytesMax` bytes, and two keys differ within the first 2048. Offsets in a page then fit into 16 bits.
+/// Keys have at most `keyBytesMax` bytes, and two keys differ within the first 2048. Offsets in a page then fit into 16
+/// bits.
 package struct ByteTree {
   static let keyBytesMax: Int = 20_000
 
@@ -60,7 +61,9 @@ package struct ByteTree {
     case .split(let left, let right, let separator):
       let page: Page = page.editable(heap)
       page.setChild(i, left, keyCount: left.keyCount)
-      let growth: Growth = separator.withUnsafeBytes(right.reference).withUnsafeBytes { add($0, at: i + 1, to: page, heap) }
+      let growth: Growth = separator.withUnsafeBytes(right.reference).withUnsafeBytes {
+        add($0, at: i + 1, to: page, heap)
+      }
       // Keys that ascend in the middle of the tree would leave half-empty pages behind.
       if case .grown(let page) = growth {
         if i + 2 < page.count { _ = merge(i + 1, of: page, limit: Page.bytes, heap) }
@@ -80,7 +83,8 @@ package struct ByteTree {
   /// Replaces the page by one with another prefix, or by two.
   @inline(never)
   private static func rebuild(_ page: Page, adding entry: RawBytes, at i: Int, _ heap: ValueHeap) -> Growth {
-    var entries: ByteStrings = ByteStrings(capacity: page.count + 1, bytes: page.usedBytes + page.count * page.prefix.count + entry.count)
+    var entries: ByteStrings = ByteStrings(
+      capacity: page.count + 1, bytes: page.usedBytes + page.count * page.prefix.count + entry.count)
     page.copyEntries(0..<i, to: &entries)
     entries.append(entry)
     page.copyEntries(i..<page.count, to: &entries)
@@ -91,7 +95,8 @@ package struct ByteTree {
     }
     var cut: Int
     if i == count - 1 {
-      // Ascending keys, such as new ids, leave nearly full pages behind. A key without the prefix would make all others longer.
+      // Ascending keys, such as new ids, leave nearly full pages behind. A key without the prefix would make all others
+      // longer.
       cut = hasPrefix ? i - i / 16 : i
     } else if i == 0 {
       cut = hasPrefix ? 1 + count / 16 : 1
@@ -105,19 +110,23 @@ package struct ByteTree {
       Array(isLeaf ? $0.first(entries.sharedCount(cut - 1, cut) + 1) : $0.after(Page.childBytes))
     }
     return .split(
-      Page(entries, 0..<cut, isLeaf: isLeaf, in: heap), Page(entries, cut..<count, isLeaf: isLeaf, in: heap), separator: separator)
+      Page(entries, 0..<cut, isLeaf: isLeaf, in: heap), Page(entries, cut..<count, isLeaf: isLeaf, in: heap),
+      separator: separator)
   }
 
   // MARK: appending
 
-  /// Adds keys that are greater than all present ones, a leaf at a time. The leaves keep some room, so that the first writes split few.
+  /// Adds keys that are greater than all present ones, a leaf at a time. The leaves keep some room, so that the first
+  /// writes split few.
   mutating func append(_ keys: borrowing SortedBatch, _ heap: ValueHeap) {
     var first: Int = 0
     while first < keys.count {
       let leaf = Page(keys, from: first, limit: Page.bytes * 15 / 16, in: heap)
       let key: RawBytes = keys[first]
       let shared: Int = first > 0 ? key.sharedCount(with: keys[first - 1]) : last?.withUnsafeBytes(key.sharedCount) ?? 0
-      adopt(root.map { Self.append(leaf, separator: key.first(shared + 1), below: $0, heap) } ?? .grown(leaf), added: leaf.count, heap)
+      adopt(
+        root.map { Self.append(leaf, separator: key.first(shared + 1), below: $0, heap) } ?? .grown(leaf),
+        added: leaf.count, heap)
       first += leaf.count
     }
   }
@@ -188,7 +197,9 @@ package struct ByteTree {
     case .shrunk(let child):
       let page: Page = page.editable(heap)
       page.setChild(i, child, keyCount: page.keyCount(below: i) &- 1)
-      if child.usedBytes < Page.bytes / 3, !(i > 0 && merge(i - 1, of: page, heap)), i + 1 < page.count { _ = merge(i, of: page, heap) }
+      if child.usedBytes < Page.bytes / 3, !(i > 0 && merge(i - 1, of: page, heap)), i + 1 < page.count {
+        _ = merge(i, of: page, heap)
+      }
       return .shrunk(page)
     }
   }
@@ -207,7 +218,9 @@ package struct ByteTree {
   private static func merge(_ i: Int, of parent: Page, limit: Int = Page.bytes * 7 / 8, _ heap: ValueHeap) -> Bool {
     let (left, right): (Page, Page) = (parent.child(i), parent.child(i + 1))
     // They share a header, and perhaps a part of their prefixes.
-    guard left.usedBytes + right.usedBytes <= limit + 32, !left.isLeaf || left.size(joinedWith: right) <= limit else { return false }
+    guard left.usedBytes + right.usedBytes <= limit + 32, !left.isLeaf || left.size(joinedWith: right) <= limit else {
+      return false
+    }
     var entries: ByteStrings = ByteStrings()
     left.copyEntries(0..<left.count, to: &entries)
     // The first separator of a page need not be right.

@@ -7,8 +7,8 @@ internal import TernEngine
 /// heap header │ count UInt16 │ prefix length UInt16 │ is leaf UInt8 │ prefix │ entries … →   ← … their ends, UInt16 each
 /// ```
 ///
-/// A leaf stores the common prefix of its keys once. An entry of an inner page is a child, the number of keys below it, and a separator: no
-/// key below the child is less than that. The first separator is never compared.
+/// A leaf stores the common prefix of its keys once. An entry of an inner page is a child, the number of keys below it,
+/// and a separator: no key below the child is less than that. The first separator is never compared.
 struct Page {
   /// The usual size. A page is larger if it cannot be split, as it has few entries.
   static let bytes: Int = 1024
@@ -40,13 +40,17 @@ struct Page {
       end += 1
     }
     if end == first + 1 { shared = 0 }
-    self.init(first..<end, shared: shared, size: Self.size(count: end - first, bytes: keyBytes, shared: shared), isLeaf: true, in: heap) {
+    self.init(
+      first..<end, shared: shared, size: Self.size(count: end - first, bytes: keyBytes, shared: shared), isLeaf: true,
+      in: heap
+    ) {
       keys[$0]
     }
   }
 
   @inline(__always)
-  private init(_ part: Range<Int>, shared: Int, size: Int, isLeaf: Bool, in heap: ValueHeap, _ entry: (Int) -> RawBytes) {
+  private init(_ part: Range<Int>, shared: Int, size: Int, isLeaf: Bool, in heap: ValueHeap, _ entry: (Int) -> RawBytes)
+  {
     block = heap.allocate(max(Self.bytes, size) - ValueHeap.headerBytes)
     block.storeBytes(of: UInt16(truncatingIfNeeded: shared), toByteOffset: 10, as: UInt16.self)
     block.storeBytes(of: isLeaf ? 1 : 0, toByteOffset: 12, as: UInt8.self)
@@ -59,7 +63,9 @@ struct Page {
     setCount(part.count)
   }
 
-  private static func size(count: Int, bytes: Int, shared: Int) -> Int { headerBytes &+ shared &+ bytes &+ count &* (2 &- shared) }
+  private static func size(count: Int, bytes: Int, shared: Int) -> Int {
+    headerBytes &+ shared &+ bytes &+ count &* (2 &- shared)
+  }
 
   /// The length of the prefix, and the size of a page with these entries.
   static func measure(_ entries: ByteStrings, _ part: Range<Int>, isLeaf: Bool) -> (shared: Int, size: Int) {
@@ -81,7 +87,9 @@ struct Page {
 
   var count: Int { Int(block.load(fromByteOffset: 8, as: UInt16.self)) }
   var isLeaf: Bool { block.load(fromByteOffset: 12, as: UInt8.self) == 1 }
-  var prefix: RawBytes { RawBytes(start: block + Self.headerBytes, count: Int(block.load(fromByteOffset: 10, as: UInt16.self))) }
+  var prefix: RawBytes {
+    RawBytes(start: block + Self.headerBytes, count: Int(block.load(fromByteOffset: 10, as: UInt16.self)))
+  }
   var usedBytes: Int { Self.headerBytes &+ prefix.count &+ start(count) &+ 2 &* count }
 
   private var keyBytes: Int { start(count) + count * prefix.count }
@@ -90,7 +98,9 @@ struct Page {
   /// The end of entry `i` is at `-i`.
   private var ends: UnsafeMutablePointer<UInt16> { (block + (capacity &- 2)).assumingMemoryBound(to: UInt16.self) }
 
-  private func setCount(_ count: Int) { block.storeBytes(of: UInt16(truncatingIfNeeded: count), toByteOffset: 8, as: UInt16.self) }
+  private func setCount(_ count: Int) {
+    block.storeBytes(of: UInt16(truncatingIfNeeded: count), toByteOffset: 8, as: UInt16.self)
+  }
   private func start(_ i: Int) -> Int { i == 0 ? 0 : Int(ends[1 &- i]) }
 
   /// Without the prefix.
@@ -149,7 +159,8 @@ struct Page {
     return low &- 1
   }
 
-  /// `route` that tries the last child first while `isAtEnd`, since new ids and times usually ascend. Clears it for any other child.
+  /// `route` that tries the last child first while `isAtEnd`, since new ids and times usually ascend. Clears it for any
+  /// other child.
   @inline(__always)
   func route(_ key: RawBytes, isAtEnd: inout Bool) -> Int {
     isAtEnd = isAtEnd && (count == 1 || separator(count &- 1).compare(key) <= 0)
@@ -178,10 +189,14 @@ struct Page {
   /// The page itself, or a copy if a snapshot can reach it.
   func editable(_ heap: ValueHeap) -> Page { Page(heap.editable(block)) }
 
-  func hasPrefix(of entry: RawBytes) -> Bool { entry.count >= prefix.count && entry.first(prefix.count).compare(prefix) == 0 }
+  func hasPrefix(of entry: RawBytes) -> Bool {
+    entry.count >= prefix.count && entry.first(prefix.count).compare(prefix) == 0
+  }
 
   /// Whether `insert` can take the entry.
-  func hasRoom(for entry: RawBytes) -> Bool { usedBytes &+ entry.count &- prefix.count &+ 2 <= capacity && hasPrefix(of: entry) }
+  func hasRoom(for entry: RawBytes) -> Bool {
+    usedBytes &+ entry.count &- prefix.count &+ 2 <= capacity && hasPrefix(of: entry)
+  }
 
   func insert(_ entry: RawBytes, at i: Int) {
     let rest: RawBytes = entry.after(prefix.count)

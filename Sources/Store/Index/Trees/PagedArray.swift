@@ -1,7 +1,8 @@
 public import TernEngine
 
-/// An array on the engine's heap whose elements are all zero at first: a radix tree of pages, which are allocated when they are written. A
-/// change copies the pages that a snapshot can reach, so a copy of this value is a snapshot of the array. All zero bytes are an empty array.
+/// An array on the engine's heap whose elements are all zero at first: a radix tree of pages, which are allocated when
+/// they are written. A change copies the pages that a snapshot can reach, so a copy of this value is a snapshot of the
+/// array. All zero bytes are an empty array.
 ///
 /// The stride of `Element` is a power of two, up to `pageBytes`.
 @frozen @usableFromInline
@@ -35,7 +36,8 @@ package struct PagedArray<Element: BitwiseCopyable>: BitwiseCopyable {
       guard let child: ValueBlock = Self.children(page)[i &>> shift & 255] else { return nil }
       page = child
     }
-    return UnsafePointer((page + ValueHeap.headerBytes).assumingMemoryBound(to: Element.self)) + (i & (Self.pageCount &- 1))
+    return UnsafePointer((page + ValueHeap.headerBytes).assumingMemoryBound(to: Element.self))
+      + (i & (Self.pageCount &- 1))
   }
 
   /// The element, for changing it. The address is valid during the command.
@@ -83,7 +85,8 @@ package struct PagedArray<Element: BitwiseCopyable>: BitwiseCopyable {
       guard done < end, steps > 0 else { return }
       if let page {
         if level == 0 {
-          let elements: UnsafeMutablePointer<Element> = (page + ValueHeap.headerBytes).assumingMemoryBound(to: Element.self)
+          let elements: UnsafeMutablePointer<Element> = (page + ValueHeap.headerBytes).assumingMemoryBound(
+            to: Element.self)
           body(UnsafeBufferPointer(start: elements, count: Self.pageCount), &steps)
         } else {
           for i in 0..<256 { visit(Self.children(page)[i], level - 1, first: first + i << (8 * (level - 1))) }

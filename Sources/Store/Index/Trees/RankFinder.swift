@@ -14,10 +14,15 @@ struct RankFinder {
 
   mutating func rank(of key: RawBytes) -> Int {
     // A key at either end of a page may belong to another.
-    if let leaf, case let rank = leaf.page.rank(of: key).rank, rank > 0, rank < leaf.page.count { return leaf.first &+ rank }
-    if let leaf, let parent, case let i = parent.page.route(key), i >= max(1, parent.child), i < parent.page.count &- 1 {
+    if let leaf, case let rank = leaf.page.rank(of: key).rank, rank > 0, rank < leaf.page.count {
+      return leaf.first &+ rank
+    }
+    if let leaf, let parent, case let i = parent.page.route(key), i >= max(1, parent.child), i < parent.page.count &- 1
+    {
       self.parent?.child = i
-      return rank(of: key, in: parent.page.child(i), first: (parent.child..<i).reduce(leaf.first) { $0 &+ parent.page.keyCount(below: $1) })
+      return rank(
+        of: key, in: parent.page.child(i),
+        first: (parent.child..<i).reduce(leaf.first) { $0 &+ parent.page.keyCount(below: $1) })
     }
     return root.map { rank(of: key, in: $0, first: 0) } ?? 0
   }

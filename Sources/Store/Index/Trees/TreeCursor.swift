@@ -1,4 +1,5 @@
-/// A position in a part of a `ByteTree`, which must not change meanwhile. The counts of the pages lead to the next leaf.
+/// A position in a part of a `ByteTree`, which must not change meanwhile. The counts of the pages lead to the next
+/// leaf.
 struct TreeCursor {
   private let root: Page?
   /// The ranks of the remaining keys.

@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Appends to memory that the caller owns, and has made large enough. It takes a fraction of the instructions of an array.
+/// Appends to memory that the caller owns, and has made large enough. It takes a fraction of the instructions of an
+/// array.
 struct ByteWriter {
   static let integerBytesMax: Int = 9
 
@@ -15,7 +16,9 @@ struct ByteWriter {
   @inline(__always)
   static func with<Value>(capacity: Int, _ body: (inout ByteWriter) -> Value) -> Value {
     withUnsafeTemporaryAllocation(byteCount: capacity, alignment: 1) { room in
-      guard let start: UnsafeMutableRawPointer = room.baseAddress else { preconditionFailure("a writer needs a capacity") }
+      guard let start: UnsafeMutableRawPointer = room.baseAddress else {
+        preconditionFailure("a writer needs a capacity")
+      }
       var writer = ByteWriter(start)
       return body(&writer)
     }

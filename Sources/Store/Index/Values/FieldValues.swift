@@ -1,7 +1,7 @@
 /// The values of a document's fields, encoded so that their bytes sort as the values do.
 ///
-/// No value is a prefix of another, and none begins with 0xFF. So values can be joined to one key, and all keys that begin with a value lie
-/// between it and the value followed by 0xFF.
+/// No value is a prefix of another, and none begins with 0xFF. So values can be joined to one key, and all keys that
+/// begin with a value lie between it and the value followed by 0xFF.
 ///
 /// ```
 /// null      00                               text     bytes, then 00; 00 01 FE FF are 0101 0102 FE01 FE02
@@ -36,7 +36,8 @@ package struct FieldValues: Sendable {
   /// The positions of a field's values.
   @inline(__always)
   func positions(of field: Int) -> Range<Int> {
-    hasOneValueEach && field < self.field ? field..<field + 1 : firstPosition(from: field)..<firstPosition(from: field + 1)
+    hasOneValueEach && field < self.field
+      ? field..<field + 1 : firstPosition(from: field)..<firstPosition(from: field + 1)
   }
 
   private func firstPosition(from field: Int) -> Int {

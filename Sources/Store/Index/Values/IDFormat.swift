@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// How the part of a key after the prefix is stored in index entries: as the `FieldValues` of the id that it spells. Ids therefore sort
-/// like a field, and an entry needs no copy of the key.
+/// How the part of a key after the prefix is stored in index entries: as the `FieldValues` of the id that it spells.
+/// Ids therefore sort like a field, and an entry needs no copy of the key.
 package enum IDFormat: Sendable {
   /// `7`, `-12`
   case integer
@@ -32,7 +32,9 @@ package enum IDFormat: Sendable {
           guard name[next] == Self.dash else { return false }
           next += 1
         }
-        guard let high: UInt8 = Self.nibble(name[next]), let low: UInt8 = Self.nibble(name[next + 1]) else { return false }
+        guard let high: UInt8 = Self.nibble(name[next]), let low: UInt8 = Self.nibble(name[next + 1]) else {
+          return false
+        }
         id.append(high << 4 | low)
         next += 2
       }

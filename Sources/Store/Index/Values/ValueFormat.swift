@@ -1,4 +1,5 @@
-/// Where a field's value ends within an index entry. `FieldValues` do not describe themselves, so only the field's type can tell.
+/// Where a field's value ends within an index entry. `FieldValues` do not describe themselves, so only the field's type
+/// can tell.
 package indirect enum ValueFormat: Sendable {
   case integer
   case text
@@ -16,7 +17,8 @@ package indirect enum ValueFormat: Sendable {
       case .text: bytes.firstIndex(of: 0).map { $0 + 1 }
       case .fixed(let count): count
       case .optional(let wrapped): tag == 0 ? 1 : wrapped.length(in: bytes.after(1)).map { $0 + 1 }
-      case .parts(let parts): parts.reduce(0) { end, part in end.flatMap { end in part.length(in: bytes.after(end)).map { end + $0 } } }
+      case .parts(let parts):
+        parts.reduce(0) { end, part in end.flatMap { end in part.length(in: bytes.after(end)).map { end + $0 } } }
       }
     return length ?? .max <= bytes.count ? length : nil
   }
@@ -38,7 +40,9 @@ extension FieldValues {
   package static func integer(_ value: RawBytes) -> (magnitude: UInt64, isNegative: Bool) {
     let isNegative: Bool = value.first ?? 0x80 < 0x80
     var magnitude: UInt64 = 0
-    for i in stride(from: 1, to: value.count, by: 1) { magnitude = magnitude &<< 8 | UInt64(isNegative ? ~value[i] : value[i]) }
+    for i in stride(from: 1, to: value.count, by: 1) {
+      magnitude = magnitude &<< 8 | UInt64(isNegative ? ~value[i] : value[i])
+    }
     return (magnitude, isNegative)
   }
 

@@ -50,12 +50,15 @@ package struct ByteRange: Hashable, Sendable {
 
   /// The least range that has both.
   func hull(_ other: ByteRange) -> ByteRange {
-    ByteRange(lower: lower.precedes(other.lower) ? lower : other.lower, upper: upper.precedes(other.upper) ? other.upper : upper)
+    ByteRange(
+      lower: lower.precedes(other.lower) ? lower : other.lower, upper: upper.precedes(other.upper) ? other.upper : upper
+    )
   }
 
   func intersection(_ other: ByteRange) -> ByteRange {
     var common: ByteRange = ByteRange(
-      lower: lower.precedes(other.lower) ? other.lower : lower, upper: upper.precedes(other.upper) ? upper : other.upper)
+      lower: lower.precedes(other.lower) ? other.lower : lower, upper: upper.precedes(other.upper) ? upper : other.upper
+    )
     common.isPoint = isPoint || other.isPoint
     return common
   }
@@ -77,7 +80,9 @@ package struct ValueRanges: Hashable, Sendable {
         ranges.append(range)
         continue
       }
-      if last.upper.precedes(range.upper) { ranges[ranges.count - 1] = ByteRange(lower: last.lower, upper: range.upper) }
+      if last.upper.precedes(range.upper) {
+        ranges[ranges.count - 1] = ByteRange(lower: last.lower, upper: range.upper)
+      }
     }
   }
 
@@ -86,7 +91,8 @@ package struct ValueRanges: Hashable, Sendable {
     var ranges: [ByteRange] = []
     ranges.reserveCapacity(points.count)
     var previous: Int?
-    for i in points.order where exchange(&previous, with: i).map({ points.with($0) { points.with(i, $0.compare) } }) != 0 {
+    for i in points.order
+    where exchange(&previous, with: i).map({ points.with($0) { points.with(i, $0.compare) } }) != 0 {
       ranges.append(ByteRange(value: points[i]))
     }
     self.ranges = ranges
@@ -129,6 +135,7 @@ package struct ValueRanges: Hashable, Sendable {
   }
 
   package var complement: ValueRanges {
-    ValueRanges(zip([ByteRange.all.lower] + ranges.map(\.upper), ranges.map(\.lower) + [ByteRange.all.upper]).map(ByteRange.init))
+    ValueRanges(
+      zip([ByteRange.all.lower] + ranges.map(\.upper), ranges.map(\.lower) + [ByteRange.all.upper]).map(ByteRange.init))
   }
 }

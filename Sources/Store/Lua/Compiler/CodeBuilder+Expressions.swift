@@ -268,7 +268,9 @@ extension CodeBuilder {
   }
 
   /// `a == b`, `a < b`, `a <= b` is `wanted`.
-  func compare(_ opcode: Opcode, _ a: inout Expression, _ b: inout Expression, is wanted: Bool = true) throws(SyntaxError) {
+  func compare(_ opcode: Opcode, _ a: inout Expression, _ b: inout Expression, is wanted: Bool = true)
+    throws(SyntaxError)
+  {
     let flag = wanted ? 1 : 0
     // `1 > (a or b)`: the jumps of the side that was evaluated last have to land before the constant is loaded.
     if a.hasJumps || a.kind == .comparison { try putAnywhere(&a) }

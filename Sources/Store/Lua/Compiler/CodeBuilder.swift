@@ -1,5 +1,5 @@
-/// Writes the instructions of one function: registers, jumps, variables and blocks. CodeBuilder+Expressions.swift turns expressions into
-/// instructions.
+/// Writes the instructions of one function: registers, jumps, variables and blocks. CodeBuilder+Expressions.swift turns
+/// expressions into instructions.
 final class CodeBuilder {
   struct Block {
     var firstLocal: Int
@@ -98,7 +98,9 @@ final class CodeBuilder {
     list = other
   }
 
-  private func setJump(_ place: Int, to target: Int) { function.code[place] = Instruction(.jump, jump: target - place - 1).word }
+  private func setJump(_ place: Int, to target: Int) {
+    function.code[place] = Instruction(.jump, jump: target - place - 1).word
+  }
 
   func land(_ list: Int) { land(list, here, register: nil, here) }
 
@@ -150,7 +152,8 @@ final class CodeBuilder {
 
   private func removeLocals(from first: Int) {
     for register in first..<locals.count where locals[register] != Texts.hidden {
-      function.variables.append(.init(name: locals[register], register: register, start: localStarts[register], end: here))
+      function.variables.append(
+        .init(name: locals[register], register: register, start: localStarts[register], end: here))
     }
     locals.removeLast(locals.count - first)
     localStarts.removeLast(localStarts.count - first)
@@ -168,7 +171,9 @@ final class CodeBuilder {
     guard let parent else { return nil }
     if let register = parent.locals.lastIndex(of: name) {
       parent.hasCaptured = true
-      if let block = parent.blocks.lastIndex(where: { $0.firstLocal <= register }) { parent.blocks[block].hasCaptured = true }
+      if let block = parent.blocks.lastIndex(where: { $0.firstLocal <= register }) {
+        parent.blocks[block].hasCaptured = true
+      }
       function.upvalues.append((true, register))
     } else if let upvalue = try parent.findUpvalue(name) {
       function.upvalues.append((false, upvalue))

@@ -38,7 +38,8 @@ extension CompiledFunction {
     var text = "\(indent)function: \(parameterCount) parameters, \(registerCount) registers\n"
     for (place, word) in code.enumerated() {
       let i = Instruction(word: word)
-      text += "\(indent)\(place)\t[\(lines[place])]\t\(i.opcode)\ta=\(i.a) b=\(i.b) c=\(i.c) bx=\(i.bx) jump=\(i.jump)\n"
+      text +=
+        "\(indent)\(place)\t[\(lines[place])]\t\(i.opcode)\ta=\(i.a) b=\(i.b) c=\(i.c) bx=\(i.bx) jump=\(i.jump)\n"
     }
     return children.reduce(text) { $0 + $1.listing(indent + "  ") }
   }

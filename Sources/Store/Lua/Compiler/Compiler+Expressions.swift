@@ -1,8 +1,8 @@
 extension Compiler {
   // MARK: lists
 
-  /// Compiles a list of expressions. All but the last one are placed in registers, from the first free one on. `count` includes the last
-  /// one.
+  /// Compiles a list of expressions. All but the last one are placed in registers, from the first free one on. `count`
+  /// includes the last one.
   mutating func expressionList() throws(SyntaxError) -> (count: Int, last: Expression) {
     var count = 1
     var last = try expression()

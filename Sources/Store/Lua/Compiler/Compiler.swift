@@ -1,5 +1,5 @@
-/// Reads a script from front to back, once, and has a `CodeBuilder` write each function's instructions as it goes. Here are the statements;
-/// Compiler+Expressions.swift has the rest.
+/// Reads a script from front to back, once, and has a `CodeBuilder` write each function's instructions as it goes. Here
+/// are the statements; Compiler+Expressions.swift has the rest.
 struct Compiler {
   var lexer: Lexer
   var token = Token.eof
@@ -332,7 +332,8 @@ struct Compiler {
     if first.kind == .call { return try builder.setResults(first, 0) }
     var targets = [first]
     while true {
-      guard targets.last.map({ [.local, .upvalue, .global, .field, .index, .element].contains($0.kind) }) ?? false else {
+      guard targets.last.map({ [.local, .upvalue, .global, .field, .index, .element].contains($0.kind) }) ?? false
+      else {
         throw unexpected("syntax error")
       }
       guard try take(.comma) else { break }

@@ -1,5 +1,5 @@
-/// An expression that is not in a register yet. It stays in its original form as long as possible, so that the compiler can pick the best
-/// instruction for its use.
+/// An expression that is not in a register yet. It stays in its original form as long as possible, so that the compiler
+/// can pick the best instruction for its use.
 struct Expression {
   enum Kind {
     case `nil`, yes, no, number, text
@@ -20,8 +20,8 @@ struct Expression {
   var a = 0
   var b = 0
   var number = 0.0
-  /// Lists of jumps that leave the expression with a value that is true, or false. 0: none, else the last jump's place + 1; each jump
-  /// names the one before it.
+  /// Lists of jumps that leave the expression with a value that is true, or false. 0: none, else the last jump's
+  /// place + 1; each jump names the one before it.
   var ifTrue = 0
   var ifFalse = 0
 

@@ -8,21 +8,25 @@ struct SyntaxError: Error {
 }
 
 enum Token: UInt8 {
-  case and, `break`, `do`, `else`, elseif, end, `false`, `for`, function, `if`, `in`, local, `nil`, not, or, `repeat`, `return`, then,
+  case and, `break`, `do`, `else`, elseif, end, `false`, `for`, function, `if`, `in`, local, `nil`, not, or, `repeat`,
+    `return`, then,
     `true`,
     until, `while`
   case plus, minus, star, slash, percent, caret, hash, equal, notEqual, lessEqual, greaterEqual, less, greater, assign
-  case openParen, closeParen, openBrace, closeBrace, openBracket, closeBracket, semicolon, colon, comma, dot, concat, dots
+  case openParen, closeParen, openBrace, closeBrace, openBracket, closeBracket, semicolon, colon, comma, dot, concat,
+    dots
   case name, string, number, eof
   /// A byte that begins no token.
   case unknown
 
   static let reserved = [
-    "and", "break", "do", "else", "elseif", "end", "false", "for", "function", "if", "in", "local", "nil", "not", "or", "repeat", "return",
+    "and", "break", "do", "else", "elseif", "end", "false", "for", "function", "if", "in", "local", "nil", "not", "or",
+    "repeat", "return",
     "then", "true", "until", "while",
   ]
   private static let signs = [
-    "+", "-", "*", "/", "%", "^", "#", "==", "~=", "<=", ">=", "<", ">", "=", "(", ")", "{", "}", "[", "]", ";", ":", ",", ".", "..", "...",
+    "+", "-", "*", "/", "%", "^", "#", "==", "~=", "<=", ">=", "<", ">", "=", "(", ")", "{", "}", "[", "]", ";", ":",
+    ",", ".", "..", "...",
     "<name>", "<string>", "<number>", "<eof>", "?",
   ]
   var text: String { (Token.reserved + Token.signs)[Int(rawValue)] }
@@ -186,7 +190,9 @@ struct Lexer {
 
   private mutating func shortString(_ quote: UInt8) throws(SyntaxError) -> Token {
     let start = at
-    while source[at] != quote, source[at] != UInt8(ascii: "\\"), source[at] != 10, source[at] != 13, !isAtEnd { at += 1 }
+    while source[at] != quote, source[at] != UInt8(ascii: "\\"), source[at] != 10, source[at] != 13, !isAtEnd {
+      at += 1
+    }
     if take(quote) {
       text = texts.enter(source[start..<(at - 1)])
       return .string
@@ -228,7 +234,9 @@ struct Lexer {
       guard code < 256 else {
         // The digits are not shown: they are not part of the string yet.
         let shown = tokenText
-        throw fail("escape sequence too large", near: Array(shown[..<(shown.lastIndex(of: UInt8(ascii: "\\")) ?? shown.endIndex)]))
+        throw fail(
+          "escape sequence too large",
+          near: Array(shown[..<(shown.lastIndex(of: UInt8(ascii: "\\")) ?? shown.endIndex)]))
       }
       return UInt8(code)
     }

@@ -1,12 +1,15 @@
 // Verifies the compiler's output and copies it into the heap. Nothing else ever becomes code.
 
 extension LuaInterpreter {
-  /// A closure of the text's main function. `chunkName` as `loadstring` has it: "=name", "@file", or the text itself. Code that
-  /// is loaded during a run ends with the run.
-  mutating func load(_ source: UnsafeRawBufferPointer, chunkName: [UInt8], outlivesRun: Bool) throws(LuaError) -> Value {
+  /// A closure of the text's main function. `chunkName` as `loadstring` has it: "=name", "@file", or the text itself.
+  /// Code that is loaded during a run ends with the run.
+  mutating func load(_ source: UnsafeRawBufferPointer, chunkName: [UInt8], outlivesRun: Bool) throws(LuaError) -> Value
+  {
     // The C implementation shows more of a long name when a text is not valid.
     let shownName = LuaInterpreter.shownName(chunkName, lengthMax: 59)
-    guard source.count <= settings.sourceLengthMax else { throw raise(shownName + Array(": the text is too long".utf8)) }
+    guard source.count <= settings.sourceLengthMax else {
+      throw raise(shownName + Array(": the text is too long".utf8))
+    }
     let function: CompiledFunction
     let texts: Texts
     do throws(SyntaxError) {
@@ -17,10 +20,15 @@ extension LuaInterpreter {
     if let problem = function.problem() { throw raise("internal error: \(problem)") }
     if outlivesRun { beginTenured() }
     defer { if outlivesRun { endTenured() } }
-    var loading = Loading(texts: texts, known: [Value](repeating: .none, count: texts.ends.count), isInterned: outlivesRun)
-    let name = try shownName.withBytes { (bytes) throws(LuaError) in outlivesRun ? try intern(bytes) : try makeString(bytes) }
+    var loading = Loading(
+      texts: texts, known: [Value](repeating: .none, count: texts.ends.count), isInterned: outlivesRun)
+    let name = try shownName.withBytes { (bytes) throws(LuaError) in
+      outlivesRun ? try intern(bytes) : try makeString(bytes)
+    }
     let source = Array(chunkName.prefix(200))
-    let sourceName = try source.withBytes { (bytes) throws(LuaError) in outlivesRun ? try intern(bytes) : try makeString(bytes) }
+    let sourceName = try source.withBytes { (bytes) throws(LuaError) in
+      outlivesRun ? try intern(bytes) : try makeString(bytes)
+    }
     return Value(tag: Tag.closure, try makeClosure(try load(function, (name, sourceName), &loading), 0))
   }
 
@@ -33,7 +41,9 @@ extension LuaInterpreter {
       function.variables = []
       let name = try? makeString("")
       var loading = Loading(texts: texts, known: [Value](repeating: .none, count: texts.ends.count), isInterned: true)
-      guard let name, let prototype = try? load(function, (name, name), &loading), let closure = try? makeClosure(prototype, 0) else {
+      guard let name, let prototype = try? load(function, (name, name), &loading),
+        let closure = try? makeClosure(prototype, 0)
+      else {
         return
       }
       passingOn = Value(tag: Tag.closure, closure)
@@ -59,7 +69,9 @@ extension LuaInterpreter {
     let isInterned: Bool
   }
 
-  private mutating func load(_ function: CompiledFunction, _ chunk: (name: Value, source: Value), _ loading: inout Loading) throws(LuaError)
+  private mutating func load(
+    _ function: CompiledFunction, _ chunk: (name: Value, source: Value), _ loading: inout Loading
+  ) throws(LuaError)
     -> UInt32
   {
     var children: [UInt32] = []
@@ -77,7 +89,9 @@ extension LuaInterpreter {
     var variables: [UInt32] = []
     for (i, variable) in function.variables.enumerated() {
       let name = function.constants.count + 2 + i
-      for number in [variable.register, variable.start, variable.end, name] { variables.append(UInt32(truncatingIfNeeded: number)) }
+      for number in [variable.register, variable.start, variable.end, name] {
+        variables.append(UInt32(truncatingIfNeeded: number))
+      }
     }
     let variableRanges = try store(variables)
     let childList = try store(children)
@@ -87,8 +101,10 @@ extension LuaInterpreter {
       header: prototype.pointee.header, code: code, constants: constants, registerCount: UInt32(function.registerCount),
       parameterCount: UInt32(function.parameterCount), isVararg: function.needsArgTable ? 2 : function.isVararg ? 1 : 0,
       children: childList,
-      upvalues: upvalues, upvalueCount: UInt32(function.upvalues.count), lines: lines, codeCount: UInt32(function.code.count),
-      childCount: UInt32(children.count), constantCount: UInt32(function.constants.count + names.count), chunkName: chunk.name.handle,
+      upvalues: upvalues, upvalueCount: UInt32(function.upvalues.count), lines: lines,
+      codeCount: UInt32(function.code.count),
+      childCount: UInt32(children.count), constantCount: UInt32(function.constants.count + names.count),
+      chunkName: chunk.name.handle,
       source: chunk.source.handle,
       variables: variableRanges, variableCount: UInt32(function.variables.count))
     return at
@@ -106,7 +122,8 @@ extension LuaInterpreter {
       case .number(let bits): value = Value(Double(bitPattern: bits))
       case .text(let text):
         if loading.known[Int(text)].isNil {
-          let string = try loading.texts.bytes[loading.texts.range(text)].withUnsafeBufferPointer { (text) throws(LuaError) in
+          let string = try loading.texts.bytes[loading.texts.range(text)].withUnsafeBufferPointer {
+            (text) throws(LuaError) in
             let bytes = UnsafeRawBufferPointer(text)
             if isInterned { return try intern(bytes) }
             if let known = names.find(bytes, cage) { return known }

@@ -54,10 +54,13 @@ struct Instruction {
   init(_ opcode: Opcode, _ a: Int = 0, _ b: Int = 0, _ c: Int = 0) {
     word = UInt32(opcode.rawValue) | UInt32(a & 255) << 8 | UInt32(b & 255) << 16 | UInt32(c & 255) << 24
   }
-  init(_ opcode: Opcode, _ a: Int, wide: Int) { word = UInt32(opcode.rawValue) | UInt32(a & 255) << 8 | UInt32(wide & 0xFFFF) << 16 }
+  init(_ opcode: Opcode, _ a: Int, wide: Int) {
+    word = UInt32(opcode.rawValue) | UInt32(a & 255) << 8 | UInt32(wide & 0xFFFF) << 16
+  }
   init(_ opcode: Opcode, jump: Int) { word = UInt32(opcode.rawValue) | UInt32(truncatingIfNeeded: jump) << 8 }
 
-  @inline(__always) var opcode: Opcode { unsafeBitCast(UInt8(truncatingIfNeeded: word & 63), to: Opcode.self) }  // unsafe: all 64 exist
+  // unsafe: all 64 exist
+  @inline(__always) var opcode: Opcode { unsafeBitCast(UInt8(truncatingIfNeeded: word & 63), to: Opcode.self) }
   @inline(__always) var a: Int { Int(word &>> 8 & 255) }
   @inline(__always) var b: Int { Int(word &>> 16 & 255) }
   @inline(__always) var c: Int { Int(word &>> 24) }
@@ -67,8 +70,8 @@ struct Instruction {
   var unsignedJump: Int { Int(word >> 8) }
 }
 
-/// The size of a table as the C implementation's instructions encode it: 3 significant bits and an exponent. Larger sizes are rounded up,
-/// which affects `#` of lists with gaps.
+/// The size of a table as the C implementation's instructions encode it: 3 significant bits and an exponent. Larger
+/// sizes are rounded up, which affects `#` of lists with gaps.
 enum RoundedSize {
   static func encode(_ size: Int) -> Int {
     var rest = size

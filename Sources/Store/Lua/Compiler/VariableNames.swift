@@ -1,23 +1,29 @@
-// The names of values, for messages such as "attempt to index field 'x' (a nil value)". Nothing is recorded while a program runs. The names
-// follow from the instruction that has put the value into its register.
+// The names of values, for messages such as "attempt to index field 'x' (a nil value)". Nothing is recorded while a
+// program runs. The names follow from the instruction that has put the value into its register.
 
 extension LuaInterpreter {
   typealias VariableName = (kind: StaticString, name: String)
 
-  /// The name of an operand of the instruction at `site`. `register` selects the operand if the value alone is ambiguous.
+  /// The name of an operand of the instruction at `site`. `register` selects the operand if the value alone is
+  /// ambiguous.
   func variableName(of value: Value, _ site: Site, register: Int?) -> VariableName? {
-    guard site.pc != 0, let prototype = runningPrototype(site.r), let place = place(site.pc, prototype) else { return nil }
+    guard site.pc != 0, let prototype = runningPrototype(site.r), let place = place(site.pc, prototype) else {
+      return nil
+    }
     if let register { return variableName(register, place, prototype) }
     let i = instruction(place, prototype)
     let operands: [Int]
     switch i.opcode {
-    case .getTable, .getField, .getIndex, .getMethod, .length, .negate, .addK, .subtractK, .multiplyK, .divideK, .moduloK, .powerK:
+    case .getTable, .getField, .getIndex, .getMethod, .length, .negate, .addK, .subtractK, .multiplyK, .divideK,
+      .moduloK, .powerK:
       operands = [i.b]
     case .setTable, .setField, .setIndex, .call, .tailCall: operands = [i.a]
     case .add, .subtract, .multiply, .divide, .modulo, .power: operands = [i.b, i.c]
     default: operands = []
     }
-    for register in operands where site.r[register].isSame(as: value) { return variableName(register, place, prototype) }
+    for register in operands where site.r[register].isSame(as: value) {
+      return variableName(register, place, prototype)
+    }
     return nil
   }
 
@@ -59,7 +65,8 @@ extension LuaInterpreter {
     case .getField: return ("field", constantText(i.c, prototype))
     case .getTable, .getIndex: return ("field", "?")
     case .getMethod: return i.a == register ? ("method", constantText(i.c, prototype)) : nil
-    case .getUpvalue: return ("upvalue", constantText(Int(prototype.constantCount) - Int(prototype.upvalueCount) + i.b, prototype))
+    case .getUpvalue:
+      return ("upvalue", constantText(Int(prototype.constantCount) - Int(prototype.upvalueCount) + i.b, prototype))
     default: return nil
     }
   }
@@ -90,8 +97,10 @@ extension Instruction {
     case .call, .tailCall, .vararg: register >= a
     case .forEach: register >= a + 4
     case .forPrepare, .forLoop: a <= register && register <= a + 3
-    case .setUpvalue, .setGlobal, .setTable, .setField, .setIndex, .setList, .jump, .loop, .equal, .less, .lessEqual, .equalK, .lessK,
-      .lessEqualK, .greaterK, .greaterEqualK, .return, .return0, .return1, .close, .forEachTest, .setEnvironment, .illegal2,
+    case .setUpvalue, .setGlobal, .setTable, .setField, .setIndex, .setList, .jump, .loop, .equal, .less, .lessEqual,
+      .equalK, .lessK,
+      .lessEqualK, .greaterK, .greaterEqualK, .return, .return0, .return1, .close, .forEachTest, .setEnvironment,
+      .illegal2,
       .illegal3, .illegal4, .illegal5:
       false
     default: register == a

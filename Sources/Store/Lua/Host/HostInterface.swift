@@ -8,11 +8,13 @@
 //   try lua.resume()                                            goes on: returns the results, or throws, .suspended again among others
 //   lua.finishRun()                                             as always at the end; before that, it gives the interrupted run up
 //
-// All state is in the interpreter, so another thread may resume it. `resume` runs for 65 536 steps at least before it asks `onPause` again. Within a
-// comparison of table.sort, a function for string.gsub, a metamethod or an xpcall handler a run cannot be interrupted: `onPause` is then asked
-// again every 1024 steps until it can. `stopFlag` and `.stop` work everywhere.
+// All state is in the interpreter, so another thread may resume it. `resume` runs for 65 536 steps at least before it
+// asks `onPause` again. Within a comparison of table.sort, a function for string.gsub, a metamethod or an xpcall
+// handler a run cannot be interrupted: `onPause` is then asked again every 1024 steps until it can. `stopFlag` and
+// `.stop` work everywhere.
 
-/// A function of the host's: it reads its arguments, places its results with one of the `give` methods, and returns how many there are.
+/// A function of the host's: it reads its arguments, places its results with one of the `give` methods, and returns how
+/// many there are.
 package typealias LuaHostFunction = (inout LuaInterpreter, LuaArguments) throws(LuaError) -> Int
 
 final class HostFunction {
@@ -94,8 +96,8 @@ extension LuaInterpreter {
     }
   }
 
-  /// Ends the setup. Everything that was made so far is permanent. With `protected`, as in Redis, scripts can neither change globals and
-  /// libraries nor read missing globals, so they leave nothing behind.
+  /// Ends the setup. Everything that was made so far is permanent. With `protected`, as in Redis, scripts can neither
+  /// change globals and libraries nor read missing globals, so they leave nothing behind.
   package mutating func finishSetup(protected: Bool = true) throws(LuaError) {
     if protected {
       // Scripts can look at it, as in Redis, and find it protected too.
@@ -133,8 +135,8 @@ extension LuaInterpreter {
 
   // MARK: scripts
 
-  /// Compiles a text, which stays until it is released. `name`: "@user_script" shows as "user_script:1: …" in errors. Only between runs.
-  /// Throws `.raised` for a syntax error, with the text in `errorValue`. Bytecode is refused.
+  /// Compiles a text, which stays until it is released. `name`: "@user_script" shows as "user_script:1: …" in errors.
+  /// Only between runs. Throws `.raised` for a syntax error, with the text in `errorValue`. Bytecode is refused.
   package mutating func compile(_ source: UnsafeRawBufferPointer, name: String) throws(LuaError) -> LuaReference {
     finishRun()
     return keep(try load(source, chunkName: Array(name.utf8), outlivesRun: true))
@@ -162,7 +164,8 @@ extension LuaInterpreter {
     @inline(__always) get { kept.indices.contains(Int(reference.index)) ? kept[Int(reference.index)] : .none }
   }
 
-  /// The state that one run leaves to the next, besides kept values. Copying it makes a run in another interpreter the same.
+  /// The state that one run leaves to the next, besides kept values. Copying it makes a run in another interpreter the
+  /// same.
   package var carriedState: LuaCarriedState {
     mutating get { LuaCarriedState(random: random, json: json) }
     set { (random, json) = (newValue.random, newValue.json) }
@@ -189,7 +192,9 @@ extension LuaInterpreter {
   }
 
   @inline(never)
-  private mutating func setUnprotected(_ name: Value, _ value: Value) { cage.findString(cage.table(globals), name)?.pointee.value = value }
+  private mutating func setUnprotected(_ name: Value, _ value: Value) {
+    cage.findString(cage.table(globals), name)?.pointee.value = value
+  }
 
   /// Sets the limits of the next run.
   package mutating func limitRun(memory: Int, steps: Int = .max) {
@@ -206,12 +211,13 @@ extension LuaInterpreter {
     return try call(self[script], arguments, at: registers)
   }
 
-  /// Sets two inputs to lists of strings, runs a compiled script, and returns its first result. This is what most runs do, and separate
-  /// calls from another module would take a tenth of a short script's time.
+  /// Sets two inputs to lists of strings, runs a compiled script, and returns its first result. This is what most runs
+  /// do, and separate calls from another module would take a tenth of a short script's time.
   ///
   /// - Parameter items: those of the first list, followed by those of the second
   package mutating func run(
-    _ script: LuaReference, _ first: LuaInput, _ second: LuaInput, items: UnsafePointer<LuaBytes>, counts: (first: Int, second: Int)
+    _ script: LuaReference, _ first: LuaInput, _ second: LuaInput, items: UnsafePointer<LuaBytes>,
+    counts: (first: Int, second: Int)
   ) throws(LuaError) -> LuaValue {
     setInput(first, try makeList(items, count: counts.first))
     setInput(second, try makeList(items + counts.first, count: counts.second))
@@ -239,11 +245,14 @@ extension LuaInterpreter {
   }
 
   /// For host functions: calls back into Lua. `a` are the arguments of the function that runs.
-  package mutating func call(_ function: LuaValue, _ arguments: [LuaValue], within a: LuaArguments) throws(LuaError) -> LuaResults {
+  package mutating func call(_ function: LuaValue, _ arguments: [LuaValue], within a: LuaArguments) throws(LuaError)
+    -> LuaResults
+  {
     try call(function, arguments, at: a.above)
   }
 
-  private mutating func call(_ function: Value, _ arguments: [Value], at slot: Registers) throws(LuaError) -> LuaResults {
+  private mutating func call(_ function: Value, _ arguments: [Value], at slot: Registers) throws(LuaError) -> LuaResults
+  {
     try reach(slot + arguments.count + 8)
     slot.pointee = function
     for (i, argument) in arguments.enumerated() { slot[i + 1] = argument }
@@ -260,8 +269,8 @@ extension LuaInterpreter {
     }
   }
 
-  /// Ends a run and frees its values, except those that references or variables of kept functions need. O(1) if the script has left nothing
-  /// behind.
+  /// Ends a run and frees its values, except those that references or variables of kept functions need. O(1) if the
+  /// script has left nothing behind.
   package mutating func finishRun() {
     for i in inputs.indices { set(inputs[i], .none) }
     errorValue = .none

@@ -16,7 +16,8 @@ extension LuaInterpreter {
     return number
   }
 
-  /// Whole, and within ± 9·10¹⁵, so that the sum of some does not overflow. A value beyond 64 bits is far below 0, as in C on x86-64.
+  /// Whole, and within ± 9·10¹⁵, so that the sum of some does not overflow. A value beyond 64 bits is far below 0, as
+  /// in C on x86-64.
   @inline(never)
   package mutating func integer(_ a: LuaArguments, _ i: Int) throws(LuaError) -> Int {
     let value = try number(a, i)
@@ -38,8 +39,8 @@ extension LuaInterpreter {
     return cage.string(a[i])
   }
 
-  /// Stores the bytes of each argument, in order. Whole numbers are replaced by their digits. Stops and returns false at the first argument
-  /// of another kind.
+  /// Stores the bytes of each argument, in order. Whole numbers are replaced by their digits. Stops and returns false
+  /// at the first argument of another kind.
   ///
   /// - Parameter texts: has room for all arguments
   package mutating func texts(_ a: LuaArguments, into texts: UnsafeMutablePointer<LuaBytes>) throws(LuaError) -> Bool {
@@ -93,8 +94,8 @@ extension LuaInterpreter {
   package mutating func number(_ value: LuaValue) -> Double? { cage.number(value) }
   package mutating func areEqual(_ a: LuaValue, _ b: LuaValue) -> Bool { cage.areEqual(a, b) }
 
-  /// Creates a table. The sizes are hints. As in the C implementation, they can affect the order of `pairs`, so omit them where Redis gives
-  /// none.
+  /// Creates a table. The sizes are hints. As in the C implementation, they can affect the order of `pairs`, so omit
+  /// them where Redis gives none.
   package mutating func makeTable(listCount: Int = 0, fieldCount: Int = 0) throws(LuaError) -> LuaValue {
     guard listCount >= 0, fieldCount >= 0, listCount < 1 << 27, fieldCount < 1 << 26 else { throw .outOfMemory }
     return try makeTable(arraySize: UInt32(listCount), nodeCount: UInt32(fieldCount))
@@ -127,7 +128,9 @@ extension LuaInterpreter {
   // MARK: tables, without metamethods
 
   /// nil if `table` is not a table or the key is missing.
-  package mutating func get(_ table: LuaValue, _ key: LuaValue) -> LuaValue { table.isTable ? cage.get(cage.table(table), key) : .none }
+  package mutating func get(_ table: LuaValue, _ key: LuaValue) -> LuaValue {
+    table.isTable ? cage.get(cage.table(table), key) : .none
+  }
   package mutating func getItem(_ table: LuaValue, _ index: Int) -> LuaValue { get(table, .number(index)) }
   package mutating func getField(_ table: LuaValue, _ name: StaticString) -> LuaValue {
     guard table.isTable, cage.table(table).pointee.nodes != emptyNodes, let key = fieldName(name) else { return .none }
@@ -163,7 +166,9 @@ extension LuaInterpreter {
   package mutating func length(_ table: LuaValue) -> Int { table.isTable ? Int(cage.length(cage.table(table))) : 0 }
 
   /// The pair after a position, in the order of `pairs`; 0 begins. Nil at the end.
-  package mutating func next(_ table: LuaValue, after position: UInt32) -> (key: LuaValue, value: LuaValue, position: UInt32)? {
+  package mutating func next(_ table: LuaValue, after position: UInt32) -> (
+    key: LuaValue, value: LuaValue, position: UInt32
+  )? {
     table.isTable ? cage.pair(cage.table(table), after: position) : nil
   }
 
@@ -173,7 +178,9 @@ extension LuaInterpreter {
     return table == 0 ? .none : Value(tag: Tag.table, table)
   }
 
-  /// Takes steps for work that a host function does on a script's behalf: an element or 16 bytes each. Throws if none are left. Garbage may be
-  /// collected.
-  package mutating func payForWork(_ steps: Int, _ a: LuaArguments) throws(LuaError) { try pay(min(steps, 1 << 40) << 4, a.above) }
+  /// Takes steps for work that a host function does on a script's behalf: an element or 16 bytes each. Throws if none
+  /// are left. Garbage may be collected.
+  package mutating func payForWork(_ steps: Int, _ a: LuaArguments) throws(LuaError) {
+    try pay(min(steps, 1 << 40) << 4, a.above)
+  }
 }

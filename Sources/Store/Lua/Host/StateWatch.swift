@@ -1,4 +1,5 @@
-/// Tells whether the variables that some kept functions share have changed. It only reads the heap, so the host may ask while a run pauses.
+/// Tells whether the variables that some kept functions share have changed. It only reads the heap, so the host may ask
+/// while a run pauses.
 package struct LuaStateWatch {
   /// Comparing more would hold up the host. Such a state always counts as changed.
   private static let valuesMax: Int = 100_000
@@ -18,7 +19,8 @@ package struct LuaStateWatch {
 
   package var isUnchanged: Bool { initial != nil && initial == digest() }
 
-  /// Objects never move, so their handles tell them apart. A new string can take the place of a collected one, so its bytes count, too.
+  /// Objects never move, so their handles tell them apart. A new string can take the place of a collected one, so its
+  /// bytes count, too.
   private func digest() -> UInt64? {
     var hash: UInt64 = 0
     func mix(_ word: UInt64) {

@@ -1,7 +1,8 @@
-// pcall, xpcall and coroutines do not call the run loop again: they have it go on elsewhere. So scripts can nest them as deep as registers
-// reach, a coroutine can yield from any depth, and a whole run can be suspended in the middle.
+// pcall, xpcall and coroutines do not call the run loop again: they have it go on elsewhere. So scripts can nest them
+// as deep as registers reach, a coroutine can yield from any depth, and a whole run can be suspended in the middle.
 //
-// The native function throws `.transferred`, which the loop catches. It puts down a frame that remembers the call, and enters the other function:
+// The native function throws `.transferred`, which the loop catches. It puts down a frame that remembers the call, and
+// enters the other function:
 //
 //   frames      … | the caller's | the native function's: where to go on, and what it is | the other function's: isBoundary | …
 //
@@ -34,17 +35,20 @@ struct Suspension {
 }
 
 extension LuaInterpreter {
-  /// To be thrown by a native function that an instruction has called directly. Swift code calls such functions through `passOn`.
+  /// To be thrown by a native function that an instruction has called directly. Swift code calls such functions through
+  /// `passOn`.
   mutating func transfer(_ kind: Transfer.Kind, _ a: LuaArguments) -> LuaError {
     guard a.slot == directSlot else { return raise("attempt to yield across metamethod/C-call boundary") }
     transfer = Transfer(kind: kind, slot: cage.offset(of: a.slot), count: a.count)
     return .transferred
   }
 
-  /// Handles an error in the run loop. Returns where the loop continues, or throws if it ends. `base` is its first register.
+  /// Handles an error in the run loop. Returns where the loop continues, or throws if it ends. `base` is its first
+  /// register.
   @inline(never)
   mutating func recover(
-    _ error: LuaError, _ base: Registers, _ framesBefore: UnsafeMutablePointer<Frame>, _ pc: UInt32, _ r: Registers, _ k: Registers
+    _ error: LuaError, _ base: Registers, _ framesBefore: UnsafeMutablePointer<Frame>, _ pc: UInt32, _ r: Registers,
+    _ k: Registers
   ) throws(LuaError) -> Continuation {
     switch error {
     case .transferred:
@@ -86,7 +90,8 @@ extension LuaInterpreter {
     let count = transfer.count
     switch transfer.kind {
     case .yield: return try yieldValues(slot, count, framesBefore, pc, r, k)
-    case .getEnvironment, .setEnvironment: return try environment(slot, count, isSet: transfer.kind == .setEnvironment, pc, r, k)
+    case .getEnvironment, .setEnvironment:
+      return try environment(slot, count, isSet: transfer.kind == .setEnvironment, pc, r, k)
     default: break
     }
     frames += 1
@@ -114,8 +119,8 @@ extension LuaInterpreter {
     return Continuation(pc: 0, r: r, k: k, entry: slot, count: count + more)
   }
 
-  /// Inserts a Lua function that calls the one in `slot`, because native functions can only transfer from Lua code. Returns the number of added
-  /// arguments.
+  /// Inserts a Lua function that calls the one in `slot`, because native functions can only transfer from Lua code.
+  /// Returns the number of added arguments.
   func passOn(_ slot: Registers, _ count: Int) -> Int {
     var i = count + 1
     while i > 0 {

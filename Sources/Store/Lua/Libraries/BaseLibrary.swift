@@ -19,7 +19,9 @@ enum BaseLibrary {
     case .next:
       let table = try lua.table(a, 0)
       lua.chargeForText(a[1])
-      guard let position = lua.cage.position(table, of: a[1]) else { throw lua.fail("invalid key to 'next'", at: a.site) }
+      guard let position = lua.cage.position(table, of: a[1]) else {
+        throw lua.fail("invalid key to 'next'", at: a.site)
+      }
       let next = lua.cage.pair(table, after: position)
       // Keys without values are walked over.
       try lua.pay(Int((next?.position ?? table.pointee.nodeMask) &- position), a.above)
@@ -40,7 +42,8 @@ enum BaseLibrary {
         guard !a[1].isNil else { throw lua.fail("assertion failed!") }
         let message = try lua.string(a, 1)
         lua.charge(message.count)
-        lua.errorValue = message.contains(0) ? try lua.makeString(UnsafeRawBufferPointer(rebasing: message.prefix { $0 != 0 })) : a[1]
+        lua.errorValue =
+          message.contains(0) ? try lua.makeString(UnsafeRawBufferPointer(rebasing: message.prefix { $0 != 0 })) : a[1]
         lua.pendingError = .position(level: 1)
         throw .raised
       }
@@ -117,10 +120,12 @@ enum BaseLibrary {
     if value.isNumber { return try lua.makeString(value.number) }
     if value.type == .nil { return try lua.makeLiteral("nil") }
     if value.type == .boolean { return try lua.makeLiteral(value.isFalsy ? "false" : "true") }
-    if let mark = value.asMark { return try lua.makeString(mark == 0 ? "userdata: (nil)" : "userdata: \(mark)") }  // 0 is cjson.null
+    // 0 is cjson.null
+    if let mark = value.asMark { return try lua.makeString(mark == 0 ? "userdata: (nil)" : "userdata: \(mark)") }
     // Offsets are the same in every run, and reveal nothing about the process.
     let digits = String(value.handle, radix: 16)
-    return try lua.makeString("\(value.type.name): 0x" + String(repeating: "0", count: max(0, 12 - digits.count)) + digits)
+    return try lua.makeString(
+      "\(value.type.name): 0x" + String(repeating: "0", count: max(0, 12 - digits.count)) + digits)
   }
 
   @inline(never)
@@ -175,7 +180,8 @@ enum BaseLibrary {
     return a.give(a[0])
   }
 
-  /// newproxy(): returns a unique value. With true, it has its own metatable. With another proxy, it shares the metatable of that one.
+  /// newproxy(): returns a unique value. With true, it has its own metatable. With another proxy, it shares the
+  /// metatable of that one.
   private static func makeProxy(_ model: Value, _ lua: inout LuaInterpreter) throws(LuaError) -> Value {
     let proxy = try lua.makeTable(arraySize: 0)
     if model.asBoolean == true {
@@ -206,7 +212,8 @@ enum BaseLibrary {
     }
   }
 
-  /// loadstring(text), or load(function that returns pieces of it). Bytecode begins with a byte that no text can begin with.
+  /// loadstring(text), or load(function that returns pieces of it). Bytecode begins with a byte that no text can begin
+  /// with.
   private static func loadText(_ a: LuaArguments, isPieces: Bool, _ lua: inout LuaInterpreter) throws(LuaError) -> Int {
     var name = Array("=(load)".utf8)
     if isPieces {
@@ -222,7 +229,8 @@ enum BaseLibrary {
     do throws(LuaError) {
       let source = isPieces ? try readPieces(a, &lua) : Array(try lua.string(a, 0))
       try lua.pay(source.count, a.above)
-      return a.give(try source.withBytes { (bytes) throws(LuaError) in try lua.load(bytes, chunkName: name, outlivesRun: false) })
+      return a.give(
+        try source.withBytes { (bytes) throws(LuaError) in try lua.load(bytes, chunkName: name, outlivesRun: false) })
     } catch {
       guard error == .raised else { throw error }
       return a.give(.none, lua.takeError())

@@ -4,7 +4,8 @@ enum BitLibrary {
     let library = try lua.makeTable()
     try lua.add("tobit", to: library) { lua, a throws(LuaError) in giveBits(&lua, a, try bits(&lua, a, 0)) }
     try lua.add("bnot", to: library) { lua, a throws(LuaError) in giveBits(&lua, a, ~(try bits(&lua, a, 0))) }
-    try lua.add("bswap", to: library) { lua, a throws(LuaError) in giveBits(&lua, a, (try bits(&lua, a, 0)).byteSwapped) }
+    try lua.add("bswap", to: library) { lua, a throws(LuaError) in giveBits(&lua, a, (try bits(&lua, a, 0)).byteSwapped)
+    }
     try lua.add("tohex", to: library) { lua, a throws(LuaError) in try hexadecimal(&lua, a) }
     try lua.add("band", to: library) { lua, a throws(LuaError) in try fold(&lua, a) { $0 & $1 } }
     try lua.add("bor", to: library) { lua, a throws(LuaError) in try fold(&lua, a) { $0 | $1 } }

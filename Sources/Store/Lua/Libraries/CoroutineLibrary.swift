@@ -8,7 +8,9 @@ enum CoroutineLibrary {
       return a.give(function == .coroutineCreate ? coroutine : try lua.makeBound(.wrapStep, [coroutine]))
     case .coroutineResume:
       let coroutine = try checkCoroutine(a, &lua)
-      guard lua.canResume(coroutine) else { return a.give(.no, try lua.makeString("cannot resume \(lua.status(coroutine)) coroutine")) }
+      guard lua.canResume(coroutine) else {
+        return a.give(.no, try lua.makeString("cannot resume \(lua.status(coroutine)) coroutine"))
+      }
       throw lua.transfer(.resume, a)
     case .wrapStep:
       let coroutine = lua.boundValues(a).pointee

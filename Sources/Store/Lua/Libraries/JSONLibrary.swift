@@ -7,8 +7,8 @@ struct JSONSettings {
   /// Infinity and NaN: refused, written as they are, or as null.
   var invalidNumbers = InvalidNumbers.refused
   var readsInvalidNumbers = true
-  /// A list is sparse if it has more than `ratio` positions for each element, and more than `sparseSafe` positions. This decides whether it
-  /// is refused or converted to an object.
+  /// A list is sparse if it has more than `ratio` positions for each element, and more than `sparseSafe` positions.
+  /// This decides whether it is refused or converted to an object.
   var convertsSparse = false
   var sparseRatio = 2
   var sparseSafe = 10
@@ -81,7 +81,8 @@ enum JSONLibrary {
     return count
   }
 
-  private static func store(_ lua: inout LuaInterpreter, _ settings: JSONSettings, in table: LuaValue) throws(LuaError) {
+  private static func store(_ lua: inout LuaInterpreter, _ settings: JSONSettings, in table: LuaValue) throws(LuaError)
+  {
     for (i, number) in settings.numbers.enumerated() { try lua.setItem(table, i + 1, .number(number)) }
   }
 
@@ -121,7 +122,8 @@ enum JSONLibrary {
       if let choice = try choice(&lua, a, 0, ["off", "on"]) { lua.json.convertsSparse = choice == 1 }
       if let value = try setting(&lua, a, 1, 0...Int(Int32.max)) { lua.json.sparseRatio = value }
       if let value = try setting(&lua, a, 2, 0...Int(Int32.max)) { lua.json.sparseSafe = value }
-      return try lua.give(a, [.boolean(lua.json.convertsSparse), .number(lua.json.sparseRatio), .number(lua.json.sparseSafe)])
+      return try lua.give(
+        a, [.boolean(lua.json.convertsSparse), .number(lua.json.sparseRatio), .number(lua.json.sparseSafe)])
     }
     try addNumber(&lua, "encode_max_depth", to: library, \.writeDepthMax, 1...Int(Int32.max))
     try addNumber(&lua, "decode_max_depth", to: library, \.readDepthMax, 1...Int(Int32.max))
@@ -130,7 +132,9 @@ enum JSONLibrary {
     try addSwitch(&lua, "decode_invalid_numbers", to: library, \.readsInvalidNumbers)
     try lua.add("encode_invalid_numbers", to: library) { lua, a throws(LuaError) in
       try checkCount(&lua, a, 1)
-      if let choice = try choice(&lua, a, 0, ["off", "on", "null"]) { lua.json.invalidNumbers = .init(rawValue: choice) ?? .refused }
+      if let choice = try choice(&lua, a, 0, ["off", "on", "null"]) {
+        lua.json.invalidNumbers = .init(rawValue: choice) ?? .refused
+      }
       if lua.json.invalidNumbers == .null { return lua.give(a, try lua.makeString("null")) }
       return lua.give(a, .boolean(lua.json.invalidNumbers == .written))
     }
@@ -162,7 +166,8 @@ enum JSONLibrary {
   }
 
   /// Nil leaves the setting as it is.
-  private static func setting(_ lua: inout LuaInterpreter, _ a: LuaArguments, _ i: Int, _ range: ClosedRange<Int>) throws(LuaError) -> Int?
+  private static func setting(_ lua: inout LuaInterpreter, _ a: LuaArguments, _ i: Int, _ range: ClosedRange<Int>)
+    throws(LuaError) -> Int?
   {
     if a[i].isNil { return nil }
     let value = try lua.integer(a, i)
@@ -173,7 +178,9 @@ enum JSONLibrary {
   }
 
   /// One of some words, or true or false for the first two.
-  private static func choice(_ lua: inout LuaInterpreter, _ a: LuaArguments, _ i: Int, _ words: [String]) throws(LuaError) -> Int? {
+  private static func choice(_ lua: inout LuaInterpreter, _ a: LuaArguments, _ i: Int, _ words: [String])
+    throws(LuaError) -> Int?
+  {
     if a[i].isNil { return nil }
     if let value = a[i].asBoolean { return value ? 1 : 0 }
     lua.chargeForText(a[i])

@@ -1,7 +1,7 @@
 internal import CTern
 
-/// Reads JSON, and what cjson accepts besides: numbers as C writes them, Infinity and NaN. Open lists and objects are kept in a list, not on the
-/// host's stack.
+/// Reads JSON, and what cjson accepts besides: numbers as C writes them, Infinity and NaN. Open lists and objects are
+/// kept in a list, not on the host's stack.
 struct JSONReader {
   /// Followed by a NUL, as all strings of the interpreter.
   private let text: UnsafeRawBufferPointer
@@ -273,7 +273,8 @@ struct JSONReader {
   private func unicodeEscape() -> (Unicode.Scalar, length: Int)? {
     guard let unit = hexadecimal(at + 2) else { return nil }
     if let scalar = Unicode.Scalar(unit) { return (scalar, 6) }
-    guard unit < 0xDC00, byte(at + 6) == UInt8(ascii: "\\"), byte(at + 7) == UInt8(ascii: "u"), let low = hexadecimal(at + 8),
+    guard unit < 0xDC00, byte(at + 6) == UInt8(ascii: "\\"), byte(at + 7) == UInt8(ascii: "u"),
+      let low = hexadecimal(at + 8),
       low & 0xFC00 == 0xDC00
     else { return nil }
     return Unicode.Scalar(0x1_0000 + (unit & 0x3FF) << 10 + low & 0x3FF).map { ($0, 12) }

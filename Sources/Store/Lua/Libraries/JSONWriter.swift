@@ -1,6 +1,7 @@
 internal import CTern
 
-/// Writes a value as JSON. Open tables are kept in a list, not on the host's stack: they may nest as deep as the script has set.
+/// Writes a value as JSON. Open tables are kept in a list, not on the host's stack: they may nest as deep as the script
+/// has set.
 struct JSONWriter {
   private let settings: JSONSettings
   private let lengthMax: Int
@@ -72,7 +73,9 @@ struct JSONWriter {
     case .nil: writeWord("null")
     case .userdata where lua.areEqual(value, JSONLibrary.null): writeWord("null")
     case .table:
-      guard open.count < settings.writeDepthMax else { throw lua.fail("Cannot serialise, excessive nesting (\(open.count + 1))") }
+      guard open.count < settings.writeDepthMax else {
+        throw lua.fail("Cannot serialise, excessive nesting (\(open.count + 1))")
+      }
       let count = try listCount(value, &lua)
       out.append(UInt8(ascii: count > 0 ? "[" : "{"))
       open.append(Table(value: value, count: count))
@@ -129,7 +132,9 @@ struct JSONWriter {
       let count =
         settings.precision == 14
         ? format(number, start)
-        : start.withMemoryRebound(to: CChar.self, capacity: 32) { Int(tern_format_general(number, Int32(settings.precision), $0)) }
+        : start.withMemoryRebound(to: CChar.self, capacity: 32) {
+          Int(tern_format_general(number, Int32(settings.precision), $0))
+        }
       out.append(contentsOf: UnsafeBufferPointer(start: start, count: count))
     }
   }
@@ -141,7 +146,10 @@ struct JSONWriter {
     var written = 0
     for i in 0..<text.count {
       let byte = text[i]
-      guard byte < 32 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") || byte == UInt8(ascii: "/") || byte == 127 else {
+      guard
+        byte < 32 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") || byte == UInt8(ascii: "/")
+          || byte == 127
+      else {
         continue
       }
       out.append(contentsOf: Self.part(text, written..<i))

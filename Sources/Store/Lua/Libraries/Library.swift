@@ -1,16 +1,20 @@
 /// A function of the standard library. Scripts hold its number, never an address.
 enum Native: UInt32, CaseIterable {
-  case assert, collectgarbage, error, gcinfo, getfenv, getmetatable, ipairs, ipairsStep, load, loadstring, next, pairs, pcall, rawequal,
+  case assert, collectgarbage, error, gcinfo, getfenv, getmetatable, ipairs, ipairsStep, load, loadstring, next, pairs,
+    pcall, rawequal,
     rawget,
     rawset,
     select, newproxy, setfenv, setmetatable, tonumber, tostring, type, unpack, xpcall
   case coroutineCreate, coroutineResume, coroutineRunning, coroutineStatus, coroutineWrap, coroutineYield, wrapStep
   case tableConcat, tableForeach, tableForeachi, tableGetn, tableInsert, tableMaxn, tableRemove, tableSetn, tableSort
-  case stringByte, stringChar, stringDump, stringFind, stringFormat, stringGmatch, stringGsub, stringLen, stringLower, stringMatch,
+  case stringByte, stringChar, stringDump, stringFind, stringFormat, stringGmatch, stringGsub, stringLen, stringLower,
+    stringMatch,
     stringRep,
     stringReverse, stringSub, stringUpper, gmatchStep
-  case mathAbs, mathAcos, mathAsin, mathAtan, mathAtan2, mathCeil, mathCos, mathCosh, mathDeg, mathExp, mathFloor, mathFmod, mathFrexp,
-    mathLdexp, mathLog, mathLog10, mathMax, mathMin, mathModf, mathPow, mathRad, mathRandom, mathRandomseed, mathSin, mathSinh, mathSqrt,
+  case mathAbs, mathAcos, mathAsin, mathAtan, mathAtan2, mathCeil, mathCos, mathCosh, mathDeg, mathExp, mathFloor,
+    mathFmod, mathFrexp,
+    mathLdexp, mathLog, mathLog10, mathMax, mathMin, mathModf, mathPow, mathRad, mathRandom, mathRandomseed, mathSin,
+    mathSinh, mathSqrt,
     mathTan, mathTanh
   case osClock
   /// A function of what `cjson.new` returned.
@@ -20,31 +24,43 @@ enum Native: UInt32, CaseIterable {
   static let hostStart = 1024
 
   static let globals: [(StaticString, Native)] = [
-    ("assert", .assert), ("collectgarbage", .collectgarbage), ("error", .error), ("gcinfo", .gcinfo), ("getfenv", .getfenv),
+    ("assert", .assert), ("collectgarbage", .collectgarbage), ("error", .error), ("gcinfo", .gcinfo),
+    ("getfenv", .getfenv),
     ("getmetatable", .getmetatable),
-    ("ipairs", .ipairs), ("load", .load), ("loadstring", .loadstring), ("next", .next), ("pairs", .pairs), ("pcall", .pcall),
-    ("rawequal", .rawequal), ("rawget", .rawget), ("rawset", .rawset), ("select", .select), ("newproxy", .newproxy), ("setfenv", .setfenv),
+    ("ipairs", .ipairs), ("load", .load), ("loadstring", .loadstring), ("next", .next), ("pairs", .pairs),
+    ("pcall", .pcall),
+    ("rawequal", .rawequal), ("rawget", .rawget), ("rawset", .rawset), ("select", .select), ("newproxy", .newproxy),
+    ("setfenv", .setfenv),
     ("setmetatable", .setmetatable),
     ("tonumber", .tonumber), ("tostring", .tostring), ("type", .type), ("unpack", .unpack), ("xpcall", .xpcall),
   ]
   static let coroutine: [(StaticString, Native)] = [
-    ("create", .coroutineCreate), ("resume", .coroutineResume), ("running", .coroutineRunning), ("status", .coroutineStatus),
+    ("create", .coroutineCreate), ("resume", .coroutineResume), ("running", .coroutineRunning),
+    ("status", .coroutineStatus),
     ("wrap", .coroutineWrap), ("yield", .coroutineYield),
   ]
   static let table: [(StaticString, Native)] = [
-    ("concat", .tableConcat), ("foreach", .tableForeach), ("foreachi", .tableForeachi), ("getn", .tableGetn), ("insert", .tableInsert),
+    ("concat", .tableConcat), ("foreach", .tableForeach), ("foreachi", .tableForeachi), ("getn", .tableGetn),
+    ("insert", .tableInsert),
     ("maxn", .tableMaxn), ("remove", .tableRemove), ("setn", .tableSetn), ("sort", .tableSort),
   ]
   static let string: [(StaticString, Native)] = [
-    ("byte", .stringByte), ("char", .stringChar), ("dump", .stringDump), ("find", .stringFind), ("format", .stringFormat),
-    ("gfind", .stringGmatch), ("gmatch", .stringGmatch), ("gsub", .stringGsub), ("len", .stringLen), ("lower", .stringLower),
-    ("match", .stringMatch), ("rep", .stringRep), ("reverse", .stringReverse), ("sub", .stringSub), ("upper", .stringUpper),
+    ("byte", .stringByte), ("char", .stringChar), ("dump", .stringDump), ("find", .stringFind),
+    ("format", .stringFormat),
+    ("gfind", .stringGmatch), ("gmatch", .stringGmatch), ("gsub", .stringGsub), ("len", .stringLen),
+    ("lower", .stringLower),
+    ("match", .stringMatch), ("rep", .stringRep), ("reverse", .stringReverse), ("sub", .stringSub),
+    ("upper", .stringUpper),
   ]
   static let math: [(StaticString, Native)] = [
-    ("abs", .mathAbs), ("acos", .mathAcos), ("asin", .mathAsin), ("atan", .mathAtan), ("atan2", .mathAtan2), ("ceil", .mathCeil),
-    ("cos", .mathCos), ("cosh", .mathCosh), ("deg", .mathDeg), ("exp", .mathExp), ("floor", .mathFloor), ("fmod", .mathFmod),
-    ("frexp", .mathFrexp), ("ldexp", .mathLdexp), ("log", .mathLog), ("log10", .mathLog10), ("max", .mathMax), ("min", .mathMin),
-    ("mod", .mathFmod), ("modf", .mathModf), ("pow", .mathPow), ("rad", .mathRad), ("random", .mathRandom), ("randomseed", .mathRandomseed),
+    ("abs", .mathAbs), ("acos", .mathAcos), ("asin", .mathAsin), ("atan", .mathAtan), ("atan2", .mathAtan2),
+    ("ceil", .mathCeil),
+    ("cos", .mathCos), ("cosh", .mathCosh), ("deg", .mathDeg), ("exp", .mathExp), ("floor", .mathFloor),
+    ("fmod", .mathFmod),
+    ("frexp", .mathFrexp), ("ldexp", .mathLdexp), ("log", .mathLog), ("log10", .mathLog10), ("max", .mathMax),
+    ("min", .mathMin),
+    ("mod", .mathFmod), ("modf", .mathModf), ("pow", .mathPow), ("rad", .mathRad), ("random", .mathRandom),
+    ("randomseed", .mathRandomseed),
     ("sin", .mathSin), ("sinh", .mathSinh), ("sqrt", .mathSqrt), ("tan", .mathTan), ("tanh", .mathTanh),
   ]
 }
@@ -88,7 +104,9 @@ extension LuaInterpreter {
   }
 
   @discardableResult
-  private mutating func addLibrary(_ name: StaticString, _ functions: [(StaticString, Native)]) throws(LuaError) -> Value {
+  private mutating func addLibrary(_ name: StaticString, _ functions: [(StaticString, Native)]) throws(LuaError)
+    -> Value
+  {
     let library = try makeTable()
     try add(functions, to: library)
     try setNode(cage.table(globals), try intern(name), library)

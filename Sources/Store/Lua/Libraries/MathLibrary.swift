@@ -5,7 +5,8 @@ enum MathLibrary {
   static func call(_ function: Native, _ a: LuaArguments, _ lua: inout LuaInterpreter) throws(LuaError) -> Int {
     if function == .osClock { return a.give(.number(lua.settings.clock?() ?? 0)) }
     if function == .mathRandom { return a.give(try random(a, &lua)) }
-    // The second argument first: C's compiler evaluates them in this order, and of two that are wrong, the first one found is named.
+    // The second argument first: C's compiler evaluates them in this order, and of two that are wrong, the first one
+    // found is named.
     if [.mathFmod, .mathLdexp, .mathPow, .mathAtan2].contains(function) { _ = try lua.number(a, 1) }
     let x = try lua.number(a, 0)
     switch function {

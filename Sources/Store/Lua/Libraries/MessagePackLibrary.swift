@@ -26,12 +26,16 @@ enum MessagePackLibrary {
   }
 
   /// Without a limit, all messages; else so many, and in front of them where the next one begins, or -1.
-  private static func unpackMessages(_ lua: inout LuaInterpreter, _ a: LuaArguments, limit: Int?, offset: Int) throws(LuaError) -> Int {
+  private static func unpackMessages(_ lua: inout LuaInterpreter, _ a: LuaArguments, limit: Int?, offset: Int)
+    throws(LuaError) -> Int
+  {
     let bytes = try lua.string(a, 0)
     if offset < 0 || limit ?? 0 < 0 {
       throw lua.fail("Invalid request to unpack with offset of \(offset) and limit of \(bytes.count).")
     }
-    guard offset <= bytes.count else { throw lua.fail("Start offset \(offset) greater than input length \(bytes.count).") }
+    guard offset <= bytes.count else {
+      throw lua.fail("Start offset \(offset) greater than input length \(bytes.count).")
+    }
     var unpacker = MessageUnpacker(reader: ByteReader(bytes: bytes, at: offset))
     var values: [LuaValue] = limit == nil ? [] : [.none]
     while unpacker.reader.left > 0, values.count <= limit ?? .max {
@@ -119,7 +123,11 @@ private struct MessagePacker {
     while let pair = lua.next(table, after: position) {
       position = pair.position
       count += 1
-      if let key = pair.key.asNumber, key > 0, key.rounded(.towardZero) == key { largest = max(largest, key) } else { isList = false }
+      if let key = pair.key.asNumber, key > 0, key.rounded(.towardZero) == key {
+        largest = max(largest, key)
+      } else {
+        isList = false
+      }
     }
     // A table can contain another one many times, so its size says nothing about the work.
     try lua.spend(steps: count + 1)
@@ -205,8 +213,10 @@ private struct MessageUnpacker {
       let unused = Int64(64 - size * 8)
       value = .number(Double((Int64(bitPattern: try integer(size, &lua)) << unused) >> unused))
     case 0xD9...0xDB: value = try text(Int(try integer(1 << Int(tag - 0xD9), &lua)), &lua)
-    case 0xDC, 0xDD: return Container(table: try lua.makeTable(), isMap: false, left: Int(try integer(tag == 0xDC ? 2 : 4, &lua)))
-    case 0xDE, 0xDF: return Container(table: try lua.makeTable(), isMap: true, left: Int(try integer(tag == 0xDE ? 2 : 4, &lua)))
+    case 0xDC, 0xDD:
+      return Container(table: try lua.makeTable(), isMap: false, left: Int(try integer(tag == 0xDC ? 2 : 4, &lua)))
+    case 0xDE, 0xDF:
+      return Container(table: try lua.makeTable(), isMap: true, left: Int(try integer(tag == 0xDE ? 2 : 4, &lua)))
     default: throw lua.fail("Bad data format in input.")
     }
     return nil

@@ -30,10 +30,11 @@ struct Matcher {
   /// The item that the first character of each match has to fit, if there is one: see `findLead`.
   private var lead: Range<Int>?
 
-  /// - Parameter canAnchor: whether a leading `^` anchors the match at the start of the search. For string.gmatch it is an ordinary
-  ///   character
+  /// - Parameter canAnchor: whether a leading `^` anchors the match at the start of the search. For string.gmatch it is
+  ///   an ordinary character
   init(
-    _ text: UnsafeRawBufferPointer, _ pattern: UnsafeRawBufferPointer, _ captures: UnsafeMutablePointer<Capture>, stepsMax: Int,
+    _ text: UnsafeRawBufferPointer, _ pattern: UnsafeRawBufferPointer, _ captures: UnsafeMutablePointer<Capture>,
+    stepsMax: Int,
     canAnchor: Bool
   ) {
     self.text = text
@@ -53,8 +54,8 @@ struct Matcher {
 
   // MARK: searching
 
-  /// Finds the first match at `start` or later. With `^`, only at `start`. If the result is nil and `start` is still within the text, the
-  /// step limit was reached, and the search can continue after the steps are accounted for.
+  /// Finds the first match at `start` or later. With `^`, only at `start`. If the result is nil and `start` is still
+  /// within the text, the step limit was reached, and the search can continue after the steps are accounted for.
   mutating func search(from start: inout Int) -> Range<Int>? {
     steps = 0
     while start <= text.count, steps < Matcher.stepsPerSlice {
@@ -71,7 +72,8 @@ struct Matcher {
     return nil
   }
 
-  /// The item with which every match begins: a character, class or set that is neither optional nor repeated. Parentheses may precede it.
+  /// The item with which every match begins: a character, class or set that is neither optional nor repeated.
+  /// Parentheses may precede it.
   private func findLead() -> Range<Int>? {
     var p = 0
     while p < pattern.count, pattern[p] == UInt8(ascii: "(") { p += 1 }
@@ -81,13 +83,17 @@ struct Matcher {
     case UInt8(ascii: "$") where end == pattern.count: return nil
     case UInt8(ascii: "["): return nil
     case UInt8(ascii: "%"):
-      guard end < pattern.count, ![UInt8(ascii: "b"), UInt8(ascii: "f")].contains(pattern[end]), pattern[end] &- 48 >= 10 else {
+      guard end < pattern.count, ![UInt8(ascii: "b"), UInt8(ascii: "f")].contains(pattern[end]),
+        pattern[end] &- 48 >= 10
+      else {
         return nil
       }
       end += 1
     default: break
     }
-    if end < pattern.count, [UInt8(ascii: "?"), UInt8(ascii: "*"), UInt8(ascii: "-")].contains(pattern[end]) { return nil }
+    if end < pattern.count, [UInt8(ascii: "?"), UInt8(ascii: "*"), UInt8(ascii: "-")].contains(pattern[end]) {
+      return nil
+    }
     return p..<end
   }
 
@@ -176,7 +182,9 @@ struct Matcher {
     let cost = 1 + (end - p) / 8
     if pattern[p] == UInt8(ascii: ".") {
       last = text.count
-    } else if end - p == 4, pattern[p] == UInt8(ascii: "["), pattern[p + 1] == UInt8(ascii: "^"), pattern[p + 2] != UInt8(ascii: "%") {
+    } else if end - p == 4, pattern[p] == UInt8(ascii: "["), pattern[p + 1] == UInt8(ascii: "^"),
+      pattern[p + 2] != UInt8(ascii: "%")
+    {
       // `[^,]*`, which splits a text.
       last = find(pattern[p + 2], from: s)
       steps += (last - s) / 8
@@ -222,7 +230,9 @@ struct Matcher {
       p += 4
       return end
     case UInt8(ascii: "f"):
-      guard p + 2 < pattern.count, pattern[p + 2] == UInt8(ascii: "[") else { return fail("missing '[' after '%f' in pattern") }
+      guard p + 2 < pattern.count, pattern[p + 2] == UInt8(ascii: "[") else {
+        return fail("missing '[' after '%f' in pattern")
+      }
       guard let end = setEnd(p + 2) else { return nil }
       let before = s == 0 ? 0 : text[s - 1]
       let after = s < text.count ? text[s] : 0

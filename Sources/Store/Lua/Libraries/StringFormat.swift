@@ -39,7 +39,8 @@ enum StringFormat {
   }
 
   /// Flags, width and precision, as far as C's own buffers go: 10 bytes at most.
-  private static func modifiers(_ format: UnsafeRawBufferPointer, _ i: inout Int, _ lua: inout LuaInterpreter) throws(LuaError)
+  private static func modifiers(_ format: UnsafeRawBufferPointer, _ i: inout Int, _ lua: inout LuaInterpreter)
+    throws(LuaError)
     -> UnsafeRawBufferPointer
   {
     let start = i
@@ -60,7 +61,8 @@ enum StringFormat {
     _ argument: Int, _ lua: inout LuaInterpreter
   ) throws(LuaError) {
     switch kind {
-    case UInt8(ascii: "d"), UInt8(ascii: "i"), UInt8(ascii: "x"), UInt8(ascii: "X"), UInt8(ascii: "u"), UInt8(ascii: "o"):
+    case UInt8(ascii: "d"), UInt8(ascii: "i"), UInt8(ascii: "x"), UInt8(ascii: "X"), UInt8(ascii: "u"),
+      UInt8(ascii: "o"):
       let value = integerBits(try lua.number(a, argument))
       if modifiers.isEmpty, kind == UInt8(ascii: "d") {
         let buffer = lua.scratch.assumingMemoryBound(to: UInt8.self)
@@ -100,7 +102,8 @@ enum StringFormat {
   private static let printedMax = 512
 
   private static func print(
-    _ out: inout [UInt8], _ modifiers: UnsafeRawBufferPointer, _ kind: UInt8, _ lua: inout LuaInterpreter, isLong: Bool = false,
+    _ out: inout [UInt8], _ modifiers: UnsafeRawBufferPointer, _ kind: UInt8, _ lua: inout LuaInterpreter,
+    isLong: Bool = false,
     _ format: (UnsafePointer<CChar>, UnsafeMutablePointer<CChar>, Int) -> Int32
   ) {
     let size = printedMax
@@ -123,7 +126,9 @@ enum StringFormat {
   }
 
   /// `%-10.3s`: up to a NUL, as C's strings end there.
-  private static func appendPadded(_ out: inout [UInt8], _ text: UnsafeRawBufferPointer, _ modifiers: UnsafeRawBufferPointer) {
+  private static func appendPadded(
+    _ out: inout [UInt8], _ text: UnsafeRawBufferPointer, _ modifiers: UnsafeRawBufferPointer
+  ) {
     var shown = UnsafeRawBufferPointer(rebasing: text.prefix { $0 != 0 })
     var isLeft = false
     var i = 0

@@ -6,13 +6,16 @@ enum StringLibrary {
     case .stringSub:
       let bytes = try lua.string(a, 0)
       let (from, to) = range(bytes.count, first: try lua.integer(a, 1), last: a[2].isNil ? -1 : try lua.integer(a, 2))
-      return a.give(from >= to ? try lua.makeLiteral("") : try lua.makeString(UnsafeRawBufferPointer(rebasing: bytes[from..<to])))
+      return a.give(
+        from >= to ? try lua.makeLiteral("") : try lua.makeString(UnsafeRawBufferPointer(rebasing: bytes[from..<to])))
     case .stringByte:
       let bytes = try lua.string(a, 0)
       let first = a[1].isNil ? 1 : try lua.integer(a, 1)
       let (from, to) = range(bytes.count, first: first, last: a[2].isNil ? first : try lua.integer(a, 2))
       guard from < to else { return 0 }
-      guard to - from + a.count <= LuaInterpreter.resultsMax else { throw lua.fail("stack overflow (string slice too long)") }
+      guard to - from + a.count <= LuaInterpreter.resultsMax else {
+        throw lua.fail("stack overflow (string slice too long)")
+      }
       try lua.reach(a.slot + (to - from) + 8)
       for i in from..<to { a.slot[i - from] = Value(Double(bytes[i])) }
       return to - from
@@ -50,7 +53,9 @@ enum StringLibrary {
     (max(first < 0 ? count + first : first - 1, 0), min(last < 0 ? count + last + 1 : last, count))
   }
 
-  private static func repeated(_ bytes: UnsafeRawBufferPointer, _ times: Int, _ lua: inout LuaInterpreter) throws(LuaError) -> Value {
+  private static func repeated(_ bytes: UnsafeRawBufferPointer, _ times: Int, _ lua: inout LuaInterpreter)
+    throws(LuaError) -> Value
+  {
     let total = bytes.count * times
     let new = try lua.beginString(total)
     let out = UnsafeMutableRawPointer(lua.stringBytes(new))
@@ -65,7 +70,9 @@ enum StringLibrary {
     return lua.finishString(new)
   }
 
-  private static func changed(_ bytes: UnsafeRawBufferPointer, _ function: Native, _ lua: inout LuaInterpreter) throws(LuaError) -> Value {
+  private static func changed(_ bytes: UnsafeRawBufferPointer, _ function: Native, _ lua: inout LuaInterpreter)
+    throws(LuaError) -> Value
+  {
     let new = try lua.beginString(bytes.count)
     let out = lua.stringBytes(new)
     for i in 0..<bytes.count {

@@ -3,13 +3,15 @@ internal import CTern
 /// The string functions that take patterns.
 enum StringMatching {
   private static func makeMatcher(
-    _ text: UnsafeRawBufferPointer, _ pattern: UnsafeRawBufferPointer, canAnchor: Bool = true, _ lua: inout LuaInterpreter
+    _ text: UnsafeRawBufferPointer, _ pattern: UnsafeRawBufferPointer, canAnchor: Bool = true,
+    _ lua: inout LuaInterpreter
   ) -> Matcher {
     Matcher(text, pattern, lua.captures, stepsMax: lua.settings.patternStepsMax, canAnchor: canAnchor)
   }
 
   /// The first match from `start` on. Garbage may be collected.
-  private static func search(_ matcher: inout Matcher, from start: Int, _ a: LuaArguments, _ lua: inout LuaInterpreter) throws(LuaError)
+  private static func search(_ matcher: inout Matcher, from start: Int, _ a: LuaArguments, _ lua: inout LuaInterpreter)
+    throws(LuaError)
     -> Range<Int>?
   {
     var start = start
@@ -22,18 +24,23 @@ enum StringMatching {
   }
 
   /// A capture, or the whole match if there are none and `i` is 0.
-  private static func capture(_ i: Int, _ matcher: Matcher, _ match: Range<Int>, _ lua: inout LuaInterpreter) throws(LuaError) -> Value {
+  private static func capture(_ i: Int, _ matcher: Matcher, _ match: Range<Int>, _ lua: inout LuaInterpreter)
+    throws(LuaError) -> Value
+  {
     guard let capture = matcher.capture(i) else {
       guard i == 0 else { throw lua.fail("invalid capture index") }
       return try lua.makeString(UnsafeRawBufferPointer(rebasing: matcher.text[match]))
     }
     if capture.length == Matcher.Capture.position { return Value(Double(capture.start + 1)) }
     guard capture.length >= 0 else { throw lua.fail("unfinished capture") }
-    return try lua.makeString(UnsafeRawBufferPointer(rebasing: matcher.text[capture.start..<(capture.start + capture.length)]))
+    return try lua.makeString(
+      UnsafeRawBufferPointer(rebasing: matcher.text[capture.start..<(capture.start + capture.length)]))
   }
 
   /// Writes all captures to `slots`. With `whole`, writes the match itself if there are none.
-  private static func giveCaptures(_ matcher: Matcher, _ slots: Registers, _ match: Range<Int>, whole: Bool, _ lua: inout LuaInterpreter)
+  private static func giveCaptures(
+    _ matcher: Matcher, _ slots: Registers, _ match: Range<Int>, whole: Bool, _ lua: inout LuaInterpreter
+  )
     throws(LuaError) -> Int
   {
     let count = matcher.captureCount == 0 && whole ? 1 : matcher.captureCount
@@ -66,7 +73,8 @@ enum StringMatching {
     for byte in pattern {
       switch byte {
       case 0: return false
-      case UInt8(ascii: "^"), UInt8(ascii: "$"), UInt8(ascii: "*"), UInt8(ascii: "+"), UInt8(ascii: "?"), UInt8(ascii: "."),
+      case UInt8(ascii: "^"), UInt8(ascii: "$"), UInt8(ascii: "*"), UInt8(ascii: "+"), UInt8(ascii: "?"),
+        UInt8(ascii: "."),
         UInt8(ascii: "("), UInt8(ascii: "["), UInt8(ascii: "%"), UInt8(ascii: "-"):
         return true
       default: continue
@@ -127,7 +135,8 @@ enum StringMatching {
 
   /// By a table's value or a function's result; false and nil keep the match.
   private static func replace(
-    _ replacement: Value, _ matcher: Matcher, _ match: Range<Int>, _ out: inout [UInt8], _ a: LuaArguments, _ lua: inout LuaInterpreter
+    _ replacement: Value, _ matcher: Matcher, _ match: Range<Int>, _ out: inout [UInt8], _ a: LuaArguments,
+    _ lua: inout LuaInterpreter
   ) throws(LuaError) {
     let slot = a.above
     let new: Value
@@ -151,7 +160,8 @@ enum StringMatching {
 
   /// By a text with %0 … %9.
   private static func expand(
-    _ template: UnsafeRawBufferPointer, _ matcher: Matcher, _ match: Range<Int>, _ out: inout [UInt8], _ lua: inout LuaInterpreter
+    _ template: UnsafeRawBufferPointer, _ matcher: Matcher, _ match: Range<Int>, _ out: inout [UInt8],
+    _ lua: inout LuaInterpreter
   ) throws(LuaError) {
     var i = 0
     while i < template.count {

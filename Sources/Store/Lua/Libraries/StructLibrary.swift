@@ -139,14 +139,17 @@ enum StructLibrary {
     var values: [LuaValue] = []
     while let option = try format.next(&lua, at: reader.at) {
       reader.at += option.padding
-      guard option.size <= data.count, reader.at <= data.count - option.size else { throw lua.badArgument(1, "data string too short") }
+      guard option.size <= data.count, reader.at <= data.count - option.size else {
+        throw lua.badArgument(1, "data string too short")
+      }
       guard values.count < LuaInterpreter.resultsMax - 2 else { throw lua.fail("stack overflow (too many results)") }
       switch option.kind {
       case UInt8(ascii: "x"): reader.at += 1
       case UInt8(ascii: "f"):
         let bits = UInt32(truncatingIfNeeded: reader.integer(4, isBigEndian: format.isBigEndian))
         values.append(.number(Double(Float(bitPattern: bits))))
-      case UInt8(ascii: "d"): values.append(.number(Double(bitPattern: reader.integer(8, isBigEndian: format.isBigEndian))))
+      case UInt8(ascii: "d"):
+        values.append(.number(Double(bitPattern: reader.integer(8, isBigEndian: format.isBigEndian))))
       case UInt8(ascii: "c"):
         var size = option.size
         if size == 0 {
@@ -183,7 +186,9 @@ enum StructLibrary {
     var total = 0
     while let option = try format.next(&lua, at: total) {
       if option.kind == UInt8(ascii: "s") { throw lua.badArgument(0, "option 's' has no fixed size") }
-      if option.kind == UInt8(ascii: "c"), option.size == 0 { throw lua.badArgument(0, "option 'c0' has no fixed size") }
+      if option.kind == UInt8(ascii: "c"), option.size == 0 {
+        throw lua.badArgument(0, "option 'c0' has no fixed size")
+      }
       total += option.padding + option.size
     }
     return lua.give(a, .number(total))

@@ -38,7 +38,9 @@ enum TableLibrary {
     }
   }
 
-  private static func insert(_ a: LuaArguments, _ table: TablePointer, _ count: Int, _ lua: inout LuaInterpreter) throws(LuaError) {
+  private static func insert(_ a: LuaArguments, _ table: TablePointer, _ count: Int, _ lua: inout LuaInterpreter)
+    throws(LuaError)
+  {
     switch a.count {
     case 2: try lua.set(table, index: UInt32(count + 1), a[1])
     case 3:
@@ -57,7 +59,9 @@ enum TableLibrary {
   }
 
   /// table.foreach and foreachi: until the function returns something.
-  private static func forEach(_ function: Native, _ a: LuaArguments, _ lua: inout LuaInterpreter) throws(LuaError) -> Int {
+  private static func forEach(_ function: Native, _ a: LuaArguments, _ lua: inout LuaInterpreter) throws(LuaError)
+    -> Int
+  {
     guard a[1].isFunction else { throw lua.badArgument(a, 1, expected: "function") }
     var position: UInt32 = 0
     while true {
@@ -84,7 +88,8 @@ enum TableLibrary {
   }
 
   /// table.concat, in two passes: how long it gets, then the bytes.
-  private static func concatenate(_ table: TablePointer, _ count: Int, _ a: LuaArguments, _ lua: inout LuaInterpreter) throws(LuaError)
+  private static func concatenate(_ table: TablePointer, _ count: Int, _ a: LuaArguments, _ lua: inout LuaInterpreter)
+    throws(LuaError)
     -> Value
   {
     let separator = a[1].isNil ? UnsafeRawBufferPointer(start: nil, count: 0) : try lua.string(a, 1)

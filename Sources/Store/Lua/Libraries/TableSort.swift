@@ -1,8 +1,9 @@
-/// table.sort. The order of equal elements depends on the algorithm, and scripts may depend on that order. So this is the algorithm of the C
-/// implementation: quicksort with the median of three, the pivot next to the end, and the smaller part first. Its worst case is quadratic,
-/// and counts as steps.
+/// table.sort. The order of equal elements depends on the algorithm, and scripts may depend on that order. So this is
+/// the algorithm of the C implementation: quicksort with the median of three, the pivot next to the end, and the
+/// smaller part first. Its worst case is quadratic, and counts as steps.
 enum TableSort {
-  static func sort(_ table: TablePointer, _ count: Int, _ a: LuaArguments, _ lua: inout LuaInterpreter) throws(LuaError) {
+  static func sort(_ table: TablePointer, _ count: Int, _ a: LuaArguments, _ lua: inout LuaInterpreter) throws(LuaError)
+  {
     if !a[1].isNil, !a[1].isFunction { throw lua.badArgument(a, 1, expected: "function") }
     guard count > 1 else { return }
     try lua.checkWritable(table, a.site)
@@ -50,7 +51,9 @@ enum TableSort {
   }
 
   @inline(__always)
-  private static func comesBefore(_ x: Value, _ y: Value, _ sorting: Sorting, _ lua: inout LuaInterpreter) throws(LuaError) -> Bool {
+  private static func comesBefore(_ x: Value, _ y: Value, _ sorting: Sorting, _ lua: inout LuaInterpreter)
+    throws(LuaError) -> Bool
+  {
     let slot = sorting.slot + 1
     if sorting.order.isNil {
       if x.isNumber, y.isNumber { return x.number < y.number }

@@ -3,7 +3,8 @@ extension LuaInterpreter {
   @inline(__always)
   func above(_ site: Site) -> Registers { site.pc == 0 ? site.r : live(site.r) }
 
-  /// Calls the value in `slot` with the `count` arguments after it. Returns the number of results, which begin in `slot`.
+  /// Calls the value in `slot` with the `count` arguments after it. Returns the number of results, which begin in
+  /// `slot`.
   mutating func call(_ slot: Registers, _ count: Int, _ site: Site) throws(LuaError) -> Int {
     depth &+= 1
     defer { depth &-= 1 }
@@ -23,8 +24,11 @@ extension LuaInterpreter {
   private mutating func transfers(_ function: Value) -> Bool {
     switch function.tag {
     case Tag.native:
-      [Native.pcall.rawValue, Native.getfenv.rawValue, Native.setfenv.rawValue, Native.xpcall.rawValue, Native.coroutineResume.rawValue]
-        .contains(function.handle)
+      [
+        Native.pcall.rawValue, Native.getfenv.rawValue, Native.setfenv.rawValue, Native.xpcall.rawValue,
+        Native.coroutineResume.rawValue,
+      ]
+      .contains(function.handle)
     case Tag.boundNative: cage.at(function.handle, as: BoundNative.self).pointee.native == Native.wrapStep.rawValue
     default: false
     }
@@ -36,7 +40,8 @@ extension LuaInterpreter {
     // One call for both kinds: the optimizer would not inline a second copy of the dispatch.
     let callee: Value = slot.pointee
     if callee.isNative || callee.tag == Tag.boundNative {
-      let function: UInt32 = callee.isNative ? callee.handle : cage.at(callee.handle, as: BoundNative.self).pointee.native
+      let function: UInt32 =
+        callee.isNative ? callee.handle : cage.at(callee.handle, as: BoundNative.self).pointee.native
       return try callNative(function, LuaArguments(slot: slot, count: count))
     }
     let handler = metamethod(slot.pointee, .call)
@@ -51,7 +56,9 @@ extension LuaInterpreter {
   }
 
   /// One result of a metamethod's call.
-  mutating func call(_ function: Value, _ a: Value, _ b: Value, _ site: Site, third c: Value? = nil) throws(LuaError) -> Value {
+  mutating func call(_ function: Value, _ a: Value, _ b: Value, _ site: Site, third c: Value? = nil) throws(LuaError)
+    -> Value
+  {
     let slot = above(site)
     try reach(slot + 8)
     slot[0] = function
@@ -72,13 +79,16 @@ extension LuaInterpreter {
   mutating func callNative(_ function: UInt32, _ a: LuaArguments) throws(LuaError) -> Int {
     let index = Int(function) - Native.hostStart
     // Nearly every script converts some of ARGV, which holds strings.
-    if function == Native.tonumber.rawValue, a.count == 1, a[0].isString, let whole = cage.parseDigits(cage.string(a[0])) {
+    if function == Native.tonumber.rawValue, a.count == 1, a[0].isString,
+      let whole = cage.parseDigits(cage.string(a[0]))
+    {
       return a.give(Value(whole))
     }
     if index < 0, let function = Native(rawValue: function) {
       switch function.rawValue {
       case Native.assert.rawValue...Native.xpcall.rawValue: return try BaseLibrary.call(function, a, &self)
-      case Native.coroutineCreate.rawValue...Native.wrapStep.rawValue: return try CoroutineLibrary.call(function, a, &self)
+      case Native.coroutineCreate.rawValue...Native.wrapStep.rawValue:
+        return try CoroutineLibrary.call(function, a, &self)
       case Native.tableConcat.rawValue...Native.tableSort.rawValue: return try TableLibrary.call(function, a, &self)
       case Native.stringByte.rawValue...Native.gmatchStep.rawValue: return try StringLibrary.call(function, a, &self)
       case Native.jsonCall.rawValue: return try JSONLibrary.callBound(&self, a)

@@ -1,5 +1,5 @@
-// The slow path of the run loop: conversions, metamethods and native functions. `r` points to the registers of the running function; callees use
-// those above them.
+// The slow path of the run loop: conversions, metamethods and native functions. `r` points to the registers of the
+// running function; callees use those above them.
 
 extension LuaInterpreter {
   /// Executes the instruction before `pc` if the loop has no fast path for it or for its operands.
@@ -10,8 +10,10 @@ extension LuaInterpreter {
     switch i.opcode {
     case .getGlobal: r[i.a] = try getIndexed(globals, k[i.bx], site)
     case .setGlobal: try setIndexed(globals, k[i.bx], r[i.a], site)
-    case .getEnvironment: r[i.a] = try getIndexed(Value(tag: Tag.table, cage.prototype(r).pointee.environment), k[i.bx], site)
-    case .setEnvironment: try setIndexed(Value(tag: Tag.table, cage.prototype(r).pointee.environment), k[i.bx], r[i.a], site)
+    case .getEnvironment:
+      r[i.a] = try getIndexed(Value(tag: Tag.table, cage.prototype(r).pointee.environment), k[i.bx], site)
+    case .setEnvironment:
+      try setIndexed(Value(tag: Tag.table, cage.prototype(r).pointee.environment), k[i.bx], r[i.a], site)
     case .getTable: r[i.a] = try getIndexed(r[i.b], r[i.c], site)
     case .getField: r[i.a] = try getIndexed(r[i.b], k[i.c], site)
     case .getIndex: r[i.a] = try getIndexed(r[i.b], Value(Double(i.c)), site)
@@ -114,8 +116,8 @@ extension LuaInterpreter {
 
   // MARK: stopping
 
-  /// Called when `steps` is used up. Calls and backward jumps take steps, so every loop gets here. `live` is the end of the registers in use;
-  /// `canSuspend` says that the run loop can resume from here later.
+  /// Called when `steps` is used up. Calls and backward jumps take steps, so every loop gets here. `live` is the end of
+  /// the registers in use; `canSuspend` says that the run loop can resume from here later.
   @inline(never)
   mutating func checkpoint(_ live: Registers, canSuspend: Bool = false) throws(LuaError) {
     if wantsCollection || collectsEvery > 0 {
@@ -136,22 +138,24 @@ extension LuaInterpreter {
     if answer == .stop { throw .stopped }
     let isSuspended = answer == .suspend && canSuspend && depth == 1
     // If the run cannot be suspended here, ask again soon.
-    let slice = collectsEvery > 0 ? collectsEvery : answer == .suspend && !isSuspended ? 1024 : LuaInterpreter.stepsPerSlice
+    let slice =
+      collectsEvery > 0 ? collectsEvery : answer == .suspend && !isSuspended ? 1024 : LuaInterpreter.stepsPerSlice
     // Taken before the interruption: the next slice after `resume`.
     steps = min(stepsLeft, slice)
     stepsLeft -= steps
     if isSuspended { throw .suspended }
   }
 
-  /// Takes steps for the `amount` of elements or bytes that a native function has processed, and calls `checkpoint` if none are left.
+  /// Takes steps for the `amount` of elements or bytes that a native function has processed, and calls `checkpoint` if
+  /// none are left.
   @inline(__always)
   mutating func pay(_ amount: Int, _ live: Registers) throws(LuaError) {
     steps &-= amount &>> 4
     if steps < 0 { try checkpoint(live) }
   }
 
-  /// For work that has no bound, such as writing out a table that contains another one many times. The host can stop it, but no garbage is
-  /// collected, so the caller may hold values and bytes.
+  /// For work that has no bound, such as writing out a table that contains another one many times. The host can stop
+  /// it, but no garbage is collected, so the caller may hold values and bytes.
   @inline(__always)
   package mutating func spend(steps count: Int) throws(LuaError) {
     steps &-= count

@@ -1,12 +1,16 @@
 extension LuaInterpreter {
-  mutating func makeClosure(_ outer: UnsafeMutablePointer<Prototype>, _ child: Int, _ r: Registers) throws(LuaError) -> Value {
+  mutating func makeClosure(_ outer: UnsafeMutablePointer<Prototype>, _ child: Int, _ r: Registers) throws(LuaError)
+    -> Value
+  {
     let prototype: UInt32 = cage.load(outer.pointee.children &+ UInt32(child) &* 4)
     let count = cage.at(prototype, as: Prototype.self).pointee.upvalueCount
     let closure = try makeClosure(prototype, count)
     for i in 0..<count {
       let source: UInt32 = cage.load(cage.at(prototype, as: Prototype.self).pointee.upvalues &+ i &* 4)
       let index = source >> 1
-      let upvalue = source & 1 != 0 ? try findUpvalue(r + Int(index)) : cage.load(r.pointee.handle &+ Closure.upvaluesOffset &+ index &* 4)
+      let upvalue =
+        source & 1 != 0
+        ? try findUpvalue(r + Int(index)) : cage.load(r.pointee.handle &+ Closure.upvaluesOffset &+ index &* 4)
       cage.store(upvalue, closure &+ Closure.upvaluesOffset &+ i &* 4)
     }
     let new = Value(tag: Tag.closure, closure)
@@ -24,7 +28,8 @@ extension LuaInterpreter {
   mutating func makeBound(_ native: Native, _ values: [Value]) throws(LuaError) -> Value {
     let at = try allocate(BoundNative.valuesOffset &+ UInt32(values.count) &* 8, .boundNative)
     let bound = cage.at(at, as: BoundNative.self)
-    bound.pointee = BoundNative(header: bound.pointee.header, gray: 0, native: native.rawValue, valueCount: UInt32(values.count))
+    bound.pointee = BoundNative(
+      header: bound.pointee.header, gray: 0, native: native.rawValue, valueCount: UInt32(values.count))
     for (i, value) in values.enumerated() { cage.element(at &+ BoundNative.valuesOffset, UInt32(i)).pointee = value }
     return Value(tag: Tag.boundNative, at)
   }
@@ -53,11 +58,15 @@ extension LuaInterpreter {
 
   /// Ends the variables from `register` on. Closures keep their values.
   @inline(__always)
-  mutating func closeUpvalues(_ register: Registers) { if openUpvalues != 0 { closeOpenUpvalues(cage.offset(of: register)) } }
+  mutating func closeUpvalues(_ register: Registers) {
+    if openUpvalues != 0 { closeOpenUpvalues(cage.offset(of: register)) }
+  }
 
   @inline(never)
   private mutating func closeOpenUpvalues(_ location: UInt32) {
-    while openUpvalues != 0, case let upvalue = cage.at(openUpvalues, as: Upvalue.self), upvalue.pointee.location >= location {
+    while openUpvalues != 0, case let upvalue = cage.at(openUpvalues, as: Upvalue.self),
+      upvalue.pointee.location >= location
+    {
       upvalue.pointee.closed = cage.load(upvalue.pointee.location)
       upvalue.pointee.location = openUpvalues &+ Upvalue.closedOffset
       openUpvalues = upvalue.pointee.next

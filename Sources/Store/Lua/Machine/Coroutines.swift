@@ -1,6 +1,6 @@
-// A coroutine runs on the same registers as everything else: above those of the function that resumed it. When it yields, its registers and
-// frames are copied to blocks of their own, and back when it is resumed. So no address ever changes under a running function, and a switch costs
-// as much as the coroutine is deep.
+// A coroutine runs on the same registers as everything else: above those of the function that resumed it. When it
+// yields, its registers and frames are copied to blocks of their own, and back when it is resumed. So no address ever
+// changes under a running function, and a switch costs as much as the coroutine is deep.
 
 extension LuaInterpreter {
   private func object(_ value: Value) -> UnsafeMutablePointer<Coroutine> { cage.at(value.handle) }
@@ -22,8 +22,8 @@ extension LuaInterpreter {
 
   func canResume(_ value: Value) -> Bool { object(value).pointee.status <= Coroutine.isSuspended }
 
-  /// Makes it the running coroutine, with its first register at `base` and the `count` arguments after it. `r` and `k` belong to the function
-  /// that resumes it.
+  /// Makes it the running coroutine, with its first register at `base` and the `count` arguments after it. `r` and `k`
+  /// belong to the function that resumes it.
   mutating func resume(
     _ value: Value, _ base: Registers, _ count: Int, _ r: Registers, _ k: Registers
   ) throws(LuaError) -> Continuation {
@@ -51,7 +51,8 @@ extension LuaInterpreter {
 
   /// coroutine.yield, called in `slot`: its arguments become the results of `resume`.
   mutating func yieldValues(
-    _ slot: Registers, _ count: Int, _ framesBefore: UnsafeMutablePointer<Frame>, _ pc: UInt32, _ r: Registers, _ k: Registers
+    _ slot: Registers, _ count: Int, _ framesBefore: UnsafeMutablePointer<Frame>, _ pc: UInt32, _ r: Registers,
+    _ k: Registers
   ) throws(LuaError) -> Continuation {
     var frame = frames
     while frame > framesBefore, frame.pointee.varargCount & Frame.nativeKinds == 0 { frame -= 1 }
@@ -72,7 +73,8 @@ extension LuaInterpreter {
 
   /// Saves the running coroutine: its registers from `base` to the call of `yield`, and its frames above `frame`.
   private mutating func save(
-    _ base: Registers, _ end: Registers, _ frame: UnsafeMutablePointer<Frame>, _ pc: UInt32, _ r: Registers, _ k: Registers
+    _ base: Registers, _ end: Registers, _ frame: UnsafeMutablePointer<Frame>, _ pc: UInt32, _ r: Registers,
+    _ k: Registers
   ) throws(LuaError) {
     let registerCount = UInt32(truncatingIfNeeded: end - base)
     let frameCount = UInt32(truncatingIfNeeded: frames - frame)
@@ -100,17 +102,24 @@ extension LuaInterpreter {
     // The coroutine's variables are the uppermost ones.
     var last: UInt32 = 0
     saved.pointee.openUpvalues = 0
-    while openUpvalues != 0, case let upvalue = cage.at(openUpvalues, as: Upvalue.self), upvalue.pointee.location >= start {
+    while openUpvalues != 0, case let upvalue = cage.at(openUpvalues, as: Upvalue.self),
+      upvalue.pointee.location >= start
+    {
       upvalue.pointee.location = upvalue.pointee.location &- start &+ savedRegisters
       upvalue.pointee.closed = Value(tag: Tag.coroutine, coroutine)
-      if last == 0 { saved.pointee.openUpvalues = openUpvalues } else { cage.at(last, as: Upvalue.self).pointee.next = openUpvalues }
+      if last == 0 {
+        saved.pointee.openUpvalues = openUpvalues
+      } else {
+        cage.at(last, as: Upvalue.self).pointee.next = openUpvalues
+      }
       last = openUpvalues
       openUpvalues = upvalue.pointee.next
       upvalue.pointee.next = 0
     }
   }
 
-  /// Restores the registers at `base`; the `count` arguments after it become the results of `yield`. Returns where the loop continues.
+  /// Restores the registers at `base`; the `count` arguments after it become the results of `yield`. Returns where the
+  /// loop continues.
   private mutating func reenter(_ value: Value, _ base: Registers, _ count: Int) throws(LuaError) -> Continuation {
     let saved = object(value).pointee
     let registerCount = Int(saved.registerCount)

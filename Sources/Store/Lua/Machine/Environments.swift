@@ -1,8 +1,9 @@
-// setfenv and getfenv. All functions share the globals, and their instructions access them directly. A function with its own environment
-// gets a copy of its code in which these instructions are replaced, so other functions pay nothing.
+// setfenv and getfenv. All functions share the globals, and their instructions access them directly. A function with
+// its own environment gets a copy of its code in which these instructions are replaced, so other functions pay nothing.
 
 extension LuaInterpreter {
-  /// Both are called with a function, or with how many levels up a running one is: 1 is the caller. `pc` and `r` are the caller's.
+  /// Both are called with a function, or with how many levels up a running one is: 1 is the caller. `pc` and `r` are
+  /// the caller's.
   mutating func environment(
     _ slot: Registers, _ count: Int, isSet: Bool, _ pc: UInt32, _ r: Registers, _ k: Registers
   ) throws(LuaError) -> Continuation {
@@ -28,7 +29,9 @@ extension LuaInterpreter {
       slot.pointee = environment == 0 ? globals : Value(tag: Tag.table, environment)
       return goOn(caller, 1)
     }
-    guard count > 1, slot[2].isTable else { throw badArgument(1, "table expected, got \(count > 1 ? "\(slot[2].type.name)" : "no value")") }
+    guard count > 1, slot[2].isTable else {
+      throw badArgument(1, "table expected, got \(count > 1 ? "\(slot[2].type.name)" : "no value")")
+    }
     guard closure.isClosure else { throw fail("'setfenv' cannot change environment of given object") }
     let old = prototype(of: closure).code
     try setEnvironment(of: closure, slot[2].handle)
@@ -74,6 +77,8 @@ extension LuaInterpreter {
 
   @inline(never)
   mutating func restoreEnvironments() {
-    while let (closure, prototype) = changedClosures.popLast() { cage.at(closure, as: Closure.self).pointee.prototype = prototype }
+    while let (closure, prototype) = changedClosures.popLast() {
+      cage.at(closure, as: Closure.self).pointee.prototype = prototype
+    }
   }
 }

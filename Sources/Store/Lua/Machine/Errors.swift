@@ -1,4 +1,5 @@
-/// The part of an error's text that is still missing when it is raised. It is added where the error leaves a Lua function.
+/// The part of an error's text that is still missing when it is raised. It is added where the error leaves a Lua
+/// function.
 enum PendingError {
   case complete
   /// The position of the function so many levels up: 1 is the caller of `error`.
@@ -7,7 +8,8 @@ enum PendingError {
   case argument(Int)
 }
 
-/// Where an error or a metamethod's call happens: at an instruction of a Lua function, or in a native function (`pc` is 0).
+/// Where an error or a metamethod's call happens: at an instruction of a Lua function, or in a native function (`pc` is
+/// 0).
 struct Site {
   let pc: UInt32
   /// The function's registers; for a native function, the first free register.
@@ -53,8 +55,8 @@ extension LuaInterpreter {
     badArgument(i, "\(expected) expected, got \(i < a.count ? "\(a[i].type.name)" : "no value")")
   }
 
-  /// An error of the interpreter itself. `%t` is replaced by the type of the next value, `%v` by the value. The text is formatted here, so that
-  /// the calling functions stay small.
+  /// An error of the interpreter itself. `%t` is replaced by the type of the next value, `%v` by the value. The text is
+  /// formatted here, so that the calling functions stay small.
   @inline(never)
   mutating func fail(_ message: StaticString, _ a: Value = .none, _ b: Value = .none, at site: Site?) -> LuaError {
     var values = [a, b]
@@ -118,7 +120,10 @@ extension LuaInterpreter {
       var text = errorText()
       let called = pc == 0 ? nil : calledName(pc, r)
       if let called, called.kind.description == "method" {
-        text = number == 1 ? "calling '\(called.name)' on bad self (\(text))" : "bad argument #\(number - 1) to '\(called.name)' (\(text))"
+        text =
+          number == 1
+          ? "calling '\(called.name)' on bad self (\(text))"
+          : "bad argument #\(number - 1) to '\(called.name)' (\(text))"
       } else {
         text = "bad argument #\(number) to '\(called?.name ?? "?")' (\(text))"
       }
@@ -126,7 +131,8 @@ extension LuaInterpreter {
     }
   }
 
-  /// "user_script:LINE: " for the function `level` levels up; nil for native functions and for those that a tail call has replaced.
+  /// "user_script:LINE: " for the function `level` levels up; nil for native functions and for those that a tail call
+  /// has replaced.
   private mutating func position(level: Int, _ pc: UInt32, _ r: Registers) -> String? {
     guard let (pc, r, _) = function(level: level, pc, r), !isPassingOn(r), let prototype = runningPrototype(r),
       let line = line(pc, prototype)
@@ -135,7 +141,9 @@ extension LuaInterpreter {
   }
 
   /// The running function `level` levels up: 1 is the one at `pc`. `frame` holds its place, if it is not that one.
-  func function(level: Int, _ pc: UInt32, _ r: Registers) -> (pc: UInt32, r: Registers, frame: UnsafeMutablePointer<Frame>?)? {
+  func function(level: Int, _ pc: UInt32, _ r: Registers) -> (
+    pc: UInt32, r: Registers, frame: UnsafeMutablePointer<Frame>?
+  )? {
     guard level > 0, pc != 0 else { return nil }
     var (pc, r) = (pc, r)
     var frame = frames
@@ -172,15 +180,17 @@ extension LuaInterpreter {
     if errorValue.isString { return Array(cage.string(errorValue)) }
     if errorValue.isNumber {
       var buffer = [UInt8](repeating: 0, count: 32)
-      let count = buffer.withUnsafeMutableBufferPointer { out in out.baseAddress.map { format(errorValue.number, $0) } ?? 0 }
+      let count = buffer.withUnsafeMutableBufferPointer { out in
+        out.baseAddress.map { format(errorValue.number, $0) } ?? 0
+      }
       return Array(buffer.prefix(count))
     }
     return Array((errorValue.asBoolean.map { "\($0)" } ?? "\(errorValue.type.name)").utf8)
   }
   package func errorText() -> String { String(decoding: errorBytes(), as: UTF8.self) }
 
-  /// The script (by the name given to `compile`) and the line that raised the error which ended the run. For native functions, the line of their
-  /// call. Valid until `finishRun`.
+  /// The script (by the name given to `compile`) and the line that raised the error which ended the run. For native
+  /// functions, the line of their call. Valid until `finishRun`.
   package var errorPlace: (source: String, line: Int)? {
     guard errorOrigin.pc != 0, errorOrigin.function.isClosure else { return nil }
     let prototype: Prototype = cage.load(cage.at(errorOrigin.function.handle, as: Closure.self).pointee.prototype)

@@ -14,7 +14,8 @@ extension LuaInterpreter {
     if base + registerCount > registersEnd { try reach(base + registerCount) }
     frames += 1
     frames.pointee = Frame(
-      pc: pc, registers: cage.offset(of: r), constants: cage.offset(of: k), varargCount: UInt32(truncatingIfNeeded: count))
+      pc: pc, registers: cage.offset(of: r), constants: cage.offset(of: k),
+      varargCount: UInt32(truncatingIfNeeded: count))
     let parameters = Int(prototype.pointee.parameterCount)
     pc = prototype.pointee.code
     k = cage.at(prototype.pointee.constants)
@@ -23,7 +24,8 @@ extension LuaInterpreter {
       r.pointee = slot.pointee
       for i in 0..<parameters { r[i + 1] = i < count ? slot[i + 1] : .none }
       // The local `arg`.
-      r[parameters + 1] = prototype.pointee.isVararg > 1 ? try makeArgTable(slot + parameters + 1, max(0, count - parameters)) : .none
+      r[parameters + 1] =
+        prototype.pointee.isVararg > 1 ? try makeArgTable(slot + parameters + 1, max(0, count - parameters)) : .none
     } else {
       var i = count
       while i < parameters {

@@ -1,7 +1,8 @@
 internal import CTern
 
 enum Event: Int, CaseIterable {
-  case index, newindex, call, eq, lt, le, add, subtract, multiply, divide, modulo, power, negate, concat, length, tostring, metatable, mode
+  case index, newindex, call, eq, lt, le, add, subtract, multiply, divide, modulo, power, negate, concat, length,
+    tostring, metatable, mode
 
   var name: StaticString {
     switch self {
@@ -156,7 +157,8 @@ extension LuaInterpreter {
   }
 
   private mutating func notComparable(_ a: Value, _ b: Value, _ site: Site) -> LuaError {
-    a.type == b.type ? fail("attempt to compare two %t values", a, at: site) : fail("attempt to compare %t with %t", a, b, at: site)
+    a.type == b.type
+      ? fail("attempt to compare two %t values", a, at: site) : fail("attempt to compare %t with %t", a, b, at: site)
   }
 
   mutating func concatenateByMetamethod(_ first: Registers, _ last: Registers, _ site: Site) throws(LuaError) -> Value {

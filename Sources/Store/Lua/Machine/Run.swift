@@ -1,6 +1,6 @@
 extension LuaInterpreter {
-  /// Runs the closure in `slot` with the `count` arguments after it until it returns. The results begin in `slot` and end at `top`. `site` is the
-  /// place of the call.
+  /// Runs the closure in `slot` with the `count` arguments after it until it returns. The results begin in `slot` and
+  /// end at `top`. `site` is the place of the call.
   ///
   /// Lua calls of any depth take one Swift call. Only calls from Swift code nest: metamethods, sort, gsub.
   @inline(never)
@@ -35,8 +35,8 @@ extension LuaInterpreter {
           }
         }
         while true {
-          // No operand is used after a Swift call, so all stay in the processor's registers. The slow path reads the instruction again from
-          // the heap.
+          // No operand is used after a Swift call, so all stay in the processor's registers. The slow path reads the
+          // instruction again from the heap.
           let i = Instruction(word: cage.load(pc))
           pc &+= 4
           switch i.opcode {
@@ -95,7 +95,8 @@ extension LuaInterpreter {
 
           case .setField:
             let object = r[i.a]
-            if object.isTable, case let table = cage.table(object), table.pointee.flags & (Table.isReadOnly | Table.isTenured) == 0,
+            if object.isTable, case let table = cage.table(object),
+              table.pointee.flags & (Table.isReadOnly | Table.isTenured) == 0,
               cage.replace(table, k[i.b], by: r[i.c])
             {
               continue
@@ -163,7 +164,9 @@ extension LuaInterpreter {
           case .not: r[i.a] = Value(r[i.b].isFalsy)
           case .length:
             let b = r[i.b]
-            if b.isTable, case let table = cage.table(b), table.pointee.flags & (Table.hasHoles | Table.hasNumberKeys) == 0 {
+            if b.isTable, case let table = cage.table(b),
+              table.pointee.flags & (Table.hasHoles | Table.hasNumberKeys) == 0
+            {
               r[i.a] = Value(Double(table.pointee.arrayCount))
             } else if b.isString {
               r[i.a] = Value(Double(cage.load(b.handle &+ 4, as: UInt32.self)))
@@ -180,15 +183,27 @@ extension LuaInterpreter {
           case .equal:
             let a = r[i.a]
             let b = r[i.b]
-            if a.isNumber && b.isNumber { branch(a.number == b.number, i, cage, &pc) } else { pc = try compare(pc, r, k) }
+            if a.isNumber && b.isNumber {
+              branch(a.number == b.number, i, cage, &pc)
+            } else {
+              pc = try compare(pc, r, k)
+            }
           case .less:
             let a = r[i.a]
             let b = r[i.b]
-            if a.isNumber && b.isNumber { branch(a.number < b.number, i, cage, &pc) } else { pc = try compare(pc, r, k) }
+            if a.isNumber && b.isNumber {
+              branch(a.number < b.number, i, cage, &pc)
+            } else {
+              pc = try compare(pc, r, k)
+            }
           case .lessEqual:
             let a = r[i.a]
             let b = r[i.b]
-            if a.isNumber && b.isNumber { branch(a.number <= b.number, i, cage, &pc) } else { pc = try compare(pc, r, k) }
+            if a.isNumber && b.isNumber {
+              branch(a.number <= b.number, i, cage, &pc)
+            } else {
+              pc = try compare(pc, r, k)
+            }
           case .equalK:
             let a = r[i.a]
             let b = k[i.b]
@@ -347,7 +362,8 @@ extension LuaInterpreter {
             try carryOut(pc, r, k)
             if Instruction(word: cage.load(pc &- 4)).c == 0 { pc &+= 4 }
           case .vararg: try expandArguments(pc, r)
-          case .setGlobal, .getEnvironment, .setEnvironment, .setIndex, .newTable, .power, .powerK, .concat, .close, .closure:
+          case .setGlobal, .getEnvironment, .setEnvironment, .setIndex, .newTable, .power, .powerK, .concat, .close,
+            .closure:
             try carryOut(pc, r, k)
 
           case .illegal2, .illegal3, .illegal4, .illegal5: throw fail("illegal instruction", at: nil)

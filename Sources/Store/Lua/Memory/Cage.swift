@@ -1,6 +1,7 @@
 internal import CTern
 
-/// All memory that a script can reach: one range of reserved address space, in which everything is named by a 32-bit offset.
+/// All memory that a script can reach: one range of reserved address space, in which everything is named by a 32-bit
+/// offset.
 ///
 /// ```
 /// base                                                                   base + 4 GB
@@ -8,25 +9,29 @@ internal import CTern
 ///                                                    watermark ▴         top ▴
 /// ```
 ///
-/// `base + UInt32` cannot leave the range, whatever the offset is. So a fault of the interpreter, such as a handle that outlived its
-/// object, can spoil a script's data but not the memory of the process around it. No address is ever stored inside, and lengths that lie inside
-/// are cut short where they would leave the range (`bytes`, `copy`, `clear`).
+/// `base + UInt32` cannot leave the range, whatever the offset is. So a fault of the interpreter, such as a handle that
+/// outlived its object, can spoil a script's data but not the memory of the process around it. No address is ever
+/// stored inside, and lengths that lie inside are cut short where they would leave the range (`bytes`, `copy`,
+/// `clear`).
 ///
-/// Memory safety rests on this file and on Verifier.swift. Outside the range, the interpreter has three small arrays without checks of their own:
-/// `scratch` and `captures`, which have a fixed size, and the slots of `InternedStrings`. Their indices never come from the heap.
+/// Memory safety rests on this file and on Verifier.swift. Outside the range, the interpreter has three small arrays
+/// without checks of their own: `scratch` and `captures`, which have a fixed size, and the slots of `InternedStrings`.
+/// Their indices never come from the heap.
 ///
-/// A process that may not reserve 4 GB (`ulimit -v`) gets a smaller range. Scripts run the same way there, but a faulty offset could leave it.
+/// A process that may not reserve 4 GB (`ulimit -v`) gets a smaller range. Scripts run the same way there, but a faulty
+/// offset could leave it.
 struct Cage {
   let base: UnsafeMutableRawPointer
 
   static let fullSize = 1 << 32
   /// The frames and registers alone need 5 MB.
   static let leastSize = 32 << 20
-  /// The space after the last offset. It covers what a register's number (8 bits) or a constant's (16 bits) can add to an offset.
+  /// The space after the last offset. It covers what a register's number (8 bits) or a constant's (16 bits) can add to
+  /// an offset.
   static let guardBytes = 4 << 20
 
-  /// Reserves at most `sizeMax`, and an eighth of what `ulimit -v` allows, since the data need the rest; nil if the system grants less than a
-  /// script needs.
+  /// Reserves at most `sizeMax`, and an eighth of what `ulimit -v` allows, since the data need the rest; nil if the
+  /// system grants less than a script needs.
   static func reserve(sizeMax: Int = fullSize) -> (cage: Cage, size: Int)? {
     var size = min(sizeMax, fullSize, max(leastSize, Int(clamping: tern_space_limit() / 8) & ~0xFFFF))
     while size >= leastSize {
@@ -54,7 +59,8 @@ struct Cage {
   @inline(__always)
   func store<T: BitwiseCopyable>(_ value: T, _ offset: UInt32) { at(offset, as: T.self).pointee = value }
 
-  /// `count` bytes from `offset` on. A count that would leave the range is cut short: lengths are data, and can be wrong.
+  /// `count` bytes from `offset` on. A count that would leave the range is cut short: lengths are data, and can be
+  /// wrong.
   @inline(__always)
   func bytes(_ offset: UInt32, _ count: UInt32) -> UnsafeMutableRawBufferPointer {
     UnsafeMutableRawBufferPointer(start: base + Int(offset), count: Int(min(count, UInt32.max - offset)))
@@ -71,7 +77,9 @@ struct Cage {
   }
 
   /// Makes values nil.
-  func clear(_ array: UInt32, _ count: UInt32) { at(array, as: Value.self).update(repeating: .none, count: fitting(count, array)) }
+  func clear(_ array: UInt32, _ count: UInt32) {
+    at(array, as: Value.self).update(repeating: .none, count: fitting(count, array))
+  }
 
   /// Makes `count` bytes from `offset` on usable.
   func commit(_ offset: UInt32, _ count: Int) -> Bool { tern_space_commit(base + Int(offset), count) == 0 }

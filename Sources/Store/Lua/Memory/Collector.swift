@@ -1,8 +1,9 @@
-// Mark and sweep. Within a run, only what the run made is swept, and what lies below the watermark is not even looked at, unless something
-// of the run was stored there. Between runs, `collectTenured` sweeps released scripts and what functions no longer use.
+// Mark and sweep. Within a run, only what the run made is swept, and what lies below the watermark is not even looked
+// at, unless something of the run was stored there. Between runs, `collectTenured` sweeps released scripts and what
+// functions no longer use.
 //
-// Each collection is done in one go. At the default memory limit it takes 0.15 s at most, and a script that runs for long holds nobody up more by
-// that: the host is asked after each.
+// Each collection is done in one go. At the default memory limit it takes 0.15 s at most, and a script that runs for
+// long holds nobody up more by that: the host is asked after each.
 
 extension LuaInterpreter {
   /// `live` ends the registers in use. O(reachable objects + blocks of the run).
@@ -19,14 +20,15 @@ extension LuaInterpreter {
     let used = sweep(from: floor)
     // A script that keeps as much as it may is collected often: it takes steps for that, so that it can be stopped.
     charge(Int(used) >> 4)
-    // Until the next collection, the heap may grow by about its present size. So it stays below three times the size in use, apart from
-    // gaps that are too small.
+    // Until the next collection, the heap may grow by about its present size. So it stays below three times the size in
+    // use, apart from gaps that are too small.
     let room = settings.memoryLimit - Int(reuse.sweepsAll ? used : heapTop - libraryEnd)
     allowance = min(max(Int(used), settings.collectionThreshold), max(64 << 10, room / 2))
     if !takeHole(16) { startAtTop(0) }
   }
 
-  /// Frees released scripts and unreachable objects that had outlived their run. Only between runs. O(all objects that outlive runs).
+  /// Frees released scripts and unreachable objects that had outlived their run. Only between runs. O(all objects that
+  /// outlive runs).
   mutating func collectTenured() {
     forgetRun()
     markFloor = heapStart
@@ -107,7 +109,8 @@ extension LuaInterpreter {
       let closure = cage.at(object, as: Closure.self).pointee
       markObject(closure.prototype)
       for i in 0..<closure.upvalueCount { markObject(cage.load(object + Closure.upvaluesOffset + i * 4)) }
-    case Kind.boundNative.rawValue: markValues(object + BoundNative.valuesOffset, cage.at(object, as: BoundNative.self).pointee.valueCount)
+    case Kind.boundNative.rawValue:
+      markValues(object + BoundNative.valuesOffset, cage.at(object, as: BoundNative.self).pointee.valueCount)
     case Kind.upvalue.rawValue:
       let upvalue = cage.at(object, as: Upvalue.self).pointee
       mark(cage.load(upvalue.location))
@@ -182,7 +185,9 @@ extension LuaInterpreter {
   // MARK: sweeping
 
   private mutating func lookThroughPrototype(_ prototype: Prototype) {
-    for array in [prototype.code, prototype.constants, prototype.children, prototype.upvalues, prototype.lines, prototype.variables] {
+    for array in [
+      prototype.code, prototype.constants, prototype.children, prototype.upvalues, prototype.lines, prototype.variables,
+    ] {
       markRaw(array)
     }
     if prototype.environment != 0 { markObject(prototype.environment) }

@@ -4,8 +4,8 @@
 //   it made much garbage  mark and sweep, from a checkpoint; free neighbours become holes, from which objects are cut again
 //   it grew too large     `outOfMemory` ends it
 //
-// Objects never move: a handle stays true as long as the object can be reached. So one survivor can hold the watermark near the limit. A run
-// that finds no room above the watermark therefore continues in the gaps below it.
+// Objects never move: a handle stays true as long as the object can be reached. So one survivor can hold the watermark
+// near the limit. A run that finds no room above the watermark therefore continues in the gaps below it.
 
 /// Free stretches between objects, as two lists: those below 4 KB, and the others.
 struct Holes {
@@ -133,8 +133,8 @@ extension LuaInterpreter {
     if from < to { cage.store((to - from) | Kind.raw.rawValue, from) }
   }
 
-  /// Allocates from a gap from now on: from the next small one that is large enough, or from a part of a large one. Skipped small gaps are
-  /// unused until the next collection.
+  /// Allocates from a gap from now on: from the next small one that is large enough, or from a part of a large one.
+  /// Skipped small gaps are unused until the next collection.
   mutating func takeHole(_ size: UInt32) -> Bool {
     while holes.small != 0 {
       let hole = holes.small
@@ -170,7 +170,11 @@ extension LuaInterpreter {
         return hole + bytes - size
       }
       if bytes == size {
-        if before == 0 { holes.large = cage.load(hole + 4) } else { cage.store(cage.load(hole + 4, as: UInt32.self), before + 4) }
+        if before == 0 {
+          holes.large = cage.load(hole + 4)
+        } else {
+          cage.store(cage.load(hole + 4, as: UInt32.self), before + 4)
+        }
         return hole
       }
       before = hole
@@ -200,8 +204,9 @@ extension LuaInterpreter {
 
   // MARK: objects that outlive runs
 
-  /// Call this before a run that may leave objects behind, and before its arguments are made. If earlier runs did that, this one takes its
-  /// memory from the gaps below the watermark. Otherwise the newest survivor would always be at the top, and the heap would only grow.
+  /// Call this before a run that may leave objects behind, and before its arguments are made. If earlier runs did that,
+  /// this one takes its memory from the gaps below the watermark. Otherwise the newest survivor would always be at the
+  /// top, and the heap would only grow.
   @inline(__always)
   package mutating func expectSurvivors() { if reuse.isWanted, tenuredHoles.large != 0 { beginReuse() } }
 

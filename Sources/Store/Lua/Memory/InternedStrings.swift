@@ -24,7 +24,9 @@ struct InternedStrings {
       var i = TernLua.hash(bytes.baseAddress ?? UnsafeRawPointer(empty), bytes.count) & mask
       while !slots[Int(i)].isNil {
         let known = cage.string(slots[Int(i)])
-        if known.count == bytes.count, tern_memcmp(known.baseAddress, bytes.baseAddress, bytes.count) == 0 { return slots[Int(i)] }
+        if known.count == bytes.count, tern_memcmp(known.baseAddress, bytes.baseAddress, bytes.count) == 0 {
+          return slots[Int(i)]
+        }
         i = (i &+ 1) & mask
       }
       return nil

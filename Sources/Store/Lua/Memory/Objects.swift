@@ -1,5 +1,5 @@
-// The objects of the heap. Every block begins with a word that holds its size (a multiple of 16), whether it is marked, and its kind, so
-// that the heap can be walked from one end to the other.
+// The objects of the heap. Every block begins with a word that holds its size (a multiple of 16), whether it is marked,
+// and its kind, so that the heap can be walked from one end to the other.
 
 enum Kind: UInt32 {
   /// Words without structure, and free stretches.
@@ -25,8 +25,8 @@ struct StringObject {
   static let hasTableHash: UInt32 = 1 << 31
 }
 
-/// Laid out like the C implementation's tables, because scripts can see the layout: `pairs` and cjson.encode follow it, and so does `#` of
-/// a list with holes. Tables.swift has the rules.
+/// Laid out like the C implementation's tables, because scripts can see the layout: `pairs` and cjson.encode follow it,
+/// and so does `#` of a list with holes. Tables.swift has the rules.
 struct Table {
   var header: UInt32
   /// The next object that the collector has to look through.
@@ -91,8 +91,8 @@ struct Upvalue {
   static let closedOffset: UInt32 = 16
 }
 
-/// The registers and frames of a suspended coroutine are in separate blocks. While it runs, they are above those of the function that has
-/// resumed it.
+/// The registers and frames of a suspended coroutine are in separate blocks. While it runs, they are above those of the
+/// function that has resumed it.
 struct Coroutine {
   var header: UInt32
   var gray: UInt32 = 0
@@ -157,8 +157,8 @@ struct VariableRange {
   var name: UInt32
 }
 
-/// The caller's state, restored on return. `pc` is 0 if the caller was a native function or a metamethod. The other fields then have the
-/// position, if it is known.
+/// The caller's state, restored on return. `pc` is 0 if the caller was a native function or a metamethod. The other
+/// fields then have the position, if it is known.
 struct Frame {
   var pc: UInt32
   var registers: UInt32
@@ -180,13 +180,16 @@ struct Frame {
   static let countMask: UInt32 = isWrap - 1
 }
 
-/// Never indexed by a negative constant: Swift before 6.4 drops the store at `p[-1]` if one at `p[0]` follows (swiftlang/swift#77558).
+/// Never indexed by a negative constant: Swift before 6.4 drops the store at `p[-1]` if one at `p[0]` follows
+/// (swiftlang/swift#77558).
 typealias Registers = UnsafeMutablePointer<Value>
 
 extension Cage {
   /// The first register of a function holds the function itself.
   @inline(__always)
-  func prototype(_ r: Registers) -> UnsafeMutablePointer<Prototype> { at(at(r.pointee.handle, as: Closure.self).pointee.prototype) }
+  func prototype(_ r: Registers) -> UnsafeMutablePointer<Prototype> {
+    at(at(r.pointee.handle, as: Closure.self).pointee.prototype)
+  }
   @inline(__always)
   func upvalue(_ r: Registers, _ i: Int) -> UnsafeMutablePointer<Upvalue> {
     at(load(r.pointee.handle &+ Closure.upvaluesOffset &+ UInt32(truncatingIfNeeded: i) &* 4))

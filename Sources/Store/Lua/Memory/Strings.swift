@@ -1,11 +1,11 @@
 internal import CTern
 
-// A string is never changed. Its value carries a part of its hash, so two strings that differ usually differ in their values already. Names and
-// constants of scripts are interned; strings made at run time are not, because a script that runs for a microsecond
-// would spend more on interning than it saves in comparisons.
+// A string is never changed. Its value carries a part of its hash, so two strings that differ usually differ in their
+// values already. Names and constants of scripts are interned; strings made at run time are not, because a script that
+// runs for a microsecond would spend more on interning than it saves in comparisons.
 
-/// A string's hash for comparisons. It covers all bytes up to 64, and some of a longer string. It is computed from the source of the bytes
-/// where possible, since reading recently written memory in other units causes a stall.
+/// A string's hash for comparisons. It covers all bytes up to 64, and some of a longer string. It is computed from the
+/// source of the bytes where possible, since reading recently written memory in other units causes a stall.
 @inline(__always)
 func hash(_ bytes: UnsafeRawPointer, _ count: Int) -> UInt32 {
   let prime: UInt64 = 0x9E37_79B9_7F4A_7C15
@@ -23,7 +23,8 @@ func hash(_ bytes: UnsafeRawPointer, _ count: Int) -> UInt32 {
     let low = UInt64(bytes.loadUnaligned(as: UInt32.self))
     hash = (hash ^ low ^ UInt64(bytes.loadUnaligned(fromByteOffset: count &- 4, as: UInt32.self)) &<< 32) &* prime
   } else if count > 0 {
-    let ends = UInt64(bytes.load(as: UInt8.self)) | UInt64(bytes.load(fromByteOffset: count &- 1, as: UInt8.self)) &<< 16
+    let ends =
+      UInt64(bytes.load(as: UInt8.self)) | UInt64(bytes.load(fromByteOffset: count &- 1, as: UInt8.self)) &<< 16
     hash = (hash ^ ends ^ UInt64(bytes.load(fromByteOffset: count / 2, as: UInt8.self)) &<< 8) &* prime
   }
   return UInt32(truncatingIfNeeded: (hash ^ hash &>> 29) &>> 24)
@@ -71,7 +72,9 @@ private func copyShort(_ from: UnsafeRawPointer, _ to: UnsafeMutableRawPointer, 
 extension Array<UInt8> {
   /// `withUnsafeBytes` with a typed error.
   @inline(__always)
-  func withBytes<Result, Failure: Error>(_ body: (UnsafeRawBufferPointer) throws(Failure) -> Result) throws(Failure) -> Result {
+  func withBytes<Result, Failure: Error>(_ body: (UnsafeRawBufferPointer) throws(Failure) -> Result) throws(Failure)
+    -> Result
+  {
     try withUnsafeBufferPointer { (bytes) throws(Failure) in try body(UnsafeRawBufferPointer(bytes)) }
   }
 }
@@ -204,7 +207,9 @@ extension LuaInterpreter {
     var count = 0
     var slot = first
     while slot <= last {
-      guard slot.pointee.isString || slot.pointee.isNumber else { return try concatenateByMetamethod(first, last, site) }
+      guard slot.pointee.isString || slot.pointee.isNumber else {
+        return try concatenateByMetamethod(first, last, site)
+      }
       slot += 1
     }
     slot = first

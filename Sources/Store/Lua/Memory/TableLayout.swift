@@ -34,7 +34,8 @@ extension LuaInterpreter {
     try setNode(table, key, value)
   }
 
-  /// Throws for a read-only table. Notes writes to tables that outlive the run: the new value may have to outlive it too.
+  /// Throws for a read-only table. Notes writes to tables that outlive the run: the new value may have to outlive it
+  /// too.
   @inline(__always)
   mutating func checkWritable(_ table: TablePointer, _ site: Site? = nil) throws(LuaError) {
     if table.pointee.flags & (Table.isReadOnly | Table.isTenured) == 0 { return }
@@ -55,7 +56,8 @@ extension LuaInterpreter {
         if place == count { table.pointee.arrayCount = index } else { openHoles(table) }
         cage.element(table.pointee.array, place).pointee = value
       }
-    } else if place == count, table.pointee.nodes == emptyNodes, table.pointee.flags & Table.hasHoles == 0, !value.isNil {
+    } else if place == count, table.pointee.nodes == emptyNodes, table.pointee.flags & Table.hasHoles == 0, !value.isNil
+    {
       // A list that grows at its end. The general algorithm would result in the same size.
       try growArray(table, to: UInt32(1) << UInt32(truncatingIfNeeded: 32 - place.leadingZeroBitCount))
       cage.element(table.pointee.array, place).pointee = value
@@ -113,7 +115,8 @@ extension LuaInterpreter {
 
   /// The node for a new key; nil if there is none left.
   ///
-  /// Each chain begins at its keys' main node. A key that is there only because its own main node was occupied is moved.
+  /// Each chain begins at its keys' main node. A key that is there only because its own main node was occupied is
+  /// moved.
   private mutating func claimNode(_ table: TablePointer, _ key: Value) -> UnsafeMutablePointer<Node>? {
     let nodes = table.pointee.nodes
     let place = cage.mainNode(table, key)
@@ -128,7 +131,9 @@ extension LuaInterpreter {
       return freeNode
     }
     var before = cage.node(nodes, owner)
-    while before.pointee.next != place + 1, before.pointee.next != 0 { before = cage.node(nodes, before.pointee.next - 1) }
+    while before.pointee.next != place + 1, before.pointee.next != 0 {
+      before = cage.node(nodes, before.pointee.next - 1)
+    }
     before.pointee.next = free + 1
     freeNode.pointee = main.pointee
     main.pointee.next = 0
@@ -161,7 +166,8 @@ extension LuaInterpreter {
 
   // MARK: layout
 
-  /// The array gets the largest power of two of which more than half would be in use; every other key goes to the nodes.
+  /// The array gets the largest power of two of which more than half would be in use; every other key goes to the
+  /// nodes.
   private mutating func layOutAnew(_ table: TablePointer, for newKey: Value) throws(LuaError) {
     // Most tables that grow are records, which have no array before or after.
     if !newKey.isNumber, table.pointee.arraySize == 0, table.pointee.flags & Table.hasNumberKeys == 0 {

@@ -4,14 +4,17 @@ typealias TablePointer = UnsafeMutablePointer<Table>
 
 // Reading tables.
 //
-// Scripts can see how a table is laid out: `pairs` and cjson.encode go over the array and then the nodes, and `#` of a list with holes depends
-// on the array's size. So the layout follows the C implementation's rules: the same hashes, chains through the nodes, and sizes.
+// Scripts can see how a table is laid out: `pairs` and cjson.encode go over the array and then the nodes, and `#` of a
+// list with holes depends on the array's size. So the layout follows the C implementation's rules: the same hashes,
+// chains through the nodes, and sizes.
 
 extension Cage {
   @inline(__always)
   func element(_ array: UInt32, _ i: UInt32) -> Registers { at(array &+ i &* UInt32(MemoryLayout<Value>.stride)) }
   @inline(__always)
-  func node(_ nodes: UInt32, _ i: UInt32) -> UnsafeMutablePointer<Node> { at(nodes &+ i &* UInt32(MemoryLayout<Node>.stride)) }
+  func node(_ nodes: UInt32, _ i: UInt32) -> UnsafeMutablePointer<Node> {
+    at(nodes &+ i &* UInt32(MemoryLayout<Node>.stride))
+  }
 
   // MARK: hashing
 
@@ -64,8 +67,8 @@ extension Cage {
     }
   }
 
-  /// Replaces the value of a string key if the key itself is found at once and has a value. Returns false otherwise, although the key may
-  /// exist.
+  /// Replaces the value of a string key if the key itself is found at once and has a value. Returns false otherwise,
+  /// although the key may exist.
   @inline(__always)
   func replace(_ table: TablePointer, _ key: Value, by value: Value) -> Bool {
     let nodes = table.pointee.nodes
@@ -139,8 +142,8 @@ extension Cage {
 
   // MARK: walking
 
-  /// The first pair after `position` (0 at first): its key, its value and its position; nil at the end. Positions are those of the array,
-  /// then those of the nodes.
+  /// The first pair after `position` (0 at first): its key, its value and its position; nil at the end. Positions are
+  /// those of the array, then those of the nodes.
   @inline(__always)
   func pair(_ table: TablePointer, after position: UInt32) -> (key: Value, value: Value, position: UInt32)? {
     var position = position
@@ -171,7 +174,8 @@ extension Cage {
 
   // MARK: length
 
-  /// `#table`: a position where a value is followed by nil. If there are several, the one that the C implementation finds.
+  /// `#table`: a position where a value is followed by nil. If there are several, the one that the C implementation
+  /// finds.
   @inline(__always)
   func length(_ table: TablePointer) -> UInt32 {
     if table.pointee.flags & (Table.hasHoles | Table.hasNumberKeys) == 0 { return table.pointee.arrayCount }

@@ -5,8 +5,8 @@
 /// others    | tag: 16 bits, 0xFFF9 and up | for strings: hash, 16 bits | handle, 32 bits |
 /// ```
 ///
-/// A string, table, function or coroutine is a handle: it is valid until the run that made it ends (`LuaInterpreter.finishRun`), unless a
-/// `LuaReference` keeps it.
+/// A string, table, function or coroutine is a handle: it is valid until the run that made it ends
+/// (`LuaInterpreter.finishRun`), unless a `LuaReference` keeps it.
 @usableFromInline
 package struct LuaValue: BitwiseCopyable, Sendable {
   @usableFromInline let bits: UInt64
@@ -15,7 +15,9 @@ package struct LuaValue: BitwiseCopyable, Sendable {
   /// For a result of arithmetic, whose NaN is the processor's own.
   @inline(__always) init(_ number: Double) { bits = number.bitPattern }
   @inline(__always) init(tag: UInt64, _ payload: UInt32) { bits = tag &<< 48 | UInt64(payload) }
-  @inline(__always) init(string: UInt32, hash: UInt32) { bits = Tag.string &<< 48 | UInt64(hash & 0xFFFF) &<< 32 | UInt64(string) }
+  @inline(__always) init(string: UInt32, hash: UInt32) {
+    bits = Tag.string &<< 48 | UInt64(hash & 0xFFFF) &<< 32 | UInt64(string)
+  }
 }
 
 typealias Value = LuaValue
@@ -62,7 +64,8 @@ extension LuaValue {
   }
   package static func number(_ number: Int) -> LuaValue { LuaValue(Double(number)) }
   package static func boolean(_ condition: Bool) -> LuaValue { condition ? .yes : .no }
-  /// A value that scripts can only pass on and compare, as cjson.null; its type is "userdata". Equal marks are equal values.
+  /// A value that scripts can only pass on and compare, as cjson.null; its type is "userdata". Equal marks are equal
+  /// values.
   package static func mark(_ number: UInt16) -> LuaValue { LuaValue(tag: Tag.special, 3 + UInt32(number)) }
 
   package var type: LuaType {
@@ -114,7 +117,9 @@ extension LuaValue {
 
   private static let proxyBit: UInt64 = 1 << 32
   /// Userdata from newproxy. The handle is that of an empty table with the metatable, which nothing else refers to.
-  static func proxy(_ table: LuaValue) -> LuaValue { LuaValue(bits: Tag.coroutine &<< 48 | proxyBit | UInt64(table.handle)) }
+  static func proxy(_ table: LuaValue) -> LuaValue {
+    LuaValue(bits: Tag.coroutine &<< 48 | proxyBit | UInt64(table.handle))
+  }
   var isProxy: Bool { bits &>> 32 == (Tag.coroutine &<< 16 | LuaValue.proxyBit &>> 32) }
 
   /// The offset of the object, or the number of the native function.
@@ -128,7 +133,8 @@ extension LuaValue {
     return Double(low) == number && low > 0 ? UInt32(bitPattern: low) : 0
   }
 
-  /// `self % other`, if both are whole numbers of 32 bits, this one is not below 0 and the other one above it; else -1. Minus zero counts as zero.
+  /// `self % other`, if both are whole numbers of 32 bits, this one is not below 0 and the other one above it; else -1.
+  /// Minus zero counts as zero.
   @inline(__always) func wholeRemainder(by other: LuaValue) -> Int32 {
     let dividend = Int32(truncatingIfNeeded: (number + 6_755_399_441_055_744).bitPattern)
     let divisor = Int32(truncatingIfNeeded: (other.number + 6_755_399_441_055_744).bitPattern)

@@ -2,7 +2,9 @@ internal import TernEngine
 
 /// ACL. Source: https://redis.io/docs/latest/operate/oss_and_stack/management/security/acl/
 extension AccessCommands {
-  static func aclWhoami(_ call: Call) throws(CommandError) { call.reply.bulk(call.session.user?.name ?? AccessControl.defaultName) }
+  static func aclWhoami(_ call: Call) throws(CommandError) {
+    call.reply.bulk(call.session.user?.name ?? AccessControl.defaultName)
+  }
 
   static func aclUsers(_ call: Call) throws(CommandError) {
     let users = call.engine.access.sortedUsers
@@ -58,7 +60,8 @@ extension AccessCommands {
     guard !name.hasSpace else { throw CommandError("ERR Usernames can't contain spaces or null characters") }
     let (rules, unmatched) = AccessControl.joinSelectors((3..<max(3, call.count)).map { call.bytes($0) })
     if let unmatched {
-      throw CommandError("ERR Unmatched parenthesis in acl selector starting at '\(String(decoding: unmatched, as: UTF8.self))'.")
+      throw CommandError(
+        "ERR Unmatched parenthesis in acl selector starting at '\(String(decoding: unmatched, as: UTF8.self))'.")
     }
     if call.changesSharedUsers, call.count == 4, call.is(3, "TERN-CONFIGURED") {
       try engine.access.authority?.commit([.revert(name)], caller: call.session)
@@ -84,7 +87,9 @@ extension AccessCommands {
   static func aclDeluser(_ call: Call) throws(CommandError) {
     try requireOwnUsers(call)
     let names = (2..<call.count).map { call.bytes($0) }
-    guard !names.contains(AccessControl.defaultName) else { throw CommandError("ERR The 'default' user cannot be removed") }
+    guard !names.contains(AccessControl.defaultName) else {
+      throw CommandError("ERR The 'default' user cannot be removed")
+    }
     let access: AccessControl = call.engine.access
     guard access.authority == nil || !names.contains(where: access.isPerMember) else {
       throw CommandError("ERR The user in masteruser cannot be removed, since members log in to each other with it")
@@ -110,7 +115,9 @@ extension AccessCommands {
       for name in names { call.reply.bulk("\(name)".dropFirst()) }
       return
     }
-    guard let category = ACLCategories.named(call.text(2)) else { throw CommandError("ERR Unknown category '\(call.text(2))'") }
+    guard let category = ACLCategories.named(call.text(2)) else {
+      throw CommandError("ERR Unknown category '\(call.text(2))'")
+    }
     let names = call.engine.table.records.filter { $0.spec.allCategories.contains(category) }.map(\.fullName)
     call.reply.array(names.count)
     for name in names { call.reply.bulk(name) }
@@ -134,10 +141,14 @@ extension AccessCommands {
 
   static func aclDryrun(_ call: Call) throws(CommandError) {
     let engine = call.engine
-    guard let user = engine.access.user(call[2].buffer) else { throw CommandError("ERR User '\(call.text(2))' not found") }
+    guard let user = engine.access.user(call[2].buffer) else {
+      throw CommandError("ERR User '\(call.text(2))' not found")
+    }
     let arguments = call.arguments + 3
     let count = call.count - 3
-    guard let command = engine.table.find(arguments, count) else { throw CommandError("ERR Command '\(call.text(3))' not found") }
+    guard let command = engine.table.find(arguments, count) else {
+      throw CommandError("ERR Command '\(call.text(3))' not found")
+    }
     let arity = command.pointee.arity
     guard arity > 0 ? count == arity : count >= -arity else { throw .wrongArity(command.pointee.fullName) }
     let tried: Call = call.inner(command, from: 3)
@@ -211,6 +222,11 @@ extension AccessCommands {
 
 extension CommandError {
   static let noAccessFile = CommandError(
-    "ERR This Redis instance is not configured to use an ACL file. You may want to specify users via the ACL SETUSER command and then "
-      + "issue a CONFIG REWRITE (assuming you have a Redis configuration file set) in order to store users in the Redis configuration.")
+    "ERR This Redis instance is not configured to use an ACL file. You may want to specify users via the ACL SETUSER "
+      + "command and then "
+        + """
+        issue a CONFIG REWRITE (assuming you have a Redis configuration file set) in order to store users in the \
+        Redis configuration.
+        """
+  )
 }

@@ -48,7 +48,8 @@ enum AccessCommands {
           group: .server, since: "6.0.0", summary: "Describes a user.",
           complexity: "O(N) in the user's rules",
           history: [
-            .init("6.2.0", "Shows channel patterns."), .init("7.0.0", "Shows selectors; key and channel patterns are shown as rules."),
+            .init("6.2.0", "Shows channel patterns."),
+            .init("7.0.0", "Shows selectors; key and channel patterns are shown as rules."),
           ],
           arguments: [
             CommandArgument("username", .string)
@@ -75,7 +76,8 @@ enum AccessCommands {
           complexity: "O(N) in the entries shown",
           arguments: [
             CommandArgument(
-              "operation", .oneOf([CommandArgument("count", .integer), CommandArgument("reset", .pureToken, token: "RESET")]),
+              "operation",
+              .oneOf([CommandArgument("count", .integer), CommandArgument("reset", .pureToken, token: "RESET")]),
               optional: true)
           ],
           handler: aclLog),
@@ -89,7 +91,9 @@ enum AccessCommands {
           "SETUSER", arity: -3, flags: [.admin, .noScript, .loading, .stale, .sentinel],
           group: .server, since: "6.0.0", summary: "Makes or changes a user.",
           complexity: "O(N) in the rules given",
-          history: [.init("6.2.0", "Takes channel patterns."), .init("7.0.0", "Takes selectors and permissions on keys.")],
+          history: [
+            .init("6.2.0", "Takes channel patterns."), .init("7.0.0", "Takes selectors and permissions on keys."),
+          ],
           tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
           arguments: [
             CommandArgument("username", .string),

@@ -63,7 +63,9 @@ extension ClientCommands {
     // The form before Redis 2.8.12: an address, which may be the caller's own.
     if call.count == 3 {
       let address = call.text(2)
-      guard let session = candidates.first(where: { $0.address == address }) else { throw CommandError("ERR No such client") }
+      guard let session = candidates.first(where: { $0.address == address }) else {
+        throw CommandError("ERR No such client")
+      }
       call.engine.kill(session, caller: call.session)
       return call.reply.ok()
     }
@@ -98,10 +100,14 @@ extension ClientCommands {
     var asError = false
     if call.count == 4 {
       asError = call.is(3, "ERROR")
-      guard asError || call.is(3, "TIMEOUT") else { throw CommandError("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR") }
+      guard asError || call.is(3, "TIMEOUT") else {
+        throw CommandError("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR")
+      }
     }
     let id = try call.integer(2)
-    guard let session = call.engine.sessions[id], let state = session.blocked, state.canTimeOut else { return call.reply.integer(0) }
+    guard let session = call.engine.sessions[id], let state = session.blocked, state.canTimeOut else {
+      return call.reply.integer(0)
+    }
     let engine = call.engine
     let error = CommandError("UNBLOCKED client unblocked via CLIENT UNBLOCK")
     if case .keys(let wait) = state {
@@ -122,7 +128,10 @@ extension ClientCommands {
       "CLIENT",
       [
         ("CACHING (YES|NO)", ["Decides whether the next command's keys are tracked."]),
-        ("CAPA <capability> [<capability> ...]", ["What the client can do. REDIRECT: a replica may send it to the primary."]),
+        (
+          "CAPA <capability> [<capability> ...]",
+          ["What the client can do. REDIRECT: a replica may send it to the primary."]
+        ),
         ("FORCE-RECORDS (ON|OFF)", ["Whether this connection may write records that the program cannot read."]),
         ("GETNAME", ["The connection's name."]),
         ("GETREDIR", ["The client that gets this one's invalidations."]),
@@ -132,7 +141,8 @@ extension ClientCommands {
         (
           "KILL <option> <value> [<option> <value> [...]]",
           [
-            "Closes the connections to which all options apply:", "* ADDR (<ip:port>|<unixsocket>:0), LADDR the same of the local end",
+            "Closes the connections to which all options apply:",
+            "* ADDR (<ip:port>|<unixsocket>:0), LADDR the same of the local end",
             "* ID <client-id>", "* TYPE (NORMAL|MASTER|REPLICA|PUBSUB)", "* USER <username>",
             "* SKIPME (YES|NO): whether the caller is spared (default: yes)",
           ]
@@ -146,7 +156,10 @@ extension ClientCommands {
         ("SETNAME <name>", ["Names this connection."]),
         (
           "TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> [...]]",
-          ["         [OPTIN] [OPTOUT] [NOLOOP]", "Whether the server tells of changes of the keys that this connection reads."]
+          [
+            "         [OPTIN] [OPTOUT] [NOLOOP]",
+            "Whether the server tells of changes of the keys that this connection reads.",
+          ]
         ),
         ("TRACKINGINFO", ["How this connection tracks keys."]),
         ("UNBLOCK <clientid> [TIMEOUT|ERROR]", ["Ends a client's wait in a blocking command."]),

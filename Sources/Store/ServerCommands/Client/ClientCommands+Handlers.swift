@@ -18,7 +18,8 @@ extension ClientCommands {
     let isName = call.is(2, "LIB-NAME")
     guard isName || call.is(2, "LIB-VER") else { throw CommandError("ERR Unrecognized option '\(call.text(2))'") }
     guard call[3].buffer.allSatisfy({ $0 > 0x20 && $0 < 0x7f }) else {
-      throw CommandError("ERR \(isName ? "lib-name" : "lib-ver") cannot contain spaces, newlines or special characters.")
+      throw CommandError(
+        "ERR \(isName ? "lib-name" : "lib-ver") cannot contain spaces, newlines or special characters.")
     }
     if isName { call.session.libraryName = call.bytes(3) } else { call.session.libraryVersion = call.bytes(3) }
     call.reply.ok()
@@ -91,7 +92,8 @@ extension ClientCommands {
 
 extension ClientCommands {
   static let capaSpec = CommandSpec(
-    "CAPA", arity: -3, flags: [.noScript, .loading, .stale], categories: [.connection], group: .connection, since: "8.0.0",
+    "CAPA", arity: -3, flags: [.noScript, .loading, .stale], categories: [.connection], group: .connection,
+    since: "8.0.0",
     summary: "Says what this connection's client can do.", complexity: "O(1)",
     arguments: [CommandArgument("capability", .string, multiple: true)], handler: capa)
 
@@ -101,7 +103,8 @@ extension ClientCommands {
       if call.is(i, "REDIRECT") { call.session.referral.isWanted = true }
       if call.is(i, "TERN-SCRIPT-WRITES") { call.session.referral.tellsScriptWrites = true }
       if call.is(i, "TERN-FROM"), i + 2 < call.count, call.engine.access.isMember(call.session) {
-        call.engine.sessions.introduce(call.session, as: Origin(name: call.bytes(i + 1), number: try call.integer(i + 2)))
+        call.engine.sessions.introduce(
+          call.session, as: Origin(name: call.bytes(i + 1), number: try call.integer(i + 2)))
       }
     }
     call.reply.ok()

@@ -4,11 +4,14 @@ internal import TernEngine
 extension ClientCommands {
   /// It is not in the category `connection`, which ordinary users have.
   static let forceRecordsSpec = CommandSpec(
-    "FORCE-RECORDS", arity: 3, flags: [.admin, .noScript, .noMulti, .loading, .stale], categories: [.dangerous], group: .connection,
-    since: "7.0.0", summary: "Says whether this connection may write records that the program cannot read.", complexity: "O(1)",
+    "FORCE-RECORDS", arity: 3, flags: [.admin, .noScript, .noMulti, .loading, .stale], categories: [.dangerous],
+    group: .connection,
+    since: "7.0.0", summary: "Says whether this connection may write records that the program cannot read.",
+    complexity: "O(1)",
     arguments: [
       CommandArgument(
-        "enabled", .oneOf([CommandArgument("on", .pureToken, token: "ON"), CommandArgument("off", .pureToken, token: "OFF")]))
+        "enabled",
+        .oneOf([CommandArgument("on", .pureToken, token: "ON"), CommandArgument("off", .pureToken, token: "OFF")]))
     ],
     handler: forceRecords)
 

@@ -57,7 +57,11 @@ extension ClientCommands {
     }
     if let old, old.isBroadcasting != new.isBroadcasting {
       throw CommandError(
-        "ERR You can't switch BCAST mode on/off before disabling tracking for this client, and then re-enabling it with a different mode.")
+        """
+        ERR You can't switch BCAST mode on/off before disabling tracking for this client, and then re-enabling it \
+        with a different mode.
+        """
+      )
     }
     guard !new.isBroadcasting || !(new.isOptIn || new.isOptOut) else {
       throw CommandError("ERR OPTIN and OPTOUT are not compatible with BCAST")
@@ -67,7 +71,11 @@ extension ClientCommands {
     }
     if let old, (new.isOptIn && old.isOptOut) || (new.isOptOut && old.isOptIn) {
       throw CommandError(
-        "ERR You can't switch OPTIN/OPTOUT mode before disabling tracking for this client, and then re-enabling it with a different mode.")
+        """
+        ERR You can't switch OPTIN/OPTOUT mode before disabling tracking for this client, and then re-enabling it \
+        with a different mode.
+        """
+      )
     }
     guard new.isBroadcasting else { return }
     try checkOverlaps(new.prefixes, old?.prefixes ?? [])
@@ -77,14 +85,16 @@ extension ClientCommands {
   private static func checkOverlaps(_ given: [[UInt8]], _ old: [[UInt8]]) throws(CommandError) {
     guard let i = firstOverlapping(given, old) else { return }
     let prefix = given[i]
-    for other in old where prefix.starts(with: other) || other.starts(with: prefix) { throw overlap(prefix, "an existing", other) }
+    for other in old where prefix.starts(with: other) || other.starts(with: prefix) {
+      throw overlap(prefix, "an existing", other)
+    }
     for other in given[(i + 1)...] where prefix.starts(with: other) || other.starts(with: prefix) {
       throw overlap(prefix, "another provided", other)
     }
   }
 
-  /// Returns the first element of `given` that overlaps with another prefix. In sorted order, all prefixes that begin with a given one
-  /// follow it directly. So a single pass is enough, where comparing all pairs could take very long.
+  /// Returns the first element of `given` that overlaps with another prefix. In sorted order, all prefixes that begin
+  /// with a given one follow it directly. So a single pass is enough, where comparing all pairs could take very long.
   private static func firstOverlapping(_ given: [[UInt8]], _ old: [[UInt8]]) -> Int? {
     let all = given + old
     var first: Int?

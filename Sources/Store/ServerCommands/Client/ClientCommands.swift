@@ -14,7 +14,9 @@ enum ClientCommands {
           complexity: "O(1)",
           arguments: [
             CommandArgument(
-              "mode", .oneOf([CommandArgument("yes", .pureToken, token: "YES"), CommandArgument("no", .pureToken, token: "NO")]))
+              "mode",
+              .oneOf([CommandArgument("yes", .pureToken, token: "YES"), CommandArgument("no", .pureToken, token: "NO")])
+            )
           ],
           handler: caching),
         capaSpec,
@@ -51,7 +53,8 @@ enum ClientCommands {
           group: .connection, since: "2.4.0", summary: "Closes connections.",
           complexity: "O(N) in the connections",
           history: [
-            .init("2.8.12", "Filters by name and value."), .init("2.8.12", "Filter `ID`."), .init("3.2.0", "Filter `TYPE` knows `master`."),
+            .init("2.8.12", "Filters by name and value."), .init("2.8.12", "Filter `ID`."),
+            .init("3.2.0", "Filter `TYPE` knows `master`."),
             .init("5.0.0", "Filter `TYPE` knows `replica`, and `slave` as before."), .init("6.2.0", "Filter `LADDR`."),
             .init("7.4.0", "Filter `MAXAGE`."),
           ],
@@ -75,9 +78,14 @@ enum ClientCommands {
                       ]), token: "TYPE", since: "2.8.12", optional: true),
                     CommandArgument("username", .string, token: "USER", optional: true),
                     CommandArgument("addr", .string, token: "ADDR", display: "ip:port", optional: true),
-                    CommandArgument("laddr", .string, token: "LADDR", since: "6.2.0", display: "ip:port", optional: true),
                     CommandArgument(
-                      "skipme", .oneOf([CommandArgument("yes", .pureToken, token: "YES"), CommandArgument("no", .pureToken, token: "NO")]),
+                      "laddr", .string, token: "LADDR", since: "6.2.0", display: "ip:port", optional: true),
+                    CommandArgument(
+                      "skipme",
+                      .oneOf([
+                        CommandArgument("yes", .pureToken, token: "YES"),
+                        CommandArgument("no", .pureToken, token: "NO"),
+                      ]),
                       token: "SKIPME", optional: true),
                     CommandArgument("maxage", .integer, token: "MAXAGE", since: "7.4.0", optional: true),
                   ]), multiple: true),
@@ -98,8 +106,10 @@ enum ClientCommands {
             CommandArgument(
               "client-type",
               .oneOf([
-                CommandArgument("normal", .pureToken, token: "NORMAL"), CommandArgument("master", .pureToken, token: "MASTER"),
-                CommandArgument("replica", .pureToken, token: "REPLICA"), CommandArgument("pubsub", .pureToken, token: "PUBSUB"),
+                CommandArgument("normal", .pureToken, token: "NORMAL"),
+                CommandArgument("master", .pureToken, token: "MASTER"),
+                CommandArgument("replica", .pureToken, token: "REPLICA"),
+                CommandArgument("pubsub", .pureToken, token: "PUBSUB"),
               ]), token: "TYPE", since: "5.0.0", optional: true),
             CommandArgument("client-id", .integer, token: "ID", since: "6.2.0", optional: true, multiple: true),
           ],
@@ -110,7 +120,9 @@ enum ClientCommands {
           complexity: "O(1)",
           arguments: [
             CommandArgument(
-              "enabled", .oneOf([CommandArgument("on", .pureToken, token: "ON"), CommandArgument("off", .pureToken, token: "OFF")]))
+              "enabled",
+              .oneOf([CommandArgument("on", .pureToken, token: "ON"), CommandArgument("off", .pureToken, token: "OFF")])
+            )
           ],
           handler: noEvict),
         CommandSpec(
@@ -121,7 +133,10 @@ enum ClientCommands {
           arguments: [
             CommandArgument("timeout", .integer),
             CommandArgument(
-              "mode", .oneOf([CommandArgument("write", .pureToken, token: "WRITE"), CommandArgument("all", .pureToken, token: "ALL")]),
+              "mode",
+              .oneOf([
+                CommandArgument("write", .pureToken, token: "WRITE"), CommandArgument("all", .pureToken, token: "ALL"),
+              ]),
               since: "6.2.0", optional: true),
           ],
           handler: pause),
@@ -153,7 +168,9 @@ enum ClientCommands {
           complexity: "O(1) and more with some options",
           arguments: [
             CommandArgument(
-              "status", .oneOf([CommandArgument("on", .pureToken, token: "ON"), CommandArgument("off", .pureToken, token: "OFF")])),
+              "status",
+              .oneOf([CommandArgument("on", .pureToken, token: "ON"), CommandArgument("off", .pureToken, token: "OFF")])
+            ),
             CommandArgument("client-id", .integer, token: "REDIRECT", optional: true),
             CommandArgument("prefix", .string, token: "PREFIX", optional: true, multiple: true, tokenRepeated: true),
             CommandArgument("bcast", .pureToken, token: "BCAST", optional: true),
@@ -175,7 +192,10 @@ enum ClientCommands {
             CommandArgument("client-id", .integer),
             CommandArgument(
               "unblock-type",
-              .oneOf([CommandArgument("timeout", .pureToken, token: "TIMEOUT"), CommandArgument("error", .pureToken, token: "ERROR")]),
+              .oneOf([
+                CommandArgument("timeout", .pureToken, token: "TIMEOUT"),
+                CommandArgument("error", .pureToken, token: "ERROR"),
+              ]),
               optional: true),
           ],
           handler: unblock),
@@ -192,16 +212,22 @@ enum ClientCommands {
           arguments: [
             CommandArgument(
               "attr",
-              .oneOf([CommandArgument("libname", .string, token: "LIB-NAME"), CommandArgument("libver", .string, token: "LIB-VER")]))
+              .oneOf([
+                CommandArgument("libname", .string, token: "LIB-NAME"),
+                CommandArgument("libver", .string, token: "LIB-VER"),
+              ]))
           ],
           handler: setinfo),
         CommandSpec(
           "NO-TOUCH", arity: 3, flags: [.noScript, .loading, .stale], categories: [.connection],
-          group: .connection, since: "7.2.0", summary: "Says whether this connection's commands count as accesses to the keys they read.",
+          group: .connection, since: "7.2.0",
+          summary: "Says whether this connection's commands count as accesses to the keys they read.",
           complexity: "O(1)",
           arguments: [
             CommandArgument(
-              "enabled", .oneOf([CommandArgument("on", .pureToken, token: "ON"), CommandArgument("off", .pureToken, token: "OFF")]))
+              "enabled",
+              .oneOf([CommandArgument("on", .pureToken, token: "ON"), CommandArgument("off", .pureToken, token: "OFF")])
+            )
           ],
           handler: noTouch),
       ])

@@ -16,7 +16,11 @@ extension IntrospectionCommands {
     guard call.count > 2 else { return describeAll(table, call.reply) }
     call.reply.array(call.count - 2)
     for i in 2..<call.count {
-      if let id = table.find(path: call[i].buffer) { CommandDescription.info(table, id, call.reply) } else { call.reply.null() }
+      if let id = table.find(path: call[i].buffer) {
+        CommandDescription.info(table, id, call.reply)
+      } else {
+        call.reply.null()
+      }
     }
   }
 
@@ -35,7 +39,9 @@ extension IntrospectionCommands {
     if call.count == 2 {
       names = table.records.map(\.fullName)
     } else if call.count == 5, call.is(2, "FILTERBY"), call.is(3, "MODULE") {
-      names = table.records.filter { $0.custom?.module ?? $0.spec.group.moduleName?.lowercased() == call.text(4).lowercased() }.map(
+      names = table.records.filter {
+        $0.custom?.module ?? $0.spec.group.moduleName?.lowercased() == call.text(4).lowercased()
+      }.map(
         \.fullName)
     } else if call.count == 5, call.is(2, "FILTERBY"), call.is(3, "ACLCAT") {
       let wanted = ACLCategories.named(call.text(4))
@@ -83,7 +89,9 @@ extension IntrospectionCommands {
     }
     guard let found else { throw CommandError("ERR Invalid command specified") }
     let spec = found.pointee.spec
-    guard spec.keys.contains(where: { !$0.flags.contains(.notKey) }) else { throw CommandError("ERR The command has no key arguments") }
+    guard spec.keys.contains(where: { !$0.flags.contains(.notKey) }) else {
+      throw CommandError("ERR The command has no key arguments")
+    }
     let count = call.count - 2
     guard spec.arity > 0 ? count == spec.arity : count >= -spec.arity else {
       throw CommandError("ERR Invalid number of arguments specified for command")

@@ -27,13 +27,18 @@ enum IntrospectionCommands {
           "GETKEYS", arity: -3, flags: [.loading, .stale, .sentinel], categories: [.connection],
           group: .server, since: "2.8.13", summary: "Answers which arguments of a command are keys.",
           complexity: "O(N) in the arguments",
-          arguments: [CommandArgument("command", .string), CommandArgument("arg", .string, optional: true, multiple: true)],
+          arguments: [
+            CommandArgument("command", .string), CommandArgument("arg", .string, optional: true, multiple: true),
+          ],
           handler: getkeys),
         CommandSpec(
           "GETKEYSANDFLAGS", arity: -3, flags: [.loading, .stale, .sentinel], categories: [.connection],
-          group: .server, since: "7.0.0", summary: "Answers which arguments of a command are keys, and what is done to them.",
+          group: .server, since: "7.0.0",
+          summary: "Answers which arguments of a command are keys, and what is done to them.",
           complexity: "O(N) in the arguments",
-          arguments: [CommandArgument("command", .string), CommandArgument("arg", .string, optional: true, multiple: true)],
+          arguments: [
+            CommandArgument("command", .string), CommandArgument("arg", .string, optional: true, multiple: true),
+          ],
           handler: getkeysandflags),
         CommandSpec(
           "HELP", arity: 2, flags: [.loading, .stale, .sentinel], categories: [.connection],
@@ -59,7 +64,8 @@ enum IntrospectionCommands {
             CommandArgument(
               "filterby",
               .oneOf([
-                CommandArgument("module-name", .string, token: "MODULE"), CommandArgument("category", .string, token: "ACLCAT"),
+                CommandArgument("module-name", .string, token: "MODULE"),
+                CommandArgument("category", .string, token: "ACLCAT"),
                 CommandArgument("pattern", .pattern, token: "PATTERN"),
               ]), token: "FILTERBY", optional: true)
           ],

@@ -73,8 +73,8 @@ extension LatencyCommands {
     let monitor = call.engine.latency
     guard monitor.thresholdMilliseconds > 0 else {
       return call.reply.verbatim(
-        "Latency monitoring is off: no event is recorded, so there is nothing to explain. CONFIG SET latency-monitor-threshold "
-          + "<milliseconds> switches it on; slow commands are in SLOWLOG GET.\n")
+        "Latency monitoring is off: no event is recorded, so there is nothing to explain. CONFIG SET "
+          + "latency-monitor-threshold <milliseconds> switches it on; slow commands are in SLOWLOG GET.\n")
     }
     guard !monitor.events.isEmpty else {
       return call.reply.verbatim("No event has taken \(monitor.thresholdMilliseconds) ms or longer so far.\n")
@@ -93,7 +93,8 @@ extension LatencyCommands {
     switch event {
     case "command": "Commands that look at many elements take long: SLOWLOG GET names them."
     case "fast-command": "Commands that do little took long: the machine is busy with something else, or swaps."
-    case "eviction-cycle", "eviction-del": "Keys are evicted while clients wait: maxmemory is reached by faster writes than it takes."
+    case "eviction-cycle", "eviction-del":
+      "Keys are evicted while clients wait: maxmemory is reached by faster writes than it takes."
     case "expire-cycle": "Very many keys expire together: give their times some spread."
     default: "The disk is slow, or shared."
     }

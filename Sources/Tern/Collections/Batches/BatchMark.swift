@@ -7,7 +7,8 @@ struct BatchMark: Codable, Sendable {
   var total: Int?
   /// The `BatchItem.position` of the last item that is done; empty before the first.
   var position: [UInt8] = []
-  /// The collection's greatest id when a query's change began. Without this bound, steady inserts could keep it from ending.
+  /// The collection's greatest id when a query's change began. Without this bound, steady inserts could keep it from
+  /// ending.
   var lastID: [UInt8]?
   var isFinished: Bool = false
 
@@ -38,7 +39,9 @@ struct MigrationKey: Sendable {
       (0..<Int.max / 2).contains(mark.completed)
     else { throw TernError(.notConvertible, "'\(key)' does not hold the progress of a migration") }
     guard mark.operation == operation else {
-      throw TernError(.configuration, "the migration '\(name)' was used for '\(mark.operation)': give '\(operation)' a name of its own")
+      throw TernError(
+        .configuration,
+        "the migration '\(name)' was used for '\(mark.operation)': give '\(operation)' a name of its own")
     }
     return mark
   }

@@ -3,11 +3,12 @@ internal import TernNode
 
 /// Decides how long a batch may hold the node's lock, and how long to pause after it.
 ///
-/// A batch ends by the clock, since the cost of a record depends on its size, its indexes and the program's closure. It delays another
-/// write up to three times: in its rehearsal, on the leader, and on a follower. So it gets a small share of the time that a write waits for
-/// its commit anyway.
+/// A batch ends by the clock, since the cost of a record depends on its size, its indexes and the program's closure. It
+/// delays another write up to three times: in its rehearsal, on the leader, and on a follower. So it gets a small share
+/// of the time that a write waits for its commit anyway.
 ///
-/// Pauses only serve other writers. These show in the engine's count of changes, on any instance, as more than the batches explain.
+/// Pauses only serve other writers. These show in the engine's count of changes, on any instance, as more than the
+/// batches explain.
 struct BatchPace {
   /// Bounds the memory of an import, and a batch in virtual time.
   static let recordsMax: Int = 256
@@ -27,7 +28,8 @@ struct BatchPace {
 
   /// Averages over several batches, so that one slow commit has little effect.
   mutating func note(commitWait: Duration) {
-    let wanted: Duration = min(max(commitWait / Self.slicesPerCommit, Self.sliceRange.lowerBound), Self.sliceRange.upperBound)
+    let wanted: Duration = min(
+      max(commitWait / Self.slicesPerCommit, Self.sliceRange.lowerBound), Self.sliceRange.upperBound)
     slice = (slice * 7 + wanted) / 8
   }
 
@@ -45,8 +47,8 @@ struct BatchPace {
 extension Writer {
   var changeCount: Int64 { database.engine.dirty }
 
-  /// The changes that the leader adds to those of this closure: its receipt, and for a follower the counters of ids. A request for ids has
-  /// a receipt of its own.
+  /// The changes that the leader adds to those of this closure: its receipt, and for a follower the counters of ids. A
+  /// request for ids has a receipt of its own.
   var commitChangeCount: Int64 {
     guard let core = database.engine.delegate as? NodeCore, core.isReplica || core.offersQuorum else { return 0 }
     var count: Int64 = 1

@@ -10,15 +10,18 @@ extension BatchItem: Sendable where Element: Sendable {}
 protocol BatchSource {
   associatedtype Element
 
-  /// Some of the items after the mark, perhaps none, and whether they are the last. It adds the bounds of the work to a new mark.
-  nonisolated(nonsending) mutating func items(after mark: inout BatchMark) async throws -> (ArraySlice<BatchItem<Element>>, areLast: Bool)
+  /// Some of the items after the mark, perhaps none, and whether they are the last. It adds the bounds of the work to a
+  /// new mark.
+  nonisolated(nonsending) mutating func items(after mark: inout BatchMark) async throws -> (
+    ArraySlice<BatchItem<Element>>, areLast: Bool
+  )
 }
 
 /// Applies a large change as a series of short transactions.
 ///
-/// A migration's batch commits only if the stored mark is still the one that it continues from. That alone applies each item once, however
-/// many instances run it, so there is no lock or lease. An instance that loses this race stands by while the mark moves, because repeated
-/// conflicts would make the leader pause all writers.
+/// A migration's batch commits only if the stored mark is still the one that it continues from. That alone applies each
+/// item once, however many instances run it, so there is no lock or lease. An instance that loses this race stands by
+/// while the mark moves, because repeated conflicts would make the leader pause all writers.
 struct BatchRun {
   private static let pollInterval: Duration = .milliseconds(100)
   /// An instance takes over after this many polls without progress.
@@ -36,7 +39,8 @@ struct BatchRun {
 
   var completed: Int { mark.completed }
 
-  init<Value>(_ verb: String, _ collection: RecordCollection<Value>, migration name: String?, at site: CallSite) throws {
+  init<Value>(_ verb: String, _ collection: RecordCollection<Value>, migration name: String?, at site: CallSite) throws
+  {
     _ = try collection.hostIfAny
     let operation: String = "\(verb) \(Value.collectionName)"
     backend = collection.backend
@@ -48,7 +52,8 @@ struct BatchRun {
   /// - Parameter apply: returns whether it has written or removed a record
   /// - Returns: the number of these records, including those of a migration's earlier runs
   nonisolated(nonsending) mutating func finish<Source: BatchSource>(
-    _ source: consuming Source, _ progress: RecordProgress.Handler, apply: (Source.Element, borrowing Writer) throws -> Bool
+    _ source: consuming Source, _ progress: RecordProgress.Handler,
+    apply: (Source.Element, borrowing Writer) throws -> Bool
   ) async throws -> Int {
     // Unlike a read, a transaction waits for a node that is still starting.
     if let migration { try adopt(try await backend.transaction(at: site) { try migration.read(in: $0.reader) }) }
@@ -71,7 +76,8 @@ struct BatchRun {
     return mark.completed
   }
 
-  /// Commits as many items as fit into a slice, and returns the time under the lock; nil if another run has moved the mark.
+  /// Commits as many items as fit into a slice, and returns the time under the lock; nil if another run has moved the
+  /// mark.
   private nonisolated(nonsending) mutating func commit<Element>(
     _ items: ArraySlice<BatchItem<Element>>, areLast: Bool, _ apply: (Element, borrowing Writer) throws -> Bool
   ) async throws -> Duration? {
@@ -108,7 +114,9 @@ struct BatchRun {
     return work
   }
 
-  private nonisolated(nonsending) func transaction<Result>(_ body: (borrowing Writer) throws -> Result) async throws -> Result {
+  private nonisolated(nonsending) func transaction<Result>(_ body: (borrowing Writer) throws -> Result) async throws
+    -> Result
+  {
     try await backend.onNode(otherwise: .noBatches) { host in
       try await host.commitClosure(host.commitOptions, at: site, body).value
     }
@@ -139,5 +147,10 @@ struct BatchRun {
 
 extension TernError {
   static let noBatches: TernError = TernError(
-    .severalSlots, "a Redis Cluster cannot commit a batch of records: use insert, or a query's update or delete, which go record by record")
+    .severalSlots,
+    """
+    a Redis Cluster cannot commit a batch of records: use insert, or a query's update or delete, which go record \
+    by record
+    """
+  )
 }

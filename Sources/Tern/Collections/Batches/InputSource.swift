@@ -2,8 +2,8 @@ internal import TernEngine
 
 /// The elements of an import. It continues by skipping as many as the mark counts.
 ///
-/// An item's position is a hash of all ids up to it. This reveals an input that has changed or has another order, as a `Set` does in each
-/// process. Skipping would otherwise leave out records silently.
+/// An item's position is a hash of all ids up to it. This reveals an input that has changed or has another order, as a
+/// `Set` does in each process. Skipping would otherwise leave out records silently.
 struct InputSource<Input: AsyncIteratorProtocol>: BatchSource {
   typealias Element = Input.Element
 
@@ -21,9 +21,13 @@ struct InputSource<Input: AsyncIteratorProtocol>: BatchSource {
     self.identify = identify
   }
 
-  nonisolated(nonsending) mutating func items(after mark: inout BatchMark) async throws -> (ArraySlice<BatchItem<Element>>, areLast: Bool) {
+  nonisolated(nonsending) mutating func items(after mark: inout BatchMark) async throws -> (
+    ArraySlice<BatchItem<Element>>, areLast: Bool
+  ) {
     mark.total = total
-    guard passed.count <= mark.completed else { throw TernError(.other, "a failover has undone a part of the import: call it again") }
+    guard passed.count <= mark.completed else {
+      throw TernError(.other, "a failover has undone a part of the import: call it again")
+    }
     try await fill()
     while passed.count < mark.completed, !buffer.isEmpty {
       let count: Int = min(buffer.count, mark.completed - passed.count)
@@ -33,7 +37,8 @@ struct InputSource<Input: AsyncIteratorProtocol>: BatchSource {
       try await fill()
     }
     guard passed == (mark.completed, mark.position) else {
-      throw TernError(.configuration, "the input does not begin with the \(mark.completed) records that this migration has inserted")
+      throw TernError(
+        .configuration, "the input does not begin with the \(mark.completed) records that this migration has inserted")
     }
     return (buffer[...], input == nil)
   }

@@ -1,6 +1,6 @@
 extension KeyspaceLeading {
-  /// Runs a closure as one transaction, once for the cluster: see ``KeyspaceTransacting/migrate(_:fileID:line:_:)``. On a Redis Cluster,
-  /// the name needs the hash tag of the closure's keys.
+  /// Runs a closure as one transaction, once for the cluster: see ``KeyspaceTransacting/migrate(_:fileID:line:_:)``. On
+  /// a Redis Cluster, the name needs the hash tag of the closure's keys.
   @discardableResult
   public nonisolated(nonsending) func migrate(
     _ name: String, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Void
@@ -16,12 +16,13 @@ extension KeyspaceLeading {
 }
 
 extension KeyspaceTransacting {
-  /// Runs a closure as one transaction, once for the cluster. The name is stored with the changes and never expires, so every instance can
-  /// call this at every start. A closure that has thrown runs again. For many records, see <doc:Transactions#Migrations>.
+  /// Runs a closure as one transaction, once for the cluster. The name is stored with the changes and never expires, so
+  /// every instance can call this at every start. A closure that has thrown runs again. For many records, see
+  /// <doc:Transactions#Migrations>.
   ///
   /// - Returns: whether this call has applied it.
-  /// - Throws: as ``transaction(database:within:durability:fileID:line:_:)``; ``TernError/Code/configuration`` if the name belongs to a
-  ///   change in batches. After ``TernError/Code/outcomeUnknown``, call again.
+  /// - Throws: as ``transaction(database:within:durability:fileID:line:_:)``; ``TernError/Code/configuration`` if the
+  ///   name belongs to a change in batches. After ``TernError/Code/outcomeUnknown``, call again.
   @discardableResult
   public nonisolated(nonsending) func migrate(
     _ name: String, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Void

@@ -2,8 +2,9 @@ internal import TernIndex
 
 /// The ids of a query's records, in ascending order.
 ///
-/// An id cannot change. In any other order, an update could move a record ahead of the mark, where it would be found again. Each window
-/// is read from the latest data, since one snapshot for the whole change would keep the old version of every record.
+/// An id cannot change. In any other order, an update could move a record ahead of the mark, where it would be found
+/// again. Each window is read from the latest data, since one snapshot for the whole change would keep the old version
+/// of every record.
 struct MatchSource<Value: Record>: BatchSource {
   private struct Window: Sendable {
     var items: ArraySlice<BatchItem<Value.ID>> = []
@@ -11,7 +12,8 @@ struct MatchSource<Value: Record>: BatchSource {
     var end: [UInt8]?
   }
 
-  /// Up to this many index entries in another order are read at once, and sorted. For more, the whole collection is read by id.
+  /// Up to this many index entries in another order are read at once, and sorted. For more, the whole collection is
+  /// read by id.
   private static var sortedEntriesMax: Int { 10_000 }
 
   private let collection: RecordCollection<Value>
@@ -24,8 +26,9 @@ struct MatchSource<Value: Record>: BatchSource {
     search = try RecordSearch(selection.query.unordered, collection.schema)
   }
 
-  nonisolated(nonsending) mutating func items(after mark: inout BatchMark) async throws -> (ArraySlice<BatchItem<Value.ID>>, areLast: Bool)
-  {
+  nonisolated(nonsending) mutating func items(after mark: inout BatchMark) async throws -> (
+    ArraySlice<BatchItem<Value.ID>>, areLast: Bool
+  ) {
     if mark.lastID == nil { (mark.lastID, mark.total) = try await read { Self.bounds(of: $0, in: $1) } }
     let (position, lastID): ([UInt8], [UInt8]) = (mark.position, mark.lastID ?? [])
     // Another instance has begun the migration, or a failover without a quorum has undone batches.
@@ -39,12 +42,16 @@ struct MatchSource<Value: Record>: BatchSource {
     return (window.items, window.end == nil)
   }
 
-  private nonisolated(nonsending) func read<Result: Sendable>(_ body: RecordCollection<Value>.Run<Result>) async throws -> Result {
+  private nonisolated(nonsending) func read<Result: Sendable>(_ body: RecordCollection<Value>.Run<Result>) async throws
+    -> Result
+  {
     try await collection.backend.onNode(otherwise: .noBatches) { _ in try await collection.run(search, .leader, body) }
   }
 
   private static func allIDs(in view: IndexView, isDescending: Bool) -> [Plan.Source] {
-    Planner(view.set.layout).plan([], order: [SortField(SortField.id, isDescending: isDescending)], limit: .max, in: view).sources
+    Planner(view.set.layout).plan(
+      [], order: [SortField(SortField.id, isDescending: isDescending)], limit: .max, in: view
+    ).sources
   }
 
   private static func bounds(of search: RecordSearch<Value>, in view: IndexView) -> (lastID: [UInt8]?, total: Int?) {
@@ -76,7 +83,9 @@ struct MatchSource<Value: Record>: BatchSource {
         let id: [UInt8] = Array(hit.id)
         guard start.precedes(id) else { return true }
         guard !lastID.precedes(id) else { return false }
-        if let record: Value = search.match(hit.value) { window.items.append(BatchItem(element: record.id, position: id)) }
+        if let record: Value = search.match(hit.value) {
+          window.items.append(BatchItem(element: record.id, position: id))
+        }
         left -= 1 + hit.value.count >> 10
         if left <= 0 { window.end = id }
         return left > 0

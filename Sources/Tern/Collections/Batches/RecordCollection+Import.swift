@@ -2,43 +2,55 @@ extension RecordCollection {
   /// Adds records in short transactions, so that other calls go on. It holds at most 256 of them at a time. See
   /// <doc:Transactions#Large-changes>.
   ///
-  /// - Parameter migration: a name under which the progress is stored with each batch. A call with that name, on any instance, skips the
-  ///   records that were inserted, so it needs the same input in the same order. It inserts nothing after the migration has finished.
+  /// - Parameter migration: a name under which the progress is stored with each batch. A call with that name, on any
+  ///   instance, skips the records that were inserted, so it needs the same input in the same order. It inserts nothing
+  ///   after the migration has finished.
   /// - Returns: the number of records; for a migration, that of all its calls.
-  /// - Throws: errors of `progress`; `CancellationError`; as ``insert(_:expiresIn:)``; ``TernError/Code/configuration`` if the name belongs
-  ///   to another operation, or the skipped records have other ids; ``TernError/Code/severalSlots`` on a Redis Cluster. Earlier batches
-  ///   stay, and ``TernError/isOutcomeUnknown`` is set if there were any.
+  /// - Throws: errors of `progress`; `CancellationError`; as ``insert(_:expiresIn:)``; ``TernError/Code/configuration``
+  ///   if the name belongs to another operation, or the skipped records have other ids; ``TernError/Code/severalSlots``
+  ///   on a Redis Cluster. Earlier batches stay, and ``TernError/isOutcomeUnknown`` is set if there were any.
   @discardableResult
   public nonisolated(nonsending) func insertInBatches<Input: Sequence>(
-    _ records: Input, expiresIn lifetime: Duration? = nil, migration: String? = nil, progress: RecordProgress.Handler = { _ in },
+    _ records: Input, expiresIn lifetime: Duration? = nil, migration: String? = nil,
+    progress: RecordProgress.Handler = { _ in },
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int where Input.Element == Value {
-    let source = InputSource(SynchronousInput(base: records.makeIterator()), total: (records as? any Collection)?.count) {
+    let source = InputSource(SynchronousInput(base: records.makeIterator()), total: (records as? any Collection)?.count)
+    {
       try schema.key($0.id).id
     }
-    return try await insert(source, migration, progress, at: CallSite(fileID, line)) { try $1.insert($0, expiresIn: lifetime) }
+    return try await insert(source, migration, progress, at: CallSite(fileID, line)) {
+      try $1.insert($0, expiresIn: lifetime)
+    }
   }
 
   /// The same for an `AsyncSequence`. A batch waits until 256 elements have arrived, or the sequence has ended.
   @discardableResult
   public nonisolated(nonsending) func insertInBatches<Input: AsyncSequence>(
-    _ records: Input, expiresIn lifetime: Duration? = nil, migration: String? = nil, progress: RecordProgress.Handler = { _ in },
+    _ records: Input, expiresIn lifetime: Duration? = nil, migration: String? = nil,
+    progress: RecordProgress.Handler = { _ in },
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int where Input.Element == Value {
     let source = InputSource(records.makeAsyncIterator(), total: nil) { try schema.key($0.id).id }
-    return try await insert(source, migration, progress, at: CallSite(fileID, line)) { try $1.insert($0, expiresIn: lifetime) }
+    return try await insert(source, migration, progress, at: CallSite(fileID, line)) {
+      try $1.insert($0, expiresIn: lifetime)
+    }
   }
 
-  /// Adds a record with a new id for each row, in batches like those for whole records. Rows have no ids to compare, so a migration that
-  /// continues cannot notice that their order has changed.
+  /// Adds a record with a new id for each row, in batches like those for whole records. Rows have no ids to compare, so
+  /// a migration that continues cannot notice that their order has changed.
   ///
-  /// - Parameter make: runs under the node's lock, and may be called several times for a row, so it must have no side effects.
+  /// - Parameter make: runs under the node's lock, and may be called several times for a row, so it must have no side
+  ///   effects.
   @discardableResult
   public nonisolated(nonsending) func insertInBatches<Input: Sequence>(
-    _ rows: Input, expiresIn lifetime: Duration? = nil, migration: String? = nil, progress: RecordProgress.Handler = { _ in },
+    _ rows: Input, expiresIn lifetime: Duration? = nil, migration: String? = nil,
+    progress: RecordProgress.Handler = { _ in },
     fileID: StaticString = #fileID, line: UInt = #line, _ make: (Value.ID, Input.Element) throws -> Value
   ) async throws -> Int where Value.ID: FixedWidthInteger {
-    let source = InputSource(SynchronousInput(base: rows.makeIterator()), total: (rows as? any Collection)?.count) { _ in [] }
+    let source = InputSource(SynchronousInput(base: rows.makeIterator()), total: (rows as? any Collection)?.count) {
+      _ in []
+    }
     return try await insert(source, migration, progress, at: CallSite(fileID, line)) { row, db in
       try db.insert(Value.self, expiresIn: lifetime) { try make($0, row) }
     }
@@ -47,7 +59,8 @@ extension RecordCollection {
   /// The same for an `AsyncSequence`. A batch waits until 256 elements have arrived, or the sequence has ended.
   @discardableResult
   public nonisolated(nonsending) func insertInBatches<Input: AsyncSequence>(
-    _ rows: Input, expiresIn lifetime: Duration? = nil, migration: String? = nil, progress: RecordProgress.Handler = { _ in },
+    _ rows: Input, expiresIn lifetime: Duration? = nil, migration: String? = nil,
+    progress: RecordProgress.Handler = { _ in },
     fileID: StaticString = #fileID, line: UInt = #line, _ make: (Value.ID, Input.Element) throws -> Value
   ) async throws -> Int where Value.ID: FixedWidthInteger {
     let source = InputSource(rows.makeAsyncIterator(), total: nil) { _ in [] }

@@ -2,12 +2,13 @@ internal import TernEngine
 internal import TernIndex
 
 extension RecordCollection {
-  /// Stores the records of older versions in the present form, and returns how many there were. Afterwards their migrations can be deleted,
-  /// unless an old instance still writes. It works in short transactions (<doc:Transactions#Large-changes>), so it can run in a task beside
-  /// the service, and again after an error. On a Redis Cluster, it updates one record after the other.
+  /// Stores the records of older versions in the present form, and returns how many there were. Afterwards their
+  /// migrations can be deleted, unless an old instance still writes. It works in short transactions
+  /// (<doc:Transactions#Large-changes>), so it can run in a task beside the service, and again after an error. On a
+  /// Redis Cluster, it updates one record after the other.
   ///
-  /// - Throws: as ``RecordSelection/page(_:after:_:)`` and ``update(_:_:)``; `CancellationError`; ``TernError/Code/notFinal`` while
-  ///   a ``Reversible`` type is stored in an old form.
+  /// - Throws: as ``RecordSelection/page(_:after:_:)`` and ``update(_:_:)``; `CancellationError`;
+  ///   ``TernError/Code/notFinal`` while a ``Reversible`` type is stored in an old form.
   @discardableResult
   public func rewriteOldRecords() async throws -> Int {
     guard try await storedVersion() == schema.version else {
@@ -18,7 +19,9 @@ extension RecordCollection {
     do {
       return try await run.finish(
         try OldRecordSource(self), { _ in }, apply: { id, db in try db.update(Value.self, id: id) { _ in } != nil })
-    } catch let error as TernError where error.code == TernError.noBatches.code || error.code == TernError.noTransactions.code {
+    } catch let error as TernError
+      where error.code == TernError.noBatches.code || error.code == TernError.noTransactions.code
+    {
       return try await run.completed + rewriteOneByOne()
     }
   }
@@ -47,8 +50,9 @@ private struct OldRecordSource<Value: Record>: BatchSource {
     everything = try RecordSearch(Value.where(.all), collection.schema)
   }
 
-  nonisolated(nonsending) mutating func items(after mark: inout BatchMark) async throws -> (ArraySlice<BatchItem<Value.ID>>, areLast: Bool)
-  {
+  nonisolated(nonsending) mutating func items(after mark: inout BatchMark) async throws -> (
+    ArraySlice<BatchItem<Value.ID>>, areLast: Bool
+  ) {
     if let done: Int = pending.firstIndex(where: { $0.position == mark.position }) { pending = pending[(done + 1)...] }
     while pending.isEmpty, !hasEnded {
       try Task.checkCancellation()
@@ -62,14 +66,17 @@ private struct OldRecordSource<Value: Record>: BatchSource {
   /// Reads one page of the collection.
   nonisolated(nonsending) mutating func nextIDs() async throws -> [Value.ID] {
     let (schema, size): (RecordSchema<Value>, Int) = (collection.schema, BatchPace.recordsMax)
-    let found: FoundRows = try await collection.withStore { [self] in try await $0.latestRows(of: everything, size, after: cursor) }
+    let found: FoundRows = try await collection.withStore { [self] in
+      try await $0.latestRows(of: everything, size, after: cursor)
+    }
     let page: RecordPage<Value> = try everything.page(size, of: found)
     cursor = page.next
     hasEnded = cursor == nil
     return try zip(page, found.rows).compactMap { record, row in
       let stored: Bytes = Bytes(row.json)
       try schema.versions.checkFieldsAreFinal(in: record)
-      return try schema.encode(record, at: try schema.key(record.id), final: schema.version, replacing: stored) == stored ? nil : record.id
+      return try schema.encode(record, at: try schema.key(record.id), final: schema.version, replacing: stored)
+        == stored ? nil : record.id
     }
   }
 }

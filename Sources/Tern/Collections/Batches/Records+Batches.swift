@@ -2,20 +2,24 @@ extension RecordSelecting {
   /// Changes the matching records in short transactions, so that other calls go on. See
   /// <doc:Transactions#Large-changes>.
   ///
-  /// It goes by id, whatever the query's order, and checks the condition again in each transaction. A record that matches from the start
-  /// until its turn is changed exactly once. One that is inserted or begins to match meanwhile is changed at most once.
+  /// It goes by id, whatever the query's order, and checks the condition again in each transaction. A record that
+  /// matches from the start until its turn is changed exactly once. One that is inserted or begins to match meanwhile
+  /// is changed at most once.
   ///
   /// - Parameters:
-  ///   - migration: a name under which the progress is stored with each batch. A call with that name, on any instance, continues there, and
-  ///     changes nothing after the migration has finished.
-  ///   - change: runs under the node's lock, and may be called several times for a record, so it must have no side effects.
+  ///   - migration: a name under which the progress is stored with each batch. A call with that name, on any instance,
+  ///     continues there, and changes nothing after the migration has finished.
+  ///   - change: runs under the node's lock, and may be called several times for a record, so it must have no side
+  ///     effects.
   /// - Returns: the number of records; for a migration, that of all its calls.
-  /// - Throws: errors of `change` and `progress`; `CancellationError`; as ``RecordSelection/update(fileID:line:_:)`` and
-  ///   ``RecordSelection/page(_:after:_:)``; ``TernError/Code/configuration`` if the name belongs to another operation;
-  ///   ``TernError/Code/severalSlots`` on a Redis Cluster. Earlier batches stay, and ``TernError/isOutcomeUnknown`` is set if there were any.
+  /// - Throws: errors of `change` and `progress`; `CancellationError`; as ``RecordSelection/update(fileID:line:_:)``
+  ///   and ``RecordSelection/page(_:after:_:)``; ``TernError/Code/configuration`` if the name belongs to another
+  ///   operation; ``TernError/Code/severalSlots`` on a Redis Cluster. Earlier batches stay, and
+  ///   ``TernError/isOutcomeUnknown`` is set if there were any.
   @discardableResult
   public nonisolated(nonsending) func updateInBatches(
-    migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID, line: UInt = #line,
+    migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID,
+    line: UInt = #line,
     _ change: (inout Value) throws -> Void
   ) async throws -> Int {
     let selection: RecordSelection<Value> = self.where(.all)
@@ -29,10 +33,12 @@ extension RecordSelecting {
   /// Removes the matching records in short transactions. The rules, the result and the errors are those of
   /// ``updateInBatches(migration:progress:fileID:line:_:)``.
   ///
-  /// References are applied for each record, within its batch. If many records refer to one, or forbid its removal, delete those first.
+  /// References are applied for each record, within its batch. If many records refer to one, or forbid its removal,
+  /// delete those first.
   @discardableResult
   public nonisolated(nonsending) func deleteInBatches(
-    migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID, line: UInt = #line
+    migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Int {
     let selection: RecordSelection<Value> = self.where(.all)
     var run = try BatchRun("delete", selection.collection, migration: migration, at: CallSite(fileID, line))
@@ -49,7 +55,9 @@ extension RecordQuery {
     let record: Value?
     do {
       record = try db.get(Value.self, id: id)
-    } catch let error as TernError where skipsUnreadable && (error.code == .notConvertible || error.code == .newerVersion) {
+    } catch let error as TernError
+      where skipsUnreadable && (error.code == .notConvertible || error.code == .newerVersion)
+    {
       return false
     }
     guard let record else { return false }

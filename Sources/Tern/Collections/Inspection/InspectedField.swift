@@ -1,7 +1,8 @@
 internal import TernEngine
 internal import TernIndex
 
-/// A field that RECORDS can compare with a value that somebody has typed. The conditions mean the same as those of ``RecordCondition``.
+/// A field that RECORDS can compare with a value that somebody has typed. The conditions mean the same as those of
+/// ``RecordCondition``.
 struct InspectedField {
   static let foldedSuffix: String = ".folded"
 
@@ -33,14 +34,18 @@ struct InspectedField {
     let single: String = "\(valueType)" + (presence.isEmpty ? "" : "?")
     let cases: [RESPValue] = WrittenValue.cases(of: valueType).map { .words($0.name) }
     return .named([
-      "name": .words(name), "type": .words(field.isArray ? "[\(single)]" : single), "cases": cases.isEmpty ? nil : .array(cases),
+      "name": .words(name), "type": .words(field.isArray ? "[\(single)]" : single),
+      "cases": cases.isEmpty ? nil : .array(cases),
       "references": target.map(RESPValue.words),
     ])
   }
 
   func condition(_ comparison: Comparison, _ word: [UInt8]) throws(CommandError) -> ConditionNode {
-    guard comparison != .contains else { throw CommandError("ERR CONTAINS needs RECORDS SCAN, and a field that RECORDS COLUMNS lists") }
-    let value: ByteRange = try comparison == .prefix ? range(beginningWith: word) : range(of: word, isBound: comparison.needsOrder)
+    guard comparison != .contains else {
+      throw CommandError("ERR CONTAINS needs RECORDS SCAN, and a field that RECORDS COLUMNS lists")
+    }
+    let value: ByteRange =
+      try comparison == .prefix ? range(beginningWith: word) : range(of: word, isBound: comparison.needsOrder)
     let range: ByteRange =
       switch comparison {
       case .equal, .unequal, .prefix, .contains: value
@@ -76,7 +81,9 @@ struct InspectedField {
       // In quotes it is text.
       word = Array(word.dropFirst().dropLast())
     }
-    if let day = WrittenValue.day(word, as: valueType) { return ByteRange(lower: encoding(of: day.start), upper: encoding(of: day.end)) }
+    if let day = WrittenValue.day(word, as: valueType) {
+      return ByteRange(lower: encoding(of: day.start), upper: encoding(of: day.end))
+    }
     guard let value: any Indexable = WrittenValue.parse(word, as: valueType) else {
       let expected: String = WrittenValue.expectation(of: valueType) + (presence.isEmpty ? "" : ", or nil")
       throw CommandError("ERR '\(readable(word))' is not a value of '\(name)': expected \(expected)")
@@ -87,7 +94,8 @@ struct InspectedField {
   private func range(beginningWith word: [UInt8]) throws(CommandError) -> ByteRange {
     let isText: Bool = valueType == String.self || valueType == FoldedText.self || valueType == Bytes.self
     guard isText, let value: any Indexable = WrittenValue.parse(word, as: valueType) else {
-      throw CommandError(isText ? "ERR the prefix for '\(name)' is not UTF-8" : "ERR PREFIX needs text, but '\(name)' is \(valueType)")
+      throw CommandError(
+        isText ? "ERR the prefix for '\(name)' is not UTF-8" : "ERR PREFIX needs text, but '\(name)' is \(valueType)")
     }
     // The last byte ends the text.
     return ByteRange(prefix: Array(encoding(of: value).dropLast()))

@@ -1,7 +1,8 @@
 internal import TernEngine
 internal import TernIndex
 
-/// The replies of RECORDS for a `RecordSchema` of any type. As in `RecordSearch`, a method returns nil if its budget is not enough.
+/// The replies of RECORDS for a `RecordSchema` of any type. As in `RecordSearch`, a method returns nil if its budget is
+/// not enough.
 protocol InspectedSchema: RuledSchema, ImportingSchema, ExportingSchema {
   var version: Int { get }
   var noIndexes: TernError { get }
@@ -45,13 +46,16 @@ extension RecordSchema: InspectedSchema {
   func summary(budget: inout Int, in view: IndexView) throws -> RESPValue? {
     var (records, unreadable): (RESPValue, RESPValue) = (.null, .null)
     if view.progress == nil {
-      guard let count: Int = try RecordSearch(Value.where(.all).skippingUnreadable(), self).count(budget: &budget, in: view) else {
+      guard
+        let count: Int = try RecordSearch(Value.where(.all).skippingUnreadable(), self).count(budget: &budget, in: view)
+      else {
         return nil
       }
       records = .integer(Int64(count))
       unreadable = .integer(Int64(view.unreadableCount))
     }
-    let stored: Int = versions.stored(final: RecordVersions.final(in: versions.key.array.withUnsafeBytes(view.keys.entry)))
+    let stored: Int = versions.stored(
+      final: RecordVersions.final(in: versions.key.array.withUnsafeBytes(view.keys.entry)))
     let indexes: [RESPValue] = layout.indexes.map { index in
       .words((index.isUnique ? "unique (" : "(") + index.fields.map { labels[$0] }.joined(separator: ", ") + ")")
     }
@@ -68,7 +72,9 @@ extension RecordSchema: InspectedSchema {
   func page(of query: WrittenQuery, budget: inout Int, in view: IndexView) throws -> RESPValue? {
     let search: RecordSearch<Value> = try prepare(query, in: view)
     let size: Int = query.filters.isEmpty ? query.limit : min(Self.scanStep, budget / 4)
-    guard let found: FoundRows = try search.find(size, after: query.cursor, budget: &budget, in: view) else { return nil }
+    guard let found: FoundRows = try search.find(size, after: query.cursor, budget: &budget, in: view) else {
+      return nil
+    }
     var rows: [RecordRow] = []
     var matches: [Value] = []
     var (bytes, examined): (Int, Int) = (0, 0)
@@ -81,9 +87,12 @@ extension RecordSchema: InspectedSchema {
       bytes += row.json.count
     }
     // The cursor follows the last examined record, whether or not that matches.
-    let end = FoundRows(rows: Array(found.rows.dropFirst(max(0, examined - 1)).prefix(2)), unreadableCount: found.unreadableCount)
+    let end = FoundRows(
+      rows: Array(found.rows.dropFirst(max(0, examined - 1)).prefix(2)), unreadableCount: found.unreadableCount)
     let page: RecordPage<Value> = try search.page(1, of: end)
-    let records: [RESPValue.KeyValue] = rows.map { .init(key: .bulkString($0.id.withUnsafeBytes(layout.key)), value: .bulkString($0.json)) }
+    let records: [RESPValue.KeyValue] = rows.map {
+      .init(key: .bulkString($0.id.withUnsafeBytes(layout.key)), value: .bulkString($0.json))
+    }
     return .named([
       "records": .map(records), "references": query.wantsReferences ? .array(referredKeys(of: matches)) : nil,
       "unreadable": query.skipsUnreadable ? .integer(Int64(page.unreadableCount)) : nil,
@@ -93,24 +102,31 @@ extension RecordSchema: InspectedSchema {
   }
 
   private func prepare(_ query: WrittenQuery, in view: IndexView) throws(TernError) -> RecordSearch<Value> {
-    guard isUsable else { throw TernError(.configuration, "the declaration of \(Value.self) is not valid; its queries in Swift say why") }
+    guard isUsable else {
+      throw TernError(.configuration, "the declaration of \(Value.self) is not valid; its queries in Swift say why")
+    }
     _ = try view.complete()
     do throws(TernError) { if !query.skipsUnreadable { try view.checkReadable() } } catch {
       throw TernError(error.code, "\(error.message) (see RECORDS PROBLEMS, or add SKIPUNREADABLE)")
     }
     let condition = RecordCondition<Value>(node: .joining(query.conditions, all: true), compared: query.compared)
-    return try RecordSearch(RecordQuery(condition: condition, order: query.order, skipsUnreadable: query.skipsUnreadable), self)
+    return try RecordSearch(
+      RecordQuery(condition: condition, order: query.order, skipsUnreadable: query.skipsUnreadable), self)
   }
 
-  /// For each record, a map from its fields to the keys that they refer to. The JSON may have other names, or wrap the ids.
+  /// For each record, a map from its fields to the keys that they refer to. The JSON may have other names, or wrap the
+  /// ids.
   private func referredKeys(of records: [Value]) -> [RESPValue] {
     let known: [InspectedField] = inspectedFields
-    let names: [String] = references.map { reference in known.first { $0.field.isSame(as: reference.field) }?.name ?? "id" }
+    let names: [String] = references.map { reference in
+      known.first { $0.field.isSame(as: reference.field) }?.name ?? "id"
+    }
     return records.map { record in
       .map(
         zip(names, references).compactMap { name, reference in
           (try? reference.key(record)).map {
-            RESPValue.KeyValue(key: .words(name), value: .bulkString((reference.spellings(of: $0)?.likeliest ?? $0).array))
+            RESPValue.KeyValue(
+              key: .words(name), value: .bulkString((reference.spellings(of: $0)?.likeliest ?? $0).array))
           }
         })
     }

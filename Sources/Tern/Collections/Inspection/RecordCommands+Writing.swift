@@ -15,16 +15,19 @@ extension RecordCommands {
     return [
       CommandSpec(
         "DELETE", arity: -4, flags: [.write, .noScript], group: .generic, since: "7.0.0",
-        summary: "Deletes a record, and applies the rules of those that refer to it.", complexity: "O(M log N) for M affected records",
+        summary: "Deletes a record, and applies the rules of those that refer to it.",
+        complexity: "O(M log N) for M affected records",
         arguments: record + [expected], handler: delete),
       CommandSpec(
         "INSERT", arity: -4, flags: storing, group: .generic, since: "7.0.0", summary: "Adds records.",
         complexity: "O(log N) for each record", arguments: records, handler: store),
       CommandSpec(
-        "PREVIEW", arity: 4, flags: .readonly, group: .generic, since: "7.0.0", summary: "Tells what RECORDS DELETE would do.",
+        "PREVIEW", arity: 4, flags: .readonly, group: .generic, since: "7.0.0",
+        summary: "Tells what RECORDS DELETE would do.",
         complexity: "O(M log N) for M affected records", arguments: record, handler: preview),
       CommandSpec(
-        "UPDATE", arity: -5, flags: storing, group: .generic, since: "7.0.0", summary: "Changes a record.", complexity: "O(log N)",
+        "UPDATE", arity: -5, flags: storing, group: .generic, since: "7.0.0", summary: "Changes a record.",
+        complexity: "O(log N)",
         arguments: record + [.init("json", .string), expected], handler: update),
       CommandSpec(
         "UPSERT", arity: -4, flags: storing, group: .generic, since: "7.0.0", summary: "Adds or replaces records.",
@@ -33,16 +36,20 @@ extension RecordCommands {
   }
 
   private static func store(_ call: Call) throws(CommandError) {
-    guard call.count - 3 <= recordsMax else { throw CommandError("ERR one command stores at most \(recordsMax) records") }
+    guard call.count - 3 <= recordsMax else {
+      throw CommandError("ERR one command stores at most \(recordsMax) records")
+    }
     try write(call) { schema, db in
       var keys: [RESPValue] = []
       for index in 3..<call.count {
         let json: [UInt8] = call.bytes(index)
         do {
           try schema.checkTyped(json, replacing: nil)
-          keys.append(.bulkString(try schema.store(json, as: call.is(1, "INSERT") ? .insert : .upsert, in: db)?.array ?? []))
+          keys.append(
+            .bulkString(try schema.store(json, as: call.is(1, "INSERT") ? .insert : .upsert, in: db)?.array ?? []))
         } catch {
-          throw CommandError(CommandError(thrownBy: error).line + (call.count > 4 ? " (record \(index - 2) of \(call.count - 3))" : ""))
+          throw CommandError(
+            CommandError(thrownBy: error).line + (call.count > 4 ? " (record \(index - 2) of \(call.count - 3))" : ""))
         }
       }
       return .array(keys)
@@ -79,14 +86,17 @@ extension RecordCommands {
     let waits: Bool = call.readOnSnapshot { (snapshot, reply, _) throws(CommandError) in
       let viewer = SnapshotViewer(like: snapshot, table: table, random: SplitMix64(seed: 0)) { 0 }
       viewer.show(snapshot, at: snapshot.time)
-      reply.value(try CommandError.converting { try DeepStack.run { try effects(ofDeleting: id, schema, in: viewer.engine) } })
+      reply.value(
+        try CommandError.converting { try DeepStack.run { try effects(ofDeleting: id, schema, in: viewer.engine) } })
       withExtendedLifetime(viewer) {}
       return .done
     }
     guard waits else { throw blocksTooLong }
   }
 
-  private static func effects(ofDeleting id: [UInt8], _ schema: any InspectedSchema, in engine: Engine) throws -> RESPValue {
+  private static func effects(ofDeleting id: [UInt8], _ schema: any InspectedSchema, in engine: Engine) throws
+    -> RESPValue
+  {
     let db = try Reader(engine, 0, coder: JSONValueCoder())
     let record: RecordAddress = try schema.address(written: id, in: db)
     guard db.exists(record.key) else { return .null }
@@ -96,11 +106,16 @@ extension RecordCommands {
       let distinct: [RecordAddress] = records.filter { seen.insert($0.key).inserted }
       return Dictionary(grouping: distinct) { $0.schema.layout.name }.sorted { $0.key < $1.key }.map { name, records in
         let keys: [RESPValue] = records.prefix(previewKeysMax).map { .bulkString($0.key.array) }
-        return .named(["rule": .words(rule), "collection": .words(name), "count": .integer(Int64(records.count)), "keys": .array(keys)])
+        return .named([
+          "rule": .words(rule), "collection": .words(name), "count": .integer(Int64(records.count)),
+          "keys": .array(keys),
+        ])
       }
     }
     let obstacles: [RESPValue] = groups("restrict", removal.obstacles.map(\.referrer))
-    return .array(obstacles + groups("cascade", Array(removal.doomed.dropFirst())) + groups("setNull", removal.cleared.map(\.record)))
+    return .array(
+      obstacles + groups("cascade", Array(removal.doomed.dropFirst()))
+        + groups("setNull", removal.cleared.map(\.record)))
   }
 
   private static func exemptions(for record: RecordAddress, in engine: Engine) -> [Bytes] {
@@ -115,9 +130,11 @@ extension RecordCommands {
 
   // MARK: transactions and rights
 
-  /// Runs `body` as one transaction on the collection in argument 2, and replies with its result. The command needs the flag `noScript`,
-  /// since a script could go on after a failure that cannot be undone alone.
-  static func write(_ call: Call, _ body: (any InspectedSchema, borrowing Writer) throws -> RESPValue) throws(CommandError) {
+  /// Runs `body` as one transaction on the collection in argument 2, and replies with its result. The command needs the
+  /// flag `noScript`, since a script could go on after a failure that cannot be undone alone.
+  static func write(_ call: Call, _ body: (any InspectedSchema, borrowing Writer) throws -> RESPValue)
+    throws(CommandError)
+  {
     let schema: any InspectedSchema = try schema(call)
     try authorize(call, toWrite: schema.layout.name)
     // A refused reference reveals that a key of another collection does not exist.
@@ -130,7 +147,8 @@ extension RecordCommands {
     call.reply.value(reply)
   }
 
-  /// Covers all collections that a removal can reach, so that the answer does not depend on records that the user may not see.
+  /// Covers all collections that a removal can reach, so that the answer does not depend on records that the user may
+  /// not see.
   private static func authorize(_ call: Call, forReferrersOf collection: String, writes: Bool) throws(CommandError) {
     var reached: Set<String> = [collection]
     var pending: [String] = [collection]
@@ -147,6 +165,7 @@ extension RecordCommands {
 
   private static func authorize(_ call: Call, toWrite collection: String) throws(CommandError) {
     guard call.writableKeys?.allowsKeys(beginningWith: Array("\(collection):".utf8)) == false else { return }
-    throw CommandError("NOPERM this command needs the right to write all keys that match '\(printable(collection.utf8)):*'")
+    throw CommandError(
+      "NOPERM this command needs the right to write all keys that match '\(printable(collection.utf8)):*'")
   }
 }

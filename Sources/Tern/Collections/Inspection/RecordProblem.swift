@@ -8,7 +8,9 @@ struct RecordProblem: Sendable {
   let key: [UInt8]
   let error: TernError
 
-  var reply: RESPValue { .named(["key": .bulkString(key), "code": .words(error.code.rawValue), "message": .words(error.message)]) }
+  var reply: RESPValue {
+    .named(["key": .bulkString(key), "code": .words(error.code.rawValue), "message": .words(error.message)])
+  }
 }
 
 extension RecordSchema {
@@ -19,7 +21,8 @@ extension RecordSchema {
       RecordProblem(key: $0.key, error: TernError($0.error?.code ?? .duplicate, $0.message))
     }
     let trees: [Int] = layout.indexes.indices.map(DocumentLayout.tree)
-    for source in everything.plan(limit: .max, in: view).sources where hasReferences || !trees.isEmpty || layout.ids == .text {
+    for source in everything.plan(limit: .max, in: view).sources
+    where hasReferences || !trees.isEmpty || layout.ids == .text {
       view.walk(source, batch: .max) { hit in
         guard let record: Value = everything.match(hit.value) else { return true }
         var broken: [TernError] = (try? brokenReferences(of: record) { $0.withKeyspaceBytes(view.exists) }) ?? []
@@ -35,7 +38,9 @@ extension RecordSchema {
   /// Finds another record whose id is the same string in another spelling.
   private func equalID(to id: RawBytes, in view: IndexView) -> TernError? {
     let own = Key(id: Array(id), name: Bytes(layout.key(of: id)))
-    guard let other: Bytes = spellings(of: own)?.keys.dropFirst().first(where: { $0.withKeyspaceBytes(view.exists) }) else { return nil }
-    return TernError(.duplicate, "'\(own.name)' and '\(other)' have equal ids that differ in their Unicode normalization")
+    guard let other: Bytes = spellings(of: own)?.keys.dropFirst().first(where: { $0.withKeyspaceBytes(view.exists) })
+    else { return nil }
+    return TernError(
+      .duplicate, "'\(own.name)' and '\(other)' have equal ids that differ in their Unicode normalization")
   }
 }

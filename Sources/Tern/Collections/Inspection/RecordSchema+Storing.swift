@@ -12,7 +12,8 @@ enum StoreMode { case insert, insertIfAbsent, upsert }
 
 /// Writes a client's JSON by decoding it, and passing the record to the methods that the program uses.
 extension RecordSchema {
-  /// Reads the JSON as a stored value, so it has version 1 unless it names another. A missing integer id or UUID is generated.
+  /// Reads the JSON as a stored value, so it has version 1 unless it names another. A missing integer id or UUID is
+  /// generated.
   ///
   /// - Returns: the record's key; nil if `insertIfAbsent` has found its id taken
   func store(_ json: [UInt8], as mode: StoreMode, in db: borrowing Writer) throws -> Bytes? {
@@ -32,7 +33,9 @@ extension RecordSchema {
   func replace(_ old: Bytes, at address: RecordAddress, by json: [UInt8], in db: borrowing Writer) throws {
     let record: Value = try Self.record(in: json)
     let key: Key = try db.reader.key(record.id, self)
-    guard key.name == address.key else { throw TernError(.notEncodable, "an update cannot change the id of '\(address.key)'") }
+    guard key.name == address.key else {
+      throw TernError(.notEncodable, "an update cannot change the id of '\(address.key)'")
+    }
     do throws(TernError) { _ = try decode(old.array, id: key.id) } catch {
       guard error.code != .newerVersion else { throw error }
       let repaired: Bytes = try encode(record, at: key, final: versions.final(for: db))
@@ -51,19 +54,25 @@ extension RecordSchema {
     let name = Bytes(layout.prefix + word)
     guard name.withKeyspaceBytes(layout.id) != nil, db.exists(name) else {
       throw CommandError(
-        "ERR '\(readable(word))' is not an id of '\(layout.name)': expected \(WrittenValue.expectation(of: Value.ID.self))")
+        """
+        ERR '\(readable(word))' is not an id of '\(layout.name)': expected \
+        \(WrittenValue.expectation(of: Value.ID.self))
+        """
+      )
     }
     return RecordAddress(schema: self, id: String(decoding: word, as: UTF8.self), key: name)
   }
 
-  /// Refuses the slips of a person that decoding would hide: a misspelled optional field, and a missing version, which would run a migration.
+  /// Refuses the slips of a person that decoding would hide: a misspelled optional field, and a missing version, which
+  /// would run a migration.
   ///
   /// - Parameter old: the stored value. The JSON may repeat its unknown fields, and lack a version if that does.
   func checkTyped(_ json: [UInt8], replacing old: Bytes?) throws(TernError) {
     guard let new: JSONDocument = examinedWithID(json) else { return }
     let stored: JSONDocument? = old.flatMap { Self.examined($0.array) }
     if version > 1, new.member(VersionField.key, of: 0) == nil, (try? stored?.version(at: 0)) != 1 {
-      throw TernError(.notConvertible, "\(Value.self) has versions: add \"\(VersionField.key)\":\(version) for the present form")
+      throw TernError(
+        .notConvertible, "\(Value.self) has versions: add \"\(VersionField.key)\":\(version) for the present form")
     }
     let kept = Set<[UInt8]>(stored?.unknownMembers(for: Value.self).map(\.text) ?? [])
     guard let unknown = new.unknownMembers(for: Value.self).first(where: { !kept.contains($0.text) }) else { return }
@@ -86,7 +95,9 @@ extension RecordSchema {
   /// nil unless the JSON is an object.
   private static func examined(_ json: [UInt8]) -> JSONDocument? {
     guard json.count <= DocumentLayout.documentBytesMax else { return nil }
-    return json.withUnsafeBytes { try? JSONDocument($0, notesKnownFields: true) }.flatMap { $0.tokens[0].kind == .object ? $0 : nil }
+    return json.withUnsafeBytes { try? JSONDocument($0, notesKnownFields: true) }.flatMap {
+      $0.tokens[0].kind == .object ? $0 : nil
+    }
   }
 
   static func record(in json: [UInt8]) throws(TernError) -> Value {
@@ -94,12 +105,16 @@ extension RecordSchema {
       throw TernError(.notConvertible, "the record is longer than \(DocumentLayout.documentBytesMax) bytes")
     }
     do { return try json.withUnsafeBytes { try RecordJSON.decode(Value.self, from: $0) } } catch {
-      throw TernError(DocumentError("", cause: error).code, "the record cannot be read as \(Value.self): \(RecordJSON.explain(error))")
+      throw TernError(
+        DocumentError("", cause: error).code, "the record cannot be read as \(Value.self): \(RecordJSON.explain(error))"
+      )
     }
   }
 
   /// The key of the id in the JSON; nil unless ids can be generated.
-  var generatedColumn: String? { self is any NumberedSchema || layout.ids == .uuid ? columns.first { $0.property == "id" }?.name : nil }
+  var generatedColumn: String? {
+    self is any NumberedSchema || layout.ids == .uuid ? columns.first { $0.property == "id" }?.name : nil
+  }
 
   private func insert(withoutID json: [UInt8], in db: borrowing Writer, otherwise failure: TernError) throws -> Value {
     guard let completed: (String) -> [UInt8] = completion(of: json) else { throw failure }
@@ -111,7 +126,8 @@ extension RecordSchema {
 
   /// Adds an id to the JSON; nil if it has one, or if ids cannot be generated.
   private func completion(of json: [UInt8]) -> ((_ id: String) -> [UInt8])? {
-    guard let document: JSONDocument = Self.examined(json), let name: String = generatedColumn, document.member(name, of: 0) == nil,
+    guard let document: JSONDocument = Self.examined(json), let name: String = generatedColumn,
+      document.member(name, of: 0) == nil,
       let quoted: [UInt8] = try? RecordJSON.encode(name)
     else { return nil }
     let head: [UInt8] = [UInt8(ascii: "{")] + quoted
@@ -122,7 +138,8 @@ extension RecordSchema {
 }
 
 extension JSONDocument {
-  /// The members that the type does not know, with their text without white space. Empty if the type cannot read the document.
+  /// The members that the type does not know, with their text without white space. Empty if the type cannot read the
+  /// document.
   fileprivate func unknownMembers(for type: (some Decodable).Type) -> [(index: Int, text: [UInt8])] {
     guard (try? root(type)) != nil else { return [] }
     var found: [(index: Int, text: [UInt8])] = []

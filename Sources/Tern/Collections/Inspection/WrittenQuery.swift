@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// The words of RECORDS FIND, SCAN or COUNT after the collection's name: `owner = ada state!=closed SORTBY opened DESC LIMIT 5`.
+/// The words of RECORDS FIND, SCAN or COUNT after the collection's name:
+/// `owner = ada state!=closed SORTBY opened DESC LIMIT 5`.
 struct WrittenQuery {
   static let wordsMax: Int = 256
   private static let limitMax: Int = 1000
@@ -21,7 +22,8 @@ struct WrittenQuery {
   private var rest: ArraySlice<[UInt8]>
 
   /// - Parameter columns: the further fields that conditions may name
-  init(_ words: [[UInt8]], fields: [InspectedField], columns: [RecordColumn] = [], hasPages: Bool) throws(CommandError) {
+  init(_ words: [[UInt8]], fields: [InspectedField], columns: [RecordColumn] = [], hasPages: Bool) throws(CommandError)
+  {
     self.columns = columns
     self.fields = fields
     rest = words[...]
@@ -39,10 +41,14 @@ struct WrittenQuery {
       case "SORTBY": try readOrder()
       case "LIMIT":
         limit = Int(printable(rest.popFirst() ?? [])) ?? 0
-        guard (1...Self.limitMax).contains(limit) else { throw CommandError("ERR LIMIT needs a number from 1 to \(Self.limitMax)") }
+        guard (1...Self.limitMax).contains(limit) else {
+          throw CommandError("ERR LIMIT needs a number from 1 to \(Self.limitMax)")
+        }
       case "AFTER":
         cursor = RecordCursor(String(decoding: rest.popFirst() ?? [], as: UTF8.self))
-        guard cursor != nil else { throw CommandError("ERR AFTER needs the cursor that the previous page has returned as 'next'") }
+        guard cursor != nil else {
+          throw CommandError("ERR AFTER needs the cursor that the previous page has returned as 'next'")
+        }
       default: try readCondition(word)
       }
     }
@@ -51,7 +57,9 @@ struct WrittenQuery {
   /// The next word in upper case; nil if it begins a condition, since a field may be called `limit`.
   private var nextOption: String? {
     guard let word: [UInt8] = rest.first else { return nil }
-    let isField: Bool = rest.dropFirst().first.flatMap { Comparison(word: $0) } != nil && (column(word) != nil || (try? field(word)) != nil)
+    let isField: Bool =
+      rest.dropFirst().first.flatMap { Comparison(word: $0) } != nil
+      && (column(word) != nil || (try? field(word)) != nil)
     return isField ? nil : printable(word).uppercased()
   }
 
@@ -61,17 +69,23 @@ struct WrittenQuery {
 
   private func field(_ name: [UInt8]) throws(CommandError) -> InspectedField {
     for suffix in ["", InspectedField.foldedSuffix] {
-      if let field: InspectedField = fields.first(where: { $0.name.utf8.elementsEqual(name + suffix.utf8) }) { return field }
+      if let field: InspectedField = fields.first(where: { $0.name.utf8.elementsEqual(name + suffix.utf8) }) {
+        return field
+      }
     }
     let names: String = fields.map(\.name).joined(separator: ", ")
-    let hint: String = columns.isEmpty ? "RECORDS SCAN can filter by other fields" : "Conditions can also name those of RECORDS COLUMNS"
-    throw CommandError("ERR '\(readable(name))' is neither an indexed field (\(names)) nor an option (see RECORDS HELP). \(hint)")
+    let hint: String =
+      columns.isEmpty ? "RECORDS SCAN can filter by other fields" : "Conditions can also name those of RECORDS COLUMNS"
+    throw CommandError(
+      "ERR '\(readable(name))' is neither an indexed field (\(names)) nor an option (see RECORDS HELP). \(hint)")
   }
 
   private mutating func readOrder() throws(CommandError) {
     guard let name: [UInt8] = rest.popFirst() else { throw CommandError("ERR SORTBY needs a field") }
     let sorted: InspectedField = try field(name)
-    guard !sorted.field.isArray else { throw CommandError("ERR cannot sort by '\(sorted.name)', which has several values") }
+    guard !sorted.field.isArray else {
+      throw CommandError("ERR cannot sort by '\(sorted.name)', which has several values")
+    }
     let direction: String? = nextOption
     if direction == "ASC" || direction == "DESC" { rest.removeFirst() }
     order.append((sorted.field, direction == "DESC"))
@@ -92,7 +106,8 @@ struct WrittenQuery {
       value = Array(word[end...].drop(while: "=!<>".utf8.contains))
     }
     guard let comparison: Comparison = sign.flatMap({ Comparison(word: $0) }), let value else {
-      throw CommandError("ERR '\(readable(name))' must be followed by an operator and a value. The operators are \(Comparison.summary)")
+      throw CommandError(
+        "ERR '\(readable(name))' must be followed by an operator and a value. The operators are \(Comparison.summary)")
     }
     if let column, subject == nil || comparison == .contains {
       filters.append(try ColumnFilter(column, comparison, value))

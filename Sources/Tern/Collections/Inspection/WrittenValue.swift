@@ -21,7 +21,9 @@ enum WrittenValue {
     if let pair = type as? any WrittenPair.Type { return pair.init(written: word) }
     if let integer = type as? any (FixedWidthInteger & Indexable).Type { return integer.init(text, radix: 10) }
     // The raw value comes first, because that is what the stored record shows.
-    if let wrapper = type as? any RawRepresentable.Type, let value: any Indexable = wrapped(word, in: wrapper) { return value }
+    if let wrapper = type as? any RawRepresentable.Type, let value: any Indexable = wrapped(word, in: wrapper) {
+      return value
+    }
     if let known = cases(of: type).first(where: { $0.name == text }) { return known.value }
     guard let coded = type as? any (Decodable & Indexable).Type else { return nil }
     return decoded(word, as: coded) ?? decoded(quoted(text), as: coded)
@@ -41,21 +43,28 @@ enum WrittenValue {
     if type == Date.self { return "a date such as 2025-03-01 or 2025-03-01T12:30:00Z" }
     if let integer = type as? any FixedWidthInteger.Type { return bounds(integer) }
     let names: [String] = cases(of: type).map(\.name)
-    if !names.isEmpty { return "one of " + names.prefix(32).joined(separator: ", ") + (names.count > 32 ? " and others" : "") }
+    if !names.isEmpty {
+      return "one of " + names.prefix(32).joined(separator: ", ") + (names.count > 32 ? " and others" : "")
+    }
     if let wrapper = type as? any RawRepresentable.Type { return "a raw value (\(rawType(wrapper))) of \(type)" }
-    return type is any Decodable.Type ? "\(type) as JSON" : "\(type), which only Swift can query because it is not Decodable"
+    return type is any Decodable.Type
+      ? "\(type) as JSON" : "\(type), which only Swift can query because it is not Decodable"
   }
 
   /// Empty unless the type is `CaseIterable`.
   static func cases(of type: Any.Type) -> [(name: String, value: any Indexable)] {
-    func all(_ type: (some CaseIterable & Indexable).Type) -> [(name: String, value: any Indexable)] { type.allCases.map { ("\($0)", $0) } }
+    func all(_ type: (some CaseIterable & Indexable).Type) -> [(name: String, value: any Indexable)] {
+      type.allCases.map { ("\($0)", $0) }
+    }
     guard let listed = type as? any (CaseIterable & Indexable).Type else { return [] }
     return all(listed)
   }
 
   /// The bounds of a day in UTC; nil unless the word is a date without a time.
   static func day(_ word: [UInt8], as type: Any.Type) -> (start: any Indexable, end: any Indexable)? {
-    guard type == Date.self, word.count == 10, let start: Date = midnight(String(decoding: word, as: UTF8.self)) else { return nil }
+    guard type == Date.self, word.count == 10, let start: Date = midnight(String(decoding: word, as: UTF8.self)) else {
+      return nil
+    }
     return (start, start.addingTimeInterval(86400))
   }
 

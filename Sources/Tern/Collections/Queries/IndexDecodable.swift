@@ -14,7 +14,9 @@ protocol IndexDecodable {
 
 extension IndexDecodable {
   /// `Same` must be this type.
-  static func decoder<Same>(as type: Same.Type) -> (RawBytes) -> Same? { { unsafeBitCast(Self(indexValue: $0), to: Same?.self) } }
+  static func decoder<Same>(as type: Same.Type) -> (RawBytes) -> Same? {
+    { unsafeBitCast(Self(indexValue: $0), to: Same?.self) }
+  }
 }
 
 extension Indexable {
@@ -34,10 +36,12 @@ extension RecordField {
 
   private static func format(of type: Any.Type) -> ValueFormat? {
     // Within an element, the only container is an optional.
-    if let wrapper: any FieldContainer.Type = type as? any FieldContainer.Type, type is any ExpressibleByNilLiteral.Type {
+    if let wrapper: any FieldContainer.Type = type as? any FieldContainer.Type, type is any ExpressibleByNilLiteral.Type
+    {
       return format(of: wrapper.containedType).map(ValueFormat.optional)
     }
-    return (type as? any IndexDecodable.Type)?.valueFormat ?? (type as? any RecordID.Type)?.recordIDFormat.format.valueFormat
+    return (type as? any IndexDecodable.Type)?.valueFormat
+      ?? (type as? any RecordID.Type)?.recordIDFormat.format.valueFormat
   }
 }
 

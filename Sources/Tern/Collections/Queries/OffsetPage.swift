@@ -24,7 +24,8 @@ extension OffsetPage: Decodable where Element: Decodable {}
 extension RecordQuery {
   func page(_ size: Int, offset: Int) throws(TernError) -> RecordAggregate<Value, OffsetPage<Value>> {
     guard size >= 0, offset >= 0 else {
-      throw TernError(.invalidQuery, "a page of '\(Value.collectionName)' cannot have \(size) records at the offset \(offset)")
+      throw TernError(
+        .invalidQuery, "a page of '\(Value.collectionName)' cannot have \(size) records at the offset \(offset)")
     }
     let search: RecordSearch<Value> = try RecordSearch(self, .shared)
     return RecordAggregate(query: search, rows: .all) { search, view in
@@ -32,7 +33,8 @@ extension RecordQuery {
       let total: Int = try run.count()
       let rows: [RecordRow] = offset < total ? try run.rows(limit: min(size, total - offset), offset: offset) : []
       return OffsetPage(
-        records: try search.page(.max, of: FoundRows(rows: rows, unreadableCount: 0), notes: view.notes).records, total: total)
+        records: try search.page(.max, of: FoundRows(rows: rows, unreadableCount: 0), notes: view.notes).records,
+        total: total)
     } gather: { cluster in
       let total: Int = try await cluster.count()
       guard offset < total, size > 0 else { return OffsetPage(records: [], total: total) }
@@ -44,22 +46,27 @@ extension RecordQuery {
 }
 
 extension RecordSelecting {
-  /// Up to `size` records of this instance's data after `offset` others, and their total. O(log n + size) if one range of an index has the
-  /// result in its order.
+  /// Up to `size` records of this instance's data after `offset` others, and their total. O(log n + size) if one range
+  /// of an index has the result in its order.
   ///
   /// - Throws: ``TernError/Code/invalidQuery`` for a negative number; as ``RecordSelection/page(_:after:)``.
-  public func page(_ size: Int, offset: Int, fileID: StaticString = #fileID, line: UInt = #line) throws -> OffsetPage<Value> {
+  public func page(_ size: Int, offset: Int, fileID: StaticString = #fileID, line: UInt = #line) throws -> OffsetPage<
+    Value
+  > {
     try aggregate(fileID, line, as: .query) { try $0.page(size, offset: offset) }
   }
 
-  /// A page by offset, as fresh as asked for. A Redis Cluster counts first, and then sends all records up to the page's end.
+  /// A page by offset, as fresh as asked for. A Redis Cluster counts first, and then sends all records up to the page's
+  /// end.
   @_disfavoredOverload
   public func page(_ size: Int, offset: Int, _ consistency: ReadConsistency) async throws -> OffsetPage<Value> {
     try await page(size, offset: offset, consistency, fileID: #fileID)
   }
 
   @_documentation(visibility: internal)
-  public func page(_ size: Int, offset: Int, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line)
+  public func page(
+    _ size: Int, offset: Int, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> OffsetPage<Value>
   {
     try await aggregate(consistency, fileID, line, as: .query) { try $0.page(size, offset: offset) }
@@ -67,7 +74,8 @@ extension RecordSelecting {
 
   /// A page by offset of this instance's data with related records, all at one moment.
   public func page<Related>(
-    _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, fileID: StaticString = #fileID, line: UInt = #line
+    _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) throws -> OffsetPage<(record: Value, related: Related)> {
     let selection: RecordSelection<Value> = self.where(.all)
     selection.collection.noteLocalRead(fileID, line)

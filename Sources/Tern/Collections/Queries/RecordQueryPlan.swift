@@ -23,17 +23,23 @@ public struct RecordQueryPlan: Hashable, Sendable, CustomStringConvertible {
   /// The plans of its subqueries, which run first.
   public internal(set) var subqueries: [RecordQueryPlan] = []
 
-  /// `searches (state), 120 entries, then intersects with tags and sorts`. Each alternative and subquery has a further line.
+  /// `searches (state), 120 entries, then intersects with tags and sorts`. Each alternative and subquery has a further
+  /// line.
   public var description: String {
     let steps: [String?] = [
-      intersections.isEmpty ? nil : "intersects with " + intersections.joined(separator: ", "), filters ? "filters" : nil,
+      intersections.isEmpty ? nil : "intersects with " + intersections.joined(separator: ", "),
+      filters ? "filters" : nil,
       sorts ? "sorts" : decodes ? "decodes" : nil,
     ]
     var text: String =
-      "\(scans ? "scans" : "searches") \(indexes.isEmpty ? "nothing" : indexes.joined(separator: " and ")), \(entries) entries"
+      """
+      \(scans ? "scans" : "searches") \(indexes.isEmpty ? "nothing" : indexes.joined(separator: " and ")), \
+      \(entries) entries
+      """
     if ranges > 1 { text += " in \(ranges) ranges" }
     for (i, step) in steps.compactMap(\.self).enumerated() { text += (i == 0 ? ", then " : " and ") + step }
-    let others: [String] = alternatives.map { "or \($0)" } + subqueries.map { "subquery: \($0)".replacing("\n", with: "\n  ") }
+    let others: [String] =
+      alternatives.map { "or \($0)" } + subqueries.map { "subquery: \($0)".replacing("\n", with: "\n  ") }
     return ([text] + others).joined(separator: "\n")
   }
 }
@@ -54,10 +60,14 @@ extension RecordSearch {
 extension SearchRun {
   func explain(limit: Int) -> RecordQueryPlan {
     let decodes: Bool = search.shape.sortFields.contains { $0.field == SortField.unindexed }
-    func describe(_ plan: CountedPlan) -> RecordQueryPlan { self.describe(plan, sorts: !plan.isOrdered, decodes: decodes) }
+    func describe(_ plan: CountedPlan) -> RecordQueryPlan {
+      self.describe(plan, sorts: !plan.isOrdered, decodes: decodes)
+    }
     var plan: RecordQueryPlan = describe(query.likeliestPlan(limit: limit))
     guard limit < query.narrowest.count else { return plan }
-    plan.alternatives = (query.ordered + (query.narrowest.isOrdered ? [] : [query.narrowest])).map(describe).filter { $0 != plan }
+    plan.alternatives = (query.ordered + (query.narrowest.isOrdered ? [] : [query.narrowest])).map(describe).filter {
+      $0 != plan
+    }
     return plan
   }
 
@@ -72,7 +82,9 @@ extension SearchRun {
     return RecordQueryPlan(
       indexes: plan.indexNames(layout), entries: counted.count, scans: query.scans && !(plan.isExact && !sorts),
       filters: checked.contains(SortField.unindexed), sorts: sorts, ranges: plan.sources.count,
-      intersections: checked.filter { $0 != SortField.unindexed }.map { $0 == SortField.id ? "id" : layout.fields[$0].name },
+      intersections: checked.filter { $0 != SortField.unindexed }.map {
+        $0 == SortField.id ? "id" : layout.fields[$0].name
+      },
       decodes: decodes)
   }
 }

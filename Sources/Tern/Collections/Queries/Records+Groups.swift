@@ -1,12 +1,15 @@
-// The overloads for elements are disfavored, since a type such as `Bytes` is both one value and a sequence. Those with a
-// `ReadConsistency` and a place must win against the ones without a place, so a third overload decides for such a type.
+// The overloads for elements are disfavored, since a type such as `Bytes` is both one value and a sequence. Those with
+// a `ReadConsistency` and a place must win against the ones without a place, so a third overload decides for such a
+// type.
 
 extension RecordSelecting {
-  /// The different values of a field in this instance's data, in ascending order. O(log n) for each if an index has the condition's fields,
-  /// followed by this one.
+  /// The different values of a field in this instance's data, in ascending order. O(log n) for each if an index has the
+  /// condition's fields, followed by this one.
   ///
   /// - Throws: as ``RecordSelection/page(_:after:)``.
-  public func distinct<Field: Indexable & Hashable>(_ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line)
+  public func distinct<Field: Indexable & Hashable>(
+    _ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line
+  )
     throws -> [Field]
   {
     try aggregate(fileID, line) { try $0.distinct(Column(field)) }
@@ -14,7 +17,8 @@ extension RecordSelecting {
 
   /// The different values of a field, as fresh as asked for.
   @_disfavoredOverload
-  public func distinct<Field: Indexable & Hashable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> [Field]
+  public func distinct<Field: Indexable & Hashable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency)
+    async throws -> [Field]
   { try await distinct(field, consistency, fileID: #fileID) }
 
   @_documentation(visibility: internal)
@@ -42,7 +46,8 @@ extension RecordSelecting {
 
   @_documentation(visibility: internal)
   public func distinct<Elements: IndexField & Sequence>(
-    _ field: KeyPath<Value, Elements>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+    _ field: KeyPath<Value, Elements>, _ consistency: ReadConsistency, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> [Elements.Element] where Elements.Element: Indexable & Hashable {
     try await aggregate(consistency, fileID, line) { try $0.distinct(Column(elementsOf: field)) }
   }
@@ -72,7 +77,8 @@ extension RecordSelecting {
 
   @_documentation(visibility: internal)
   public func count<Elements: IndexField & Sequence>(
-    by field: KeyPath<Value, Elements>, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
+    by field: KeyPath<Value, Elements>, _ consistency: ReadConsistency, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> [Elements.Element: Int] where Elements.Element: Indexable & Hashable {
     try await aggregate(consistency, fileID, line) { try $0.counts(by: Column(elementsOf: field)) }
   }
@@ -87,7 +93,8 @@ extension RecordSelecting {
   /// For each element of an array or a set, the sum of a field in the records that have it, in this instance's data.
   @_disfavoredOverload
   public func sum<Field: Summable, Elements: IndexField & Sequence>(
-    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, fileID: StaticString = #fileID, line: UInt = #line
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) throws -> [Elements.Element: Field.Sum] where Elements.Element: Indexable & Hashable {
     try aggregate(fileID, line) { try $0.sums(field, by: Column(elementsOf: group)) }
   }
@@ -102,7 +109,8 @@ extension RecordSelecting {
 
   @_documentation(visibility: internal)
   public func sum<Field: Summable, Elements: IndexField & Sequence>(
-    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, _ consistency: ReadConsistency, fileID: StaticString = #fileID,
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, _ consistency: ReadConsistency,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) async throws -> [Elements.Element: Field.Sum] where Elements.Element: Indexable & Hashable {
     try await aggregate(consistency, fileID, line) { try $0.sums(field, by: Column(elementsOf: group)) }
@@ -110,7 +118,8 @@ extension RecordSelecting {
 
   @_documentation(visibility: internal)
   public func sum<Field: Summable, Both: Indexable & Hashable & Sequence>(
-    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Both>, _ consistency: ReadConsistency, fileID: StaticString = #fileID,
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Both>, _ consistency: ReadConsistency,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) async throws -> [Both: Field.Sum] where Both.Element: Indexable & Hashable {
     try await aggregate(consistency, fileID, line) { try $0.sums(field, by: Column(group)) }

@@ -1,7 +1,8 @@
 internal import Synchronization
 internal import TernIndex
 
-/// Reads single fields of the matches from the indexes. The methods that return false have done nothing, because a field is in no index.
+/// Reads single fields of the matches from the indexes. The methods that return false have done nothing, because a
+/// field is in no index.
 extension SearchRun {
   /// nil unless the indexes have the field, and decide the whole condition.
   func indexedPosition(of field: RecordField) -> Int? {
@@ -22,22 +23,29 @@ extension SearchRun {
   func encodedValues(of field: RecordField) throws(TernError) -> ByteStrings {
     var table = ByteTable(view)
     if try !forEachEncoding(of: field, { value, _, _ in table.add(value) }) {
-      try forEachRecord { _, record in for value in field.encodedValues(in: record).all { _ = value.withUnsafeBytes { table.add($0) } } }
+      try forEachRecord { _, record in
+        for value in field.encodedValues(in: record).all { _ = value.withUnsafeBytes { table.add($0) } }
+      }
     }
     // Ids are indexed as they are spelled in their keys.
-    guard search.schema.layout.ids == .text, search.schema.position(of: field) == SortField.id else { return table.strings }
+    guard search.schema.layout.ids == .text, search.schema.position(of: field) == SortField.id else {
+      return table.strings
+    }
     return ByteStrings(table.strings.all.map { $0.withUnsafeBytes { String(indexValue: $0).indexEncoding } })
   }
 
   /// Passes a value with a number of records that have it. The value may come again for others.
-  func forEachRun<Element>(of column: Column<Value, Element>, _ body: (Element, Int) -> Void) throws(TernError) -> Bool {
+  func forEachRun<Element>(of column: Column<Value, Element>, _ body: (Element, Int) -> Void) throws(TernError) -> Bool
+  {
     try forEachEncoding(of: column.field) { value, count, candidate in
       if let element: Element = element(value, of: column, candidate) { body(element, count) }
     }
   }
 
   /// As `forEachRun`, but each different value comes once, in ascending order.
-  func forEachGroup<Element>(of column: Column<Value, Element>, _ body: (Element, Int) -> Void) throws(TernError) -> Bool {
+  func forEachGroup<Element>(of column: Column<Value, Element>, _ body: (Element, Int) -> Void) throws(TernError)
+    -> Bool
+  {
     var table = ByteTable(view)
     var elements: [Element?] = []
     var counts: [Int] = []
@@ -52,10 +60,14 @@ extension SearchRun {
   }
 
   /// Passes a field of each match, once for each of its groups.
-  func forEachPair<Group, Element>(of group: Column<Value, Group>, _ column: Column<Value, Element>, _ body: (Group, Element) -> Void)
+  func forEachPair<Group, Element>(
+    of group: Column<Value, Group>, _ column: Column<Value, Element>, _ body: (Group, Element) -> Void
+  )
     throws(TernError) -> Bool
   {
-    guard let first: Int = indexedPosition(of: group.field), let second: Int = indexedPosition(of: column.field) else { return false }
+    guard let first: Int = indexedPosition(of: group.field), let second: Int = indexedPosition(of: column.field) else {
+      return false
+    }
     var table = ByteTable(view)
     var groups: [Group?] = []
     var own: [Int] = []
@@ -79,12 +91,17 @@ extension SearchRun {
     return true
   }
 
-  /// A type of the program can only come from a record. nil if its entry is stale or the read has ended, which both throw later.
-  private func element<Element>(_ value: RawBytes, of column: Column<Value, Element>, _ candidate: Candidate) -> Element? {
+  /// A type of the program can only come from a record. nil if its entry is stale or the read has ended, which both
+  /// throw later.
+  private func element<Element>(_ value: RawBytes, of column: Column<Value, Element>, _ candidate: Candidate)
+    -> Element?
+  {
     if let element: Element = column.decode?(value) { return element }
     guard let record: Value = record(of: candidate) else { return nil }
     let position: Int = search.schema.position(of: column.field)
-    if let element: Element = column.elements(record).first(where: { position == SortField.id || $0.indexEncoding.elementsEqual(value) }) {
+    if let element: Element = column.elements(record).first(where: {
+      position == SortField.id || $0.indexEncoding.elementsEqual(value)
+    }) {
       return element
     }
     search.noteStale(candidate.id, field: position)

@@ -1,6 +1,7 @@
 internal import TernIndex
 
-/// A `RecordSearch` on the indexes of one moment. `IndexQuery` does all that needs no type; this decodes the records that are left.
+/// A `RecordSearch` on the indexes of one moment. `IndexQuery` does all that needs no type; this decodes the records
+/// that are left.
 struct SearchRun<Value: Record> {
   let search: RecordSearch<Value>
   let query: IndexQuery
@@ -48,7 +49,9 @@ struct SearchRun<Value: Record> {
   /// Visits each match once, in no order.
   func forEachRecord(_ body: (_ id: RawBytes, Value) -> Void) throws(TernError) {
     query.forEachCandidate { candidate, isMatch in
-      if let record: Value = record(of: candidate), isMatch || search.condition.holds(for: record) { body(candidate.id, record) }
+      if let record: Value = record(of: candidate), isMatch || search.condition.holds(for: record) {
+        body(candidate.id, record)
+      }
       return true
     }
     try finish()
@@ -59,7 +62,8 @@ struct SearchRun<Value: Record> {
   /// The caller checks the result.
   func matches(limit: Int, offset: Int = 0, keepsDecoded: Bool = true) -> [SortedMatch] {
     query.first(limit, skipping: offset, keepsDecoded: keepsDecoded) { id, json in
-      guard let record: Value = search.record(id: id, json: json, verifying: verifiedTrees, of: view), search.condition.holds(for: record)
+      guard let record: Value = search.record(id: id, json: json, verifying: verifiedTrees, of: view),
+        search.condition.holds(for: record)
       else { return nil }
       return (search.sortKey(of: record, id: id), RecordRow.Decoded(record))
     }

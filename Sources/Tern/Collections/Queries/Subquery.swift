@@ -7,14 +7,15 @@ internal import TernIndex
 /// let query = Article.where(.oneOf(\.id, liked) && .contains(\.tags, "swift")).order(by: \.created, .descending)
 /// ```
 ///
-/// Both queries read the same moment, and an observer follows both. Each run reads all matches of the subquery, unless the other
-/// conditions leave far fewer records.
+/// Both queries read the same moment, and an observer follows both. Each run reads all matches of the subquery, unless
+/// the other conditions leave far fewer records.
 public struct Subquery<Field: Indexable>: Sendable {
   let source: SubquerySource
 }
 
 extension RecordQuery {
-  /// The values of a field, for `oneOf` and `containsAny`. No record is decoded if the field and those of the condition are indexed.
+  /// The values of a field, for `oneOf` and `containsAny`. No record is decoded if the field and those of the condition
+  /// are indexed.
   public func select<Field: Indexable>(_ field: KeyPath<Value, Field>) -> Subquery<Field> {
     Subquery(source: SubquerySource(unordered, RecordField(field)))
   }
@@ -39,24 +40,32 @@ extension RecordSelection {
 
 extension RecordCondition {
   /// The field equals one of a subquery's values. As in Swift, nil equals nil.
-  public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field>, _ values: Subquery<Field>) -> RecordCondition {
+  public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field>, _ values: Subquery<Field>)
+    -> RecordCondition
+  {
     RecordCondition(node: .subquery(RecordField(field), values.source))
   }
 
   /// The field is not nil, and equals one of a subquery's values.
   @_disfavoredOverload
-  public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ values: Subquery<Field>) -> RecordCondition {
+  public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ values: Subquery<Field>)
+    -> RecordCondition
+  {
     RecordCondition(node: .subquery(RecordField(field), values.source.converted(by: wrap, back: unwrap)))
   }
 
   /// The field equals one of a subquery's values that are not nil.
   @_disfavoredOverload
-  public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field>, _ values: Subquery<Field?>) -> RecordCondition {
+  public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field>, _ values: Subquery<Field?>)
+    -> RecordCondition
+  {
     RecordCondition(node: .subquery(RecordField(field), values.source.converted(by: unwrap, back: wrap)))
   }
 
   /// The array or the set has at least one of a subquery's values.
-  public static func containsAny<Elements: IndexField & Sequence>(_ field: KeyPath<Value, Elements>, _ values: Subquery<Elements.Element>)
+  public static func containsAny<Elements: IndexField & Sequence>(
+    _ field: KeyPath<Value, Elements>, _ values: Subquery<Elements.Element>
+  )
     -> RecordCondition where Elements.Element: Indexable
   {
     RecordCondition(node: .subquery(RecordField(field), values.source))

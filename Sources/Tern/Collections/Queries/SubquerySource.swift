@@ -52,11 +52,14 @@ extension ConditionNode {
   /// Runs the subqueries.
   ///
   /// - Parameter only: gives a field's values in the records for which the result is needed; nil for all
-  func resolved(in db: borrowing Reader, for only: (RecordField, SubquerySource) throws -> ByteStrings? = { _, _ in nil }) throws
+  func resolved(
+    in db: borrowing Reader, for only: (RecordField, SubquerySource) throws -> ByteStrings? = { _, _ in nil }
+  ) throws
     -> ConditionNode
   {
     switch self {
-    case .subquery(let field, let source): return .field(field, ValueRanges(points: try source.values(only(field, source), db)))
+    case .subquery(let field, let source):
+      return .field(field, ValueRanges(points: try source.values(only(field, source), db)))
     case .all(let parts), .any(let parts):
       var resolved: [ConditionNode] = []
       for part in parts { resolved.append(try part.resolved(in: db, for: only)) }
@@ -73,11 +76,15 @@ extension RecordSearch {
   func resolvedCondition(in db: borrowing Reader) throws -> ConditionNode {
     let parts: [ConditionNode] = condition.parts(all: true)
     let indexed: [ConditionNode] = parts.indices.filter { !filters[$0].hasOpaquePart }.map { parts[$0] }
-    guard hasSubqueries, !indexed.isEmpty, db.direct.watch?.purpose != .copies else { return try condition.resolved(in: db) }
+    guard hasSubqueries, !indexed.isEmpty, db.direct.watch?.purpose != .copies else {
+      return try condition.resolved(in: db)
+    }
     let others = RecordQuery<Value>(condition: RecordCondition(node: .all(indexed)), skipsUnreadable: skipsUnreadable)
     let run = SearchRun(try RecordSearch(others, schema), in: try schema.indexes(in: db).complete())
     return try condition.resolved(in: db) { field, source in
-      guard !run.query.scans, run.indexedPosition(of: field) != nil, try 4 * run.query.narrowest.count < source.entries(db) else {
+      guard !run.query.scans, run.indexedPosition(of: field) != nil,
+        try 4 * run.query.narrowest.count < source.entries(db)
+      else {
         return nil
       }
       return try run.encodedValues(of: field)
@@ -96,6 +103,8 @@ extension RecordField {
 
 extension TernError {
   static func noSubqueries(of collection: String) -> TernError {
-    TernError(.severalSlots, "a Redis Cluster cannot run the subquery in a query of '\(collection)': read its values first, with distinct")
+    TernError(
+      .severalSlots,
+      "a Redis Cluster cannot run the subquery in a query of '\(collection)': read its values first, with distinct")
   }
 }

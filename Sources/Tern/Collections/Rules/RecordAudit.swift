@@ -5,8 +5,9 @@ internal import TernQuorum
 
 /// Finds duplicates, dangling references and broken counters of ids, for the doctor.
 ///
-/// A pass walks the collections by id, a few records at each tick. Each record is judged under the lock, so a finding was true at that
-/// moment, and no snapshot is kept. After a change, a pass begins when the doctor is asked, and otherwise after a pause.
+/// A pass walks the collections by id, a few records at each tick. Each record is judged under the lock, so a finding
+/// was true at that moment, and no snapshot is kept. After a change, a pass begins when the doctor is asked, and
+/// otherwise after a pause.
 final class RecordAudit: RecordAuditor {
   private struct Tally {
     var duplicates: Int = 0
@@ -52,11 +53,15 @@ final class RecordAudit: RecordAuditor {
     let isDue: Bool = isAsked ? hasChanges || now >= due : hasChanges && now >= due
     guard pass != nil || isDue, !engine.gates.contains(.busy), !engine.derived.needsBuilding else { return }
     if pass == nil || isAsked {
-      for schema in engine.ruledSchemas { counters[ObjectIdentifier(schema)] = Self.counterFinding(of: schema, in: engine) }
+      for schema in engine.ruledSchemas {
+        counters[ObjectIdentifier(schema)] = Self.counterFinding(of: schema, in: engine)
+      }
     }
     if pass == nil { hasChanges = false }
     var next: Pass =
-      pass ?? Pass(startedAt: now, remaining: engine.ruledSchemas.filter { $0.hasReferences || $0.layout.hasUniqueIndex }[...])
+      pass
+      ?? Pass(
+        startedAt: now, remaining: engine.ruledSchemas.filter { $0.hasReferences || $0.layout.hasUniqueIndex }[...])
     DeepStack.run { walk(&next, budget: isAsked ? Self.askedBudget : Self.tickBudget, in: engine) }
     pass = next.remaining.isEmpty ? nil : next
     isAwaited = pass != nil && (isAwaited || isAsked)
@@ -82,14 +87,21 @@ final class RecordAudit: RecordAuditor {
     }
   }
 
-  private static func records(of schema: any RuledSchema, isDescending: Bool, in engine: Engine) -> (IndexView, Plan.Source)? {
+  private static func records(of schema: any RuledSchema, isDescending: Bool, in engine: Engine) -> (
+    IndexView, Plan.Source
+  )? {
     guard let view = IndexView(engine, where: { $0.schema === schema }), view.progress == nil else { return nil }
-    let plan: Plan = Planner(schema.layout).plan([], order: [SortField(SortField.id, isDescending: isDescending)], limit: 1, in: view)
+    let plan: Plan = Planner(schema.layout).plan(
+      [], order: [SortField(SortField.id, isDescending: isDescending)], limit: 1, in: view)
     return plan.sources.first.map { (view, $0) }
   }
 
-  private static func counterFinding(of schema: any RuledSchema, in engine: Engine) -> (finding: String, failsInserts: Bool)? {
-    guard schema.layout.ids == .integer, let (view, all) = records(of: schema, isDescending: true, in: engine) else { return nil }
+  private static func counterFinding(of schema: any RuledSchema, in engine: Engine) -> (
+    finding: String, failsInserts: Bool
+  )? {
+    guard schema.layout.ids == .integer, let (view, all) = records(of: schema, isDescending: true, in: engine) else {
+      return nil
+    }
     var sample: [IDUse?] = []
     view.walk(all, batch: sampledIDs) { hit in
       sample.append(schema.idUse(ofID: hit.id))
@@ -102,7 +114,9 @@ final class RecordAudit: RecordAuditor {
         return ("\(subject) does not hold a usable number, so inserts fail. Set it to at least \(use.last).", true)
       }
       guard max(last, shared) < use.last else { continue }
-      return ("\(subject) is too low, so the id of a deleted record can be used again. Set it to at least \(use.last).", false)
+      return (
+        "\(subject) is too low, so the id of a deleted record can be used again. Set it to at least \(use.last).", false
+      )
     }
     return nil
   }
@@ -114,7 +128,8 @@ final class RecordAudit: RecordAuditor {
     let running: Tally? = pass?.remaining.first === schema ? pass?.tally : nil
     func add(_ count: Int, _ fault: String) {
       guard count > 0 else { return }
-      status.findings.append("'\(name)' has \(count) \(count == 1 ? "record" : "records") with \(fault). See RECORDS PROBLEMS \(name).")
+      status.findings.append(
+        "'\(name)' has \(count) \(count == 1 ? "record" : "records") with \(fault). See RECORDS PROBLEMS \(name).")
       status.breaksRules = true
     }
     add(max(earlier.duplicates, running?.duplicates ?? 0), "a duplicate in a unique index")
@@ -126,8 +141,10 @@ final class RecordAudit: RecordAuditor {
     if isAwaited, let running {
       // Beside writes, each question begins another pass, so only the age of the last one tells whether to ask again.
       let advice: String =
-        result.map { "The last complete check began \(max(0, advancedAt - $0.startedAt) / 1000) s ago." } ?? "Ask again later."
-      status.findings.append("The check of the records is still running, at record \(running.examined) of '\(name)'. \(advice)")
+        result.map { "The last complete check began \(max(0, advancedAt - $0.startedAt) / 1000) s ago." }
+        ?? "Ask again later."
+      status.findings.append(
+        "The check of the records is still running, at record \(running.examined) of '\(name)'. \(advice)")
     }
   }
 }

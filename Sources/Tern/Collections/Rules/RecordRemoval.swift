@@ -2,7 +2,8 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
-/// What the removal of records does to all that refer to them. It only reads, so RECORDS PREVIEW can make one on a snapshot.
+/// What the removal of records does to all that refer to them. It only reads, so RECORDS PREVIEW can make one on a
+/// snapshot.
 struct RecordRemoval {
   /// The records themselves, and then those that cascade.
   let doomed: [RecordAddress]
@@ -12,7 +13,8 @@ struct RecordRemoval {
   let cleared: [Referrer]
   let obstacles: [(referrer: RecordAddress, target: Bytes)]
 
-  /// - Parameter checked: the prefixes of collections whose unreadable records are no obstacle, as after another instance has searched them
+  /// - Parameter checked: the prefixes of collections whose unreadable records are no obstacle, as after another
+  ///   instance has searched them
   init(of records: [RecordAddress], checked: [Bytes], in db: borrowing Reader) throws {
     let coverage: CopyCoverage? = db.direct.watch?.coverage
     let engine: Engine = db.database.engine

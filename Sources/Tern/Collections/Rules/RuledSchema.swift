@@ -18,7 +18,9 @@ protocol RuledSchema: NamedSchema {
 }
 
 extension RecordSchema: RuledSchema {
-  func removalRules(for collection: String) -> [RecordRemovalRule] { references.filter { $0.target == collection }.map(\.rule) }
+  func removalRules(for collection: String) -> [RecordRemovalRule] {
+    references.filter { $0.target == collection }.map(\.rule)
+  }
 
   func refers(to key: Bytes, skipsUnreadable: Bool, in view: IndexView) throws -> Bool {
     guard let target: RecordAddress = key.withKeyspaceBytes(target(at:)) else { return false }
@@ -33,10 +35,16 @@ extension RecordSchema: RuledSchema {
   }
 
   func checkChange(from old: [UInt8]?, to json: [UInt8], id: [UInt8], in view: IndexView) throws {
-    guard hasReferences || clusterLayout.partitionField != nil, let record: Value = try? decode(json, id: id) else { return }
+    guard hasReferences || clusterLayout.partitionField != nil, let record: Value = try? decode(json, id: id) else {
+      return
+    }
     let before: Value? = old.flatMap { try? decode($0, id: id) }
-    if let before, partition(of: before) != partition(of: record) { throw TernError.partitionChanges(try key(record.id).name) }
-    if let error: TernError = try brokenReferences(of: record, old: before, exists: { $0.withKeyspaceBytes(view.exists) }).first {
+    if let before, partition(of: before) != partition(of: record) {
+      throw TernError.partitionChanges(try key(record.id).name)
+    }
+    if let error: TernError = try brokenReferences(
+      of: record, old: before, exists: { $0.withKeyspaceBytes(view.exists) }
+    ).first {
       throw error
     }
   }
@@ -58,6 +66,7 @@ extension TernEngine.Database {
   /// The last id of a counter: 0 if the key does not exist, and nil if it does not hold an integer.
   func lastID(at counter: Bytes) -> Int? {
     guard let entry: Entry = peek(counter) else { return 0 }
-    return entry.type == .string ? entry.withStringBytes { $0.count <= 20 ? Decimal.parse($0).map { Int($0) } : nil } : nil
+    return entry.type == .string
+      ? entry.withStringBytes { $0.count <= 20 ? Decimal.parse($0).map { Int($0) } : nil } : nil
   }
 }

@@ -4,8 +4,8 @@ package import TernNode
 
 /// Decodes the records of a snapshot in place, on the caller's thread.
 ///
-/// The methods return nil if they need a `ReadCall` and its `Reader`. That is so when a read that is not local meets an expired record: a write
-/// that is not in the snapshot may have prolonged its lifetime in time.
+/// The methods return nil if they need a `ReadCall` and its `Reader`. That is so when a read that is not local meets an
+/// expired record: a write that is not in the snapshot may have prolonged its lifetime in time.
 package struct RecordSnapshot: Sendable {
   let published: PublishedSnapshot
   private let board: SnapshotBoard
@@ -36,7 +36,9 @@ package struct RecordSnapshot: Sendable {
       defer { withExtendedLifetime(owner) {} }
       if indexID == nil {
         // The second attempt only words the error.
-        do { if case let record = try RecordJSON.decode(Value.self, from: bytes), record.id == id { return record } } catch {}
+        do {
+          if case let record = try RecordJSON.decode(Value.self, from: bytes), record.id == id { return record }
+        } catch {}
       }
       return try schema.decode(inPlace: bytes, id: indexID ?? schema.key(id).id)
     }
@@ -59,7 +61,9 @@ package struct RecordSnapshot: Sendable {
     return Stored(bytes: bytes, owner: published, indexID: indexID)
   }
 
-  func find<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>, _ trace: ReadTrace? = nil) throws(TernError) -> Stored? {
+  func find<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>, _ trace: ReadTrace? = nil) throws(TernError)
+    -> Stored?
+  {
     if let number: Int = RecordSchema<Value>.integer(id), schema.isUsable, !schema.layout.isEvictable {
       return find(schema.layout.prefix, number, trace)
     }
@@ -76,7 +80,9 @@ package struct RecordSnapshot: Sendable {
     withUnsafeTemporaryAllocation(byteCount: prefix.count + 24, alignment: 8) { room in
       guard let start: UnsafeMutableRawPointer = room.baseAddress else { return nil }
       prefix.withUnsafeBytes(room.copyMemory)
-      return find(RawBytes(start: start, count: prefix.count + Decimal.write(Int64(number), to: start + prefix.count)), indexID: nil, trace)
+      return find(
+        RawBytes(start: start, count: prefix.count + Decimal.write(Int64(number), to: start + prefix.count)),
+        indexID: nil, trace)
     }
   }
 

@@ -1,11 +1,12 @@
 internal import TernEngine
 internal import TernIndex
 
-/// The records of a query in its order, as they were when the loop asked for the first one. See <doc:Recipes#Export-records>.
+/// The records of a query in its order, as they were when the loop asked for the first one. See
+/// <doc:Recipes#Export-records>.
 ///
-/// Each loop reads its own snapshot in small pages, so it delays nobody, and later writes, expiry and failovers do not affect it. Until
-/// the loop ends, the node keeps the old version of everything that is overwritten. Unless an index has the query's condition and order,
-/// the loop may also hold the ids and sorted values of all matches.
+/// Each loop reads its own snapshot in small pages, so it delays nobody, and later writes, expiry and failovers do not
+/// affect it. Until the loop ends, the node keeps the old version of everything that is overwritten. Unless an index
+/// has the query's condition and order, the loop may also hold the ids and sorted values of all matches.
 public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
   fileprivate let selection: RecordSelection<Value>
   fileprivate let consistency: ReadConsistency
@@ -27,8 +28,8 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
 
     /// The next record; nil after the last one.
     ///
-    /// - Throws: as ``RecordSelection/page(_:after:_:)``; ``TernError/Code/severalSlots`` on a Redis Cluster; `CancellationError`, so that
-    ///   a cancelled export does not look complete.
+    /// - Throws: as ``RecordSelection/page(_:after:_:)``; ``TernError/Code/severalSlots`` on a Redis Cluster;
+    ///   `CancellationError`, so that a cancelled export does not look complete.
     public mutating func next() async throws -> Value? {
       while page.isEmpty {
         switch exchange(&state, with: .ended) {
@@ -47,7 +48,8 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
 
   func pager() async throws -> SnapshotPager<Value> {
     let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
-    selection.collection.obstacles?.note("a loop over a query", of: Value.collectionName, advice: "use page(_:after:_:)")
+    selection.collection.obstacles?.note(
+      "a loop over a query", of: Value.collectionName, advice: "use page(_:after:_:)")
     return try await selection.collection.backend.onNode(otherwise: .noCommonMoment) { _ in
       let (search, snapshot): (RecordSearch<Value>, RecordSnapshot) = try await snapshot(for: search)
       let meter: CallMeter? = selection.collection.meter(.stream, site.file, site.line)
@@ -58,7 +60,8 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
     }
   }
 
-  private func snapshot(for search: RecordSearch<Value>) async throws -> (resolved: RecordSearch<Value>, RecordSnapshot) {
+  private func snapshot(for search: RecordSearch<Value>) async throws -> (resolved: RecordSearch<Value>, RecordSnapshot)
+  {
     try await selection.collection.host.query(consistency) { db in
       db.direct.watch?.note(obstacle: TernError.noCommonMoment.message)
       try selection.collection.schema.indexes(in: db).complete().noteAllDocuments()
@@ -87,5 +90,6 @@ extension RecordSelection: AsyncSequence {
 
 extension TernError {
   fileprivate static let noCommonMoment: TernError = TernError(
-    .severalSlots, "a Redis Cluster cannot read a collection at one moment: use page(_:after:_:) instead of a loop over the query")
+    .severalSlots,
+    "a Redis Cluster cannot read a collection at one moment: use page(_:after:_:) instead of a loop over the query")
 }

@@ -10,7 +10,8 @@ final class QueueHandle: Sendable {
   init(_ leader: any NodeLeading) { self.leader = leader }
 }
 
-/// The records of a collection on this instance's node. Reads use its own data, and writes are entries of its commit queue.
+/// The records of a collection on this instance's node. Reads use its own data, and writes are entries of its commit
+/// queue.
 struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   private typealias Key = RecordSchema<Value>.Key
 
@@ -38,24 +39,29 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     try await collection.run(search, consistency, meter: meter) { try $0.page(size, after: cursor, in: $1) }
   }
 
-  nonisolated(nonsending) func latestRows(of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?) async throws
+  nonisolated(nonsending) func latestRows(of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?)
+    async throws
     -> FoundRows
   {
     try await collection.run(search, .leader) { try $0.find(size, after: cursor, in: $1) }
   }
 
-  nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int {
+  nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int
+  {
     try await collection.run(search, consistency, meter: meter) { try SearchRun($0, in: $1).count() }
   }
 
-  nonisolated(nonsending) func aggregate<Result>(_ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency) async throws
+  nonisolated(nonsending) func aggregate<Result>(
+    _ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency
+  ) async throws
     -> Result
   {
     try await collection.run(aggregate.query, consistency, meter: meter, aggregate.search)
   }
 
   nonisolated(nonsending) func page<Page: Collection<Value>, Related>(
-    _ wanted: RecordAggregate<Value, Page>, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
+    _ wanted: RecordAggregate<Value, Page>, including relation: RecordRelation<Value, Related>,
+    _ consistency: ReadConsistency
   ) async throws -> (page: Page, related: [Related]) {
     try await collection.host.query(consistency) { db in
       db.exemptCall(of: schema)
@@ -135,7 +141,9 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     return try await leader.runWithPosition(command).value.integer == 1
   }
 
-  nonisolated(nonsending) func update(_ query: RecordQuery<Value>, at site: CallSite, _ change: (inout Value) throws -> Void) async throws
+  nonisolated(nonsending) func update(
+    _ query: RecordQuery<Value>, at site: CallSite, _ change: (inout Value) throws -> Void
+  ) async throws
     -> Int
   {
     try await leader.commitClosure(leader.commitOptions, at: site) { db in
@@ -178,10 +186,13 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   }
 
   @inline(__always)
-  private nonisolated(nonsending) func withFinalVersion<Result>(_ write: nonisolated(nonsending) (_ final: Int) async throws -> Result)
+  private nonisolated(nonsending) func withFinalVersion<Result>(
+    _ write: nonisolated(nonsending) (_ final: Int) async throws -> Result
+  )
     async throws -> Result
   {
-    schema.versions.isReversible ? try await schema.versions.withFinal(on: leader, write) : try await write(schema.version)
+    schema.versions.isReversible
+      ? try await schema.versions.withFinal(on: leader, write) : try await write(schema.version)
   }
 
   private func change(to record: Value, at key: Key, isNew: Bool, _ lifetime: Duration?, final: Int) throws
@@ -193,7 +204,9 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     change.condition = isNew ? .new : .any
     change.milliseconds = lifetime?.wholeMilliseconds ?? 0
     // A rehearsal compares the partition keys, and shows `slotCheck` an id with a hash tag.
-    if !isNew && schema.clusterLayout.partitionField != nil || schema.layout.ids == .text && leader.checksSlots && key.name.hashTag != nil {
+    if !isNew && schema.clusterLayout.partitionField != nil
+      || schema.layout.ids == .text && leader.checksSlots && key.name.hashTag != nil
+    {
       change.needsRehearsal = true
     }
     return change
@@ -201,7 +214,9 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
 
   private func change(to record: Value, _ json: Bytes, at key: Key, old: Value?, final: Int) throws -> KeyChange {
     var change = KeyChange(key: key.name, action: .set(json), uniqueIndexes: schema.uniqueIndexes)
-    if schema.hasRules || leader.checksSlots { change.check = { [schema] db in try db.check(record, json, at: key, old: old, schema) } }
+    if schema.hasRules || leader.checksSlots {
+      change.check = { [schema] db in try db.check(record, json, at: key, old: old, schema) }
+    }
     if schema.versions.isReversible { schema.versions.require(final: final, for: &change) }
     guard schema.hasReferences else { return change }
     change.needsRehearsal = leader.checksSlots
@@ -225,8 +240,8 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   private func checkUniqueHere(_ json: Bytes, at key: Bytes) async throws {
     try await collection.search(.leader) { [schema] view in
       view.warn(
-        "The leader does not enforce the unique indexes \(schema.uniqueIndexes) of '\(schema.layout.name)': it runs another version of the "
-          + "program. Until it does, concurrent writes can create duplicates.")
+        "The leader does not enforce the unique indexes \(schema.uniqueIndexes) of '\(schema.layout.name)': it runs "
+          + "another version of the program. Until it does, concurrent writes can create duplicates.")
       try view.checkUnique(json, id: key.withKeyspaceBytes(schema.layout.id) ?? [])
     }
   }

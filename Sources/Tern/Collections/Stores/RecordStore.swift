@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// The awaited calls of a collection, for one place where its records can be: `NodeRecordStore` or `ClusterRecordStore`.
+/// The awaited calls of a collection, for one place where its records can be: `NodeRecordStore` or
+/// `ClusterRecordStore`.
 ///
 /// A mirror's switch can move the records at any time, so a store only lasts for one call.
 protocol RecordStore<Value> {
@@ -14,13 +15,17 @@ protocol RecordStore<Value> {
   )
     async throws -> RecordPage<Value>
   /// A page with the stored JSON.
-  nonisolated(nonsending) func latestRows(of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?) async throws
+  nonisolated(nonsending) func latestRows(of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?)
+    async throws
     -> FoundRows
   nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int
-  nonisolated(nonsending) func aggregate<Result>(_ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency) async throws
+  nonisolated(nonsending) func aggregate<Result>(
+    _ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency
+  ) async throws
     -> Result
   nonisolated(nonsending) func page<Page: Collection<Value>, Related>(
-    _ wanted: RecordAggregate<Value, Page>, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
+    _ wanted: RecordAggregate<Value, Page>, including relation: RecordRelation<Value, Related>,
+    _ consistency: ReadConsistency
   ) async throws -> (page: Page, related: [Related])
   nonisolated(nonsending) func nextUpdate(of observer: QueryObserver<Value>) async throws -> LiveQuery<Value>.Update?
 
@@ -34,7 +39,9 @@ protocol RecordStore<Value> {
   /// For a type to which no other refers.
   nonisolated(nonsending) func delete(_ id: Value.ID) async throws -> Bool
   nonisolated(nonsending) func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool
-  nonisolated(nonsending) func update(_ query: RecordQuery<Value>, at site: CallSite, _ change: (inout Value) throws -> Void) async throws
+  nonisolated(nonsending) func update(
+    _ query: RecordQuery<Value>, at site: CallSite, _ change: (inout Value) throws -> Void
+  ) async throws
     -> Int
   nonisolated(nonsending) func delete(_ query: RecordQuery<Value>, at site: CallSite) async throws -> Int
 
@@ -47,7 +54,8 @@ protocol RecordStore<Value> {
 }
 
 extension RecordCollection {
-  /// The one place that chooses a store. After a switch or a return during the call, `body` runs again with the other one.
+  /// The one place that chooses a store. After a switch or a return during the call, `body` runs again with the other
+  /// one.
   ///
   /// - Parameter meter: ends with the call
   nonisolated(nonsending) func withStore<Result>(
@@ -58,7 +66,8 @@ extension RecordCollection {
     defer { withExtendedLifetime(self) { meter?.end() } }
     // `route` would begin in the same way, with three more asynchronous frames.
     if let queue: QueueHandle = try unswitchedQueue {
-      do { return try await body(NodeRecordStore(collection: self, queue: queue, meter: meter)) } catch let error as TernError
+      do { return try await body(NodeRecordStore(collection: self, queue: queue, meter: meter)) } catch let error
+        as TernError
         where error.isRedirection
       {
       }

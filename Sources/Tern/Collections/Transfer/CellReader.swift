@@ -18,7 +18,9 @@ indirect enum CellKind {
 
   init(_ type: Any.Type) {
     if let container = type as? any FieldContainer.Type {
-      self = type is any ExpressibleByNilLiteral.Type ? CellKind(container.containedType) : .list(of: CellKind(container.containedType))
+      self =
+        type is any ExpressibleByNilLiteral.Type
+        ? CellKind(container.containedType) : .list(of: CellKind(container.containedType))
       return
     }
     let known: [(type: Any.Type, kind: CellKind)] = [
@@ -27,7 +29,9 @@ indirect enum CellKind {
       (CodingKind.decimalType, .real(CodingKind.decimalType, exactDigits: 38)),
       (Date.self, .date), (Data.self, .data), (Bytes.self, .bytes),
     ]
-    self = known.first { $0.type == type }?.kind ?? (type is any FixedWidthInteger.Type ? .integer : .other(type as? any Decodable.Type))
+    self =
+      known.first { $0.type == type }?.kind
+      ?? (type is any FixedWidthInteger.Type ? .integer : .other(type as? any Decodable.Type))
   }
 
   var hasBytes: Bool {
@@ -91,9 +95,11 @@ struct CellReader {
     case (.string, .text): json += document.text(at: index)
     case (.string, _):
       let isPlain: Bool = !document.tokens[index].isComplex
-      let text: [UInt8] = isPlain ? Array(document.text(at: index, inset: 1)) : Array(try document.value(String.self, at: index).utf8)
+      let text: [UInt8] =
+        isPlain ? Array(document.text(at: index, inset: 1)) : Array(try document.value(String.self, at: index).utf8)
       try append(text, as: kind, to: &json)
-    case (.integer, .date), (.real, .date), (.integer, .boolean): try append(Array(document.text(at: index)), as: kind, to: &json)
+    case (.integer, .date), (.real, .date), (.integer, .boolean):
+      try append(Array(document.text(at: index)), as: kind, to: &json)
     case (.integer, .real), (.real, .real):
       json += document.text(at: index)
       noteRounding(of: document.text(at: index), as: kind)
@@ -193,11 +199,17 @@ struct CellReader {
       json += String(isTrue).utf8
     case .data, .bytes:
       guard let bytes: [UInt8] = Self.bytea(text[...]) else { return RowText.append(quoting: text, to: &json) }
-      if case .data = kind { json += try RecordJSON.encode(Data(bytes)) } else { json += try RecordJSON.encode(Bytes(bytes)) }
+      if case .data = kind {
+        json += try RecordJSON.encode(Data(bytes))
+      } else {
+        json += try RecordJSON.encode(Bytes(bytes))
+      }
     case .list(let element):
       if let bytes: [UInt8] = Self.bytea(word) {
         json += try RecordJSON.encode(bytes)
-      } else if word.first == UInt8(ascii: "["), let document: JSONDocument = word.withUnsafeBytes({ try? JSONDocument($0) }) {
+      } else if word.first == UInt8(ascii: "["),
+        let document: JSONDocument = word.withUnsafeBytes({ try? JSONDocument($0) })
+      {
         try append(0, of: document, as: kind, to: &json)
       } else {
         try append(array: &word, of: element, to: &json)
@@ -216,7 +228,9 @@ struct CellReader {
     let nested: [UInt8] = isNested ? withDeclaredNames(text, as: type) : text
     let forms: [[UInt8]] = isNested ? [nested, quoted] : [quoted, text]
     if let form: [UInt8] = forms.first(where: { Self.decodes($0, as: type) }) { return form }
-    if let value = WrittenValue.parse(Array(RowText.trimmed(text[...])), as: type) as? any Encodable { return try RecordJSON.encode(value) }
+    if let value = WrittenValue.parse(Array(RowText.trimmed(text[...])), as: type) as? any Encodable {
+      return try RecordJSON.encode(value)
+    }
     // The decoder names the inner field.
     if isNested, text.withUnsafeBytes({ try? JSONDocument($0) }) != nil { return nested }
     throw Malformed("is not \(WrittenValue.expectation(of: type))")
@@ -273,7 +287,11 @@ struct CellReader {
         let text: ArraySlice<UInt8> = rest.prefix { !",{}".utf8.contains($0) }
         guard !text.isEmpty else { throw Self.notAList }
         rest = rest[text.endIndex...]
-        if text.elementsEqual("NULL".utf8) { json += "null".utf8 } else { try append(Array(text), as: element, to: &json) }
+        if text.elementsEqual("NULL".utf8) {
+          json += "null".utf8
+        } else {
+          try append(Array(text), as: element, to: &json)
+        }
       }
     }
     json.append(UInt8(ascii: "]"))

@@ -30,7 +30,8 @@ struct DateSpelling {
 
   private static let invalid = Malformed("is not a date such as 2026-03-01 or 2026-03-01 12:30:00+01")
   private static let months: [String] = [
-    "january", "february", "march", "april", "may", "june", "july", "august", "september", "october", "november", "december",
+    "january", "february", "march", "april", "may", "june", "july", "august", "september", "october", "november",
+    "december",
   ]
 
   mutating func setZone(_ name: String) throws(Malformed) {
@@ -49,7 +50,9 @@ struct DateSpelling {
   /// - Parameter warn: hears of a century that was assumed
   func json(of bytes: ArraySlice<UInt8>, warn: (String) -> Void) throws -> [UInt8] {
     let word = String(decoding: bytes, as: UTF8.self)
-    if word == "infinity" || word == "-infinity" { return try RecordJSON.encode(word == "infinity" ? Date.distantFuture : .distantPast) }
+    if word == "infinity" || word == "-infinity" {
+      return try RecordJSON.encode(word == "infinity" ? Date.distantFuture : .distantPast)
+    }
     if !bytes.dropFirst().contains(UInt8(ascii: "-")), let number = Double(word) { return try json(ofUnixTime: number) }
     // Tern writes years before 0 and after 9999 like this.
     if word.hasSuffix("Z"), word.contains("T"), word.hasPrefix("-") || word.prefix(5).allSatisfy(\.isNumber) {
@@ -67,12 +70,13 @@ struct DateSpelling {
   private func json(ofUnixTime number: Double) throws -> [UInt8] {
     guard form == .unix || form == .unixMilliseconds else {
       throw Malformed(
-        "is ambiguous, since a number shows neither its unit nor its epoch. In a spreadsheet, format the column as dates. "
-          + "For a time since 1970, \(advice.unixTime)")
+        "is ambiguous, since a number shows neither its unit nor its epoch. In a spreadsheet, format the column as "
+          + "dates. For a time since 1970, \(advice.unixTime)")
     }
     let seconds: Double = form == .unix ? number : number / 1000
     guard seconds.magnitude < 1e11 else { throw Malformed("is thousands of years away: check its unit") }
-    return try RecordJSON.encode(Date(timeIntervalSinceReferenceDate: seconds - Date.timeIntervalBetween1970AndReferenceDate))
+    return try RecordJSON.encode(
+      Date(timeIntervalSinceReferenceDate: seconds - Date.timeIntervalBetween1970AndReferenceDate))
   }
 
   /// Days since 1970.
@@ -82,7 +86,9 @@ struct DateSpelling {
       let digits: ArraySlice<UInt8> = text.digits(atMost: 4)
       guard digits.isEmpty else { return (DateText.value(of: digits), digits.count) }
       let name: String = text.letters()
-      guard name.count >= 3, let month: Int = Self.months.firstIndex(where: { $0.hasPrefix(name) }) else { throw Self.invalid }
+      guard name.count >= 3, let month: Int = Self.months.firstIndex(where: { $0.hasPrefix(name) }) else {
+        throw Self.invalid
+      }
       return (Int64(month + 1), 0)
     }
     let first: (value: Int64, width: Int) = try part()
@@ -122,14 +128,16 @@ struct DateSpelling {
   }
 
   private static func days(_ year: Int64, _ month: Int64, _ day: Int64) throws(Malformed) -> Int64 {
-    guard (1...12).contains(month), case let days = CivilTime.days(year: year, month: month, day: day), CivilTime(days: days).day == day
+    guard (1...12).contains(month), case let days = CivilTime.days(year: year, month: month, day: day),
+      CivilTime(days: days).day == day
     else { throw Malformed("is not a day of the calendar") }
     return days
   }
 
   /// Seconds since midnight.
   private static func time(_ text: inout DateText, fraction: inout String) throws(Malformed) -> Int64 {
-    guard text.skip(anyOf: "Tt, "), var hour: Int64 = text.number(upTo: 23), text.skip(":"), let minute: Int64 = text.number(upTo: 59)
+    guard text.skip(anyOf: "Tt, "), var hour: Int64 = text.number(upTo: 23), text.skip(":"),
+      let minute: Int64 = text.number(upTo: 59)
     else { throw invalid }
     var second: Int64 = 0
     if text.skip(":") {
@@ -150,7 +158,9 @@ struct DateSpelling {
 
   private static func offset(_ text: inout DateText) throws(Malformed) -> Int64 {
     let name: String = text.letters()
-    guard ["", "z", "utc", "gmt"].contains(name) else { throw Malformed("has an ambiguous time zone: write an offset such as +01:00") }
+    guard ["", "z", "utc", "gmt"].contains(name) else {
+      throw Malformed("has an ambiguous time zone: write an offset such as +01:00")
+    }
     if text.rest.isEmpty, !name.isEmpty { return 0 }
     let sign: Int64 = text.skip("-") ? -1 : 1
     guard sign < 0 || text.skip("+"), let hours: Int64 = text.number(upTo: 18) else { throw invalid }
@@ -178,7 +188,9 @@ private struct DateText {
 
   static func value(of digits: ArraySlice<UInt8>) -> Int64 { digits.reduce(0) { $0 * 10 + Int64($1 & 15) } }
 
-  mutating func digits(atMost count: Int) -> ArraySlice<UInt8> { take(rest.prefix(count).prefix(while: NumberSpelling.isDigit)) }
+  mutating func digits(atMost count: Int) -> ArraySlice<UInt8> {
+    take(rest.prefix(count).prefix(while: NumberSpelling.isDigit))
+  }
 
   /// One or two digits.
   mutating func number(upTo limit: Int64) -> Int64? {
@@ -187,9 +199,13 @@ private struct DateText {
   }
 
   /// In lower case.
-  mutating func letters() -> String { String(decoding: take(rest.prefix { ($0 | 32) &- 97 < 26 }), as: UTF8.self).lowercased() }
+  mutating func letters() -> String {
+    String(decoding: take(rest.prefix { ($0 | 32) &- 97 < 26 }), as: UTF8.self).lowercased()
+  }
 
-  mutating func skip(_ character: Unicode.Scalar) -> Bool { rest.first == UInt8(ascii: character) && rest.popFirst() != nil }
+  mutating func skip(_ character: Unicode.Scalar) -> Bool {
+    rest.first == UInt8(ascii: character) && rest.popFirst() != nil
+  }
 
   @discardableResult
   mutating func skip(anyOf characters: String) -> Bool { !take(rest.prefix { characters.utf8.contains($0) }).isEmpty }

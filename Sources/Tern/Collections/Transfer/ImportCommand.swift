@@ -22,7 +22,8 @@ struct ImportCommand {
     CommandSpec(
       "IMPORT", arity: -5, flags: [.write, .denyOOM, .noScript], group: .generic, since: "7.0.0",
       summary: "Stores a batch of rows for tern-server --import.", complexity: "O(M log N) for M rows",
-      arguments: [.init("collection", .string), .init("name", .string), .init("argument", .string, multiple: true)], handler: run)
+      arguments: [.init("collection", .string), .init("name", .string), .init("argument", .string, multiple: true)],
+      handler: run)
   }
 
   private static let rowsMax: Int = 1000
@@ -73,9 +74,12 @@ struct ImportCommand {
   private mutating func perform(_ verb: String, in db: borrowing Writer) throws -> Mark {
     let key: Bytes = markKey
     if verb == "RESET" { for name in [key, deferredKey] { _ = db.delete(name) } }
-    var mark: Mark = try db.get(key, as: Bytes.self)?.array.withUnsafeBytes { try RecordJSON.decode(Mark.self, from: $0) } ?? Mark()
+    var mark: Mark =
+      try db.get(key, as: Bytes.self)?.array.withUnsafeBytes { try RecordJSON.decode(Mark.self, from: $0) } ?? Mark()
     if verb == "RESET" || verb == "STATUS", position == call.count { return mark }
-    guard verb == "AFTER", let start = Int(try word()), (0..<Int.max / 2).contains(start) else { throw CommandError.syntax }
+    guard verb == "AFTER", let start = Int(try word()), (0..<Int.max / 2).contains(start) else {
+      throw CommandError.syntax
+    }
     let (before, after): (String, String) = (try word(), try word())
     try readOptions()
     let count: Int = (call.count - position) / 2
@@ -83,7 +87,8 @@ struct ImportCommand {
     // The batch was sent again after its reply was lost.
     if mark.rows >= start + count { return mark }
     guard mark.rows == start, mark.hash == before else {
-      throw CommandError("ERR the batch does not continue the import: a failover has undone rows, or the import runs twice")
+      throw CommandError(
+        "ERR the batch does not continue the import: a failover has undone rows, or the import runs twice")
     }
     batch.firstNewID = mark.firstNewID
     batch.warnings = mark.warnings ?? ImportWarnings()

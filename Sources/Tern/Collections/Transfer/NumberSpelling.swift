@@ -1,10 +1,12 @@
 internal import TernEngine
 
-/// Reads numbers with either decimal mark and with groups of digits. It keeps all digits, and refuses a number that has two meanings.
+/// Reads numbers with either decimal mark and with groups of digits. It keeps all digits, and refuses a number that has
+/// two meanings.
 struct NumberSpelling {
   /// The decimal mark that the user has named.
   var mark: Character?
-  /// Whether `1.234` is a fraction. That holds in JSON and between commas, since spreadsheets with a decimal comma use other delimiters.
+  /// Whether `1.234` is a fraction. That holds in JSON and between commas, since spreadsheets with a decimal comma use
+  /// other delimiters.
   var expectsPoint: Bool = true
   var advice: ImportAdvice = .commandLine
 
@@ -23,15 +25,24 @@ struct NumberSpelling {
     let isNegative: Bool = amount.isNegative
     let exponent: Substring = text.drop { $0 != "e" && $0 != "E" }
     text = text[..<exponent.startIndex]
-    guard exponent.isEmpty || Int(exponent.dropFirst()) != nil, text.utf8.contains(where: Self.isDigit) else { throw Self.invalid }
-    if isInteger, !exponent.isEmpty { throw Malformed("may have been rounded by a spreadsheet: write all of its digits") }
-    let mark: Character? = if let named: Character = self.mark { named } else { try decimalMark(in: text, isInteger: isInteger) }
+    guard exponent.isEmpty || Int(exponent.dropFirst()) != nil, text.utf8.contains(where: Self.isDigit) else {
+      throw Self.invalid
+    }
+    if isInteger, !exponent.isEmpty {
+      throw Malformed("may have been rounded by a spreadsheet: write all of its digits")
+    }
+    let mark: Character? =
+      if let named: Character = self.mark { named } else { try decimalMark(in: text, isInteger: isInteger) }
     let whole: Substring = text.prefix { $0 != mark }
     let fraction: Substring = text[whole.endIndex...].dropFirst()
-    guard let digits: Substring = Self.ungrouped(whole)?.drop(while: { $0 == "0" }), fraction.utf8.allSatisfy(Self.isDigit) else {
+    guard let digits: Substring = Self.ungrouped(whole)?.drop(while: { $0 == "0" }),
+      fraction.utf8.allSatisfy(Self.isDigit)
+    else {
       throw self.mark.map { Malformed("is not a number with the decimal mark '\($0)'") } ?? Self.invalid
     }
-    return ArraySlice("\(isNegative ? "-" : "")\(digits.isEmpty ? "0" : digits)\(fraction.isEmpty ? "" : ".")\(fraction)\(exponent)".utf8)
+    return ArraySlice(
+      "\(isNegative ? "-" : "")\(digits.isEmpty ? "0" : digits)\(fraction.isEmpty ? "" : ".")\(fraction)\(exponent)"
+        .utf8)
   }
 
   /// A shortcut for the usual numbers.
@@ -45,7 +56,8 @@ struct NumberSpelling {
   }
 
   private func decimalMark(in text: Substring, isInteger: Bool) throws(Malformed) -> Character? {
-    guard let last: Character = text.last(where: { $0 == "." || $0 == "," }), text.count(where: { $0 == last }) == 1 else { return nil }
+    guard let last: Character = text.last(where: { $0 == "." || $0 == "," }), text.count(where: { $0 == last }) == 1
+    else { return nil }
     guard Self.ungrouped(text) != nil, last == "," || isInteger || !expectsPoint else { return last }
     throw Malformed("is ambiguous, since '\(last)' may mark decimals or thousands: \(advice.decimalMark)")
   }
@@ -54,7 +66,8 @@ struct NumberSpelling {
   private static func ungrouped(_ text: Substring) -> String? {
     guard let separator: Character = text.first(where: { !$0.utf8.allSatisfy(isDigit) }) else { return String(text) }
     let groups: [Substring] = text.split(separator: separator, omittingEmptySubsequences: false)
-    guard ".,' \u{A0}\u{202F}\u{2019}".contains(separator), text.first != "0", (1...3).contains(groups.first?.count ?? 0),
+    guard ".,' \u{A0}\u{202F}\u{2019}".contains(separator), text.first != "0",
+      (1...3).contains(groups.first?.count ?? 0),
       groups.dropFirst().allSatisfy({ $0.count == 3 }), groups.allSatisfy({ $0.utf8.allSatisfy(isDigit) })
     else { return nil }
     return groups.joined()

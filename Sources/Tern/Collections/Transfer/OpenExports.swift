@@ -1,7 +1,8 @@
 internal import TernEngine
 internal import TernIndex
 
-/// RECORDS EXPORT, and the snapshots that it keeps between its pages: at most one for each connection. Used under the node's lock.
+/// RECORDS EXPORT, and the snapshots that it keeps between its pages: at most one for each connection. Used under the
+/// node's lock.
 ///
 /// Like any read, the first page is answered only when its data are committed. Later pages read the same snapshot.
 final class OpenExports: MemoryKeeper {
@@ -30,13 +31,16 @@ final class OpenExports: MemoryKeeper {
     ]
     return CommandSpec(
       "EXPORT", arity: -3, flags: [.readonly, .noScript, .noMulti], group: .generic, since: "7.0.0",
-      summary: "Returns a page of the records of one moment, for tern-server --export.", complexity: "O(log N) for each page",
+      summary: "Returns a page of the records of one moment, for tern-server --export.",
+      complexity: "O(log N) for each page",
       arguments: arguments, handler: run)
   }
 
   private static func run(_ call: Call) throws(CommandError) {
     let schema: any InspectedSchema = try RecordCommands.schema(call)
-    guard call.mayReadOnSnapshot else { throw CommandError("ERR an export needs a connection; in Swift, use exportJSONLines") }
+    guard call.mayReadOnSnapshot else {
+      throw CommandError("ERR an export needs a connection; in Swift, use exportJSONLines")
+    }
     let isDeclared: Bool = call.count > 3 && call.is(3, "DECLARED")
     var rest: Int = isDeclared ? 4 : 3
     var words: [[UInt8]] = []
@@ -74,7 +78,10 @@ final class OpenExports: MemoryKeeper {
     }
     guard let export: Export = bySession[session], export.schema === schema,
       let view = IndexView(export.snapshot, schema: schema, now: export.snapshot.time)
-    else { throw CommandError("ERR the export has lost its snapshot, by a new connection, a long pause or lack of memory: start it again") }
+    else {
+      throw CommandError(
+        "ERR the export has lost its snapshot, by a new connection, a long pause or lack of memory: start it again")
+    }
     bySession[session]?.usedAt = call.engine.dataTime
     let (records, next): ([RESPValue.KeyValue], [UInt8]?) = try schema.exportPage(
       from: request.cursor ?? [], isDeclared: request.isDeclared, matching: request.query, in: view)
@@ -87,7 +94,8 @@ final class OpenExports: MemoryKeeper {
     let share: Int = engine.settings.memory.bytesMax / 4
     let keepsTooMuch: Bool = share > 0 && engine.retiredBytes > share
     for (session, export) in bySession.sorted(by: { $0.key < $1.key }) {
-      let isAbandoned: Bool = engine.sessions[session] == nil || engine.dataTime - export.usedAt > Self.idleMillisecondsMax
+      let isAbandoned: Bool =
+        engine.sessions[session] == nil || engine.dataTime - export.usedAt > Self.idleMillisecondsMax
       if isAbandoned || keepsTooMuch { end(session, in: engine) }
     }
     return 0

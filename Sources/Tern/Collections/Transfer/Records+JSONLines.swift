@@ -3,16 +3,16 @@ internal import TernEngine
 internal import TernIndex
 
 extension RecordCollection {
-  /// Adds a record for each line of JSON, in short transactions. It reads exports, and PostgreSQL's names, dates and bytes, and skips empty
-  /// lines. A line without its integer id or UUID gets a new one. See <doc:ImportAndExport>.
+  /// Adds a record for each line of JSON, in short transactions. It reads exports, and PostgreSQL's names, dates and
+  /// bytes, and skips empty lines. A line without its integer id or UUID gets a new one. See <doc:ImportAndExport>.
   ///
   /// - Parameters:
   ///   - options: how names and ambiguous values are read, and what happens to records that exist.
   ///   - migration: a name under which the progress is stored with each batch. A call with that name continues after
   ///     the lines that were imported, and does nothing after the migration has finished.
   /// - Returns: the number of lines that are not empty; for a migration, that of all its calls.
-  /// - Throws: ``TernError/Code/notConvertible`` for a line that does not fit the type; as `insertInBatches`. The message names the line.
-  ///   Earlier batches stay.
+  /// - Throws: ``TernError/Code/notConvertible`` for a line that does not fit the type; as `insertInBatches`. The
+  ///   message names the line. Earlier batches stay.
   @discardableResult
   public nonisolated(nonsending) func importJSONLines<Lines: AsyncSequence>(
     _ lines: Lines, options: ImportOptions = ImportOptions(), migration: String? = nil,
@@ -85,8 +85,8 @@ extension RecordCollection {
 }
 
 extension RecordSelecting {
-  /// Writes the matching records of one moment as lines of JSON, with their lifetimes and the fields that this type does not know. It reads
-  /// a snapshot, as ``RecordStream`` does. See <doc:ImportAndExport>.
+  /// Writes the matching records of one moment as lines of JSON, with their lifetimes and the fields that this type
+  /// does not know. It reads a snapshot, as ``RecordStream`` does. See <doc:ImportAndExport>.
   ///
   /// - Parameter write: gets some whole lines at a time, in UTF-8.
   /// - Returns: the number of records.

@@ -9,8 +9,8 @@ internal import TernEngine
 
 /// Converts the rows of an import to the JSON that the record's own decoder then checks.
 ///
-/// A row describes the type as it is declared now, and a column without a field is an error. Only a line of JSON that names its version is
-/// taken as a stored record, with its migrations and its unknown fields.
+/// A row describes the type as it is declared now, and a column without a field is an error. Only a line of JSON that
+/// names its version is taken as a stored record, with its migrations and its unknown fields.
 struct RowConverter {
   struct Row {
     var json: [UInt8] = []
@@ -88,7 +88,8 @@ struct RowConverter {
   }
 
   private mutating func convert(_ document: JSONDocument, bytes: Int, line: Int) throws -> Row {
-    let isStored: Bool = fields.isEmpty || !cells.isCSV && document.mayHaveVersions && document.member(VersionField.key, of: 0) != nil
+    let isStored: Bool =
+      fields.isEmpty || !cells.isCSV && document.mayHaveVersions && document.member(VersionField.key, of: 0) != nil
     rowNumber += 1
     var row = Row(line: line, idField: idField)
     cells.remarks.texts.removeAll()
@@ -101,7 +102,9 @@ struct RowConverter {
       case .dropped: break
       case .expiry: row.expiry = try expiry(member, of: document)
       case .version:
-        guard !isStored, document.tokens[member].kind != .null, try document.value(String.self, at: member) != "\(version)" else { break }
+        guard !isStored, document.tokens[member].kind != .null,
+          try document.value(String.self, at: member) != "\(version)"
+        else { break }
         throw Malformed("the row does not have version \(version) of the type: only JSON lines can be migrated")
       case .field(let number) where !isStored || renames.contains(where: { $0.column == name }):
         let reader: CellReader = columnReaders.isEmpty ? cells : columnReaders[name] ?? cells
@@ -140,7 +143,8 @@ struct RowConverter {
     } else {
       row.json += field.key
       do { try reader.append(member, of: document, as: field.kind, to: &row.json) } catch let error as Malformed {
-        let text: [UInt8] = (try? Array(document.value(String.self, at: member).utf8)) ?? Array(document.text(at: member))
+        let text: [UInt8] =
+          (try? Array(document.value(String.self, at: member).utf8)) ?? Array(document.text(at: member))
         // PostgreSQL prints this for the null of a JSON column.
         guard cells.isCSV, field.column.isOptional, field.kind.mayBeJSON, text.elementsEqual("null".utf8) else {
           throw Malformed("\(field.column.name): '\(readable(text))' \(error)")
@@ -188,7 +192,8 @@ struct RowConverter {
     return Malformed("\(column): there is no such field among \(names): \(advice.renameOrIgnore(column))")
   }
 
-  /// A stored record as a line of an export. It names its version unless an import would read it unchanged without that.
+  /// A stored record as a line of an export. It names its version unless an import would read it unchanged without
+  /// that.
   mutating func line(of json: [UInt8], expiry: Int64?) -> [UInt8] {
     let imported: [UInt8]? = json.withUnsafeBytes { try? convert($0, lineNumber: 0).json }
     return RowText.line(of: json, namesVersion: imported != json, expiry: expiry)

@@ -3,18 +3,21 @@ internal import TernIndex
 internal import TernNode
 
 extension RecordCollection where Value: Versioned {
-  /// Declares that the deploy of a ``Reversible`` type will not be rolled back. From then on, all instances store its records in the new
-  /// form. Call it once, on any instance; repeating it does no harm. See <doc:Evolving>.
+  /// Declares that the deploy of a ``Reversible`` type will not be rolled back. From then on, all instances store its
+  /// records in the new form. Call it once, on any instance; repeating it does no harm. See <doc:Evolving>.
   ///
   /// - Parameters:
   ///   - version: the type's own, or an earlier one of its chain. The final version never decreases.
-  ///   - force: skips the check of the other instances. It is needed where Tern does not know them: with sentinels, with plain replicas,
-  ///     and on a Redis Cluster.
-  /// - Throws: ``TernError/Code/refused`` with the instance's name if one cannot read the version, does not answer, or does not report
-  ///   its versions; ``TernError/Code/configuration`` if the type has no such version; the errors of `transaction`.
+  ///   - force: skips the check of the other instances. It is needed where Tern does not know them: with sentinels,
+  ///     with plain replicas, and on a Redis Cluster.
+  /// - Throws: ``TernError/Code/refused`` with the instance's name if one cannot read the version, does not answer, or
+  ///   does not report its versions; ``TernError/Code/configuration`` if the type has no such version; the errors of
+  ///   `transaction`.
   public func finalizeVersion(_ version: Int = Value.version, force: Bool = false) async throws {
     let name: String = schema.layout.name
-    guard version >= 1, version <= Value.version else { throw TernError(.configuration, "\(Value.self) has no version \(version)") }
+    guard version >= 1, version <= Value.version else {
+      throw TernError(.configuration, "\(Value.self) has no version \(version)")
+    }
     guard try await finalVersion() < version else { return }
     try await withStore { store in
       if let obstacle: String = try await store.obstacle(toVersion: version), !force {
@@ -26,8 +29,8 @@ extension RecordCollection where Value: Versioned {
 }
 
 extension RecordCollection {
-  /// The version in which this instance stores new records. It is that of the type, unless the type is ``Reversible`` and its version is
-  /// not final yet. Use it to enable features that need the new form.
+  /// The version in which this instance stores new records. It is that of the type, unless the type is ``Reversible``
+  /// and its version is not final yet. Use it to enable features that need the new form.
   ///
   /// - Throws: the errors of `Leader.run`.
   public func storedVersion() async throws -> Int {
@@ -66,7 +69,8 @@ extension RecordVersions {
     return Self.final(in: key.array.withUnsafeBytes { snapshot.published.data.reader(of: 0).entry($0) })
   }
 
-  /// Makes a change depend on the final version. If that differs, the change is rehearsed, and its check returns to `withFinal`.
+  /// Makes a change depend on the final version. If that differs, the change is rehearsed, and its check returns to
+  /// `withFinal`.
   func require(final assumed: Int, for change: inout KeyChange) {
     change.dependency = (key, assumed > 1 ? Bytes(assumed) : nil)
     if assumed < current, !change.uniqueIndexes.isEmpty { change.uniqueIndexes = qualified(change.uniqueIndexes) }

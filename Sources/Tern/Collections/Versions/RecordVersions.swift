@@ -5,8 +5,9 @@ internal import TernQuorum
 
 /// The versions in which a record type can be stored.
 ///
-/// The *final* version chooses among them. It is an ordinary key, so replicas, backups and mirrors get it in order with the records. Each
-/// write of a ``Reversible`` type depends on that key, and the leader checks it like any other condition.
+/// The *final* version chooses among them. It is an ordinary key, so replicas, backups and mirrors get it in order with
+/// the records. Each write of a ``Reversible`` type depends on that key, and the leader checks it like any other
+/// condition.
 final class RecordVersions: Sendable {
   /// The version of the type.
   let current: Int
@@ -26,7 +27,8 @@ final class RecordVersions: Sendable {
   /// The version in which new records are stored.
   func stored(final: Int) -> Int { final >= current ? current : older.first { $0 <= final } ?? older.last ?? current }
 
-  /// Anything but a number counts as 1. That can refuse a write, but never stores a record that an instance cannot read.
+  /// Anything but a number counts as 1. That can refuse a write, but never stores a record that an instance cannot
+  /// read.
   static func final(in value: Bytes?) -> Int { max(1, value?.as(Int.self) ?? 1) }
 
   static func final(in entry: Entry?) -> Int {
@@ -37,12 +39,14 @@ final class RecordVersions: Sendable {
   /// The final version in a node's data.
   func final(in engine: Engine) -> Int { Self.final(in: engine.database(0).peek(key)) }
 
-  /// The final version for a closure that writes a record; `current` if it does not matter. The key does not count as one of the closure's
-  /// own, which would put it into a second slot.
+  /// The final version for a closure that writes a record; `current` if it does not matter. The key does not count as
+  /// one of the closure's own, which would put it into a second slot.
   @inline(__always)
   func final(for db: borrowing Writer) -> Int {
     guard isReversible else { return current }
-    if let watch: KeyWatch = db.reader.direct.watch, !watch.dependencies.contains(key) { watch.dependencies.append(key) }
+    if let watch: KeyWatch = db.reader.direct.watch, !watch.dependencies.contains(key) {
+      watch.dependencies.append(key)
+    }
     return final(in: db.database.engine)
   }
 
@@ -51,8 +55,8 @@ final class RecordVersions: Sendable {
     Self.final(in: try await leader.run(.command("MGET", key))[0].bytes)
   }
 
-  /// Names unique indexes so that only a leader with the same version checks them for the sender. An older leader can read a record in
-  /// the old form, but its indexes of the same names may have other values.
+  /// Names unique indexes so that only a leader with the same version checks them for the sender. An older leader can
+  /// read a record in the old form, but its indexes of the same names may have other values.
   func qualified(_ uniqueIndexes: String) -> String { "\(uniqueIndexes) of version \(current)" }
 }
 
@@ -64,9 +68,13 @@ extension NamedSchema {
 extension RecordSchema {
   /// A record in the new form would stop the queries of old instances, now or after a rollback.
   func objection(toStoring entry: Entry, at place: DerivedPlace) -> String? {
-    guard versions.isReversible, entry.type == .string, entry.stringCount <= DocumentLayout.documentBytesMax else { return nil }
+    guard versions.isReversible, entry.type == .string, entry.stringCount <= DocumentLayout.documentBytesMax else {
+      return nil
+    }
     let stored: Int = versions.stored(final: RecordVersions.final(in: versions.key.array.withUnsafeBytes(place.entry)))
-    guard stored < version, let written: Int = entry.withStringBytes({ try? JSONDocument($0).version(at: 0) }), written > stored else {
+    guard stored < version, let written: Int = entry.withStringBytes({ try? JSONDocument($0).version(at: 0) }),
+      written > stored
+    else {
       return nil
     }
     return "has tern:version \(written), which is not final"
@@ -77,12 +85,15 @@ extension CollectionStatus {
   /// The collections that are declared in an engine. It decodes at most one record of each.
   static func all(in engine: Engine) -> [CollectionStatus] {
     engine.derived.followers.compactMap { follower in
-      guard let view = IndexView(engine, where: { $0 === follower }), let versions = (view.set.schema as? any NamedSchema)?.versions else {
+      guard let view = IndexView(engine, where: { $0 === follower }),
+        let versions = (view.set.schema as? any NamedSchema)?.versions
+      else {
         return nil
       }
       let final: Int = versions.final(in: engine)
       var status = CollectionStatus(
-        name: view.set.layout.name, version: versions.current, storedVersion: versions.stored(final: final), finalVersion: final)
+        name: view.set.layout.name, version: versions.current, storedVersion: versions.stored(final: final),
+        finalVersion: final)
       status.hasReferences = (view.set.schema as? any NamedSchema)?.hasReferences == true
       guard view.progress == nil else { return status }
       status.unreadableCount = view.unreadableCount

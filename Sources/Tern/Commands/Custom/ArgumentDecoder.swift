@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Reads arguments into a command's properties; see `ArgumentEncoder`. The first property that the type decodes is the first argument.
+/// Reads arguments into a command's properties; see `ArgumentEncoder`. The first property that the type decodes is the
+/// first argument.
 final class ArgumentDecoder: Decoder {
   private let name: String
   private let words: [Bytes]
@@ -43,7 +44,10 @@ final class ArgumentDecoder: Decoder {
         throw TernError(.newerVersion, "\(name) cannot read \(key.stringValue): \(error.message)")
       }
       throw self.error(
-        "cannot read '\(printable(bytes.array))' as \(key.stringValue) (\(type))\(bytes.first == UInt8(ascii: "{") ? ": " + RecordJSON.explain(error) : "")"
+        """
+        cannot read '\(printable(bytes.array))' as \(key.stringValue) \
+        (\(type))\(bytes.first == UInt8(ascii: "{") ? ": " + RecordJSON.explain(error) : "")
+        """
       )
     }
   }
@@ -67,7 +71,9 @@ private struct ArgumentFields<Key: CodingKey>: OptionalDecoding {
 
   func decode<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value {
     guard let bytes = decoder.argument(key) else {
-      guard let value = try Defaults.value(type, forKey: key, of: decoder.command, in: decoder) else { throw decoder.missing(key) }
+      guard let value = try Defaults.value(type, forKey: key, of: decoder.command, in: decoder) else {
+        throw decoder.missing(key)
+      }
       return value
     }
     guard Defaults.wrapsOptional(type) else { return try decoder.value(type, in: bytes, key) }
@@ -79,10 +85,14 @@ private struct ArgumentFields<Key: CodingKey>: OptionalDecoding {
     return try decoder.value(type, in: ArgumentEncoder.unescaped(bytes), key)
   }
 
-  func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<Other> {
+  func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<
+    Other
+  > {
     try superDecoder(forKey: key).container(keyedBy: type)
   }
-  func nestedUnkeyedContainer(forKey key: Key) throws -> any UnkeyedDecodingContainer { try superDecoder(forKey: key).unkeyedContainer() }
+  func nestedUnkeyedContainer(forKey key: Key) throws -> any UnkeyedDecodingContainer {
+    try superDecoder(forKey: key).unkeyedContainer()
+  }
   func superDecoder() throws -> any Decoder { decoder }
   func superDecoder(forKey key: Key) throws -> any Decoder {
     guard let bytes = decoder.argument(key) else { throw decoder.missing(key) }

@@ -2,9 +2,9 @@ internal import TernEngine
 
 /// A command's properties as arguments, in the order in which they are encoded, which is that of their declaration.
 ///
-/// An optional without a value is an empty argument, or left out at the end. To tell it from an empty value, an optional's value that is
-/// empty or begins with a backslash gets a backslash in front. A ``Default`` at the end is left out if it has its initial value, so that a
-/// leader whose version lacks the property accepts the call.
+/// An optional without a value is an empty argument, or left out at the end. To tell it from an empty value, an
+/// optional's value that is empty or begins with a backslash gets a backslash in front. A ``Default`` at the end is
+/// left out if it has its initial value, so that a leader whose version lacks the property accepts the call.
 final class ArgumentEncoder: Encoder {
   fileprivate var words: [Bytes]
   /// How many of `words` remain when absent values at the end are left out.
@@ -28,7 +28,8 @@ final class ArgumentEncoder: Encoder {
   static func words<Command: CustomCommand>(of command: Command) throws(TernError) -> [Bytes] {
     func isReadBack(_ encoder: ArgumentEncoder) -> Bool {
       ExactForm.restores(command) {
-        try ArgumentDecoder.decode(Command.self, name: Command.name, Array(encoder.words.prefix(encoder.neededCount).dropFirst()))
+        try ArgumentDecoder.decode(
+          Command.self, name: Command.name, Array(encoder.words.prefix(encoder.neededCount).dropFirst()))
       }
     }
     var encoder: ArgumentEncoder = try encoded(command, isExact: false)
@@ -49,7 +50,9 @@ final class ArgumentEncoder: Encoder {
     return words
   }
 
-  private static func encoded<Command: CustomCommand>(_ command: Command, isExact: Bool) throws(TernError) -> ArgumentEncoder {
+  private static func encoded<Command: CustomCommand>(_ command: Command, isExact: Bool) throws(TernError)
+    -> ArgumentEncoder
+  {
     let encoder = ArgumentEncoder(Command.name, isExact: isExact)
     do { try command.encode(to: encoder) } catch { throw TernError(encoding: Command.self, error) }
     guard encoder.isStructure else {

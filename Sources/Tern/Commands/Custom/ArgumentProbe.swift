@@ -1,14 +1,16 @@
 internal import TernEngine
 
-/// Finds out which arguments a command takes, by letting the type decode itself from example values. If the type rejects one of them, the
-/// arguments after it remain unknown.
+/// Finds out which arguments a command takes, by letting the type decode itself from example values. If the type
+/// rejects one of them, the arguments after it remain unknown.
 final class ArgumentProbe: Decoder {
   private(set) var arguments: [CustomCommandSpec.Argument] = []
   var codingPath: [any CodingKey] { [] }
   var userInfo: [CodingUserInfoKey: Any] { [:] }
 
   /// The arguments, and how many a call must have, as in `COMMAND INFO`.
-  static func examine<Command: CustomCommand>(_ type: Command.Type) -> (arguments: [CustomCommandSpec.Argument], arity: Int) {
+  static func examine<Command: CustomCommand>(_ type: Command.Type) -> (
+    arguments: [CustomCommandSpec.Argument], arity: Int
+  ) {
     let probe = ArgumentProbe()
     let isComplete = (try? Command(from: probe)) != nil
     let arguments = probe.arguments
@@ -19,7 +21,8 @@ final class ArgumentProbe: Decoder {
 
   fileprivate func note(_ key: some CodingKey, _ type: Any.Type, isOptional: Bool) {
     guard !arguments.contains(where: { $0.name == key.stringValue }) else { return }
-    arguments.append(.init(key.stringValue, (type as? any PlainValue.Type)?.argumentType ?? "string", isOptional: isOptional))
+    arguments.append(
+      .init(key.stringValue, (type as? any PlainValue.Type)?.argumentType ?? "string", isOptional: isOptional))
   }
 
   func container<Key: CodingKey>(keyedBy type: Key.Type) -> KeyedDecodingContainer<Key> {
@@ -49,7 +52,9 @@ private struct ProbedFields<Key: CodingKey>: OptionalDecoding {
     return nil
   }
 
-  func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<Other> {
+  func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<
+    Other
+  > {
     throw Unknown()
   }
   func nestedUnkeyedContainer(forKey key: Key) throws -> any UnkeyedDecodingContainer { throw Unknown() }
@@ -77,7 +82,9 @@ private struct ExampleDecoder: Decoder, SingleValueDecodingContainer {
     // The fields of a nested value are not arguments, so this probe's notes are discarded.
     KeyedDecodingContainer(ProbedFields(probe: ArgumentProbe()))
   }
-  func unkeyedContainer() throws -> any UnkeyedDecodingContainer { try ValueDecoder(reply: .bytes("[]")).unkeyedContainer() }
+  func unkeyedContainer() throws -> any UnkeyedDecodingContainer {
+    try ValueDecoder(reply: .bytes("[]")).unkeyedContainer()
+  }
   func singleValueContainer() -> any SingleValueDecodingContainer { self }
   func decodeNil() -> Bool { false }
   func decode<Value: Decodable>(_ type: Value.Type) throws -> Value { try Self.example(of: type) }

@@ -3,7 +3,8 @@ package import TernEngine
 /// Runs the program's custom commands: a ``Node``, or a simulated cluster.
 package protocol CommandHost: AnyObject, Sendable {
   var coder: any ValueCoder { get }
-  /// Runs `body`, the program's code, under the lock. Calls of the node from inside it throw, and it is reported if it takes long.
+  /// Runs `body`, the program's code, under the lock. Calls of the node from inside it throw, and it is reported if it
+  /// takes long.
   func running<Value>(_ command: String, _ body: () throws -> Value) throws -> Value
   /// Runs `body`, and checks whether its keys may be used together.
   func checkingSlots<Value>(_ command: String, _ body: (KeyWatch?) throws -> Value) throws -> Value
@@ -48,7 +49,8 @@ extension CustomCommand {
     let (arguments, arity) = ArgumentProbe.examine(Self.self)
     return CustomCommandSpec(
       name, summary: summary, arguments: arguments, arity: arity, identity: ObjectIdentifier(Self.self),
-      keys: { call in (try? ArgumentDecoder.decode(Self.self, name: name, call.words(from: 1)))?.keys.map(\.array) ?? [] },
+      keys: { call in (try? ArgumentDecoder.decode(Self.self, name: name, call.words(from: 1)))?.keys.map(\.array) ?? []
+      },
       run: { [weak host] (call) throws(CommandError) in
         try CommandError.converting {
           guard let host else { throw Node.notRunning }
@@ -76,7 +78,9 @@ extension CustomCommand {
     let started = engine.monotonicNanoseconds()
     var failure: CommandError?
     defer {
-      engine.accountForCustom(record, database: database, nanoseconds: engine.monotonicNanoseconds() - started, failure: failure) {
+      engine.accountForCustom(
+        record, database: database, nanoseconds: engine.monotonicNanoseconds() - started, failure: failure
+      ) {
         ((try? ArgumentEncoder.words(of: self)) ?? [Bytes(name)]).map(\.array)
       }
     }
@@ -98,7 +102,8 @@ extension CustomCommand {
 extension CustomCommand {
   /// As above, at most once for an id. The answer is stored by the same transaction.
   package func perform(
-    in engine: Engine, database: Int, _ record: UnsafeMutablePointer<CommandRecord>, for host: some CommandHost, _ once: OnceRecord
+    in engine: Engine, database: Int, _ record: UnsafeMutablePointer<CommandRecord>, for host: some CommandHost,
+    _ once: OnceRecord
   ) throws -> Output {
     // The answer has to be in the slot of the command's keys.
     let answer = try host.checkingSlots(Self.name) { watch in
@@ -137,7 +142,8 @@ extension CommandError {
       self = error
     } else if let error = error as? TernError {
       let code: String = error.serverCode ?? error.code.serverCode
-      // Errors of the keyspace begin with their code. The codes of a node that does not lead would make callers repeat the command.
+      // Errors of the keyspace begin with their code. The codes of a node that does not lead would make callers repeat
+      // the command.
       let isMisleading: Bool = NotLeading.isSaid(by: code) && code != NotLeading.indexing
       let message: String = Self.shortened(error.message)
       self.init(isMisleading ? "ERR \(message)" : message.hasPrefix(code) ? message : "\(code) \(message)")

@@ -108,7 +108,9 @@ final class CommandRegistry: CommandHost {
       host.holder.store(before, ordering: .relaxed)
       let nanoseconds = closures.ended()
       // The logger is the program's, and may call the node.
-      if nanoseconds >= closures.limitNanoseconds { host.onMainLoop { [closures] in closures.tell(nanoseconds, command) } }
+      if nanoseconds >= closures.limitNanoseconds {
+        host.onMainLoop { [closures] in closures.tell(nanoseconds, command) }
+      }
     }
     return try body()
   }
@@ -123,17 +125,20 @@ extension TernError {
   package static func versioned(_ type: any CustomCommand.Type) -> TernError? {
     guard CodingKind(of: type) == .versioned else { return nil }
     return TernError(
-      .configuration, "\(type.name) cannot be Versioned: give the changed command a new name, or version one of its properties")
+      .configuration,
+      "\(type.name) cannot be Versioned: give the changed command a new name, or version one of its properties")
   }
 
   /// Explains the answer of another node that does not know the command. Other answers are returned as they are.
   package static func unknownCommand(_ name: String, answer: TernError) -> TernError {
     let lowercased: String = answer.message.lowercased()
-    if lowercased.hasPrefix("err wrong number of arguments for '\(name.lowercased())'") || answer.message.hasPrefix("ERR \(name) takes ") {
+    if lowercased.hasPrefix("err wrong number of arguments for '\(name.lowercased())'")
+      || answer.message.hasPrefix("ERR \(name) takes ")
+    {
       return TernError(
         .unknownCommand,
-        "the leader runs a version of \(name) with other arguments (\(answer.message)). Until every instance has the new version, "
-          + "a new argument must be nil or have its default. Other types need a new name",
+        "the leader runs a version of \(name) with other arguments (\(answer.message)). Until every instance has the "
+          + "new version, a new argument must be nil or have its default. Other types need a new name",
         serverCode: answer.serverCode)
     }
     let isUnknown =

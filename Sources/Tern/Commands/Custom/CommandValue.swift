@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Arguments and results of the program's custom commands: numbers, texts and lists as clients expect them, structures as JSON.
+/// Arguments and results of the program's custom commands: numbers, texts and lists as clients expect them, structures
+/// as JSON.
 enum CommandValue {
   static func encode<Value: Encodable>(_ value: Value) throws -> RESPValue {
     if let plain = value as? any PlainValue { return plain.respValue }
@@ -17,7 +18,8 @@ enum CommandValue {
     guard let plain = type as? any PlainValue.Type else {
       let decoder: ValueDecoder = ValueDecoder(reply: reply, owner: type)
       let kind: CodingKind = CodingKind(of: type)
-      return kind == .versioned || kind == .rareScalar ? try decoder.json().document.root(type) : try Value(from: decoder)
+      return kind == .versioned || kind == .rareScalar
+        ? try decoder.json().document.root(type) : try Value(from: decoder)
     }
     guard let value = plain.init(plain: reply) as? Value else {
       throw DecodingError.typeMismatch(type, .init(codingPath: [], debugDescription: "it is not a valid \(type)"))
@@ -26,7 +28,9 @@ enum CommandValue {
   }
 
   /// A result that another node has sent.
-  static func output<Value: Decodable>(_ type: Value.Type, in reply: Reply, of command: String) throws(TernError) -> Value {
+  static func output<Value: Decodable>(_ type: Value.Type, in reply: Reply, of command: String) throws(TernError)
+    -> Value
+  {
     do { return try ExactForm.result(type, in: reply) } catch {
       let code: TernError.Code = (error as? TernError)?.code == .newerVersion ? .newerVersion : .notConvertible
       throw TernError(code, "\(command): the reply cannot be read as \(type): \(RecordJSON.explain(error))")
@@ -121,7 +125,9 @@ struct ValueDecoder: Decoder, SingleValueDecodingContainer {
     guard let bytes = reply.bytes else {
       throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "there is no JSON"))
     }
-    return JSONReader(document: try bytes.array.withUnsafeBytes { try JSONDocument($0, dates: .secondsSince1970) }, index: 0, owner: owner)
+    return JSONReader(
+      document: try bytes.array.withUnsafeBytes { try JSONDocument($0, dates: .secondsSince1970) }, index: 0,
+      owner: owner)
   }
 
   func container<Key: CodingKey>(keyedBy type: Key.Type) throws -> KeyedDecodingContainer<Key> {
@@ -148,7 +154,9 @@ private struct ListDecoder: UnkeyedDecodingContainer {
   init(elements: [Reply]) { self.elements = elements }
 
   private mutating func next() throws -> Reply {
-    guard !isAtEnd else { throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "the list has no more elements")) }
+    guard !isAtEnd else {
+      throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "the list has no more elements"))
+    }
     defer { currentIndex += 1 }
     return elements[currentIndex]
   }
@@ -159,10 +167,14 @@ private struct ListDecoder: UnkeyedDecodingContainer {
     return true
   }
 
-  mutating func decode<Value: Decodable>(_ type: Value.Type) throws -> Value { try CommandValue.decode(type, from: try next()) }
+  mutating func decode<Value: Decodable>(_ type: Value.Type) throws -> Value {
+    try CommandValue.decode(type, from: try next())
+  }
   mutating func nestedContainer<Key: CodingKey>(keyedBy type: Key.Type) throws -> KeyedDecodingContainer<Key> {
     try ValueDecoder(reply: try next()).container(keyedBy: type)
   }
-  mutating func nestedUnkeyedContainer() throws -> any UnkeyedDecodingContainer { try ValueDecoder(reply: try next()).unkeyedContainer() }
+  mutating func nestedUnkeyedContainer() throws -> any UnkeyedDecodingContainer {
+    try ValueDecoder(reply: try next()).unkeyedContainer()
+  }
   mutating func superDecoder() throws -> any Decoder { ValueDecoder(reply: try next()) }
 }

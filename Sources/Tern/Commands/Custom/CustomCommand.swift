@@ -23,33 +23,35 @@ internal import TernEngine
 /// let isReleased = try await store.run(Release(lock: "report", token: 7))
 /// ```
 ///
-/// If ``run(_:)`` throws, its changes are undone. Redis clients call it by its ``name``, with the properties as arguments in their order:
-/// `SHOP.RELEASE report 7`. See <doc:CustomCommands>.
+/// If ``run(_:)`` throws, its changes are undone. Redis clients call it by its ``name``, with the properties as
+/// arguments in their order: `SHOP.RELEASE report 7`. See <doc:CustomCommands>.
 ///
-/// A structure in an argument or a result can have defaults and a version, but loses the fields that the leader does not know. A `Date`
-/// that travels between instances may change by 0.2 µs. A command that takes longer than ``Node/Configuration/longestClosure`` is logged.
+/// A structure in an argument or a result can have defaults and a version, but loses the fields that the leader does
+/// not know. A `Date` that travels between instances may change by 0.2 µs. A command that takes longer than
+/// ``Node/Configuration/longestClosure`` is logged.
 public protocol CustomCommand<Output>: Codable, Sendable, _CheckedCommandDeclarations {
-  /// The result. Clients get a `Bool` as 1 or 0, numbers, texts and ``Bytes`` as they are, nil as null, an array as an array,
-  /// and a structure as JSON.
+  /// The result. Clients get a `Bool` as 1 or 0, numbers, texts and ``Bytes`` as they are, nil as null, an array as an
+  /// array, and a structure as JSON.
   associatedtype Output: Codable & Sendable
 
-  /// The name for clients, which is not case-sensitive. It needs a dot. The default is the type's name with its module: `SHOP.RELEASE`.
+  /// The name for clients, which is not case-sensitive. It needs a dot. The default is the type's name with its module:
+  /// `SHOP.RELEASE`.
   static var name: String { get }
 
   /// One sentence for `COMMAND DOCS`. Empty by default.
   static var summary: String { get }
 
-  /// The keys that the command reads or writes. To call it, a user needs the right to each of them. `COMMAND GETKEYS` shows them to
-  /// clients. None by default: then the right to call the command is enough.
+  /// The keys that the command reads or writes. To call it, a user needs the right to each of them. `COMMAND GETKEYS`
+  /// shows them to clients. None by default: then the right to call the command is enough.
   ///
   /// The property may also be static, or an array or a set of strings, of ``Key``s or of other ``KeyspaceBytes``.
   var keys: [Bytes] { get }
 
-  /// Does the work, on the leader, under the node's lock. Keep it short, and use `db` instead of the node. ``Writer/now`` does not change
-  /// while it runs.
+  /// Does the work, on the leader, under the node's lock. Keep it short, and use `db` instead of the node.
+  /// ``Writer/now`` does not change while it runs.
   ///
-  /// - Throws: any error. Everything is undone, and the caller gets a ``TernError`` with its text. To tell errors apart, return an `enum`
-  ///   instead, or throw a ``TernError`` with a ``TernError/serverCode`` of your own.
+  /// - Throws: any error. Everything is undone, and the caller gets a ``TernError`` with its text. To tell errors
+  ///   apart, return an `enum` instead, or throw a ``TernError`` with a ``TernError/serverCode`` of your own.
   func run(_ db: borrowing Writer) throws -> Output
 }
 
@@ -75,13 +77,15 @@ enum CommandName {
 }
 
 extension Writer {
-  /// Runs a command of the program as a part of this closure, like a function: if it throws and the closure catches the error, what the
-  /// command has changed before stays. It need not be registered.
+  /// Runs a command of the program as a part of this closure, like a function: if it throws and the closure catches the
+  /// error, what the command has changed before stays. It need not be registered.
   @discardableResult
-  public borrowing func run<Command: CustomCommand>(_ command: Command) throws -> Command.Output { try command.run(self) }
+  public borrowing func run<Command: CustomCommand>(_ command: Command) throws -> Command.Output {
+    try command.run(self)
+  }
 
-  /// The name of the user whose client called the current command; nil if the program itself did. For calls that another node forwarded to
-  /// the leader, it is the user that the nodes log in as.
+  /// The name of the user whose client called the current command; nil if the program itself did. For calls that
+  /// another node forwarded to the leader, it is the user that the nodes log in as.
   public var caller: String? { database.engine.caller.map { String(decoding: $0, as: UTF8.self) } }
 }
 

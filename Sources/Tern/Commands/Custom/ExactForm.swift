@@ -2,14 +2,17 @@ internal import TernEngine
 
 /// The form of arguments and results that Swift would misread in the form that clients see.
 ///
-/// That form has no types: `1` may be true, a number or a text. A type whose `init(from:)` tries one after the other takes the first that
-/// fits. So the sender reads its own value back, and if that changes it, sends a mark and the value as JSON instead. The mark is not
-/// UTF-8, so an older release throws instead of taking it for a text. All other values are the same in every release.
+/// That form has no types: `1` may be true, a number or a text. A type whose `init(from:)` tries one after the other
+/// takes the first that fits. So the sender reads its own value back, and if that changes it, sends a mark and the
+/// value as JSON instead. The mark is not UTF-8, so an older release throws instead of taking it for a text. All other
+/// values are the same in every release.
 enum ExactForm {
   private static let mark: [UInt8] = [0xFF] + "tern:json:".utf8
 
   /// The commands of the services have no such types, and save the work.
-  static func isChecked(_ command: Any.Type) -> Bool { !_typeName(command, qualified: true).utf8.starts(with: "TernServices.".utf8) }
+  static func isChecked(_ command: Any.Type) -> Bool {
+    !_typeName(command, qualified: true).utf8.starts(with: "TernServices.".utf8)
+  }
 
   static func bytes(of value: some Encodable) throws -> [UInt8] { mark + (try json(value)) }
 
@@ -56,7 +59,8 @@ enum ExactForm {
 
   /// Reads an `answer`.
   static func result<Value: Decodable>(_ type: Value.Type, in reply: Reply) throws -> Value {
-    guard case .array(let pair) = reply, pair.count == 2, case .bytes(let exact) = pair[0], !(type is any Unambiguous.Type),
+    guard case .array(let pair) = reply, pair.count == 2, case .bytes(let exact) = pair[0],
+      !(type is any Unambiguous.Type),
       case .some(let found) = try value(type, in: exact.array)
     else { return try CommandValue.decode(type, from: reply) }
     return found
@@ -64,7 +68,8 @@ enum ExactForm {
 
   /// A stored `answer` in the form that the caller reads.
   static func reply(_ answer: RESPValue, to call: Call) -> RESPValue {
-    guard case .array(let pair) = answer, pair.count == 2, case .bulkString(let exact) = pair[0], exact.starts(with: mark),
+    guard case .array(let pair) = answer, pair.count == 2, case .bulkString(let exact) = pair[0],
+      exact.starts(with: mark),
       !call.isFromSwift
     else { return answer }
     return pair[1]
@@ -78,6 +83,9 @@ extension Optional: Unambiguous where Wrapped: Unambiguous {}
 extension Array: Unambiguous where Element: Unambiguous {}
 
 extension Call {
-  /// Whether an instance of the program has made the call, and not a Redis client. Calls within the process have session 0.
-  var isFromSwift: Bool { session.id == 0 || session.gates.contains(.program) || Referee.current(in: engine)?.isJudging == true }
+  /// Whether an instance of the program has made the call, and not a Redis client. Calls within the process have
+  /// session 0.
+  var isFromSwift: Bool {
+    session.id == 0 || session.gates.contains(.program) || Referee.current(in: engine)?.isJudging == true
+  }
 }

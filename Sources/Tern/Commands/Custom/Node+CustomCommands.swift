@@ -5,11 +5,11 @@ internal import TernEngine
 internal import TernNode
 
 extension Node {
-  /// Makes commands of the program known to this node, and to its clients. Do this on every instance, before ``start()`` or later. Types
-  /// that are already registered are ignored.
+  /// Makes commands of the program known to this node, and to its clients. Do this on every instance, before
+  /// ``start()`` or later. Types that are already registered are ignored.
   ///
-  /// If the ``CustomCommand/name`` of a command is invalid or taken, ``start()`` throws. If the node has already started, an error is
-  /// logged, and calls of the command throw ``TernError/Code/configuration``.
+  /// If the ``CustomCommand/name`` of a command is invalid or taken, ``start()`` throws. If the node has already
+  /// started, an error is logged, and calls of the command throw ``TernError/Code/configuration``.
   public func register(_ commands: any CustomCommand.Type...) {
     host.withCore { core in _ = try? core.engine.register(OnceRecord.definition(for: self.commands)) }
     for command in commands {
@@ -19,10 +19,12 @@ extension Node {
     }
   }
 
-  /// Runs a command of the program here, on the caller's thread, as ``write(database:fileID:line:_:)`` runs a closure: on a node that leads, and
-  /// without waiting for others. ``Leader/run(_:)`` works on every node, and returns when the result is safe.
+  /// Runs a command of the program here, on the caller's thread, as ``write(database:fileID:line:_:)`` runs a closure:
+  /// on a node that leads, and without waiting for others. ``Leader/run(_:)`` works on every node, and returns when the
+  /// result is safe.
   ///
-  /// - Throws: errors of the command; ``TernError/Code/unknownCommand`` if it is not registered; as ``write(database:fileID:line:_:)``.
+  /// - Throws: errors of the command; ``TernError/Code/unknownCommand`` if it is not registered; as
+  ///   ``write(database:fileID:line:_:)``.
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command, database: Int) throws -> Command.Output {
     let record = try commands.record(of: Command.self)

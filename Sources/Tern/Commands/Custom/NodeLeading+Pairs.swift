@@ -1,5 +1,6 @@
 extension NodeLeading {
-  /// Runs two commands of one slot with one request and one commit. Unlike a combined command, this also works with an older leader.
+  /// Runs two commands of one slot with one request and one commit. Unlike a combined command, this also works with an
+  /// older leader.
   ///
   /// - Returns: no second output if that command has failed, or has not run because the data are on a mirror's target
   /// - Throws: errors of the first command, after which the second may have run

@@ -1,8 +1,8 @@
 package import TernEngine
 internal import TernNode
 
-/// The answer of a call that must run at most once. It is stored in the transaction of the call, so it is there exactly if the call has run,
-/// until it expires. `RecentOnceIDs` notices an early expiry.
+/// The answer of a call that must run at most once. It is stored in the transaction of the call, so it is there exactly
+/// if the call has run, until it expires. `RecentOnceIDs` notices an early expiry.
 package struct OnceRecord: Sendable {
   package static let command = "TERN.ONCE"
   static let prefix: String = "__tern:once:"
@@ -43,7 +43,10 @@ package struct OnceRecord: Sendable {
     let core: NodeCore? = db.runsOnCopies ? nil : db.database.engine.delegate as? NodeCore
     if let core { try CommitMemory.of(core).onceIDs.checkAbsence(of: key, database: db.database.index, on: core) }
     let answer = try body()
-    if let core { CommitMemory.of(core).onceIDs.note(key, database: db.database.index, milliseconds: lifetime.wholeMilliseconds, on: core) }
+    if let core {
+      CommitMemory.of(core).onceIDs.note(
+        key, database: db.database.index, milliseconds: lifetime.wholeMilliseconds, on: core)
+    }
     let text = ReplyBuffer(capacity: 64)
     defer { text.destroy() }
     text.isRESP3 = true
@@ -53,7 +56,9 @@ package struct OnceRecord: Sendable {
   }
 
   /// The call as a client sends it: `TERN.ONCE id milliseconds command argument …`.
-  package func words(_ call: [Bytes]) -> [Bytes] { [Bytes(Self.command), id, Bytes(Int(lifetime.wholeMilliseconds))] + call }
+  package func words(_ call: [Bytes]) -> [Bytes] {
+    [Bytes(Self.command), id, Bytes(Int(lifetime.wholeMilliseconds))] + call
+  }
 
   package static func definition(for host: some CommandHost) -> CustomCommandSpec {
     CustomCommandSpec(
@@ -67,9 +72,12 @@ package struct OnceRecord: Sendable {
         return try call.engine.withInnerCall(of: call, from: 3) { (inner, custom) throws(CommandError) in
           try CommandError.converting {
             guard let host else { throw Node.notRunning }
-            let once = try OnceRecord(Bytes(call.bytes(1)), lifetime: .milliseconds(milliseconds), words: inner.words(from: 0))
+            let once = try OnceRecord(
+              Bytes(call.bytes(1)), lifetime: .milliseconds(milliseconds), words: inner.words(from: 0))
             let answer: RESPValue = try call.engine.runCustom(command, for: call.session) {
-              try once.answer(in: try Writer(call.engine, call.session.databaseIndex, coder: host.coder)) { try custom.answer(inner) }
+              try once.answer(in: try Writer(call.engine, call.session.databaseIndex, coder: host.coder)) {
+                try custom.answer(inner)
+              }
             }
             return ExactForm.reply(answer, to: call)
           }

@@ -119,7 +119,9 @@ extension Data: PlainValue {
 
 /// Seconds since 1970, as in Redis's own commands.
 extension Date: PlainValue {
-  var respValue: RESPValue { UnixTime.exactText(of: self).map { .bulkString(Array($0.utf8)) } ?? .double(timeIntervalSince1970) }
+  var respValue: RESPValue {
+    UnixTime.exactText(of: self).map { .bulkString(Array($0.utf8)) } ?? .double(timeIntervalSince1970)
+  }
   init?(plain reply: Reply) {
     guard let seconds = reply.double else { return nil }
     if case .bytes(let text) = reply, let exact: Date = UnixTime.date(exactText: text.array) {

@@ -1,4 +1,5 @@
-/// The result of `sort`, `georadius` and `georadiusbymember`: the elements, or, with a key to store them at, their number.
+/// The result of `sort`, `georadius` and `georadiusbymember`: the elements, or, with a key to store them at, their
+/// number.
 public enum FoundOrStored<Element: Hashable & Sendable>: Hashable, Sendable {
   /// In the order of the command.
   case found([Element])

@@ -21,9 +21,11 @@ public struct FunctionLibraryInfo: Hashable, Sendable {
 extension Reply {
   func asFunctionLibraries(_ call: StaticString = #function) throws(TernError) -> [FunctionLibraryInfo] {
     try list(call) { (library) throws(TernError) -> FunctionLibraryInfo in
-      let functions = try library.field("functions", call).list(call) { (function) throws(TernError) -> FunctionLibraryInfo.Function in
+      let functions = try library.field("functions", call).list(call) {
+        (function) throws(TernError) -> FunctionLibraryInfo.Function in
         FunctionLibraryInfo.Function(
-          name: try function.field("name", call).asBytes(call), description: try function["description"].asOptionalBytes(call),
+          name: try function.field("name", call).asBytes(call),
+          description: try function["description"].asOptionalBytes(call),
           flags: try function["flags"].asBytesArray(call))
       }
       return FunctionLibraryInfo(

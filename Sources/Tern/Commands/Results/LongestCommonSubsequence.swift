@@ -29,9 +29,12 @@ extension Reply {
     switch self {
     case .integer(let length): return .length(length)
     case .map, .array:
-      let matches = try field("matches", call).list(call) { (match) throws(TernError) -> LongestCommonSubsequence.Match in
+      let matches = try field("matches", call).list(call) {
+        (match) throws(TernError) -> LongestCommonSubsequence.Match in
         // With `withmatchlen` there is a third element, which follows from the positions.
-        guard let places = match.elements, places.count == 2 || places.count == 3 else { throw match.unexpected("two places", call) }
+        guard let places = match.elements, places.count == 2 || places.count == 3 else {
+          throw match.unexpected("two places", call)
+        }
         return .init(first: try places[0].asRange(call), second: try places[1].asRange(call))
       }
       return .matches(matches, length: try field("len", call).asInteger(call))

@@ -4,8 +4,8 @@
   internal import Foundation
 #endif
 
-/// Converts replies to the results of typed commands. Replies of the node itself and of a leader are RESP3, but a proxy between them may
-/// use RESP2, so both are understood. `call` is the typed command, for the error's text.
+/// Converts replies to the results of typed commands. Replies of the node itself and of a leader are RESP3, but a proxy
+/// between them may use RESP2, so both are understood. `call` is the typed command, for the error's text.
 extension Reply {
   /// - Parameter wanted: the expected shape, with an article
   package func unexpected(_ wanted: String, _ call: StaticString) -> TernError {
@@ -44,9 +44,15 @@ extension Reply {
     return double
   }
 
-  package func asOptionalInteger(_ call: StaticString = #function) throws(TernError) -> Int? { isNull ? nil : try asInteger(call) }
-  package func asOptionalBytes(_ call: StaticString = #function) throws(TernError) -> Bytes? { isNull ? nil : try asBytes(call) }
-  package func asOptionalDouble(_ call: StaticString = #function) throws(TernError) -> Double? { isNull ? nil : try asDouble(call) }
+  package func asOptionalInteger(_ call: StaticString = #function) throws(TernError) -> Int? {
+    isNull ? nil : try asInteger(call)
+  }
+  package func asOptionalBytes(_ call: StaticString = #function) throws(TernError) -> Bytes? {
+    isNull ? nil : try asBytes(call)
+  }
+  package func asOptionalDouble(_ call: StaticString = #function) throws(TernError) -> Double? {
+    isNull ? nil : try asDouble(call)
+  }
 
   /// Seconds and microseconds.
   func asDate(_ call: StaticString = #function) throws(TernError) -> Date {
@@ -118,7 +124,8 @@ extension Reply {
     return parts
   }
 
-  /// Pairs: a map, alternating names and values, or an array for each pair. This depends on the protocol and on the command.
+  /// Pairs: a map, alternating names and values, or an array for each pair. This depends on the protocol and on the
+  /// command.
   func pairs<One>(
     _ wanted: String, _ call: StaticString, _ one: (Reply, Reply) throws(TernError) -> One
   ) throws(TernError) -> [One] {

@@ -1,5 +1,5 @@
-/// One page of `scan`, `sscan`, `hscan` or `zscan`. Elements that exist during the whole scan are returned at least once, and perhaps more
-/// often.
+/// One page of `scan`, `sscan`, `hscan` or `zscan`. Elements that exist during the whole scan are returned at least
+/// once, and perhaps more often.
 public struct ScanPage<Items: Hashable & Sendable>: Hashable, Sendable {
   /// The cursor for the next call; 0 at the end. Servers use all 64 bits, so it can be negative.
   public var cursor: Int
@@ -44,7 +44,9 @@ extension Reply {
     _ call: StaticString, _ items: (Reply) throws(TernError) -> Items
   ) throws(TernError) -> ScanPage<Items> {
     let parts = try exactly(2, "a cursor and what it found", call)
-    if let cursor = parts[0].string.flatMap({ UInt($0) }) { return ScanPage(cursor: Int(bitPattern: cursor), items: try items(parts[1])) }
+    if let cursor = parts[0].string.flatMap({ UInt($0) }) {
+      return ScanPage(cursor: Int(bitPattern: cursor), items: try items(parts[1]))
+    }
     return ScanPage(cursor: try parts[0].asInteger(call), items: try items(parts[1]))
   }
 
@@ -68,5 +70,7 @@ extension Reply {
 
 extension KeyspaceRequest {
   /// Appends a cursor, which servers take as a number without a sign.
-  consuming func cursor(_ cursor: Int) -> KeyspaceRequest { cursor >= 0 ? value(cursor) : value("\(UInt(bitPattern: cursor))") }
+  consuming func cursor(_ cursor: Int) -> KeyspaceRequest {
+    cursor >= 0 ? value(cursor) : value("\(UInt(bitPattern: cursor))")
+  }
 }

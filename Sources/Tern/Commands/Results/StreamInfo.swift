@@ -128,7 +128,9 @@ extension Reply {
     return StreamInfo.Consumer(
       name: name, seenAt: try field("seen-time", call).asTime(call), activeAt: activeAt,
       pendingCount: try field("pel-count", call).asInteger(call),
-      pending: try field("pending", call).list(call) { (delivery) throws(TernError) in try delivery.asDelivery(of: name, call) })
+      pending: try field("pending", call).list(call) { (delivery) throws(TernError) in
+        try delivery.asDelivery(of: name, call)
+      })
   }
 
   private func asGroup(_ call: StaticString) throws(TernError) -> StreamInfo.Group {
@@ -136,8 +138,11 @@ extension Reply {
       name: try field("name", call).asBytes(call), lastDeliveredID: try field("last-delivered-id", call).asBytes(call),
       entriesRead: try self["entries-read"].asOptionalInteger(call), lag: try self["lag"].asOptionalInteger(call),
       pendingCount: try field("pel-count", call).asInteger(call),
-      pending: try field("pending", call).list(call) { (delivery) throws(TernError) in try delivery.asDelivery(of: nil, call) },
-      consumers: try field("consumers", call).list(call) { (consumer) throws(TernError) in try consumer.asConsumer(call) })
+      pending: try field("pending", call).list(call) { (delivery) throws(TernError) in
+        try delivery.asDelivery(of: nil, call)
+      },
+      consumers: try field("consumers", call).list(call) { (consumer) throws(TernError) in try consumer.asConsumer(call)
+      })
   }
 
   private func asOptionalStreamEntry(_ call: StaticString) throws(TernError) -> KeyspaceContent.Entry? {
@@ -152,11 +157,13 @@ extension Reply {
         groups: try field("groups", call).list(call) { (group) throws(TernError) in try group.asGroup(call) })
     } else {
       content = .summary(
-        groupCount: try field("groups", call).asInteger(call), firstEntry: try self["first-entry"].asOptionalStreamEntry(call),
+        groupCount: try field("groups", call).asInteger(call),
+        firstEntry: try self["first-entry"].asOptionalStreamEntry(call),
         lastEntry: try self["last-entry"].asOptionalStreamEntry(call))
     }
     return StreamInfo(
-      length: try field("length", call).asInteger(call), radixTreeKeys: try field("radix-tree-keys", call).asInteger(call),
+      length: try field("length", call).asInteger(call),
+      radixTreeKeys: try field("radix-tree-keys", call).asInteger(call),
       radixTreeNodes: try field("radix-tree-nodes", call).asInteger(call),
       lastGeneratedID: try field("last-generated-id", call).asBytes(call),
       maxDeletedEntryID: try field("max-deleted-entry-id", call).asBytes(call),
@@ -167,7 +174,8 @@ extension Reply {
   func asStreamGroups(_ call: StaticString = #function) throws(TernError) -> [StreamGroupInfo] {
     try list(call) { (group) throws(TernError) -> StreamGroupInfo in
       StreamGroupInfo(
-        name: try group.field("name", call).asBytes(call), consumerCount: try group.field("consumers", call).asInteger(call),
+        name: try group.field("name", call).asBytes(call),
+        consumerCount: try group.field("consumers", call).asInteger(call),
         pendingCount: try group.field("pending", call).asInteger(call),
         lastDeliveredID: try group.field("last-delivered-id", call).asBytes(call),
         entriesRead: try group["entries-read"].asOptionalInteger(call), lag: try group["lag"].asOptionalInteger(call))
@@ -178,8 +186,10 @@ extension Reply {
     try list(call) { (consumer) throws(TernError) -> StreamConsumerInfo in
       let inactive = try consumer["inactive"].asOptionalInteger(call) ?? -1
       return StreamConsumerInfo(
-        name: try consumer.field("name", call).asBytes(call), pendingCount: try consumer.field("pending", call).asInteger(call),
-        idle: .milliseconds(try consumer.field("idle", call).asInteger(call)), inactive: inactive < 0 ? nil : .milliseconds(inactive))
+        name: try consumer.field("name", call).asBytes(call),
+        pendingCount: try consumer.field("pending", call).asInteger(call),
+        idle: .milliseconds(try consumer.field("idle", call).asInteger(call)),
+        inactive: inactive < 0 ? nil : .milliseconds(inactive))
     }
   }
 }

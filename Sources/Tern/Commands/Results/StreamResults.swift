@@ -161,7 +161,8 @@ extension Reply {
         }
         stream.entries.append(try Reply.array(Array(parts.prefix(2))).asStreamEntry(call))
         stream.deliveries.append(
-          StreamEntries.Delivery(idle: .milliseconds(try parts[2].asInteger(call)), count: try parts[3].asInteger(call)))
+          StreamEntries.Delivery(idle: .milliseconds(try parts[2].asInteger(call)), count: try parts[3].asInteger(call))
+        )
       }
       return stream
     }
@@ -184,7 +185,8 @@ extension Reply {
       let entries = try list(call) { (entry) throws(TernError) -> StreamPending.Entry in
         let parts = try entry.exactly(4, "an id, a consumer, a time and a count", call)
         return StreamPending.Entry(
-          id: try parts[0].asBytes(call), consumer: try parts[1].asBytes(call), idle: .milliseconds(try parts[2].asInteger(call)),
+          id: try parts[0].asBytes(call), consumer: try parts[1].asBytes(call),
+          idle: .milliseconds(try parts[2].asInteger(call)),
           deliveryCount: try parts[3].asInteger(call))
       }
       return .entries(entries)
@@ -192,7 +194,8 @@ extension Reply {
     let parts = try exactly(4, "a count, two ids and the consumers", call)
     return .summary(
       StreamPending.Summary(
-        count: try parts[0].asInteger(call), firstID: try parts[1].asOptionalBytes(call), lastID: try parts[2].asOptionalBytes(call),
+        count: try parts[0].asInteger(call), firstID: try parts[1].asOptionalBytes(call),
+        lastID: try parts[2].asOptionalBytes(call),
         countByConsumer: try parts[3].asCounts(call)))
   }
 }

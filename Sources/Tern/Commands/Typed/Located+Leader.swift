@@ -6,12 +6,16 @@ extension Leader {
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int {
     try await run(
-      .copy(source: source, destination: destination, destinationDb: destinationDb, replace: replace, fileID: fileID, line: line))
+      .copy(
+        source: source, destination: destination, destinationDb: destinationDb, replace: replace, fileID: fileID,
+        line: line))
   }
   @_documentation(visibility: internal) @discardableResult public func del(
     keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int { try await run(.del(keys: keys, fileID: fileID, line: line)) }
-  @_documentation(visibility: internal) public func exists(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  @_documentation(visibility: internal) public func exists(
+    keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Int
   { try await run(.exists(keys: keys, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) public func rename(
@@ -21,34 +25,45 @@ extension Leader {
     _ key: some KeyspaceBytes, newkey: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int { try await run(.renamenx(key, newkey: newkey, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) @discardableResult public func sort(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [], order: SORT.Order? = nil,
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [],
+    order: SORT.Order? = nil,
     sorting: Bool = false, destination: Bytes? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> FoundOrStored<Bytes?> {
     try await run(
       .sort(
-        key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting, destination: destination,
+        key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting,
+        destination: destination,
         fileID: fileID, line: line))
   }
   @_documentation(visibility: internal) public func sortRo(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [], order: SORTRO.Order? = nil,
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [],
+    order: SORTRO.Order? = nil,
     sorting: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [Bytes?] {
     try await run(
-      .sortRo(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting, fileID: fileID, line: line)
+      .sortRo(
+        key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting,
+        fileID: fileID, line: line)
     )
   }
-  @_documentation(visibility: internal) public func touch(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  @_documentation(visibility: internal) public func touch(
+    keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Int
   { try await run(.touch(keys: keys, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) @discardableResult public func unlink(
     keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int { try await run(.unlink(keys: keys, fileID: fileID, line: line)) }
-  @_documentation(visibility: internal) public func mset(data: [MSET.Data], fileID: StaticString = #fileID, line: UInt = #line) async throws
-  { try await run(.mset(data: data, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func mset(
+    data: [MSET.Data], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws { try await run(.mset(data: data, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) @discardableResult public func msetex(
-    data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil, fileID: StaticString = #fileID,
+    data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
-  ) async throws -> Int { try await run(.msetex(data: data, condition: condition, expiration: expiration, fileID: fileID, line: line)) }
+  ) async throws -> Int {
+    try await run(.msetex(data: data, condition: condition, expiration: expiration, fileID: fileID, line: line))
+  }
   @_documentation(visibility: internal) @discardableResult public func msetnx(
     data: [MSETNX.Data], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int { try await run(.msetnx(data: data, fileID: fileID, line: line)) }
@@ -57,39 +72,58 @@ extension Leader {
     withmatchlen: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> LongestCommonSubsequence {
     try await run(
-      .lcs(key1: key1, key2: key2, len: len, idx: idx, minMatchLen: minMatchLen, withmatchlen: withmatchlen, fileID: fileID, line: line))
+      .lcs(
+        key1: key1, key2: key2, len: len, idx: idx, minMatchLen: minMatchLen, withmatchlen: withmatchlen,
+        fileID: fileID, line: line))
   }
-  @_documentation(visibility: internal) public func mget(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  @_documentation(visibility: internal) public func mget(
+    keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Bytes?]
   { try await run(.mget(keys: keys, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) @discardableResult public func bitop(
-    operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.bitop(operation: operation, destkey: destkey, keys: keys, fileID: fileID, line: line)) }
+    operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Int {
+    try await run(.bitop(operation: operation, destkey: destkey, keys: keys, fileID: fileID, line: line))
+  }
   @_documentation(visibility: internal) @discardableResult public func lmove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Bytes? {
-    try await run(.lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto, fileID: fileID, line: line))
+    try await run(
+      .lmove(
+        source: source, destination: destination, wherefrom: wherefrom, whereto: whereto, fileID: fileID, line: line))
   }
   @_documentation(visibility: internal) @discardableResult public func lmpop(
-    keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Popped<[Bytes]>? { try await run(.lmpop(keys: keys, where: `where`, count: count, fileID: fileID, line: line)) }
+    keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Popped<[Bytes]>? {
+    try await run(.lmpop(keys: keys, where: `where`, count: count, fileID: fileID, line: line))
+  }
   @_documentation(visibility: internal) @discardableResult public func rpoplpush(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Bytes? { try await run(.rpoplpush(source: source, destination: destination, fileID: fileID, line: line)) }
+  ) async throws -> Bytes? {
+    try await run(.rpoplpush(source: source, destination: destination, fileID: fileID, line: line))
+  }
   @_documentation(visibility: internal) @discardableResult public func blmove(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto, timeout: Double,
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto,
+    timeout: Double,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Bytes? {
-    try await executeWaiting(.init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout).at(fileID, line))
-      .asOptionalBytes()
+    try await executeWaiting(
+      .init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout).at(fileID, line)
+    )
+    .asOptionalBytes()
   }
   @_documentation(visibility: internal) @discardableResult public func blmpop(
-    timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID,
+    timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) async throws -> Popped<[Bytes]>? {
     try await executeWaiting(
-      .init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT").at(fileID, line)
+      .init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT").at(
+        fileID, line)
     ).asPoppedElements()
   }
   @_documentation(visibility: internal) @discardableResult public func blpop(
@@ -103,17 +137,23 @@ extension Leader {
     try await executeWaiting(.init("BRPOP").values(keys).value(timeout).at(fileID, line)).asPoppedElement()
   }
   @_documentation(visibility: internal) @discardableResult public func brpoplpush(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double, fileID: StaticString = #fileID, line: UInt = #line
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Bytes? {
-    try await executeWaiting(.init("BRPOPLPUSH").value(source).value(destination).value(timeout).at(fileID, line)).asOptionalBytes()
+    try await executeWaiting(.init("BRPOPLPUSH").value(source).value(destination).value(timeout).at(fileID, line))
+      .asOptionalBytes()
   }
-  @_documentation(visibility: internal) public func sdiff(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  @_documentation(visibility: internal) public func sdiff(
+    keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Bytes]
   { try await run(.sdiff(keys: keys, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) @discardableResult public func sdiffstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int { try await run(.sdiffstore(destination: destination, keys: keys, fileID: fileID, line: line)) }
-  @_documentation(visibility: internal) public func sinter(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  @_documentation(visibility: internal) public func sinter(
+    keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Bytes]
   { try await run(.sinter(keys: keys, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) public func sintercard(
@@ -121,26 +161,40 @@ extension Leader {
   ) async throws -> Int { try await run(.sintercard(keys: keys, limit: limit, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) @discardableResult public func sinterstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.sinterstore(destination: destination, keys: keys, fileID: fileID, line: line)) }
+  ) async throws -> Int {
+    try await run(.sinterstore(destination: destination, keys: keys, fileID: fileID, line: line))
+  }
   @_documentation(visibility: internal) @discardableResult public func smove(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes, fileID: StaticString = #fileID,
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes,
+    fileID: StaticString = #fileID,
     line: UInt = #line
-  ) async throws -> Int { try await run(.smove(source: source, destination: destination, member: member, fileID: fileID, line: line)) }
-  @_documentation(visibility: internal) public func sunion(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  ) async throws -> Int {
+    try await run(.smove(source: source, destination: destination, member: member, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) public func sunion(
+    keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Bytes]
   { try await run(.sunion(keys: keys, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) @discardableResult public func sunionstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.sunionstore(destination: destination, keys: keys, fileID: fileID, line: line)) }
+  ) async throws -> Int {
+    try await run(.sunionstore(destination: destination, keys: keys, fileID: fileID, line: line))
+  }
   @_documentation(visibility: internal) @discardableResult public func zrangestore(
-    dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, sortby: ZRANGESTORE.Sortby? = nil,
+    dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes,
+    sortby: ZRANGESTORE.Sortby? = nil,
     rev: Bool = false, limit: ZRANGESTORE.Limit? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int {
-    try await run(.zrangestore(dst: dst, src: src, min: min, max: max, sortby: sortby, rev: rev, limit: limit, fileID: fileID, line: line))
+    try await run(
+      .zrangestore(
+        dst: dst, src: src, min: min, max: max, sortby: sortby, rev: rev, limit: limit, fileID: fileID, line: line))
   }
   @_documentation(visibility: internal) public func zdiff(
     keys: [some KeyspaceBytes], withscores: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> SortedSetMembers { try await run(.zdiff(keys: keys, withscores: withscores, fileID: fileID, line: line)) }
+  ) async throws -> SortedSetMembers {
+    try await run(.zdiff(keys: keys, withscores: withscores, fileID: fileID, line: line))
+  }
   @_documentation(visibility: internal) @discardableResult public func zdiffstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int { try await run(.zdiffstore(destination: destination, keys: keys, fileID: fileID, line: line)) }
@@ -148,40 +202,51 @@ extension Leader {
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> SortedSetMembers {
-    try await run(.zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores, fileID: fileID, line: line))
+    try await run(
+      .zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores, fileID: fileID, line: line))
   }
   @_documentation(visibility: internal) public func zintercard(
     keys: [some KeyspaceBytes], limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int { try await run(.zintercard(keys: keys, limit: limit, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) @discardableResult public func zinterstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTERSTORE.Aggregate? = nil,
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
+    aggregate: ZINTERSTORE.Aggregate? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int {
-    try await run(.zinterstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate, fileID: fileID, line: line))
+    try await run(
+      .zinterstore(
+        destination: destination, keys: keys, weights: weights, aggregate: aggregate, fileID: fileID, line: line))
   }
   @_documentation(visibility: internal) public func zunion(
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> SortedSetMembers {
-    try await run(.zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores, fileID: fileID, line: line))
+    try await run(
+      .zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores, fileID: fileID, line: line))
   }
   @_documentation(visibility: internal) @discardableResult public func zunionstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNIONSTORE.Aggregate? = nil,
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
+    aggregate: ZUNIONSTORE.Aggregate? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int {
-    try await run(.zunionstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate, fileID: fileID, line: line))
+    try await run(
+      .zunionstore(
+        destination: destination, keys: keys, weights: weights, aggregate: aggregate, fileID: fileID, line: line))
   }
   @_documentation(visibility: internal) @discardableResult public func zmpop(
-    keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+    keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Popped<[KeyspaceContent.Scored]>? {
     try await run(.zmpop(keys: keys, where: `where`, count: count, fileID: fileID, line: line))
   }
   @_documentation(visibility: internal) @discardableResult public func bzmpop(
-    timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID,
+    timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) async throws -> Popped<[KeyspaceContent.Scored]>? {
     try await executeWaiting(
-      .init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT").at(fileID, line)
+      .init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT").at(
+        fileID, line)
     ).asPoppedMembers()
   }
   @_documentation(visibility: internal) @discardableResult public func bzpopmax(
@@ -195,18 +260,23 @@ extension Leader {
     try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout).at(fileID, line)).asPoppedMember()
   }
   @_documentation(visibility: internal) @discardableResult public func georadius(
-    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit, withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil, order: GEORADIUS.Order? = nil,
+    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit,
+    withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
+    order: GEORADIUS.Order? = nil,
     store: GEORADIUS.Store? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> FoundOrStored<GeoMatch> {
     try await run(
       .georadius(
-        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord, withdist: withdist,
+        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord,
+        withdist: withdist,
         withhash: withhash, countBlock: countBlock, order: order, store: store, fileID: fileID, line: line))
   }
   @_documentation(visibility: internal) @discardableResult public func georadiusbymember(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit, withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit,
+    withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil,
+    order: GEORADIUSBYMEMBER.Order? = nil,
     store: GEORADIUSBYMEMBER.Store? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> FoundOrStored<GeoMatch> {
     try await run(
@@ -221,48 +291,61 @@ extension Leader {
   ) async throws -> Int {
     try await run(
       .geosearchstore(
-        destination: destination, source: source, from: from, by: by, order: order, countBlock: countBlock, storedist: storedist,
+        destination: destination, source: source, from: from, by: by, order: order, countBlock: countBlock,
+        storedist: storedist,
         fileID: fileID, line: line))
   }
   @_documentation(visibility: internal) @discardableResult public func xreadgroup(
-    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false, streams: XREADGROUP.Streams,
+    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false,
+    streams: XREADGROUP.Streams,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [StreamEntries] {
     try await run(
       .xreadgroup(
-        groupBlock: groupBlock, count: count, minIdleTime: minIdleTime, noack: noack, streams: streams, fileID: fileID, line: line))
+        groupBlock: groupBlock, count: count, minIdleTime: minIdleTime, noack: noack, streams: streams, fileID: fileID,
+        line: line))
   }
   @_documentation(visibility: internal) @discardableResult public func xreadgroup(
-    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, milliseconds: Int, minIdleTime: Int? = nil, noack: Bool = false,
+    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, milliseconds: Int, minIdleTime: Int? = nil,
+    noack: Bool = false,
     streams: XREADGROUP.Streams, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [StreamEntries] {
     try await executeWaiting(
-      .init("XREADGROUP").part(groupBlock, after: "GROUP").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(
+      .init("XREADGROUP").part(groupBlock, after: "GROUP").part(count, after: "COUNT").value(
+        milliseconds, after: "BLOCK"
+      ).part(
         minIdleTime, after: "CLAIM"
       ).word("NOACK", if: noack).part(streams, after: "STREAMS").at(fileID, line)
     ).asStreams()
   }
   @_documentation(visibility: internal) public func xread(
     count: Int? = nil, streams: XREAD.Streams, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> [StreamEntries] { try await run(.xread(count: count, streams: streams, fileID: fileID, line: line)) }
+  ) async throws -> [StreamEntries] {
+    try await run(.xread(count: count, streams: streams, fileID: fileID, line: line))
+  }
   @_documentation(visibility: internal) public func xread(
     count: Int? = nil, milliseconds: Int, streams: XREAD.Streams, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [StreamEntries] {
     try await executeWaiting(
-      .init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS").at(fileID, line)
+      .init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS").at(
+        fileID, line)
     ).asStreams()
   }
-  @_documentation(visibility: internal) public func pfcount(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  @_documentation(visibility: internal) public func pfcount(
+    keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Int
   { try await run(.pfcount(keys: keys, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) public func pfmerge(
     destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws { try await run(.pfmerge(destkey: destkey, sourcekeys: sourcekeys, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) @discardableResult public func eval(
-    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
+    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Reply { try await run(.eval(script: script, keys: keys, args: args, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) public func evalRo(
-    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
+    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Reply { try await run(.evalRo(script: script, keys: keys, args: args, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) @discardableResult public func evalsha(
     sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
@@ -271,9 +354,15 @@ extension Leader {
     sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Reply { try await run(.evalshaRo(sha1: sha1, keys: keys, args: args, fileID: fileID, line: line)) }
   @_documentation(visibility: internal) @discardableResult public func fcall(
-    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Reply { try await run(.fcall(function: function, keys: keys, args: args, fileID: fileID, line: line)) }
+    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Reply {
+    try await run(.fcall(function: function, keys: keys, args: args, fileID: fileID, line: line))
+  }
   @_documentation(visibility: internal) public func fcallRo(
-    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Reply { try await run(.fcallRo(function: function, keys: keys, args: args, fileID: fileID, line: line)) }
+    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Reply {
+    try await run(.fcallRo(function: function, keys: keys, args: args, fileID: fileID, line: line))
+  }
 }

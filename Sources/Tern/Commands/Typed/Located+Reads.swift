@@ -32,10 +32,12 @@ extension KeyspaceCommand {
     _ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == Int? { Self.objectRefcount(_:)(key).at(fileID, line) }
   @_documentation(visibility: internal) public static func sortRo(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [], order: SORTRO.Order? = nil,
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [],
+    order: SORTRO.Order? = nil,
     sorting: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == [Bytes?] {
-    Self.sortRo(_:byPattern:limit:getPatterns:order:sorting:)(key, byPattern, limit, getPatterns, order, sorting).at(fileID, line)
+    Self.sortRo(_:byPattern:limit:getPatterns:order:sorting:)(key, byPattern, limit, getPatterns, order, sorting).at(
+      fileID, line)
   }
   @_documentation(visibility: internal) public static func touch(
     keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
@@ -56,7 +58,8 @@ extension KeyspaceCommand {
     key1: some KeyspaceBytes, key2: some KeyspaceBytes, len: Bool = false, idx: Bool = false, minMatchLen: Int? = nil,
     withmatchlen: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == LongestCommonSubsequence {
-    Self.lcs(key1:key2:len:idx:minMatchLen:withmatchlen:)(key1, key2, len, idx, minMatchLen, withmatchlen).at(fileID, line)
+    Self.lcs(key1:key2:len:idx:minMatchLen:withmatchlen:)(key1, key2, len, idx, minMatchLen, withmatchlen).at(
+      fileID, line)
   }
   @_documentation(visibility: internal) public static func mget(
     keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
@@ -88,7 +91,9 @@ extension KeyspaceCommand {
   @_documentation(visibility: internal) public static func lpos(
     _ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
-  ) -> Self where Value == [Int] { Self.lpos(_:element:rank:numMatches:len:)(key, element, rank, numMatches, len).at(fileID, line) }
+  ) -> Self where Value == [Int] {
+    Self.lpos(_:element:rank:numMatches:len:)(key, element, rank, numMatches, len).at(fileID, line)
+  }
   @_documentation(visibility: internal) public static func lrange(
     _ key: some KeyspaceBytes, start: Int, stop: Int, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == [Bytes] { Self.lrange(_:start:stop:)(key, start, stop).at(fileID, line) }
@@ -162,16 +167,21 @@ extension KeyspaceCommand {
     _ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == [Bytes] { Self.srandmember(_:count:)(key, count).at(fileID, line) }
   @_documentation(visibility: internal) public static func sscan(
-    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
-  ) -> Self where Value == ScanPage<[Bytes]> { Self.sscan(_:cursor:pattern:count:)(key, cursor, pattern, count).at(fileID, line) }
+    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) -> Self where Value == ScanPage<[Bytes]> {
+    Self.sscan(_:cursor:pattern:count:)(key, cursor, pattern, count).at(fileID, line)
+  }
   @_documentation(visibility: internal) public static func sunion(
     keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == [Bytes] { Self.sunion(keys:)(keys).at(fileID, line) }
   @_documentation(visibility: internal) public static func zrange(
-    _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil, rev: Bool = false,
+    _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil,
+    rev: Bool = false,
     limit: ZRANGE.Limit? = nil, withscores: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == SortedSetMembers {
-    Self.zrange(_:start:stop:sortby:rev:limit:withscores:)(key, start, stop, sortby, rev, limit, withscores).at(fileID, line)
+    Self.zrange(_:start:stop:sortby:rev:limit:withscores:)(key, start, stop, sortby, rev, limit, withscores).at(
+      fileID, line)
   }
   @_documentation(visibility: internal) public static func zrangebylex(
     _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, limit: ZRANGEBYLEX.Limit? = nil,
@@ -184,8 +194,11 @@ extension KeyspaceCommand {
     Self.zrangebyscore(_:min:max:withscores:limit:)(key, min, max, withscores, limit).at(fileID, line)
   }
   @_documentation(visibility: internal) public static func zrevrange(
-    _ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
-  ) -> Self where Value == SortedSetMembers { Self.zrevrange(_:start:stop:withscores:)(key, start, stop, withscores).at(fileID, line) }
+    _ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) -> Self where Value == SortedSetMembers {
+    Self.zrevrange(_:start:stop:withscores:)(key, start, stop, withscores).at(fileID, line)
+  }
   @_documentation(visibility: internal) public static func zrevrangebylex(
     _ key: some KeyspaceBytes, max: some KeyspaceBytes, min: some KeyspaceBytes, limit: ZREVRANGEBYLEX.Limit? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
@@ -221,7 +234,8 @@ extension KeyspaceCommand {
     _ key: some KeyspaceBytes, min: Double, max: Double, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == Int { Self.zcount(_:min:max:)(key, min, max).at(fileID, line) }
   @_documentation(visibility: internal) public static func zlexcount(
-    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) -> Self where Value == Int { Self.zlexcount(_:min:max:)(key, min, max).at(fileID, line) }
   @_documentation(visibility: internal) public static func zmscore(
     _ key: some KeyspaceBytes, members: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
@@ -230,13 +244,16 @@ extension KeyspaceCommand {
     _ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == SortedSetMembers { Self.zrandmember(_:options:)(key, options).at(fileID, line) }
   @_documentation(visibility: internal) public static func zrank(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) -> Self where Value == MemberRank? { Self.zrank(_:member:withscore:)(key, member, withscore).at(fileID, line) }
   @_documentation(visibility: internal) public static func zrevrank(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) -> Self where Value == MemberRank? { Self.zrevrank(_:member:withscore:)(key, member, withscore).at(fileID, line) }
   @_documentation(visibility: internal) public static func zscan(
-    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) -> Self where Value == ScanPage<[KeyspaceContent.Scored]> {
     Self.zscan(_:cursor:pattern:count:)(key, cursor, pattern, count).at(fileID, line)
   }
@@ -244,8 +261,10 @@ extension KeyspaceCommand {
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == Double? { Self.zscore(_:member:)(key, member).at(fileID, line) }
   @_documentation(visibility: internal) public static func georadiusRo(
-    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit, withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil, order: GEORADIUSRO.Order? = nil,
+    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit,
+    withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil,
+    order: GEORADIUSRO.Order? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == [GeoMatch] {
     Self.georadiusRo(_:longitude:latitude:radius:unit:withcoord:withdist:withhash:countBlock:order:)(
@@ -253,7 +272,8 @@ extension KeyspaceCommand {
     ).at(fileID, line)
   }
   @_documentation(visibility: internal) public static func georadiusbymemberRo(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit, withcoord: Bool = false,
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit,
+    withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil,
     order: GEORADIUSBYMEMBERRO.Order? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == [GeoMatch] {
@@ -264,7 +284,9 @@ extension KeyspaceCommand {
   @_documentation(visibility: internal) public static func geodist(
     _ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
-  ) -> Self where Value == Double? { Self.geodist(_:member1:member2:unit:)(key, member1, member2, unit).at(fileID, line) }
+  ) -> Self where Value == Double? {
+    Self.geodist(_:member1:member2:unit:)(key, member1, member2, unit).at(fileID, line)
+  }
   @_documentation(visibility: internal) public static func geohash(
     _ key: some KeyspaceBytes, members: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == [Bytes?] { Self.geohash(_:members:)(key, members).at(fileID, line) }
@@ -276,8 +298,10 @@ extension KeyspaceCommand {
     countBlock: GEOSEARCH.CountBlock? = nil, withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
     fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == [GeoMatch] {
-    Self.geosearch(_:from:by:order:countBlock:withcoord:withdist:withhash:)(key, from, by, order, countBlock, withcoord, withdist, withhash)
-      .at(fileID, line)
+    Self.geosearch(_:from:by:order:countBlock:withcoord:withdist:withhash:)(
+      key, from, by, order, countBlock, withcoord, withdist, withhash
+    )
+    .at(fileID, line)
   }
   @_documentation(visibility: internal) public static func xinfoConsumers(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
@@ -286,26 +310,34 @@ extension KeyspaceCommand {
     _ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == [StreamGroupInfo] { Self.xinfoGroups(_:)(key).at(fileID, line) }
   @_documentation(visibility: internal) public static func xpending(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil, fileID: StaticString = #fileID,
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) -> Self where Value == StreamPending { Self.xpending(_:group:filters:)(key, group, filters).at(fileID, line) }
   @_documentation(visibility: internal) public static func xinfoStream(
-    _ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) -> Self where Value == StreamInfo { Self.xinfoStream(_:fullBlock:)(key, fullBlock).at(fileID, line) }
   @_documentation(visibility: internal) public static func xlen(
     _ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == Int { Self.xlen(_:)(key).at(fileID, line) }
   @_documentation(visibility: internal) public static func xrange(
-    _ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID,
+    _ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
-  ) -> Self where Value == [KeyspaceContent.Entry] { Self.xrange(_:start:end:count:)(key, start, end, count).at(fileID, line) }
+  ) -> Self where Value == [KeyspaceContent.Entry] {
+    Self.xrange(_:start:end:count:)(key, start, end, count).at(fileID, line)
+  }
   @_documentation(visibility: internal) public static func xread(
     count: Int? = nil, streams: XREAD.Streams, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == [StreamEntries] { Self.xread(count:streams:)(count, streams).at(fileID, line) }
   @_documentation(visibility: internal) public static func xrevrange(
-    _ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID,
+    _ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
-  ) -> Self where Value == [KeyspaceContent.Entry] { Self.xrevrange(_:end:start:count:)(key, end, start, count).at(fileID, line) }
+  ) -> Self where Value == [KeyspaceContent.Entry] {
+    Self.xrevrange(_:end:start:count:)(key, end, start, count).at(fileID, line)
+  }
   @_documentation(visibility: internal) public static func pfcount(
     keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == Int { Self.pfcount(keys:)(keys).at(fileID, line) }
@@ -328,13 +360,15 @@ extension KeyspaceCommand {
     _ key: some KeyspaceBytes, iterator: Int, fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == BloomFilterChunk? { Self.bfScandump(_:iterator:)(key, iterator).at(fileID, line) }
   @_documentation(visibility: internal) public static func evalRo(
-    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
+    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID,
+    line: UInt = #line
   ) -> Self where Value == Reply { Self.evalRo(script:keys:args:)(script, keys, args).at(fileID, line) }
   @_documentation(visibility: internal) public static func evalshaRo(
     sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == Reply { Self.evalshaRo(sha1:keys:args:)(sha1, keys, args).at(fileID, line) }
   @_documentation(visibility: internal) public static func fcallRo(
-    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
+    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID,
+    line: UInt = #line
   ) -> Self where Value == Reply { Self.fcallRo(function:keys:args:)(function, keys, args).at(fileID, line) }
   @_documentation(visibility: internal) public static func memoryUsage(
     _ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line

@@ -2,7 +2,9 @@
 
 extension TernKeyspace {
   /// Counts the bits that are set in a string, or in a part of it. `BITCOUNT`.
-  public func bitcount(_ key: some KeyspaceBytes, range: BITCOUNT.Range? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+  public func bitcount(
+    _ key: some KeyspaceBytes, range: BITCOUNT.Range? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Int
   { try await run(.bitcount(key, range: range), fileID: fileID, line: line) }
 
@@ -18,16 +20,23 @@ extension TernKeyspace {
 
   /// Joins strings bit by bit and keeps the result. `BITOP`.
   @discardableResult public func bitop(
-    operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.bitop(operation: operation, destkey: destkey, keys: keys), fileID: fileID, line: line) }
+    operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Int {
+    try await run(.bitop(operation: operation, destkey: destkey, keys: keys), fileID: fileID, line: line)
+  }
 
   /// Finds the first bit that is set, or clear. `BITPOS`.
-  public func bitpos(_ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+  public func bitpos(
+    _ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Int
   { try await run(.bitpos(key, bit: bit, range: range), fileID: fileID, line: line) }
 
   /// Returns one bit of a string. `GETBIT`.
-  public func getbit(_ key: some KeyspaceBytes, offset: Int, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+  public func getbit(_ key: some KeyspaceBytes, offset: Int, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Int
+  {
     try await run(.getbit(key, offset: offset), fileID: fileID, line: line)
   }
 

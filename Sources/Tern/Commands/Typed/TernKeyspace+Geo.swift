@@ -5,21 +5,29 @@ extension TernKeyspace {
   @discardableResult public func geoadd(
     _ key: some KeyspaceBytes, condition: GEOADD.Condition? = nil, change: Bool = false, data: [GEOADD.Data],
     fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.geoadd(key, condition: condition, change: change, data: data), fileID: fileID, line: line) }
+  ) async throws -> Int {
+    try await run(.geoadd(key, condition: condition, change: change, data: data), fileID: fileID, line: line)
+  }
 
   /// Returns how far apart two places are. `GEODIST`.
   public func geodist(
     _ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Double? { try await run(.geodist(key, member1: member1, member2: member2, unit: unit), fileID: fileID, line: line) }
+  ) async throws -> Double? {
+    try await run(.geodist(key, member1: member1, member2: member2, unit: unit), fileID: fileID, line: line)
+  }
 
   /// Returns the geohashes of places. `GEOHASH`.
-  public func geohash(_ key: some KeyspaceBytes, members: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  public func geohash(
+    _ key: some KeyspaceBytes, members: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Bytes?]
   { try await run(.geohash(key, members: members), fileID: fileID, line: line) }
 
   /// Returns the coordinates of places. `GEOPOS`.
-  public func geopos(_ key: some KeyspaceBytes, members: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  public func geopos(
+    _ key: some KeyspaceBytes, members: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [GeoCoordinates?]
   { try await run(.geopos(key, members: members), fileID: fileID, line: line) }
 
@@ -31,7 +39,8 @@ extension TernKeyspace {
   ) async throws -> [GeoMatch] {
     try await run(
       .geosearch(
-        key, from: from, by: by, order: order, countBlock: countBlock, withcoord: withcoord, withdist: withdist, withhash: withhash),
+        key, from: from, by: by, order: order, countBlock: countBlock, withcoord: withcoord, withdist: withdist,
+        withhash: withhash),
       fileID: fileID, line: line)
   }
 
@@ -43,7 +52,8 @@ extension TernKeyspace {
   ) async throws -> Int {
     try await run(
       .geosearchstore(
-        destination: destination, source: source, from: from, by: by, order: order, countBlock: countBlock, storedist: storedist),
+        destination: destination, source: source, from: from, by: by, order: order, countBlock: countBlock,
+        storedist: storedist),
       fileID: fileID, line: line)
   }
 }

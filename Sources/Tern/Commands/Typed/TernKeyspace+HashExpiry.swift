@@ -17,14 +17,19 @@ extension TernKeyspace {
 
   /// Lets fields of a hash expire at a time in seconds. `HEXPIREAT`.
   @discardableResult public func hexpireat(
-    _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: HEXPIREAT.Condition? = nil, fields: [some KeyspaceBytes],
+    _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: HEXPIREAT.Condition? = nil,
+    fields: [some KeyspaceBytes],
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [Int] {
-    try await run(.hexpireat(key, unixTimeSeconds: unixTimeSeconds, condition: condition, fields: fields), fileID: fileID, line: line)
+    try await run(
+      .hexpireat(key, unixTimeSeconds: unixTimeSeconds, condition: condition, fields: fields), fileID: fileID,
+      line: line)
   }
 
   /// Returns when fields of a hash expire, in seconds. `HEXPIRETIME`.
-  public func hexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  public func hexpiretime(
+    _ key: some KeyspaceBytes, fields: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Int]
   { try await run(.hexpiretime(key, fields: fields), fileID: fileID, line: line) }
 
@@ -38,30 +43,39 @@ extension TernKeyspace {
     _ key: some KeyspaceBytes, milliseconds: Int, condition: HPEXPIRE.Condition? = nil, fields: [some KeyspaceBytes],
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [Int] {
-    try await run(.hpexpire(key, milliseconds: milliseconds, condition: condition, fields: fields), fileID: fileID, line: line)
+    try await run(
+      .hpexpire(key, milliseconds: milliseconds, condition: condition, fields: fields), fileID: fileID, line: line)
   }
 
   /// Lets fields of a hash expire at a time in milliseconds. `HPEXPIREAT`.
   @discardableResult public func hpexpireat(
-    _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: HPEXPIREAT.Condition? = nil, fields: [some KeyspaceBytes],
+    _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: HPEXPIREAT.Condition? = nil,
+    fields: [some KeyspaceBytes],
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [Int] {
     try await run(
-      .hpexpireat(key, unixTimeMilliseconds: unixTimeMilliseconds, condition: condition, fields: fields), fileID: fileID, line: line)
+      .hpexpireat(key, unixTimeMilliseconds: unixTimeMilliseconds, condition: condition, fields: fields),
+      fileID: fileID, line: line)
   }
 
   /// Returns when fields of a hash expire, in milliseconds. `HPEXPIRETIME`.
-  public func hpexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  public func hpexpiretime(
+    _ key: some KeyspaceBytes, fields: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Int]
   { try await run(.hpexpiretime(key, fields: fields), fileID: fileID, line: line) }
 
   /// Returns the milliseconds until fields of a hash expire. `HPTTL`.
-  public func hpttl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  public func hpttl(
+    _ key: some KeyspaceBytes, fields: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Int]
   { try await run(.hpttl(key, fields: fields), fileID: fileID, line: line) }
 
   /// Returns the seconds until fields of a hash expire. `HTTL`.
-  public func httl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func httl(
+    _ key: some KeyspaceBytes, fields: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> [Int]
   { try await run(.httl(key, fields: fields), fileID: fileID, line: line) }
 }

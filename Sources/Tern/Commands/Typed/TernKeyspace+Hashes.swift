@@ -7,17 +7,23 @@ extension TernKeyspace {
   ) async throws -> Int { try await run(.hdel(key, fields: fields), fileID: fileID, line: line) }
 
   /// Tells whether a hash has a field. `HEXISTS`.
-  public func hexists(_ key: some KeyspaceBytes, field: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func hexists(
+    _ key: some KeyspaceBytes, field: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> Int
   { try await run(.hexists(key, field: field), fileID: fileID, line: line) }
 
   /// Returns the value of a field. `HGET`.
-  public func hget(_ key: some KeyspaceBytes, field: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func hget(
+    _ key: some KeyspaceBytes, field: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> Bytes?
   { try await run(.hget(key, field: field), fileID: fileID, line: line) }
 
   /// Returns all fields of a hash with their values. `HGETALL`.
-  public func hgetall(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes: Bytes] {
+  public func hgetall(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Bytes: Bytes]
+  {
     try await run(.hgetall(key), fileID: fileID, line: line)
   }
 
@@ -28,22 +34,31 @@ extension TernKeyspace {
 
   /// Returns the values of fields, and lets them expire or not. `HGETEX`.
   @discardableResult public func hgetex(
-    _ key: some KeyspaceBytes, expiration: HGETEX.Expiration? = nil, fields: [some KeyspaceBytes], fileID: StaticString = #fileID,
+    _ key: some KeyspaceBytes, expiration: HGETEX.Expiration? = nil, fields: [some KeyspaceBytes],
+    fileID: StaticString = #fileID,
     line: UInt = #line
-  ) async throws -> [Bytes?] { try await run(.hgetex(key, expiration: expiration, fields: fields), fileID: fileID, line: line) }
+  ) async throws -> [Bytes?] {
+    try await run(.hgetex(key, expiration: expiration, fields: fields), fileID: fileID, line: line)
+  }
 
   /// Adds to the integer in a field. `HINCRBY`.
   @discardableResult public func hincrby(
-    _ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Int, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Int, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Int { try await run(.hincrby(key, field: field, increment: increment), fileID: fileID, line: line) }
 
   /// Adds to the floating-point number in a field. `HINCRBYFLOAT`.
   @discardableResult public func hincrbyfloat(
-    _ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Double, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Bytes { try await run(.hincrbyfloat(key, field: field, increment: increment), fileID: fileID, line: line) }
+    _ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Double, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Bytes {
+    try await run(.hincrbyfloat(key, field: field, increment: increment), fileID: fileID, line: line)
+  }
 
   /// Returns the names of all fields of a hash. `HKEYS`.
-  public func hkeys(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes] {
+  public func hkeys(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Bytes]
+  {
     try await run(.hkeys(key), fileID: fileID, line: line)
   }
 
@@ -53,17 +68,23 @@ extension TernKeyspace {
   }
 
   /// Returns the values of several fields. `HMGET`.
-  public func hmget(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  public func hmget(
+    _ key: some KeyspaceBytes, fields: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Bytes?]
   { try await run(.hmget(key, fields: fields), fileID: fileID, line: line) }
 
   /// Sets several fields of a hash. `HMSET`.
-  public func hmset(_ key: some KeyspaceBytes, data: [HMSET.Data], fileID: StaticString = #fileID, line: UInt = #line) async throws {
+  public func hmset(_ key: some KeyspaceBytes, data: [HMSET.Data], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws
+  {
     try await run(.hmset(key, data: data), fileID: fileID, line: line)
   }
 
   /// Returns fields of a hash by chance. `HRANDFIELD`.
-  public func hrandfield(_ key: some KeyspaceBytes, options: HRANDFIELD.Options? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+  public func hrandfield(
+    _ key: some KeyspaceBytes, options: HRANDFIELD.Options? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> HashFields
   { try await run(.hrandfield(key, options: options), fileID: fileID, line: line) }
 
@@ -72,11 +93,14 @@ extension TernKeyspace {
     _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, novalues: Bool = false,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> ScanPage<HashFields> {
-    try await run(.hscan(key, cursor: cursor, pattern: pattern, count: count, novalues: novalues), fileID: fileID, line: line)
+    try await run(
+      .hscan(key, cursor: cursor, pattern: pattern, count: count, novalues: novalues), fileID: fileID, line: line)
   }
 
   /// Sets fields of a hash. `HSET`.
-  @discardableResult public func hset(_ key: some KeyspaceBytes, data: [HSET.Data], fileID: StaticString = #fileID, line: UInt = #line)
+  @discardableResult public func hset(
+    _ key: some KeyspaceBytes, data: [HSET.Data], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Int
   { try await run(.hset(key, data: data), fileID: fileID, line: line) }
 
@@ -86,21 +110,27 @@ extension TernKeyspace {
     fieldsData: [HSETEX.FieldsData], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int {
     try await run(
-      .hsetex(key, fieldsCondition: fieldsCondition, expiration: expiration, fieldsData: fieldsData), fileID: fileID, line: line)
+      .hsetex(key, fieldsCondition: fieldsCondition, expiration: expiration, fieldsData: fieldsData), fileID: fileID,
+      line: line)
   }
 
   /// Sets a field of a hash, if it does not exist. `HSETNX`.
   @discardableResult public func hsetnx(
-    _ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Int { try await run(.hsetnx(key, field: field, value: value), fileID: fileID, line: line) }
 
   /// Returns how many bytes the value of a field has. `HSTRLEN`.
-  public func hstrlen(_ key: some KeyspaceBytes, field: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func hstrlen(
+    _ key: some KeyspaceBytes, field: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> Int
   { try await run(.hstrlen(key, field: field), fileID: fileID, line: line) }
 
   /// Returns the values of all fields of a hash. `HVALS`.
-  public func hvals(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes] {
+  public func hvals(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Bytes]
+  {
     try await run(.hvals(key), fileID: fileID, line: line)
   }
 }

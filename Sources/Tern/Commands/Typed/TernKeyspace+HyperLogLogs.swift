@@ -7,12 +7,16 @@ extension TernKeyspace {
   ) async throws -> Int { try await run(.pfadd(key, elements: elements), fileID: fileID, line: line) }
 
   /// Estimates how many different elements HyperLogLogs have seen. `PFCOUNT`.
-  public func pfcount(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+  public func pfcount(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> Int
+  {
     try await run(.pfcount(keys: keys), fileID: fileID, line: line)
   }
 
   /// Joins HyperLogLogs into one. `PFMERGE`.
-  public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  public func pfmerge(
+    destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws
   { try await run(.pfmerge(destkey: destkey, sourcekeys: sourcekeys), fileID: fileID, line: line) }
 }

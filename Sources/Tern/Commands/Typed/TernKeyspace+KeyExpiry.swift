@@ -9,41 +9,55 @@
 extension TernKeyspace {
   /// Lets a key expire after some seconds. `EXPIRE`.
   @discardableResult public func expire(
-    _ key: some KeyspaceBytes, seconds: Int, condition: EXPIRE.Condition? = nil, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.expire(key, seconds: seconds, condition: condition), fileID: fileID, line: line) }
+    _ key: some KeyspaceBytes, seconds: Int, condition: EXPIRE.Condition? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Int {
+    try await run(.expire(key, seconds: seconds, condition: condition), fileID: fileID, line: line)
+  }
 
   /// Lets a key expire at a time in seconds. `EXPIREAT`.
   @discardableResult public func expireat(
-    _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: EXPIREAT.Condition? = nil, fileID: StaticString = #fileID,
+    _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: EXPIREAT.Condition? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) async throws -> Int {
     try await run(.expireat(key, unixTimeSeconds: unixTimeSeconds, condition: condition), fileID: fileID, line: line)
   }
 
   /// Returns when a key expires, in seconds. `EXPIRETIME`.
-  public func expiretime(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+  public func expiretime(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> Int
+  {
     try await run(.expiretime(key), fileID: fileID, line: line)
   }
 
   /// Removes the expiry of a key. `PERSIST`.
-  @discardableResult public func persist(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int
+  @discardableResult public func persist(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Int
   { try await run(.persist(key), fileID: fileID, line: line) }
 
   /// Lets a key expire after some milliseconds. `PEXPIRE`.
   @discardableResult public func pexpire(
-    _ key: some KeyspaceBytes, milliseconds: Int, condition: PEXPIRE.Condition? = nil, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.pexpire(key, milliseconds: milliseconds, condition: condition), fileID: fileID, line: line) }
+    _ key: some KeyspaceBytes, milliseconds: Int, condition: PEXPIRE.Condition? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Int {
+    try await run(.pexpire(key, milliseconds: milliseconds, condition: condition), fileID: fileID, line: line)
+  }
 
   /// Lets a key expire at a time in milliseconds. `PEXPIREAT`.
   @discardableResult public func pexpireat(
-    _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: PEXPIREAT.Condition? = nil, fileID: StaticString = #fileID,
+    _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: PEXPIREAT.Condition? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) async throws -> Int {
-    try await run(.pexpireat(key, unixTimeMilliseconds: unixTimeMilliseconds, condition: condition), fileID: fileID, line: line)
+    try await run(
+      .pexpireat(key, unixTimeMilliseconds: unixTimeMilliseconds, condition: condition), fileID: fileID, line: line)
   }
 
   /// Returns when a key expires, in milliseconds. `PEXPIRETIME`.
-  public func pexpiretime(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+  public func pexpiretime(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> Int
+  {
     try await run(.pexpiretime(key), fileID: fileID, line: line)
   }
 

@@ -7,51 +7,68 @@ extension TernKeyspace {
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int {
     try await run(
-      .copy(source: source, destination: destination, destinationDb: destinationDb, replace: replace), fileID: fileID, line: line)
+      .copy(source: source, destination: destination, destinationDb: destinationDb, replace: replace), fileID: fileID,
+      line: line)
   }
 
   /// Removes keys. `DEL`.
-  @discardableResult public func del(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+  @discardableResult public func del(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Int
+  {
     try await run(.del(keys: keys), fileID: fileID, line: line)
   }
 
   /// Returns the value at a key in serialized form. `DUMP`.
-  public func dump(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bytes? {
+  public func dump(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bytes?
+  {
     try await run(.dump(key), fileID: fileID, line: line)
   }
 
   /// Counts how many of the given keys exist. `EXISTS`.
-  public func exists(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+  public func exists(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int
+  {
     try await run(.exists(keys: keys), fileID: fileID, line: line)
   }
 
   /// Lists the keys that match a pattern. `KEYS`.
-  public func keys(pattern: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes] {
+  public func keys(pattern: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Bytes]
+  {
     try await run(.keys(pattern: pattern), fileID: fileID, line: line)
   }
 
   /// Moves a key to another database. `MOVE`.
-  @discardableResult public func move(_ key: some KeyspaceBytes, db: Int, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  @discardableResult public func move(
+    _ key: some KeyspaceBytes, db: Int, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> Int
   { try await run(.move(key, db: db), fileID: fileID, line: line) }
 
   /// Names the encoding of a value. `OBJECT ENCODING`.
-  public func objectEncoding(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bytes? {
+  public func objectEncoding(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> Bytes?
+  {
     try await run(.objectEncoding(key), fileID: fileID, line: line)
   }
 
   /// Returns how often a value is used. `OBJECT FREQ`.
-  public func objectFreq(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int? {
+  public func objectFreq(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> Int?
+  {
     try await run(.objectFreq(key), fileID: fileID, line: line)
   }
 
   /// Returns the seconds since a value was last used. `OBJECT IDLETIME`.
-  public func objectIdletime(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int? {
+  public func objectIdletime(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> Int?
+  {
     try await run(.objectIdletime(key), fileID: fileID, line: line)
   }
 
   /// Returns the number of references to a value. `OBJECT REFCOUNT`.
-  public func objectRefcount(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int? {
+  public func objectRefcount(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> Int?
+  {
     try await run(.objectRefcount(key), fileID: fileID, line: line)
   }
 
@@ -61,8 +78,9 @@ extension TernKeyspace {
   }
 
   /// Gives a key another name, over whatever has it. `RENAME`.
-  public func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
-  { try await run(.rename(key, newkey: newkey), fileID: fileID, line: line) }
+  public func rename(
+    _ key: some KeyspaceBytes, newkey: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws { try await run(.rename(key, newkey: newkey), fileID: fileID, line: line) }
 
   /// Gives a key another name, if that is free. `RENAMENX`.
   @discardableResult public func renamenx(
@@ -71,52 +89,64 @@ extension TernKeyspace {
 
   /// Makes a key from a serialized value. `RESTORE`.
   public func restore(
-    _ key: some KeyspaceBytes, ttl: Int, serializedValue: some KeyspaceBytes, replace: Bool = false, absttl: Bool = false,
+    _ key: some KeyspaceBytes, ttl: Int, serializedValue: some KeyspaceBytes, replace: Bool = false,
+    absttl: Bool = false,
     seconds: Int? = nil, frequency: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws {
     try await run(
-      .restore(key, ttl: ttl, serializedValue: serializedValue, replace: replace, absttl: absttl, seconds: seconds, frequency: frequency),
+      .restore(
+        key, ttl: ttl, serializedValue: serializedValue, replace: replace, absttl: absttl, seconds: seconds,
+        frequency: frequency),
       fileID: fileID, line: line)
   }
 
   /// Walks over the keys in steps. `SCAN`.
   public func scan(
-    cursor: Int, pattern: Bytes? = nil, count: Int? = nil, type: Bytes? = nil, fileID: StaticString = #fileID, line: UInt = #line
+    cursor: Int, pattern: Bytes? = nil, count: Int? = nil, type: Bytes? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> ScanPage<[Bytes]> {
     try await run(.scan(cursor: cursor, pattern: pattern, count: count, type: type), fileID: fileID, line: line)
   }
 
   /// Sorts the elements of a list, set or sorted set, and may keep the result. `SORT`.
   @discardableResult public func sort(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [], order: SORT.Order? = nil,
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [],
+    order: SORT.Order? = nil,
     sorting: Bool = false, destination: Bytes? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> FoundOrStored<Bytes?> {
     try await run(
-      .sort(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting, destination: destination),
+      .sort(
+        key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting,
+        destination: destination),
       fileID: fileID, line: line)
   }
 
   /// Sorts the elements of a list, set or sorted set. `SORT_RO`.
   public func sortRo(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [], order: SORTRO.Order? = nil,
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [],
+    order: SORTRO.Order? = nil,
     sorting: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [Bytes?] {
     try await run(
-      .sortRo(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting), fileID: fileID, line: line
+      .sortRo(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting),
+      fileID: fileID, line: line
     )
   }
 
   /// Counts how many of the given keys exist, and marks them as used. `TOUCH`.
-  public func touch(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+  public func touch(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int
+  {
     try await run(.touch(keys: keys), fileID: fileID, line: line)
   }
 
   /// Names the type of the value at a key. `TYPE`.
-  public func type(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bytes {
+  public func type(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bytes
+  {
     try await run(.type(key), fileID: fileID, line: line)
   }
 
   /// Removes keys, and frees large values later. `UNLINK`.
-  @discardableResult public func unlink(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int
+  @discardableResult public func unlink(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Int
   { try await run(.unlink(keys: keys), fileID: fileID, line: line) }
 }

@@ -1,46 +1,64 @@
 // Generated from the command table. To update it, run `swift run tern-generate`.
 
 extension TernKeyspace {
-  /// Moves an element between lists, and waits for one if there is none. `BLMOVE`; see <doc:Messages#Wait-for-elements>.
+  /// Moves an element between lists, and waits for one if there is none. `BLMOVE`; see
+  /// <doc:Messages#Wait-for-elements>.
   @discardableResult public func blmove(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto, timeout: Double,
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto,
+    timeout: Double,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Bytes? {
     try await executeWaiting(
-      .init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout), fileID: fileID, line: line
+      .init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout), fileID: fileID,
+      line: line
     ).asOptionalBytes()
   }
 
-  /// Takes elements from the first list that has any, and waits if none has. `BLMPOP`; see <doc:Messages#Wait-for-elements>.
+  /// Takes elements from the first list that has any, and waits if none has. `BLMPOP`; see
+  /// <doc:Messages#Wait-for-elements>.
   @discardableResult public func blmpop(
-    timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID,
+    timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) async throws -> Popped<[Bytes]>? {
     try await executeWaiting(
-      .init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"), fileID: fileID, line: line
+      .init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"),
+      fileID: fileID, line: line
     ).asPoppedElements()
   }
 
-  /// Takes the first element of the first list that has any, and waits if none has. `BLPOP`; see <doc:Messages#Wait-for-elements>.
-  @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double, fileID: StaticString = #fileID, line: UInt = #line)
+  /// Takes the first element of the first list that has any, and waits if none has. `BLPOP`; see
+  /// <doc:Messages#Wait-for-elements>.
+  @discardableResult public func blpop(
+    keys: [some KeyspaceBytes], timeout: Double, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Popped<Bytes>?
   { try await executeWaiting(.init("BLPOP").values(keys).value(timeout), fileID: fileID, line: line).asPoppedElement() }
 
-  /// Takes the last element of the first list that has any, and waits if none has. `BRPOP`; see <doc:Messages#Wait-for-elements>.
-  @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double, fileID: StaticString = #fileID, line: UInt = #line)
+  /// Takes the last element of the first list that has any, and waits if none has. `BRPOP`; see
+  /// <doc:Messages#Wait-for-elements>.
+  @discardableResult public func brpop(
+    keys: [some KeyspaceBytes], timeout: Double, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Popped<Bytes>?
   { try await executeWaiting(.init("BRPOP").values(keys).value(timeout), fileID: fileID, line: line).asPoppedElement() }
 
-  /// Moves the last element of a list to the head of another, and waits for one if there is none. `BRPOPLPUSH`; see <doc:Messages#Wait-for-elements>.
+  /// Moves the last element of a list to the head of another, and waits for one if there is none. `BRPOPLPUSH`; see
+  /// <doc:Messages#Wait-for-elements>.
   @discardableResult public func brpoplpush(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double, fileID: StaticString = #fileID, line: UInt = #line
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Bytes? {
-    try await executeWaiting(.init("BRPOPLPUSH").value(source).value(destination).value(timeout), fileID: fileID, line: line)
-      .asOptionalBytes()
+    try await executeWaiting(
+      .init("BRPOPLPUSH").value(source).value(destination).value(timeout), fileID: fileID, line: line
+    )
+    .asOptionalBytes()
   }
 
   /// Returns the element at an index. `LINDEX`.
-  public func lindex(_ key: some KeyspaceBytes, index: Int, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bytes? {
+  public func lindex(_ key: some KeyspaceBytes, index: Int, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Bytes?
+  {
     try await run(.lindex(key, index: index), fileID: fileID, line: line)
   }
 
@@ -48,7 +66,9 @@ extension TernKeyspace {
   @discardableResult public func linsert(
     _ key: some KeyspaceBytes, `where`: LINSERT.Where, pivot: some KeyspaceBytes, element: some KeyspaceBytes,
     fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.linsert(key, where: `where`, pivot: pivot, element: element), fileID: fileID, line: line) }
+  ) async throws -> Int {
+    try await run(.linsert(key, where: `where`, pivot: pivot, element: element), fileID: fileID, line: line)
+  }
 
   /// Counts the elements of a list. `LLEN`.
   public func llen(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
@@ -60,16 +80,23 @@ extension TernKeyspace {
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Bytes? {
-    try await run(.lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto), fileID: fileID, line: line)
+    try await run(
+      .lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto), fileID: fileID,
+      line: line)
   }
 
   /// Takes elements from the first list that has any. `LMPOP`.
   @discardableResult public func lmpop(
-    keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Popped<[Bytes]>? { try await run(.lmpop(keys: keys, where: `where`, count: count), fileID: fileID, line: line) }
+    keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Popped<[Bytes]>? {
+    try await run(.lmpop(keys: keys, where: `where`, count: count), fileID: fileID, line: line)
+  }
 
   /// Takes elements from the head of a list. `LPOP`.
-  @discardableResult public func lpop(_ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+  @discardableResult public func lpop(
+    _ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Bytes]
   { try await run(.lpop(key, count: count), fileID: fileID, line: line) }
 
@@ -78,7 +105,8 @@ extension TernKeyspace {
     _ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [Int] {
-    try await run(.lpos(key, element: element, rank: rank, numMatches: numMatches, len: len), fileID: fileID, line: line)
+    try await run(
+      .lpos(key, element: element, rank: rank, numMatches: numMatches, len: len), fileID: fileID, line: line)
   }
 
   /// Puts elements at the head of a list. `LPUSH`.
@@ -92,34 +120,46 @@ extension TernKeyspace {
   ) async throws -> Int { try await run(.lpushx(key, elements: elements), fileID: fileID, line: line) }
 
   /// Returns a part of a list. `LRANGE`.
-  public func lrange(_ key: some KeyspaceBytes, start: Int, stop: Int, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func lrange(
+    _ key: some KeyspaceBytes, start: Int, stop: Int, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> [Bytes]
   { try await run(.lrange(key, start: start, stop: stop), fileID: fileID, line: line) }
 
   /// Removes the elements that equal a value. `LREM`.
   @discardableResult public func lrem(
-    _ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Int { try await run(.lrem(key, count: count, element: element), fileID: fileID, line: line) }
 
   /// Replaces the element at an index. `LSET`.
-  public func lset(_ key: some KeyspaceBytes, index: Int, element: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+  public func lset(
+    _ key: some KeyspaceBytes, index: Int, element: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
+  )
     async throws
   { try await run(.lset(key, index: index, element: element), fileID: fileID, line: line) }
 
   /// Removes all but a part of a list. `LTRIM`.
-  public func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int, fileID: StaticString = #fileID, line: UInt = #line) async throws {
+  public func ltrim(
+    _ key: some KeyspaceBytes, start: Int, stop: Int, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws {
     try await run(.ltrim(key, start: start, stop: stop), fileID: fileID, line: line)
   }
 
   /// Takes elements from the tail of a list. `RPOP`.
-  @discardableResult public func rpop(_ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+  @discardableResult public func rpop(
+    _ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Bytes]
   { try await run(.rpop(key, count: count), fileID: fileID, line: line) }
 
   /// Moves the last element of a list to the head of another. `RPOPLPUSH`.
   @discardableResult public func rpoplpush(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Bytes? { try await run(.rpoplpush(source: source, destination: destination), fileID: fileID, line: line) }
+  ) async throws -> Bytes? {
+    try await run(.rpoplpush(source: source, destination: destination), fileID: fileID, line: line)
+  }
 
   /// Puts elements at the tail of a list. `RPUSH`.
   @discardableResult public func rpush(

@@ -7,7 +7,9 @@ extension TernKeyspace {
   ) async throws -> Int { try await run(.publish(channel: channel, message: message), fileID: fileID, line: line) }
 
   /// Lists the channels that have subscribers. `PUBSUB CHANNELS`.
-  public func pubsubChannels(pattern: Bytes? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes] {
+  public func pubsubChannels(pattern: Bytes? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Bytes]
+  {
     try await run(.pubsubChannels(pattern: pattern), fileID: fileID, line: line)
   }
 
@@ -17,22 +19,29 @@ extension TernKeyspace {
   }
 
   /// Counts the subscribers of channels. `PUBSUB NUMSUB`.
-  public func pubsubNumsub(channels: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes: Int] {
+  public func pubsubNumsub(channels: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Bytes: Int]
+  {
     try await run(.pubsubNumsub(channels: channels), fileID: fileID, line: line)
   }
 
   /// Lists the shard channels that have subscribers. `PUBSUB SHARDCHANNELS`.
-  public func pubsubShardchannels(pattern: Bytes? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes] {
+  public func pubsubShardchannels(pattern: Bytes? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> [Bytes]
+  {
     try await run(.pubsubShardchannels(pattern: pattern), fileID: fileID, line: line)
   }
 
   /// Counts the subscribers of shard channels. `PUBSUB SHARDNUMSUB`.
-  public func pubsubShardnumsub(shardchannels: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes:
+  public func pubsubShardnumsub(shardchannels: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> [Bytes:
     Int]
   { try await run(.pubsubShardnumsub(shardchannels: shardchannels), fileID: fileID, line: line) }
 
   /// Sends a message to a shard channel. `SPUBLISH`.
   @discardableResult public func spublish(
     shardchannel: some KeyspaceBytes, message: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.spublish(shardchannel: shardchannel, message: message), fileID: fileID, line: line) }
+  ) async throws -> Int {
+    try await run(.spublish(shardchannel: shardchannel, message: message), fileID: fileID, line: line)
+  }
 }

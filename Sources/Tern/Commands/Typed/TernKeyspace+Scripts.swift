@@ -3,11 +3,15 @@
 extension TernKeyspace {
   /// Runs a script. `EVAL`.
   @discardableResult public func eval(
-    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
+    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Reply { try await run(.eval(script: script, keys: keys, args: args), fileID: fileID, line: line) }
 
   /// Runs a script that only reads. `EVAL_RO`.
-  public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line)
+  public func evalRo(
+    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID,
+    line: UInt = #line
+  )
     async throws -> Reply
   { try await run(.evalRo(script: script, keys: keys, args: args), fileID: fileID, line: line) }
 
@@ -23,16 +27,24 @@ extension TernKeyspace {
 
   /// Calls a function. `FCALL`.
   @discardableResult public func fcall(
-    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Reply { try await run(.fcall(function: function, keys: keys, args: args), fileID: fileID, line: line) }
+    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Reply {
+    try await run(.fcall(function: function, keys: keys, args: args), fileID: fileID, line: line)
+  }
 
   /// Calls a function that only reads. `FCALL_RO`.
   public func fcallRo(
-    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Reply { try await run(.fcallRo(function: function, keys: keys, args: args), fileID: fileID, line: line) }
+    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Reply {
+    try await run(.fcallRo(function: function, keys: keys, args: args), fileID: fileID, line: line)
+  }
 
   /// Removes a library. `FUNCTION DELETE`.
-  public func functionDelete(libraryName: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws {
+  public func functionDelete(libraryName: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws
+  {
     try await run(.functionDelete(libraryName: libraryName), fileID: fileID, line: line)
   }
 
@@ -42,42 +54,61 @@ extension TernKeyspace {
   }
 
   /// Removes all libraries. `FUNCTION FLUSH`.
-  public func functionFlush(flushType: FUNCTIONFLUSH.FlushType? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws {
+  public func functionFlush(
+    flushType: FUNCTIONFLUSH.FlushType? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws {
     try await run(.functionFlush(flushType: flushType), fileID: fileID, line: line)
   }
 
   /// Lists the libraries. `FUNCTION LIST`.
-  public func functionList(libraryNamePattern: Bytes? = nil, withcode: Bool = false, fileID: StaticString = #fileID, line: UInt = #line)
+  public func functionList(
+    libraryNamePattern: Bytes? = nil, withcode: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [FunctionLibraryInfo]
-  { try await run(.functionList(libraryNamePattern: libraryNamePattern, withcode: withcode), fileID: fileID, line: line) }
+  {
+    try await run(.functionList(libraryNamePattern: libraryNamePattern, withcode: withcode), fileID: fileID, line: line)
+  }
 
   /// Adds a library. `FUNCTION LOAD`.
   @discardableResult public func functionLoad(
     replace: Bool = false, functionCode: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Bytes { try await run(.functionLoad(replace: replace, functionCode: functionCode), fileID: fileID, line: line) }
+  ) async throws -> Bytes {
+    try await run(.functionLoad(replace: replace, functionCode: functionCode), fileID: fileID, line: line)
+  }
 
   /// Adds the libraries of a dump. `FUNCTION RESTORE`.
   public func functionRestore(
-    serializedValue: some KeyspaceBytes, policy: FUNCTIONRESTORE.Policy? = nil, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws { try await run(.functionRestore(serializedValue: serializedValue, policy: policy), fileID: fileID, line: line) }
+    serializedValue: some KeyspaceBytes, policy: FUNCTIONRESTORE.Policy? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws {
+    try await run(.functionRestore(serializedValue: serializedValue, policy: policy), fileID: fileID, line: line)
+  }
 
   /// Says which scripts the server has. `SCRIPT EXISTS`.
-  public func scriptExists(sha1s: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Int] {
+  public func scriptExists(sha1s: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Int]
+  {
     try await run(.scriptExists(sha1s: sha1s), fileID: fileID, line: line)
   }
 
   /// Forgets all scripts. `SCRIPT FLUSH`.
-  public func scriptFlush(flushType: SCRIPTFLUSH.FlushType? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws {
+  public func scriptFlush(flushType: SCRIPTFLUSH.FlushType? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws
+  {
     try await run(.scriptFlush(flushType: flushType), fileID: fileID, line: line)
   }
 
   /// Keeps a script under its SHA1. `SCRIPT LOAD`.
-  public func scriptLoad(script: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bytes {
+  public func scriptLoad(script: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> Bytes
+  {
     try await run(.scriptLoad(script: script), fileID: fileID, line: line)
   }
 
   /// The text of a script that the server has, by its SHA1. `SCRIPT SHOW`.
-  public func scriptShow(sha1: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bytes {
+  public func scriptShow(sha1: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> Bytes
+  {
     try await run(.scriptShow(sha1: sha1), fileID: fileID, line: line)
   }
 }

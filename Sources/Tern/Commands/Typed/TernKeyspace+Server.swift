@@ -13,12 +13,16 @@ extension TernKeyspace {
   }
 
   /// Removes all keys of all databases. `FLUSHALL`.
-  public func flushall(flushType: FLUSHALL.FlushType? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws {
+  public func flushall(flushType: FLUSHALL.FlushType? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws
+  {
     try await run(.flushall(flushType: flushType), fileID: fileID, line: line)
   }
 
   /// Removes all keys of the selected database. `FLUSHDB`.
-  public func flushdb(flushType: FLUSHDB.FlushType? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws {
+  public func flushdb(flushType: FLUSHDB.FlushType? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws
+  {
     try await run(.flushdb(flushType: flushType), fileID: fileID, line: line)
   }
 
@@ -33,7 +37,9 @@ extension TernKeyspace {
   }
 
   /// Estimates the bytes that a key and its value take. `MEMORY USAGE`.
-  public func memoryUsage(_ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func memoryUsage(
+    _ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> Int?
   { try await run(.memoryUsage(key, count: count), fileID: fileID, line: line) }
 

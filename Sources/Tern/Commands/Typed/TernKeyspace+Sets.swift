@@ -12,7 +12,9 @@ extension TernKeyspace {
   }
 
   /// Returns the members of the first set that no other has. `SDIFF`.
-  public func sdiff(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes] {
+  public func sdiff(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Bytes]
+  {
     try await run(.sdiff(keys: keys), fileID: fileID, line: line)
   }
 
@@ -22,48 +24,67 @@ extension TernKeyspace {
   ) async throws -> Int { try await run(.sdiffstore(destination: destination, keys: keys), fileID: fileID, line: line) }
 
   /// Returns the members that all sets have. `SINTER`.
-  public func sinter(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes] {
+  public func sinter(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Bytes]
+  {
     try await run(.sinter(keys: keys), fileID: fileID, line: line)
   }
 
   /// Counts the members that all sets have. `SINTERCARD`.
-  public func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func sintercard(
+    keys: [some KeyspaceBytes], limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> Int
   { try await run(.sintercard(keys: keys, limit: limit), fileID: fileID, line: line) }
 
   /// Keeps the members that all sets have. `SINTERSTORE`.
   @discardableResult public func sinterstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.sinterstore(destination: destination, keys: keys), fileID: fileID, line: line) }
+  ) async throws -> Int {
+    try await run(.sinterstore(destination: destination, keys: keys), fileID: fileID, line: line)
+  }
 
   /// Tells whether a set has a member. `SISMEMBER`.
-  public func sismember(_ key: some KeyspaceBytes, member: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+  public func sismember(
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Int
   { try await run(.sismember(key, member: member), fileID: fileID, line: line) }
 
   /// Returns all members of a set. `SMEMBERS`.
-  public func smembers(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes] {
+  public func smembers(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Bytes]
+  {
     try await run(.smembers(key), fileID: fileID, line: line)
   }
 
   /// Tells which of the given members a set has. `SMISMEMBER`.
-  public func smismember(_ key: some KeyspaceBytes, members: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  public func smismember(
+    _ key: some KeyspaceBytes, members: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Int]
   { try await run(.smismember(key, members: members), fileID: fileID, line: line) }
 
   /// Moves a member from a set to another. `SMOVE`.
   @discardableResult public func smove(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes, fileID: StaticString = #fileID,
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes,
+    fileID: StaticString = #fileID,
     line: UInt = #line
-  ) async throws -> Int { try await run(.smove(source: source, destination: destination, member: member), fileID: fileID, line: line) }
+  ) async throws -> Int {
+    try await run(.smove(source: source, destination: destination, member: member), fileID: fileID, line: line)
+  }
 
   /// Takes members of a set by chance. `SPOP`.
-  @discardableResult public func spop(_ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+  @discardableResult public func spop(
+    _ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Bytes]
   { try await run(.spop(key, count: count), fileID: fileID, line: line) }
 
   /// Returns members of a set by chance. `SRANDMEMBER`.
-  public func srandmember(_ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func srandmember(
+    _ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> [Bytes]
   { try await run(.srandmember(key, count: count), fileID: fileID, line: line) }
 
@@ -74,18 +95,23 @@ extension TernKeyspace {
 
   /// Walks over the members of a set in steps. `SSCAN`.
   public func sscan(
-    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> ScanPage<[Bytes]> {
     try await run(.sscan(key, cursor: cursor, pattern: pattern, count: count), fileID: fileID, line: line)
   }
 
   /// Returns the members that any of the sets has. `SUNION`.
-  public func sunion(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes] {
+  public func sunion(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Bytes]
+  {
     try await run(.sunion(keys: keys), fileID: fileID, line: line)
   }
 
   /// Keeps the members that any of the sets has. `SUNIONSTORE`.
   @discardableResult public func sunionstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.sunionstore(destination: destination, keys: keys), fileID: fileID, line: line) }
+  ) async throws -> Int {
+    try await run(.sunionstore(destination: destination, keys: keys), fileID: fileID, line: line)
+  }
 }

@@ -2,7 +2,9 @@
 
 extension TernKeyspace {
   /// Returns the members of the first sorted set that no other has. `ZDIFF`.
-  public func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func zdiff(
+    keys: [some KeyspaceBytes], withscores: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> SortedSetMembers
   { try await run(.zdiff(keys: keys, withscores: withscores), fileID: fileID, line: line) }
 
@@ -16,20 +18,26 @@ extension TernKeyspace {
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> SortedSetMembers {
-    try await run(.zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores), fileID: fileID, line: line)
+    try await run(
+      .zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores), fileID: fileID, line: line)
   }
 
   /// Counts the members that all sorted sets have. `ZINTERCARD`.
-  public func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func zintercard(
+    keys: [some KeyspaceBytes], limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> Int
   { try await run(.zintercard(keys: keys, limit: limit), fileID: fileID, line: line) }
 
   /// Keeps the members that all sorted sets have. `ZINTERSTORE`.
   @discardableResult public func zinterstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTERSTORE.Aggregate? = nil,
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
+    aggregate: ZINTERSTORE.Aggregate? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int {
-    try await run(.zinterstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate), fileID: fileID, line: line)
+    try await run(
+      .zinterstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate), fileID: fileID,
+      line: line)
   }
 
   /// Returns the members that any of the sorted sets has. `ZUNION`.
@@ -37,14 +45,18 @@ extension TernKeyspace {
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> SortedSetMembers {
-    try await run(.zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores), fileID: fileID, line: line)
+    try await run(
+      .zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores), fileID: fileID, line: line)
   }
 
   /// Keeps the members that any of the sorted sets has. `ZUNIONSTORE`.
   @discardableResult public func zunionstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNIONSTORE.Aggregate? = nil,
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
+    aggregate: ZUNIONSTORE.Aggregate? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int {
-    try await run(.zunionstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate), fileID: fileID, line: line)
+    try await run(
+      .zunionstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate), fileID: fileID,
+      line: line)
   }
 }

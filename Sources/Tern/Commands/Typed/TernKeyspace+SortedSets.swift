@@ -1,33 +1,48 @@
 // Generated from the command table. To update it, run `swift run tern-generate`.
 
 extension TernKeyspace {
-  /// Takes members from the first sorted set that has any, and waits if none has. `BZMPOP`; see <doc:Messages#Wait-for-elements>.
+  /// Takes members from the first sorted set that has any, and waits if none has. `BZMPOP`; see
+  /// <doc:Messages#Wait-for-elements>.
   @discardableResult public func bzmpop(
-    timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID,
+    timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
   ) async throws -> Popped<[KeyspaceContent.Scored]>? {
     try await executeWaiting(
-      .init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"), fileID: fileID, line: line
+      .init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"),
+      fileID: fileID, line: line
     ).asPoppedMembers()
   }
 
-  /// Takes the member of the highest score from the first sorted set that has any, and waits if none has. `BZPOPMAX`; see <doc:Messages#Wait-for-elements>.
-  @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double, fileID: StaticString = #fileID, line: UInt = #line)
+  /// Takes the member of the highest score from the first sorted set that has any, and waits if none has. `BZPOPMAX`;
+  /// see <doc:Messages#Wait-for-elements>.
+  @discardableResult public func bzpopmax(
+    keys: [some KeyspaceBytes], timeout: Double, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Popped<KeyspaceContent.Scored>?
-  { try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout), fileID: fileID, line: line).asPoppedMember() }
+  {
+    try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout), fileID: fileID, line: line).asPoppedMember()
+  }
 
-  /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has. `BZPOPMIN`; see <doc:Messages#Wait-for-elements>.
-  @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double, fileID: StaticString = #fileID, line: UInt = #line)
+  /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has. `BZPOPMIN`;
+  /// see <doc:Messages#Wait-for-elements>.
+  @discardableResult public func bzpopmin(
+    keys: [some KeyspaceBytes], timeout: Double, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Popped<KeyspaceContent.Scored>?
-  { try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout), fileID: fileID, line: line).asPoppedMember() }
+  {
+    try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout), fileID: fileID, line: line).asPoppedMember()
+  }
 
   /// Adds members to a sorted set, or changes their scores. `ZADD`.
   @discardableResult public func zadd(
-    _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil, change: Bool = false,
+    _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil,
+    change: Bool = false,
     increment: Bool = false, data: [ZADD.Data], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> ScoreChange {
     try await run(
-      .zadd(key, condition: condition, comparison: comparison, change: change, increment: increment, data: data), fileID: fileID, line: line
+      .zadd(key, condition: condition, comparison: comparison, change: change, increment: increment, data: data),
+      fileID: fileID, line: line
     )
   }
 
@@ -37,39 +52,52 @@ extension TernKeyspace {
   }
 
   /// Counts the members with a score in a range. `ZCOUNT`.
-  public func zcount(_ key: some KeyspaceBytes, min: Double, max: Double, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func zcount(
+    _ key: some KeyspaceBytes, min: Double, max: Double, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> Int
   { try await run(.zcount(key, min: min, max: max), fileID: fileID, line: line) }
 
   /// Adds to the score of a member. `ZINCRBY`.
   @discardableResult public func zincrby(
-    _ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Double { try await run(.zincrby(key, increment: increment, member: member), fileID: fileID, line: line) }
+    _ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Double {
+    try await run(.zincrby(key, increment: increment, member: member), fileID: fileID, line: line)
+  }
 
   /// Counts the members in a range of names. `ZLEXCOUNT`.
   public func zlexcount(
-    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Int { try await run(.zlexcount(key, min: min, max: max), fileID: fileID, line: line) }
 
   /// Takes members from the first sorted set that has any. `ZMPOP`.
   @discardableResult public func zmpop(
-    keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+    keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Popped<[KeyspaceContent.Scored]>? {
     try await run(.zmpop(keys: keys, where: `where`, count: count), fileID: fileID, line: line)
   }
 
   /// Returns the scores of several members. `ZMSCORE`.
-  public func zmscore(_ key: some KeyspaceBytes, members: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+  public func zmscore(
+    _ key: some KeyspaceBytes, members: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [Double?]
   { try await run(.zmscore(key, members: members), fileID: fileID, line: line) }
 
   /// Takes the members of the highest scores. `ZPOPMAX`.
-  @discardableResult public func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+  @discardableResult public func zpopmax(
+    _ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [KeyspaceContent.Scored]
   { try await run(.zpopmax(key, count: count), fileID: fileID, line: line) }
 
   /// Takes the members of the lowest scores. `ZPOPMIN`.
-  @discardableResult public func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line)
+  @discardableResult public func zpopmin(
+    _ key: some KeyspaceBytes, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [KeyspaceContent.Scored]
   { try await run(.zpopmin(key, count: count), fileID: fileID, line: line) }
 
@@ -80,8 +108,11 @@ extension TernKeyspace {
 
   /// Returns the rank of a member, counted from the lowest score. `ZRANK`.
   public func zrank(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> MemberRank? { try await run(.zrank(key, member: member, withscore: withscore), fileID: fileID, line: line) }
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> MemberRank? {
+    try await run(.zrank(key, member: member, withscore: withscore), fileID: fileID, line: line)
+  }
 
   /// Removes members of a sorted set. `ZREM`.
   @discardableResult public func zrem(
@@ -90,18 +121,24 @@ extension TernKeyspace {
 
   /// Returns the rank of a member, counted from the highest score. `ZREVRANK`.
   public func zrevrank(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> MemberRank? { try await run(.zrevrank(key, member: member, withscore: withscore), fileID: fileID, line: line) }
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> MemberRank? {
+    try await run(.zrevrank(key, member: member, withscore: withscore), fileID: fileID, line: line)
+  }
 
   /// Walks over the members of a sorted set in steps. `ZSCAN`.
   public func zscan(
-    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> ScanPage<[KeyspaceContent.Scored]> {
     try await run(.zscan(key, cursor: cursor, pattern: pattern, count: count), fileID: fileID, line: line)
   }
 
   /// Returns the score of a member. `ZSCORE`.
-  public func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func zscore(
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> Double?
   { try await run(.zscore(key, member: member), fileID: fileID, line: line) }
 }

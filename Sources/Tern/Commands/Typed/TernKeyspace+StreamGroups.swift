@@ -9,34 +9,42 @@
 extension TernKeyspace {
   /// Tells a group that messages have been dealt with. `XACK`.
   @discardableResult public func xack(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, ids: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, ids: [some KeyspaceBytes], fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Int { try await run(.xack(key, group: group, ids: ids), fileID: fileID, line: line) }
 
   /// Tells a group that messages have been dealt with, and removes them from the stream. `XACKDEL`.
   @discardableResult public func xackdel(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, condition: XACKDEL.Condition? = nil, ids: [some KeyspaceBytes],
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, condition: XACKDEL.Condition? = nil,
+    ids: [some KeyspaceBytes],
     fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> [Int] { try await run(.xackdel(key, group: group, condition: condition, ids: ids), fileID: fileID, line: line) }
+  ) async throws -> [Int] {
+    try await run(.xackdel(key, group: group, condition: condition, ids: ids), fileID: fileID, line: line)
+  }
 
   /// Gives a consumer the messages that others have left pending for long. `XAUTOCLAIM`.
   @discardableResult public func xautoclaim(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
-    start: some KeyspaceBytes, count: Int? = nil, justid: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
+    start: some KeyspaceBytes, count: Int? = nil, justid: Bool = false, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> AutoClaimed {
     try await run(
-      .xautoclaim(key, group: group, consumer: consumer, minIdleTime: minIdleTime, start: start, count: count, justid: justid),
+      .xautoclaim(
+        key, group: group, consumer: consumer, minIdleTime: minIdleTime, start: start, count: count, justid: justid),
       fileID: fileID, line: line)
   }
 
   /// Gives pending messages to a consumer. `XCLAIM`.
   @discardableResult public func xclaim(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
-    ids: [some KeyspaceBytes], ms: Int? = nil, unixTimeMilliseconds: Date? = nil, count: Int? = nil, force: Bool = false,
+    ids: [some KeyspaceBytes], ms: Int? = nil, unixTimeMilliseconds: Date? = nil, count: Int? = nil,
+    force: Bool = false,
     justid: Bool = false, lastid: Bytes? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> ClaimedEntries {
     try await run(
       .xclaim(
-        key, group: group, consumer: consumer, minIdleTime: minIdleTime, ids: ids, ms: ms, unixTimeMilliseconds: unixTimeMilliseconds,
+        key, group: group, consumer: consumer, minIdleTime: minIdleTime, ids: ids, ms: ms,
+        unixTimeMilliseconds: unixTimeMilliseconds,
         count: count, force: force, justid: justid, lastid: lastid), fileID: fileID, line: line)
   }
 
@@ -46,18 +54,25 @@ extension TernKeyspace {
     entriesread: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws {
     try await run(
-      .xgroupCreate(key, group: group, idSelector: idSelector, mkstream: mkstream, entriesread: entriesread), fileID: fileID, line: line)
+      .xgroupCreate(key, group: group, idSelector: idSelector, mkstream: mkstream, entriesread: entriesread),
+      fileID: fileID, line: line)
   }
 
   /// Adds a consumer to a group. `XGROUP CREATECONSUMER`.
   @discardableResult public func xgroupCreateconsumer(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.xgroupCreateconsumer(key, group: group, consumer: consumer), fileID: fileID, line: line) }
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Int {
+    try await run(.xgroupCreateconsumer(key, group: group, consumer: consumer), fileID: fileID, line: line)
+  }
 
   /// Removes a consumer of a group. `XGROUP DELCONSUMER`.
   @discardableResult public func xgroupDelconsumer(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> Int { try await run(.xgroupDelconsumer(key, group: group, consumer: consumer), fileID: fileID, line: line) }
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Int {
+    try await run(.xgroupDelconsumer(key, group: group, consumer: consumer), fileID: fileID, line: line)
+  }
 
   /// Removes a consumer group. `XGROUP DESTROY`.
   @discardableResult public func xgroupDestroy(
@@ -69,50 +84,66 @@ extension TernKeyspace {
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPSETID.IdSelector, entriesread: Int? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws {
-    try await run(.xgroupSetid(key, group: group, idSelector: idSelector, entriesread: entriesread), fileID: fileID, line: line)
+    try await run(
+      .xgroupSetid(key, group: group, idSelector: idSelector, entriesread: entriesread), fileID: fileID, line: line)
   }
 
   /// Describes the consumers of a group. `XINFO CONSUMERS`.
-  public func xinfoConsumers(_ key: some KeyspaceBytes, group: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+  public func xinfoConsumers(
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> [StreamConsumerInfo]
   { try await run(.xinfoConsumers(key, group: group), fileID: fileID, line: line) }
 
   /// Describes the consumer groups of a stream. `XINFO GROUPS`.
-  public func xinfoGroups(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> [StreamGroupInfo] {
+  public func xinfoGroups(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [StreamGroupInfo]
+  {
     try await run(.xinfoGroups(key), fileID: fileID, line: line)
   }
 
   /// Gives pending entries back to their group. `XNACK`.
   @discardableResult public func xnack(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, mode: XNACK.Mode, ids: [some KeyspaceBytes], count: Int? = nil,
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, mode: XNACK.Mode, ids: [some KeyspaceBytes],
+    count: Int? = nil,
     force: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int {
-    try await run(.xnack(key, group: group, mode: mode, ids: ids, count: count, force: force), fileID: fileID, line: line)
+    try await run(
+      .xnack(key, group: group, mode: mode, ids: ids, count: count, force: force), fileID: fileID, line: line)
   }
 
   /// Lists the messages that a group has not acknowledged. `XPENDING`.
   public func xpending(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil, fileID: StaticString = #fileID,
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
-  ) async throws -> StreamPending { try await run(.xpending(key, group: group, filters: filters), fileID: fileID, line: line) }
+  ) async throws -> StreamPending {
+    try await run(.xpending(key, group: group, filters: filters), fileID: fileID, line: line)
+  }
 
   /// Returns messages of streams to a group's consumer, and may wait for some. `XREADGROUP`.
   @discardableResult public func xreadgroup(
-    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false, streams: XREADGROUP.Streams,
+    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false,
+    streams: XREADGROUP.Streams,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [StreamEntries] {
     try await run(
-      .xreadgroup(groupBlock: groupBlock, count: count, minIdleTime: minIdleTime, noack: noack, streams: streams), fileID: fileID,
+      .xreadgroup(groupBlock: groupBlock, count: count, minIdleTime: minIdleTime, noack: noack, streams: streams),
+      fileID: fileID,
       line: line)
   }
 
-  /// Returns messages of streams to a group's consumer, and may wait for some. `XREADGROUP`; see <doc:Messages#Wait-for-elements>.
+  /// Returns messages of streams to a group's consumer, and may wait for some. `XREADGROUP`; see
+  /// <doc:Messages#Wait-for-elements>.
   @discardableResult public func xreadgroup(
-    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, milliseconds: Int, minIdleTime: Int? = nil, noack: Bool = false,
+    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, milliseconds: Int, minIdleTime: Int? = nil,
+    noack: Bool = false,
     streams: XREADGROUP.Streams, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [StreamEntries] {
     try await executeWaiting(
-      .init("XREADGROUP").part(groupBlock, after: "GROUP").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(
+      .init("XREADGROUP").part(groupBlock, after: "GROUP").part(count, after: "COUNT").value(
+        milliseconds, after: "BLOCK"
+      ).part(
         minIdleTime, after: "CLAIM"
       ).word("NOACK", if: noack).part(streams, after: "STREAMS"), fileID: fileID, line: line
     ).asStreams()

@@ -13,18 +13,24 @@ extension TernKeyspace {
 
   /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist. `MSETEX`.
   @discardableResult public func msetex(
-    data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil, fileID: StaticString = #fileID,
+    data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil,
+    fileID: StaticString = #fileID,
     line: UInt = #line
-  ) async throws -> Int { try await run(.msetex(data: data, condition: condition, expiration: expiration), fileID: fileID, line: line) }
+  ) async throws -> Int {
+    try await run(.msetex(data: data, condition: condition, expiration: expiration), fileID: fileID, line: line)
+  }
 
   /// Sets several keys at once, if none of them exists. `MSETNX`.
-  @discardableResult public func msetnx(data: [MSETNX.Data], fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+  @discardableResult public func msetnx(data: [MSETNX.Data], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Int
+  {
     try await run(.msetnx(data: data), fileID: fileID, line: line)
   }
 
   /// Sets a key to a string that expires after some milliseconds. `PSETEX`.
   public func psetex(
-    _ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws { try await run(.psetex(key, milliseconds: milliseconds, value: value), fileID: fileID, line: line) }
 
   /// Sets a key to a string, whatever it held. `SET`.
@@ -32,11 +38,15 @@ extension TernKeyspace {
     _ key: some KeyspaceBytes, value: some KeyspaceBytes, condition: SET.Condition? = nil, get: Bool = false,
     expiration: SET.Expiration? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Bytes? {
-    try await run(.set(key, value: value, condition: condition, get: get, expiration: expiration), fileID: fileID, line: line)
+    try await run(
+      .set(key, value: value, condition: condition, get: get, expiration: expiration), fileID: fileID, line: line)
   }
 
   /// Sets a key to a string that expires after some seconds. `SETEX`.
-  public func setex(_ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+  public func setex(
+    _ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
+  )
     async throws
   { try await run(.setex(key, seconds: seconds, value: value), fileID: fileID, line: line) }
 
@@ -47,6 +57,7 @@ extension TernKeyspace {
 
   /// Overwrites a part of the string at a key, padding it with zero bytes. `SETRANGE`.
   @discardableResult public func setrange(
-    _ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Int { try await run(.setrange(key, offset: offset, value: value), fileID: fileID, line: line) }
 }

@@ -7,12 +7,16 @@ extension TernKeyspace {
   ) async throws -> Int { try await run(.append(key, value: value), fileID: fileID, line: line) }
 
   /// Takes one from the integer at a key. `DECR`.
-  @discardableResult public func decr(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+  @discardableResult public func decr(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Int
+  {
     try await run(.decr(key), fileID: fileID, line: line)
   }
 
   /// Takes from the integer at a key. `DECRBY`.
-  @discardableResult public func decrby(_ key: some KeyspaceBytes, decrement: Int, fileID: StaticString = #fileID, line: UInt = #line)
+  @discardableResult public func decrby(
+    _ key: some KeyspaceBytes, decrement: Int, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Int
   { try await run(.decrby(key, decrement: decrement), fileID: fileID, line: line) }
 
@@ -27,17 +31,21 @@ extension TernKeyspace {
   ) async throws -> Int { try await run(.delifeq(key, value: value), fileID: fileID, line: line) }
 
   /// Returns a hash of the string at a key, for `IFDEQ` and `IFDNE`. `DIGEST`.
-  public func digest(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bytes? {
+  public func digest(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> Bytes?
+  {
     try await run(.digest(key), fileID: fileID, line: line)
   }
 
   /// Returns the string at a key. `GET`.
-  public func get(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bytes? {
+  public func get(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bytes?
+  {
     try await run(.get(key), fileID: fileID, line: line)
   }
 
   /// Returns the string at a key and removes the key. `GETDEL`.
-  @discardableResult public func getdel(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  @discardableResult public func getdel(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws
     -> Bytes?
   { try await run(.getdel(key), fileID: fileID, line: line) }
 
@@ -47,17 +55,23 @@ extension TernKeyspace {
   ) async throws -> Bytes? { try await run(.getex(key, expiration: expiration), fileID: fileID, line: line) }
 
   /// Returns a part of the string at a key. `GETRANGE`.
-  public func getrange(_ key: some KeyspaceBytes, start: Int, end: Int, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func getrange(
+    _ key: some KeyspaceBytes, start: Int, end: Int, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> Bytes
   { try await run(.getrange(key, start: start, end: end), fileID: fileID, line: line) }
 
   /// Adds one to the integer at a key. `INCR`.
-  @discardableResult public func incr(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+  @discardableResult public func incr(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Int
+  {
     try await run(.incr(key), fileID: fileID, line: line)
   }
 
   /// Adds to the integer at a key. `INCRBY`.
-  @discardableResult public func incrby(_ key: some KeyspaceBytes, increment: Int, fileID: StaticString = #fileID, line: UInt = #line)
+  @discardableResult public func incrby(
+    _ key: some KeyspaceBytes, increment: Int, fileID: StaticString = #fileID, line: UInt = #line
+  )
     async throws -> Int
   { try await run(.incrby(key, increment: increment), fileID: fileID, line: line) }
 
@@ -68,13 +82,15 @@ extension TernKeyspace {
 
   /// Adds to the number at a key, within bounds, and changes or removes the key's expiry. `INCREX`.
   @discardableResult public func increx(
-    _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil, lowerbound: Bytes? = nil,
+    _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil,
+    lowerbound: Bytes? = nil,
     upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil, enx: Bool = false,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> BoundedIncrement {
     try await run(
       .increx(
-        key, condition: condition, increment: increment, lowerbound: lowerbound, upperbound: upperbound, saturate: saturate,
+        key, condition: condition, increment: increment, lowerbound: lowerbound, upperbound: upperbound,
+        saturate: saturate,
         expiration: expiration, enx: enx), fileID: fileID, line: line)
   }
 
@@ -84,21 +100,27 @@ extension TernKeyspace {
     withmatchlen: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> LongestCommonSubsequence {
     try await run(
-      .lcs(key1: key1, key2: key2, len: len, idx: idx, minMatchLen: minMatchLen, withmatchlen: withmatchlen), fileID: fileID, line: line)
+      .lcs(key1: key1, key2: key2, len: len, idx: idx, minMatchLen: minMatchLen, withmatchlen: withmatchlen),
+      fileID: fileID, line: line)
   }
 
   /// Returns the strings at several keys. `MGET`.
-  public func mget(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Bytes?] {
+  public func mget(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line) async throws
+    -> [Bytes?]
+  {
     try await run(.mget(keys: keys), fileID: fileID, line: line)
   }
 
   /// Returns how many bytes the string at a key has. `STRLEN`.
-  public func strlen(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
+  public func strlen(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int
+  {
     try await run(.strlen(key), fileID: fileID, line: line)
   }
 
   /// Returns a part of the string at a key. `SUBSTR`.
-  public func substr(_ key: some KeyspaceBytes, start: Int, end: Int, fileID: StaticString = #fileID, line: UInt = #line) async throws
+  public func substr(
+    _ key: some KeyspaceBytes, start: Int, end: Int, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws
     -> Bytes
   { try await run(.substr(key, start: start, end: end), fileID: fileID, line: line) }
 }

@@ -35,7 +35,9 @@ public enum BITCOUNT {
       self.start = start
       self.endUnitBlock = endUnitBlock
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(start).part(endUnitBlock) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(start).part(endUnitBlock)
+    }
   }
 }
 
@@ -52,7 +54,9 @@ public enum BITFIELD {
       self.encoding = Bytes(encoding)
       self.offset = offset
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(encoding).value(offset) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(encoding).value(offset)
+    }
   }
 
   /// One of `WRAP | SAT | FAIL`.
@@ -79,7 +83,9 @@ public enum BITFIELD {
       self.offset = offset
       self.value = value
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(encoding).value(offset).value(value) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(encoding).value(offset).value(value)
+    }
   }
 
   /// `encoding offset increment`
@@ -96,7 +102,9 @@ public enum BITFIELD {
       self.offset = offset
       self.increment = increment
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(encoding).value(offset).value(increment) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(encoding).value(offset).value(increment)
+    }
   }
 
   /// One of `SET encoding offset value | INCRBY encoding offset increment`.
@@ -130,7 +138,8 @@ public enum BITFIELD {
     }
   }
 
-  /// One of `GET encoding offset | [OVERFLOW <WRAP | SAT | FAIL>] <SET encoding offset value | INCRBY encoding offset increment>`.
+  /// One of `GET encoding offset | [OVERFLOW <WRAP | SAT | FAIL>] <SET encoding offset value | INCRBY encoding offset
+  /// increment>`.
   public enum Operation: KeyspaceRequestPart, Hashable, Sendable {
     /// `GET encoding offset`
     case getBlock(GetBlock)
@@ -159,7 +168,9 @@ public enum BITFIELDRO {
       self.encoding = Bytes(encoding)
       self.offset = offset
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(encoding).value(offset) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(encoding).value(offset)
+    }
   }
 }
 
@@ -213,7 +224,9 @@ public enum BITPOS {
       self.start = start
       self.endUnitBlock = endUnitBlock
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(start).part(endUnitBlock) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(start).part(endUnitBlock)
+    }
   }
 }
 
@@ -246,7 +259,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `GETBIT`, since Redis 2.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func getbit(_ key: some KeyspaceBytes, offset: Int) throws(TernError) -> Int { try run(.getbit(key, offset: offset)) }
+  public func getbit(_ key: some KeyspaceBytes, offset: Int) throws(TernError) -> Int {
+    try run(.getbit(key, offset: offset))
+  }
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
@@ -254,7 +269,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `BITFIELD`, since Redis 3.2.0. Complexity: O(1) an operation.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = []) throws(TernError) -> [Int?] {
+  @discardableResult public func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = [])
+    throws(TernError) -> [Int?]
+  {
     try run(.bitfield(key, operations: operations))
   }
 
@@ -281,7 +298,9 @@ extension Leader {
     try await run(.bitcount(key, range: range))
   }
   /// Reads and writes integers of any width inside a string. `BITFIELD`.
-  @discardableResult public func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = []) async throws -> [Int?] {
+  @discardableResult public func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = []) async throws
+    -> [Int?]
+  {
     try await run(.bitfield(key, operations: operations))
   }
   /// Reads integers of any width inside a string. `BITFIELD_RO`.
@@ -297,7 +316,9 @@ extension Leader {
     try await run(.bitpos(key, bit: bit, range: range))
   }
   /// Returns one bit of a string. `GETBIT`.
-  public func getbit(_ key: some KeyspaceBytes, offset: Int) async throws -> Int { try await run(.getbit(key, offset: offset)) }
+  public func getbit(_ key: some KeyspaceBytes, offset: Int) async throws -> Int {
+    try await run(.getbit(key, offset: offset))
+  }
   /// Sets or clears one bit of a string, and returns what it was. `SETBIT`.
   @discardableResult public func setbit(_ key: some KeyspaceBytes, offset: Int, value: Int) async throws -> Int {
     try await run(.setbit(key, offset: offset, value: value))
@@ -306,27 +327,36 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Counts the bits that are set in a string, or in a part of it. `BITCOUNT`.
-  @_disfavoredOverload public static func bitcount(_ key: some KeyspaceBytes, range: BITCOUNT.Range? = nil) -> Self where Value == Int {
+  @_disfavoredOverload public static func bitcount(_ key: some KeyspaceBytes, range: BITCOUNT.Range? = nil) -> Self
+  where Value == Int {
     Self(.init("BITCOUNT").value(key).part(range)) { try $0.asInteger() }
   }
   /// Reads and writes integers of any width inside a string. `BITFIELD`.
-  @_disfavoredOverload public static func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = []) -> Self
+  @_disfavoredOverload public static func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = [])
+    -> Self
   where Value == [Int?] { Self(.init("BITFIELD").value(key).parts(operations)) { try $0.asOptionalIntegerArray() } }
   /// Reads integers of any width inside a string. `BITFIELD_RO`.
-  @_disfavoredOverload public static func bitfieldRo(_ key: some KeyspaceBytes, getBlocks: [BITFIELDRO.GetBlock] = []) -> Self
-  where Value == [Int] { Self(.init("BITFIELD_RO").value(key).parts(getBlocks, eachAfter: "GET")) { try $0.asIntegerArray() } }
+  @_disfavoredOverload public static func bitfieldRo(_ key: some KeyspaceBytes, getBlocks: [BITFIELDRO.GetBlock] = [])
+    -> Self
+  where Value == [Int] {
+    Self(.init("BITFIELD_RO").value(key).parts(getBlocks, eachAfter: "GET")) { try $0.asIntegerArray() }
+  }
   /// Joins strings bit by bit and keeps the result. `BITOP`.
-  @_disfavoredOverload public static func bitop(operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self
+  @_disfavoredOverload public static func bitop(
+    operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]
+  ) -> Self
   where Value == Int { Self(.init("BITOP").part(operation).value(destkey).values(keys)) { try $0.asInteger() } }
   /// Finds the first bit that is set, or clear. `BITPOS`.
-  @_disfavoredOverload public static func bitpos(_ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil) -> Self
+  @_disfavoredOverload public static func bitpos(_ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil)
+    -> Self
   where Value == Int { Self(.init("BITPOS").value(key).value(bit).part(range)) { try $0.asInteger() } }
   /// Returns one bit of a string. `GETBIT`.
   @_disfavoredOverload public static func getbit(_ key: some KeyspaceBytes, offset: Int) -> Self where Value == Int {
     Self(.init("GETBIT").value(key).value(offset)) { try $0.asInteger() }
   }
   /// Sets or clears one bit of a string, and returns what it was. `SETBIT`.
-  @_disfavoredOverload public static func setbit(_ key: some KeyspaceBytes, offset: Int, value: Int) -> Self where Value == Int {
+  @_disfavoredOverload public static func setbit(_ key: some KeyspaceBytes, offset: Int, value: Int) -> Self
+  where Value == Int {
     Self(.init("SETBIT").value(key).value(offset).value(value)) { try $0.asInteger() }
   }
 }

@@ -58,11 +58,14 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// `BF.INSERT`, since Redis's module bf 1.0.0. Complexity: O(k) for each item, with k hashes.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func bfInsert(
-    _ key: some KeyspaceBytes, capacity: Int? = nil, error: Double? = nil, expansion: Int? = nil, nocreate: Bool = false,
+    _ key: some KeyspaceBytes, capacity: Int? = nil, error: Double? = nil, expansion: Int? = nil,
+    nocreate: Bool = false,
     nonscaling: Bool = false, items: [some KeyspaceBytes]
   ) throws(TernError) -> [Bool] {
     try run(
-      .bfInsert(key, capacity: capacity, error: error, expansion: expansion, nocreate: nocreate, nonscaling: nonscaling, items: items))
+      .bfInsert(
+        key, capacity: capacity, error: error, expansion: expansion, nocreate: nocreate, nonscaling: nonscaling,
+        items: items))
   }
 
   /// Restores a chunk that BF.SCANDUMP has returned.
@@ -77,7 +80,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `BF.MADD`, since Redis's module bf 1.0.0. Complexity: O(k) for each item, with k hashes.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func bfMadd(_ key: some KeyspaceBytes, items: [some KeyspaceBytes]) throws(TernError) -> [Bool] {
+  @discardableResult public func bfMadd(_ key: some KeyspaceBytes, items: [some KeyspaceBytes]) throws(TernError)
+    -> [Bool]
+  {
     try run(.bfMadd(key, items: items))
   }
 
@@ -85,7 +90,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `BF.RESERVE`, since Redis's module bf 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func bfReserve(_ key: some KeyspaceBytes, errorRate: Double, capacity: Int, expansion: Int? = nil, nonscaling: Bool = false)
+  public func bfReserve(
+    _ key: some KeyspaceBytes, errorRate: Double, capacity: Int, expansion: Int? = nil, nonscaling: Bool = false
+  )
     throws(TernError)
   { try run(.bfReserve(key, errorRate: errorRate, capacity: capacity, expansion: expansion, nonscaling: nonscaling)) }
 }
@@ -107,11 +114,14 @@ extension Leader {
   public func bfInfo(_ key: some KeyspaceBytes) async throws -> BloomFilterInfo { try await run(.bfInfo(key)) }
   /// Adds items to a Bloom filter, which is created with these options if needed. `BF.INSERT`.
   @discardableResult public func bfInsert(
-    _ key: some KeyspaceBytes, capacity: Int? = nil, error: Double? = nil, expansion: Int? = nil, nocreate: Bool = false,
+    _ key: some KeyspaceBytes, capacity: Int? = nil, error: Double? = nil, expansion: Int? = nil,
+    nocreate: Bool = false,
     nonscaling: Bool = false, items: [some KeyspaceBytes]
   ) async throws -> [Bool] {
     try await run(
-      .bfInsert(key, capacity: capacity, error: error, expansion: expansion, nocreate: nocreate, nonscaling: nonscaling, items: items))
+      .bfInsert(
+        key, capacity: capacity, error: error, expansion: expansion, nocreate: nocreate, nonscaling: nonscaling,
+        items: items))
   }
   /// Restores a chunk that BF.SCANDUMP has returned. `BF.LOADCHUNK`.
   public func bfLoadchunk(_ key: some KeyspaceBytes, iterator: Int, data: some KeyspaceBytes) async throws {
@@ -126,9 +136,14 @@ extension Leader {
     try await run(.bfMexists(key, items: items))
   }
   /// Creates an empty Bloom filter. `BF.RESERVE`.
-  public func bfReserve(_ key: some KeyspaceBytes, errorRate: Double, capacity: Int, expansion: Int? = nil, nonscaling: Bool = false)
+  public func bfReserve(
+    _ key: some KeyspaceBytes, errorRate: Double, capacity: Int, expansion: Int? = nil, nonscaling: Bool = false
+  )
     async throws
-  { try await run(.bfReserve(key, errorRate: errorRate, capacity: capacity, expansion: expansion, nonscaling: nonscaling)) }
+  {
+    try await run(
+      .bfReserve(key, errorRate: errorRate, capacity: capacity, expansion: expansion, nonscaling: nonscaling))
+  }
   /// Returns the next chunk of a Bloom filter. `BF.SCANDUMP`.
   public func bfScandump(_ key: some KeyspaceBytes, iterator: Int) async throws -> BloomFilterChunk? {
     try await run(.bfScandump(key, iterator: iterator))
@@ -137,7 +152,8 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Adds an item to a Bloom filter, which is created if needed. `BF.ADD`.
-  @_disfavoredOverload public static func bfAdd(_ key: some KeyspaceBytes, item: some KeyspaceBytes) -> Self where Value == Bool {
+  @_disfavoredOverload public static func bfAdd(_ key: some KeyspaceBytes, item: some KeyspaceBytes) -> Self
+  where Value == Bool {
     Self(.init("BF.ADD").value(key).value(item)) { try $0.asBool() }
   }
   /// Counts the items that a Bloom filter has taken as new. `BF.CARD`.
@@ -149,7 +165,8 @@ extension KeyspaceCommand {
     Self(.init("BF.DEBUG").value(key)) { try $0.asBytesArray() }
   }
   /// Tells whether an item may have been added to a Bloom filter. `BF.EXISTS`.
-  @_disfavoredOverload public static func bfExists(_ key: some KeyspaceBytes, item: some KeyspaceBytes) -> Self where Value == Bool {
+  @_disfavoredOverload public static func bfExists(_ key: some KeyspaceBytes, item: some KeyspaceBytes) -> Self
+  where Value == Bool {
     Self(.init("BF.EXISTS").value(key).value(item)) { try $0.asBool() }
   }
   /// Describes a Bloom filter. `BF.INFO`.
@@ -158,24 +175,31 @@ extension KeyspaceCommand {
   }
   /// Adds items to a Bloom filter, which is created with these options if needed. `BF.INSERT`.
   @_disfavoredOverload public static func bfInsert(
-    _ key: some KeyspaceBytes, capacity: Int? = nil, error: Double? = nil, expansion: Int? = nil, nocreate: Bool = false,
+    _ key: some KeyspaceBytes, capacity: Int? = nil, error: Double? = nil, expansion: Int? = nil,
+    nocreate: Bool = false,
     nonscaling: Bool = false, items: [some KeyspaceBytes]
   ) -> Self where Value == [Bool] {
     Self(
-      .init("BF.INSERT").value(key).part(capacity, after: "CAPACITY").part(error, after: "ERROR").part(expansion, after: "EXPANSION").word(
+      .init("BF.INSERT").value(key).part(capacity, after: "CAPACITY").part(error, after: "ERROR").part(
+        expansion, after: "EXPANSION"
+      ).word(
         "NOCREATE", if: nocreate
       ).word("NONSCALING", if: nonscaling).word("ITEMS").values(items)
     ) { try $0.asBoolArray() }
   }
   /// Restores a chunk that BF.SCANDUMP has returned. `BF.LOADCHUNK`.
-  @_disfavoredOverload public static func bfLoadchunk(_ key: some KeyspaceBytes, iterator: Int, data: some KeyspaceBytes) -> Self
+  @_disfavoredOverload public static func bfLoadchunk(
+    _ key: some KeyspaceBytes, iterator: Int, data: some KeyspaceBytes
+  ) -> Self
   where Value == Void { Self(.init("BF.LOADCHUNK").value(key).value(iterator).value(data)) { _ in } }
   /// Adds items to a Bloom filter, which is created if needed. `BF.MADD`.
-  @_disfavoredOverload public static func bfMadd(_ key: some KeyspaceBytes, items: [some KeyspaceBytes]) -> Self where Value == [Bool] {
+  @_disfavoredOverload public static func bfMadd(_ key: some KeyspaceBytes, items: [some KeyspaceBytes]) -> Self
+  where Value == [Bool] {
     Self(.init("BF.MADD").value(key).values(items)) { try $0.asBoolArray() }
   }
   /// Tells which items may have been added to a Bloom filter. `BF.MEXISTS`.
-  @_disfavoredOverload public static func bfMexists(_ key: some KeyspaceBytes, items: [some KeyspaceBytes]) -> Self where Value == [Bool] {
+  @_disfavoredOverload public static func bfMexists(_ key: some KeyspaceBytes, items: [some KeyspaceBytes]) -> Self
+  where Value == [Bool] {
     Self(.init("BF.MEXISTS").value(key).values(items)) { try $0.asBoolArray() }
   }
   /// Creates an empty Bloom filter. `BF.RESERVE`.
@@ -183,11 +207,13 @@ extension KeyspaceCommand {
     _ key: some KeyspaceBytes, errorRate: Double, capacity: Int, expansion: Int? = nil, nonscaling: Bool = false
   ) -> Self where Value == Void {
     Self(
-      .init("BF.RESERVE").value(key).value(errorRate).value(capacity).part(expansion, after: "EXPANSION").word("NONSCALING", if: nonscaling)
+      .init("BF.RESERVE").value(key).value(errorRate).value(capacity).part(expansion, after: "EXPANSION").word(
+        "NONSCALING", if: nonscaling)
     ) { _ in }
   }
   /// Returns the next chunk of a Bloom filter. `BF.SCANDUMP`.
-  @_disfavoredOverload public static func bfScandump(_ key: some KeyspaceBytes, iterator: Int) -> Self where Value == BloomFilterChunk? {
+  @_disfavoredOverload public static func bfScandump(_ key: some KeyspaceBytes, iterator: Int) -> Self
+  where Value == BloomFilterChunk? {
     Self(.init("BF.SCANDUMP").value(key).value(iterator)) { try $0.asBloomFilterChunk() }
   }
 }

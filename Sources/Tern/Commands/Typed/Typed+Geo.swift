@@ -24,7 +24,9 @@ public enum GEOADD {
       self.latitude = latitude
       self.member = Bytes(member)
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(longitude).value(latitude).value(member) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(longitude).value(latitude).value(member)
+    }
   }
 }
 
@@ -56,7 +58,9 @@ public enum GEOSEARCH {
       self.longitude = longitude
       self.latitude = latitude
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(longitude).value(latitude) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(longitude).value(latitude)
+    }
   }
 
   /// One of `FROMMEMBER member | FROMLONLAT longitude latitude`.
@@ -97,7 +101,9 @@ public enum GEOSEARCH {
       self.radius = radius
       self.unit = unit
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(radius, after: "BYRADIUS").part(unit) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(radius, after: "BYRADIUS").part(unit)
+    }
   }
 
   /// `BYBOX width height <M | KM | FT | MI>`
@@ -172,7 +178,9 @@ public enum GEOSEARCHSTORE {
       self.longitude = longitude
       self.latitude = latitude
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(longitude).value(latitude) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(longitude).value(latitude)
+    }
   }
 
   /// One of `FROMMEMBER member | FROMLONLAT longitude latitude`.
@@ -213,7 +221,9 @@ public enum GEOSEARCHSTORE {
       self.radius = radius
       self.unit = unit
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(radius, after: "BYRADIUS").part(unit) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(radius, after: "BYRADIUS").part(unit)
+    }
   }
 
   /// `BYBOX width height <M | KM | FT | MI>`
@@ -280,7 +290,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `GEODIST`, since Redis 3.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func geodist(_ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil)
+  public func geodist(
+    _ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil
+  )
     throws(TernError) -> Double?
   { try run(.geodist(key, member1: member1, member2: member2, unit: unit)) }
 
@@ -310,7 +322,8 @@ extension KeyspaceReading where Self: ~Copyable {
   ) throws(TernError) -> [GeoMatch] {
     try run(
       .geosearch(
-        key, from: from, by: by, order: order, countBlock: countBlock, withcoord: withcoord, withdist: withdist, withhash: withhash))
+        key, from: from, by: by, order: order, countBlock: countBlock, withcoord: withcoord, withdist: withdist,
+        withhash: withhash))
   }
 }
 
@@ -333,7 +346,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   ) throws(TernError) -> Int {
     try run(
       .geosearchstore(
-        destination: destination, source: source, from: from, by: by, order: order, countBlock: countBlock, storedist: storedist))
+        destination: destination, source: source, from: from, by: by, order: order, countBlock: countBlock,
+        storedist: storedist))
   }
 }
 
@@ -343,7 +357,9 @@ extension Leader {
     _ key: some KeyspaceBytes, condition: GEOADD.Condition? = nil, change: Bool = false, data: [GEOADD.Data]
   ) async throws -> Int { try await run(.geoadd(key, condition: condition, change: change, data: data)) }
   /// Returns how far apart two places are. `GEODIST`.
-  public func geodist(_ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil)
+  public func geodist(
+    _ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil
+  )
     async throws -> Double?
   { try await run(.geodist(key, member1: member1, member2: member2, unit: unit)) }
   /// Returns the geohashes of places. `GEOHASH`.
@@ -361,7 +377,8 @@ extension Leader {
   ) async throws -> [GeoMatch] {
     try await run(
       .geosearch(
-        key, from: from, by: by, order: order, countBlock: countBlock, withcoord: withcoord, withdist: withdist, withhash: withhash))
+        key, from: from, by: by, order: order, countBlock: countBlock, withcoord: withcoord, withdist: withdist,
+        withhash: withhash))
   }
   /// Keeps the places inside a circle or a box. `GEOSEARCHSTORE`.
   @_disfavoredOverload @discardableResult public func geosearchstore(
@@ -370,7 +387,8 @@ extension Leader {
   ) async throws -> Int {
     try await run(
       .geosearchstore(
-        destination: destination, source: source, from: from, by: by, order: order, countBlock: countBlock, storedist: storedist))
+        destination: destination, source: source, from: from, by: by, order: order, countBlock: countBlock,
+        storedist: storedist))
   }
 }
 
@@ -392,16 +410,19 @@ extension KeyspaceCommand {
   where Value == [Bytes?] { Self(.init("GEOHASH").value(key).values(members)) { try $0.asOptionalBytesArray() } }
   /// Returns the coordinates of places. `GEOPOS`.
   @_disfavoredOverload public static func geopos(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
-  where Value == [GeoCoordinates?] { Self(.init("GEOPOS").value(key).values(members)) { try $0.asOptionalCoordinatesArray() } }
+  where Value == [GeoCoordinates?] {
+    Self(.init("GEOPOS").value(key).values(members)) { try $0.asOptionalCoordinatesArray() }
+  }
   /// Finds the places inside a circle or a box. `GEOSEARCH`.
   @_disfavoredOverload public static func geosearch(
     _ key: some KeyspaceBytes, from: GEOSEARCH.From, by: GEOSEARCH.By, order: GEOSEARCH.Order? = nil,
     countBlock: GEOSEARCH.CountBlock? = nil, withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false
   ) -> Self where Value == [GeoMatch] {
     Self(
-      .init("GEOSEARCH").value(key).part(from).part(by).part(order).part(countBlock).word("WITHCOORD", if: withcoord).word(
-        "WITHDIST", if: withdist
-      ).word("WITHHASH", if: withhash)
+      .init("GEOSEARCH").value(key).part(from).part(by).part(order).part(countBlock).word("WITHCOORD", if: withcoord)
+        .word(
+          "WITHDIST", if: withdist
+        ).word("WITHHASH", if: withhash)
     ) { try $0.asGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
   /// Keeps the places inside a circle or a box. `GEOSEARCHSTORE`.

@@ -193,12 +193,15 @@ extension KeyspaceReading where Self: ~Copyable {
   /// Deprecated since 6.2.0: `GEOSEARCH`, `BYRADIUS`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func georadiusRo(
-    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit, withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil, order: GEORADIUSRO.Order? = nil
+    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit,
+    withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil,
+    order: GEORADIUSRO.Order? = nil
   ) throws(TernError) -> [GeoMatch] {
     try run(
       .georadiusRo(
-        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord, withdist: withdist,
+        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord,
+        withdist: withdist,
         withhash: withhash, countBlock: countBlock, order: order))
   }
 
@@ -208,7 +211,8 @@ extension KeyspaceReading where Self: ~Copyable {
   /// Deprecated since 6.2.0: `GEOSEARCH`, `FROMMEMBER` and `BYRADIUS`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func georadiusbymemberRo(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit, withcoord: Bool = false,
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit,
+    withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil,
     order: GEORADIUSBYMEMBERRO.Order? = nil
   ) throws(TernError) -> [GeoMatch] {
@@ -226,13 +230,16 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// Deprecated since 6.2.0: `GEOSEARCH` or `GEOSEARCHSTORE`, `BYRADIUS`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func georadius(
-    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit, withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil, order: GEORADIUS.Order? = nil,
+    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit,
+    withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
+    order: GEORADIUS.Order? = nil,
     store: GEORADIUS.Store? = nil
   ) throws(TernError) -> FoundOrStored<GeoMatch> {
     try run(
       .georadius(
-        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord, withdist: withdist,
+        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord,
+        withdist: withdist,
         withhash: withhash, countBlock: countBlock, order: order, store: store))
   }
 
@@ -242,8 +249,10 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// Deprecated since 6.2.0: `GEOSEARCH` or `GEOSEARCHSTORE`, `FROMMEMBER` and `BYRADIUS`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func georadiusbymember(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit, withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit,
+    withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil,
+    order: GEORADIUSBYMEMBER.Order? = nil,
     store: GEORADIUSBYMEMBER.Store? = nil
   ) throws(TernError) -> FoundOrStored<GeoMatch> {
     try run(
@@ -256,29 +265,37 @@ extension KeyspaceWriting where Self: ~Copyable {
 extension Leader {
   /// Finds the places around a point, and may keep them. `GEORADIUS`.
   @_disfavoredOverload @discardableResult public func georadius(
-    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit, withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil, order: GEORADIUS.Order? = nil,
+    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit,
+    withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
+    order: GEORADIUS.Order? = nil,
     store: GEORADIUS.Store? = nil
   ) async throws -> FoundOrStored<GeoMatch> {
     try await run(
       .georadius(
-        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord, withdist: withdist,
+        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord,
+        withdist: withdist,
         withhash: withhash, countBlock: countBlock, order: order, store: store))
   }
   /// Finds the places around a point. `GEORADIUS_RO`.
   public func georadiusRo(
-    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit, withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil, order: GEORADIUSRO.Order? = nil
+    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit,
+    withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil,
+    order: GEORADIUSRO.Order? = nil
   ) async throws -> [GeoMatch] {
     try await run(
       .georadiusRo(
-        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord, withdist: withdist,
+        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord,
+        withdist: withdist,
         withhash: withhash, countBlock: countBlock, order: order))
   }
   /// Finds the places around a place, and may keep them. `GEORADIUSBYMEMBER`.
   @_disfavoredOverload @discardableResult public func georadiusbymember(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit, withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit,
+    withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil,
+    order: GEORADIUSBYMEMBER.Order? = nil,
     store: GEORADIUSBYMEMBER.Store? = nil
   ) async throws -> FoundOrStored<GeoMatch> {
     try await run(
@@ -288,7 +305,8 @@ extension Leader {
   }
   /// Finds the places around a place. `GEORADIUSBYMEMBER_RO`.
   public func georadiusbymemberRo(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit, withcoord: Bool = false,
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit,
+    withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil,
     order: GEORADIUSBYMEMBERRO.Order? = nil
   ) async throws -> [GeoMatch] {
@@ -302,49 +320,62 @@ extension Leader {
 extension KeyspaceCommand {
   /// Finds the places around a point, and may keep them. `GEORADIUS`.
   @_disfavoredOverload public static func georadius(
-    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit, withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil, order: GEORADIUS.Order? = nil,
+    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit,
+    withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
+    order: GEORADIUS.Order? = nil,
     store: GEORADIUS.Store? = nil
   ) -> Self where Value == FoundOrStored<GeoMatch> {
     Self(
-      .init("GEORADIUS").value(key).value(longitude).value(latitude).value(radius).part(unit).word("WITHCOORD", if: withcoord).word(
+      .init("GEORADIUS").value(key).value(longitude).value(latitude).value(radius).part(unit).word(
+        "WITHCOORD", if: withcoord
+      ).word(
         "WITHDIST", if: withdist
       ).word("WITHHASH", if: withhash).part(countBlock).part(order).part(store)
     ) { try $0.asStoredGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
   /// Finds the places around a point. `GEORADIUS_RO`.
   @_disfavoredOverload public static func georadiusRo(
-    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit, withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil, order: GEORADIUSRO.Order? = nil
+    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit,
+    withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil,
+    order: GEORADIUSRO.Order? = nil
   ) -> Self where Value == [GeoMatch] {
     Self(
-      .init("GEORADIUS_RO").value(key).value(longitude).value(latitude).value(radius).part(unit).word("WITHCOORD", if: withcoord).word(
+      .init("GEORADIUS_RO").value(key).value(longitude).value(latitude).value(radius).part(unit).word(
+        "WITHCOORD", if: withcoord
+      ).word(
         "WITHDIST", if: withdist
       ).word("WITHHASH", if: withhash).part(countBlock).part(order)
     ) { try $0.asGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
   /// Finds the places around a place, and may keep them. `GEORADIUSBYMEMBER`.
   @_disfavoredOverload public static func georadiusbymember(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit, withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit,
+    withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil,
+    order: GEORADIUSBYMEMBER.Order? = nil,
     store: GEORADIUSBYMEMBER.Store? = nil
   ) -> Self where Value == FoundOrStored<GeoMatch> {
     Self(
-      .init("GEORADIUSBYMEMBER").value(key).value(member).value(radius).part(unit).word("WITHCOORD", if: withcoord).word(
-        "WITHDIST", if: withdist
-      ).word("WITHHASH", if: withhash).part(countBlock).part(order).part(store)
+      .init("GEORADIUSBYMEMBER").value(key).value(member).value(radius).part(unit).word("WITHCOORD", if: withcoord)
+        .word(
+          "WITHDIST", if: withdist
+        ).word("WITHHASH", if: withhash).part(countBlock).part(order).part(store)
     ) { try $0.asStoredGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
   /// Finds the places around a place. `GEORADIUSBYMEMBER_RO`.
   @_disfavoredOverload public static func georadiusbymemberRo(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit, withcoord: Bool = false,
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit,
+    withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil,
     order: GEORADIUSBYMEMBERRO.Order? = nil
   ) -> Self where Value == [GeoMatch] {
     Self(
-      .init("GEORADIUSBYMEMBER_RO").value(key).value(member).value(radius).part(unit).word("WITHCOORD", if: withcoord).word(
-        "WITHDIST", if: withdist
-      ).word("WITHHASH", if: withhash).part(countBlock).part(order)
+      .init("GEORADIUSBYMEMBER_RO").value(key).value(member).value(radius).part(unit).word("WITHCOORD", if: withcoord)
+        .word(
+          "WITHDIST", if: withdist
+        ).word("WITHHASH", if: withhash).part(countBlock).part(order)
     ) { try $0.asGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
 }

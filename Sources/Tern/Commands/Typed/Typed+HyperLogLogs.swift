@@ -5,7 +5,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `PFCOUNT`, since Redis 2.8.9. Complexity: O(1) for one key; O(N) in the keys, at a higher constant cost.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func pfcount(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.pfcount(keys: keys)) }
+  @_disfavoredOverload public func pfcount(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
+    try run(.pfcount(keys: keys))
+  }
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
@@ -21,7 +23,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `PFMERGE`, since Redis 2.8.9. Complexity: O(N) in the keys, at a high constant cost.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) throws(TernError) {
+  @_disfavoredOverload public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes])
+    throws(TernError)
+  {
     try run(.pfmerge(destkey: destkey, sourcekeys: sourcekeys))
   }
 }
@@ -32,7 +36,9 @@ extension Leader {
     try await run(.pfadd(key, elements: elements))
   }
   /// Estimates how many different elements HyperLogLogs have seen. `PFCOUNT`.
-  @_disfavoredOverload public func pfcount(keys: [some KeyspaceBytes]) async throws -> Int { try await run(.pfcount(keys: keys)) }
+  @_disfavoredOverload public func pfcount(keys: [some KeyspaceBytes]) async throws -> Int {
+    try await run(.pfcount(keys: keys))
+  }
   /// Joins HyperLogLogs into one. `PFMERGE`.
   @_disfavoredOverload public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) async throws {
     try await run(.pfmerge(destkey: destkey, sourcekeys: sourcekeys))
@@ -41,7 +47,8 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Adds elements to a HyperLogLog. `PFADD`.
-  @_disfavoredOverload public static func pfadd(_ key: some KeyspaceBytes, elements: [Bytes] = []) -> Self where Value == Int {
+  @_disfavoredOverload public static func pfadd(_ key: some KeyspaceBytes, elements: [Bytes] = []) -> Self
+  where Value == Int {
     Self(.init("PFADD").value(key).parts(elements)) { try $0.asInteger() }
   }
   /// Estimates how many different elements HyperLogLogs have seen. `PFCOUNT`.

@@ -97,7 +97,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `EXPIRE`, since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func expire(_ key: some KeyspaceBytes, seconds: Int, condition: EXPIRE.Condition? = nil) throws(TernError)
+  @discardableResult public func expire(_ key: some KeyspaceBytes, seconds: Int, condition: EXPIRE.Condition? = nil)
+    throws(TernError)
     -> Int
   { try run(.expire(key, seconds: seconds, condition: condition)) }
 
@@ -105,7 +106,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `EXPIREAT`, since Redis 1.2.0. Complexity: O(1).
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func expireat(_ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: EXPIREAT.Condition? = nil)
+  @discardableResult public func expireat(
+    _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: EXPIREAT.Condition? = nil
+  )
     throws(TernError) -> Int
   { try run(.expireat(key, unixTimeSeconds: unixTimeSeconds, condition: condition)) }
 
@@ -119,7 +122,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `PEXPIRE`, since Redis 2.6.0. Complexity: O(1).
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func pexpire(_ key: some KeyspaceBytes, milliseconds: Int, condition: PEXPIRE.Condition? = nil)
+  @discardableResult public func pexpire(
+    _ key: some KeyspaceBytes, milliseconds: Int, condition: PEXPIRE.Condition? = nil
+  )
     throws(TernError) -> Int
   { try run(.pexpire(key, milliseconds: milliseconds, condition: condition)) }
 
@@ -127,18 +132,24 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `PEXPIREAT`, since Redis 2.6.0. Complexity: O(1).
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func pexpireat(_ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: PEXPIREAT.Condition? = nil)
+  @discardableResult public func pexpireat(
+    _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: PEXPIREAT.Condition? = nil
+  )
     throws(TernError) -> Int
   { try run(.pexpireat(key, unixTimeMilliseconds: unixTimeMilliseconds, condition: condition)) }
 }
 
 extension Leader {
   /// Lets a key expire after some seconds. `EXPIRE`.
-  @discardableResult public func expire(_ key: some KeyspaceBytes, seconds: Int, condition: EXPIRE.Condition? = nil) async throws -> Int {
+  @discardableResult public func expire(_ key: some KeyspaceBytes, seconds: Int, condition: EXPIRE.Condition? = nil)
+    async throws -> Int
+  {
     try await run(.expire(key, seconds: seconds, condition: condition))
   }
   /// Lets a key expire at a time in seconds. `EXPIREAT`.
-  @discardableResult public func expireat(_ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: EXPIREAT.Condition? = nil)
+  @discardableResult public func expireat(
+    _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: EXPIREAT.Condition? = nil
+  )
     async throws -> Int
   { try await run(.expireat(key, unixTimeSeconds: unixTimeSeconds, condition: condition)) }
   /// Returns when a key expires, in seconds. `EXPIRETIME`.
@@ -146,11 +157,15 @@ extension Leader {
   /// Removes the expiry of a key. `PERSIST`.
   @discardableResult public func persist(_ key: some KeyspaceBytes) async throws -> Int { try await run(.persist(key)) }
   /// Lets a key expire after some milliseconds. `PEXPIRE`.
-  @discardableResult public func pexpire(_ key: some KeyspaceBytes, milliseconds: Int, condition: PEXPIRE.Condition? = nil) async throws
+  @discardableResult public func pexpire(
+    _ key: some KeyspaceBytes, milliseconds: Int, condition: PEXPIRE.Condition? = nil
+  ) async throws
     -> Int
   { try await run(.pexpire(key, milliseconds: milliseconds, condition: condition)) }
   /// Lets a key expire at a time in milliseconds. `PEXPIREAT`.
-  @discardableResult public func pexpireat(_ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: PEXPIREAT.Condition? = nil)
+  @discardableResult public func pexpireat(
+    _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: PEXPIREAT.Condition? = nil
+  )
     async throws -> Int
   { try await run(.pexpireat(key, unixTimeMilliseconds: unixTimeMilliseconds, condition: condition)) }
   /// Returns when a key expires, in milliseconds. `PEXPIRETIME`.
@@ -163,12 +178,20 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Lets a key expire after some seconds. `EXPIRE`.
-  @_disfavoredOverload public static func expire(_ key: some KeyspaceBytes, seconds: Int, condition: EXPIRE.Condition? = nil) -> Self
+  @_disfavoredOverload public static func expire(
+    _ key: some KeyspaceBytes, seconds: Int, condition: EXPIRE.Condition? = nil
+  ) -> Self
   where Value == Int { Self(.init("EXPIRE").value(key).value(seconds).part(condition)) { try $0.asInteger() } }
   /// Lets a key expire at a time in seconds. `EXPIREAT`.
-  @_disfavoredOverload public static func expireat(_ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: EXPIREAT.Condition? = nil)
+  @_disfavoredOverload public static func expireat(
+    _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: EXPIREAT.Condition? = nil
+  )
     -> Self where Value == Int
-  { Self(.init("EXPIREAT").value(key).time(unixTimeSeconds, inMilliseconds: false).part(condition)) { try $0.asInteger() } }
+  {
+    Self(.init("EXPIREAT").value(key).time(unixTimeSeconds, inMilliseconds: false).part(condition)) {
+      try $0.asInteger()
+    }
+  }
   /// Returns when a key expires, in seconds. `EXPIRETIME`.
   @_disfavoredOverload public static func expiretime(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("EXPIRETIME").value(key)) { try $0.asInteger() }
@@ -178,13 +201,17 @@ extension KeyspaceCommand {
     Self(.init("PERSIST").value(key)) { try $0.asInteger() }
   }
   /// Lets a key expire after some milliseconds. `PEXPIRE`.
-  @_disfavoredOverload public static func pexpire(_ key: some KeyspaceBytes, milliseconds: Int, condition: PEXPIRE.Condition? = nil) -> Self
+  @_disfavoredOverload public static func pexpire(
+    _ key: some KeyspaceBytes, milliseconds: Int, condition: PEXPIRE.Condition? = nil
+  ) -> Self
   where Value == Int { Self(.init("PEXPIRE").value(key).value(milliseconds).part(condition)) { try $0.asInteger() } }
   /// Lets a key expire at a time in milliseconds. `PEXPIREAT`.
   @_disfavoredOverload public static func pexpireat(
     _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: PEXPIREAT.Condition? = nil
   ) -> Self where Value == Int {
-    Self(.init("PEXPIREAT").value(key).time(unixTimeMilliseconds, inMilliseconds: true).part(condition)) { try $0.asInteger() }
+    Self(.init("PEXPIREAT").value(key).time(unixTimeMilliseconds, inMilliseconds: true).part(condition)) {
+      try $0.asInteger()
+    }
   }
   /// Returns when a key expires, in milliseconds. `PEXPIRETIME`.
   @_disfavoredOverload public static func pexpiretime(_ key: some KeyspaceBytes) -> Self where Value == Int {

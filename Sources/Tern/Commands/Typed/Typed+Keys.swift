@@ -61,7 +61,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `EXISTS`, since Redis 1.0.0. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func exists(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.exists(keys: keys)) }
+  @_disfavoredOverload public func exists(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
+    try run(.exists(keys: keys))
+  }
 
   /// Lists the keys that match a pattern.
   ///
@@ -103,7 +105,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `SCAN`, since Redis 2.8.0. Complexity: O(1) a call, O(N) for all keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func scan(cursor: Int, pattern: Bytes? = nil, count: Int? = nil, type: Bytes? = nil) throws(TernError) -> ScanPage<[Bytes]> {
+  public func scan(cursor: Int, pattern: Bytes? = nil, count: Int? = nil, type: Bytes? = nil) throws(TernError)
+    -> ScanPage<[Bytes]>
+  {
     try run(.scan(cursor: cursor, pattern: pattern, count: count, type: type))
   }
 
@@ -112,7 +116,8 @@ extension KeyspaceReading where Self: ~Copyable {
   /// `SORT_RO`, since Redis 7.0.0. Complexity: O(N + M log M): N elements, M of them returned; O(N) unsorted.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func sortRo(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [], order: SORTRO.Order? = nil,
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [],
+    order: SORTRO.Order? = nil,
     sorting: Bool = false
   ) throws(TernError) -> [Bytes?] {
     try run(.sortRo(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting))
@@ -122,7 +127,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `TOUCH`, since Redis 3.2.1. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func touch(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.touch(keys: keys)) }
+  @_disfavoredOverload public func touch(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
+    try run(.touch(keys: keys))
+  }
 
   /// Names the type of the value at a key.
   ///
@@ -138,19 +145,25 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func copy(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, destinationDb: Int? = nil, replace: Bool = false
-  ) throws(TernError) -> Int { try run(.copy(source: source, destination: destination, destinationDb: destinationDb, replace: replace)) }
+  ) throws(TernError) -> Int {
+    try run(.copy(source: source, destination: destination, destinationDb: destinationDb, replace: replace))
+  }
 
   /// Removes keys.
   ///
   /// `DEL`, since Redis 1.0.0. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func del(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.del(keys: keys)) }
+  @_disfavoredOverload @discardableResult public func del(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
+    try run(.del(keys: keys))
+  }
 
   /// Moves a key to another database.
   ///
   /// `MOVE`, since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func move(_ key: some KeyspaceBytes, db: Int) throws(TernError) -> Int { try run(.move(key, db: db)) }
+  @discardableResult public func move(_ key: some KeyspaceBytes, db: Int) throws(TernError) -> Int {
+    try run(.move(key, db: db))
+  }
 
   /// Gives a key another name, over whatever has it.
   ///
@@ -164,7 +177,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `RENAMENX`, since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) throws(TernError)
+  @_disfavoredOverload @discardableResult public func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes)
+    throws(TernError)
     -> Int
   { try run(.renamenx(key, newkey: newkey)) }
 
@@ -173,11 +187,14 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// `RESTORE`, since Redis 2.6.0. Complexity: O(N) in the size of the value; O(N log N) for a sorted set.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
   public func restore(
-    _ key: some KeyspaceBytes, ttl: Int, serializedValue: some KeyspaceBytes, replace: Bool = false, absttl: Bool = false,
+    _ key: some KeyspaceBytes, ttl: Int, serializedValue: some KeyspaceBytes, replace: Bool = false,
+    absttl: Bool = false,
     seconds: Int? = nil, frequency: Int? = nil
   ) throws(TernError) {
     try run(
-      .restore(key, ttl: ttl, serializedValue: serializedValue, replace: replace, absttl: absttl, seconds: seconds, frequency: frequency))
+      .restore(
+        key, ttl: ttl, serializedValue: serializedValue, replace: replace, absttl: absttl, seconds: seconds,
+        frequency: frequency))
   }
 
   /// Sorts the elements of a list, set or sorted set, and may keep the result.
@@ -185,11 +202,14 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// `SORT`, since Redis 1.0.0. Complexity: O(N + M log M): N elements, M of them returned; O(N) unsorted.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func sort(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [], order: SORT.Order? = nil,
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [],
+    order: SORT.Order? = nil,
     sorting: Bool = false, destination: Bytes? = nil
   ) throws(TernError) -> FoundOrStored<Bytes?> {
     try run(
-      .sort(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting, destination: destination))
+      .sort(
+        key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting,
+        destination: destination))
   }
 
   /// Removes keys, and frees large values later.
@@ -205,7 +225,9 @@ extension Leader {
   /// Copies the value at a key to another key. `COPY`.
   @_disfavoredOverload @discardableResult public func copy(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, destinationDb: Int? = nil, replace: Bool = false
-  ) async throws -> Int { try await run(.copy(source: source, destination: destination, destinationDb: destinationDb, replace: replace)) }
+  ) async throws -> Int {
+    try await run(.copy(source: source, destination: destination, destinationDb: destinationDb, replace: replace))
+  }
   /// Removes keys. `DEL`.
   @_disfavoredOverload @discardableResult public func del(keys: [some KeyspaceBytes]) async throws -> Int {
     try await run(.del(keys: keys))
@@ -213,11 +235,15 @@ extension Leader {
   /// Returns the value at a key in serialized form. `DUMP`.
   public func dump(_ key: some KeyspaceBytes) async throws -> Bytes? { try await run(.dump(key)) }
   /// Counts how many of the given keys exist. `EXISTS`.
-  @_disfavoredOverload public func exists(keys: [some KeyspaceBytes]) async throws -> Int { try await run(.exists(keys: keys)) }
+  @_disfavoredOverload public func exists(keys: [some KeyspaceBytes]) async throws -> Int {
+    try await run(.exists(keys: keys))
+  }
   /// Lists the keys that match a pattern. `KEYS`.
   public func keys(pattern: some KeyspaceBytes) async throws -> [Bytes] { try await run(.keys(pattern: pattern)) }
   /// Moves a key to another database. `MOVE`.
-  @discardableResult public func move(_ key: some KeyspaceBytes, db: Int) async throws -> Int { try await run(.move(key, db: db)) }
+  @discardableResult public func move(_ key: some KeyspaceBytes, db: Int) async throws -> Int {
+    try await run(.move(key, db: db))
+  }
   /// Names the encoding of a value. `OBJECT ENCODING`.
   public func objectEncoding(_ key: some KeyspaceBytes) async throws -> Bytes? { try await run(.objectEncoding(key)) }
   /// Returns how often a value is used. `OBJECT FREQ`.
@@ -233,38 +259,52 @@ extension Leader {
     try await run(.rename(key, newkey: newkey))
   }
   /// Gives a key another name, if that is free. `RENAMENX`.
-  @_disfavoredOverload @discardableResult public func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) async throws -> Int {
+  @_disfavoredOverload @discardableResult public func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes)
+    async throws -> Int
+  {
     try await run(.renamenx(key, newkey: newkey))
   }
   /// Makes a key from a serialized value. `RESTORE`.
   public func restore(
-    _ key: some KeyspaceBytes, ttl: Int, serializedValue: some KeyspaceBytes, replace: Bool = false, absttl: Bool = false,
+    _ key: some KeyspaceBytes, ttl: Int, serializedValue: some KeyspaceBytes, replace: Bool = false,
+    absttl: Bool = false,
     seconds: Int? = nil, frequency: Int? = nil
   ) async throws {
     try await run(
-      .restore(key, ttl: ttl, serializedValue: serializedValue, replace: replace, absttl: absttl, seconds: seconds, frequency: frequency))
+      .restore(
+        key, ttl: ttl, serializedValue: serializedValue, replace: replace, absttl: absttl, seconds: seconds,
+        frequency: frequency))
   }
   /// Walks over the keys in steps. `SCAN`.
-  public func scan(cursor: Int, pattern: Bytes? = nil, count: Int? = nil, type: Bytes? = nil) async throws -> ScanPage<[Bytes]> {
+  public func scan(cursor: Int, pattern: Bytes? = nil, count: Int? = nil, type: Bytes? = nil) async throws -> ScanPage<
+    [Bytes]
+  > {
     try await run(.scan(cursor: cursor, pattern: pattern, count: count, type: type))
   }
   /// Sorts the elements of a list, set or sorted set, and may keep the result. `SORT`.
   @_disfavoredOverload @discardableResult public func sort(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [], order: SORT.Order? = nil,
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [],
+    order: SORT.Order? = nil,
     sorting: Bool = false, destination: Bytes? = nil
   ) async throws -> FoundOrStored<Bytes?> {
     try await run(
-      .sort(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting, destination: destination))
+      .sort(
+        key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting,
+        destination: destination))
   }
   /// Sorts the elements of a list, set or sorted set. `SORT_RO`.
   @_disfavoredOverload public func sortRo(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [], order: SORTRO.Order? = nil,
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [],
+    order: SORTRO.Order? = nil,
     sorting: Bool = false
   ) async throws -> [Bytes?] {
-    try await run(.sortRo(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting))
+    try await run(
+      .sortRo(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting))
   }
   /// Counts how many of the given keys exist, and marks them as used. `TOUCH`.
-  @_disfavoredOverload public func touch(keys: [some KeyspaceBytes]) async throws -> Int { try await run(.touch(keys: keys)) }
+  @_disfavoredOverload public func touch(keys: [some KeyspaceBytes]) async throws -> Int {
+    try await run(.touch(keys: keys))
+  }
   /// Names the type of the value at a key. `TYPE`.
   public func type(_ key: some KeyspaceBytes) async throws -> Bytes { try await run(.type(key)) }
   /// Removes keys, and frees large values later. `UNLINK`.
@@ -321,20 +361,25 @@ extension KeyspaceCommand {
   /// Returns some key. `RANDOMKEY`.
   public static func randomkey() -> Self where Value == Bytes? { Self(.init("RANDOMKEY")) { try $0.asOptionalBytes() } }
   /// Gives a key another name, over whatever has it. `RENAME`.
-  @_disfavoredOverload public static func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) -> Self where Value == Void {
+  @_disfavoredOverload public static func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) -> Self
+  where Value == Void {
     Self(.init("RENAME").value(key).value(newkey)) { _ in }
   }
   /// Gives a key another name, if that is free. `RENAMENX`.
-  @_disfavoredOverload public static func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) -> Self
+  where Value == Int {
     Self(.init("RENAMENX").value(key).value(newkey)) { try $0.asInteger() }
   }
   /// Makes a key from a serialized value. `RESTORE`.
   @_disfavoredOverload public static func restore(
-    _ key: some KeyspaceBytes, ttl: Int, serializedValue: some KeyspaceBytes, replace: Bool = false, absttl: Bool = false,
+    _ key: some KeyspaceBytes, ttl: Int, serializedValue: some KeyspaceBytes, replace: Bool = false,
+    absttl: Bool = false,
     seconds: Int? = nil, frequency: Int? = nil
   ) -> Self where Value == Void {
     Self(
-      .init("RESTORE").value(key).value(ttl).value(serializedValue).word("REPLACE", if: replace).word("ABSTTL", if: absttl).part(
+      .init("RESTORE").value(key).value(ttl).value(serializedValue).word("REPLACE", if: replace).word(
+        "ABSTTL", if: absttl
+      ).part(
         seconds, after: "IDLETIME"
       ).part(frequency, after: "FREQ")
     ) { _ in }
@@ -342,27 +387,35 @@ extension KeyspaceCommand {
   /// Walks over the keys in steps. `SCAN`.
   public static func scan(cursor: Int, pattern: Bytes? = nil, count: Int? = nil, type: Bytes? = nil) -> Self
   where Value == ScanPage<[Bytes]> {
-    Self(.init("SCAN").cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT").part(type, after: "TYPE")) {
+    Self(
+      .init("SCAN").cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT").part(type, after: "TYPE")
+    ) {
       try $0.asScanPage()
     }
   }
   /// Sorts the elements of a list, set or sorted set, and may keep the result. `SORT`.
   @_disfavoredOverload public static func sort(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [], order: SORT.Order? = nil,
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [],
+    order: SORT.Order? = nil,
     sorting: Bool = false, destination: Bytes? = nil
   ) -> Self where Value == FoundOrStored<Bytes?> {
     Self(
-      .init("SORT").value(key).part(byPattern, after: "BY").part(limit, after: "LIMIT").parts(getPatterns, eachAfter: "GET").part(order)
+      .init("SORT").value(key).part(byPattern, after: "BY").part(limit, after: "LIMIT").parts(
+        getPatterns, eachAfter: "GET"
+      ).part(order)
         .word("ALPHA", if: sorting).part(destination, after: "STORE")
     ) { try $0.asSorted() }
   }
   /// Sorts the elements of a list, set or sorted set. `SORT_RO`.
   @_disfavoredOverload public static func sortRo(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [], order: SORTRO.Order? = nil,
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [],
+    order: SORTRO.Order? = nil,
     sorting: Bool = false
   ) -> Self where Value == [Bytes?] {
     Self(
-      .init("SORT_RO").value(key).part(byPattern, after: "BY").part(limit, after: "LIMIT").parts(getPatterns, eachAfter: "GET").part(order)
+      .init("SORT_RO").value(key).part(byPattern, after: "BY").part(limit, after: "LIMIT").parts(
+        getPatterns, eachAfter: "GET"
+      ).part(order)
         .word("ALPHA", if: sorting)
     ) { try $0.asOptionalBytesArray() }
   }

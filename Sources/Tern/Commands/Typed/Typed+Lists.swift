@@ -76,7 +76,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `LINDEX`, since Redis 1.0.0. Complexity: O(N) in the elements on the way from the nearer end.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func lindex(_ key: some KeyspaceBytes, index: Int) throws(TernError) -> Bytes? { try run(.lindex(key, index: index)) }
+  public func lindex(_ key: some KeyspaceBytes, index: Int) throws(TernError) -> Bytes? {
+    try run(.lindex(key, index: index))
+  }
 
   /// Counts the elements of a list.
   ///
@@ -88,7 +90,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `LPOS`, since Redis 6.0.6. Complexity: O(N) in the elements looked at.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func lpos(_ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil)
+  public func lpos(
+    _ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil
+  )
     throws(TernError) -> [Int]
   { try run(.lpos(key, element: element, rank: rank, numMatches: numMatches, len: len)) }
 
@@ -116,13 +120,17 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func lmove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto
-  ) throws(TernError) -> Bytes? { try run(.lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto)) }
+  ) throws(TernError) -> Bytes? {
+    try run(.lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto))
+  }
 
   /// Takes elements from the first list that has any.
   ///
   /// `LMPOP`, since Redis 7.0.0. Complexity: O(N + M): N keys, M elements returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil)
+  @_disfavoredOverload @discardableResult public func lmpop(
+    keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil
+  )
     throws(TernError) -> Popped<[Bytes]>?
   { try run(.lmpop(keys: keys, where: `where`, count: count)) }
 
@@ -138,7 +146,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `LPUSH`, since Redis 1.0.0. Complexity: O(N) in the elements given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError) -> Int {
+  @discardableResult public func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError)
+    -> Int
+  {
     try run(.lpush(key, elements: elements))
   }
 
@@ -146,7 +156,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `LPUSHX`, since Redis 2.2.0. Complexity: O(N) in the elements given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func lpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError) -> Int {
+  @discardableResult public func lpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError)
+    -> Int
+  {
     try run(.lpushx(key, elements: elements))
   }
 
@@ -154,7 +166,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `LREM`, since Redis 1.0.0. Complexity: O(N) in the elements of the list.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes) throws(TernError) -> Int {
+  @discardableResult public func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes)
+    throws(TernError) -> Int
+  {
     try run(.lrem(key, count: count, element: element))
   }
 
@@ -170,7 +184,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `LTRIM`, since Redis 1.0.0. Complexity: O(N) in the elements removed.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) throws(TernError) { try run(.ltrim(key, start: start, stop: stop)) }
+  public func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) throws(TernError) {
+    try run(.ltrim(key, start: start, stop: stop))
+  }
 
   /// Takes elements from the tail of a list.
   ///
@@ -185,7 +201,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// `RPOPLPUSH`, since Redis 1.2.0. Complexity: O(1).
   /// Deprecated since 6.2.0: `LMOVE` from `RIGHT` to `LEFT`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes)
+  @_disfavoredOverload @discardableResult public func rpoplpush(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes
+  )
     throws(TernError) -> Bytes?
   { try run(.rpoplpush(source: source, destination: destination)) }
 
@@ -193,7 +211,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `RPUSH`, since Redis 1.0.0. Complexity: O(N) in the elements given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError) -> Int {
+  @discardableResult public func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError)
+    -> Int
+  {
     try run(.rpush(key, elements: elements))
   }
 
@@ -201,7 +221,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `RPUSHX`, since Redis 2.2.0. Complexity: O(N) in the elements given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError) -> Int {
+  @discardableResult public func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError)
+    -> Int
+  {
     try run(.rpushx(key, elements: elements))
   }
 }
@@ -210,38 +232,51 @@ extension Node {
   /// Moves an element between lists, and waits for one if there is none.
   ///
   /// `BLMOVE`, since Redis 6.2.0. Complexity: O(1).
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
+  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
+  ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func blmove(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto, timeout: Double
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto,
+    timeout: Double
   ) async throws -> Bytes? {
-    try await executeWaiting(.init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout))
-      .asOptionalBytes()
+    try await executeWaiting(
+      .init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout)
+    )
+    .asOptionalBytes()
   }
 
   /// Takes elements from the first list that has any, and waits if none has.
   ///
   /// `BLMPOP`, since Redis 7.0.0. Complexity: O(N + M): N keys, M elements returned.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
+  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
+  ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func blmpop(
     timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil
   ) async throws -> Popped<[Bytes]>? {
-    try await executeWaiting(.init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"))
-      .asPoppedElements()
+    try await executeWaiting(
+      .init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")
+    )
+    .asPoppedElements()
   }
 
   /// Takes the first element of the first list that has any, and waits if none has.
   ///
   /// `BLPOP`, since Redis 2.0.0. Complexity: O(N) in the keys.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<Bytes>? {
+  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
+  ///   <doc:TypedCommands#Errors>.
+  @_disfavoredOverload @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double) async throws
+    -> Popped<Bytes>?
+  {
     try await executeWaiting(.init("BLPOP").values(keys).value(timeout)).asPoppedElement()
   }
 
   /// Takes the last element of the first list that has any, and waits if none has.
   ///
   /// `BRPOP`, since Redis 2.0.0. Complexity: O(N) in the keys.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<Bytes>? {
+  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
+  ///   <doc:TypedCommands#Errors>.
+  @_disfavoredOverload @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double) async throws
+    -> Popped<Bytes>?
+  {
     try await executeWaiting(.init("BRPOP").values(keys).value(timeout)).asPoppedElement()
   }
 
@@ -249,7 +284,8 @@ extension Node {
   ///
   /// `BRPOPLPUSH`, since Redis 2.2.0. Complexity: O(1).
   /// Deprecated since 6.2.0: `BLMOVE` from `RIGHT` to `LEFT`.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
+  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
+  ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func brpoplpush(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double
   ) async throws -> Bytes? {
@@ -259,7 +295,9 @@ extension Node {
 
 extension Leader {
   /// Returns the element at an index. `LINDEX`.
-  public func lindex(_ key: some KeyspaceBytes, index: Int) async throws -> Bytes? { try await run(.lindex(key, index: index)) }
+  public func lindex(_ key: some KeyspaceBytes, index: Int) async throws -> Bytes? {
+    try await run(.lindex(key, index: index))
+  }
   /// Puts an element before or after another. `LINSERT`.
   @discardableResult public func linsert(
     _ key: some KeyspaceBytes, `where`: LINSERT.Where, pivot: some KeyspaceBytes, element: some KeyspaceBytes
@@ -269,9 +307,13 @@ extension Leader {
   /// Moves an element from an end of a list to an end of another. `LMOVE`.
   @_disfavoredOverload @discardableResult public func lmove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto
-  ) async throws -> Bytes? { try await run(.lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto)) }
+  ) async throws -> Bytes? {
+    try await run(.lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto))
+  }
   /// Takes elements from the first list that has any. `LMPOP`.
-  @_disfavoredOverload @discardableResult public func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil)
+  @_disfavoredOverload @discardableResult public func lmpop(
+    keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil
+  )
     async throws -> Popped<[Bytes]>?
   { try await run(.lmpop(keys: keys, where: `where`, count: count)) }
   /// Takes elements from the head of a list. `LPOP`.
@@ -279,7 +321,9 @@ extension Leader {
     try await run(.lpop(key, count: count))
   }
   /// Finds where elements are in a list. `LPOS`.
-  public func lpos(_ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil)
+  public func lpos(
+    _ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil
+  )
     async throws -> [Int]
   { try await run(.lpos(key, element: element, rank: rank, numMatches: numMatches, len: len)) }
   /// Puts elements at the head of a list. `LPUSH`.
@@ -295,7 +339,9 @@ extension Leader {
     try await run(.lrange(key, start: start, stop: stop))
   }
   /// Removes the elements that equal a value. `LREM`.
-  @discardableResult public func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes) async throws -> Int {
+  @discardableResult public func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes) async throws
+    -> Int
+  {
     try await run(.lrem(key, count: count, element: element))
   }
   /// Replaces the element at an index. `LSET`.
@@ -303,13 +349,17 @@ extension Leader {
     try await run(.lset(key, index: index, element: element))
   }
   /// Removes all but a part of a list. `LTRIM`.
-  public func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) async throws { try await run(.ltrim(key, start: start, stop: stop)) }
+  public func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) async throws {
+    try await run(.ltrim(key, start: start, stop: stop))
+  }
   /// Takes elements from the tail of a list. `RPOP`.
   @discardableResult public func rpop(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [Bytes] {
     try await run(.rpop(key, count: count))
   }
   /// Moves the last element of a list to the head of another. `RPOPLPUSH`.
-  @_disfavoredOverload @discardableResult public func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes) async throws
+  @_disfavoredOverload @discardableResult public func rpoplpush(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes
+  ) async throws
     -> Bytes?
   { try await run(.rpoplpush(source: source, destination: destination)) }
   /// Puts elements at the tail of a list. `RPUSH`.
@@ -323,29 +373,43 @@ extension Leader {
 }
 
 extension KeyspaceLeading {
-  /// Moves an element between lists, and waits for one if there is none. `BLMOVE`; see <doc:Messages#Wait-for-elements>.
+  /// Moves an element between lists, and waits for one if there is none. `BLMOVE`; see
+  /// <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func blmove(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto, timeout: Double
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto,
+    timeout: Double
   ) async throws -> Bytes? {
-    try await executeWaiting(.init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout))
-      .asOptionalBytes()
+    try await executeWaiting(
+      .init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout)
+    )
+    .asOptionalBytes()
   }
-  /// Takes elements from the first list that has any, and waits if none has. `BLMPOP`; see <doc:Messages#Wait-for-elements>.
+  /// Takes elements from the first list that has any, and waits if none has. `BLMPOP`; see
+  /// <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func blmpop(
     timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil
   ) async throws -> Popped<[Bytes]>? {
-    try await executeWaiting(.init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"))
-      .asPoppedElements()
+    try await executeWaiting(
+      .init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")
+    )
+    .asPoppedElements()
   }
-  /// Takes the first element of the first list that has any, and waits if none has. `BLPOP`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<Bytes>? {
+  /// Takes the first element of the first list that has any, and waits if none has. `BLPOP`; see
+  /// <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double) async throws
+    -> Popped<Bytes>?
+  {
     try await executeWaiting(.init("BLPOP").values(keys).value(timeout)).asPoppedElement()
   }
-  /// Takes the last element of the first list that has any, and waits if none has. `BRPOP`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<Bytes>? {
+  /// Takes the last element of the first list that has any, and waits if none has. `BRPOP`; see
+  /// <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double) async throws
+    -> Popped<Bytes>?
+  {
     try await executeWaiting(.init("BRPOP").values(keys).value(timeout)).asPoppedElement()
   }
-  /// Moves the last element of a list to the head of another, and waits for one if there is none. `BRPOPLPUSH`; see <doc:Messages#Wait-for-elements>.
+  /// Moves the last element of a list to the head of another, and waits for one if there is none. `BRPOPLPUSH`; see
+  /// <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func brpoplpush(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double
   ) async throws -> Bytes? {
@@ -361,7 +425,9 @@ extension KeyspaceCommand {
   /// Puts an element before or after another. `LINSERT`.
   @_disfavoredOverload public static func linsert(
     _ key: some KeyspaceBytes, `where`: LINSERT.Where, pivot: some KeyspaceBytes, element: some KeyspaceBytes
-  ) -> Self where Value == Int { Self(.init("LINSERT").value(key).part(`where`).value(pivot).value(element)) { try $0.asInteger() } }
+  ) -> Self where Value == Int {
+    Self(.init("LINSERT").value(key).part(`where`).value(pivot).value(element)) { try $0.asInteger() }
+  }
   /// Counts the elements of a list. `LLEN`.
   @_disfavoredOverload public static func llen(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("LLEN").value(key)) { try $0.asInteger() }
@@ -373,57 +439,73 @@ extension KeyspaceCommand {
     Self(.init("LMOVE").value(source).value(destination).part(wherefrom).part(whereto)) { try $0.asOptionalBytes() }
   }
   /// Takes elements from the first list that has any. `LMPOP`.
-  @_disfavoredOverload public static func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil) -> Self
+  @_disfavoredOverload public static func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil)
+    -> Self
   where Value == Popped<[Bytes]>? {
-    Self(.init("LMPOP").value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")) { try $0.asPoppedElements() }
+    Self(.init("LMPOP").value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")) {
+      try $0.asPoppedElements()
+    }
   }
   /// Takes elements from the head of a list. `LPOP`.
-  @_disfavoredOverload public static func lpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func lpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
+  where Value == [Bytes] {
     Self(.init("LPOP").value(key).part(count)) { try $0.asElements() }
   }
   /// Finds where elements are in a list. `LPOS`.
   @_disfavoredOverload public static func lpos(
     _ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil
   ) -> Self where Value == [Int] {
-    Self(.init("LPOS").value(key).value(element).part(rank, after: "RANK").part(numMatches, after: "COUNT").part(len, after: "MAXLEN")) {
+    Self(
+      .init("LPOS").value(key).value(element).part(rank, after: "RANK").part(numMatches, after: "COUNT").part(
+        len, after: "MAXLEN")
+    ) {
       try $0.asIntegers()
     }
   }
   /// Puts elements at the head of a list. `LPUSH`.
-  @_disfavoredOverload public static func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self
+  where Value == Int {
     Self(.init("LPUSH").value(key).values(elements)) { try $0.asInteger() }
   }
   /// Puts elements at the head of a list, if it exists. `LPUSHX`.
-  @_disfavoredOverload public static func lpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func lpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self
+  where Value == Int {
     Self(.init("LPUSHX").value(key).values(elements)) { try $0.asInteger() }
   }
   /// Returns a part of a list. `LRANGE`.
-  @_disfavoredOverload public static func lrange(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func lrange(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self
+  where Value == [Bytes] {
     Self(.init("LRANGE").value(key).value(start).value(stop)) { try $0.asBytesArray() }
   }
   /// Removes the elements that equal a value. `LREM`.
-  @_disfavoredOverload public static func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes) -> Self
+  @_disfavoredOverload public static func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes)
+    -> Self
   where Value == Int { Self(.init("LREM").value(key).value(count).value(element)) { try $0.asInteger() } }
   /// Replaces the element at an index. `LSET`.
-  @_disfavoredOverload public static func lset(_ key: some KeyspaceBytes, index: Int, element: some KeyspaceBytes) -> Self
+  @_disfavoredOverload public static func lset(_ key: some KeyspaceBytes, index: Int, element: some KeyspaceBytes)
+    -> Self
   where Value == Void { Self(.init("LSET").value(key).value(index).value(element)) { _ in } }
   /// Removes all but a part of a list. `LTRIM`.
-  @_disfavoredOverload public static func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self where Value == Void {
+  @_disfavoredOverload public static func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self
+  where Value == Void {
     Self(.init("LTRIM").value(key).value(start).value(stop)) { _ in }
   }
   /// Takes elements from the tail of a list. `RPOP`.
-  @_disfavoredOverload public static func rpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func rpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
+  where Value == [Bytes] {
     Self(.init("RPOP").value(key).part(count)) { try $0.asElements() }
   }
   /// Moves the last element of a list to the head of another. `RPOPLPUSH`.
   @_disfavoredOverload public static func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes) -> Self
   where Value == Bytes? { Self(.init("RPOPLPUSH").value(source).value(destination)) { try $0.asOptionalBytes() } }
   /// Puts elements at the tail of a list. `RPUSH`.
-  @_disfavoredOverload public static func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self
+  where Value == Int {
     Self(.init("RPUSH").value(key).values(elements)) { try $0.asInteger() }
   }
   /// Puts elements at the tail of a list, if it exists. `RPUSHX`.
-  @_disfavoredOverload public static func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self
+  where Value == Int {
     Self(.init("RPUSHX").value(key).values(elements)) { try $0.asInteger() }
   }
 }

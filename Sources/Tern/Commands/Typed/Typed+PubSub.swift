@@ -5,7 +5,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `PUBSUB CHANNELS`, since Redis 2.8.0. Complexity: O(N) in the channels.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func pubsubChannels(pattern: Bytes? = nil) throws(TernError) -> [Bytes] { try run(.pubsubChannels(pattern: pattern)) }
+  public func pubsubChannels(pattern: Bytes? = nil) throws(TernError) -> [Bytes] {
+    try run(.pubsubChannels(pattern: pattern))
+  }
 
   /// Counts the patterns that somebody listens to.
   ///
@@ -17,13 +19,17 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `PUBSUB NUMSUB`, since Redis 2.8.0. Complexity: O(N) in the channels given.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func pubsubNumsub(channels: [Bytes] = []) throws(TernError) -> [Bytes: Int] { try run(.pubsubNumsub(channels: channels)) }
+  public func pubsubNumsub(channels: [Bytes] = []) throws(TernError) -> [Bytes: Int] {
+    try run(.pubsubNumsub(channels: channels))
+  }
 
   /// Lists the shard channels that have subscribers.
   ///
   /// `PUBSUB SHARDCHANNELS`, since Redis 7.0.0. Complexity: O(N) in the shard channels.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func pubsubShardchannels(pattern: Bytes? = nil) throws(TernError) -> [Bytes] { try run(.pubsubShardchannels(pattern: pattern)) }
+  public func pubsubShardchannels(pattern: Bytes? = nil) throws(TernError) -> [Bytes] {
+    try run(.pubsubShardchannels(pattern: pattern))
+  }
 
   /// Counts the subscribers of shard channels.
   ///
@@ -39,7 +45,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `PUBLISH`, since Redis 2.0.0. Complexity: O(N+M): N subscribers of the channel, M patterns.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func publish(channel: some KeyspaceBytes, message: some KeyspaceBytes) throws(TernError) -> Int {
+  @discardableResult public func publish(channel: some KeyspaceBytes, message: some KeyspaceBytes) throws(TernError)
+    -> Int
+  {
     try run(.publish(channel: channel, message: message))
   }
 
@@ -47,7 +55,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `SPUBLISH`, since Redis 7.0.0. Complexity: O(N) in the channel's subscribers.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func spublish(shardchannel: some KeyspaceBytes, message: some KeyspaceBytes) throws(TernError) -> Int {
+  @discardableResult public func spublish(shardchannel: some KeyspaceBytes, message: some KeyspaceBytes)
+    throws(TernError) -> Int
+  {
     try run(.spublish(shardchannel: shardchannel, message: message))
   }
 }
@@ -58,19 +68,27 @@ extension Leader {
     try await run(.publish(channel: channel, message: message))
   }
   /// Lists the channels that have subscribers. `PUBSUB CHANNELS`.
-  public func pubsubChannels(pattern: Bytes? = nil) async throws -> [Bytes] { try await run(.pubsubChannels(pattern: pattern)) }
+  public func pubsubChannels(pattern: Bytes? = nil) async throws -> [Bytes] {
+    try await run(.pubsubChannels(pattern: pattern))
+  }
   /// Counts the patterns that somebody listens to. `PUBSUB NUMPAT`.
   public func pubsubNumpat() async throws -> Int { try await run(.pubsubNumpat()) }
   /// Counts the subscribers of channels. `PUBSUB NUMSUB`.
-  public func pubsubNumsub(channels: [Bytes] = []) async throws -> [Bytes: Int] { try await run(.pubsubNumsub(channels: channels)) }
+  public func pubsubNumsub(channels: [Bytes] = []) async throws -> [Bytes: Int] {
+    try await run(.pubsubNumsub(channels: channels))
+  }
   /// Lists the shard channels that have subscribers. `PUBSUB SHARDCHANNELS`.
-  public func pubsubShardchannels(pattern: Bytes? = nil) async throws -> [Bytes] { try await run(.pubsubShardchannels(pattern: pattern)) }
+  public func pubsubShardchannels(pattern: Bytes? = nil) async throws -> [Bytes] {
+    try await run(.pubsubShardchannels(pattern: pattern))
+  }
   /// Counts the subscribers of shard channels. `PUBSUB SHARDNUMSUB`.
   public func pubsubShardnumsub(shardchannels: [Bytes] = []) async throws -> [Bytes: Int] {
     try await run(.pubsubShardnumsub(shardchannels: shardchannels))
   }
   /// Sends a message to a shard channel. `SPUBLISH`.
-  @discardableResult public func spublish(shardchannel: some KeyspaceBytes, message: some KeyspaceBytes) async throws -> Int {
+  @discardableResult public func spublish(shardchannel: some KeyspaceBytes, message: some KeyspaceBytes) async throws
+    -> Int
+  {
     try await run(.spublish(shardchannel: shardchannel, message: message))
   }
 }
@@ -85,7 +103,9 @@ extension KeyspaceCommand {
     Self(.init("PUBSUB").word("CHANNELS").part(pattern)) { try $0.asBytesArray() }
   }
   /// Counts the patterns that somebody listens to. `PUBSUB NUMPAT`.
-  public static func pubsubNumpat() -> Self where Value == Int { Self(.init("PUBSUB").word("NUMPAT")) { try $0.asInteger() } }
+  public static func pubsubNumpat() -> Self where Value == Int {
+    Self(.init("PUBSUB").word("NUMPAT")) { try $0.asInteger() }
+  }
   /// Counts the subscribers of channels. `PUBSUB NUMSUB`.
   public static func pubsubNumsub(channels: [Bytes] = []) -> Self where Value == [Bytes: Int] {
     Self(.init("PUBSUB").word("NUMSUB").parts(channels)) { try $0.asCounts() }
@@ -99,7 +119,8 @@ extension KeyspaceCommand {
     Self(.init("PUBSUB").word("SHARDNUMSUB").parts(shardchannels)) { try $0.asCounts() }
   }
   /// Sends a message to a shard channel. `SPUBLISH`.
-  public static func spublish(shardchannel: some KeyspaceBytes, message: some KeyspaceBytes) -> Self where Value == Int {
+  public static func spublish(shardchannel: some KeyspaceBytes, message: some KeyspaceBytes) -> Self
+  where Value == Int {
     Self(.init("SPUBLISH").value(shardchannel).value(message)) { try $0.asInteger() }
   }
 }

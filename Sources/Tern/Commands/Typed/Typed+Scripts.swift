@@ -40,7 +40,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `EVAL_RO`, since Redis 7.0.0. Complexity: Depends on what it runs.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
+  @_disfavoredOverload public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    throws(TernError) -> Reply
+  {
     try run(.evalRo(script: script, keys: keys, args: args))
   }
 
@@ -48,7 +50,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `EVALSHA_RO`, since Redis 7.0.0. Complexity: Depends on what it runs.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
+  @_disfavoredOverload public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    throws(TernError) -> Reply
+  {
     try run(.evalshaRo(sha1: sha1, keys: keys, args: args))
   }
 
@@ -56,7 +60,8 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `FCALL_RO`, since Redis 7.0.0. Complexity: Depends on what it runs.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply
+  @_disfavoredOverload public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    throws(TernError) -> Reply
   { try run(.fcallRo(function: function, keys: keys, args: args)) }
 
   /// All libraries as bytes for `FUNCTION RESTORE`.
@@ -69,7 +74,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `FUNCTION LIST`, since Redis 7.0.0. Complexity: O(N) in the functions.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func functionList(libraryNamePattern: Bytes? = nil, withcode: Bool = false) throws(TernError) -> [FunctionLibraryInfo] {
+  public func functionList(libraryNamePattern: Bytes? = nil, withcode: Bool = false) throws(TernError)
+    -> [FunctionLibraryInfo]
+  {
     try run(.functionList(libraryNamePattern: libraryNamePattern, withcode: withcode))
   }
 
@@ -77,13 +84,17 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `SCRIPT EXISTS`, since Redis 2.6.0. Complexity: O(N) in the scripts asked for.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func scriptExists(sha1s: [some KeyspaceBytes]) throws(TernError) -> [Int] { try run(.scriptExists(sha1s: sha1s)) }
+  public func scriptExists(sha1s: [some KeyspaceBytes]) throws(TernError) -> [Int] {
+    try run(.scriptExists(sha1s: sha1s))
+  }
 
   /// Forgets all scripts.
   ///
   /// `SCRIPT FLUSH`, since Redis 2.6.0. Complexity: O(N) in the scripts.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func scriptFlush(flushType: SCRIPTFLUSH.FlushType? = nil) throws(TernError) { try run(.scriptFlush(flushType: flushType)) }
+  public func scriptFlush(flushType: SCRIPTFLUSH.FlushType? = nil) throws(TernError) {
+    try run(.scriptFlush(flushType: flushType))
+  }
 
   /// Keeps a script under its SHA1.
   ///
@@ -103,7 +114,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `EVAL`, since Redis 2.6.0. Complexity: Depends on what it runs.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+  @_disfavoredOverload @discardableResult public func eval(
+    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
+  )
     throws(TernError) -> Reply
   { try run(.eval(script: script, keys: keys, args: args)) }
 
@@ -111,7 +124,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `EVALSHA`, since Redis 2.6.0. Complexity: Depends on what it runs.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+  @_disfavoredOverload @discardableResult public func evalsha(
+    sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
+  )
     throws(TernError) -> Reply
   { try run(.evalsha(sha1: sha1, keys: keys, args: args)) }
 
@@ -119,7 +134,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `FCALL`, since Redis 7.0.0. Complexity: Depends on what it runs.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+  @_disfavoredOverload @discardableResult public func fcall(
+    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
+  )
     throws(TernError) -> Reply
   { try run(.fcall(function: function, keys: keys, args: args)) }
 
@@ -127,19 +144,25 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `FUNCTION DELETE`, since Redis 7.0.0. Complexity: O(1).
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func functionDelete(libraryName: some KeyspaceBytes) throws(TernError) { try run(.functionDelete(libraryName: libraryName)) }
+  public func functionDelete(libraryName: some KeyspaceBytes) throws(TernError) {
+    try run(.functionDelete(libraryName: libraryName))
+  }
 
   /// Removes all libraries.
   ///
   /// `FUNCTION FLUSH`, since Redis 7.0.0. Complexity: O(N) in the functions.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func functionFlush(flushType: FUNCTIONFLUSH.FlushType? = nil) throws(TernError) { try run(.functionFlush(flushType: flushType)) }
+  public func functionFlush(flushType: FUNCTIONFLUSH.FlushType? = nil) throws(TernError) {
+    try run(.functionFlush(flushType: flushType))
+  }
 
   /// Adds a library.
   ///
   /// `FUNCTION LOAD`, since Redis 7.0.0. Complexity: O(1), and what compiling takes.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func functionLoad(replace: Bool = false, functionCode: some KeyspaceBytes) throws(TernError) -> Bytes {
+  @discardableResult public func functionLoad(replace: Bool = false, functionCode: some KeyspaceBytes) throws(TernError)
+    -> Bytes
+  {
     try run(.functionLoad(replace: replace, functionCode: functionCode))
   }
 
@@ -147,48 +170,70 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `FUNCTION RESTORE`, since Redis 7.0.0. Complexity: O(N) in the functions.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func functionRestore(serializedValue: some KeyspaceBytes, policy: FUNCTIONRESTORE.Policy? = nil) throws(TernError) {
+  public func functionRestore(serializedValue: some KeyspaceBytes, policy: FUNCTIONRESTORE.Policy? = nil)
+    throws(TernError)
+  {
     try run(.functionRestore(serializedValue: serializedValue, policy: policy))
   }
 }
 
 extension Leader {
   /// Runs a script. `EVAL`.
-  @_disfavoredOverload @discardableResult public func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws
+  @_disfavoredOverload @discardableResult public func eval(
+    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
+  ) async throws
     -> Reply
   { try await run(.eval(script: script, keys: keys, args: args)) }
   /// Runs a script that only reads. `EVAL_RO`.
-  @_disfavoredOverload public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws -> Reply {
+  @_disfavoredOverload public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    async throws -> Reply
+  {
     try await run(.evalRo(script: script, keys: keys, args: args))
   }
   /// Runs a script that the server has, by its SHA1. `EVALSHA`.
-  @_disfavoredOverload @discardableResult public func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws
+  @_disfavoredOverload @discardableResult public func evalsha(
+    sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
+  ) async throws
     -> Reply
   { try await run(.evalsha(sha1: sha1, keys: keys, args: args)) }
   /// Runs a script that the server has and that only reads, by its SHA1. `EVALSHA_RO`.
-  @_disfavoredOverload public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws -> Reply {
+  @_disfavoredOverload public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    async throws -> Reply
+  {
     try await run(.evalshaRo(sha1: sha1, keys: keys, args: args))
   }
   /// Calls a function. `FCALL`.
-  @_disfavoredOverload @discardableResult public func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+  @_disfavoredOverload @discardableResult public func fcall(
+    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
+  )
     async throws -> Reply
   { try await run(.fcall(function: function, keys: keys, args: args)) }
   /// Calls a function that only reads. `FCALL_RO`.
-  @_disfavoredOverload public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws -> Reply {
+  @_disfavoredOverload public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    async throws -> Reply
+  {
     try await run(.fcallRo(function: function, keys: keys, args: args))
   }
   /// Removes a library. `FUNCTION DELETE`.
-  public func functionDelete(libraryName: some KeyspaceBytes) async throws { try await run(.functionDelete(libraryName: libraryName)) }
+  public func functionDelete(libraryName: some KeyspaceBytes) async throws {
+    try await run(.functionDelete(libraryName: libraryName))
+  }
   /// All libraries as bytes for `FUNCTION RESTORE`. `FUNCTION DUMP`.
   public func functionDump() async throws -> Bytes { try await run(.functionDump()) }
   /// Removes all libraries. `FUNCTION FLUSH`.
-  public func functionFlush(flushType: FUNCTIONFLUSH.FlushType? = nil) async throws { try await run(.functionFlush(flushType: flushType)) }
+  public func functionFlush(flushType: FUNCTIONFLUSH.FlushType? = nil) async throws {
+    try await run(.functionFlush(flushType: flushType))
+  }
   /// Lists the libraries. `FUNCTION LIST`.
-  public func functionList(libraryNamePattern: Bytes? = nil, withcode: Bool = false) async throws -> [FunctionLibraryInfo] {
+  public func functionList(libraryNamePattern: Bytes? = nil, withcode: Bool = false) async throws
+    -> [FunctionLibraryInfo]
+  {
     try await run(.functionList(libraryNamePattern: libraryNamePattern, withcode: withcode))
   }
   /// Adds a library. `FUNCTION LOAD`.
-  @discardableResult public func functionLoad(replace: Bool = false, functionCode: some KeyspaceBytes) async throws -> Bytes {
+  @discardableResult public func functionLoad(replace: Bool = false, functionCode: some KeyspaceBytes) async throws
+    -> Bytes
+  {
     try await run(.functionLoad(replace: replace, functionCode: functionCode))
   }
   /// Adds the libraries of a dump. `FUNCTION RESTORE`.
@@ -196,52 +241,68 @@ extension Leader {
     try await run(.functionRestore(serializedValue: serializedValue, policy: policy))
   }
   /// Says which scripts the server has. `SCRIPT EXISTS`.
-  public func scriptExists(sha1s: [some KeyspaceBytes]) async throws -> [Int] { try await run(.scriptExists(sha1s: sha1s)) }
+  public func scriptExists(sha1s: [some KeyspaceBytes]) async throws -> [Int] {
+    try await run(.scriptExists(sha1s: sha1s))
+  }
   /// Forgets all scripts. `SCRIPT FLUSH`.
-  public func scriptFlush(flushType: SCRIPTFLUSH.FlushType? = nil) async throws { try await run(.scriptFlush(flushType: flushType)) }
+  public func scriptFlush(flushType: SCRIPTFLUSH.FlushType? = nil) async throws {
+    try await run(.scriptFlush(flushType: flushType))
+  }
   /// Keeps a script under its SHA1. `SCRIPT LOAD`.
-  public func scriptLoad(script: some KeyspaceBytes) async throws -> Bytes { try await run(.scriptLoad(script: script)) }
+  public func scriptLoad(script: some KeyspaceBytes) async throws -> Bytes {
+    try await run(.scriptLoad(script: script))
+  }
   /// The text of a script that the server has, by its SHA1. `SCRIPT SHOW`.
   public func scriptShow(sha1: some KeyspaceBytes) async throws -> Bytes { try await run(.scriptShow(sha1: sha1)) }
 }
 
 extension KeyspaceCommand {
   /// Runs a script. `EVAL`.
-  @_disfavoredOverload public static func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  @_disfavoredOverload public static func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    -> Self
   where Value == Reply { Self(.init("EVAL").value(script).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Runs a script that only reads. `EVAL_RO`.
-  @_disfavoredOverload public static func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  @_disfavoredOverload public static func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    -> Self
   where Value == Reply { Self(.init("EVAL_RO").value(script).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Runs a script that the server has, by its SHA1. `EVALSHA`.
-  @_disfavoredOverload public static func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  @_disfavoredOverload public static func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    -> Self
   where Value == Reply { Self(.init("EVALSHA").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Runs a script that the server has and that only reads, by its SHA1. `EVALSHA_RO`.
-  @_disfavoredOverload public static func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  @_disfavoredOverload public static func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    -> Self
   where Value == Reply { Self(.init("EVALSHA_RO").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Calls a function. `FCALL`.
-  @_disfavoredOverload public static func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  @_disfavoredOverload public static func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    -> Self
   where Value == Reply { Self(.init("FCALL").value(function).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Calls a function that only reads. `FCALL_RO`.
-  @_disfavoredOverload public static func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  @_disfavoredOverload public static func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    -> Self
   where Value == Reply { Self(.init("FCALL_RO").value(function).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Removes a library. `FUNCTION DELETE`.
   public static func functionDelete(libraryName: some KeyspaceBytes) -> Self where Value == Void {
     Self(.init("FUNCTION").word("DELETE").value(libraryName)) { _ in }
   }
   /// All libraries as bytes for `FUNCTION RESTORE`. `FUNCTION DUMP`.
-  public static func functionDump() -> Self where Value == Bytes { Self(.init("FUNCTION").word("DUMP")) { try $0.asBytes() } }
+  public static func functionDump() -> Self where Value == Bytes {
+    Self(.init("FUNCTION").word("DUMP")) { try $0.asBytes() }
+  }
   /// Removes all libraries. `FUNCTION FLUSH`.
   public static func functionFlush(flushType: FUNCTIONFLUSH.FlushType? = nil) -> Self where Value == Void {
     Self(.init("FUNCTION").word("FLUSH").part(flushType)) { _ in }
   }
   /// Lists the libraries. `FUNCTION LIST`.
-  public static func functionList(libraryNamePattern: Bytes? = nil, withcode: Bool = false) -> Self where Value == [FunctionLibraryInfo] {
+  public static func functionList(libraryNamePattern: Bytes? = nil, withcode: Bool = false) -> Self
+  where Value == [FunctionLibraryInfo] {
     Self(.init("FUNCTION").word("LIST").part(libraryNamePattern, after: "LIBRARYNAME").word("WITHCODE", if: withcode)) {
       try $0.asFunctionLibraries()
     }
   }
   /// Adds a library. `FUNCTION LOAD`.
-  public static func functionLoad(replace: Bool = false, functionCode: some KeyspaceBytes) -> Self where Value == Bytes {
+  public static func functionLoad(replace: Bool = false, functionCode: some KeyspaceBytes) -> Self
+  where Value == Bytes {
     Self(.init("FUNCTION").word("LOAD").word("REPLACE", if: replace).value(functionCode)) { try $0.asBytes() }
   }
   /// Adds the libraries of a dump. `FUNCTION RESTORE`.

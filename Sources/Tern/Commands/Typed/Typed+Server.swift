@@ -67,7 +67,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `FLUSHALL`, since Redis 1.0.0. Complexity: O(1); the memory comes back in steps.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func flushall(flushType: FLUSHALL.FlushType? = nil) throws(TernError) { try run(.flushall(flushType: flushType)) }
+  public func flushall(flushType: FLUSHALL.FlushType? = nil) throws(TernError) {
+    try run(.flushall(flushType: flushType))
+  }
 
   /// Removes all keys of the selected database.
   ///
@@ -86,9 +88,13 @@ extension Leader {
   /// Counts the keys of the selected database. `DBSIZE`.
   public func dbsize() async throws -> Int { try await run(.dbsize()) }
   /// Removes all keys of all databases. `FLUSHALL`.
-  public func flushall(flushType: FLUSHALL.FlushType? = nil) async throws { try await run(.flushall(flushType: flushType)) }
+  public func flushall(flushType: FLUSHALL.FlushType? = nil) async throws {
+    try await run(.flushall(flushType: flushType))
+  }
   /// Removes all keys of the selected database. `FLUSHDB`.
-  public func flushdb(flushType: FLUSHDB.FlushType? = nil) async throws { try await run(.flushdb(flushType: flushType)) }
+  public func flushdb(flushType: FLUSHDB.FlushType? = nil) async throws {
+    try await run(.flushdb(flushType: flushType))
+  }
   /// Figures and facts about this server, by section. `INFO`.
   public func info(sections: [Bytes] = []) async throws -> Bytes { try await run(.info(sections: sections)) }
   /// Draws a piece of art, and tells the version. `LOLWUT`.
@@ -115,13 +121,16 @@ extension KeyspaceCommand {
     Self(.init("FLUSHDB").part(flushType)) { _ in }
   }
   /// Figures and facts about this server, by section. `INFO`.
-  public static func info(sections: [Bytes] = []) -> Self where Value == Bytes { Self(.init("INFO").parts(sections)) { try $0.asBytes() } }
+  public static func info(sections: [Bytes] = []) -> Self where Value == Bytes {
+    Self(.init("INFO").parts(sections)) { try $0.asBytes() }
+  }
   /// Draws a piece of art, and tells the version. `LOLWUT`.
   public static func lolwut(version: Int? = nil) -> Self where Value == Bytes {
     Self(.init("LOLWUT").part(version, after: "VERSION")) { try $0.asBytes() }
   }
   /// Estimates the bytes that a key and its value take. `MEMORY USAGE`.
-  @_disfavoredOverload public static func memoryUsage(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == Int? {
+  @_disfavoredOverload public static func memoryUsage(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
+  where Value == Int? {
     Self(.init("MEMORY").word("USAGE").value(key).part(count, after: "SAMPLES")) { try $0.asOptionalInteger() }
   }
   /// Exchanges two databases. `SWAPDB`.

@@ -11,13 +11,17 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `SDIFF`, since Redis 1.0.0. Complexity: O(N) in the members of all sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func sdiff(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] { try run(.sdiff(keys: keys)) }
+  @_disfavoredOverload public func sdiff(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] {
+    try run(.sdiff(keys: keys))
+  }
 
   /// Returns the members that all sets have.
   ///
   /// `SINTER`, since Redis 1.0.0. Complexity: O(N*M): N members of the smallest set, M sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func sinter(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] { try run(.sinter(keys: keys)) }
+  @_disfavoredOverload public func sinter(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] {
+    try run(.sinter(keys: keys))
+  }
 
   /// Counts the members that all sets have.
   ///
@@ -61,14 +65,17 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `SSCAN`, since Redis 2.8.0. Complexity: O(1) a call, O(N) for all members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func sscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) throws(TernError) -> ScanPage<[Bytes]>
+  public func sscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) throws(TernError)
+    -> ScanPage<[Bytes]>
   { try run(.sscan(key, cursor: cursor, pattern: pattern, count: count)) }
 
   /// Returns the members that any of the sets has.
   ///
   /// `SUNION`, since Redis 1.0.0. Complexity: O(N) in the members of all sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func sunion(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] { try run(.sunion(keys: keys)) }
+  @_disfavoredOverload public func sunion(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] {
+    try run(.sunion(keys: keys))
+  }
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
@@ -76,7 +83,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `SADD`, since Redis 1.0.0. Complexity: O(N) in the members given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func sadd(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> Int {
+  @discardableResult public func sadd(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> Int
+  {
     try run(.sadd(key, members: members))
   }
 
@@ -84,7 +92,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `SDIFFSTORE`, since Redis 1.0.0. Complexity: O(N) in the members of all sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func sdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+  @_disfavoredOverload @discardableResult public func sdiffstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
+  )
     throws(TernError) -> Int
   { try run(.sdiffstore(destination: destination, keys: keys)) }
 
@@ -92,7 +102,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `SINTERSTORE`, since Redis 1.0.0. Complexity: O(N*M): N members of the smallest set, M sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func sinterstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+  @_disfavoredOverload @discardableResult public func sinterstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
+  )
     throws(TernError) -> Int
   { try run(.sinterstore(destination: destination, keys: keys)) }
 
@@ -116,7 +128,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `SREM`, since Redis 1.0.0. Complexity: O(N) in the members given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func srem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> Int {
+  @discardableResult public func srem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> Int
+  {
     try run(.srem(key, members: members))
   }
 
@@ -124,7 +137,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `SUNIONSTORE`, since Redis 1.0.0. Complexity: O(N) in the members of all sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func sunionstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+  @_disfavoredOverload @discardableResult public func sunionstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
+  )
     throws(TernError) -> Int
   { try run(.sunionstore(destination: destination, keys: keys)) }
 }
@@ -137,19 +152,27 @@ extension Leader {
   /// Counts the members of a set. `SCARD`.
   public func scard(_ key: some KeyspaceBytes) async throws -> Int { try await run(.scard(key)) }
   /// Returns the members of the first set that no other has. `SDIFF`.
-  @_disfavoredOverload public func sdiff(keys: [some KeyspaceBytes]) async throws -> [Bytes] { try await run(.sdiff(keys: keys)) }
+  @_disfavoredOverload public func sdiff(keys: [some KeyspaceBytes]) async throws -> [Bytes] {
+    try await run(.sdiff(keys: keys))
+  }
   /// Keeps the members of the first set that no other has. `SDIFFSTORE`.
-  @_disfavoredOverload @discardableResult public func sdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws
+  @_disfavoredOverload @discardableResult public func sdiffstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
+  ) async throws
     -> Int
   { try await run(.sdiffstore(destination: destination, keys: keys)) }
   /// Returns the members that all sets have. `SINTER`.
-  @_disfavoredOverload public func sinter(keys: [some KeyspaceBytes]) async throws -> [Bytes] { try await run(.sinter(keys: keys)) }
+  @_disfavoredOverload public func sinter(keys: [some KeyspaceBytes]) async throws -> [Bytes] {
+    try await run(.sinter(keys: keys))
+  }
   /// Counts the members that all sets have. `SINTERCARD`.
   @_disfavoredOverload public func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) async throws -> Int {
     try await run(.sintercard(keys: keys, limit: limit))
   }
   /// Keeps the members that all sets have. `SINTERSTORE`.
-  @_disfavoredOverload @discardableResult public func sinterstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws
+  @_disfavoredOverload @discardableResult public func sinterstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
+  ) async throws
     -> Int
   { try await run(.sinterstore(destination: destination, keys: keys)) }
   /// Tells whether a set has a member. `SISMEMBER`.
@@ -179,20 +202,27 @@ extension Leader {
     try await run(.srem(key, members: members))
   }
   /// Walks over the members of a set in steps. `SSCAN`.
-  public func sscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) async throws -> ScanPage<[Bytes]> {
+  public func sscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) async throws
+    -> ScanPage<[Bytes]>
+  {
     try await run(.sscan(key, cursor: cursor, pattern: pattern, count: count))
   }
   /// Returns the members that any of the sets has. `SUNION`.
-  @_disfavoredOverload public func sunion(keys: [some KeyspaceBytes]) async throws -> [Bytes] { try await run(.sunion(keys: keys)) }
+  @_disfavoredOverload public func sunion(keys: [some KeyspaceBytes]) async throws -> [Bytes] {
+    try await run(.sunion(keys: keys))
+  }
   /// Keeps the members that any of the sets has. `SUNIONSTORE`.
-  @_disfavoredOverload @discardableResult public func sunionstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws
+  @_disfavoredOverload @discardableResult public func sunionstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
+  ) async throws
     -> Int
   { try await run(.sunionstore(destination: destination, keys: keys)) }
 }
 
 extension KeyspaceCommand {
   /// Adds members to a set. `SADD`.
-  @_disfavoredOverload public static func sadd(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func sadd(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
+  where Value == Int {
     Self(.init("SADD").value(key).values(members)) { try $0.asInteger() }
   }
   /// Counts the members of a set. `SCARD`.
@@ -204,21 +234,25 @@ extension KeyspaceCommand {
     Self(.init("SDIFF").values(keys)) { try $0.asBytesArray() }
   }
   /// Keeps the members of the first set that no other has. `SDIFFSTORE`.
-  @_disfavoredOverload public static func sdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self
+  @_disfavoredOverload public static func sdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+    -> Self
   where Value == Int { Self(.init("SDIFFSTORE").value(destination).values(keys)) { try $0.asInteger() } }
   /// Returns the members that all sets have. `SINTER`.
   @_disfavoredOverload public static func sinter(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
     Self(.init("SINTER").values(keys)) { try $0.asBytesArray() }
   }
   /// Counts the members that all sets have. `SINTERCARD`.
-  @_disfavoredOverload public static func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) -> Self where Value == Int {
+  @_disfavoredOverload public static func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) -> Self
+  where Value == Int {
     Self(.init("SINTERCARD").value(keys.count).values(keys).part(limit, after: "LIMIT")) { try $0.asInteger() }
   }
   /// Keeps the members that all sets have. `SINTERSTORE`.
-  @_disfavoredOverload public static func sinterstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self
+  @_disfavoredOverload public static func sinterstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+    -> Self
   where Value == Int { Self(.init("SINTERSTORE").value(destination).values(keys)) { try $0.asInteger() } }
   /// Tells whether a set has a member. `SISMEMBER`.
-  @_disfavoredOverload public static func sismember(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func sismember(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self
+  where Value == Int {
     Self(.init("SISMEMBER").value(key).value(member)) { try $0.asInteger() }
   }
   /// Returns all members of a set. `SMEMBERS`.
@@ -229,31 +263,41 @@ extension KeyspaceCommand {
   @_disfavoredOverload public static func smismember(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
   where Value == [Int] { Self(.init("SMISMEMBER").value(key).values(members)) { try $0.asIntegerArray() } }
   /// Moves a member from a set to another. `SMOVE`.
-  @_disfavoredOverload public static func smove(source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes)
+  @_disfavoredOverload public static func smove(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes
+  )
     -> Self where Value == Int
   { Self(.init("SMOVE").value(source).value(destination).value(member)) { try $0.asInteger() } }
   /// Takes members of a set by chance. `SPOP`.
-  @_disfavoredOverload public static func spop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func spop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
+  where Value == [Bytes] {
     Self(.init("SPOP").value(key).part(count)) { try $0.asElements() }
   }
   /// Returns members of a set by chance. `SRANDMEMBER`.
-  @_disfavoredOverload public static func srandmember(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func srandmember(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
+  where Value == [Bytes] {
     Self(.init("SRANDMEMBER").value(key).part(count)) { try $0.asElements() }
   }
   /// Removes members of a set. `SREM`.
-  @_disfavoredOverload public static func srem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func srem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
+  where Value == Int {
     Self(.init("SREM").value(key).values(members)) { try $0.asInteger() }
   }
   /// Walks over the members of a set in steps. `SSCAN`.
-  @_disfavoredOverload public static func sscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) -> Self
+  @_disfavoredOverload public static func sscan(
+    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil
+  ) -> Self
   where Value == ScanPage<[Bytes]> {
-    Self(.init("SSCAN").value(key).cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) { try $0.asScanPage() }
+    Self(.init("SSCAN").value(key).cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) {
+      try $0.asScanPage()
+    }
   }
   /// Returns the members that any of the sets has. `SUNION`.
   @_disfavoredOverload public static func sunion(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
     Self(.init("SUNION").values(keys)) { try $0.asBytesArray() }
   }
   /// Keeps the members that any of the sets has. `SUNIONSTORE`.
-  @_disfavoredOverload public static func sunionstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self
+  @_disfavoredOverload public static func sunionstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+    -> Self
   where Value == Int { Self(.init("SUNIONSTORE").value(destination).values(keys)) { try $0.asInteger() } }
 }

@@ -57,7 +57,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `ZDIFF`, since Redis 6.2.0. Complexity: O(L + (N-K) log N): L members in all, N in the first set, K in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) throws(TernError) -> SortedSetMembers {
+  @_disfavoredOverload public func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) throws(TernError)
+    -> SortedSetMembers
+  {
     try run(.zdiff(keys: keys, withscores: withscores))
   }
 
@@ -67,7 +69,9 @@ extension KeyspaceReading where Self: ~Copyable {
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func zinter(
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false
-  ) throws(TernError) -> SortedSetMembers { try run(.zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores)) }
+  ) throws(TernError) -> SortedSetMembers {
+    try run(.zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores))
+  }
 
   /// Counts the members that all sorted sets have.
   ///
@@ -83,64 +87,90 @@ extension KeyspaceReading where Self: ~Copyable {
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func zunion(
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false
-  ) throws(TernError) -> SortedSetMembers { try run(.zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores)) }
+  ) throws(TernError) -> SortedSetMembers {
+    try run(.zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores))
+  }
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
   /// Keeps the members of the first sorted set that no other has.
   ///
-  /// `ZDIFFSTORE`, since Redis 6.2.0. Complexity: O(L + (N-K) log N): L members in all, N in the first set, K in the result.
+  /// `ZDIFFSTORE`, since Redis 6.2.0. Complexity: O(L + (N-K) log N): L members in all, N in the first set, K in the
+  /// result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func zdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+  @_disfavoredOverload @discardableResult public func zdiffstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
+  )
     throws(TernError) -> Int
   { try run(.zdiffstore(destination: destination, keys: keys)) }
 
   /// Keeps the members that all sorted sets have.
   ///
-  /// `ZINTERSTORE`, since Redis 2.0.0. Complexity: O(N*K + M log M): N members of the smallest set, K sets, M in the result.
+  /// `ZINTERSTORE`, since Redis 2.0.0. Complexity: O(N*K + M log M): N members of the smallest set, K sets, M in the
+  /// result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func zinterstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTERSTORE.Aggregate? = nil
-  ) throws(TernError) -> Int { try run(.zinterstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate)) }
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
+    aggregate: ZINTERSTORE.Aggregate? = nil
+  ) throws(TernError) -> Int {
+    try run(.zinterstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate))
+  }
 
   /// Keeps the members that any of the sorted sets has.
   ///
   /// `ZUNIONSTORE`, since Redis 2.0.0. Complexity: O(N + M log M): N members in all sets, M in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func zunionstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNIONSTORE.Aggregate? = nil
-  ) throws(TernError) -> Int { try run(.zunionstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate)) }
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
+    aggregate: ZUNIONSTORE.Aggregate? = nil
+  ) throws(TernError) -> Int {
+    try run(.zunionstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate))
+  }
 }
 
 extension Leader {
   /// Returns the members of the first sorted set that no other has. `ZDIFF`.
-  @_disfavoredOverload public func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) async throws -> SortedSetMembers {
+  @_disfavoredOverload public func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) async throws
+    -> SortedSetMembers
+  {
     try await run(.zdiff(keys: keys, withscores: withscores))
   }
   /// Keeps the members of the first sorted set that no other has. `ZDIFFSTORE`.
-  @_disfavoredOverload @discardableResult public func zdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws
+  @_disfavoredOverload @discardableResult public func zdiffstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
+  ) async throws
     -> Int
   { try await run(.zdiffstore(destination: destination, keys: keys)) }
   /// Returns the members that all sorted sets have. `ZINTER`.
   @_disfavoredOverload public func zinter(
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false
-  ) async throws -> SortedSetMembers { try await run(.zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores)) }
+  ) async throws -> SortedSetMembers {
+    try await run(.zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores))
+  }
   /// Counts the members that all sorted sets have. `ZINTERCARD`.
   @_disfavoredOverload public func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil) async throws -> Int {
     try await run(.zintercard(keys: keys, limit: limit))
   }
   /// Keeps the members that all sorted sets have. `ZINTERSTORE`.
   @_disfavoredOverload @discardableResult public func zinterstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTERSTORE.Aggregate? = nil
-  ) async throws -> Int { try await run(.zinterstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate)) }
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
+    aggregate: ZINTERSTORE.Aggregate? = nil
+  ) async throws -> Int {
+    try await run(.zinterstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate))
+  }
   /// Returns the members that any of the sorted sets has. `ZUNION`.
   @_disfavoredOverload public func zunion(
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false
-  ) async throws -> SortedSetMembers { try await run(.zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores)) }
+  ) async throws -> SortedSetMembers {
+    try await run(.zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores))
+  }
   /// Keeps the members that any of the sorted sets has. `ZUNIONSTORE`.
   @_disfavoredOverload @discardableResult public func zunionstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNIONSTORE.Aggregate? = nil
-  ) async throws -> Int { try await run(.zunionstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate)) }
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
+    aggregate: ZUNIONSTORE.Aggregate? = nil
+  ) async throws -> Int {
+    try await run(.zunionstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate))
+  }
 }
 
 extension KeyspaceCommand {
@@ -152,24 +182,31 @@ extension KeyspaceCommand {
     }
   }
   /// Keeps the members of the first sorted set that no other has. `ZDIFFSTORE`.
-  @_disfavoredOverload public static func zdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self
-  where Value == Int { Self(.init("ZDIFFSTORE").value(destination).value(keys.count).values(keys)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func zdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+    -> Self
+  where Value == Int {
+    Self(.init("ZDIFFSTORE").value(destination).value(keys.count).values(keys)) { try $0.asInteger() }
+  }
   /// Returns the members that all sorted sets have. `ZINTER`.
   @_disfavoredOverload public static func zinter(
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false
   ) -> Self where Value == SortedSetMembers {
     Self(
-      .init("ZINTER").value(keys.count).values(keys).parts(weights, after: "WEIGHTS").part(aggregate, after: "AGGREGATE").word(
+      .init("ZINTER").value(keys.count).values(keys).parts(weights, after: "WEIGHTS").part(
+        aggregate, after: "AGGREGATE"
+      ).word(
         "WITHSCORES", if: withscores)
     ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
   /// Counts the members that all sorted sets have. `ZINTERCARD`.
-  @_disfavoredOverload public static func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil) -> Self where Value == Int {
+  @_disfavoredOverload public static func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil) -> Self
+  where Value == Int {
     Self(.init("ZINTERCARD").value(keys.count).values(keys).part(limit, after: "LIMIT")) { try $0.asInteger() }
   }
   /// Keeps the members that all sorted sets have. `ZINTERSTORE`.
   @_disfavoredOverload public static func zinterstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTERSTORE.Aggregate? = nil
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
+    aggregate: ZINTERSTORE.Aggregate? = nil
   ) -> Self where Value == Int {
     Self(
       .init("ZINTERSTORE").value(destination).value(keys.count).values(keys).parts(weights, after: "WEIGHTS").part(
@@ -181,13 +218,16 @@ extension KeyspaceCommand {
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false
   ) -> Self where Value == SortedSetMembers {
     Self(
-      .init("ZUNION").value(keys.count).values(keys).parts(weights, after: "WEIGHTS").part(aggregate, after: "AGGREGATE").word(
+      .init("ZUNION").value(keys.count).values(keys).parts(weights, after: "WEIGHTS").part(
+        aggregate, after: "AGGREGATE"
+      ).word(
         "WITHSCORES", if: withscores)
     ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
   /// Keeps the members that any of the sorted sets has. `ZUNIONSTORE`.
   @_disfavoredOverload public static func zunionstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNIONSTORE.Aggregate? = nil
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
+    aggregate: ZUNIONSTORE.Aggregate? = nil
   ) -> Self where Value == Int {
     Self(
       .init("ZUNIONSTORE").value(destination).value(keys.count).values(keys).parts(weights, after: "WEIGHTS").part(

@@ -124,7 +124,8 @@ extension KeyspaceReading where Self: ~Copyable {
   /// `ZRANGE`, since Redis 1.2.0. Complexity: O(log N + M): N members in the set, M returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zrange(
-    _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil, rev: Bool = false,
+    _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil,
+    rev: Bool = false,
     limit: ZRANGE.Limit? = nil, withscores: Bool = false
   ) throws(TernError) -> SortedSetMembers {
     try run(.zrange(key, start: start, stop: stop, sortby: sortby, rev: rev, limit: limit, withscores: withscores))
@@ -135,7 +136,9 @@ extension KeyspaceReading where Self: ~Copyable {
   /// `ZRANGEBYLEX`, since Redis 2.8.9. Complexity: O(log N + M): N members in the set, M returned.
   /// Deprecated since 6.2.0: `ZRANGE` with `BYLEX`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func zrangebylex(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, limit: ZRANGEBYLEX.Limit? = nil)
+  public func zrangebylex(
+    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, limit: ZRANGEBYLEX.Limit? = nil
+  )
     throws(TernError) -> [Bytes]
   { try run(.zrangebylex(key, min: min, max: max, limit: limit)) }
 
@@ -146,14 +149,18 @@ extension KeyspaceReading where Self: ~Copyable {
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zrangebyscore(
     _ key: some KeyspaceBytes, min: Double, max: Double, withscores: Bool = false, limit: ZRANGEBYSCORE.Limit? = nil
-  ) throws(TernError) -> SortedSetMembers { try run(.zrangebyscore(key, min: min, max: max, withscores: withscores, limit: limit)) }
+  ) throws(TernError) -> SortedSetMembers {
+    try run(.zrangebyscore(key, min: min, max: max, withscores: withscores, limit: limit))
+  }
 
   /// Returns the members in a range of ranks, from the highest score down.
   ///
   /// `ZREVRANGE`, since Redis 1.2.0. Complexity: O(log N + M): N members in the set, M returned.
   /// Deprecated since 6.2.0: `ZRANGE` with `REV`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func zrevrange(_ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false) throws(TernError) -> SortedSetMembers {
+  public func zrevrange(_ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false) throws(TernError)
+    -> SortedSetMembers
+  {
     try run(.zrevrange(key, start: start, stop: stop, withscores: withscores))
   }
 
@@ -173,7 +180,9 @@ extension KeyspaceReading where Self: ~Copyable {
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zrevrangebyscore(
     _ key: some KeyspaceBytes, max: Double, min: Double, withscores: Bool = false, limit: ZREVRANGEBYSCORE.Limit? = nil
-  ) throws(TernError) -> SortedSetMembers { try run(.zrevrangebyscore(key, max: max, min: min, withscores: withscores, limit: limit)) }
+  ) throws(TernError) -> SortedSetMembers {
+    try run(.zrevrangebyscore(key, max: max, min: min, withscores: withscores, limit: limit))
+  }
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
@@ -182,15 +191,20 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// `ZRANGESTORE`, since Redis 6.2.0. Complexity: O(log N + M): N members in the set, M kept.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func zrangestore(
-    dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, sortby: ZRANGESTORE.Sortby? = nil,
+    dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes,
+    sortby: ZRANGESTORE.Sortby? = nil,
     rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
-  ) throws(TernError) -> Int { try run(.zrangestore(dst: dst, src: src, min: min, max: max, sortby: sortby, rev: rev, limit: limit)) }
+  ) throws(TernError) -> Int {
+    try run(.zrangestore(dst: dst, src: src, min: min, max: max, sortby: sortby, rev: rev, limit: limit))
+  }
 
   /// Removes the members in a range of names.
   ///
   /// `ZREMRANGEBYLEX`, since Redis 2.8.9. Complexity: O(log N + M): N members in the set, M removed.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func zremrangebylex(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes)
+  @discardableResult public func zremrangebylex(
+    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes
+  )
     throws(TernError) -> Int
   { try run(.zremrangebylex(key, min: min, max: max)) }
 
@@ -198,7 +212,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `ZREMRANGEBYRANK`, since Redis 2.0.0. Complexity: O(log N + M): N members in the set, M removed.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func zremrangebyrank(_ key: some KeyspaceBytes, start: Int, stop: Int) throws(TernError) -> Int {
+  @discardableResult public func zremrangebyrank(_ key: some KeyspaceBytes, start: Int, stop: Int) throws(TernError)
+    -> Int
+  {
     try run(.zremrangebyrank(key, start: start, stop: stop))
   }
 
@@ -206,7 +222,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `ZREMRANGEBYSCORE`, since Redis 1.2.0. Complexity: O(log N + M): N members in the set, M removed.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) throws(TernError) -> Int {
+  @discardableResult public func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) throws(TernError)
+    -> Int
+  {
     try run(.zremrangebyscore(key, min: min, max: max))
   }
 }
@@ -214,26 +232,37 @@ extension KeyspaceWriting where Self: ~Copyable {
 extension Leader {
   /// Returns the members in a range of ranks, scores or names. `ZRANGE`.
   public func zrange(
-    _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil, rev: Bool = false,
+    _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil,
+    rev: Bool = false,
     limit: ZRANGE.Limit? = nil, withscores: Bool = false
   ) async throws -> SortedSetMembers {
-    try await run(.zrange(key, start: start, stop: stop, sortby: sortby, rev: rev, limit: limit, withscores: withscores))
+    try await run(
+      .zrange(key, start: start, stop: stop, sortby: sortby, rev: rev, limit: limit, withscores: withscores))
   }
   /// Returns the members in a range of names. `ZRANGEBYLEX`.
-  public func zrangebylex(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, limit: ZRANGEBYLEX.Limit? = nil)
+  public func zrangebylex(
+    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, limit: ZRANGEBYLEX.Limit? = nil
+  )
     async throws -> [Bytes]
   { try await run(.zrangebylex(key, min: min, max: max, limit: limit)) }
   /// Returns the members with a score in a range. `ZRANGEBYSCORE`.
   public func zrangebyscore(
     _ key: some KeyspaceBytes, min: Double, max: Double, withscores: Bool = false, limit: ZRANGEBYSCORE.Limit? = nil
-  ) async throws -> SortedSetMembers { try await run(.zrangebyscore(key, min: min, max: max, withscores: withscores, limit: limit)) }
+  ) async throws -> SortedSetMembers {
+    try await run(.zrangebyscore(key, min: min, max: max, withscores: withscores, limit: limit))
+  }
   /// Keeps the members in a range of ranks, scores or names. `ZRANGESTORE`.
   @_disfavoredOverload @discardableResult public func zrangestore(
-    dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, sortby: ZRANGESTORE.Sortby? = nil,
+    dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes,
+    sortby: ZRANGESTORE.Sortby? = nil,
     rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
-  ) async throws -> Int { try await run(.zrangestore(dst: dst, src: src, min: min, max: max, sortby: sortby, rev: rev, limit: limit)) }
+  ) async throws -> Int {
+    try await run(.zrangestore(dst: dst, src: src, min: min, max: max, sortby: sortby, rev: rev, limit: limit))
+  }
   /// Removes the members in a range of names. `ZREMRANGEBYLEX`.
-  @discardableResult public func zremrangebylex(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) async throws
+  @discardableResult public func zremrangebylex(
+    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes
+  ) async throws
     -> Int
   { try await run(.zremrangebylex(key, min: min, max: max)) }
   /// Removes the members in a range of ranks. `ZREMRANGEBYRANK`.
@@ -241,11 +270,15 @@ extension Leader {
     try await run(.zremrangebyrank(key, start: start, stop: stop))
   }
   /// Removes the members with a score in a range. `ZREMRANGEBYSCORE`.
-  @discardableResult public func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) async throws -> Int {
+  @discardableResult public func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) async throws
+    -> Int
+  {
     try await run(.zremrangebyscore(key, min: min, max: max))
   }
   /// Returns the members in a range of ranks, from the highest score down. `ZREVRANGE`.
-  public func zrevrange(_ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false) async throws -> SortedSetMembers {
+  public func zrevrange(_ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false) async throws
+    -> SortedSetMembers
+  {
     try await run(.zrevrange(key, start: start, stop: stop, withscores: withscores))
   }
   /// Returns the members in a range of names, backwards. `ZREVRANGEBYLEX`.
@@ -255,18 +288,22 @@ extension Leader {
   /// Returns the members with a score in a range, from the highest down. `ZREVRANGEBYSCORE`.
   public func zrevrangebyscore(
     _ key: some KeyspaceBytes, max: Double, min: Double, withscores: Bool = false, limit: ZREVRANGEBYSCORE.Limit? = nil
-  ) async throws -> SortedSetMembers { try await run(.zrevrangebyscore(key, max: max, min: min, withscores: withscores, limit: limit)) }
+  ) async throws -> SortedSetMembers {
+    try await run(.zrevrangebyscore(key, max: max, min: min, withscores: withscores, limit: limit))
+  }
 }
 
 extension KeyspaceCommand {
   /// Returns the members in a range of ranks, scores or names. `ZRANGE`.
   @_disfavoredOverload public static func zrange(
-    _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil, rev: Bool = false,
+    _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil,
+    rev: Bool = false,
     limit: ZRANGE.Limit? = nil, withscores: Bool = false
   ) -> Self where Value == SortedSetMembers {
     Self(
-      .init("ZRANGE").value(key).value(start).value(stop).part(sortby).word("REV", if: rev).part(limit, after: "LIMIT").word(
-        "WITHSCORES", if: withscores)
+      .init("ZRANGE").value(key).value(start).value(stop).part(sortby).word("REV", if: rev).part(limit, after: "LIMIT")
+        .word(
+          "WITHSCORES", if: withscores)
     ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
   /// Returns the members in a range of names. `ZRANGEBYLEX`.
@@ -279,33 +316,46 @@ extension KeyspaceCommand {
   @_disfavoredOverload public static func zrangebyscore(
     _ key: some KeyspaceBytes, min: Double, max: Double, withscores: Bool = false, limit: ZRANGEBYSCORE.Limit? = nil
   ) -> Self where Value == SortedSetMembers {
-    Self(.init("ZRANGEBYSCORE").value(key).value(min).value(max).word("WITHSCORES", if: withscores).part(limit, after: "LIMIT")) {
+    Self(
+      .init("ZRANGEBYSCORE").value(key).value(min).value(max).word("WITHSCORES", if: withscores).part(
+        limit, after: "LIMIT")
+    ) {
       try $0.asSortedSetMembers(hasScores: withscores)
     }
   }
   /// Keeps the members in a range of ranks, scores or names. `ZRANGESTORE`.
   @_disfavoredOverload public static func zrangestore(
-    dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, sortby: ZRANGESTORE.Sortby? = nil,
+    dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes,
+    sortby: ZRANGESTORE.Sortby? = nil,
     rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
   ) -> Self where Value == Int {
-    Self(.init("ZRANGESTORE").value(dst).value(src).value(min).value(max).part(sortby).word("REV", if: rev).part(limit, after: "LIMIT")) {
+    Self(
+      .init("ZRANGESTORE").value(dst).value(src).value(min).value(max).part(sortby).word("REV", if: rev).part(
+        limit, after: "LIMIT")
+    ) {
       try $0.asInteger()
     }
   }
   /// Removes the members in a range of names. `ZREMRANGEBYLEX`.
-  @_disfavoredOverload public static func zremrangebylex(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes)
+  @_disfavoredOverload public static func zremrangebylex(
+    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes
+  )
     -> Self where Value == Int
   { Self(.init("ZREMRANGEBYLEX").value(key).value(min).value(max)) { try $0.asInteger() } }
   /// Removes the members in a range of ranks. `ZREMRANGEBYRANK`.
-  @_disfavoredOverload public static func zremrangebyrank(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self where Value == Int {
+  @_disfavoredOverload public static func zremrangebyrank(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self
+  where Value == Int {
     Self(.init("ZREMRANGEBYRANK").value(key).value(start).value(stop)) { try $0.asInteger() }
   }
   /// Removes the members with a score in a range. `ZREMRANGEBYSCORE`.
-  @_disfavoredOverload public static func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self where Value == Int {
+  @_disfavoredOverload public static func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self
+  where Value == Int {
     Self(.init("ZREMRANGEBYSCORE").value(key).value(min).value(max)) { try $0.asInteger() }
   }
   /// Returns the members in a range of ranks, from the highest score down. `ZREVRANGE`.
-  @_disfavoredOverload public static func zrevrange(_ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false) -> Self
+  @_disfavoredOverload public static func zrevrange(
+    _ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false
+  ) -> Self
   where Value == SortedSetMembers {
     Self(.init("ZREVRANGE").value(key).value(start).value(stop).word("WITHSCORES", if: withscores)) {
       try $0.asSortedSetMembers(hasScores: withscores)
@@ -321,7 +371,10 @@ extension KeyspaceCommand {
   @_disfavoredOverload public static func zrevrangebyscore(
     _ key: some KeyspaceBytes, max: Double, min: Double, withscores: Bool = false, limit: ZREVRANGEBYSCORE.Limit? = nil
   ) -> Self where Value == SortedSetMembers {
-    Self(.init("ZREVRANGEBYSCORE").value(key).value(max).value(min).word("WITHSCORES", if: withscores).part(limit, after: "LIMIT")) {
+    Self(
+      .init("ZREVRANGEBYSCORE").value(key).value(max).value(min).word("WITHSCORES", if: withscores).part(
+        limit, after: "LIMIT")
+    ) {
       try $0.asSortedSetMembers(hasScores: withscores)
     }
   }

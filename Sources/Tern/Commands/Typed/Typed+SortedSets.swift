@@ -68,7 +68,9 @@ public enum ZRANDMEMBER {
       self.count = count
       self.withscores = withscores
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count).word("WITHSCORES", if: withscores) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(count).word("WITHSCORES", if: withscores)
+    }
   }
 }
 
@@ -91,7 +93,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `ZLEXCOUNT`, since Redis 2.8.9. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func zlexcount(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) throws(TernError) -> Int {
+  public func zlexcount(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) throws(TernError)
+    -> Int
+  {
     try run(.zlexcount(key, min: min, max: max))
   }
 
@@ -107,7 +111,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `ZRANDMEMBER`, since Redis 6.2.0. Complexity: O(N) in the members returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil) throws(TernError) -> SortedSetMembers {
+  public func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil) throws(TernError)
+    -> SortedSetMembers
+  {
     try run(.zrandmember(key, options: options))
   }
 
@@ -115,7 +121,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `ZRANK`, since Redis 2.0.0. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func zrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) throws(TernError) -> MemberRank? {
+  public func zrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) throws(TernError)
+    -> MemberRank?
+  {
     try run(.zrank(key, member: member, withscore: withscore))
   }
 
@@ -123,7 +131,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `ZREVRANK`, since Redis 2.0.0. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func zrevrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) throws(TernError) -> MemberRank? {
+  public func zrevrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) throws(TernError)
+    -> MemberRank?
+  {
     try run(.zrevrank(key, member: member, withscore: withscore))
   }
 
@@ -131,9 +141,11 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `ZSCAN`, since Redis 2.8.0. Complexity: O(1) a call, O(N) for all members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func zscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) throws(TernError) -> ScanPage<
-    [KeyspaceContent.Scored]
-  > { try run(.zscan(key, cursor: cursor, pattern: pattern, count: count)) }
+  public func zscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) throws(TernError)
+    -> ScanPage<
+      [KeyspaceContent.Scored]
+    >
+  { try run(.zscan(key, cursor: cursor, pattern: pattern, count: count)) }
 
   /// Returns the score of a member.
   ///
@@ -150,7 +162,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// `ZADD`, since Redis 1.2.0. Complexity: O(log N) a member.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func zadd(
-    _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil, change: Bool = false,
+    _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil,
+    change: Bool = false,
     increment: Bool = false, data: [ZADD.Data]
   ) throws(TernError) -> ScoreChange {
     try run(.zadd(key, condition: condition, comparison: comparison, change: change, increment: increment, data: data))
@@ -160,7 +173,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `ZINCRBY`, since Redis 1.2.0. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func zincrby(_ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes) throws(TernError)
+  @discardableResult public func zincrby(_ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes)
+    throws(TernError)
     -> Double
   { try run(.zincrby(key, increment: increment, member: member)) }
 
@@ -168,7 +182,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `ZMPOP`, since Redis 7.0.0. Complexity: O(K + M log N): K keys, M members returned, N in the set.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil)
+  @_disfavoredOverload @discardableResult public func zmpop(
+    keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil
+  )
     throws(TernError) -> Popped<[KeyspaceContent.Scored]>?
   { try run(.zmpop(keys: keys, where: `where`, count: count)) }
 
@@ -176,7 +192,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `ZPOPMAX`, since Redis 5.0.0. Complexity: O(M log N): M members returned, N in the set.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil) throws(TernError) -> [KeyspaceContent.Scored] {
+  @discardableResult public func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil) throws(TernError)
+    -> [KeyspaceContent.Scored]
+  {
     try run(.zpopmax(key, count: count))
   }
 
@@ -184,7 +202,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `ZPOPMIN`, since Redis 5.0.0. Complexity: O(M log N): M members returned, N in the set.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) throws(TernError) -> [KeyspaceContent.Scored] {
+  @discardableResult public func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) throws(TernError)
+    -> [KeyspaceContent.Scored]
+  {
     try run(.zpopmin(key, count: count))
   }
 
@@ -192,7 +212,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `ZREM`, since Redis 1.2.0. Complexity: O(M log N): M members given, N in the set.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func zrem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> Int {
+  @discardableResult public func zrem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> Int
+  {
     try run(.zrem(key, members: members))
   }
 }
@@ -201,38 +222,49 @@ extension Node {
   /// Takes members from the first sorted set that has any, and waits if none has.
   ///
   /// `BZMPOP`, since Redis 7.0.0. Complexity: O(K + M log N): K keys, M members returned, N in the set.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
+  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
+  ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func bzmpop(
     timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil
   ) async throws -> Popped<[KeyspaceContent.Scored]>? {
-    try await executeWaiting(.init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"))
-      .asPoppedMembers()
+    try await executeWaiting(
+      .init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")
+    )
+    .asPoppedMembers()
   }
 
   /// Takes the member of the highest score from the first sorted set that has any, and waits if none has.
   ///
   /// `BZPOPMAX`, since Redis 5.0.0. Complexity: O(log N) in the members.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<
-    KeyspaceContent.Scored
-  >? { try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout)).asPoppedMember() }
+  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
+  ///   <doc:TypedCommands#Errors>.
+  @_disfavoredOverload @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double) async throws
+    -> Popped<
+      KeyspaceContent.Scored
+    >?
+  { try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout)).asPoppedMember() }
 
   /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has.
   ///
   /// `BZPOPMIN`, since Redis 5.0.0. Complexity: O(log N) in the members.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<
-    KeyspaceContent.Scored
-  >? { try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout)).asPoppedMember() }
+  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
+  ///   <doc:TypedCommands#Errors>.
+  @_disfavoredOverload @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double) async throws
+    -> Popped<
+      KeyspaceContent.Scored
+    >?
+  { try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout)).asPoppedMember() }
 }
 
 extension Leader {
   /// Adds members to a sorted set, or changes their scores. `ZADD`.
   @discardableResult public func zadd(
-    _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil, change: Bool = false,
+    _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil,
+    change: Bool = false,
     increment: Bool = false, data: [ZADD.Data]
   ) async throws -> ScoreChange {
-    try await run(.zadd(key, condition: condition, comparison: comparison, change: change, increment: increment, data: data))
+    try await run(
+      .zadd(key, condition: condition, comparison: comparison, change: change, increment: increment, data: data))
   }
   /// Counts the members of a sorted set. `ZCARD`.
   public func zcard(_ key: some KeyspaceBytes) async throws -> Int { try await run(.zcard(key)) }
@@ -241,15 +273,20 @@ extension Leader {
     try await run(.zcount(key, min: min, max: max))
   }
   /// Adds to the score of a member. `ZINCRBY`.
-  @discardableResult public func zincrby(_ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes) async throws -> Double {
+  @discardableResult public func zincrby(_ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes)
+    async throws -> Double
+  {
     try await run(.zincrby(key, increment: increment, member: member))
   }
   /// Counts the members in a range of names. `ZLEXCOUNT`.
-  public func zlexcount(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) async throws -> Int {
+  public func zlexcount(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) async throws -> Int
+  {
     try await run(.zlexcount(key, min: min, max: max))
   }
   /// Takes members from the first sorted set that has any. `ZMPOP`.
-  @_disfavoredOverload @discardableResult public func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil)
+  @_disfavoredOverload @discardableResult public func zmpop(
+    keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil
+  )
     async throws -> Popped<[KeyspaceContent.Scored]>?
   { try await run(.zmpop(keys: keys, where: `where`, count: count)) }
   /// Returns the scores of several members. `ZMSCORE`.
@@ -257,19 +294,27 @@ extension Leader {
     try await run(.zmscore(key, members: members))
   }
   /// Takes the members of the highest scores. `ZPOPMAX`.
-  @discardableResult public func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [KeyspaceContent.Scored] {
+  @discardableResult public func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [KeyspaceContent
+    .Scored]
+  {
     try await run(.zpopmax(key, count: count))
   }
   /// Takes the members of the lowest scores. `ZPOPMIN`.
-  @discardableResult public func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [KeyspaceContent.Scored] {
+  @discardableResult public func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [KeyspaceContent
+    .Scored]
+  {
     try await run(.zpopmin(key, count: count))
   }
   /// Returns members of a sorted set by chance. `ZRANDMEMBER`.
-  public func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil) async throws -> SortedSetMembers {
+  public func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil) async throws
+    -> SortedSetMembers
+  {
     try await run(.zrandmember(key, options: options))
   }
   /// Returns the rank of a member, counted from the lowest score. `ZRANK`.
-  public func zrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) async throws -> MemberRank? {
+  public func zrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) async throws
+    -> MemberRank?
+  {
     try await run(.zrank(key, member: member, withscore: withscore))
   }
   /// Removes members of a sorted set. `ZREM`.
@@ -277,13 +322,17 @@ extension Leader {
     try await run(.zrem(key, members: members))
   }
   /// Returns the rank of a member, counted from the highest score. `ZREVRANK`.
-  public func zrevrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) async throws -> MemberRank? {
+  public func zrevrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) async throws
+    -> MemberRank?
+  {
     try await run(.zrevrank(key, member: member, withscore: withscore))
   }
   /// Walks over the members of a sorted set in steps. `ZSCAN`.
-  public func zscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) async throws -> ScanPage<
-    [KeyspaceContent.Scored]
-  > { try await run(.zscan(key, cursor: cursor, pattern: pattern, count: count)) }
+  public func zscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) async throws
+    -> ScanPage<
+      [KeyspaceContent.Scored]
+    >
+  { try await run(.zscan(key, cursor: cursor, pattern: pattern, count: count)) }
   /// Returns the score of a member. `ZSCORE`.
   public func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) async throws -> Double? {
     try await run(.zscore(key, member: member))
@@ -291,30 +340,43 @@ extension Leader {
 }
 
 extension KeyspaceLeading {
-  /// Takes members from the first sorted set that has any, and waits if none has. `BZMPOP`; see <doc:Messages#Wait-for-elements>.
+  /// Takes members from the first sorted set that has any, and waits if none has. `BZMPOP`; see
+  /// <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func bzmpop(
     timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil
   ) async throws -> Popped<[KeyspaceContent.Scored]>? {
-    try await executeWaiting(.init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"))
-      .asPoppedMembers()
+    try await executeWaiting(
+      .init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")
+    )
+    .asPoppedMembers()
   }
-  /// Takes the member of the highest score from the first sorted set that has any, and waits if none has. `BZPOPMAX`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<
-    KeyspaceContent.Scored
-  >? { try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout)).asPoppedMember() }
-  /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has. `BZPOPMIN`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<
-    KeyspaceContent.Scored
-  >? { try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout)).asPoppedMember() }
+  /// Takes the member of the highest score from the first sorted set that has any, and waits if none has. `BZPOPMAX`;
+  /// see <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double) async throws
+    -> Popped<
+      KeyspaceContent.Scored
+    >?
+  { try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout)).asPoppedMember() }
+  /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has. `BZPOPMIN`;
+  /// see <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double) async throws
+    -> Popped<
+      KeyspaceContent.Scored
+    >?
+  { try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout)).asPoppedMember() }
 }
 
 extension KeyspaceCommand {
   /// Adds members to a sorted set, or changes their scores. `ZADD`.
   @_disfavoredOverload public static func zadd(
-    _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil, change: Bool = false,
+    _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil,
+    change: Bool = false,
     increment: Bool = false, data: [ZADD.Data]
   ) -> Self where Value == ScoreChange {
-    Self(.init("ZADD").value(key).part(condition).part(comparison).word("CH", if: change).word("INCR", if: increment).parts(data)) {
+    Self(
+      .init("ZADD").value(key).part(condition).part(comparison).word("CH", if: change).word("INCR", if: increment)
+        .parts(data)
+    ) {
       try $0.asScoreChange()
     }
   }
@@ -323,19 +385,27 @@ extension KeyspaceCommand {
     Self(.init("ZCARD").value(key)) { try $0.asInteger() }
   }
   /// Counts the members with a score in a range. `ZCOUNT`.
-  @_disfavoredOverload public static func zcount(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self where Value == Int {
+  @_disfavoredOverload public static func zcount(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self
+  where Value == Int {
     Self(.init("ZCOUNT").value(key).value(min).value(max)) { try $0.asInteger() }
   }
   /// Adds to the score of a member. `ZINCRBY`.
-  @_disfavoredOverload public static func zincrby(_ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes) -> Self
+  @_disfavoredOverload public static func zincrby(
+    _ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes
+  ) -> Self
   where Value == Double { Self(.init("ZINCRBY").value(key).value(increment).value(member)) { try $0.asDouble() } }
   /// Counts the members in a range of names. `ZLEXCOUNT`.
-  @_disfavoredOverload public static func zlexcount(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) -> Self
+  @_disfavoredOverload public static func zlexcount(
+    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes
+  ) -> Self
   where Value == Int { Self(.init("ZLEXCOUNT").value(key).value(min).value(max)) { try $0.asInteger() } }
   /// Takes members from the first sorted set that has any. `ZMPOP`.
-  @_disfavoredOverload public static func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil) -> Self
+  @_disfavoredOverload public static func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil)
+    -> Self
   where Value == Popped<[KeyspaceContent.Scored]>? {
-    Self(.init("ZMPOP").value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")) { try $0.asPoppedMembers() }
+    Self(.init("ZMPOP").value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")) {
+      try $0.asPoppedMembers()
+    }
   }
   /// Returns the scores of several members. `ZMSCORE`.
   @_disfavoredOverload public static func zmscore(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
@@ -347,27 +417,44 @@ extension KeyspaceCommand {
   @_disfavoredOverload public static func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
   where Value == [KeyspaceContent.Scored] { Self(.init("ZPOPMIN").value(key).part(count)) { try $0.asScored() } }
   /// Returns members of a sorted set by chance. `ZRANDMEMBER`.
-  @_disfavoredOverload public static func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil) -> Self
+  @_disfavoredOverload public static func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil)
+    -> Self
   where Value == SortedSetMembers {
-    Self(.init("ZRANDMEMBER").value(key).part(options)) { try $0.asSortedSetMembers(hasScores: options?.withscores == true) }
+    Self(.init("ZRANDMEMBER").value(key).part(options)) {
+      try $0.asSortedSetMembers(hasScores: options?.withscores == true)
+    }
   }
   /// Returns the rank of a member, counted from the lowest score. `ZRANK`.
-  @_disfavoredOverload public static func zrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) -> Self
-  where Value == MemberRank? { Self(.init("ZRANK").value(key).value(member).word("WITHSCORE", if: withscore)) { try $0.asMemberRank() } }
+  @_disfavoredOverload public static func zrank(
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false
+  ) -> Self
+  where Value == MemberRank? {
+    Self(.init("ZRANK").value(key).value(member).word("WITHSCORE", if: withscore)) { try $0.asMemberRank() }
+  }
   /// Removes members of a sorted set. `ZREM`.
-  @_disfavoredOverload public static func zrem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func zrem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
+  where Value == Int {
     Self(.init("ZREM").value(key).values(members)) { try $0.asInteger() }
   }
   /// Returns the rank of a member, counted from the highest score. `ZREVRANK`.
-  @_disfavoredOverload public static func zrevrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) -> Self
-  where Value == MemberRank? { Self(.init("ZREVRANK").value(key).value(member).word("WITHSCORE", if: withscore)) { try $0.asMemberRank() } }
+  @_disfavoredOverload public static func zrevrank(
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false
+  ) -> Self
+  where Value == MemberRank? {
+    Self(.init("ZREVRANK").value(key).value(member).word("WITHSCORE", if: withscore)) { try $0.asMemberRank() }
+  }
   /// Walks over the members of a sorted set in steps. `ZSCAN`.
-  @_disfavoredOverload public static func zscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) -> Self
+  @_disfavoredOverload public static func zscan(
+    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil
+  ) -> Self
   where Value == ScanPage<[KeyspaceContent.Scored]> {
-    Self(.init("ZSCAN").value(key).cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) { try $0.asScoredScanPage() }
+    Self(.init("ZSCAN").value(key).cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) {
+      try $0.asScoredScanPage()
+    }
   }
   /// Returns the score of a member. `ZSCORE`.
-  @_disfavoredOverload public static func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self where Value == Double? {
+  @_disfavoredOverload public static func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self
+  where Value == Double? {
     Self(.init("ZSCORE").value(key).value(member)) { try $0.asOptionalDouble() }
   }
 }

@@ -42,7 +42,8 @@ public enum XADD {
     public var condition: Condition?
     /// `<MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF | ACKED]`
     public init(
-      strategy: Strategy, `operator`: Operator? = nil, threshold: some KeyspaceBytes, count: Int? = nil, condition: Condition? = nil
+      strategy: Strategy, `operator`: Operator? = nil, threshold: some KeyspaceBytes, count: Int? = nil,
+      condition: Condition? = nil
     ) {
       self.strategy = strategy
       self.`operator` = `operator`
@@ -108,7 +109,9 @@ public enum XINFOSTREAM {
     public init(count: Int? = nil) {
       self.count = count
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.word("FULL").part(count, after: "COUNT") }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.word("FULL").part(count, after: "COUNT")
+    }
   }
 }
 
@@ -171,7 +174,8 @@ public enum XTRIM {
     public var condition: Condition?
     /// `<MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF | ACKED]`
     public init(
-      strategy: Strategy, `operator`: Operator? = nil, threshold: some KeyspaceBytes, count: Int? = nil, condition: Condition? = nil
+      strategy: Strategy, `operator`: Operator? = nil, threshold: some KeyspaceBytes, count: Int? = nil,
+      condition: Condition? = nil
     ) {
       self.strategy = strategy
       self.`operator` = `operator`
@@ -190,7 +194,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `XINFO STREAM`, since Redis 5.0.0. Complexity: O(1); with `FULL` O(N) in the entries and groups returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func xinfoStream(_ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil) throws(TernError) -> StreamInfo {
+  public func xinfoStream(_ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil) throws(TernError)
+    -> StreamInfo
+  {
     try run(.xinfoStream(key, fullBlock: fullBlock))
   }
 
@@ -204,7 +210,8 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `XRANGE`, since Redis 5.0.0. Complexity: O(N) in the entries returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func xrange(_ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil) throws(TernError)
+  public func xrange(_ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil)
+    throws(TernError)
     -> [KeyspaceContent.Entry]
   { try run(.xrange(key, start: start, end: end, count: count)) }
 
@@ -212,7 +219,8 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `XREAD`, since Redis 5.0.0. Complexity: O(N) in the entries returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func xread(count: Int? = nil, streams: XREAD.Streams) throws(TernError) -> [StreamEntries] {
+  @_disfavoredOverload public func xread(count: Int? = nil, streams: XREAD.Streams) throws(TernError) -> [StreamEntries]
+  {
     try run(.xread(count: count, streams: streams))
   }
 
@@ -220,7 +228,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `XREVRANGE`, since Redis 5.0.0. Complexity: O(N) in the entries returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func xrevrange(_ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil) throws(TernError)
+  public func xrevrange(
+    _ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil
+  ) throws(TernError)
     -> [KeyspaceContent.Entry]
   { try run(.xrevrange(key, end: end, start: start, count: count)) }
 }
@@ -231,8 +241,11 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// `XADD`, since Redis 5.0.0. Complexity: O(1); O(N) in the entries trimmed.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xadd(
-    _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector, data: [XADD.Data]
-  ) throws(TernError) -> Bytes? { try run(.xadd(key, nomkstream: nomkstream, trim: trim, idSelector: idSelector, data: data)) }
+    _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector,
+    data: [XADD.Data]
+  ) throws(TernError) -> Bytes? {
+    try run(.xadd(key, nomkstream: nomkstream, trim: trim, idSelector: idSelector, data: data))
+  }
 
   /// Sets how long a stream remembers the messages of a producer, and how many.
   ///
@@ -254,7 +267,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `XDELEX`, since Redis 8.2.0. Complexity: O(log N) an id and group, N pending in the group.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func xdelex(_ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes])
+  @discardableResult public func xdelex(
+    _ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes]
+  )
     throws(TernError) -> [Int]
   { try run(.xdelex(key, condition: condition, ids: ids)) }
 
@@ -262,7 +277,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `XSETID`, since Redis 5.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func xsetid(_ key: some KeyspaceBytes, lastId: some KeyspaceBytes, entriesAdded: Int? = nil, maxDeletedId: Bytes? = nil)
+  public func xsetid(
+    _ key: some KeyspaceBytes, lastId: some KeyspaceBytes, entriesAdded: Int? = nil, maxDeletedId: Bytes? = nil
+  )
     throws(TernError)
   { try run(.xsetid(key, lastId: lastId, entriesAdded: entriesAdded, maxDeletedId: maxDeletedId)) }
 
@@ -279,18 +296,26 @@ extension Node {
   /// Returns stream entries after the given ids, optionally waiting for them.
   ///
   /// `XREAD`, since Redis 5.0.0. Complexity: O(N) in the entries returned.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws -> [StreamEntries] {
-    try await executeWaiting(.init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS"))
-      .asStreams()
+  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
+  ///   <doc:TypedCommands#Errors>.
+  @_disfavoredOverload public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws
+    -> [StreamEntries]
+  {
+    try await executeWaiting(
+      .init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS")
+    )
+    .asStreams()
   }
 }
 
 extension Leader {
   /// Appends an entry to a stream. `XADD`.
   @discardableResult public func xadd(
-    _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector, data: [XADD.Data]
-  ) async throws -> Bytes? { try await run(.xadd(key, nomkstream: nomkstream, trim: trim, idSelector: idSelector, data: data)) }
+    _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector,
+    data: [XADD.Data]
+  ) async throws -> Bytes? {
+    try await run(.xadd(key, nomkstream: nomkstream, trim: trim, idSelector: idSelector, data: data))
+  }
   /// Sets how long a stream remembers the messages of a producer, and how many. `XCFGSET`.
   public func xcfgset(_ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil) async throws {
     try await run(.xcfgset(key, idmpDuration: idmpDuration, idmpMaxsize: idmpMaxsize))
@@ -300,17 +325,21 @@ extension Leader {
     try await run(.xdel(key, ids: ids))
   }
   /// Removes entries of a stream, with or without what consumer groups remember of them. `XDELEX`.
-  @discardableResult public func xdelex(_ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes])
+  @discardableResult public func xdelex(
+    _ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes]
+  )
     async throws -> [Int]
   { try await run(.xdelex(key, condition: condition, ids: ids)) }
   /// Describes a stream. `XINFO STREAM`.
-  public func xinfoStream(_ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil) async throws -> StreamInfo {
+  public func xinfoStream(_ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil) async throws -> StreamInfo
+  {
     try await run(.xinfoStream(key, fullBlock: fullBlock))
   }
   /// Counts the entries of a stream. `XLEN`.
   public func xlen(_ key: some KeyspaceBytes) async throws -> Int { try await run(.xlen(key)) }
   /// Returns the entries with ids in a range. `XRANGE`.
-  public func xrange(_ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil) async throws
+  public func xrange(_ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil)
+    async throws
     -> [KeyspaceContent.Entry]
   { try await run(.xrange(key, start: start, end: end, count: count)) }
   /// Returns stream entries after the given ids, optionally waiting for them. `XREAD`.
@@ -318,11 +347,15 @@ extension Leader {
     try await run(.xread(count: count, streams: streams))
   }
   /// Returns the entries with ids in a range, backwards. `XREVRANGE`.
-  public func xrevrange(_ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil) async throws
+  public func xrevrange(
+    _ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil
+  ) async throws
     -> [KeyspaceContent.Entry]
   { try await run(.xrevrange(key, end: end, start: start, count: count)) }
   /// Sets the last id of a stream, for replication. `XSETID`.
-  public func xsetid(_ key: some KeyspaceBytes, lastId: some KeyspaceBytes, entriesAdded: Int? = nil, maxDeletedId: Bytes? = nil)
+  public func xsetid(
+    _ key: some KeyspaceBytes, lastId: some KeyspaceBytes, entriesAdded: Int? = nil, maxDeletedId: Bytes? = nil
+  )
     async throws
   { try await run(.xsetid(key, lastId: lastId, entriesAdded: entriesAdded, maxDeletedId: maxDeletedId)) }
   /// Removes old entries of a stream. `XTRIM`.
@@ -332,35 +365,56 @@ extension Leader {
 }
 
 extension KeyspaceLeading {
-  /// Returns stream entries after the given ids, optionally waiting for them. `XREAD`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws -> [StreamEntries] {
-    try await executeWaiting(.init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS"))
-      .asStreams()
+  /// Returns stream entries after the given ids, optionally waiting for them. `XREAD`; see
+  /// <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws
+    -> [StreamEntries]
+  {
+    try await executeWaiting(
+      .init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS")
+    )
+    .asStreams()
   }
 }
 
 extension KeyspaceCommand {
   /// Appends an entry to a stream. `XADD`.
   @_disfavoredOverload public static func xadd(
-    _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector, data: [XADD.Data]
+    _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector,
+    data: [XADD.Data]
   ) -> Self where Value == Bytes? {
-    Self(.init("XADD").value(key).word("NOMKSTREAM", if: nomkstream).part(trim).part(idSelector).parts(data)) { try $0.asOptionalBytes() }
+    Self(.init("XADD").value(key).word("NOMKSTREAM", if: nomkstream).part(trim).part(idSelector).parts(data)) {
+      try $0.asOptionalBytes()
+    }
   }
   /// Sets how long a stream remembers the messages of a producer, and how many. `XCFGSET`.
-  @_disfavoredOverload public static func xcfgset(_ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil) -> Self
+  @_disfavoredOverload public static func xcfgset(
+    _ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil
+  ) -> Self
   where Value == Void {
-    Self(.init("XCFGSET").value(key).part(idmpDuration, after: "IDMP-DURATION").part(idmpMaxsize, after: "IDMP-MAXSIZE")) { _ in }
+    Self(
+      .init("XCFGSET").value(key).part(idmpDuration, after: "IDMP-DURATION").part(idmpMaxsize, after: "IDMP-MAXSIZE")
+    ) { _ in }
   }
   /// Removes entries of a stream. `XDEL`.
-  @_disfavoredOverload public static func xdel(_ key: some KeyspaceBytes, ids: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func xdel(_ key: some KeyspaceBytes, ids: [some KeyspaceBytes]) -> Self
+  where Value == Int {
     Self(.init("XDEL").value(key).values(ids)) { try $0.asInteger() }
   }
   /// Removes entries of a stream, with or without what consumer groups remember of them. `XDELEX`.
-  @_disfavoredOverload public static func xdelex(_ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes])
+  @_disfavoredOverload public static func xdelex(
+    _ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes]
+  )
     -> Self where Value == [Int]
-  { Self(.init("XDELEX").value(key).part(condition).value(ids.count, after: "IDS").values(ids)) { try $0.asIntegerArray() } }
+  {
+    Self(.init("XDELEX").value(key).part(condition).value(ids.count, after: "IDS").values(ids)) {
+      try $0.asIntegerArray()
+    }
+  }
   /// Describes a stream. `XINFO STREAM`.
-  @_disfavoredOverload public static func xinfoStream(_ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil) -> Self
+  @_disfavoredOverload public static func xinfoStream(
+    _ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil
+  ) -> Self
   where Value == StreamInfo {
     Self(.init("XINFO").word("STREAM").value(key).part(fullBlock)) { try $0.asStreamInfo(isFull: fullBlock != nil) }
   }
@@ -375,25 +429,32 @@ extension KeyspaceCommand {
     Self(.init("XRANGE").value(key).value(start).value(end).part(count, after: "COUNT")) { try $0.asStreamEntryArray() }
   }
   /// Returns stream entries after the given ids, optionally waiting for them. `XREAD`.
-  @_disfavoredOverload public static func xread(count: Int? = nil, streams: XREAD.Streams) -> Self where Value == [StreamEntries] {
+  @_disfavoredOverload public static func xread(count: Int? = nil, streams: XREAD.Streams) -> Self
+  where Value == [StreamEntries] {
     Self(.init("XREAD").part(count, after: "COUNT").part(streams, after: "STREAMS")) { try $0.asStreams() }
   }
   /// Returns the entries with ids in a range, backwards. `XREVRANGE`.
   @_disfavoredOverload public static func xrevrange(
     _ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil
   ) -> Self where Value == [KeyspaceContent.Entry] {
-    Self(.init("XREVRANGE").value(key).value(end).value(start).part(count, after: "COUNT")) { try $0.asStreamEntryArray() }
+    Self(.init("XREVRANGE").value(key).value(end).value(start).part(count, after: "COUNT")) {
+      try $0.asStreamEntryArray()
+    }
   }
   /// Sets the last id of a stream, for replication. `XSETID`.
   @_disfavoredOverload public static func xsetid(
     _ key: some KeyspaceBytes, lastId: some KeyspaceBytes, entriesAdded: Int? = nil, maxDeletedId: Bytes? = nil
   ) -> Self where Value == Void {
-    Self(.init("XSETID").value(key).value(lastId).part(entriesAdded, after: "ENTRIESADDED").part(maxDeletedId, after: "MAXDELETEDID")) {
+    Self(
+      .init("XSETID").value(key).value(lastId).part(entriesAdded, after: "ENTRIESADDED").part(
+        maxDeletedId, after: "MAXDELETEDID")
+    ) {
       _ in
     }
   }
   /// Removes old entries of a stream. `XTRIM`.
-  @_disfavoredOverload public static func xtrim(_ key: some KeyspaceBytes, trim: XTRIM.Trim) -> Self where Value == Int {
+  @_disfavoredOverload public static func xtrim(_ key: some KeyspaceBytes, trim: XTRIM.Trim) -> Self
+  where Value == Int {
     Self(.init("XTRIM").value(key).part(trim)) { try $0.asInteger() }
   }
 }

@@ -149,7 +149,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// `GETSET`, since Redis 1.0.0. Complexity: O(1).
   /// Deprecated since 6.2.0: `SET` with `GET`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func getset(_ key: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError) -> Bytes? {
+  @discardableResult public func getset(_ key: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError)
+    -> Bytes?
+  {
     try run(.getset(key, value: value))
   }
 
@@ -171,7 +173,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `MSETNX`, since Redis 1.0.1. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func msetnx(data: [MSETNX.Data]) throws(TernError) -> Int { try run(.msetnx(data: data)) }
+  @_disfavoredOverload @discardableResult public func msetnx(data: [MSETNX.Data]) throws(TernError) -> Int {
+    try run(.msetnx(data: data))
+  }
 
   /// Sets a key to a string that expires after some milliseconds.
   ///
@@ -184,11 +188,14 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// Sets a key to a string, whatever it held.
   ///
   /// `SET`, since Redis 1.0.0. Complexity: O(1).
-  /// - Throws: ``TernError/Code/wrongType`` with `get`, if the key holds another kind of value; see <doc:TypedCommands#Errors>.
+  /// - Throws: ``TernError/Code/wrongType`` with `get`, if the key holds another kind of value; see
+  ///   <doc:TypedCommands#Errors>.
   @discardableResult public func set(
     _ key: some KeyspaceBytes, value: some KeyspaceBytes, condition: SET.Condition? = nil, get: Bool = false,
     expiration: SET.Expiration? = nil
-  ) throws(TernError) -> Bytes? { try run(.set(key, value: value, condition: condition, get: get, expiration: expiration)) }
+  ) throws(TernError) -> Bytes? {
+    try run(.set(key, value: value, condition: condition, get: get, expiration: expiration))
+  }
 
   /// Sets a key to a string that expires after some seconds.
   ///
@@ -210,7 +217,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `SETRANGE`, since Redis 2.2.0. Complexity: O(M) in the bytes of the value, amortized.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes) throws(TernError) -> Int {
+  @discardableResult public func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes)
+    throws(TernError) -> Int
+  {
     try run(.setrange(key, offset: offset, value: value))
   }
 }
@@ -227,7 +236,9 @@ extension Leader {
     data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil
   ) async throws -> Int { try await run(.msetex(data: data, condition: condition, expiration: expiration)) }
   /// Sets several keys at once, if none of them exists. `MSETNX`.
-  @_disfavoredOverload @discardableResult public func msetnx(data: [MSETNX.Data]) async throws -> Int { try await run(.msetnx(data: data)) }
+  @_disfavoredOverload @discardableResult public func msetnx(data: [MSETNX.Data]) async throws -> Int {
+    try await run(.msetnx(data: data))
+  }
   /// Sets a key to a string that expires after some milliseconds. `PSETEX`.
   public func psetex(_ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes) async throws {
     try await run(.psetex(key, milliseconds: milliseconds, value: value))
@@ -236,7 +247,9 @@ extension Leader {
   @discardableResult public func set(
     _ key: some KeyspaceBytes, value: some KeyspaceBytes, condition: SET.Condition? = nil, get: Bool = false,
     expiration: SET.Expiration? = nil
-  ) async throws -> Bytes? { try await run(.set(key, value: value, condition: condition, get: get, expiration: expiration)) }
+  ) async throws -> Bytes? {
+    try await run(.set(key, value: value, condition: condition, get: get, expiration: expiration))
+  }
   /// Sets a key to a string that expires after some seconds. `SETEX`.
   public func setex(_ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes) async throws {
     try await run(.setex(key, seconds: seconds, value: value))
@@ -246,18 +259,23 @@ extension Leader {
     try await run(.setnx(key, value: value))
   }
   /// Overwrites a part of the string at a key, padding it with zero bytes. `SETRANGE`.
-  @discardableResult public func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes) async throws -> Int {
+  @discardableResult public func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes)
+    async throws -> Int
+  {
     try await run(.setrange(key, offset: offset, value: value))
   }
 }
 
 extension KeyspaceCommand {
   /// Sets a key and returns what it held. `GETSET`.
-  @_disfavoredOverload public static func getset(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Bytes? {
+  @_disfavoredOverload public static func getset(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
+  where Value == Bytes? {
     Self(.init("GETSET").value(key).value(value)) { try $0.asOptionalBytes() }
   }
   /// Sets several keys at once. `MSET`.
-  @_disfavoredOverload public static func mset(data: [MSET.Data]) -> Self where Value == Void { Self(.init("MSET").parts(data)) { _ in } }
+  @_disfavoredOverload public static func mset(data: [MSET.Data]) -> Self where Value == Void {
+    Self(.init("MSET").parts(data)) { _ in }
+  }
   /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist. `MSETEX`.
   @_disfavoredOverload public static func msetex(
     data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil
@@ -269,23 +287,30 @@ extension KeyspaceCommand {
     Self(.init("MSETNX").parts(data)) { try $0.asInteger() }
   }
   /// Sets a key to a string that expires after some milliseconds. `PSETEX`.
-  @_disfavoredOverload public static func psetex(_ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes) -> Self
+  @_disfavoredOverload public static func psetex(
+    _ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes
+  ) -> Self
   where Value == Void { Self(.init("PSETEX").value(key).value(milliseconds).value(value)) { _ in } }
   /// Sets a key to a string, whatever it held. `SET`.
   @_disfavoredOverload public static func set(
     _ key: some KeyspaceBytes, value: some KeyspaceBytes, condition: SET.Condition? = nil, get: Bool = false,
     expiration: SET.Expiration? = nil
   ) -> Self where Value == Bytes? {
-    Self(.init("SET").value(key).value(value).part(condition).word("GET", if: get).part(expiration)) { try $0.asOptionalBytes() }
+    Self(.init("SET").value(key).value(value).part(condition).word("GET", if: get).part(expiration)) {
+      try $0.asOptionalBytes()
+    }
   }
   /// Sets a key to a string that expires after some seconds. `SETEX`.
-  @_disfavoredOverload public static func setex(_ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes) -> Self
+  @_disfavoredOverload public static func setex(_ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes)
+    -> Self
   where Value == Void { Self(.init("SETEX").value(key).value(seconds).value(value)) { _ in } }
   /// Sets a key to a string, if it does not exist. `SETNX`.
-  @_disfavoredOverload public static func setnx(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func setnx(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
+  where Value == Int {
     Self(.init("SETNX").value(key).value(value)) { try $0.asInteger() }
   }
   /// Overwrites a part of the string at a key, padding it with zero bytes. `SETRANGE`.
-  @_disfavoredOverload public static func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes) -> Self
+  @_disfavoredOverload public static func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes)
+    -> Self
   where Value == Int { Self(.init("SETRANGE").value(key).value(offset).value(value)) { try $0.asInteger() } }
 }

@@ -143,7 +143,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `MGET`, since Redis 1.0.0. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func mget(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes?] { try run(.mget(keys: keys)) }
+  @_disfavoredOverload public func mget(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes?] {
+    try run(.mget(keys: keys))
+  }
 
   /// Returns how many bytes the string at a key has.
   ///
@@ -188,7 +190,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `DELEX`, since Redis 8.4.0. Complexity: O(1); O(N) in the string's bytes with `IFDEQ` and `IFDNE`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) throws(TernError) -> Int {
+  @discardableResult public func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) throws(TernError)
+    -> Int
+  {
     try run(.delex(key, condition: condition))
   }
 
@@ -196,7 +200,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `DELIFEQ`, since Valkey 9.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func delifeq(_ key: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError) -> Int {
+  @discardableResult public func delifeq(_ key: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError) -> Int
+  {
     try run(.delifeq(key, value: value))
   }
 
@@ -210,7 +215,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `GETEX`, since Redis 6.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) throws(TernError) -> Bytes? {
+  @discardableResult public func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) throws(TernError)
+    -> Bytes?
+  {
     try run(.getex(key, expiration: expiration))
   }
 
@@ -241,12 +248,14 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// `INCREX`, since Redis 8.8.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func increx(
-    _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil, lowerbound: Bytes? = nil,
+    _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil,
+    lowerbound: Bytes? = nil,
     upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil, enx: Bool = false
   ) throws(TernError) -> BoundedIncrement {
     try run(
       .increx(
-        key, condition: condition, increment: increment, lowerbound: lowerbound, upperbound: upperbound, saturate: saturate,
+        key, condition: condition, increment: increment, lowerbound: lowerbound, upperbound: upperbound,
+        saturate: saturate,
         expiration: expiration, enx: enx))
   }
 }
@@ -263,7 +272,8 @@ extension Leader {
     try await run(.decrby(key, decrement: decrement))
   }
   /// Removes a key, if its string or the digest of it is as required. `DELEX`.
-  @discardableResult public func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) async throws -> Int {
+  @discardableResult public func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) async throws -> Int
+  {
     try await run(.delex(key, condition: condition))
   }
   /// Removes a key if it holds the string that is given. `DELIFEQ`.
@@ -275,9 +285,13 @@ extension Leader {
   /// Returns the string at a key. `GET`.
   public func get(_ key: some KeyspaceBytes) async throws -> Bytes? { try await run(.get(key)) }
   /// Returns the string at a key and removes the key. `GETDEL`.
-  @discardableResult public func getdel(_ key: some KeyspaceBytes) async throws -> Bytes? { try await run(.getdel(key)) }
+  @discardableResult public func getdel(_ key: some KeyspaceBytes) async throws -> Bytes? {
+    try await run(.getdel(key))
+  }
   /// Returns the string at a key, and changes or removes its expiry. `GETEX`.
-  @discardableResult public func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) async throws -> Bytes? {
+  @discardableResult public func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) async throws
+    -> Bytes?
+  {
     try await run(.getex(key, expiration: expiration))
   }
   /// Returns a part of the string at a key. `GETRANGE`.
@@ -296,12 +310,14 @@ extension Leader {
   }
   /// Adds to the number at a key, within bounds, and changes or removes the key's expiry. `INCREX`.
   @discardableResult public func increx(
-    _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil, lowerbound: Bytes? = nil,
+    _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil,
+    lowerbound: Bytes? = nil,
     upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil, enx: Bool = false
   ) async throws -> BoundedIncrement {
     try await run(
       .increx(
-        key, condition: condition, increment: increment, lowerbound: lowerbound, upperbound: upperbound, saturate: saturate,
+        key, condition: condition, increment: increment, lowerbound: lowerbound, upperbound: upperbound,
+        saturate: saturate,
         expiration: expiration, enx: enx))
   }
   /// Finds the longest subsequence that two strings share. `LCS`.
@@ -309,10 +325,13 @@ extension Leader {
     key1: some KeyspaceBytes, key2: some KeyspaceBytes, len: Bool = false, idx: Bool = false, minMatchLen: Int? = nil,
     withmatchlen: Bool = false
   ) async throws -> LongestCommonSubsequence {
-    try await run(.lcs(key1: key1, key2: key2, len: len, idx: idx, minMatchLen: minMatchLen, withmatchlen: withmatchlen))
+    try await run(
+      .lcs(key1: key1, key2: key2, len: len, idx: idx, minMatchLen: minMatchLen, withmatchlen: withmatchlen))
   }
   /// Returns the strings at several keys. `MGET`.
-  @_disfavoredOverload public func mget(keys: [some KeyspaceBytes]) async throws -> [Bytes?] { try await run(.mget(keys: keys)) }
+  @_disfavoredOverload public func mget(keys: [some KeyspaceBytes]) async throws -> [Bytes?] {
+    try await run(.mget(keys: keys))
+  }
   /// Returns how many bytes the string at a key has. `STRLEN`.
   public func strlen(_ key: some KeyspaceBytes) async throws -> Int { try await run(.strlen(key)) }
   /// Returns a part of the string at a key. `SUBSTR`.
@@ -323,7 +342,8 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Appends bytes to the string at a key. `APPEND`.
-  @_disfavoredOverload public static func append(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func append(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
+  where Value == Int {
     Self(.init("APPEND").value(key).value(value)) { try $0.asInteger() }
   }
   /// Takes one from the integer at a key. `DECR`.
@@ -335,11 +355,13 @@ extension KeyspaceCommand {
     Self(.init("DECRBY").value(key).value(decrement)) { try $0.asInteger() }
   }
   /// Removes a key, if its string or the digest of it is as required. `DELEX`.
-  @_disfavoredOverload public static func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) -> Self where Value == Int {
+  @_disfavoredOverload public static func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) -> Self
+  where Value == Int {
     Self(.init("DELEX").value(key).part(condition)) { try $0.asInteger() }
   }
   /// Removes a key if it holds the string that is given. `DELIFEQ`.
-  @_disfavoredOverload public static func delifeq(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func delifeq(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
+  where Value == Int {
     Self(.init("DELIFEQ").value(key).value(value)) { try $0.asInteger() }
   }
   /// Returns a hash of the string at a key, for `IFDEQ` and `IFDNE`. `DIGEST`.
@@ -358,7 +380,8 @@ extension KeyspaceCommand {
   @_disfavoredOverload public static func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) -> Self
   where Value == Bytes? { Self(.init("GETEX").value(key).part(expiration)) { try $0.asOptionalBytes() } }
   /// Returns a part of the string at a key. `GETRANGE`.
-  @_disfavoredOverload public static func getrange(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self where Value == Bytes {
+  @_disfavoredOverload public static func getrange(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self
+  where Value == Bytes {
     Self(.init("GETRANGE").value(key).value(start).value(end)) { try $0.asBytes() }
   }
   /// Adds one to the integer at a key. `INCR`.
@@ -370,16 +393,20 @@ extension KeyspaceCommand {
     Self(.init("INCRBY").value(key).value(increment)) { try $0.asInteger() }
   }
   /// Adds to the floating-point number at a key. `INCRBYFLOAT`.
-  @_disfavoredOverload public static func incrbyfloat(_ key: some KeyspaceBytes, increment: Double) -> Self where Value == Bytes {
+  @_disfavoredOverload public static func incrbyfloat(_ key: some KeyspaceBytes, increment: Double) -> Self
+  where Value == Bytes {
     Self(.init("INCRBYFLOAT").value(key).value(increment)) { try $0.asBytes() }
   }
   /// Adds to the number at a key, within bounds, and changes or removes the key's expiry. `INCREX`.
   @_disfavoredOverload public static func increx(
-    _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil, lowerbound: Bytes? = nil,
+    _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil,
+    lowerbound: Bytes? = nil,
     upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil, enx: Bool = false
   ) -> Self where Value == BoundedIncrement {
     Self(
-      .init("INCREX").value(key).part(condition).part(increment).part(lowerbound, after: "LBOUND").part(upperbound, after: "UBOUND").word(
+      .init("INCREX").value(key).part(condition).part(increment).part(lowerbound, after: "LBOUND").part(
+        upperbound, after: "UBOUND"
+      ).word(
         "SATURATE", if: saturate
       ).part(expiration).word("ENX", if: enx)
     ) { try $0.asBoundedIncrement() }
@@ -390,7 +417,9 @@ extension KeyspaceCommand {
     withmatchlen: Bool = false
   ) -> Self where Value == LongestCommonSubsequence {
     Self(
-      .init("LCS").value(key1).value(key2).word("LEN", if: len).word("IDX", if: idx).part(minMatchLen, after: "MINMATCHLEN").word(
+      .init("LCS").value(key1).value(key2).word("LEN", if: len).word("IDX", if: idx).part(
+        minMatchLen, after: "MINMATCHLEN"
+      ).word(
         "WITHMATCHLEN", if: withmatchlen)
     ) { try $0.asLongestCommonSubsequence() }
   }
@@ -403,7 +432,8 @@ extension KeyspaceCommand {
     Self(.init("STRLEN").value(key)) { try $0.asInteger() }
   }
   /// Returns a part of the string at a key. `SUBSTR`.
-  @_disfavoredOverload public static func substr(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self where Value == Bytes {
+  @_disfavoredOverload public static func substr(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self
+  where Value == Bytes {
     Self(.init("SUBSTR").value(key).value(start).value(end)) { try $0.asBytes() }
   }
 }

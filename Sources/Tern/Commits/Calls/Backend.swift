@@ -50,16 +50,22 @@ enum Backend: Sendable {
   }
 
   /// - Parameter isOnce: the closure returns its stored result if it has been applied before
-  nonisolated(nonsending) func transaction<Value>(at site: CallSite, isOnce: Bool = false, _ body: (borrowing Writer) throws -> Value)
+  nonisolated(nonsending) func transaction<Value>(
+    at site: CallSite, isOnce: Bool = false, _ body: (borrowing Writer) throws -> Value
+  )
     async throws -> Value
   {
-    if case .node(let leader, _) = self, leader.database != 0 { leader.obstacles?.noteDatabase(leader.database, of: .closure(site)) }
+    if case .node(let leader, _) = self, leader.database != 0 {
+      leader.obstacles?.noteDatabase(leader.database, of: .closure(site))
+    }
     return try await route { host in
       try await host.commitClosure(host.commitOptions, at: site, body).value
     } there: { cluster in
       let meter: CallMeter? = host?.meter(.transaction, at: site)
       defer { meter?.end() }
-      if isOnce { return try await ClusterTransaction.performOnce(on: cluster, within: host?.commitOptions.limit, body) }
+      if isOnce {
+        return try await ClusterTransaction.performOnce(on: cluster, within: host?.commitOptions.limit, body)
+      }
       return try await ClusterTransaction.perform(on: cluster, within: host?.commitOptions.limit, body)
     }
   }
@@ -92,7 +98,9 @@ enum Backend: Sendable {
     _ key: Bytes, at site: CallSite, _ prepare: (_ old: Bytes?, _ id: Int) throws -> KeyChange,
     orRun body: (borrowing Writer) throws -> Void
   ) async throws {
-    if case .node(let leader, _) = self, leader.database != 0 { leader.obstacles?.noteDatabase(leader.database, of: .command("update")) }
+    if case .node(let leader, _) = self, leader.database != 0 {
+      leader.obstacles?.noteDatabase(leader.database, of: .command("update"))
+    }
     try await route { host in
       let meter: CallMeter? = host.meter(.update, at: site)
       defer { meter?.end() }

@@ -6,9 +6,9 @@ internal import TernNode
 
 /// The attempts of a closure.
 ///
-/// On the leader, it runs on the real data. A follower rehearses it on its own data, and sends what it has read and written. An error of
-/// the closure is validated like a result, since it may come from old data. In a `KeyLine`, those data include the `PendingWrites` of the
-/// calls before it.
+/// On the leader, it runs on the real data. A follower rehearses it on its own data, and sends what it has read and
+/// written. An error of the closure is validated like a result, since it may come from old data. In a `KeyLine`, those
+/// data include the `PendingWrites` of the calls before it.
 final class ClosureWrite {
   typealias Body = (borrowing Writer) throws -> Void
 
@@ -70,12 +70,14 @@ final class ClosureWrite {
   }
 
   private func hintedLine(for call: CommitCall, _ driver: any CommitDriver) -> Bytes? {
-    guard mayChain, !call.leader.isHere, call.leader.dialect == .batches, call.reads == nil, !call.options.runsOnce else { return nil }
+    guard mayChain, !call.leader.isHere, call.leader.dialect == .batches, call.reads == nil, !call.options.runsOnce
+    else { return nil }
     return driver.state.lineHints.withLock { $0.line(at: site, now: call.times.resumed) }
   }
 
   /// Runs the closure in a transaction that can be undone, and notes its error.
-  private func run(_ body: Body, _ call: CommitCall, _ pump: CommitPump, watch: inout KeyWatch?, _ growth: GrowthGuard?) {
+  private func run(_ body: Body, _ call: CommitCall, _ pump: CommitPump, watch: inout KeyWatch?, _ growth: GrowthGuard?)
+  {
     let engine: Engine = pump.core.engine
     let start: Int = engine.effects.pendingBytes.count
     failure = nil
@@ -87,7 +89,9 @@ final class ClosureWrite {
         try body(try Writer(engine, call.options.database, coder: pump.driver.coder, watch: watch))
       }
       if let error: CommandError = engine.hostTransactionFailure { throw error }
-      if let error: CommandError = engine.memory.writeLimit.refusal(of: engine.effects.pendingBytes.count - start) { throw error }
+      if let error: CommandError = engine.memory.writeLimit.refusal(of: engine.effects.pendingBytes.count - start) {
+        throw error
+      }
       try growth?.check()
     } catch {
       failure = (error as? CommandError).map(TernError.init) ?? error
@@ -99,7 +103,8 @@ final class ClosureWrite {
 
   // MARK: this node leads
 
-  private func lead(_ body: Body, _ call: CommitCall, _ pump: CommitPump, as name: Turns.Name) throws -> CommitRequest? {
+  private func lead(_ body: Body, _ call: CommitCall, _ pump: CommitPump, as name: Turns.Name) throws -> CommitRequest?
+  {
     let (engine, referee): (Engine, Referee) = (pump.core.engine, Referee.of(pump.core))
     call.chains = false
     if let reason: String = pump.delay(call.options.durability, since: call.times.began) { return .pause(reason) }
@@ -129,7 +134,8 @@ final class ClosureWrite {
       return .commit
     }
     if let departure {
-      pump.awaitCommit(of: departure, [.applied([])], diskMillisecondsMax: call.options.runsOnce ? WriteWait.millisecondsMax : .max)
+      pump.awaitCommit(
+        of: departure, [.applied([])], diskMillisecondsMax: call.options.runsOnce ? WriteWait.millisecondsMax : .max)
     }
     return request
   }
@@ -146,7 +152,9 @@ final class ClosureWrite {
 
   // MARK: another node leads
 
-  private func rehearse(_ body: Body, _ call: CommitCall, _ pump: CommitPump, for dialect: Dialect) throws -> CommitRequest? {
+  private func rehearse(_ body: Body, _ call: CommitCall, _ pump: CommitPump, for dialect: Dialect) throws
+    -> CommitRequest?
+  {
     guard dialect != .plainCommands else { throw TernError.noTransactions }
     let engine: Engine = pump.core.engine
     if let refusal: CommandError = pump.core.hostRefusal(writes: false, now: pump.time) { throw TernError(refusal) }
@@ -187,7 +195,8 @@ final class ClosureWrite {
     if failure == nil { entry.ids = usedIDs + (ids?.uses ?? []) }
     entry.isSingleCommit = dialect == .singleCommits
     entry.writes = writes
-    hasCompeted = call.line.map { writes?.values[$0] != nil && (call.reruns > 0 || pending?.values[$0] != nil) } ?? false
+    hasCompeted =
+      call.line.map { writes?.values[$0] != nil && (call.reruns > 0 || pending?.values[$0] != nil) } ?? false
     if let pending, let watch, needsOwnSavepoint || !entry.footprint.rebase(onto: pending, watch, in: database) {
       mayChain = false
       call.counts.earlyRuns += 1
@@ -223,5 +232,6 @@ extension CommitHost {
 
 extension TernError {
   static let noTransactions: TernError = TernError(
-    .unknownCommand, "the leader does not know \(CommitCommand.name): it is an older release of Tern, a tern-server or a redis-server")
+    .unknownCommand,
+    "the leader does not know \(CommitCommand.name): it is an older release of Tern, a tern-server or a redis-server")
 }

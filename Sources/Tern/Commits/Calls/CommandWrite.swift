@@ -22,7 +22,10 @@ package struct CommandWrite {
   }
 
   /// For a custom command, which is only encoded if it has to be sent.
-  package init(_ options: CommitOptions, isRepeatable: Bool, localWork: LocalWork?, _ makeBatch: @escaping () throws -> ForwardedBatch) {
+  package init(
+    _ options: CommitOptions, isRepeatable: Bool, localWork: LocalWork?,
+    _ makeBatch: @escaping () throws -> ForwardedBatch
+  ) {
     self.options = options
     self.options.outwaitsRefusals = isRepeatable
     self.localWork = localWork

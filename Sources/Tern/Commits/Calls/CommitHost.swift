@@ -14,10 +14,12 @@ package protocol CommitHost: Sendable {
   func meter(_ kind: CallKind, at site: CallSite) -> CallMeter?
   /// Submits the request, and returns when the call is running again.
   nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async
-  /// Runs `body` under the node's lock. If the caller would have to wait for that, it returns a request to wait instead.
+  /// Runs `body` under the node's lock. If the caller would have to wait for that, it returns a request to wait
+  /// instead.
   ///
   /// - Parameter site: the program's closure that runs meanwhile
-  func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?) throws -> CommitRequest?
+  func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?) throws
+    -> CommitRequest?
   func checkingSlots<Value>(at site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value
 }
 
@@ -28,7 +30,9 @@ extension CommitHost {
   ///
   /// - Parameter attempt: looks at the call's outcome, and returns its next request; nil when the call is done
   @inline(__always)
-  nonisolated(nonsending) func commit(_ options: CommitOptions, _ attempt: (CommitCall, any CommitDriver) throws -> CommitRequest?)
+  nonisolated(nonsending) func commit(
+    _ options: CommitOptions, _ attempt: (CommitCall, any CommitDriver) throws -> CommitRequest?
+  )
     async throws
   {
     let driver: any CommitDriver = try commitDriver

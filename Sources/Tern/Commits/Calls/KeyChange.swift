@@ -79,7 +79,9 @@ struct KeyChange {
       entry.footprint.keys = [(key, old.map { .string($0, expiry: nil) } ?? .absent)]
     }
     for reference in references { entry.footprint.keys.append((reference, .present)) }
-    if let (key, value) = dependency { entry.footprint.keys.append((key, value.map { .string($0, expiry: nil) } ?? .absent)) }
+    if let (key, value) = dependency {
+      entry.footprint.keys.append((key, value.map { .string($0, expiry: nil) } ?? .absent))
+    }
     entry.uniqueIndexes = uniqueIndexes
     entry.ids = ids
     guard case .equal = condition else { return entry }

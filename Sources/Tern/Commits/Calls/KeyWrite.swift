@@ -32,7 +32,8 @@ struct KeyWrite {
   /// Only a `Referee` can check the id, so the change must not go to an older leader.
   var hasUncheckedID: Bool { change?.ids.first?.needsCheck == true }
 
-  /// The step for the next id, after one was taken. Redis clients may have written millions without raising the counter.
+  /// The step for the next id, after one was taken. Redis clients may have written millions without raising the
+  /// counter.
   static func step(after step: Int) -> Int { min(step * 2, 1 << 32) }
 
   mutating func attempt(_ call: CommitCall, _ driver: any CommitDriver, _ prepare: Prepare) throws -> CommitRequest? {
@@ -67,7 +68,9 @@ struct KeyWrite {
   private mutating func rehearse() { closure = closure ?? ClosureWrite(host, at: CallSite(#fileID, #line)) }
 
   /// Returns a request if the basis is missing.
-  private mutating func prepareChange(_ call: CommitCall, _ driver: any CommitDriver, _ prepare: Prepare) throws -> CommitRequest? {
+  private mutating func prepareChange(_ call: CommitCall, _ driver: any CommitDriver, _ prepare: Prepare) throws
+    -> CommitRequest?
+  {
     switch basis {
     case .nothing: change = try change ?? prepare(nil, 0)
     case .newID(let counter):
@@ -117,7 +120,8 @@ struct KeyWrite {
     return wait
   }
 
-  private mutating func read(_ key: Bytes, into value: inout Bytes?, _ call: CommitCall, _ driver: any CommitDriver) throws
+  private mutating func read(_ key: Bytes, into value: inout Bytes?, _ call: CommitCall, _ driver: any CommitDriver)
+    throws
     -> CommitRequest?
   {
     if call.options.database == 0, let stored: RecordSnapshot.Stored = host.newestSnapshot?.find(key) {
@@ -148,7 +152,8 @@ extension NodeLeading {
   /// - Parameter plain: for a leader without transactions; nil if the call needs them
   @discardableResult
   nonisolated(nonsending) func commitChange(
-    of basis: KeyWrite.Basis, plain: @autoclosure () -> PlainLeader?, meter: CallMeter? = nil, _ prepare: KeyWrite.Prepare
+    of basis: KeyWrite.Basis, plain: @autoclosure () -> PlainLeader?, meter: CallMeter? = nil,
+    _ prepare: KeyWrite.Prepare
   ) async throws -> Bool {
     var write = KeyWrite(self, basis)
     do {
@@ -156,7 +161,9 @@ extension NodeLeading {
         try write.attempt(call, driver) { old, id in try meter.run { try prepare(old, id) } }
       }
       return write.isWritten
-    } catch let error as TernError where error == .noTransactions || error.serverCode == "NOPERM" && !error.isOutcomeUnknown {
+    } catch let error as TernError
+      where error == .noTransactions || error.serverCode == "NOPERM" && !error.isOutcomeUnknown
+    {
       guard write.change?.needsRehearsal != true, let plain: PlainLeader = plain() else { throw error }
       return try await plain.commit(write.hasUncheckedID ? nil : write.change, of: basis, prepare)
     }

@@ -17,12 +17,15 @@ extension Leader: CommitHost {
 
   package func meter(_ kind: CallKind, at site: CallSite) -> CallMeter? { node.places.meter(site, kind) }
 
-  package nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async {
+  package nonisolated(nonsending) func perform(
+    _ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver
+  ) async {
     await node.withForwardSpan(of: call, request) { await node.commands.commits.perform(request, of: call) }
     if !node.host.isServing { node.explainTimeout(of: call) }
   }
 
-  package func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?) throws
+  package func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?)
+    throws
     -> CommitRequest?
   {
     guard !node.isStarting else { return .pause("this node is still starting") }
@@ -38,7 +41,9 @@ extension Leader: CommitHost {
       if case .commit? = request, host.core.offersQuorum { host.exitCoreWithoutEffects() } else { host.exitCore() }
       if let site { node.closures.note(held, site) }
     }
-    request = try node.closures.timed(&held) { try body(CommitPump(driver, host.core, time: host.clock.wallMilliseconds())) }
+    request = try node.closures.timed(&held) {
+      try body(CommitPump(driver, host.core, time: host.clock.wallMilliseconds()))
+    }
     return request
   }
 
@@ -48,10 +53,13 @@ extension Leader: CommitHost {
 }
 
 extension Node {
-  /// Runs `body`, which takes the node's lock once, at a moment when the lock is free. Until then the task is suspended.
+  /// Runs `body`, which takes the node's lock once, at a moment when the lock is free. Until then the task is
+  /// suspended.
   ///
   /// - Throws: errors of `body`; `unavailable` at `end`; `CancellationError` if the task is cancelled while it waits.
-  package nonisolated(nonsending) func whenUnlocked<Value>(until end: ContinuousClock.Instant? = nil, _ body: () throws -> Value)
+  package nonisolated(nonsending) func whenUnlocked<Value>(
+    until end: ContinuousClock.Instant? = nil, _ body: () throws -> Value
+  )
     async throws -> Value
   {
     if isStarting { try await awaitStart(until: end) }
@@ -60,7 +68,9 @@ extension Node {
     // In the first two cases, `body` throws.
     while host.isServing, !host.isInUse(by: HostThread.current), !host.reserveLock() {
       let call: CommitCall =
-        try waiting ?? commands.commits.begin(CommitOptions(database: 0, limit: end.map { $0 - clock.now } ?? .longest, durability: nil))
+        try waiting
+        ?? commands.commits.begin(
+          CommitOptions(database: 0, limit: end.map { $0 - clock.now } ?? .longest, durability: nil))
       waiting = call
       await commands.commits.perform(.lock, of: call)
       do {

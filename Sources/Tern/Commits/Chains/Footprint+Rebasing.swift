@@ -3,9 +3,9 @@ internal import TernIndex
 
 /// The conditions of a closure that was rehearsed on `PendingWrites`.
 ///
-/// A pending key is compared by its value. A range cannot be, since the leader only checks that nothing in it has changed. So the old
-/// and new index entries of a pending record are cut out of the range, and the record is compared instead. An entry contains its
-/// record's id, so no other record can hide in such a gap.
+/// A pending key is compared by its value. A range cannot be, since the leader only checks that nothing in it has
+/// changed. So the old and new index entries of a pending record are cut out of the range, and the record is compared
+/// instead. An entry contains its record's id, so no other record can hide in such a gap.
 extension Footprint {
   private typealias Gap = (key: Bytes, tree: Int, bounds: ByteRange)
 
@@ -30,7 +30,9 @@ extension Footprint {
   }
 
   /// Returns the keys that had or will have an entry in the ranges.
-  private static func cut(_ keys: [Bytes], of pending: PendingWrites, from region: inout Region, in database: TernEngine.Database)
+  private static func cut(
+    _ keys: [Bytes], of pending: PendingWrites, from region: inout Region, in database: TernEngine.Database
+  )
     -> [Bytes]?
   {
     let original: Region = region
@@ -42,8 +44,10 @@ extension Footprint {
       new = indexes().map { (entries(of: keys, in: $0), $0.unreadableCount) }
     }
     guard let new, let view: IndexView = indexes() else { return nil }
-    let gaps: [Gap] = (entries(of: keys, in: view) + new.entries).filter { gap in original.ranges.contains { overlaps(gap, $0) } }
-      .sorted { $0.bounds.lower.lexicographicallyPrecedes($1.bounds.lower) }
+    let gaps: [Gap] = (entries(of: keys, in: view) + new.entries).filter { gap in
+      original.ranges.contains { overlaps(gap, $0) }
+    }
+    .sorted { $0.bounds.lower.lexicographicallyPrecedes($1.bounds.lower) }
     region.ranges = original.ranges.flatMap { range in
       let parts: [ByteRange] = range.bounds.parts(between: gaps.filter { overlaps($0, range) }.map(\.bounds))
       return parts.map { (range.tree, $0, view.entryCount(tree: range.tree, in: $0) ?? 0) }

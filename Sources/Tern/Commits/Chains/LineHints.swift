@@ -1,5 +1,6 @@
-/// The places in the program whose closures all compete for the same key. They join its `KeyLine` before their first run, which would
-/// otherwise only serve to find that key. A wrong hint costs time, and nothing else. Times are steady milliseconds.
+/// The places in the program whose closures all compete for the same key. They join its `KeyLine` before their first
+/// run, which would otherwise only serve to find that key. A wrong hint costs time, and nothing else. Times are steady
+/// milliseconds.
 struct LineHints {
   private struct Place: Hashable {
     let file: UInt
@@ -36,7 +37,9 @@ struct LineHints {
     guard hasCompeted || !hints.isEmpty else { return }
     let place = Place(site)
     guard var hint: Hint = hints[place] ?? call.line.map({ Hint(key: $0) }) else { return }
-    guard call.chains, call.reads?.keys.contains(hint.key) == true, hints.count <= Self.placesMax else { return hints[place] = nil }
+    guard call.chains, call.reads?.keys.contains(hint.key) == true, hints.count <= Self.placesMax else {
+      return hints[place] = nil
+    }
     hint.streak += 1
     if hasCompeted, call.line == hint.key { hint.end = now + Self.milliseconds }
     hints[place] = hint

@@ -2,8 +2,9 @@ internal import TernEngine
 
 /// The values that entries of a `KeyLine` leave if the leader applies them. The next closure is rehearsed on these.
 ///
-/// They are only a prediction. Each one that the closure sees becomes a condition of its entry (`Footprint.rebase`), so the leader needs
-/// no knowledge of the chain, and a predecessor that fails only causes a conflict. Conditions can only compare strings, such as records.
+/// They are only a prediction. Each one that the closure sees becomes a condition of its entry (`Footprint.rebase`), so
+/// the leader needs no knowledge of the chain, and a predecessor that fails only causes a conflict. Conditions can only
+/// compare strings, such as records.
 struct PendingWrites {
   struct Value {
     /// nil if the key is removed.
@@ -48,7 +49,8 @@ struct PendingWrites {
   private mutating func note(_ key: Bytes, in database: TernEngine.Database) {
     guard values[key] == nil else { return }
     guard let entry: Entry = database.peek(key) else { return set(key, Value(bytes: nil, expiry: 0)) }
-    if entry.type == .string, let bytes: Bytes = entry.withStringBytes({ $0.count <= Self.valueBytesMax ? Bytes(keyspaceBytes: $0) : nil })
+    if entry.type == .string,
+      let bytes: Bytes = entry.withStringBytes({ $0.count <= Self.valueBytesMax ? Bytes(keyspaceBytes: $0) : nil })
     {
       set(key, Value(bytes: bytes, expiry: entry.expiry ?? 0))
       byteCount += bytes.count
@@ -57,11 +59,14 @@ struct PendingWrites {
     }
   }
 
-  private mutating func set(_ key: Bytes, _ value: Value) { if values.updateValue(value, forKey: key) == nil { keys.append(key) } }
+  private mutating func set(_ key: Bytes, _ value: Value) {
+    if values.updateValue(value, forKey: key) == nil { keys.append(key) }
+  }
 
   /// No further entry builds on them.
   var isFull: Bool {
-    isPartial || values.count + opaqueKeys.count > Self.keysMax || byteCount > Self.bytesMax || buildTime >= Self.buildMillisecondsMax
+    isPartial || values.count + opaqueKeys.count > Self.keysMax || byteCount > Self.bytesMax
+      || buildTime >= Self.buildMillisecondsMax
   }
 
   /// Adds the writes of the next closure.
@@ -86,7 +91,8 @@ struct PendingWrites {
       opaqueKeys.isEmpty || !reads.keys.contains(where: { opaqueKeys.contains($0) && reads.fields[$0] == nil })
     else { return false }
     return !reads.regions.contains { region in
-      opaqueKeys.contains { $0.starts(with: region.prefix) } || region.ranges.isEmpty && !keys(withPrefix: region.prefix).isEmpty
+      opaqueKeys.contains { $0.starts(with: region.prefix) }
+        || region.ranges.isEmpty && !keys(withPrefix: region.prefix).isEmpty
     }
   }
 

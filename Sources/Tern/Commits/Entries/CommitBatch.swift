@@ -4,8 +4,8 @@ internal import TernNode
 
 /// Entries that the leader judges in one transaction, and their encoding.
 ///
-/// A batch without entries is an *inquiry*. It returns the verdicts of the batch with its receipt, and if that has not arrived, ensures
-/// that it is never applied.
+/// A batch without entries is an *inquiry*. It returns the verdicts of the batch with its receipt, and if that has not
+/// arrived, ensures that it is never applied.
 struct CommitBatch {
   /// Tells the claims of different processes apart.
   var sender: Int
@@ -14,7 +14,8 @@ struct CommitBatch {
 
   var packed: [UInt8] {
     var writer = PackedWriter()
-    writer.bytes.reserveCapacity(entries.reduce(128) { $0 + $1.commands.count * ($1.footprint.keys.isEmpty ? 1 : 2) + 64 })
+    writer.bytes.reserveCapacity(
+      entries.reduce(128) { $0 + $1.commands.count * ($1.footprint.keys.isEmpty ? 1 : 2) + 64 })
     writer.add(sender)
     writer.add(receipt == nil ? 0 : 1)
     if let receipt {
@@ -32,7 +33,9 @@ extension CommitBatch {
   init(packed: [UInt8]) throws(CommandError) {
     var next = PackedReader(packed)
     sender = try next.integer()
-    if try next.flag() { receipt = try Receipt(key: next.bytes(), number: next.integer(), milliseconds: next.integer()) }
+    if try next.flag() {
+      receipt = try Receipt(key: next.bytes(), number: next.integer(), milliseconds: next.integer())
+    }
     entries = try next.list(CommitEntry.init(reading:))
     guard next.isAtEnd else { throw next.malformed }
   }
@@ -142,7 +145,10 @@ extension CommitEntry {
     switch try next.integer() {
     case 0: self.init(.commands(try next.bytes().array))
     case 1: self.init(.effects(try next.bytes().array))
-    case 2: self.init(.ids(try next.list { (next) throws(CommandError) in try IDRequest(counter: next.bytes(), count: next.integer()) }))
+    case 2:
+      self.init(
+        .ids(
+          try next.list { (next) throws(CommandError) in try IDRequest(counter: next.bytes(), count: next.integer()) }))
     case 3: self.init(.turn)
     default: throw next.malformed
     }
@@ -160,7 +166,8 @@ extension Footprint {
     for _ in 0..<(try next.count()) {
       var region = try Region(prefix: next.bytes(), schema: Int64(next.integer()), nextExpiry: next.optional())
       for _ in 0..<(try next.count()) {
-        region.ranges.append(try (next.integer(), ByteRange(lower: next.bytes().array, upper: next.bytes().array), next.integer()))
+        region.ranges.append(
+          try (next.integer(), ByteRange(lower: next.bytes().array, upper: next.bytes().array), next.integer()))
       }
       regions.append(region)
     }
@@ -182,7 +189,9 @@ extension Footprint.State {
 }
 
 extension HistoryPosition {
-  init(_ next: inout PackedReader) throws(CommandError) { try self.init(replid: String(next.bytes()), offset: Int64(next.integer())) }
+  init(_ next: inout PackedReader) throws(CommandError) {
+    try self.init(replid: String(next.bytes()), offset: Int64(next.integer()))
+  }
 }
 
 extension Verdict {

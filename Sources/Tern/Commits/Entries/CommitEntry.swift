@@ -76,8 +76,8 @@ enum Verdict {
   /// With the encoded replies. Effects have none, except for a SET NX that has found its key.
   case applied([UInt8])
   case failed(TernError)
-  /// This key or prefix has changed; it is empty if the leader cannot tell which. If the claim now holds back all writers, `time` is the
-  /// time at which to run the next attempt.
+  /// This key or prefix has changed; it is empty if the leader cannot tell which. If the claim now holds back all
+  /// writers, `time` is the time at which to run the next attempt.
   case conflict(Bytes, time: Int64?)
   /// Another claim goes first. The entry can be sent again as it is. `value` is the key's `valueHash` at that moment.
   case wait(Bytes, value: Int64? = nil)

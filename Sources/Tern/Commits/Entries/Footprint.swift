@@ -2,7 +2,8 @@ internal import TernEngine
 internal import TernIndex
 internal import TernNode
 
-/// The conditions of an entry: what its call has read. If none of it has changed, the call would run the same way again.
+/// The conditions of an entry: what its call has read. If none of it has changed, the call would run the same way
+/// again.
 struct Footprint {
   enum State {
     case absent
@@ -57,14 +58,18 @@ struct Footprint {
     guard let reads: [RangeReads.Read] = watch.ranges?.all, !reads.isEmpty else { return }
     for case let set as IndexSet in db.database.engine.derived.followers {
       let own: [RangeReads.Read] = reads.filter { $0.set === set }
-      if !own.isEmpty, let view = IndexView(db.database.engine, where: { $0 === set }) { regions.append(Self.region(of: own, in: view)) }
+      if !own.isEmpty, let view = IndexView(db.database.engine, where: { $0 === set }) {
+        regions.append(Self.region(of: own, in: view))
+      }
     }
   }
 
   private static func state(of key: Bytes, in database: TernEngine.Database) -> State {
     guard let entry: Entry = database.peek(key) else { return .absent }
     guard entry.type == .string else { return .unchanged }
-    return entry.withStringBytes { $0.count <= stringBytesMax ? .string(Bytes(keyspaceBytes: $0), expiry: entry.expiry ?? 0) : .unchanged }
+    return entry.withStringBytes {
+      $0.count <= stringBytesMax ? .string(Bytes(keyspaceBytes: $0), expiry: entry.expiry ?? 0) : .unchanged
+    }
   }
 
   private static func region(of reads: [RangeReads.Read], in view: IndexView) -> Region {
@@ -84,8 +89,8 @@ struct Footprint {
 }
 
 extension ByteRange {
-  /// In the tree of ids, each id is followed by its record's entries, which differ on a leader with other indexes. This removes them from
-  /// the bounds.
+  /// In the tree of ids, each id is followed by its record's entries, which differ on a leader with other indexes. This
+  /// removes them from the bounds.
   fileprivate func widened(toWhole ids: IDFormat) -> ByteRange {
     func id(in bound: [UInt8]) -> ByteRange? {
       guard let count: Int = bound.withUnsafeBytes(ids.valueFormat.length) else { return nil }

@@ -32,7 +32,9 @@ struct PackedReader {
   init(_ bytes: [UInt8]) { source = bytes }
 
   var isAtEnd: Bool { position == source.count }
-  var malformed: CommandError { CommandError("ERR the batch of \(CommitCommand.name) is malformed at byte \(position)") }
+  var malformed: CommandError {
+    CommandError("ERR the batch of \(CommitCommand.name) is malformed at byte \(position)")
+  }
 
   mutating func integer() throws(CommandError) -> Int {
     var bits: UInt = 0

@@ -1,7 +1,8 @@
 internal import TernEngine
 internal import TernNode
 
-/// How far the clock by which keys expire has been set forward, as one node sees it. A new leader whose clock is ahead counts too.
+/// How far the clock by which keys expire has been set forward, as one node sees it. A new leader whose clock is ahead
+/// counts too.
 struct ClockSteps {
   /// Smaller differences come from drift, and from reading the two clocks at different moments.
   static let millisecondsMin: Int64 = 1000
@@ -25,7 +26,9 @@ struct ClockSteps {
   ///
   /// - Parameter total: its value at that time. A step back does not count if a step forward came first.
   func unseenStepBack(at steadyTime: Int64, total: Int64) -> Int64 {
-    guard let step = lastStepBack, step.total == total, (1...Self.noticeMilliseconds).contains(step.steadyTime &- steadyTime) else {
+    guard let step = lastStepBack, step.total == total,
+      (1...Self.noticeMilliseconds).contains(step.steadyTime &- steadyTime)
+    else {
       return 0
     }
     return step.milliseconds

@@ -2,8 +2,8 @@ internal import TernEngine
 
 /// Removes the receipts of one database that this leader has seen unchanged for half an hour.
 ///
-/// It counts steady time. An expiry would follow the time of day, so a clock that is set forward would remove receipts that are needed.
-/// Only writes leave receipts, so it runs with them, and an idle cluster writes nothing.
+/// It counts steady time. An expiry would follow the time of day, so a clock that is set forward would remove receipts
+/// that are needed. Only writes leave receipts, so it runs with them, and an idle cluster writes nothing.
 struct ReceiptSweeper {
   private static let idleMilliseconds: Int64 = 1_800_000
   /// No receipt is removed within this time after its batch has left, even if the leader's clock is a tenth faster.
@@ -32,7 +32,8 @@ struct ReceiptSweeper {
     }
     sightings.removeFirst(due)
     let (next, found): (UInt64, [[UInt8]]) = db.database.scan(
-      from: cursor, count: Self.visitsPerStep, matching: { $0.first == UInt8(ascii: "_") && $0.starts(with: Receipt.prefix.utf8) })
+      from: cursor, count: Self.visitsPerStep,
+      matching: { $0.first == UInt8(ascii: "_") && $0.starts(with: Receipt.prefix.utf8) })
     cursor = next
     for key in found.map({ Bytes($0) }) where keys.insert(key).inserted {
       sightings.append((key, Receipt.number(at: key, in: db.database), now))

@@ -1,7 +1,8 @@
 package import TernEngine
 package import TernNode
 
-/// Adds the `once:` records that a follower receives to its `RecentOnceIDs`. It may lead next, with a clock that is ahead.
+/// Adds the `once:` records that a follower receives to its `RecentOnceIDs`. It may lead next, with a clock that is
+/// ahead.
 package final class ReplicatedOnceIDs: KeyFollower, @unchecked Sendable {
   /// The engine calls only followers that have a value, so this one has an empty block.
   private enum Placeholder: HeapValue {
@@ -18,7 +19,8 @@ package final class ReplicatedOnceIDs: KeyFollower, @unchecked Sendable {
   private init(_ core: NodeCore) { self.core = core }
 
   package static func install(in core: NodeCore) {
-    guard core.configuration.ternDurability == .quorum, !core.engine.derived.followers.contains(where: { $0 is Self }) else { return }
+    guard core.configuration.ternDurability == .quorum, !core.engine.derived.followers.contains(where: { $0 is Self })
+    else { return }
     core.engine.derived.add(ReplicatedOnceIDs(core))
   }
 

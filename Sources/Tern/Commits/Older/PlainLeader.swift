@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// Changes of single keys on a leader without transactions (`Dialect.plainCommands`), as conditional commands. Such a leader keeps no
-/// receipts, so the outcome is unknown if a reply is lost.
+/// Changes of single keys on a leader without transactions (`Dialect.plainCommands`), as conditional commands. Such a
+/// leader keeps no receipts, so the outcome is unknown if a reply is lost.
 struct PlainLeader {
   private static let attemptsMax: Int = 64
 
@@ -12,7 +12,9 @@ struct PlainLeader {
   /// As `NodeLeading.commitChange`.
   ///
   /// - Parameter first: a change that is prepared already
-  nonisolated(nonsending) func commit(_ first: KeyChange?, of basis: KeyWrite.Basis, _ prepare: KeyWrite.Prepare) async throws -> Bool {
+  nonisolated(nonsending) func commit(_ first: KeyChange?, of basis: KeyWrite.Basis, _ prepare: KeyWrite.Prepare)
+    async throws -> Bool
+  {
     switch basis {
     case .nothing: return try await write(try first ?? prepare(nil, 0))
     case .newID(let counter):

@@ -1,8 +1,8 @@
 internal import TernEngine
 internal import TernIndex
 
-/// Writes a record on the leader, if the leader's unique indexes allow it. It knows the collection by its name, as the sender may run
-/// another version of the program. Only earlier releases and `PlainLeader` send it.
+/// Writes a record on the leader, if the leader's unique indexes allow it. It knows the collection by its name, as the
+/// sender may run another version of the program. Only earlier releases and `PlainLeader` send it.
 struct PutRecord: CustomCommand {
   static let name: String = "TERN.PUT"
   static let summary: String = "Writes a record of a collection, unless that violates a unique index."
@@ -22,7 +22,8 @@ struct PutRecord: CustomCommand {
   var old: Bytes
   /// The lifetime; 0 for none.
   var milliseconds: Int64
-  /// Those that the sender relies on, as `RecordSchema.uniqueIndexes` has them. If the leader cannot enforce one, it writes nothing.
+  /// Those that the sender relies on, as `RecordSchema.uniqueIndexes` has them. If the leader cannot enforce one, it
+  /// writes nothing.
   var uniqueIndexes: String
 
   var keys: [Bytes] { [key] }
@@ -61,9 +62,12 @@ struct PutRecord: CustomCommand {
     guard isAllowed(in: db) else { return false }
     var references = LeaderReferences()
     if db.database.index == 0 { references.update(from: db.database.engine) }
-    try value.withKeyspaceBytes { json in try key.withKeyspaceBytes { try references.check(json, at: $0, in: db.database) } }
+    try value.withKeyspaceBytes { json in
+      try key.withKeyspaceBytes { try references.check(json, at: $0, in: db.database) }
+    }
     var missing: [Substring] = uniqueIndexes.split(separator: "; ")
-    if let view: IndexView = IndexView(db.database.engine, where: { $0.layout.name == collection && $0.layout.hasUniqueIndex }),
+    if let view: IndexView = IndexView(
+      db.database.engine, where: { $0.layout.name == collection && $0.layout.hasUniqueIndex }),
       db.database.index == 0, let id: [UInt8] = key.withKeyspaceBytes(view.set.layout.id)
     {
       do {

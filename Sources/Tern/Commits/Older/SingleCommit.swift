@@ -2,7 +2,8 @@ internal import TernEngine
 internal import TernIndex
 internal import TernNode
 
-/// One rehearsed transaction, in the form of the release before batches. Both directions are needed for a rolling upgrade.
+/// One rehearsed transaction, in the form of the release before batches. Both directions are needed for a rolling
+/// upgrade.
 ///
 /// ```
 /// TERN.COMMIT receipt first attempt milliseconds patience isInDoubt history offset time
@@ -43,7 +44,9 @@ struct SingleCommit {
     request.add(footprint.regions.reduce(0) { $0 + max(1, $1.ranges.count) })
     for region in footprint.regions {
       for (tree, bounds, entries) in region.ranges.isEmpty ? [(-1, .all, 0)] : region.ranges {
-        for word in [region.prefix, Bytes(region.schema), Bytes(tree), Bytes(bounds.lower), Bytes(bounds.upper), Bytes(entries)] {
+        for word in [
+          region.prefix, Bytes(region.schema), Bytes(tree), Bytes(bounds.lower), Bytes(bounds.upper), Bytes(entries),
+        ] {
           request.add(word)
         }
       }
@@ -116,12 +119,20 @@ struct SingleCommit {
 
   private static func footprint(_ next: inout Arguments) throws(CommandError) -> Footprint {
     var footprint = Footprint()
-    footprint.rehearsal = try (HistoryPosition(replid: String(next.bytes()), offset: Int64(next.integer())), Int64(next.integer()))
-    for _ in try next.repetitions() { footprint.keys.append(try (next.bytes(), next.integer() != 0 ? .unchanged : .absent)) }
+    footprint.rehearsal = try (
+      HistoryPosition(replid: String(next.bytes()), offset: Int64(next.integer())), Int64(next.integer())
+    )
+    for _ in try next.repetitions() {
+      footprint.keys.append(try (next.bytes(), next.integer() != 0 ? .unchanged : .absent))
+    }
     for _ in try next.repetitions() {
       var region = try Footprint.Region(prefix: next.bytes(), schema: Int64(next.integer()))
-      region.ranges = [try (next.integer(), ByteRange(lower: next.bytes().array, upper: next.bytes().array), next.integer())]
-      if let index: Int = footprint.regions.suffix(64).firstIndex(where: { $0.schema == region.schema && $0.prefix == region.prefix }) {
+      region.ranges = [
+        try (next.integer(), ByteRange(lower: next.bytes().array, upper: next.bytes().array), next.integer())
+      ]
+      if let index: Int = footprint.regions.suffix(64).firstIndex(where: {
+        $0.schema == region.schema && $0.prefix == region.prefix
+      }) {
         footprint.regions[index].ranges += region.ranges
       } else {
         footprint.regions.append(region)
@@ -132,8 +143,12 @@ struct SingleCommit {
 
   func reply(to call: Call, in db: borrowing Writer, of core: NodeCore) throws -> RESPValue {
     func reply(_ word: String, _ value: RESPValue) -> RESPValue { .array([.bulkString(Array(word.utf8)), value]) }
-    if let attempt: Int = try db.get(receipt.key, as: Int.self), attempt >= first { return reply("done", .integer(Int64(attempt))) }
-    switch try CommitCommand.judge(CommitBatch(sender: receipt.key.stableHash, entries: [entry]), for: call, in: db, of: core).first {
+    if let attempt: Int = try db.get(receipt.key, as: Int.self), attempt >= first {
+      return reply("done", .integer(Int64(attempt)))
+    }
+    switch try CommitCommand.judge(
+      CommitBatch(sender: receipt.key.stableHash, entries: [entry]), for: call, in: db, of: core
+    ).first {
     case .applied?:
       if !entry.commands.isEmpty || isInDoubt { try Referee.of(core).keep([.applied([])], as: receipt, in: db) }
       return reply("done", .integer(Int64(receipt.number)))

@@ -1,7 +1,7 @@
 /// What a queue knows about the task of a call. Times are steady milliseconds.
 ///
-/// A woken task may wait long for a thread of a busy pool. Such a *late* task would be late again after each suspension, and never use a
-/// turn. So it *moves* to threads of Tern for its remaining attempts.
+/// A woken task may wait long for a thread of a busy pool. Such a *late* task would be late again after each
+/// suspension, and never use a turn. So it *moves* to threads of Tern for its remaining attempts.
 struct CallTask {
   static let lateMilliseconds: Int64 = 2
   private static let totalDelayMax: Int64 = 50

@@ -39,7 +39,8 @@ package enum CommitRequest {
   case commit
 }
 
-/// One awaited write, from its first attempt to its result. Its task uses it while it is running, and the queue at all other times.
+/// One awaited write, from its first attempt to its result. Its task uses it while it is running, and the queue at all
+/// other times.
 package final class CommitCall: @unchecked Sendable {
   enum Stage {
     /// It needs another attempt, and its task has not got a thread yet.
@@ -129,8 +130,8 @@ package final class CommitCall: @unchecked Sendable {
   var reruns: Int { counts.conflicts + counts.earlyRuns }
   var claimName: Int { line?.stableHash ?? number }
 
-  /// A closure outside a line claims nothing, since it has not taken turns with this instance's other calls yet. The fourth run
-  /// at the latest claims everything, so that the fifth commits.
+  /// A closure outside a line claims nothing, since it has not taken turns with this instance's other calls yet. The
+  /// fourth run at the latest claims everything, so that the fifth commits.
   var claimLevel: Claim.Level { counts.conflicts >= 2 || reruns >= 3 ? .everything : line == nil ? .nothing : .keys }
 
   /// The error for a call that ends while none of its entries is under way.
@@ -141,7 +142,8 @@ package final class CommitCall: @unchecked Sendable {
     case .unavailable(let reason): return TernError.notApplied("no leader took the call in \(options.limit)", reason)
     case .conflict(let key):
       let cause: String = key.isEmpty ? "this instance's data were out of date" : "others wrote '\(key)'"
-      return TernError(.conflict, "the transaction did not commit within \(options.limit), and nothing was applied: \(cause)")
+      return TernError(
+        .conflict, "the transaction did not commit within \(options.limit), and nothing was applied: \(cause)")
     }
   }
 
@@ -152,14 +154,18 @@ package final class CommitCall: @unchecked Sendable {
 }
 
 extension TernError {
-  /// - Parameter reason: why the last attempt has failed. A doubt in it has been settled since, or was about a read, and is left out.
+  /// - Parameter reason: why the last attempt has failed. A doubt in it has been settled since, or was about a read,
+  ///   and is left out.
   package static func notApplied(_ summary: String, _ reason: String) -> TernError {
     let clauses: [Substring] = reason.split(separator: ";").filter { !$0.contains("may or may not") }
-    let cause: String = clauses.joined(separator: ";").split(separator: " ").filter { $0 != "UNCERTAIN" }.joined(separator: " ")
+    let cause: String = clauses.joined(separator: ";").split(separator: " ").filter { $0 != "UNCERTAIN" }.joined(
+      separator: " ")
     return TernError(.unavailable, "\(summary), and nothing was applied: \(cause)")
   }
 
   static func uncertain(_ reason: String) -> TernError {
-    TernError(.outcomeUnknown, reason.hasPrefix("UNCERTAIN") ? reason : "UNCERTAIN \(reason); the write may or may not have been applied")
+    TernError(
+      .outcomeUnknown,
+      reason.hasPrefix("UNCERTAIN") ? reason : "UNCERTAIN \(reason); the write may or may not have been applied")
   }
 }

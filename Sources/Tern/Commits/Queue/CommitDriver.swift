@@ -31,8 +31,8 @@ package protocol CommitDriver: AnyObject, Sendable {
   func interceptAcknowledgement() -> String?
 }
 
-/// What the writes of one instance share. It has its own lock, so deadlines and cancellation work while the node is busy. A thread that
-/// needs both takes the node's lock first.
+/// What the writes of one instance share. It has its own lock, so deadlines and cancellation work while the node is
+/// busy. A thread that needs both takes the node's lock first.
 package final class CommitState: @unchecked Sendable {
   fileprivate let lock: HostLock = HostLock()
   @exclusivity(unchecked) fileprivate var queue: CommitQueue
@@ -83,7 +83,9 @@ extension CommitDriver {
   func receive(_ answer: Flight.Answer, for flight: Flight) {
     withQueue { queue in
       var answer: Flight.Answer = answer
-      if flight.hasEffects, flight.doubt == nil, answer.isAcknowledgement, let reason: String = interceptAcknowledgement() {
+      if flight.hasEffects, flight.doubt == nil, answer.isAcknowledgement,
+        let reason: String = interceptAcknowledgement()
+      {
         answer = .lost(reason)
       }
       queue.receive(answer, for: flight)

@@ -9,7 +9,8 @@ struct CommitExchange: Sendable {
     case commands
     case increments
     case singleCommit
-    /// The leader runs an earlier request of this instance before this one, or never (rule 14). So reading the receipt is enough.
+    /// The leader runs an earlier request of this instance before this one, or never (rule 14). So reading the receipt
+    /// is enough.
     case inquiry(Receipt)
   }
 
@@ -18,7 +19,10 @@ struct CommitExchange: Sendable {
   /// A further command asks for the leader's position.
   let asksForPosition: Bool
 
-  init(_ departure: Flight.Departure, _ dialect: Dialect, isRelayed: Bool, withinMilliseconds limit: Int64, _ table: CommandTable) {
+  init(
+    _ departure: Flight.Departure, _ dialect: Dialect, isRelayed: Bool, withinMilliseconds limit: Int64,
+    _ table: CommandTable
+  ) {
     var batch: ForwardedBatch
     let entry: CommitEntry? = departure.batch.entries.first
     switch (dialect, entry?.work, entry?.forwarded, departure.batch.receipt) {
@@ -45,7 +49,8 @@ struct CommitExchange: Sendable {
     batch.isRepeatable = true
     asksForPosition = batch.wantsToken
     let kind: Flight.Kind = departure.flight.kind
-    forwarding = Forwarding(batch, isRelayed: isRelayed, database: kind.database, durability: kind.durability, withinMilliseconds: limit)
+    forwarding = Forwarding(
+      batch, isRelayed: isRelayed, database: kind.database, durability: kind.durability, withinMilliseconds: limit)
   }
 
   var commands: ForwardedCommands { forwarding.commands }

@@ -31,7 +31,9 @@ package struct CommitPump {
   ///   - obstacle: why the node takes no writes
   ///   - allowsScripts: false on the thread of a task, which a script could hold beyond its deadline
   ///   - expectsMore: tasks are building entries, and another run follows, so only a full batch leaves
-  package func run(unless obstacle: String? = nil, allowsScripts: Bool = true, expectsMore: Bool = false) -> [CommitCall] {
+  package func run(unless obstacle: String? = nil, allowsScripts: Bool = true, expectsMore: Bool = false)
+    -> [CommitCall]
+  {
     let (departures, leader): ([Flight.Departure], LeaderView) = driver.withQueue { queue in
       queue.leader.observe(core, assuming: driver.firstDialect, now: queue.now)
       queue.readReceipts(logEnd: core.engine.log.endOffset, storedVerdicts)
@@ -41,7 +43,8 @@ package struct CommitPump {
       queue.endPauses(logEnd: core.engine.log.endOffset)
       let returnedTurns: Flight.Departure? = queue.reviewTurns()
       let mayLeave: Bool = allowsScripts || !queue.ready.contains { $0.entry?.forwarded?.runsScripts == true }
-      var departures: [Flight.Departure] = mayLeave && (!expectsMore || queue.hasFullBatch) ? queue.takeDepartures(holds) : []
+      var departures: [Flight.Departure] =
+        mayLeave && (!expectsMore || queue.hasFullBatch) ? queue.takeDepartures(holds) : []
       if let returnedTurns { departures.insert(returnedTurns, at: 0) }
       return (departures, queue.leader)
     }
@@ -57,9 +60,11 @@ package struct CommitPump {
     return driver.withQueue { $0.takeCaughtUp(includes) }
   }
 
-  /// After a full sync or two failovers, the position's replication id is no longer known. The current history continues it.
+  /// After a full sync or two failovers, the position's replication id is no longer known. The current history
+  /// continues it.
   private func includes(_ position: HistoryPosition) -> Bool {
-    core.isConnectedToPrimary && core.engine.log.endOffset >= position.offset || core.leaderPlace == .here || core.includes(position)
+    core.isConnectedToPrimary && core.engine.log.endOffset >= position.offset || core.leaderPlace == .here
+      || core.includes(position)
   }
 
   func holds(_ key: Bytes, database: Int) -> Bool {
@@ -77,7 +82,8 @@ package struct CommitPump {
     let (driver, flight): (any CommitDriver, Flight) = (driver, departure.flight)
     let relay: Relay? = core.relay?.carriesProgram == true ? core.relay : nil
     let limit: Int64 = max(1, departure.times.deadline - driver.now)
-    let exchange = CommitExchange(departure, leader.dialect, isRelayed: relay != nil, withinMilliseconds: limit, core.engine.table)
+    let exchange = CommitExchange(
+      departure, leader.dialect, isRelayed: relay != nil, withinMilliseconds: limit, core.engine.table)
     // The name of an older leader's history is not final until its first follower connects.
     guard !exchange.asksForPosition || core.leaderLogs else {
       return driver.receive(.notTaken("this node is not connected to its leader"), for: flight)
@@ -87,7 +93,8 @@ package struct CommitPump {
         let isNews: Bool = driver.withQueue { $0.leader.link == link && $0.leader.note(refusal, now: $0.now) }
         guard isNews else { return }
         driver.soon {
-          $0.engine.delegate?.report(.log(.warning, "Transactions fail, and a failover leaves writes with an unknown outcome: \(refusal)"))
+          $0.engine.delegate?.report(
+            .log(.warning, "Transactions fail, and a failover leaves writes with an unknown outcome: \(refusal)"))
         }
       }
       driver.receive(answer, for: flight)
@@ -95,7 +102,9 @@ package struct CommitPump {
     }
     let giveUp: CommitDriver.GiveUp
     if let relay {
-      let call = ProgramCall(.commands(exchange.commands), withinMilliseconds: limit) { finish(ProgramCall.replies(in: $0)) }
+      let call = ProgramCall(.commands(exchange.commands), withinMilliseconds: limit) {
+        finish(ProgramCall.replies(in: $0))
+      }
       relay.begin(call)
       giveUp = { reason in driver.soon { $0.relay?.giveUp(call, reason) } }
     } else {
@@ -110,7 +119,9 @@ package struct CommitPump {
     let flight: Flight = departure.flight
     // Ids need no lease, since the commit that uses them checks their term.
     let durability: Node.Durability? = flight.kind.asksForIDs ? nil : flight.kind.durability
-    if let reason: String = delay(durability, since: departure.times.began) { return driver.receive(.notTaken(reason), for: flight) }
+    if let reason: String = delay(durability, since: departure.times.began) {
+      return driver.receive(.notTaken(reason), for: flight)
+    }
     do {
       let (verdicts, hasWritten): ([Verdict], Bool) = try transact(durability) {
         let db = try Writer(core.engine, flight.kind.database, coder: driver.coder)
@@ -119,29 +130,37 @@ package struct CommitPump {
         return try referee.judge(departure.batch, from: referee.session, in: db)
       }
       driver.withQueue { $0.judged(flight, verdicts, hasWritten: hasWritten, logEnd: core.engine.log.endOffset) }
-      guard verdicts.isEmpty || verdicts.contains(where: \.isFinal) else { return driver.receive(.verdicts(verdicts, nil), for: flight) }
+      guard verdicts.isEmpty || verdicts.contains(where: \.isFinal) else {
+        return driver.receive(.verdicts(verdicts, nil), for: flight)
+      }
       awaitCommit(of: departure, verdicts, keepsLeases: durability == .async && departure.batch.keepsLeases)
     } catch {
       driver.receive(NotLeading.isSaid(by: error.message) ? .notTaken(error.message) : .failed(error), for: flight)
     }
   }
 
-  private func awaitsQuorum(_ durability: Node.Durability?) -> Bool { durability == .quorum || durability != .async && core.offersQuorum }
+  private func awaitsQuorum(_ durability: Node.Durability?) -> Bool {
+    durability == .quorum || durability != .async && core.offersQuorum
+  }
 
   /// Why a call that began at this time should wait for a moment; nil if it can write.
   func delay(_ durability: Node.Durability?, since began: Int64) -> String? {
-    guard core.engine.mayDelayWriters, !core.engine.pause.isOn(.turn), driver.now - began < Self.lagMillisecondsMax else { return nil }
+    guard core.engine.mayDelayWriters, !core.engine.pause.isOn(.turn), driver.now - began < Self.lagMillisecondsMax
+    else { return nil }
     return core.delaysWriters(awaitingQuorum: durability != .async) ? "the disk or the replicas are behind" : nil
   }
 
-  /// Runs `body` as one unit of the log, if this node can promise the durability. `body` undoes its own failures, and guards the memory.
+  /// Runs `body` as one unit of the log, if this node can promise the durability. `body` undoes its own failures, and
+  /// guards the memory.
   func transact<Value>(_ durability: Node.Durability?, _ body: () throws -> Value) throws(TernError) -> Value {
     if awaitsQuorum(durability), let refusal: CommandError = core.quorumRefusal {
       throw refusal.code == "NOLEADER" ? TernError(.readOnly, refusal.line) : Node.noQuorum
     }
     if durability == .disk, let refusal: CommandError = core.diskRefusal { throw TernError(.refused, refusal.line) }
     do {
-      return try core.transact(writes: true, isUndoable: false, awaitsQuorum: awaitsQuorum(durability), needsMemory: false, now: time) {
+      return try core.transact(
+        writes: true, isUndoable: false, awaitsQuorum: awaitsQuorum(durability), needsMemory: false, now: time
+      ) {
         _ in
         try body()
       }
@@ -151,13 +170,17 @@ package struct CommitPump {
   }
 
   /// Passes the verdicts to the queue when all that the batch has read and written is durable.
-  func awaitCommit(of departure: Flight.Departure, _ verdicts: [Verdict], keepsLeases: Bool = false, diskMillisecondsMax: Int64 = .max) {
+  func awaitCommit(
+    of departure: Flight.Departure, _ verdicts: [Verdict], keepsLeases: Bool = false, diskMillisecondsMax: Int64 = .max
+  ) {
     let (driver, flight): (any CommitDriver, Flight) = (driver, departure.flight)
     let durability: Node.Durability? = flight.kind.durability
     let answer: Flight.Answer = .verdicts(verdicts, departure.wantsToken ? core.notePosition() : nil)
     // With `appendfsync always`, writes are acknowledged only when they are on the disk. A quorum sees to that itself.
     let awaitsDisk: Bool = durability == .disk || durability != .async && core.syncsAlways && !core.offersQuorum
-    if durability == .async, !keepsLeases, !flight.kind.asksForIDs, core.recallLeases() { return core.awaitHolders { finish(answer) } }
+    if durability == .async, !keepsLeases, !flight.kind.asksForIDs, core.recallLeases() {
+      return core.awaitHolders { finish(answer) }
+    }
     if durability == .async || !awaitsDisk && !core.offersQuorum && core.releasedOffset == .max {
       return driver.receive(answer, for: flight)
     }

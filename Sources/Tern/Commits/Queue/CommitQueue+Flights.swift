@@ -65,7 +65,8 @@ extension CommitQueue {
 
   private mutating func board(_ call: CommitCall, _ entry: CommitEntry, _ due: inout [Flight], from first: Int) {
     let kind = Flight.Kind(
-      database: call.options.database, durability: entry.asksForIDs ? .async : call.options.durability, asksForIDs: entry.asksForIDs)
+      database: call.options.database, durability: entry.asksForIDs ? .async : call.options.durability,
+      asksForIDs: entry.asksForIDs)
     var open: Flight? = leader.dialect == .batches ? due[first...].last { $0.kind == kind } : nil
     if let full: Flight = open, full.calls.count >= Self.entriesMax || full.byteCount >= Self.bytesMax {
       if call.line == nil || full.calls.last??.line != call.line { open = nil }
@@ -75,7 +76,8 @@ extension CommitQueue {
       due.append(flight)
       flights.append(flight)
     }
-    entry.claim.milliseconds = Int(Self.turnMargin + 3 * (entry.buildTime + roundTrip)) << min(max(0, call.counts.conflicts - 2), 4)
+    entry.claim.milliseconds =
+      Int(Self.turnMargin + 3 * (entry.buildTime + roundTrip)) << min(max(0, call.counts.conflicts - 2), 4)
     call.stage = .sent
     if !entry.asksForIDs { turns.use(for: call) }
     flight.calls.append(call)
@@ -92,14 +94,16 @@ extension CommitQueue {
       times = (min(times.began, call.times.began), max(times.deadline, call.times.deadline))
       if call.options.wantsToken { wantsToken = true }
     }
-    invariant(batch.entries.isEmpty || batch.entries.count == flight.calls.count, "a batch has one entry for each of its calls")
+    invariant(
+      batch.entries.isEmpty || batch.entries.count == flight.calls.count, "a batch has one entry for each of its calls")
     invariant(batch.entries.isEmpty || flight.receipt == nil, "a batch that may have been applied does not leave again")
     invariant(flight.doubt == nil || flight.receipt != nil, "an inquiry has a receipt to ask for")
     if let entry: CommitEntry = batch.entries.first, leader.keepsReceipt(for: entry), !flight.kind.asksForIDs {
       flight.receipt = receipts.take(isSingle: leader.dialect != .batches, database: flight.kind.database, holds)
     }
     flight.awaitsReceipt =
-      !leader.isHere && leader.hasQuorum && leader.dialect == .batches && batch.entries.contains { !$0.footprint.keys.isEmpty }
+      !leader.isHere && leader.hasQuorum && leader.dialect == .batches
+      && batch.entries.contains { !$0.footprint.keys.isEmpty }
     batch.receipt = flight.receipt
     flight.inquiryTime = nil
     if flight.doubt == nil { flight.sentAt = now }
@@ -132,16 +136,19 @@ extension CommitQueue {
 
   // MARK: answers
 
-  /// A follower gets a receipt with the log, and the answer only after the commit. Meanwhile a call with a conflict would hold its turn.
+  /// A follower gets a receipt with the log, and the answer only after the commit. Meanwhile a call with a conflict
+  /// would hold its turn.
   mutating func readReceipts(logEnd: Int64, _ stored: (Receipt, _ database: Int) -> [Verdict]?) {
     for flight in flights where flight.awaitsReceipt {
-      guard let receipt: Receipt = flight.receipt, let verdicts: [Verdict] = stored(receipt, flight.kind.database) else { continue }
+      guard let receipt: Receipt = flight.receipt, let verdicts: [Verdict] = stored(receipt, flight.kind.database)
+      else { continue }
       flight.awaitsReceipt = false
       if verdicts.count == flight.calls.count { judged(flight, verdicts, hasWritten: true, logEnd: logEnd) }
     }
   }
 
-  /// The batch is judged, and this instance has its effects. The next calls see its changes, so they need not wait for the commit.
+  /// The batch is judged, and this instance has its effects. The next calls see its changes, so they need not wait for
+  /// the commit.
   mutating func judged(_ flight: Flight, _ verdicts: [Verdict], hasWritten: Bool, logEnd: Int64) {
     guard flight.doubt == nil else { return }
     flight.hasEffects = hasWritten && flight.hasEffects
@@ -168,9 +175,13 @@ extension CommitQueue {
       for case (let call?, let verdict) in zip(flight.calls, verdicts) {
         take(verdict, for: call, at: position, logEnd: position?.offset ?? .max)
       }
-      if flight.receipt != nil, verdicts.reduce(0, { $0 + $1.replyByteCount }) > Self.keptReplyBytesMax { return erase(flight) }
+      if flight.receipt != nil, verdicts.reduce(0, { $0 + $1.replyByteCount }) > Self.keptReplyBytesMax {
+        return erase(flight)
+      }
     case (.verdicts, let doubt?) where now - flight.sentAt > ReceiptSweeper.safeMilliseconds:
-      for call in flight.waitingCalls { fail(call, TernError.uncertain("\(doubt), and its receipt may have been removed since")) }
+      for call in flight.waitingCalls {
+        fail(call, TernError.uncertain("\(doubt), and its receipt may have been removed since"))
+      }
     case (.verdicts, let doubt): repeatAll(of: flight, after: doubt ?? "the batch has arrived late")
     case (.replies(let replies, let position), _):
       for call in flight.waitingCalls { catchUp(call, with: .replies(replies), at: position) }
@@ -248,7 +259,8 @@ extension CommitQueue {
 
   private mutating func refuse(_ call: CommitCall, _ error: TernError) {
     // A leader without a quorum says this to all its connections.
-    let lacksQuorum: Bool = error.serverCode == "NOREPLICAS" && leader.hasQuorum && !leader.isHere && !error.isOutcomeUnknown
+    let lacksQuorum: Bool =
+      error.serverCode == "NOREPLICAS" && leader.hasQuorum && !leader.isHere && !error.isOutcomeUnknown
     if lacksQuorum || error.passes(for: call.options) || leader.awaitsSuccessor(after: error, call.options) {
       retry(call, after: error.message)
     } else {
@@ -302,6 +314,7 @@ extension CommitQueue {
 extension TernError {
   /// Whether a call tries again after this refusal of a node.
   func passes(for options: CommitOptions) -> Bool {
-    !options.runsOnce && !isOutcomeUnknown && (code == .loading || NotLeading.isSaid(by: message) || mayPass && options.outwaitsRefusals)
+    !options.runsOnce && !isOutcomeUnknown
+      && (code == .loading || NotLeading.isSaid(by: message) || mayPass && options.outwaitsRefusals)
   }
 }

@@ -20,7 +20,8 @@ extension CommitQueue {
     return call.reads?.keys.first { lines[$0]?.closureWrites?.values[$0] != nil }
   }
 
-  /// Sends a closure's entry on its way, unless it would conflict with a chain. The closure then joins that chain at once.
+  /// Sends a closure's entry on its way, unless it would conflict with a chain. The closure then joins that chain at
+  /// once.
   mutating func route(_ entry: CommitEntry, ofClosure call: CommitCall) {
     if entry.asksForIDs {
       // The line does not wait for this round trip, unless the leader may have paused all writers for this call alone.
@@ -97,11 +98,12 @@ extension CommitQueue {
     return true
   }
 
-  /// A change of the key ends another instance's turn. The groups that wait for it run again at once, since the leader would only tell them
-  /// of their conflict, while all others wait for that round trip.
+  /// A change of the key ends another instance's turn. The groups that wait for it run again at once, since the leader
+  /// would only tell them of their conflict, while all others wait for that round trip.
   mutating func rerunAfterChanges(logEnd: Int64, _ valueHash: (Bytes, _ database: Int) -> Int64?) {
     for call in paused {
-      guard case .paused = call.stage, let key: Bytes = call.line, let line: KeyLine = lines[key], let (value, offset) = line.awaited,
+      guard case .paused = call.stage, let key: Bytes = call.line, let line: KeyLine = lines[key],
+        let (value, offset) = line.awaited,
         logEnd > offset, valueHash(key, call.options.database) != value
       else { continue }
       line.awaited = nil
@@ -129,7 +131,9 @@ extension CommitQueue {
 
   /// Lets the lines go on without their late tasks.
   mutating func reviewLines() {
-    for line in lines.values.filter({ $0.dueTime != nil }).sorted(by: { $0.key.array.lexicographicallyPrecedes($1.key.array) }) {
+    for line in lines.values.filter({ $0.dueTime != nil }).sorted(by: {
+      $0.key.array.lexicographicallyPrecedes($1.key.array)
+    }) {
       if let time: Int64 = line.dueTime, now < time {
         turns.review(by: time)
         continue
@@ -160,7 +164,9 @@ extension CommitQueue {
   /// A line with a turn waits longer, since a call that misses it has another conflict.
   private mutating func expectTasks(in line: KeyLine, like call: CommitCall) {
     let time: Int64 =
-      now + (turns.isGranted(to: call) || call.isInLine && call.task.wasOvertaken ? turnTimeout / 2 : CallTask.lateMilliseconds)
+      now
+      + (turns.isGranted(to: call) || call.isInLine && call.task.wasOvertaken
+        ? turnTimeout / 2 : CallTask.lateMilliseconds)
     line.dueTime = time
     turns.review(by: time)
   }
@@ -186,7 +192,8 @@ extension CommitQueue {
       return
     }
     // The leader ends a turn after one group, so that group includes the late tasks that are just arriving.
-    let expectsMore: Bool = line.invited != nil || line.expectedCount > 0 && line.dueTime != nil && turns.isGranted(to: first)
+    let expectsMore: Bool =
+      line.invited != nil || line.expectedCount > 0 && line.dueTime != nil && turns.isGranted(to: first)
     guard line.built.count >= KeyLine.groupMax || !expectsMore else { return }
     swap(&line.group, &line.built)
     if line.group.count > KeyLine.groupMax {

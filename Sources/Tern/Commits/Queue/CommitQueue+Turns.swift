@@ -36,7 +36,8 @@ struct HeldTurns {
     review(by: now + CallTask.lateMilliseconds)
   }
 
-  /// Its last entry may have got no verdict, as after a cancellation, so the leader may keep a place that is not known here.
+  /// Its last entry may have got no verdict, as after a cancellation, so the leader may keep a place that is not known
+  /// here.
   mutating func noteFailure(of call: CommitCall, now: Int64) {
     if call.isSent || call.reruns > 0, places[call.claimName] == nil { note(.wait(""), of: call, now: now) }
   }
@@ -76,7 +77,8 @@ extension CommitQueue {
     // No call waits for this flight, and it is not repeated.
     return Flight.Departure(
       flight: Flight(Flight.Kind(database: 0, durability: nil, asksForIDs: false)),
-      batch: CommitBatch(sender: sender, entries: unused.sorted().map(CommitEntry.init(returningTurnOf:))), wantsToken: false,
+      batch: CommitBatch(sender: sender, entries: unused.sorted().map(CommitEntry.init(returningTurnOf:))),
+      wantsToken: false,
       times: (began: now - Self.returnMillisecondsMax, deadline: now + Self.returnMillisecondsMax))
   }
 }

@@ -12,11 +12,12 @@ internal import TernQuorum
 ///                     paused ◀───┴─┘
 /// ```
 ///
-/// A call's task builds an entry while it is running. Ready entries leave together as a `Flight`. The deadline and cancellation end
-/// every stage. Before each further attempt, a call is `woken` until its task calls `start`. No other call waits long for that.
-/// Lists may still hold calls that have ended, so each use checks the stage.
+/// A call's task builds an entry while it is running. Ready entries leave together as a `Flight`. The deadline and
+/// cancellation end every stage. Before each further attempt, a call is `woken` until its task calls `start`. No other
+/// call waits long for that. Lists may still hold calls that have ended, so each use checks the stage.
 package struct CommitQueue {
-  /// Between attempts that found no leader. One that hands over is replaced within a few milliseconds; a failover takes seconds.
+  /// Between attempts that found no leader. One that hands over is replaced within a few milliseconds; a failover takes
+  /// seconds.
   private static let pauses: [Int64] = [2, 5, 10, 20, 50, 100]
   /// A cancelled call waits this long for an answer, which usually tells more than "unknown".
   private static let cancellationDelay: Int64 = 10
@@ -52,8 +53,8 @@ package struct CommitQueue {
   package var isIdle: Bool { calls.count == 0 && turns.isEmpty }
   var awaitsAnswers: Bool { !turns.isEmpty || !catchingUp.isEmpty || flights.contains { !$0.waitingCalls.isEmpty } }
   var awaitsLog: Bool { !catchingUp.isEmpty || !paused.isEmpty || flights.contains(where: \.awaitsReceipt) }
-  /// The ready entries should leave at once, so that the node works while further tasks build theirs. If all calls left together,
-  /// the tasks and the node would only take turns.
+  /// The ready entries should leave at once, so that the node works while further tasks build theirs. If all calls left
+  /// together, the tasks and the node would only take turns.
   var hasFullBatch: Bool { turns.isAwaited || ready.count >= min(64, max(16, calls.count / 2)) }
   var hasLockWaiters: Bool { !awaitingLock.isEmpty }
   /// A task has something to do.
@@ -150,7 +151,9 @@ package struct CommitQueue {
     call.stage = call.outcome.isFinal ? .running : .woken
     call.times.resumed = now
     call.leader = leader
-    if let continuation: UnsafeContinuation<Void, Never> = call.task.continuation.take() { resumptions.append(continuation) }
+    if let continuation: UnsafeContinuation<Void, Never> = call.task.continuation.take() {
+      resumptions.append(continuation)
+    }
   }
 
   mutating func fail(_ call: CommitCall, _ error: any Error) {
@@ -161,10 +164,15 @@ package struct CommitQueue {
 
   private mutating func giveUp(_ call: CommitCall) {
     invariant(!call.outcome.isFinal, "a call that has its result is not reported as unapplied")
-    if case .doubt = call.obstacle { fail(call, call.failure) } else { fail(call, isClosed ? Node.notRunning : call.failure) }
+    if case .doubt = call.obstacle {
+      fail(call, call.failure)
+    } else {
+      fail(call, isClosed ? Node.notRunning : call.failure)
+    }
   }
 
-  /// Ends the call unless it has the time for another attempt. One that the deadline cuts off would have an unknown outcome.
+  /// Ends the call unless it has the time for another attempt. One that the deadline cuts off would have an unknown
+  /// outcome.
   mutating func mayRetry(_ call: CommitCall, after delay: Int64) -> Bool {
     let margin: Int64 = min(3 * roundTrip, (call.times.deadline - call.times.began) / 4)
     if !call.isCancelled, !isClosed, now + delay + margin < call.times.deadline { return true }
@@ -239,12 +247,14 @@ package struct CommitQueue {
   /// Ends the calls whose deadline has passed. The driver calls the results, which end requests that are under way.
   package mutating func expire() -> [@Sendable () -> Void] {
     guard now >= earliestDeadline else { return [] }
-    invariant(isClosed || calls.all.allSatisfy { $0.times.deadline >= earliestDeadline }, "no deadline precedes the timer")
+    invariant(
+      isClosed || calls.all.allSatisfy { $0.times.deadline >= earliestDeadline }, "no deadline precedes the timer")
     var giveUps: [@Sendable () -> Void] = []
     for flight in flights {
       for call in flight.waitingCalls where now >= call.times.deadline {
         let reason: String =
-          isClosed ? "this node stops" : call.isCancelled ? "the task was cancelled" : "the leader did not answer in time"
+          isClosed
+          ? "this node stops" : call.isCancelled ? "the task was cancelled" : "the leader did not answer in time"
         if let endRequest = flight.giveUp, flight.doubt == nil {
           giveUps.append { endRequest(reason) }
           if now < call.times.deadline + Self.giveUpDelay { continue }
@@ -254,7 +264,9 @@ package struct CommitQueue {
       }
     }
     // The last first, so that none of them gets the turn of another.
-    for call in calls.all.filter({ now >= $0.times.deadline }).sorted(by: { $0.times.began > $1.times.began }) { expire(call) }
+    for call in calls.all.filter({ now >= $0.times.deadline }).sorted(by: { $0.times.began > $1.times.began }) {
+      expire(call)
+    }
     earliestDeadline = calls.all.lazy.map(\.times.deadline).min() ?? .max
     return giveUps
   }
@@ -266,7 +278,10 @@ package struct CommitQueue {
       if case .failed = call.outcome { return resume(call) }
       if call.options.cancellation == .endsUnsentCall { return resume(call) }
       fail(
-        call, TernError(.outcomeUnknown, "UNCERTAIN the leader has run the call, but this instance has not received its effects in time"))
+        call,
+        TernError(
+          .outcomeUnknown,
+          "UNCERTAIN the leader has run the call, but this instance has not received its effects in time"))
     case .inLine, .ready, .paused, .catchingUp: giveUp(call)
     }
   }

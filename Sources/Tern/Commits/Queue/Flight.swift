@@ -77,7 +77,8 @@ struct ReceiptPool {
   mutating func take(isSingle: Bool, database: Int, _ holds: Lookup) -> Receipt {
     let last: Receipt? = isSingle ? idle.singles.popLast() : idle.batches.popLast()
     if last == nil { count += 1 }
-    let key: Bytes = last?.key ?? Bytes(Array("\(Receipt.prefix)\(name):\(count)".utf8) + (isSingle ? Self.singleSuffix : []))
+    let key: Bytes =
+      last?.key ?? Bytes(Array("\(Receipt.prefix)\(name):\(count)".utf8) + (isSingle ? Self.singleSuffix : []))
     var receipt = Receipt(key: key, number: (last?.number ?? 0) + 1)
     receipt.replacesEarlier = last?.replacesEarlier == true && holds(key, database)
     return receipt

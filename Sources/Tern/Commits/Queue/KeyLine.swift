@@ -1,14 +1,15 @@
 /// The calls of one instance that compete for a key. Side by side, all but one would have a conflict.
 ///
-/// They run one after the other. A call builds on the values that those before it will write, and such a *group* leaves in one batch.
-/// Each entry has its old values as conditions, so a broken chain only causes conflicts.
+/// They run one after the other. A call builds on the values that those before it will write, and such a *group* leaves
+/// in one batch. Each entry has its old values as conditions, so a broken chain only causes conflicts.
 ///
 /// ```
 /// waiting ─▶ invited ─▶ holder ─▶ built ─▶ group
 ///    └──────────┴─▶ expected ─┘
 /// ```
 ///
-/// Only a running task holds the line. If the invited one is late, the waiting ones are woken too, and take the line as they arrive.
+/// Only a running task holds the line. If the invited one is late, the waiting ones are woken too, and take the line as
+/// they arrive.
 final class KeyLine {
   static let groupMax: Int = 64
 
@@ -71,12 +72,14 @@ final class KeyLine {
     return awaited != nil
   }
 
-  /// Whether the call can build its entry now. A late one also builds on a group that is under way, since it would be late again.
+  /// Whether the call can build its entry now. A late one also builds on a group that is under way, since it would be
+  /// late again.
   func takes(_ call: CommitCall) -> Bool {
     guard holder == nil else { return false }
     guard let last: CommitCall = built.last ?? group.last else { return true }
     guard call.task.isLate ? retries.isEmpty : group.isEmpty && built.count < Self.groupMax else { return false }
-    guard last.chains, call.chains, last.options.database == call.options.database, last.options.durability == call.options.durability,
+    guard last.chains, call.chains, last.options.database == call.options.database,
+      last.options.durability == call.options.durability,
       closureWrites?.isFull != true
     else { return false }
     return call.reads.flatMap { pendingWrites?.admits($0) } ?? true

@@ -13,7 +13,9 @@ package enum Dialect: Sendable {
   init?(refusing error: TernError) {
     if error.message.hasPrefix("ERR unknown command") {
       self = .plainCommands
-    } else if error.message.hasPrefix("ERR wrong number of arguments") || error.code == .notAnInteger || error.serverCode == "NOPERM" {
+    } else if error.message.hasPrefix("ERR wrong number of arguments") || error.code == .notAnInteger
+      || error.serverCode == "NOPERM"
+    {
       self = .singleCommits
     } else {
       return nil

@@ -11,7 +11,8 @@ final class NodeCommitDriver: CommitDriver {
   /// After this many closures on the leader, their log leaves at once, so that the node works while further ones run.
   private static let closuresMax: Int = 16
 
-  let state: CommitState = CommitState(name: (0..<2).map { _ in String(UInt64.random(in: 0 ... .max), radix: 36) }.joined())
+  let state: CommitState = CommitState(
+    name: (0..<2).map { _ in String(UInt64.random(in: 0 ... .max), radix: 36) }.joined())
   let coder: any ValueCoder
   let gatherer: TaskGatherer
   private let host: NodeHost
@@ -55,8 +56,8 @@ final class NodeCommitDriver: CommitDriver {
     expire()
   }
 
-  /// Follows `close`, while the node still has its connections. Blocks until the calls that are under way have their answers, or their
-  /// time is over.
+  /// Follows `close`, while the node still has its connections. Blocks until the calls that are under way have their
+  /// answers, or their time is over.
   func drain() {
     for _ in 0..<Self.closingMilliseconds {
       guard withQueue({ $0.awaitsAnswers }) else { return }
@@ -78,13 +79,15 @@ final class NodeCommitDriver: CommitDriver {
   /// How the ready entries leave after a task has made its request.
   private enum Sending {
     case nothing
-    /// On the task's thread. A single node shares nothing between writes but its file, so the main loop would only add latency.
+    /// On the task's thread. A single node shares nothing between writes but its file, so the main loop would only add
+    /// latency.
     case inline
     /// On the main loop, together with the entries of the tasks that are ready to run.
     case gathered
     /// On the main loop, without waiting for other tasks.
     case now
-    /// With the closures that wait for the node's lock. While there are any, the main loop runs the queue each millisecond.
+    /// With the closures that wait for the node's lock. While there are any, the main loop runs the queue each
+    /// millisecond.
     case later
   }
 
@@ -149,7 +152,8 @@ final class NodeCommitDriver: CommitDriver {
 
   /// A task stays on an executor that it has chosen.
   private static func shouldMove(_ call: CommitCall, now: Int64) -> Bool {
-    call.task.shouldMove(wokenAt: call.times.resumed, now: now) && withUnsafeCurrentTask { $0?.unownedTaskExecutor == nil }
+    call.task.shouldMove(wokenAt: call.times.resumed, now: now)
+      && withUnsafeCurrentTask { $0?.unownedTaskExecutor == nil }
   }
 
   private func cancel(_ call: CommitCall) {
@@ -177,7 +181,11 @@ final class NodeCommitDriver: CommitDriver {
   }
 
   func proceed(resuming resumptions: [UnsafeContinuation<Void, Never>], hasEntries: Bool) {
-    if resumptions.count > 1 { gatherer.resumeTasks { for next in resumptions { next.resume() } } } else { resumptions.first?.resume() }
+    if resumptions.count > 1 {
+      gatherer.resumeTasks { for next in resumptions { next.resume() } }
+    } else {
+      resumptions.first?.resume()
+    }
     if hasEntries { wake() }
   }
 
@@ -212,8 +220,10 @@ final class NodeCommitDriver: CommitDriver {
     let core: NodeCore = host.enterCore()
     // A closed queue still asks for the receipts of lost answers.
     let obstacle: String? = host.isServing || withQueue({ $0.isClosed }) ? nil : "this node is not running yet"
-    let done: [CommitCall] = CommitPump(self, core, time: time).run(unless: obstacle, allowsScripts: isOnMainLoop, expectsMore: expectsMore)
-    // A quorum has stored the writes. Otherwise they must reach the kernel, so that they survive a crash of the process.
+    let done: [CommitCall] = CommitPump(self, core, time: time).run(
+      unless: obstacle, allowsScripts: isOnMainLoop, expectsMore: expectsMore)
+    // A quorum has stored the writes. Otherwise they must reach the kernel, so that they survive a crash of the
+    // process.
     let offset: Int64 = core.offersQuorum || done.isEmpty ? .min : core.answeredOffset
     let (awaitsLog, next): (Bool, Int64?) = withQueue {
       ($0.awaitsLog, expectsMore ? nil : $0.ready.isEmpty ? $0.nextTime : $0.now)

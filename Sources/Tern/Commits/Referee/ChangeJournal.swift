@@ -3,7 +3,8 @@ internal import TernNode
 
 /// The names of the keys that the end of a leader's log has changed, in any database.
 ///
-/// It reads the log when a condition needs it, or when a part that is only seconds old is about to be freed. Other writes pay nothing.
+/// It reads the log when a condition needs it, or when a part that is only seconds old is about to be freed. Other
+/// writes pay nothing.
 final class ChangeJournal {
   /// Changes are kept for one to two periods. A period also ends after this many changes, which bounds the memory.
   private static let periodMilliseconds: Int64 = 3000
@@ -52,7 +53,9 @@ final class ChangeJournal {
 
   /// Called at each tick, at the latest.
   func willTrim(to offset: Int64) {
-    if core.steadyTime - periods.since >= Self.periodMilliseconds || changes.count > Self.periodChangesMax { beginPeriod() }
+    if core.steadyTime - periods.since >= Self.periodMilliseconds || changes.count > Self.periodChangesMax {
+      beginPeriod()
+    }
     guard offset > periods.previous else { return }
     if let covered, covered.lowerBound <= periods.previous, covered.upperBound >= offset { return }
     _ = cover(from: periods.previous)

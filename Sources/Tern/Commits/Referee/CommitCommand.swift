@@ -16,7 +16,9 @@ package enum CommitCommand {
   static func request(for batch: CommitBatch) -> KeyspaceRequest {
     var request: KeyspaceRequest = KeyspaceRequest("TERN.COMMIT").word("BATCH")
     let packed: [UInt8] = batch.packed
-    for start in stride(from: 0, to: packed.count, by: pieceBytes) { request.add(Bytes(Array(packed[start...].prefix(pieceBytes)))) }
+    for start in stride(from: 0, to: packed.count, by: pieceBytes) {
+      request.add(Bytes(Array(packed[start...].prefix(pieceBytes))))
+    }
     return request
   }
 
@@ -28,15 +30,20 @@ package enum CommitCommand {
   package static func definition(for host: some CommandHost) -> CustomCommandSpec {
     CustomCommandSpec(
       name, summary: "Applies the writes of another instance, unless what they have read has changed.",
-      arguments: [.init("argument", "string", isOptional: false)], arity: -3, identity: ObjectIdentifier(CommitCommand.self),
+      arguments: [.init("argument", "string", isOptional: false)], arity: -3,
+      identity: ObjectIdentifier(CommitCommand.self),
       keys: { _ in [] },
       run: { [weak host] (call) throws(CommandError) in
         // Its conditions tell about keys that it does not name.
-        guard call.readableKeys == nil, call.writableKeys == nil else { throw CommandError("NOPERM \(name) needs the right to all keys") }
+        guard call.readableKeys == nil, call.writableKeys == nil else {
+          throw CommandError("NOPERM \(name) needs the right to all keys")
+        }
         try checkSender(call.session.user, of: name, in: call.engine)
         return try CommandError.converting {
           guard let host, let core: NodeCore = call.engine.delegate as? NodeCore else { throw Node.notRunning }
-          guard !Referee.of(core).isJudging, call.engine.keepsHostChanges else { throw CommandError("ERR \(name) cannot be nested") }
+          guard !Referee.of(core).isJudging, call.engine.keepsHostChanges else {
+            throw CommandError("ERR \(name) cannot be nested")
+          }
           let db = try Writer(call.engine, call.session.databaseIndex, coder: host.coder)
           guard call.is(1, "BATCH") else { return try SingleCommit(call).reply(to: call, in: db, of: core) }
           return try reply(to: call, in: db, of: core)
@@ -47,7 +54,8 @@ package enum CommitCommand {
   /// Keeps an application's user from storing records that the checks of its other writes would refuse.
   static func checkSender(_ user: User?, of command: String, in engine: Engine) throws(CommandError) {
     guard let user, !engine.access.mayForwardWrites(user) else { return }
-    throw CommandError("NOPERM \(command) carries the writes of other instances, and needs a user that may replicate (+psync)")
+    throw CommandError(
+      "NOPERM \(command) carries the writes of other instances, and needs a user that may replicate (+psync)")
   }
 
   private static func reply(to call: Call, in db: borrowing Writer, of core: NodeCore) throws -> RESPValue {
@@ -59,9 +67,12 @@ package enum CommitCommand {
       call.engine.effects.commit()
       if call.session.isAsynchronous, verdicts.contains(where: \.isFinal) {
         core.noteUnawaitedWrite()
-        if call.session.gates.contains(.program), !batch.keepsLeases, core.recallLeases() { core.holdForHolders(call.session) }
+        if call.session.gates.contains(.program), !batch.keepsLeases, core.recallLeases() {
+          core.holdForHolders(call.session)
+        }
       }
-      // The sender only tries again, so it need not wait for a commit. The relay resets this for the session's next call.
+      // The sender only tries again, so it need not wait for a commit. The relay resets this for the session's next
+      // call.
       if call.session.gates.contains(.program), !batch.entries.isEmpty, !verdicts.contains(where: \.isFinal) {
         call.session.isAsynchronous = true
       }
@@ -72,7 +83,9 @@ package enum CommitCommand {
     return .bulkString(writer.bytes)
   }
 
-  static func judge(_ batch: CommitBatch, for call: Call, in db: borrowing Writer, of core: NodeCore) throws -> [Verdict] {
+  static func judge(_ batch: CommitBatch, for call: Call, in db: borrowing Writer, of core: NodeCore) throws
+    -> [Verdict]
+  {
     if let key: Bytes = batch.receipt?.key, !key.array.starts(with: Receipt.prefix.utf8) {
       throw CommandError("ERR '\(key)' is not the key of a receipt")
     }

@@ -8,7 +8,9 @@ final class CommitMemory {
   let idChooser: IDChooser = IDChooser()
   var onceIDs: RecentOnceIDs = RecentOnceIDs()
 
-  static func existing(in engine: Engine) -> CommitMemory? { engine.referee.map { unsafeDowncast($0, to: CommitMemory.self) } }
+  static func existing(in engine: Engine) -> CommitMemory? {
+    engine.referee.map { unsafeDowncast($0, to: CommitMemory.self) }
+  }
 
   static func of(_ core: NodeCore) -> CommitMemory {
     if let memory: CommitMemory = existing(in: core.engine) { return memory }

@@ -2,7 +2,8 @@ internal import TernEngine
 internal import TernIndex
 internal import TernNode
 
-/// The leader's side of the commit queues, for one leadership. It runs under the lock, in a transaction that is not undone as a whole.
+/// The leader's side of the commit queues, for one leadership. It runs under the lock, in a transaction that is not
+/// undone as a whole.
 final class Referee {
   /// The leader lacks a unique index of the sender, or cannot read the records in it.
   private struct Unchecked: Error {}
@@ -62,10 +63,14 @@ final class Referee {
   // MARK: batches
 
   /// Returns a verdict for each entry, and whether the batch has written its receipt, or would have if it had one.
-  func judge(_ batch: CommitBatch, from session: Session, in db: borrowing Writer) throws -> (verdicts: [Verdict], hasWritten: Bool) {
+  func judge(_ batch: CommitBatch, from session: Session, in db: borrowing Writer) throws -> (
+    verdicts: [Verdict], hasWritten: Bool
+  ) {
     if let known: [Verdict] = try batch.receipt?.verdicts(in: db.database) { return (known, true) }
     var verdicts: [Verdict] = []
-    if batch.entries.isEmpty, let receipt: Receipt = batch.receipt { verdicts = try receipt.recoverVerdicts(in: db.database) }
+    if batch.entries.isEmpty, let receipt: Receipt = batch.receipt {
+      verdicts = try receipt.recoverVerdicts(in: db.database)
+    }
     let commands = NestedCommands(core.engine, session)
     let changes: Int64 = core.engine.dirty
     isJudging = true
@@ -75,7 +80,8 @@ final class Referee {
     verdicts.reserveCapacity(batch.entries.count)
     for (index, entry) in batch.entries.enumerated() {
       let name = Turns.Name(sender: batch.sender, claim: entry.claim.name)
-      // It builds on the entry before it. Its condition could hold by chance, and it would then use up that entry's turn.
+      // It builds on the entry before it. Its condition could hold by chance, and it would then use up that entry's
+      // turn.
       if let last: Verdict = verdicts.last, last.isObstacle, batch.entries[index - 1].claim.name == entry.claim.name {
         if entry.footprint.rehearsal != nil { turns.widenPlace(name, for: entry) }
         verdicts.append(last)
@@ -94,7 +100,9 @@ final class Referee {
     return (verdicts, hasWritten)
   }
 
-  private func judge(_ entry: CommitEntry, as name: Turns.Name, _ commands: NestedCommands, in db: borrowing Writer) throws -> Verdict {
+  private func judge(_ entry: CommitEntry, as name: Turns.Name, _ commands: NestedCommands, in db: borrowing Writer)
+    throws -> Verdict
+  {
     if let pauser: Turns.Name = turns.pauser?.name, pauser != name, !entry.isEmpty { return .wait("") }
     if case .ids(let requests) = entry.work {
       var ids: [Int] = []
@@ -141,8 +149,11 @@ final class Referee {
     if case .turn = entry.work {
       written = entry.footprint.keys.map(\.name)
     } else {
-      // Nobody has written during a pause, so the entry can take effect at its start. Otherwise steady expiry could starve it.
-      conflict = Rehearsal.replay(in: core.engine, at: turns.pauser?.since ?? .max) { entry.footprint.conflict(in: db, journal) }
+      // Nobody has written during a pause, so the entry can take effect at its start. Otherwise steady expiry could
+      // starve it.
+      conflict = Rehearsal.replay(in: core.engine, at: turns.pauser?.since ?? .max) {
+        entry.footprint.conflict(in: db, journal)
+      }
       if conflict != nil { core.process.vitals.conflicts += 1 }
       if !turns.isEmpty { written = entry.commands.withUnsafeBytes(changedKeys) }
     }
@@ -183,7 +194,9 @@ final class Referee {
     try entry.commands.withUnsafeBytes { bytes in
       var records: ArraySlice<UnsafeMutablePointer<CommandRecord>> = []
       try forEach(bytes) { records.append(try commands.check(scan.arguments, isEffect: false)) }
-      if GrowthGuard(core.engine) != nil, records.contains(where: NestedCommands.needsMemory) { throw CommandError.outOfMemory }
+      if GrowthGuard(core.engine) != nil, records.contains(where: NestedCommands.needsMemory) {
+        throw CommandError.outOfMemory
+      }
       var replies: [UInt8] = []
       if let work: (Engine) throws -> Void = entry.localWork {
         try core.engine.runCustom(CommitCommand.name, for: nil) { try work(core.engine) }
@@ -195,24 +208,30 @@ final class Referee {
           commands.run(record, scan.arguments, into: &replies)
           try references.enforce(afterDeleting: deleted, by: entry, in: db)
         }
-      } else if records.contains(where: { $0.pointee.flags.contains(.runsScript) }), core.program.obstacles?.isOn == true,
+      } else if records.contains(where: { $0.pointee.flags.contains(.runsScript) }),
+        core.program.obstacles?.isOn == true,
         let notes = core.program.obstacles as? ObstacleNotes
       {
         var requests: ArraySlice<KeyspaceRequest> = entry.forwarded?.commands[...] ?? []
         try forEach(bytes) {
           guard let record = records.popFirst() else { return }
-          let request: KeyspaceRequest = requests.popFirst() ?? KeyspaceRequest(words: scan.arguments.map { Bytes(Array($0.buffer)) })
+          let request: KeyspaceRequest =
+            requests.popFirst() ?? KeyspaceRequest(words: scan.arguments.map { Bytes(Array($0.buffer)) })
           notes.watchScript(request, in: core.engine) { commands.run(record, scan.arguments, into: &replies) }
         }
       } else {
-        try forEach(bytes) { if let record = records.popFirst() { commands.run(record, scan.arguments, into: &replies) } }
+        try forEach(bytes) {
+          if let record = records.popFirst() { commands.run(record, scan.arguments, into: &replies) }
+        }
       }
       return replies
     }
   }
 
   /// - Parameter now: the leader's time of day, while `db` has that of the rehearsal
-  private func apply(_ entry: CommitEntry, _ commands: NestedCommands, in db: borrowing Writer, now: Int64) throws -> [UInt8] {
+  private func apply(_ entry: CommitEntry, _ commands: NestedCommands, in db: borrowing Writer, now: Int64) throws
+    -> [UInt8]
+  {
     try entry.commands.withUnsafeBytes { bytes in
       let growth: GrowthGuard? = GrowthGuard(core.engine)
       var reply: [UInt8] = []
@@ -220,7 +239,9 @@ final class Referee {
         var deleted: [RecordAddress] = []
         try forEach(bytes) {
           let record: UnsafeMutablePointer<CommandRecord> = try commands.check(scan.arguments, isEffect: true)
-          if scan.arguments.count == 5, record.pointee.fullName == "set", try storeOnceRecord(scan.arguments, of: entry, in: db, now: now) {
+          if scan.arguments.count == 5, record.pointee.fullName == "set",
+            try storeOnceRecord(scan.arguments, of: entry, in: db, now: now)
+          {
             return
           }
           if commands.session.databaseIndex == 0, record.pointee.fullName == "set" {
@@ -231,13 +252,17 @@ final class Referee {
           }
           reply.removeAll(keepingCapacity: true)
           commands.run(record, scan.arguments, into: &reply)
-          if reply.first == UInt8(ascii: "-") { throw CommandError(String(decoding: reply.dropFirst().dropLast(2), as: UTF8.self)) }
+          if reply.first == UInt8(ascii: "-") {
+            throw CommandError(String(decoding: reply.dropFirst().dropLast(2), as: UTF8.self))
+          }
         }
         if !deleted.isEmpty { try references.enforce(afterDeleting: deleted, by: entry, in: db) }
         try growth?.check()
       }
       // A single command needs no savepoint.
-      if growth == nil, scan.read(bytes, at: 0) == bytes.count, references.targets(deletedBy: scan.arguments, in: db.database).isEmpty {
+      if growth == nil, scan.read(bytes, at: 0) == bytes.count,
+        references.targets(deletedBy: scan.arguments, in: db.database).isEmpty
+      {
         try applyAll(in: db)
       } else {
         try core.engine.runCustom(CommitCommand.name, for: commands.session) { try applyAll(in: db) }
@@ -249,16 +274,20 @@ final class Referee {
   /// For `SET key value PXAT time`. The first call with that id may have come from another instance.
   ///
   /// - Returns: true if the sender's clock is behind, so that the record was stored here, for its full lifetime
-  private func storeOnceRecord(_ set: [ArgumentView], of entry: CommitEntry, in db: borrowing Writer, now: Int64) throws -> Bool {
+  private func storeOnceRecord(_ set: [ArgumentView], of entry: CommitEntry, in db: borrowing Writer, now: Int64) throws
+    -> Bool
+  {
     let database: TernEngine.Database = db.database
     guard set[1].buffer.starts(with: OnceRecord.prefix.utf8), let expiry: Int64 = Decimal.parse(set[4].buffer),
-      let time: Int64 = entry.footprint.rehearsal?.time, case let key = Bytes(keyspaceBytes: set[1].buffer), database.peek(key) == nil
+      let time: Int64 = entry.footprint.rehearsal?.time, case let key = Bytes(keyspaceBytes: set[1].buffer),
+      database.peek(key) == nil
     else { return false }
     let memory: CommitMemory = CommitMemory.of(core)
     try memory.onceIDs.checkAbsence(of: key, database: database.index, on: core)
     memory.onceIDs.note(key, database: database.index, milliseconds: expiry &- time, on: core)
     guard now &- time > ClockSteps.millisecondsMin else { return false }
-    try db.set(key, Bytes(keyspaceBytes: set[2].buffer), expiresIn: .milliseconds(expiry &- time &+ now &- db.unixMilliseconds))
+    try db.set(
+      key, Bytes(keyspaceBytes: set[2].buffer), expiresIn: .milliseconds(expiry &- time &+ now &- db.unixMilliseconds))
     return true
   }
 
@@ -269,7 +298,9 @@ final class Referee {
     guard view != nil || !entry.uniqueIndexes.isEmpty else { return }
     guard let view, let id: [UInt8] = view.set.layout.id(of: key) else { throw Unchecked() }
     if set.count > 3, set[3].buffer.elementsEqual("NX".utf8), view.exists(key) { return }
-    if !entry.uniqueIndexes.isEmpty, (view.set.schema as? any NamedSchema)?.enforces(entry.uniqueIndexes) != true { throw Unchecked() }
+    if !entry.uniqueIndexes.isEmpty, (view.set.schema as? any NamedSchema)?.enforces(entry.uniqueIndexes) != true {
+      throw Unchecked()
+    }
     do { try view.checkUnique(Bytes(keyspaceBytes: set[2].buffer), id: id) } catch is DocumentError {
       // Only the sender can check a record that this version cannot read.
       guard entry.uniqueIndexes.isEmpty else { throw Unchecked() }

@@ -3,9 +3,9 @@ internal import TernEngine
 
 /// The order in which the leader lets calls with conflicts go first. Correctness does not depend on it.
 ///
-/// A follower's attempt takes a round trip, so a busy leader would always win. A call that has had a conflict therefore claims the keys
-/// that it reads, and other entries wait before they write them. The keys of clients' scripts and of custom commands are not known in
-/// advance. So after further conflicts, the call pauses all writers for one attempt.
+/// A follower's attempt takes a round trip, so a busy leader would always win. A call that has had a conflict therefore
+/// claims the keys that it reads, and other entries wait before they write them. The keys of clients' scripts and of
+/// custom commands are not known in advance. So after further conflicts, the call pauses all writers for one attempt.
 final class Turns {
   struct Name: Equatable {
     let sender: Int
@@ -75,13 +75,18 @@ final class Turns {
 
   /// The entry follows one with a conflict in its group, and will share that one's turn.
   func widenPlace(_ name: Name, for entry: CommitEntry) {
-    if let index: Int = places.firstIndex(where: { $0.name == name && !$0.keys.isEmpty }) { places[index].claim(entry.footprint) }
+    if let index: Int = places.firstIndex(where: { $0.name == name && !$0.keys.isEmpty }) {
+      places[index].claim(entry.footprint)
+    }
   }
 
-  /// Pauses all other writers, and returns the start of the pause. Returns nil if it is too early: they get at least half of the time.
+  /// Pauses all other writers, and returns the start of the pause. Returns nil if it is too early: they get at least
+  /// half of the time.
   func pauseOthers(for name: Name, _ claim: Claim) -> Int64? {
     if let pauser { return pauser.since }
-    if let last: ClosedRange<Int64> = pause?.times, (last.lowerBound..<2 * last.upperBound - last.lowerBound).contains(engine.now) {
+    if let last: ClosedRange<Int64> = pause?.times,
+      (last.lowerBound..<2 * last.upperBound - last.lowerBound).contains(engine.now)
+    {
       return nil
     }
     pause = (name, engine.now...end(of: claim))

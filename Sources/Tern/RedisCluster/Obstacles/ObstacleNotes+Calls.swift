@@ -27,7 +27,9 @@ extension ObstacleNotes {
   @inline(never)
   func noteOwnData(_ request: KeyspaceRequest) {
     guard !request.isAboutNode else { return }
-    add(at: Place([request]), "\(KeyspaceRequest.site(of: [request])): a command of the node \(Self.ownData): use node.keyspace")
+    add(
+      at: Place([request]),
+      "\(KeyspaceRequest.site(of: [request])): a command of the node \(Self.ownData): use node.keyspace")
   }
 
   func noteOwnData(command name: String) {
@@ -40,20 +42,28 @@ extension ObstacleNotes {
     add(at: Place(feature), "\(feature) are not available after a switch: \(advice)")
   }
 
-  func noteChangeFeed() { if isOn { noteMissing("change feeds", advice: "replace node.changes with a live query, or with messages") } }
+  func noteChangeFeed() {
+    if isOn { noteMissing("change feeds", advice: "replace node.changes with a live query, or with messages") }
+  }
 
   // MARK: collections
 
   /// Declarations usually come before the mirror, so they are always noted.
   func noteDeclarations<Value>(of schema: RecordSchema<Value>) {
     var type: String { String(reflecting: Value.self) }
-    if let reason: String = schema.clusterObstacle { add(at: .named("declaration " + type), isAboutSlots: true, "\(type): \(reason)") }
-    if schema.search != nil { add(at: .named("search " + type), "\(type): records cannot be searched by words or vectors after a switch") }
+    if let reason: String = schema.clusterObstacle {
+      add(at: .named("declaration " + type), isAboutSlots: true, "\(type): \(reason)")
+    }
+    if schema.search != nil {
+      add(at: .named("search " + type), "\(type): records cannot be searched by words or vectors after a switch")
+    }
   }
 
   @inline(never)
   func noteLocalRead(of collection: String, at site: CallSite) {
-    var text: String { "a read of '\(collection)' without a ReadConsistency cannot wait for the target: use keyspace.records" }
+    var text: String {
+      "a read of '\(collection)' without a ReadConsistency cannot wait for the target: use keyspace.records"
+    }
     guard site.isInProgram else { return add(at: .named("read " + collection), text) }
     add(at: Place(site.file, site.line), "\(site): \(text)")
   }
@@ -76,7 +86,8 @@ extension ObstacleNotes {
     guard let (reason, isAboutSlots) = obstacle else { return }
     switch origin {
     case .command(let name): add(at: .named(name), isAboutSlots: isAboutSlots, "\(name): \(reason)")
-    case .closure(let site) where site.isInProgram: add(at: Place(site.file, site.line), isAboutSlots: isAboutSlots, "\(site): \(reason)")
+    case .closure(let site) where site.isInProgram:
+      add(at: Place(site.file, site.line), isAboutSlots: isAboutSlots, "\(site): \(reason)")
     case .closure:
       // A write of a collection. The quoted keys differ from call to call.
       add(at: .named(String(reason.prefix { $0 != "'" })), isAboutSlots: isAboutSlots, reason)
@@ -93,11 +104,14 @@ extension ObstacleNotes {
     var site: String { KeyspaceRequest.site(of: commands) }
     guard database == 0 else { return add(at: Place(commands), "\(site): \(Self.otherDatabase(database))") }
     if commands.contains(where: { $0.needsTern(in: table) }) {
-      return add(at: Place(commands), "\(site): the target does not know this command: use its Swift type or its collection")
+      return add(
+        at: Place(commands), "\(site): the target does not know this command: use its Swift type or its collection")
     }
     do throws(TernError) {
       guard case .everywhere = try SlotRoute(commands, in: table), isTransaction else { return }
-      note(TernError(.severalSlots, "a command about all keys cannot be part of a transaction in a Redis Cluster"), of: commands)
+      note(
+        TernError(.severalSlots, "a command about all keys cannot be part of a transaction in a Redis Cluster"),
+        of: commands)
     } catch {
       note(error, of: commands)
     }
@@ -110,16 +124,24 @@ extension ObstacleNotes {
     let watch = KeyWatch(.slotCheck)
     for key in named { key.withUnsafeBytes { watch.note($0) } }
     engine.scripting.onCommand = { call in
-      for key in KeyReference.find(call.command.pointee.spec, call.arguments, call.count) { watch.note(call[key.index].buffer) }
+      for key in KeyReference.find(call.command.pointee.spec, call.arguments, call.count) {
+        watch.note(call[key.index].buffer)
+      }
     }
     run()
     engine.scripting.onCommand = nil
     // A script without keys is sent to any server. If the named ones differ in their slots, its caller has noted that.
-    guard watch.keys.count > Set(named).count, named.isEmpty || watch.conflict != nil, let key: Bytes = watch.keys.last else { return }
-    let name: String = "\(KeyspaceRequest.site(of: [script])) '\(printable(script.words.dropFirst().first ?? [], count: 48))'"
+    guard watch.keys.count > Set(named).count, named.isEmpty || watch.conflict != nil, let key: Bytes = watch.keys.last
+    else { return }
+    let name: String =
+      "\(KeyspaceRequest.site(of: [script])) '\(printable(script.words.dropFirst().first ?? [], count: 48))'"
     add(
       at: script.site == nil ? .named(name) : Place([script]), isAboutSlots: true,
-      "\(name): the script uses keys that it does not name, such as '\(key)': pass them as its keys, all with one hash tag")
+      """
+      \(name): the script uses keys that it does not name, such as '\(key)': pass them as its keys, all with one \
+      hash tag
+      """
+    )
   }
 
   func noteDatabase(_ database: Int, of origin: SlotCheck.Origin) {
@@ -130,7 +152,9 @@ extension ObstacleNotes {
     add(at: Place(commands), isAboutSlots: true, SlotViolation(at: KeyspaceRequest.site(of: commands), problem).message)
   }
 
-  private static func otherDatabase(_ number: Int) -> String { "only calls on database 0 follow a switch, not those on database \(number)" }
+  private static func otherDatabase(_ number: Int) -> String {
+    "only calls on database 0 follow a switch, not those on database \(number)"
+  }
 }
 
 extension ObstacleNotes.Place {

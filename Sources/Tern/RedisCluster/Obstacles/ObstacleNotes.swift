@@ -2,9 +2,11 @@ internal import Synchronization
 internal import TernNode
 internal import TernQuorum
 
-/// The calls and declarations of this instance that would fail after a mirror's switch: one note for each place in the program.
+/// The calls and declarations of this instance that would fail after a mirror's switch: one note for each place in the
+/// program.
 ///
-/// Notes are never removed, since the code of a process does not change. `MirrorObstacles` takes them to the other instances.
+/// Notes are never removed, since the code of a process does not change. `MirrorObstacles` takes them to the other
+/// instances.
 final class ObstacleNotes: ObstacleSource {
   enum Place: Hashable {
     /// `name`: the address of the file's or method's name, which is quicker to compare than its text.
@@ -12,7 +14,9 @@ final class ObstacleNotes: ObstacleSource {
     case named(String)
 
     init(_ name: StaticString, _ line: UInt = 0) {
-      self = name.hasPointerRepresentation ? .source(name: UInt(bitPattern: name.utf8Start), line: line) : .named("\(name):\(line)")
+      self =
+        name.hasPointerRepresentation
+        ? .source(name: UInt(bitPattern: name.utf8Start), line: line) : .named("\(name):\(line)")
     }
   }
 
@@ -38,8 +42,12 @@ final class ObstacleNotes: ObstacleSource {
         overflows.others = true
       }
       var all: [Obstacle] = Set(notes.values).sorted { $0.text < $1.text }
-      if overflows.slots { all.append(Obstacle("more places use several slots than this list can hold", isAboutSlots: true)) }
-      if overflows.others { all.append(Obstacle("more places would fail than this list can hold", isAboutSlots: false)) }
+      if overflows.slots {
+        all.append(Obstacle("more places use several slots than this list can hold", isAboutSlots: true))
+      }
+      if overflows.others {
+        all.append(Obstacle("more places would fail than this list can hold", isAboutSlots: false))
+      }
       report = Obstacle.text(of: all)
     }
   }

@@ -3,8 +3,8 @@ internal import TernSharding
 
 /// The result of a live query on a Redis Cluster.
 ///
-/// It keeps the first rows of each bucket. Every write is announced on its bucket's channel, and only that bucket is read again. So is one
-/// whose subscription has begun anew, as announcements may have been lost.
+/// It keeps the first rows of each bucket. Every write is announced on its bucket's channel, and only that bucket is
+/// read again. So is one whose subscription has begun anew, as announcements may have been lost.
 struct ClusterObserver<Value: Record> {
   /// A writer without the right to the channel announces nothing.
   private static var recheckInterval: Duration { .seconds(10) }

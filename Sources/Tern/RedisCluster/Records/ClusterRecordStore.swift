@@ -21,7 +21,9 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
   nonisolated(nonsending) func records(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?] {
     let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
     let values: [Bytes?] = try await keys.concurrentMap { key in
-      do { return try await records.find(locate(key).name.array, until: cluster.deadline()).map { Bytes($0.value) } } catch {
+      do {
+        return try await records.find(locate(key).name.array, until: cluster.deadline()).map { Bytes($0.value) }
+      } catch {
         throw RecordSchema<Value>.named(error, key)
       }
     }
@@ -36,24 +38,29 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
     try search.page(size, of: try await ClusterSearch(search, records).find(size, after: cursor))
   }
 
-  nonisolated(nonsending) func latestRows(of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?) async throws
+  nonisolated(nonsending) func latestRows(of search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?)
+    async throws
     -> FoundRows
   {
     try await ClusterSearch(search, records).find(size, after: cursor)
   }
 
-  nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int {
+  nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int
+  {
     try await ClusterSearch(search, records).count()
   }
 
-  nonisolated(nonsending) func aggregate<Result>(_ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency) async throws
+  nonisolated(nonsending) func aggregate<Result>(
+    _ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency
+  ) async throws
     -> Result
   {
     try await aggregate.gather(ClusterSearch(aggregate.query, records))
   }
 
   nonisolated(nonsending) func page<Page: Collection<Value>, Related>(
-    _ wanted: RecordAggregate<Value, Page>, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
+    _ wanted: RecordAggregate<Value, Page>, including relation: RecordRelation<Value, Related>,
+    _ consistency: ReadConsistency
   ) async throws -> (page: Page, related: [Related]) {
     let page: Page = try await aggregate(wanted, consistency)
     return (page, try await Array(page).concurrentMap { try await relation.fetch($0, cluster) })
@@ -102,7 +109,9 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
     let name: [UInt8] = try await locate(schema.key(id)).name.array
     guard placement.isIndexed(name) else { return try await cluster.delete(Bytes(name)) }
     if try await delete(name, in: placement.home(of: name)) { return true }
-    guard placement.isPartitioned, let found = try await records.find(name, until: cluster.deadline()) else { return false }
+    guard placement.isPartitioned, let found = try await records.find(name, until: cluster.deadline()) else {
+      return false
+    }
     return try await delete(name, in: found.bucket)
   }
 
@@ -114,7 +123,9 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
     try await ClusterTransaction.perform(on: cluster) { try $0.expire(Value.self, id: id, in: lifetime) }
   }
 
-  nonisolated(nonsending) func update(_ query: RecordQuery<Value>, at site: CallSite, _ change: (inout Value) throws -> Void) async throws
+  nonisolated(nonsending) func update(
+    _ query: RecordQuery<Value>, at site: CallSite, _ change: (inout Value) throws -> Void
+  ) async throws
     -> Int
   {
     try await changeMatches(of: query) { id, db in try db.update(Value.self, id: id, change) }
@@ -124,8 +135,11 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
     try await changeMatches(of: query) { id, db in try db.delete(Value.self, id: id) }
   }
 
-  /// Changes the matching records one after the other, each in a transaction that checks the condition again. Returns their number.
-  private nonisolated(nonsending) func changeMatches(of query: RecordQuery<Value>, _ change: (Value.ID, borrowing Writer) throws -> Void)
+  /// Changes the matching records one after the other, each in a transaction that checks the condition again. Returns
+  /// their number.
+  private nonisolated(nonsending) func changeMatches(
+    of query: RecordQuery<Value>, _ change: (Value.ID, borrowing Writer) throws -> Void
+  )
     async throws -> Int
   {
     var ids: [Value.ID] = []
@@ -134,7 +148,9 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
     for id in ids {
       do {
         count += try await ClusterTransaction.perform(on: cluster) { db in
-          guard let record: Value = try db.get(Value.self, id: id), query.condition.node.holds(for: record) else { return 0 }
+          guard let record: Value = try db.get(Value.self, id: id), query.condition.node.holds(for: record) else {
+            return 0
+          }
           try change(id, db)
           return 1
         }

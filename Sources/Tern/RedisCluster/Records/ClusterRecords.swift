@@ -35,7 +35,8 @@ struct ClusterRecords: Sendable {
   /// So many records that lack index entries come in one reply.
   private static let repairCount: Int = 200
   /// A full Redis 7.0 refuses even reads in a MULTI.
-  private static let valueAndExpiry: ServerScript = ServerScript("return {redis.call('GET', KEYS[1]), redis.call('PEXPIRETIME', KEYS[1])}")
+  private static let valueAndExpiry: ServerScript = ServerScript(
+    "return {redis.call('GET', KEYS[1]), redis.call('PEXPIRETIME', KEYS[1])}")
 
   let cluster: RedisClusterKeyspace
   let placement: RecordPlacement
@@ -54,12 +55,15 @@ struct ClusterRecords: Sendable {
     let home: Int = placement.home(of: key)
     guard placement.isPartitioned else { return try await look(in: home) }
     // As two requests, they also work while the slot moves.
-    async let claim: Reply = cluster.reply(to: KeyspaceRequest("GET").value(Bytes(placement.idClaim(key).key)), until: end)
+    async let claim: Reply = cluster.reply(
+      to: KeyspaceRequest("GET").value(Bytes(placement.idClaim(key).key)), until: end)
     if let found: Found = try await look(in: home) {
       _ = try? await claim
       return found
     }
-    if let bucket: Int = try await claim.bytes.flatMap({ ClaimToken($0.array).bucket }) { return try await look(in: bucket) }
+    if let bucket: Int = try await claim.bytes.flatMap({ ClaimToken($0.array).bucket }) {
+      return try await look(in: bucket)
+    }
     // Queries keep a record in use but not its claim, so the claim is evicted first.
     guard await cluster.eviction.policy(of: cluster) == .evictsAny else { return nil }
     return try await placement.buckets.filter { $0 != home }.concurrentMap(look).lazy.compactMap { $0 }.first
@@ -70,11 +74,13 @@ struct ClusterRecords: Sendable {
       let reply: Reply = try await cluster.reply(to: KeyspaceRequest("GET").value(Bytes(name)), until: end)
       return reply.bytes.map { Found(bucket: bucket, value: $0.array, expiry: -1) }
     }
-    let reply: Reply = try await cluster.run(ServerScript.Call(Self.valueAndExpiry, keys: [name], []), isRepeatable: true, until: end)
+    let reply: Reply = try await cluster.run(
+      ServerScript.Call(Self.valueAndExpiry, keys: [name], []), isRepeatable: true, until: end)
     return reply[0].bytes.map { Found(bucket: bucket, value: $0.array, expiry: Int64(reply[1].integer ?? -1)) }
   }
 
-  /// Writes or removes a record whose key is indexed. Returns whether it existed; nil if its id is taken in another bucket, or for `new`.
+  /// Writes or removes a record whose key is indexed. Returns whether it existed; nil if its id is taken in another
+  /// bucket, or for `new`.
   func write(_ write: RecordWrite) async throws -> Bool? {
     switch try await RecordCommit.perform(SlotCommit(records: [write]), on: cluster, until: cluster.deadline()) {
     case .applied(let existed): existed.first ?? false
@@ -88,7 +94,9 @@ struct ClusterRecords: Sendable {
   /// Asks the buckets at the same time. Each is seen at one moment, with all its records.
   ///
   /// - Parameter limit: for each source; nil for none
-  func read(_ sources: [Plan.Source], _ wanted: RecordPlacement.Wanted, limit: Int?, in buckets: [Int]) async throws -> [Reading] {
+  func read(_ sources: [Plan.Source], _ wanted: RecordPlacement.Wanted, limit: Int?, in buckets: [Int]) async throws
+    -> [Reading]
+  {
     let ranges: [[UInt8]] = placement.ranges(sources, wanted, limit: limit)
     async let isIndexed: Void = UnindexedRecords(cluster: cluster, placement: placement).checkNone()
     let readings: [Reading] = try await buckets.concurrentMap { try await read(ranges, wanted, in: $0) }
@@ -106,7 +114,8 @@ struct ClusterRecords: Sendable {
       case nil:
         if let reading: Reading = try await readMoving(ranges, wanted, in: bucket) { return reading }
         try await cluster.pause(for: .milliseconds(20))
-      case let reply? where reply.status == "done": return reading(reply, of: bucket, reply[0].elements ?? [], unreadable: reply[3])
+      case let reply? where reply.status == "done":
+        return reading(reply, of: bucket, reply[0].elements ?? [], unreadable: reply[3])
       case let reply? where reply.status == "unsealed":
         // The search takes as long as it needs, but an index that is lost again and again ends at the time limit.
         let began: Duration = cluster.uptime
@@ -119,15 +128,25 @@ struct ClusterRecords: Sendable {
       }
     } while cluster.uptime < end
     let name: String = placement.layout.name
-    if isMoving { throw TernError(.unavailable, "an index of '\(name)' is incomplete, and cannot be filled while its slot moves") }
+    if isMoving {
+      throw TernError(.unavailable, "an index of '\(name)' is incomplete, and cannot be filled while its slot moves")
+    }
     throw TernError(
-      line: "\(NotLeading.indexing) the index of '\(name)' does not become complete: another version writes its records, or it is evicted")
+      line:
+        """
+        \(NotLeading.indexing) the index of '\(name)' does not become complete: another version writes its \
+        records, or it is evicted
+        """
+    )
   }
 
-  /// Reads the index on the server that has it, and then each record on its own. Nobody writes to the bucket until the move is over.
-  /// Returns nil if the index is incomplete.
-  private func readMoving(_ ranges: [[UInt8]], _ wanted: RecordPlacement.Wanted, in bucket: Int) async throws -> Reading? {
-    let reply: BucketReply = try await cluster.runInBucket(placement.peek(ranges, in: bucket), until: cluster.deadline())
+  /// Reads the index on the server that has it, and then each record on its own. Nobody writes to the bucket until the
+  /// move is over. Returns nil if the index is incomplete.
+  private func readMoving(_ ranges: [[UInt8]], _ wanted: RecordPlacement.Wanted, in bucket: Int) async throws
+    -> Reading?
+  {
+    let reply: BucketReply = try await cluster.runInBucket(
+      placement.peek(ranges, in: bucket), until: cluster.deadline())
     guard reply.status == "done" else { return nil }
     var results: [Reply] = reply[0].elements ?? []
     // A count has entries as well if some of their records may have expired.
@@ -164,7 +183,8 @@ struct ClusterRecords: Sendable {
     reply.pairs.map { entry, value in
       let key: [UInt8] = placement.key(inEntry: entry)
       return RecordWrite(
-        value?.withUnsafeBytes { placement.place(key, $0) } ?? PlacedRecord(key, in: bucket, placement), .index, value ?? [])
+        value?.withUnsafeBytes { placement.place(key, $0) } ?? PlacedRecord(key, in: bucket, placement), .index,
+        value ?? [])
     }
   }
 
@@ -175,7 +195,9 @@ struct ClusterRecords: Sendable {
   func index(_ reply: Reply, in bucket: Int) async throws -> Int {
     let inBucket: [RecordWrite] = try records(in: reply, of: bucket).map { write in
       var record: PlacedRecord = write.record
-      guard record.error != nil || record.bucket == bucket else { throw placement.otherLayout("with another partition key") }
+      guard record.error != nil || record.bucket == bucket else {
+        throw placement.otherLayout("with another partition key")
+      }
       record.bucket = bucket
       return RecordWrite(record, .index, write.value)
     }
@@ -210,14 +232,18 @@ extension RedisClusterKeyspace {
   func records(_ schema: any PlacedSchema) async throws -> ClusterRecords {
     let placement: RecordPlacement = RecordPlacement(schema, isRedisCluster: isRedisCluster)
     let id: ObjectIdentifier = ObjectIdentifier(schema)
-    if let facts = collections.withLock({ $0[id] }) { return ClusterRecords(cluster: self, placement: placement, facts: facts) }
+    if let facts = collections.withLock({ $0[id] }) {
+      return ClusterRecords(cluster: self, placement: placement, facts: facts)
+    }
     return try await turns.exclusively(-1) { try await openRecords(placement) }
   }
 
   private func openRecords(_ placement: RecordPlacement) async throws -> ClusterRecords {
     let schema: any PlacedSchema = placement.schema
     let id: ObjectIdentifier = ObjectIdentifier(schema)
-    if let facts = collections.withLock({ $0[id] }) { return ClusterRecords(cluster: self, placement: placement, facts: facts) }
+    if let facts = collections.withLock({ $0[id] }) {
+      return ClusterRecords(cluster: self, placement: placement, facts: facts)
+    }
     if let named: any NamedSchema = schema as? any NamedSchema { declare(named) }
     let isNew: Bool = try await RecordMigration(cluster: self, placement: placement).run()
     let counter: Bytes = placement.layout.counterKey

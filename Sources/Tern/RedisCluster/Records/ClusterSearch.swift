@@ -4,9 +4,9 @@ internal import TernSharding
 
 /// Runs a query on the buckets of a Redis Cluster, and merges their answers.
 ///
-/// A page takes two round trips. The first asks each bucket for its first entry, which shows where the page ends at the latest. The second
-/// reads up to there, in the few buckets that have anything. A query for one partition only needs the second. Every record is checked
-/// against the condition.
+/// A page takes two round trips. The first asks each bucket for its first entry, which shows where the page ends at the
+/// latest. The second reads up to there, in the few buckets that have anything. A query for one partition only needs
+/// the second. Every record is checked against the condition.
 struct ClusterSearch<Value: Record>: Sendable {
   struct Found: Sendable {
     var rows: [RecordRow] = []
@@ -80,7 +80,9 @@ struct ClusterSearch<Value: Record>: Sendable {
       var window: Window?
       if plan.isOrdered, limit < 1 << 20 { window = try await readWindow(sources, batch: batch, in: buckets) }
       func take(_ reading: ClusterRecords.Reading) {
-        found.rows += rows(in: reading).filter { start?.precedes($0.sortKey) ?? true && window?.end?.precedes($0.sortKey) != true }
+        found.rows += rows(in: reading).filter {
+          start?.precedes($0.sortKey) ?? true && window?.end?.precedes($0.sortKey) != true
+        }
         if found.rows.count / 2 - 32 > limit { found.rows.sort(keeping: limit) }
       }
       var all: [ClusterRecords.Reading] = window?.overview ?? []
@@ -117,17 +119,21 @@ struct ClusterSearch<Value: Record>: Sendable {
     var overview: [ClusterRecords.Reading] = []
   }
 
-  /// A window with at least `batch` entries, if there are so many. nil if it meets an entry whose values were cut, and so is out of order.
+  /// A window with at least `batch` entries, if there are so many. nil if it meets an entry whose values were cut, and
+  /// so is out of order.
   private func readWindow(_ sources: [Plan.Source], batch: Int, in buckets: [Int]) async throws -> Window? {
     var window: Window = Window()
     var asked: [Int] = buckets
     if buckets.count > 1 {
-      window.overview = try await read(sources, .entries, limit: (2 * batch + buckets.count - 1) / buckets.count, in: buckets)
+      window.overview = try await read(
+        sources, .entries, limit: (2 * batch + buckets.count - 1) / buckets.count, in: buckets)
       var firsts: [(key: [UInt8], bucket: Int)] = []
       for reading in window.overview {
         for (source, entries) in zip(sources, reading.results) {
           for entry in entries.elements ?? [] {
-            guard let key: [UInt8] = records.placement.sortKey(ofEntry: entry.bytes?.array ?? [], in: source) else { return nil }
+            guard let key: [UInt8] = records.placement.sortKey(ofEntry: entry.bytes?.array ?? [], in: source) else {
+              return nil
+            }
             firsts.append((key, reading.bucket))
           }
         }
@@ -165,7 +171,9 @@ struct ClusterSearch<Value: Record>: Sendable {
       for (reading, count) in zip(counted, counts) where count == 0 { try body(reading.withoutResults) }
       rest = zip(counted, counts).filter { $1 > 0 }.map(\.0.bucket)[...]
       // A small result fits into memory at once.
-      if counts.reduce(0, &+) < 20_000 { return try await read(sources, .records, limit: nil, in: Array(rest)).forEach(body) }
+      if counts.reduce(0, &+) < 20_000 {
+        return try await read(sources, .records, limit: nil, in: Array(rest)).forEach(body)
+      }
     }
     while !rest.isEmpty {
       try await read(sources, .records, limit: nil, in: Array(rest.prefix(Self.concurrentBucketsMax))).forEach(body)
@@ -177,8 +185,12 @@ struct ClusterSearch<Value: Record>: Sendable {
     _ sources: [Plan.Source], _ wanted: RecordPlacement.Wanted, limit: Int?, in buckets: [Int]
   ) async throws -> [ClusterRecords.Reading] {
     let readings: [ClusterRecords.Reading] = try await records.read(sources, wanted, limit: limit, in: buckets)
-    if !search.skipsUnreadable, let record = readings.compactMap(\.firstUnreadable).first, let error: DocumentError = record.error {
-      throw TernError(error.code, "a query of '\(search.schema.layout.name)' may lack '\(printable(record.key))', which \(error.reason)")
+    if !search.skipsUnreadable, let record = readings.compactMap(\.firstUnreadable).first,
+      let error: DocumentError = record.error
+    {
+      throw TernError(
+        error.code,
+        "a query of '\(search.schema.layout.name)' may lack '\(printable(record.key))', which \(error.reason)")
     }
     if case .records = wanted { for reading in readings { try verifyEntries(in: reading, of: sources) } }
     return readings
@@ -189,11 +201,14 @@ struct ClusterSearch<Value: Record>: Sendable {
     for (source, result) in zip(sources, reading.results) where search.schema.computedTrees.contains(source.tree) {
       for case (let entry, let value?) in result.pairs {
         let key: [UInt8] = records.placement.key(inEntry: entry)
-        guard let id: [UInt8] = records.placement.id(of: key), let record: Value = try? search.schema.decode(value, id: id) else {
+        guard let id: [UInt8] = records.placement.id(of: key),
+          let record: Value = try? search.schema.decode(value, id: id)
+        else {
           continue
         }
         let head: [UInt8] = records.placement.head(tree: source.tree)
-        let current: [[UInt8]] = id.withUnsafeBytes { search.schema.currentPostings(of: record, id: $0) }?.values(inTree: source.tree) ?? []
+        let current: [[UInt8]] =
+          id.withUnsafeBytes { search.schema.currentPostings(of: record, id: $0) }?.values(inTree: source.tree) ?? []
         if current.contains(where: { entry.starts(with: head + $0) }) { continue }
         throw search.schema.staleIndex(inTree: source.tree, key: key)
       }
@@ -202,7 +217,9 @@ struct ClusterSearch<Value: Record>: Sendable {
 
   private func rows(in reading: ClusterRecords.Reading) -> [RecordRow] {
     reading.results.flatMap(\.pairs).compactMap { entry, value in
-      guard let value, let id: [UInt8] = records.placement.id(of: records.placement.key(inEntry: entry)) else { return nil }
+      guard let value, let id: [UInt8] = records.placement.id(of: records.placement.key(inEntry: entry)) else {
+        return nil
+      }
       return id.withUnsafeBytes { id in value.withUnsafeBytes { search.row(id: id, json: $0) } }
     }
   }
@@ -217,6 +234,7 @@ extension RecordSearch {
 
 extension ClusterRecords.Reading {
   fileprivate var withoutResults: ClusterRecords.Reading {
-    ClusterRecords.Reading(bucket: bucket, results: [], nextExpiry: nextExpiry, unreadableCount: unreadableCount, firstUnreadable: nil)
+    ClusterRecords.Reading(
+      bucket: bucket, results: [], nextExpiry: nextExpiry, unreadableCount: unreadableCount, firstUnreadable: nil)
   }
 }

@@ -4,9 +4,10 @@ internal import TernSharding
 
 /// Applies a `SlotCommit` whose records may need claims in other slots.
 ///
-/// A claim is taken before the record is written, and freed after the record has given up its value. A writer that dies in between leaves a
-/// claim without a record. The next writer of that value asks the bucket that the claim names: either a record holds it, or the bucket
-/// *revokes* the claim's token, so that its write is refused if it should still arrive. Only then is the claim replaced.
+/// A claim is taken before the record is written, and freed after the record has given up its value. A writer that dies
+/// in between leaves a claim without a record. The next writer of that value asks the bucket that the claim names:
+/// either a record holds it, or the bucket *revokes* the claim's token, so that its write is refused if it should still
+/// arrive. Only then is the claim replaced.
 struct RecordCommit {
   enum Outcome {
     /// For each record, whether it existed.
@@ -30,9 +31,12 @@ struct RecordCommit {
   /// The claims that the records do not hold yet.
   private var missing: Set<[UInt8]>
 
-  static func perform(_ commit: SlotCommit, on cluster: RedisClusterKeyspace, until end: Duration) async throws -> Outcome {
+  static func perform(_ commit: SlotCommit, on cluster: RedisClusterKeyspace, until end: Duration) async throws
+    -> Outcome
+  {
     // A closure's records may come from wrong guesses, so the script checks those before any claim is taken.
-    let new: [Claim] = commit.records.filter { $0.mode == .new && commit.seen.isEmpty || $0.mode == .index }.flatMap(\.record.claims)
+    let new: [Claim] = commit.records.filter { $0.mode == .new && commit.seen.isEmpty || $0.mode == .index }.flatMap(
+      \.record.claims)
     var attempts: RecordCommit = RecordCommit(cluster: cluster, end: end, commit: commit, missing: Set(new.map(\.key)))
     if let duplicate: Duplicate = attempts.duplicateWithin { return .duplicate(duplicate) }
     for number in 1... {
@@ -53,7 +57,8 @@ struct RecordCommit {
       let pause: Duration = .milliseconds(cluster.random() % (1 << UInt64(min(number, 10))))
       if number > 1 { try await cluster.pause(for: min(pause, (end - cluster.uptime) / 2)) }
     }
-    throw TernError(.conflict, "others have claimed the same unique values during each attempt, and nothing was applied")
+    throw TernError(
+      .conflict, "others have claimed the same unique values during each attempt, and nothing was applied")
   }
 
   /// The script only compares each record with those that it does not write.
@@ -129,14 +134,18 @@ struct RecordCommit {
       guard !wanted.isEmpty else { continue }
       if write.mode != .index {
         if await cluster.eviction.policy(of: cluster) == .evictsAny { throw TernError.evictsClaims(of: record) }
-        if wanted.contains(where: { $0.index != nil }) { try await cluster.records(record.placement.schema).completeClaims() }
+        if wanted.contains(where: { $0.index != nil }) {
+          try await cluster.records(record.placement.schema).completeClaims()
+        }
       }
       let deadline: Int64 = try await cluster.serverTime(until: end) + Self.tokenMilliseconds
       commit.records[number].token = ClaimToken(bucket: record.bucket, deadline: deadline, random: cluster.random())
       commit.records[number].taken = wanted
       requests += wanted.map { (number, $0) }
     }
-    let results: [Claiming] = try await requests.concurrentMap { [self] in try await take($0.claim, for: commit.records[$0.number]) }
+    let results: [Claiming] = try await requests.concurrentMap { [self] in
+      try await take($0.claim, for: commit.records[$0.number])
+    }
     for (request, result) in zip(requests, results) {
       guard case .held(let other, let bucket) = result else { continue }
       let (number, claim): (Int, Claim) = request
@@ -154,7 +163,9 @@ struct RecordCommit {
       if write.mode == .new, try await cluster.records(record.placement.schema).find(record.key, until: end) != nil {
         throw IDIsTaken(key: record.key)
       }
-      throw Duplicate(key: record.key, value: UniqueValue(claim, record.placement), holder: Duplicate.Holder(key: other, bucket: bucket))
+      throw Duplicate(
+        key: record.key, value: UniqueValue(claim, record.placement),
+        holder: Duplicate.Holder(key: other, bucket: bucket))
     }
   }
 
@@ -170,24 +181,32 @@ struct RecordCommit {
       if reply.status == "taken" { return .held(record.key, bucket: home) }
       expected = reply[0].bytes.flatMap { $0.isEmpty ? nil : ClaimToken($0.array) }
       if reply.status == "done" || expected == token { return .taken }
-      if let expected, let other: [UInt8] = try await holder(of: claim, expected, placement, isIndexing: write.mode == .index) {
+      if let expected,
+        let other: [UInt8] = try await holder(of: claim, expected, placement, isIndexing: write.mode == .index)
+      {
         return .held(other, bucket: expected.bucket)
       }
     } while cluster.uptime < end
-    throw TernError(.conflict, "others have claimed the unique values of '\(printable(record.key))' during each attempt")
+    throw TernError(
+      .conflict, "others have claimed the unique values of '\(printable(record.key))' during each attempt")
   }
 
   /// The key of the record that holds a claim. Without one, the token is revoked.
   ///
   /// - Parameter isIndexing: the caller may be recovering that index, and so cannot wait for it
-  private func holder(of claim: Claim, _ token: ClaimToken, _ placement: RecordPlacement, isIndexing: Bool = false) async throws -> [UInt8]?
+  private func holder(of claim: Claim, _ token: ClaimToken, _ placement: RecordPlacement, isIndexing: Bool = false)
+    async throws -> [UInt8]?
   {
     guard let bucket: Int = token.bucket else { return nil }
     while true {
       let reply: BucketReply = try await cluster.runInBucket(
         placement.revoke(token, of: claim, in: bucket, needsSeal: !isIndexing), until: end)
-      guard reply.status == "unsealed" else { return reply.status == "held" ? placement.layout.prefix + (reply[0].bytes ?? "") : nil }
-      guard cluster.uptime < end else { throw TernError(.unavailable, "an index of '\(placement.layout.name)' is lost again and again") }
+      guard reply.status == "unsealed" else {
+        return reply.status == "held" ? placement.layout.prefix + (reply[0].bytes ?? "") : nil
+      }
+      guard cluster.uptime < end else {
+        throw TernError(.unavailable, "an index of '\(placement.layout.name)' is lost again and again")
+      }
       try await cluster.records(placement.schema).complete([bucket])
     }
   }
@@ -206,13 +225,15 @@ extension TernError {
   var isPartial: Bool { serverCode == Self.partialCode }
 
   fileprivate static func partial(_ reason: String) -> TernError {
-    TernError(.outcomeUnknown, "UNCERTAIN the server refused a write, and the earlier ones stay: \(reason)", serverCode: partialCode)
+    TernError(
+      .outcomeUnknown, "UNCERTAIN the server refused a write, and the earlier ones stay: \(reason)",
+      serverCode: partialCode)
   }
 
   fileprivate static func evictsClaims(of record: PlacedRecord) -> TernError {
     TernError(
       .configuration,
-      "'\(printable(record.key))' is not written: the Redis Cluster may evict any key, and so cannot keep ids and indexes unique. "
-        + "Set its maxmemory-policy to noeviction")
+      "'\(printable(record.key))' is not written: the Redis Cluster may evict any key, and so cannot keep ids and "
+        + "indexes unique. Set its maxmemory-policy to noeviction")
   }
 }

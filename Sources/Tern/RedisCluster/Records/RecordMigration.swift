@@ -2,10 +2,11 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
-/// Moves records that have the keys of a node into their buckets, and indexes them. An earlier release has stored them so, as has the
-/// mirror of a node that did not know the collection.
+/// Moves records that have the keys of a node into their buckets, and indexes them. An earlier release has stored them
+/// so, as has the mirror of a node that did not know the collection.
 ///
-/// The layout key says that this is done. Until then it names the process that is at work, and expires if that one dies.
+/// The layout key says that this is done. Until then it names the process that is at work, and expires if that one
+/// dies.
 struct RecordMigration {
   private static let mark: String = "moving "
   private static let leaseMilliseconds: Int = 30_000
@@ -21,7 +22,11 @@ struct RecordMigration {
     do { return try await run(as: own) } catch {
       // Otherwise all processes would wait for the lease. A cancelled task cannot send anything.
       let lease: (key: [UInt8], token: ClaimToken) = (placement.layoutKey, ClaimToken(Array(own.utf8)))
-      if Task.isCancelled { OwnThreads.start { [cluster] in await cluster.release([lease]) } } else { await cluster.release([lease]) }
+      if Task.isCancelled {
+        OwnThreads.start { [cluster] in await cluster.release([lease]) }
+      } else {
+        await cluster.release([lease])
+      }
       throw error
     }
   }
@@ -38,7 +43,8 @@ struct RecordMigration {
         return true
       }
       if text != nil { try await cluster.pause(for: .milliseconds(20)) }
-      _ = try await ask(KeyspaceRequest("SET").value(key).value(own).word("NX").word("PX").value(Self.leaseMilliseconds))
+      _ = try await ask(
+        KeyspaceRequest("SET").value(key).value(own).word("NX").word("PX").value(Self.leaseMilliseconds))
     }
   }
 
@@ -50,8 +56,11 @@ struct RecordMigration {
   private func moveAll(as own: String) async throws -> Int {
     var count: Int = 0
     try await cluster.forEachPage(of: placement) { names in
-      guard try await ask(KeyspaceRequest("GETEX").value(key).word("PX").value(Self.leaseMilliseconds)).string == own else {
-        throw TernError(line: "\(NotLeading.indexing) another process moves the records of '\(placement.layout.name)' into their buckets")
+      guard try await ask(KeyspaceRequest("GETEX").value(key).word("PX").value(Self.leaseMilliseconds)).string == own
+      else {
+        throw TernError(
+          line:
+            "\(NotLeading.indexing) another process moves the records of '\(placement.layout.name)' into their buckets")
       }
       count += try await Array(Set(names)).concurrentMap { try await move($0) }.count { $0 }
     }
@@ -68,7 +77,9 @@ struct RecordMigration {
       [KeyspaceRequest("GET").value(Bytes(name)), KeyspaceRequest("PEXPIRETIME").value(Bytes(name))], cluster.table)
     batch.isTransaction = true
     let replies: [Reply?] = try await cluster.perform(batch).map { try? $0.get() }
-    guard let value: [UInt8] = replies.first??.bytes?.array, let expiry: Int = replies.last??.integer else { return false }
+    guard let value: [UInt8] = replies.first??.bytes?.array, let expiry: Int = replies.last??.integer else {
+      return false
+    }
     let record: PlacedRecord = value.withUnsafeBytes { placement.place(name, $0) }
     if record.error?.isForeign == true { return false }
     if let error: DocumentError = record.error, placement.isPartitioned {
@@ -85,11 +96,14 @@ struct RecordMigration {
   }
 
   private func apply(_ write: RecordWrite) async throws {
-    do { _ = try await RecordCommit.perform(SlotCommit(records: [write]), on: cluster, until: cluster.deadline()) } catch let error
+    do {
+      _ = try await RecordCommit.perform(SlotCommit(records: [write]), on: cluster, until: cluster.deadline())
+    } catch let error
       as TernError
       where error.isOutcomeUnknown
     {
-      throw TernError(.unavailable, "the records of '\(placement.layout.name)' could not be moved into their buckets: \(error)")
+      throw TernError(
+        .unavailable, "the records of '\(placement.layout.name)' could not be moved into their buckets: \(error)")
     }
   }
 }
@@ -99,7 +113,9 @@ extension RedisClusterKeyspace {
   nonisolated(nonsending) func forEachPage(
     of placement: RecordPlacement, _ body: nonisolated(nonsending) ([[UInt8]]) async throws -> Void
   ) async throws {
-    try await forEachPage(after: "", placement.layout.prefix) { try await body($0.filter { placement.id(of: $0) != nil }) }
+    try await forEachPage(after: "", placement.layout.prefix) {
+      try await body($0.filter { placement.id(of: $0) != nil })
+    }
   }
 
   /// Searches all servers for keys with a prefix.
@@ -112,7 +128,9 @@ extension RedisClusterKeyspace {
     let pattern: [UInt8] = Array(start.utf8) + escaped + "*".utf8
     var cursor: Bytes = "0"
     repeat {
-      let request: KeyspaceRequest = KeyspaceRequest("SCAN").value(cursor).word("MATCH").value(Bytes(pattern)).word("COUNT").value(2000)
+      let request: KeyspaceRequest = KeyspaceRequest("SCAN").value(cursor).word("MATCH").value(Bytes(pattern)).word(
+        "COUNT"
+      ).value(2000)
       let page: Reply = try await reply(to: request, until: deadline())
       try await body(page[1].elements?.compactMap { $0.bytes?.array } ?? [])
       cursor = page[0].bytes ?? "0"
@@ -124,7 +142,8 @@ extension RecordPlacement {
   func otherLayout(_ stored: String) -> TernError {
     TernError(
       .configuration,
-      "the records of '\(layout.name)' are stored \(stored), but this program has them \(layoutText). A partition key can only change "
-        + "on a node. If you have only renamed its property, set '\(printable(layoutKey))' to '\(layoutText)'")
+      "the records of '\(layout.name)' are stored \(stored), but this program has them \(layoutText). A partition "
+        + "key can only change on a node. If you have only renamed its property, set '\(printable(layoutKey))' to "
+        + "'\(layoutText)'")
   }
 }

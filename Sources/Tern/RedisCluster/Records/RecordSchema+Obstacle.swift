@@ -12,7 +12,11 @@ extension RecordSchema {
       let target = RecordPlacement(reference.targetSchema(), isRedisCluster: true)
       if own.isPartitioned, target.isPartitioned { continue }
       if !own.isSpread, !target.isSpread, HashSlot.of(own.indexKey(0)) == HashSlot.of(target.indexKey(0)) { continue }
-      return "a Redis Cluster cannot check the reference from '\(layout.name)' to '\(reference.target)': give both types a partition key"
+      return
+        """
+        a Redis Cluster cannot check the reference from '\(layout.name)' to '\(reference.target)': give both types \
+        a partition key
+        """
     }
     return nil
   }

@@ -26,7 +26,9 @@ struct UniqueValue: Hashable {
   var claimKey: [UInt8]? { head.first == UInt8(ascii: "c") ? Array(head.dropFirst()) : nil }
 
   /// The records of a bucket that have the value.
-  func holders(in bucket: Int, _ placement: RecordPlacement) -> RangeRead { RangeRead(head: head, .all, in: bucket, placement) }
+  func holders(in bucket: Int, _ placement: RecordPlacement) -> RangeRead {
+    RangeRead(head: head, .all, in: bucket, placement)
+  }
 
   static func all(of record: PlacedRecord) -> [UniqueValue] {
     record.heads.filter { $0.first == UInt8(ascii: "u") }.map { UniqueValue(head: $0, record.placement) }
@@ -47,6 +49,12 @@ struct Duplicate: Error {
 
   /// In the words of a node.
   var error: TernError {
-    TernError(line: "DUPLICATE '\(printable(key))' has the same \(value.index) as '\(printable(holder.key))', but the index is unique.")
+    TernError(
+      line:
+        """
+        DUPLICATE '\(printable(key))' has the same \(value.index) as '\(printable(holder.key))', but the index is \
+        unique.
+        """
+    )
   }
 }

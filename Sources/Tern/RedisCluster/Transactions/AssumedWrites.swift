@@ -4,8 +4,9 @@ internal import TernSharding
 
 /// The ids and unique values that a run has written without asking whether they are free.
 ///
-/// Asking would cost each insert a round trip and another run. So they are checked together: before a count, which would include both
-/// records, and when the run ends, even if it throws or has given the value up again. If one is taken, the next run gets `duplicate`.
+/// Asking would cost each insert a round trip and another run. So they are checked together: before a count, which
+/// would include both records, and when the run ends, even if it throws or has given the value up again. If one is
+/// taken, the next run gets `duplicate`.
 struct AssumedWrites {
   /// Where a record would be that makes the write fail, or that it replaces.
   enum Rival {
@@ -41,7 +42,8 @@ struct AssumedWrites {
 
   mutating func note(_ value: Value) {
     values.append(value)
-    uncounted[ObjectIdentifier(value.range.placement.schema), default: [:]][.uniqueValue(values.count)] = .value(value.range)
+    uncounted[ObjectIdentifier(value.range.placement.schema), default: [:]][.uniqueValue(values.count)] = .value(
+      value.range)
   }
 
   /// The rivals of a collection's writes since the last call.
@@ -53,14 +55,19 @@ struct AssumedWrites {
   mutating func noteHolders(among copies: SlotCopies, _ placement: RecordPlacement) {
     guard schemasWithHolders.insert(ObjectIdentifier(placement.schema)).inserted else { return }
     for (place, state) in copies.states where placement.id(of: place.key) != nil {
-      guard let record: PlacedRecord = state.string?.withUnsafeBytes({ placement.place(place.key, $0) }) else { continue }
-      for value in UniqueValue.all(of: record) { holders[value] = Duplicate.Holder(key: record.key, bucket: record.bucket) }
+      guard let record: PlacedRecord = state.string?.withUnsafeBytes({ placement.place(place.key, $0) }) else {
+        continue
+      }
+      for value in UniqueValue.all(of: record) {
+        holders[value] = Duplicate.Holder(key: record.key, bucket: record.bucket)
+      }
     }
   }
 }
 
 extension AssumedWrites.Value {
-  /// The record of another bucket that has the value. Unlike `RecordCommit`, this does not disturb a write that is under way.
+  /// The record of another bucket that has the value. Unlike `RecordCommit`, this does not disturb a write that is
+  /// under way.
   func holderElsewhere(on cluster: RedisClusterKeyspace, until end: Duration) async throws -> Duplicate.Holder? {
     guard let claim: [UInt8] = value.claimKey else { return nil }
     let token: Bytes? = try await cluster.reply(to: KeyspaceRequest("GET").value(Bytes(claim)), until: end).bytes
@@ -68,7 +75,9 @@ extension AssumedWrites.Value {
     var question = SlotCommit()
     question.isQuestion = true
     question.ranges = [(value.holders(in: bucket, range.placement), [])]
-    guard case .changed(let reading) = try await RecordCommit.perform(question, on: cluster, until: end) else { return nil }
+    guard case .changed(let reading) = try await RecordCommit.perform(question, on: cluster, until: end) else {
+      return nil
+    }
     return reading.records.first { !$0.state.bytes.isEmpty }.map { Duplicate.Holder(key: $0.key, bucket: bucket) }
   }
 }

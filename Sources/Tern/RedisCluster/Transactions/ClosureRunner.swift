@@ -25,10 +25,13 @@ struct RunRecord {
   }
 
   /// Whether it has left a value of its own at a record's key.
-  func hasWritten(_ key: Bytes) -> Bool { coverage.isIncomplete ? coverage.overwritten.contains(key) : changed[key.array]?.string != nil }
+  func hasWritten(_ key: Bytes) -> Bool {
+    coverage.isIncomplete ? coverage.overwritten.contains(key) : changed[key.array]?.string != nil
+  }
 }
 
-/// Runs closures and commands of the program for a store that cannot run Swift: on copies of their keys, in this process.
+/// Runs closures and commands of the program for a store that cannot run Swift: on copies of their keys, in this
+/// process.
 final class ClosureRunner: Sendable {
   struct Run<Value> {
     let result: Result<Value, any Error>
@@ -54,7 +57,9 @@ final class ClosureRunner: Sendable {
   }
 
   /// - Parameter now: the store's time, in milliseconds since 1970.
-  func run<Value>(_ coverage: CopyCoverage, now: Int64, isRedisCluster: Bool, _ body: (borrowing Writer) throws -> Value) throws
+  func run<Value>(
+    _ coverage: CopyCoverage, now: Int64, isRedisCluster: Bool, _ body: (borrowing Writer) throws -> Value
+  ) throws
     -> Run<Value>
   {
     let scratch = try idle.withLock { $0.popLast() } ?? make(now)
@@ -64,7 +69,9 @@ final class ClosureRunner: Sendable {
     let watch = KeyWatch(coverage)
     watch.isRedisCluster = isRedisCluster
     let result = Result {
-      try core.transact(writes: true, isUndoable: true, now: now) { engine in try body(try Writer(engine, 0, coder: coder, watch: watch)) }
+      try core.transact(writes: true, isUndoable: true, now: now) { engine in
+        try body(try Writer(engine, 0, coder: coder, watch: watch))
+      }
     }
     var record = RunRecord(watch: watch, coverage: coverage)
     try Self.collectEffects(of: &record, in: scratch)
@@ -95,7 +102,9 @@ final class ClosureRunner: Sendable {
     }
   }
 
-  private static func load(_ state: SlotCommit.State, at place: SlotCommit.Place, into core: NodeCore, now: Int64) throws(CommandError) {
+  private static func load(_ state: SlotCommit.State, at place: SlotCommit.Place, into core: NodeCore, now: Int64)
+    throws(CommandError)
+  {
     guard let string: [UInt8] = state.string else {
       return try core.restore(place.key, Array(state.bytes.dropFirst()), expiry: max(0, state.expiry), now: now)
     }
@@ -106,7 +115,8 @@ final class ClosureRunner: Sendable {
   }
 
   private static func collectEffects(of run: inout RunRecord, in scratch: Scratch) throws {
-    guard !run.coverage.isIncomplete, case .bytes(let bytes, _, _) = scratch.core.readFeed(scratch.feed, limit: .max) else { return }
+    guard !run.coverage.isIncomplete, case .bytes(let bytes, _, _) = scratch.core.readFeed(scratch.feed, limit: .max)
+    else { return }
     let database: TernEngine.Database = scratch.core.engine.database(0)
     var reader = EffectReader(scratch.core.engine.table, from: 0, database: 0)
     reader.includesMessages = true
@@ -147,13 +157,16 @@ final class ClosureRunner: Sendable {
         commands.add([Array("DEL".utf8), key.name])
         continue
       }
-      do { try copier.copy(key.name, entry, into: &commands) } catch { throw TernError(.other, "\(key) cannot be written: \(error)") }
+      do { try copier.copy(key.name, entry, into: &commands) } catch {
+        throw TernError(.other, "\(key) cannot be written: \(error)")
+      }
     }
     return commands.bytes
   }
 
   private func make(_ now: Int64) throws(TernError) -> Scratch {
-    let core: NodeCore = modules.scratchCore(random: SystemRandomNumberGenerator(), now: now, clock: HostClock.system.monotonicReader)
+    let core: NodeCore = modules.scratchCore(
+      random: SystemRandomNumberGenerator(), now: now, clock: HostClock.system.monotonicReader)
     core.program.types = types
     guard let feed = core.openFeed(from: nil, now: now) else { throw TernError(.other, "there is no log") }
     return Scratch(core: core, feed: feed.id)

@@ -4,10 +4,10 @@ internal import TernSharding
 
 /// The attempts at one closure on a Redis Cluster.
 ///
-/// The closure runs in this process, on copies of its keys from one moment. When it needs another key or a query's records, the run ends
-/// (`CopyCoverage`), and one script reads all that it has used so far. After a complete run, the same script applies the effects if all
-/// that the closure has seen is unchanged, and otherwise returns the present values. So a closure takes a round trip for each key that
-/// it reads, and one for its writes.
+/// The closure runs in this process, on copies of its keys from one moment. When it needs another key or a query's
+/// records, the run ends (`CopyCoverage`), and one script reads all that it has used so far. After a complete run, the
+/// same script applies the effects if all that the closure has seen is unchanged, and otherwise returns the present
+/// values. So a closure takes a round trip for each key that it reads, and one for its writes.
 struct ClusterTransaction {
   private typealias Place = SlotCommit.Place
 
@@ -52,7 +52,9 @@ struct ClusterTransaction {
     }
   }
 
-  private nonisolated(nonsending) mutating func run<Value>(after lost: inout LostOnceCommit?, _ body: (borrowing Writer) throws -> Value)
+  private nonisolated(nonsending) mutating func run<Value>(
+    after lost: inout LostOnceCommit?, _ body: (borrowing Writer) throws -> Value
+  )
     async throws -> Value
   {
     defer { if let turn { cluster.turns.end(turn, for: holder) } }
@@ -77,7 +79,8 @@ struct ClusterTransaction {
     }
   }
 
-  /// For a closure that stores its result with its effects, and returns that if it runs again. So it is repeated after a lost reply.
+  /// For a closure that stores its result with its effects, and returns that if it runs again. So it is repeated after
+  /// a lost reply.
   static nonisolated(nonsending) func performOnce<Value>(
     on cluster: RedisClusterKeyspace, within limit: Duration? = nil, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
@@ -88,8 +91,11 @@ struct ClusterTransaction {
       do {
         return try await perform(on: cluster, within: end - cluster.uptime, after: &lost, body)
       } catch is LostOnceCommit.Inconclusive {
-        throw TernError.uncertain("the reply was lost, and the result stored for the id may have expired or been evicted")
-      } catch let error as TernError where error.code == .outcomeUnknown && !error.isPartial && cluster.uptime < end && !Task.isCancelled {
+        throw TernError.uncertain(
+          "the reply was lost, and the result stored for the id may have expired or been evicted")
+      } catch let error as TernError
+        where error.code == .outcomeUnknown && !error.isPartial && cluster.uptime < end && !Task.isCancelled
+      {
         doubt = error
       } catch let error as TernError where error.code == .unavailable || cluster.uptime >= end {
         throw doubt ?? error
@@ -118,7 +124,9 @@ struct ClusterTransaction {
       copies.replace(by: found, isFresh: true)
       return false
     }
-    let hasUnreadRecord: Bool = run.watch.keys.contains { (locations.buckets[$0] ?? nil) != nil && copies.states[Place($0.array)] == nil }
+    let hasUnreadRecord: Bool = run.watch.keys.contains {
+      (locations.buckets[$0] ?? nil) != nil && copies.states[Place($0.array)] == nil
+    }
     let isQuestion: Bool = run.coverage.isIncomplete || hasUnreadRecord || readAhead.wantsCollections
     let attempt: SlotAttempt = try SlotAttempt(run, copies, locations, isQuestion: isQuestion, on: cluster)
     if turn == nil, let slot: Int = attempt.slot {
@@ -142,7 +150,9 @@ struct ClusterTransaction {
       let claimed: Set<UniqueValue> = Set(attempt.commit.records.flatMap { UniqueValue.all(of: $0.record) })
       if try await findsHolders(of: run.coverage.writes.values.filter { !claimed.contains($0.value) }) { return false }
     }
-    if !isQuestion, !attempt.commit.hasCommands, attempt.commit.records.isEmpty, attempt.isConfirmed(by: run.coverage) { return true }
+    if !isQuestion, !attempt.commit.hasCommands, attempt.commit.records.isEmpty, attempt.isConfirmed(by: run.coverage) {
+      return true
+    }
     return try await send(attempt, of: run)
   }
 
@@ -150,8 +160,8 @@ struct ClusterTransaction {
   private nonisolated(nonsending) mutating func openCollections(of run: RunRecord) async throws -> Bool {
     var lacked: Bool = false
     copies.indexed += run.coverage.queried
-    for schema in run.watch.records.values.map(\.schema) + run.coverage.queried where locations.collections[ObjectIdentifier(schema)] == nil
-    {
+    for schema in run.watch.records.values.map(\.schema) + run.coverage.queried
+    where locations.collections[ObjectIdentifier(schema)] == nil {
       let records: ClusterRecords = try await cluster.records(schema)
       locations.collections[ObjectIdentifier(schema)] = records
       if let versions: RecordVersions = (schema as? any NamedSchema)?.versions, versions.isReversible,
@@ -169,14 +179,17 @@ struct ClusterTransaction {
 
   /// Notices that the closure asks for other things than in its last run, although its data are the same.
   private mutating func findsVariation(in run: RunRecord) -> Bool {
-    guard let (earlier, difference) = exchange(&last, with: nil), difference != .conflict, run.coverage.isIncomplete else { return false }
+    guard let (earlier, difference) = exchange(&last, with: nil), difference != .conflict, run.coverage.isIncomplete
+    else { return false }
     let skipped: [NewNames.Position: [UInt8]] = run.skippedLacks(of: earlier)
     if !skipped.isEmpty { readAhead.closureVaries = true }
     guard difference <= .lackedRanges else { return false }
     for case .query(let number) in run.coverage.lacks.keys where number < earlier.coverage.queries.count {
       let old: [RangeRead] = earlier.coverage.queries[number]
       guard !run.coverage.queries.contains(old) else { continue }
-      if copies.windows.open(between: old, and: run.coverage.queries[number], limit: readAhead.recordsMax) { return true }
+      if copies.windows.open(between: old, and: run.coverage.queries[number], limit: readAhead.recordsMax) {
+        return true
+      }
     }
     return difference == .nothing && copies.newNames.learn(from: skipped, and: run.coverage.lacks)
   }
@@ -192,24 +205,29 @@ struct ClusterTransaction {
     return differs
   }
 
-  /// Throws if a record in another slot refers to a removed one. No such reference can be added, so this need not be part of the script.
-  private nonisolated(nonsending) mutating func searchElsewhere(_ searches: [CopyCoverage.ReferrerSearch]) async throws {
+  /// Throws if a record in another slot refers to a removed one. No such reference can be added, so this need not be
+  /// part of the script.
+  private nonisolated(nonsending) mutating func searchElsewhere(_ searches: [CopyCoverage.ReferrerSearch]) async throws
+  {
     var rest: [CopyCoverage.ReferrerSearch] = searches
     while let first: CopyCoverage.ReferrerSearch = rest.first {
       let ranges: [RangeRead] = rest.map(\.range).filter { $0.indexKey == first.range.indexKey }
       rest.removeAll { $0.range.indexKey == first.range.indexKey }
       let records: ClusterRecords = try await cluster.records(first.range.placement.schema)
       let others: [Int] = records.placement.buckets.filter { !first.isNear || $0 != first.range.bucket }
-      let readings: [ClusterRecords.Reading] = try await records.read(ranges.compactMap(\.source), .records, limit: 1, in: others)
+      let readings: [ClusterRecords.Reading] = try await records.read(
+        ranges.compactMap(\.source), .records, limit: 1, in: others)
       if let referrer = readings.flatMap(\.results).flatMap(\.pairs).first(where: { $0.value != nil }) {
         let key: String = printable(records.placement.key(inEntry: referrer.entry))
-        throw TernError(.severalSlots, "'\(key)' refers to a removed record from another slot of the Redis Cluster: change it first")
+        throw TernError(
+          .severalSlots, "'\(key)' refers to a removed record from another slot of the Redis Cluster: change it first")
       }
       copies.searchedElsewhere.formUnion(ranges)
     }
   }
 
-  /// Returns whether one of these records has an id that the run has written. The next run skips a new id, and refuses one of its own.
+  /// Returns whether one of these records has an id that the run has written. The next run skips a new id, and refuses
+  /// one of its own.
   private mutating func noteRivals(among found: SlotCopies.States, of run: RunRecord) -> Bool {
     copies.taken.formUnion(found.keys.map(\.key))
     let rivals: [Bytes] = found.keys.map { Bytes($0.key) }.filter { key in
@@ -222,7 +240,9 @@ struct ClusterTransaction {
   /// Returns whether a record in another bucket has one of these values. The next run knows all such records.
   private nonisolated(nonsending) mutating func findsHolders(of values: [AssumedWrites.Value]) async throws -> Bool {
     let open: [AssumedWrites.Value] = values.filter { $0.value.claimKey != nil && copies.holders[$0.value] == nil }
-    for value in open { try await locations.collections[ObjectIdentifier(value.range.placement.schema)]?.completeClaims() }
+    for value in open {
+      try await locations.collections[ObjectIdentifier(value.range.placement.schema)]?.completeClaims()
+    }
     let holders: [Duplicate.Holder?] = try await open.concurrentMap { [cluster, end] in
       try await $0.holderElsewhere(on: cluster, until: end)
     }
@@ -249,7 +269,9 @@ struct ClusterTransaction {
   /// Returns whether the commit was applied.
   private nonisolated(nonsending) mutating func send(_ attempt: SlotAttempt, of run: RunRecord) async throws -> Bool {
     let unindexed: [(key: [UInt8], records: UnindexedRecords)] = attempt.commit.keys.compactMap { key in
-      locations.collection(of: Bytes(key), in: run.watch).map { (key, UnindexedRecords(cluster: cluster, placement: $0.placement)) }
+      locations.collection(of: Bytes(key), in: run.watch).map {
+        (key, UnindexedRecords(cluster: cluster, placement: $0.placement))
+      }
     }
     for (key, records) in unindexed {
       let onlyRemoves: Bool = attempt.commit.effects.allSatisfy { $0.first == Array("DEL".utf8) || !$0.contains(key) }
@@ -268,8 +290,10 @@ struct ClusterTransaction {
       return true
     case .taken(let key):
       // The id belongs to a record in another bucket, and so may those of the other new records.
-      let others: [[UInt8]] = attempt.commit.records.filter { $0.mode == .new && $0.record.key != key }.map(\.record.key)
-      let found: SlotCopies.States = try await locations.locate(([key] + others).map { Bytes($0) }, in: run.watch, until: end)
+      let others: [[UInt8]] = attempt.commit.records.filter { $0.mode == .new && $0.record.key != key }.map(
+        \.record.key)
+      let found: SlotCopies.States = try await locations.locate(
+        ([key] + others).map { Bytes($0) }, in: run.watch, until: end)
       isConflict = !noteRivals(among: found, of: run)
     case .duplicate(let duplicate):
       // The next run gets the error from its write, and can catch it.
@@ -281,7 +305,8 @@ struct ClusterTransaction {
       isConflict = difference == .conflict && !attempt.commit.isQuestion
       if !isConflict { readAhead.note(reading, for: attempt, of: run) }
       last = (run, difference)
-      copies.replace(by: states(in: reading, for: request, of: run), ranges: reading.ranges, buckets: reading.buckets, isFresh: true)
+      copies.replace(
+        by: states(in: reading, for: request, of: run), ranges: reading.ranges, buckets: reading.buckets, isFresh: true)
       now = reading.time
     }
     // A late task tries one commit before it lines up again, since its copies would be stale by its next turn.
@@ -294,23 +319,36 @@ struct ClusterTransaction {
   }
 
   private var timeout: TernError {
-    guard conflicts == 0 else { return TernError(.conflict, "the keys of the command changed during each of \(conflicts) attempts") }
+    guard conflicts == 0 else {
+      return TernError(.conflict, "the keys of the command changed during each of \(conflicts) attempts")
+    }
     let advice: String =
-      readAhead.isLong ? ": read many keys with mget or one query, and choose random values and dates before the closure" : ""
+      readAhead.isLong
+      ? ": read many keys with mget or one query, and choose random values and dates before the closure" : ""
     return TernError(
       .unavailable,
-      "the closure has not got all its keys in time, after \(readAhead.readingCount) round trips, and nothing was applied\(advice)")
+      """
+      the closure has not got all its keys in time, after \(readAhead.readingCount) round trips, and nothing was \
+      applied\(advice)
+      """
+    )
   }
 
   /// Also notes the buckets of the records.
-  private mutating func states(in reading: SlotReading, for attempt: SlotAttempt, of run: RunRecord) -> SlotCopies.States {
+  private mutating func states(in reading: SlotReading, for attempt: SlotAttempt, of run: RunRecord)
+    -> SlotCopies.States
+  {
     var states: SlotCopies.States = [:]
-    for key in run.watch.keys where locations.buckets[key] == .some(nil) { states[Place(key.array)] = .absent(Place(key.array)) }
+    for key in run.watch.keys where locations.buckets[key] == .some(nil) {
+      states[Place(key.array)] = .absent(Place(key.array))
+    }
     for (i, state) in zip(attempt.places.indices, reading.states) {
       let place: Place = attempt.places[i]
       states[place] = state
       guard !state.bytes.isEmpty, attempt.commit.seen[i].place != place else { continue }
-      if let bucket: Int = Bucket.split(attempt.commit.seen[i].place.key)?.bucket { locations.buckets[Bytes(place.key)] = bucket }
+      if let bucket: Int = Bucket.split(attempt.commit.seen[i].place.key)?.bucket {
+        locations.buckets[Bytes(place.key)] = bucket
+      }
     }
     for record in reading.records where !record.state.bytes.isEmpty {
       states[Place(record.key)] = record.state
@@ -323,6 +361,9 @@ struct ClusterTransaction {
 extension TernError {
   static let unnamedKeys: TernError = TernError(
     .severalSlots,
-    "on a Redis Cluster, a closure or a command can only use keys that it names: KEYS, SCAN, count and removeAll() need all keys"
+    """
+    on a Redis Cluster, a closure or a command can only use keys that it names: KEYS, SCAN, count and removeAll() \
+    need all keys
+    """
   )
 }

@@ -9,8 +9,8 @@ enum RowsNeeded: Sendable {
   case page(size: Int, after: RecordCursor?)
 }
 
-/// A query in a closure on a Redis Cluster. It needs copies of the records in its ranges of one bucket's index, and then runs on the
-/// indexes of these copies as it would on a node. So it also sees what the closure has written.
+/// A query in a closure on a Redis Cluster. It needs copies of the records in its ranges of one bucket's index, and
+/// then runs on the indexes of these copies as it would on a node. So it also sees what the closure has written.
 struct CopiedQuery<Value: Record> {
   let search: RecordSearch<Value>
   let placement: RecordPlacement
@@ -47,17 +47,23 @@ struct CopiedQuery<Value: Record> {
     while plan.isOrdered, batch < 1 << 20 {
       let cut: [CopyCoverage.CopiedRange] = try require(sources, .first(batch)).filter { $0.state.count >= batch }
       guard !cut.isEmpty else { return }
-      let ends: [[UInt8]] = cut.compactMap { part in part.range.source.flatMap { placement.sortKey(ofEntry: part.state.lastEntry, in: $0) }
+      let ends: [[UInt8]] = cut.compactMap { part in
+        part.range.source.flatMap { placement.sortKey(ofEntry: part.state.lastEntry, in: $0) }
       }
-      let rows: [SortedMatch] = SearchRun(search, after: after, in: try search.schema.indexes(in: db)).matches(limit: limit)
-      if rows.count >= limit, ends.count == cut.count, !ends.contains(where: { $0.precedes(rows[limit - 1].sortKey) }) { return }
+      let rows: [SortedMatch] = SearchRun(search, after: after, in: try search.schema.indexes(in: db)).matches(
+        limit: limit)
+      if rows.count >= limit, ends.count == cut.count, !ends.contains(where: { $0.precedes(rows[limit - 1].sortKey) }) {
+        return
+      }
       batch = max(16, batch * 4)
     }
     _ = try require(sources, .all)
   }
 
   /// Also needs the records that cannot be read, any of which may match.
-  private func require(_ sources: [Plan.Source], _ extent: RangeRead.Extent) throws(TernError) -> [CopyCoverage.CopiedRange] {
+  private func require(_ sources: [Plan.Source], _ extent: RangeRead.Extent) throws(TernError) -> [CopyCoverage
+    .CopiedRange]
+  {
     var ranges: [RangeRead] = []
     if let bucket {
       ranges = sources.map { RangeRead($0, extent, in: bucket, placement) }
@@ -68,7 +74,8 @@ struct CopiedQuery<Value: Record> {
   }
 }
 
-/// What a closure's records and queries mean for a Redis Cluster: the copies that it needs there, and on a node what `SlotCheck` finds.
+/// What a closure's records and queries mean for a Redis Cluster: the copies that it needs there, and on a node what
+/// `SlotCheck` finds.
 extension Reader {
   /// nil on a node that does not check slots.
   var slotWatch: KeyWatch? { direct.watch.flatMap { $0.purpose == .footprint ? nil : $0 } }
@@ -92,9 +99,13 @@ extension Reader {
     let placement = RecordPlacement(search.schema, isRedisCluster: watch.isRedisCluster)
     let buckets: [Int] = search.buckets(in: placement)
     guard buckets.count <= 1 else {
-      let remedy: String = placement.isPartitioned ? "name one value of its partition key" : "give its type a partition key"
+      let remedy: String =
+        placement.isPartitioned ? "name one value of its partition key" : "give its type a partition key"
       let reason: String =
-        "a query of '\(placement.layout.name)' in a closure or a command needs several slots of a Redis Cluster: \(remedy)"
+        """
+        a query of '\(placement.layout.name)' in a closure or a command needs several slots of a Redis Cluster: \
+        \(remedy)
+        """
       if watch.coverage != nil { throw TernError(.severalSlots, reason) }
       watch.note(obstacle: reason, isAboutSlots: true)
       return 0
@@ -103,14 +114,17 @@ extension Reader {
       for bucket in buckets { placement.indexKey(bucket).withUnsafeBytes { watch.note($0) } }
       return 0
     }
-    return try CopiedQuery(search: search, placement: placement, bucket: buckets.first, coverage: coverage).require(needed, in: self)
+    return try CopiedQuery(search: search, placement: placement, bucket: buckets.first, coverage: coverage).require(
+      needed, in: self)
   }
 
   /// The same for the records that a new or changed one refers to. A reference that stays the same is not checked.
   borrowing func coverTargets<Value>(of record: Value, old: Value?, _ schema: RecordSchema<Value>) throws {
     guard let watch: KeyWatch = slotWatch else { return }
     for reference in schema.references {
-      guard let key: Bytes = try reference.key(record), !reference.isSame(key, try old.flatMap(reference.key)) else { continue }
+      guard let key: Bytes = try reference.key(record), !reference.isSame(key, try old.flatMap(reference.key)) else {
+        continue
+      }
       if watch.isRedisCluster, let obstacle: String = schema.clusterObstacle {
         if watch.coverage != nil { throw TernError(.severalSlots, obstacle) }
         watch.note(obstacle: obstacle, isAboutSlots: true)
@@ -124,7 +138,9 @@ extension Reader {
   borrowing func cover<Value>(_ search: RecordSearch<Value>, referringTo target: RecordAddress) throws {
     guard let watch: KeyWatch = slotWatch else { return }
     guard let coverage: CopyCoverage = watch.coverage else {
-      if watch.isRedisCluster, let obstacle: String = search.schema.clusterObstacle { watch.note(obstacle: obstacle, isAboutSlots: true) }
+      if watch.isRedisCluster, let obstacle: String = search.schema.clusterObstacle {
+        watch.note(obstacle: obstacle, isAboutSlots: true)
+      }
       return
     }
     let placement = RecordPlacement(search.schema, isRedisCluster: watch.isRedisCluster)
@@ -140,7 +156,8 @@ extension Reader {
       coverage.referrerSearches.append(CopyCoverage.ReferrerSearch(range: range, isNear: bucket != nil))
       isSearched = false
     }
-    _ = try CopiedQuery(search: search, placement: placement, bucket: bucket, coverage: coverage).require(.all, in: self)
+    _ = try CopiedQuery(search: search, placement: placement, bucket: bucket, coverage: coverage).require(
+      .all, in: self)
     if !isSearched { throw coverage.stop(for: "the records that refer to '\(target.key)'") }
   }
 }

@@ -2,10 +2,11 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
-/// Stops a run of a closure when it needs something that its copies lack, so that it never gets a value that has not existed.
+/// Stops a run of a closure when it needs something that its copies lack, so that it never gets a value that has not
+/// existed.
 ///
-/// The closure is synchronous, and its thread must not wait for the network. So the call throws, the run is discarded whatever the closure
-/// does with the error, and the next run has the copy.
+/// The closure is synchronous, and its thread must not wait for the network. So the call throws, the run is discarded
+/// whatever the closure does with the error, and the next run has the copy.
 final class CopyCoverage {
   typealias CopiedRange = (range: RangeRead, state: RangeRead.State)
 
@@ -71,7 +72,8 @@ final class CopyCoverage {
     }
     let needed: [RangeRead] = parts.flatMap(\.windows) + parts.compactMap(\.rest)
     for range in needed where rangeStates[range] == nil {
-      let derived: RangeRead.State? = copies.ranges[range] == nil ? copies.buckets[range.indexKey]?.state(of: range) : nil
+      let derived: RangeRead.State? =
+        copies.ranges[range] == nil ? copies.buckets[range.indexKey]?.state(of: range) : nil
       if let derived { copiedCounts[range] = derived.count }
       use(range, derived ?? copies.ranges[range])
     }
@@ -90,12 +92,14 @@ final class CopyCoverage {
   /// What the run has found in one of its ranges; nil if it had no copy.
   func state(of range: RangeRead) -> RangeRead.State? { rangeStates[range] ?? nil }
 
-  /// Such a range must not be taken for empty: the query would find the copy, and the commit would succeed once its record is gone.
+  /// Such a range must not be taken for empty: the query would find the copy, and the commit would succeed once its
+  /// record is gone.
   private func hasCopies(in range: RangeRead) -> Bool {
     let placement: RecordPlacement = range.placement
     let known: BucketCopy =
       partialBuckets[range.indexKey]
-      ?? BucketCopy(copies.states.filter { placement.id(of: $0.key.key) != nil }.map { ($0.key.key, $0.value) }, placement)
+      ?? BucketCopy(
+        copies.states.filter { placement.id(of: $0.key.key) != nil }.map { ($0.key.key, $0.value) }, placement)
     partialBuckets[range.indexKey] = known
     return known.state(of: range).count > 0
   }
@@ -113,13 +117,15 @@ final class CopyCoverage {
     writes.note(AssumedWrites.Value(value: value, range: range))
   }
 
-  /// Throws while a record without a copy may have an id or a unique value that the run has written. A count would include both.
+  /// Throws while a record without a copy may have an id or a unique value that the run has written. A count would
+  /// include both.
   func requireRivals(in bucket: Int, _ placement: RecordPlacement) throws(TernError) {
     guard copies.buckets[placement.indexKey(bucket)] == nil else { return }
     var names: [NewNames.Position: [UInt8]] = [:]
     for (position, rival) in writes.takeUncounted(of: placement.schema) {
       switch rival {
-      case .id(let key): if overwritten.contains(key), copies.states[SlotCommit.Place(key.array)] == nil { names[position] = key.array }
+      case .id(let key):
+        if overwritten.contains(key), copies.states[SlotCommit.Place(key.array)] == nil { names[position] = key.array }
       case .value(let range): if copies.ranges[range] == nil { names[position] = range.name }
       }
     }
@@ -130,7 +136,9 @@ final class CopyCoverage {
   /// Discards the run.
   func stop(for subject: String, lacking names: [NewNames.Position: [UInt8]] = [:]) -> TernError {
     firstLacks = firstLacks ?? names
-    return TernError(.conflict, "the closure needs \(subject) from the Redis Cluster, and will run again: let this error leave the closure")
+    return TernError(
+      .conflict,
+      "the closure needs \(subject) from the Redis Cluster, and will run again: let this error leave the closure")
   }
 }
 

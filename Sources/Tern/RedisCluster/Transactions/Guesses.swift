@@ -1,8 +1,8 @@
 internal import Synchronization
 internal import TernSharding
 
-/// The short strings, such as counters, that earlier transactions of this process have left. If no other process has changed them, a
-/// closure needs no round trip to read them.
+/// The short strings, such as counters, that earlier transactions of this process have left. If no other process has
+/// changed them, a closure needs no round trip to read them.
 ///
 /// The values of one transaction stay together. Those of two transactions may never have existed at the same time.
 final class Guesses: Sendable {

@@ -1,7 +1,7 @@
 internal import TernSharding
 
-/// The commit of a `once:` call whose reply was lost. A missing `OnceRecord` shows that it was not applied, unless the record may have
-/// expired or been evicted.
+/// The commit of a `once:` call whose reply was lost. A missing `OnceRecord` shows that it was not applied, unless the
+/// record may have expired or been evicted.
 struct LostOnceCommit {
   /// The record is missing, and that proves nothing.
   struct Inconclusive: Error {}
@@ -12,7 +12,10 @@ struct LostOnceCommit {
 
   /// nil if the run has written no record.
   init?(_ run: RunRecord, serverTime: Int64, uptime: Duration) {
-    guard let (key, state) = run.changed.first(where: { $0.key.starts(with: OnceRecord.prefix.utf8) && $0.value.expiry > 0 }) else {
+    guard
+      let (key, state) = run.changed.first(where: { $0.key.starts(with: OnceRecord.prefix.utf8) && $0.value.expiry > 0 }
+      )
+    else {
       return nil
     }
     place = SlotCommit.Place(key)

@@ -1,7 +1,8 @@
 /// The places in a closure where each run asks for something else, such as a key with a UUID.
 ///
-/// Reading it would not help the next run. If there was nothing under the last name, the next one counts as absent too, and the commit
-/// checks that. A closure that only depends on its data never gets here: on the same data, it asks for the same names.
+/// Reading it would not help the next run. If there was nothing under the last name, the next one counts as absent too,
+/// and the commit checks that. A closure that only depends on its data never gets here: on the same data, it asks for
+/// the same names.
 struct NewNames {
   /// Counts from the start of the run.
   enum Position: Hashable {
@@ -14,7 +15,9 @@ struct NewNames {
   /// What the names at a position have in common. On other data, the closure may ask for something unrelated there.
   private var prefixes: [Position: [UInt8]] = [:]
 
-  func includes(_ name: [UInt8], at position: Position) -> Bool { prefixes[position].map { name.starts(with: $0) } ?? false }
+  func includes(_ name: [UInt8], at position: Position) -> Bool {
+    prefixes[position].map { name.starts(with: $0) } ?? false
+  }
 
   /// Compares two runs on the same data, and returns whether it has found a position.
   ///

@@ -4,8 +4,9 @@ internal import TernSharding
 
 /// Serves queries whose bounds differ from run to run, as those with `Date()` do.
 ///
-/// A *window* has all index entries that begin with the bytes which two such bounds share. It is copied whole, so the next bound may lie
-/// anywhere in it. The rest of the query's range is then the same in each run, and a count still does not copy it.
+/// A *window* has all index entries that begin with the bytes which two such bounds share. It is copied whole, so the
+/// next bound may lie anywhere in it. The rest of the query's range is then the same in each run, and a count still
+/// does not copy it.
 ///
 /// ```
 /// run 1   [-----------------------)
@@ -26,7 +27,8 @@ struct RangeWindows {
     let first: RangeRead? = window(at: range.bounds.lower, of: range)
     let last: RangeRead? = window(at: range.bounds.upper, of: range)
     guard first != nil || last != nil else { return ([], range) }
-    let rest = ByteRange(lower: first?.bounds.upper ?? range.bounds.lower, upper: last?.bounds.lower ?? range.bounds.upper)
+    let rest = ByteRange(
+      lower: first?.bounds.upper ?? range.bounds.lower, upper: last?.bounds.lower ?? range.bounds.upper)
     return ([first, last].compactMap { $0 }, rest.lower.precedes(rest.upper) ? range.with(rest, range.extent) : nil)
   }
 
@@ -39,7 +41,8 @@ struct RangeWindows {
       for (from, to) in [(old.bounds.lower, new.bounds.lower), (old.bounds.upper, new.bounds.upper)] where from != to {
         guard window(at: to, of: new) == nil else { continue }
         let prefix: [UInt8] = from.prefix(sharedWith: to)
-        // A closure with many such queries takes long, and the clock would leave the first windows before the last ones are open.
+        // A closure with many such queries takes long, and the clock would leave the first windows before the last ones
+        // are open.
         let margins: [Int] = windows.count < 4 ? [] : [2, 1]
         let isWide: Bool = margins.contains { add(prefix.dropLast($0), of: new, limit: Self.wideRecordsMax) }
         if isWide || add(prefix, of: new, limit: limit) { isOpened = true }
@@ -81,7 +84,8 @@ extension RangeRead {
   fileprivate var bounds: ByteRange { source?.range ?? .all }
 
   fileprivate func isInTree(of other: RangeRead) -> Bool {
-    source != nil && source?.tree == other.source?.tree && bucket == other.bucket && placement.schema === other.placement.schema
+    source != nil && source?.tree == other.source?.tree && bucket == other.bucket
+      && placement.schema === other.placement.schema
   }
 
   fileprivate func with(_ bounds: ByteRange, _ extent: Extent) -> RangeRead {

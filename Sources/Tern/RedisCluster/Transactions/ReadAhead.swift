@@ -2,11 +2,14 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
-/// Chooses what a transaction reads beyond the needs of its last run. The commit only depends on the part that the closure uses.
+/// Chooses what a transaction reads beyond the needs of its last run. The commit only depends on the part that the
+/// closure uses.
 ///
-/// - What earlier runs have needed is read again. A closure that walks a `Set` or a `Dictionary` has another order in each run.
-/// - A closure that reads records one by one would take quadratic time, since each ends a run. So after many runs, it gets all records
-///   that their collections have in the slot. That is tried ever more rarely, and its size is bounded by the work done so far.
+/// - What earlier runs have needed is read again. A closure that walks a `Set` or a `Dictionary` has another order in
+///   each run.
+/// - A closure that reads records one by one would take quadratic time, since each ends a run. So after many runs, it
+///   gets all records that their collections have in the slot. That is tried ever more rarely, and its size is bounded
+///   by the work done so far.
 struct ReadAhead {
   /// A round trip takes about as long as so many copies.
   private static let roundTripCost: Int = 16
@@ -52,7 +55,9 @@ struct ReadAhead {
   func extend(_ question: inout SlotAttempt, of run: RunRecord, _ locations: RecordLocations) {
     var collections: [RangeRead] = []
     if isLong, let slot: Int = question.slot {
-      let placements: [RecordPlacement] = locations.collections.values.map(\.placement).sorted { $0.layout.name < $1.layout.name }
+      let placements: [RecordPlacement] = locations.collections.values.map(\.placement).sorted {
+        $0.layout.name < $1.layout.name
+      }
       collections = placements.compactMap { allRecords(of: $0, inSlot: slot, for: run) }
     }
     question.alsoAsk(for: places, ranges + collections)
@@ -68,7 +73,8 @@ struct ReadAhead {
         + (ranges + run.coverage.ranges).count { $0.placement.schema === placement.schema }
     }
     guard isRepeated || wantsCollections && uses >= readingCount / 8 else { return nil }
-    let sizes: [Int] = run.coverage.copies.states.filter { $0.key.key.starts(with: placement.layout.prefix) }.map(\.value.bytes.count)
+    let sizes: [Int] = run.coverage.copies.states.filter { $0.key.key.starts(with: placement.layout.prefix) }.map(
+      \.value.bytes.count)
     let limit: Int = min(recordsMax, Self.bytesMax / (sizes.filter { $0 > 0 }.max() ?? 1024))
     return RangeRead(head: placement.head(tree: 0), .first(limit), in: bucket, placement)
   }

@@ -5,7 +5,8 @@ extension Reader {
   /// Whether an insert fails on this id without using the slot of the record that has it.
   borrowing func isTakenElsewhere(_ key: Bytes, _ schema: any PlacedSchema) throws(TernError) -> Bool {
     guard let watch: KeyWatch = slotWatch, schema.clusterLayout.partitionField != nil else { return false }
-    return watch.purpose == .copies ? watch.isTakenElsewhere(key) : try Reader(database.engine, 0, coder: coder).exists(key)
+    return watch.purpose == .copies
+      ? watch.isTakenElsewhere(key) : try Reader(database.engine, 0, coder: coder).exists(key)
   }
 
   /// Comes before each write of a record whose id the closure has chosen.
@@ -13,10 +14,12 @@ extension Reader {
     guard let watch: KeyWatch = slotWatch, let coverage: CopyCoverage = watch.coverage else { return }
     let key: Bytes = try schema.locate(schema.key(record.id), in: self).name
     if watch.isTakenElsewhere(key) { throw .partitionChanges(key) }
-    coverage.writes.note(id: key, partition: schema.partition(of: record), RecordPlacement(schema, isRedisCluster: watch.isRedisCluster))
+    coverage.writes.note(
+      id: key, partition: schema.partition(of: record), RecordPlacement(schema, isRedisCluster: watch.isRedisCluster))
   }
 
-  /// Throws within a closure on copies, as a node would, if another record is known to have one of this record's unique values.
+  /// Throws within a closure on copies, as a node would, if another record is known to have one of this record's unique
+  /// values.
   ///
   /// A run knows its copies and its own writes, so this needs no round trip. `AssumedWrites` covers the other records.
   borrowing func checkUniqueOnCopies(_ json: Bytes, at key: Bytes, _ schema: any PlacedSchema) throws {
@@ -28,13 +31,20 @@ extension Reader {
     for value in values {
       guard let holder: Duplicate.Holder = coverage.writes.holders[value], holder.key != record.key else { continue }
       // A holder in another slot cannot be read here. It has had the value during this call.
-      guard try holder.bucket != record.bucket || uniqueValues(at: Bytes(holder.key), placement).contains(value) else { continue }
+      guard try holder.bucket != record.bucket || uniqueValues(at: Bytes(holder.key), placement).contains(value) else {
+        continue
+      }
       // Duplicates that are older than their index stay.
-      if coverage.copies[SlotCommit.Place(record.key)].string != nil, try uniqueValues(at: key, placement).contains(value) { continue }
+      if coverage.copies[SlotCommit.Place(record.key)].string != nil,
+        try uniqueValues(at: key, placement).contains(value)
+      {
+        continue
+      }
       throw Duplicate(key: record.key, value: value, holder: holder).error
     }
     let writer = Duplicate.Holder(key: record.key, bucket: record.bucket)
-    for value in values where coverage.writes.holders.updateValue(writer, forKey: value) != writer && placement.isIndexed(record.key) {
+    for value in values
+    where coverage.writes.holders.updateValue(writer, forKey: value) != writer && placement.isIndexed(record.key) {
       coverage.assumeFree(value, for: record)
     }
   }

@@ -12,10 +12,14 @@ struct RecordLocations {
   }
 
   /// Looks for those of the keys that belong to partitioned collections. Returns the records that it has found.
-  nonisolated(nonsending) mutating func locate(_ keys: [Bytes], in watch: KeyWatch, until end: Duration) async throws -> SlotCopies.States {
+  nonisolated(nonsending) mutating func locate(_ keys: [Bytes], in watch: KeyWatch, until end: Duration) async throws
+    -> SlotCopies.States
+  {
     var wanted: [(key: Bytes, records: ClusterRecords)] = []
     for key in keys {
-      if let records: ClusterRecords = collection(of: key, in: watch), records.placement.isPartitioned { wanted.append((key, records)) }
+      if let records: ClusterRecords = collection(of: key, in: watch), records.placement.isPartitioned {
+        wanted.append((key, records))
+      }
     }
     let results: [ClusterRecords.Found?] = try await wanted.concurrentMap {
       try await $0.records.find($0.key.array, withExpiry: true, until: end)
@@ -23,7 +27,10 @@ struct RecordLocations {
     var states: SlotCopies.States = [:]
     for (key, found) in zip(wanted.map(\.key), results) {
       buckets[key] = .some(found?.bucket)
-      if let found { states[SlotCommit.Place(key.array)] = SlotCommit.State(bytes: Array("s".utf8) + found.value, expiry: found.expiry) }
+      if let found {
+        states[SlotCommit.Place(key.array)] = SlotCommit.State(
+          bytes: Array("s".utf8) + found.value, expiry: found.expiry)
+      }
     }
     return states
   }

@@ -22,7 +22,10 @@ struct SlotAttempt {
   private var names: [[UInt8]] = []
 
   /// - Parameter isQuestion: it only asks for the values that the run has used or lacked
-  init(_ run: RunRecord, _ copies: SlotCopies, _ locations: RecordLocations, isQuestion: Bool, on cluster: RedisClusterKeyspace)
+  init(
+    _ run: RunRecord, _ copies: SlotCopies, _ locations: RecordLocations, isQuestion: Bool,
+    on cluster: RedisClusterKeyspace
+  )
     throws(TernError)
   {
     commit.isQuestion = isQuestion
@@ -42,7 +45,9 @@ struct SlotAttempt {
 
   /// The error for keys in several slots.
   var conflict: TernError? {
-    guard commit.isForRedisCluster, let first: [UInt8] = names.first, case let slot = HashSlot.of(first) else { return nil }
+    guard commit.isForRedisCluster, let first: [UInt8] = names.first, case let slot = HashSlot.of(first) else {
+      return nil
+    }
     return names.first { HashSlot.of($0) != slot }.map { .severalSlots(first, $0) }
   }
 
@@ -74,7 +79,9 @@ struct SlotAttempt {
       found = max(found, copies.isFresh && copies.states[place] != nil ? .conflict : .other)
     }
     for (range, fingerprint) in commit.ranges where reading.ranges[range]?.fingerprint != fingerprint {
-      found = max(found, coverage.state(of: range) != nil ? .conflict : coverage.lackedRanges.contains(range) ? .lackedRanges : .other)
+      found = max(
+        found,
+        coverage.state(of: range) != nil ? .conflict : coverage.lackedRanges.contains(range) ? .lackedRanges : .other)
     }
     return found
   }
@@ -90,13 +97,19 @@ struct SlotAttempt {
       commit.seen.append((stored, .absent(place)))
     }
     let knownRanges: Set<RangeRead> = Set(commit.ranges.map(\.range))
-    for range in ranges where !knownRanges.contains(range) && isNear(range.indexKey) { commit.ranges.append((range, [])) }
+    for range in ranges where !knownRanges.contains(range) && isNear(range.indexKey) {
+      commit.ranges.append((range, []))
+    }
   }
 
-  private mutating func add(_ key: Bytes, of run: RunRecord, _ copies: SlotCopies, _ locations: RecordLocations) throws(TernError) {
+  private mutating func add(_ key: Bytes, of run: RunRecord, _ copies: SlotCopies, _ locations: RecordLocations)
+    throws(TernError)
+  {
     var name: [UInt8] = key.array
     let new: SlotCommit.State? = commit.isQuestion ? nil : run.changed[key.array]
-    if let placement: RecordPlacement = locations.collection(of: key, in: run.watch)?.placement, run.watch.isIndexed(key) {
+    if let placement: RecordPlacement = locations.collection(of: key, in: run.watch)?.placement,
+      run.watch.isIndexed(key)
+    {
       let record: PlacedRecord? = new?.string?.withUnsafeBytes { placement.place(key.array, $0) }
       let former: Int? = placement.isPartitioned ? locations.buckets[key] ?? nil : placement.home(of: key.array)
       guard let bucket: Int = record?.bucket ?? former ?? run.coverage.writes.buckets[key] else { return }
@@ -107,7 +120,8 @@ struct SlotAttempt {
       name = placement.tag(bucket) + key.array
       if let record, let new {
         commit.records.append(
-          RecordWrite(record, existed ? .put : .new, new.string ?? [], expiry: new.expiry > 0 ? .at(new.expiry) : .never))
+          RecordWrite(
+            record, existed ? .put : .new, new.string ?? [], expiry: new.expiry > 0 ? .at(new.expiry) : .never))
       } else if new != nil {
         commit.records.append(RecordWrite(PlacedRecord(key.array, in: bucket, placement), .delete))
       }
@@ -121,7 +135,8 @@ struct SlotAttempt {
     }
   }
 
-  /// A record that was found nowhere must not appear in the closure's bucket. One that appears in another comes after this transaction.
+  /// A record that was found nowhere must not appear in the closure's bucket. One that appears in another comes after
+  /// this transaction.
   private mutating func guardAbsentRecords(of watch: KeyWatch, _ locations: RecordLocations) {
     guard let bucket: Int = slot.flatMap(Bucket.inSlot) else { return }
     let guarded: Set<SlotCommit.Place> = Set(places)

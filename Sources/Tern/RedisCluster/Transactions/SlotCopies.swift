@@ -29,8 +29,9 @@ struct SlotCopies {
   /// The keys that were found for ids with several spellings.
   var spellings: [IDSpellings: Bytes] = [:]
 
-  mutating func replace(by states: States, ranges: [RangeRead: RangeRead.State] = [:], buckets: [[UInt8]: BucketCopy] = [:], isFresh: Bool)
-  {
+  mutating func replace(
+    by states: States, ranges: [RangeRead: RangeRead.State] = [:], buckets: [[UInt8]: BucketCopy] = [:], isFresh: Bool
+  ) {
     self.states = states
     self.ranges = ranges
     self.isFresh = isFresh
@@ -65,7 +66,8 @@ struct SlotReading {
   let time: Int64
 
   init(_ reply: BucketReply, to commit: SlotCommit) throws(TernError) {
-    guard let places: [Reply] = reply[0].elements, let found: [Reply] = reply[1].elements, places.count == commit.seen.count,
+    guard let places: [Reply] = reply[0].elements, let found: [Reply] = reply[1].elements,
+      places.count == commit.seen.count,
       found.count == commit.ranges.count
     else { throw TernError(.other, "the server did not answer as expected") }
     states = places.map(Self.state)
@@ -73,8 +75,11 @@ struct SlotReading {
     for (range, answer) in zip(commit.ranges.map(\.range), found) {
       let rows: [Reply] = answer[2].elements ?? []
       ranges[range] = RangeRead.State(
-        fingerprint: answer[0].bytes?.array ?? [], count: answer[1].integer ?? 0, lastEntry: rows.last?[2].bytes?.array ?? [])
-      for row in rows { records.append((range.placement.key(inEntry: row[2].bytes?.array ?? []), range.bucket, Self.state(row))) }
+        fingerprint: answer[0].bytes?.array ?? [], count: answer[1].integer ?? 0,
+        lastEntry: rows.last?[2].bytes?.array ?? [])
+      for row in rows {
+        records.append((range.placement.key(inEntry: row[2].bytes?.array ?? []), range.bucket, Self.state(row)))
+      }
       guard range.isUnbounded, ranges[range].map(range.isCut) == false else { continue }
       buckets[range.indexKey] = BucketCopy(records.suffix(rows.count).map { ($0.key, $0.state) }, range.placement)
     }

@@ -1,4 +1,5 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line here.
+// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
+// here.
 
 import Tern
 
@@ -61,12 +62,16 @@ func optionsBitmaps() {
   let bitfieldsetblock = BITFIELD.SetBlock(encoding: "a", offset: 1, value: 1)
   let _ = (bitfieldsetblock.encoding as Bytes, bitfieldsetblock.offset as Int, bitfieldsetblock.value as Int)
   let bitfieldincrbyblock = BITFIELD.IncrbyBlock(encoding: "a", offset: 1, increment: 1)
-  let _ = (bitfieldincrbyblock.encoding as Bytes, bitfieldincrbyblock.offset as Int, bitfieldincrbyblock.increment as Int)
+  let _ = (
+    bitfieldincrbyblock.encoding as Bytes, bitfieldincrbyblock.offset as Int, bitfieldincrbyblock.increment as Int
+  )
   let _: [BITFIELD.WriteOperation] = [
     .setBlock(.init(encoding: "a", offset: 1, value: 1)), .incrbyBlock(.init(encoding: "a", offset: 1, increment: 1)),
   ]
   let bitfieldwrite = BITFIELD.Write(writeOperation: .setBlock(.init(encoding: "a", offset: 1, value: 1)))
-  let _ = (bitfieldwrite.overflowBlock as BITFIELD.OverflowBlock?, bitfieldwrite.writeOperation as BITFIELD.WriteOperation)
+  let _ = (
+    bitfieldwrite.overflowBlock as BITFIELD.OverflowBlock?, bitfieldwrite.writeOperation as BITFIELD.WriteOperation
+  )
   let _: [BITFIELD.Operation] = [
     .getBlock(.init(encoding: "a", offset: 1)),
     .write(.init(overflowBlock: .wrap, writeOperation: .setBlock(.init(encoding: "a", offset: 1, value: 1)))),

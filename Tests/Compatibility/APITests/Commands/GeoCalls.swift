@@ -1,4 +1,5 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line here.
+// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
+// here.
 
 import Tern
 
@@ -23,10 +24,12 @@ func readGeo(_ db: borrowing Reader) throws {
     "a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
     countBlock: .init(count: 1, any: true), order: .asc)
   let _: [GeoMatch] = try db.georadiusbymemberRo(
-    "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true, countBlock: .init(count: 1, any: true),
+    "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
+    countBlock: .init(count: 1, any: true),
     order: .asc)
   let _: [GeoMatch] = try db.geosearch(
-    "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)), order: .asc, countBlock: .init(count: 1, any: true),
+    "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)), order: .asc,
+    countBlock: .init(count: 1, any: true),
     withcoord: true, withdist: true, withhash: true)
 }
 
@@ -38,17 +41,21 @@ func writeGeo(_ db: borrowing Writer) throws {
     "a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
     countBlock: .init(count: 1, any: true), order: .asc)
   let _: [GeoMatch] = try db.georadiusbymemberRo(
-    "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true, countBlock: .init(count: 1, any: true),
+    "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
+    countBlock: .init(count: 1, any: true),
     order: .asc)
   let _: [GeoMatch] = try db.geosearch(
-    "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)), order: .asc, countBlock: .init(count: 1, any: true),
+    "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)), order: .asc,
+    countBlock: .init(count: 1, any: true),
     withcoord: true, withdist: true, withhash: true)
-  let _: Int = try db.geoadd("a", condition: .nx, change: true, data: [.init(longitude: 1.5, latitude: 1.5, member: "a")])
+  let _: Int = try db.geoadd(
+    "a", condition: .nx, change: true, data: [.init(longitude: 1.5, latitude: 1.5, member: "a")])
   let _: FoundOrStored<GeoMatch> = try db.georadius(
     "a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
     countBlock: .init(count: 1, any: true), order: .asc, store: .storekey("b"))
   let _: FoundOrStored<GeoMatch> = try db.georadiusbymember(
-    "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true, countBlock: .init(count: 1, any: true),
+    "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
+    countBlock: .init(count: 1, any: true),
     order: .asc, store: .storekey("b"))
   let _: Int = try db.geosearchstore(
     destination: "a", source: "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)), order: .asc,
@@ -56,7 +63,8 @@ func writeGeo(_ db: borrowing Writer) throws {
 }
 
 func leadGeo(_ leader: Leader) async throws {
-  let _: Int = try await leader.geoadd("a", condition: .nx, change: true, data: [.init(longitude: 1.5, latitude: 1.5, member: "a")])
+  let _: Int = try await leader.geoadd(
+    "a", condition: .nx, change: true, data: [.init(longitude: 1.5, latitude: 1.5, member: "a")])
   let _: Double? = try await leader.geodist("a", member1: "a", member2: "a")
   let _: [Bytes?] = try await leader.geohash("a", members: ["a"])
   let _: [GeoCoordinates?] = try await leader.geopos("a", members: ["a"])
@@ -65,13 +73,16 @@ func leadGeo(_ leader: Leader) async throws {
     countBlock: .init(count: 1, any: true), order: .asc, store: .storekey("b"))
   let _: [GeoMatch] = try await leader.georadiusRo("a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m)
   let _: FoundOrStored<GeoMatch> = try await leader.georadiusbymember(
-    "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true, countBlock: .init(count: 1, any: true),
+    "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
+    countBlock: .init(count: 1, any: true),
     order: .asc, store: .storekey("b"))
   let _: [GeoMatch] = try await leader.georadiusbymemberRo("a", member: "a", radius: 1.5, unit: .m)
   let _: [GeoMatch] = try await leader.geosearch(
-    "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)), order: .asc, countBlock: .init(count: 1, any: true),
+    "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)), order: .asc,
+    countBlock: .init(count: 1, any: true),
     withcoord: true, withdist: true, withhash: true)
-  let _: Int = try await leader.geosearchstore(destination: "a", source: "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)))
+  let _: Int = try await leader.geosearchstore(
+    destination: "a", source: "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)))
 }
 
 func declareGeo() {
@@ -80,9 +91,11 @@ func declareGeo() {
     "a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
     countBlock: .init(count: 1, any: true), order: .asc, store: .storekey("b"))
   let _: KeyspaceCommand<FoundOrStored<GeoMatch>> = .georadiusbymember(
-    "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true, countBlock: .init(count: 1, any: true),
+    "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
+    countBlock: .init(count: 1, any: true),
     order: .asc, store: .storekey("b"))
-  let _: KeyspaceCommand<Int> = .geoadd("a", condition: .nx, change: true, data: [.init(longitude: 1.5, latitude: 1.5, member: "a")])
+  let _: KeyspaceCommand<Int> = .geoadd(
+    "a", condition: .nx, change: true, data: [.init(longitude: 1.5, latitude: 1.5, member: "a")])
   let _: KeyspaceCommand<Int> = .geosearchstore(
     destination: "a", source: "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)), order: .asc,
     countBlock: .init(count: 1, any: true), storedist: true)
@@ -92,10 +105,12 @@ func declareGeo() {
     "a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
     countBlock: .init(count: 1, any: true), order: .asc)
   let _: KeyspaceCommand<[GeoMatch]> = .georadiusbymemberRo(
-    "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true, countBlock: .init(count: 1, any: true),
+    "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
+    countBlock: .init(count: 1, any: true),
     order: .asc)
   let _: KeyspaceCommand<[GeoMatch]> = .geosearch(
-    "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)), order: .asc, countBlock: .init(count: 1, any: true),
+    "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)), order: .asc,
+    countBlock: .init(count: 1, any: true),
     withcoord: true, withdist: true, withhash: true)
 }
 
@@ -144,7 +159,9 @@ func optionsGeo1() {
 
 func optionsGeo2() {
   let geosearchstorebox = GEOSEARCHSTORE.Box(width: 1.5, height: 1.5, unit: .m)
-  let _ = (geosearchstorebox.width as Double, geosearchstorebox.height as Double, geosearchstorebox.unit as GEOSEARCHSTORE.Unit)
+  let _ = (
+    geosearchstorebox.width as Double, geosearchstorebox.height as Double, geosearchstorebox.unit as GEOSEARCHSTORE.Unit
+  )
   let _: [GEOSEARCHSTORE.By] = [.circle(.init(radius: 1.5, unit: .m)), .box(.init(width: 1.5, height: 1.5, unit: .m))]
   let _: [GEOSEARCHSTORE.Order] = [.asc, .desc]
   let geosearchstorecountblock = GEOSEARCHSTORE.CountBlock(count: 1)

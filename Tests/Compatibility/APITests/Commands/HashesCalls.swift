@@ -1,4 +1,5 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line here.
+// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
+// here.
 
 import Foundation
 import Tern
@@ -80,7 +81,8 @@ func writeHashes(_ db: borrowing Writer) throws {
   let _: [Int] = try db.hpexpire("a", milliseconds: 1, condition: .nx, fields: ["a"])
   let _: [Int] = try db.hpexpireat("a", unixTimeMilliseconds: date, condition: .nx, fields: ["a"])
   let _: Int = try db.hset("a", data: [.init(field: "a", value: "a")])
-  let _: Int = try db.hsetex("a", fieldsCondition: .fnx, expiration: .seconds(1), fieldsData: [.init(field: "a", value: "a")])
+  let _: Int = try db.hsetex(
+    "a", fieldsCondition: .fnx, expiration: .seconds(1), fieldsData: [.init(field: "a", value: "a")])
   let _: Int = try db.hsetnx("a", field: "a", value: "a")
 }
 
@@ -124,7 +126,8 @@ func declareHashes() {
   let _: KeyspaceCommand<Int> = .hincrby("a", field: "a", increment: 1)
   let _: KeyspaceCommand<Int> = .hlen("a")
   let _: KeyspaceCommand<Int> = .hset("a", data: [.init(field: "a", value: "a")])
-  let _: KeyspaceCommand<Int> = .hsetex("a", fieldsCondition: .fnx, expiration: .seconds(1), fieldsData: [.init(field: "a", value: "a")])
+  let _: KeyspaceCommand<Int> = .hsetex(
+    "a", fieldsCondition: .fnx, expiration: .seconds(1), fieldsData: [.init(field: "a", value: "a")])
   let _: KeyspaceCommand<Int> = .hsetnx("a", field: "a", value: "a")
   let _: KeyspaceCommand<Int> = .hstrlen("a", field: "a")
   let _: KeyspaceCommand<ScanPage<HashFields>> = .hscan("a", cursor: 1, pattern: "b", count: 1, novalues: true)
@@ -149,7 +152,9 @@ func declareHashes() {
 func optionsHashes() {
   let _: [HEXPIRE.Condition] = [.nx, .xx, .gt, .lt]
   let _: [HEXPIREAT.Condition] = [.nx, .xx, .gt, .lt]
-  let _: [HGETEX.Expiration] = [.seconds(1), .milliseconds(1), .unixTimeSeconds(date), .unixTimeMilliseconds(date), .persist]
+  let _: [HGETEX.Expiration] = [
+    .seconds(1), .milliseconds(1), .unixTimeSeconds(date), .unixTimeMilliseconds(date), .persist,
+  ]
   let hmsetdata = HMSET.Data(field: "a", value: "a")
   let _ = (hmsetdata.field as Bytes, hmsetdata.value as Bytes)
   let _: [HPEXPIRE.Condition] = [.nx, .xx, .gt, .lt]
@@ -159,7 +164,9 @@ func optionsHashes() {
   let hsetdata = HSET.Data(field: "a", value: "a")
   let _ = (hsetdata.field as Bytes, hsetdata.value as Bytes)
   let _: [HSETEX.FieldsCondition] = [.fnx, .fxx]
-  let _: [HSETEX.Expiration] = [.seconds(1), .milliseconds(1), .unixTimeSeconds(date), .unixTimeMilliseconds(date), .keepttl]
+  let _: [HSETEX.Expiration] = [
+    .seconds(1), .milliseconds(1), .unixTimeSeconds(date), .unixTimeMilliseconds(date), .keepttl,
+  ]
   let hsetexfieldsdata = HSETEX.FieldsData(field: "a", value: "a")
   let _ = (hsetexfieldsdata.field as Bytes, hsetexfieldsdata.value as Bytes)
 }

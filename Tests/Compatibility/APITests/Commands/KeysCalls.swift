@@ -1,4 +1,5 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line here.
+// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
+// here.
 
 import Foundation
 import Tern
@@ -50,7 +51,8 @@ func readKeys(_ db: borrowing Reader) throws {
   let _: Int = try db.pttl("a")
   let _: Bytes? = try db.randomkey()
   let _: ScanPage<[Bytes]> = try db.scan(cursor: 1, pattern: "b", count: 1, type: "b")
-  let _: [Bytes?] = try db.sortRo("a", byPattern: "b", limit: .init(offset: 1, count: 1), getPatterns: ["b"], order: .asc, sorting: true)
+  let _: [Bytes?] = try db.sortRo(
+    "a", byPattern: "b", limit: .init(offset: 1, count: 1), getPatterns: ["b"], order: .asc, sorting: true)
   let _: Int = try db.touch(keys: ["a"])
   let _: Int = try db.ttl("a")
   let _: Bytes = try db.type("a")
@@ -69,7 +71,8 @@ func writeKeys(_ db: borrowing Writer) throws {
   let _: Int = try db.pttl("a")
   let _: Bytes? = try db.randomkey()
   let _: ScanPage<[Bytes]> = try db.scan(cursor: 1, pattern: "b", count: 1, type: "b")
-  let _: [Bytes?] = try db.sortRo("a", byPattern: "b", limit: .init(offset: 1, count: 1), getPatterns: ["b"], order: .asc, sorting: true)
+  let _: [Bytes?] = try db.sortRo(
+    "a", byPattern: "b", limit: .init(offset: 1, count: 1), getPatterns: ["b"], order: .asc, sorting: true)
   let _: Int = try db.touch(keys: ["a"])
   let _: Int = try db.ttl("a")
   let _: Bytes = try db.type("a")
@@ -85,7 +88,8 @@ func writeKeys(_ db: borrowing Writer) throws {
   let _: Int = try db.renamenx("a", newkey: "a")
   try db.restore("a", ttl: 1, serializedValue: "a", replace: true, absttl: true, seconds: 1, frequency: 1)
   let _: FoundOrStored<Bytes?> = try db.sort(
-    "a", byPattern: "b", limit: .init(offset: 1, count: 1), getPatterns: ["b"], order: .asc, sorting: true, destination: "b")
+    "a", byPattern: "b", limit: .init(offset: 1, count: 1), getPatterns: ["b"], order: .asc, sorting: true,
+    destination: "b")
   let _: Int = try db.unlink(keys: ["a"])
 }
 
@@ -128,7 +132,8 @@ func declareKeys() {
   let _: KeyspaceCommand<Bytes?> = .objectEncoding("a")
   let _: KeyspaceCommand<Bytes?> = .randomkey()
   let _: KeyspaceCommand<FoundOrStored<Bytes?>> = .sort(
-    "a", byPattern: "b", limit: .init(offset: 1, count: 1), getPatterns: ["b"], order: .asc, sorting: true, destination: "b")
+    "a", byPattern: "b", limit: .init(offset: 1, count: 1), getPatterns: ["b"], order: .asc, sorting: true,
+    destination: "b")
   let _: KeyspaceCommand<Int> = .copy(source: "a", destination: "a", destinationDb: 1, replace: true)
   let _: KeyspaceCommand<Int> = .del(keys: ["a"])
   let _: KeyspaceCommand<Int> = .exists(keys: ["a"])
@@ -153,7 +158,8 @@ func declareKeys() {
   let _: KeyspaceCommand<Int?> = .objectRefcount("a")
   let _: KeyspaceCommand<ScanPage<[Bytes]>> = .scan(cursor: 1, pattern: "b", count: 1, type: "b")
   let _: KeyspaceCommand<Void> = .rename("a", newkey: "a")
-  let _: KeyspaceCommand<Void> = .restore("a", ttl: 1, serializedValue: "a", replace: true, absttl: true, seconds: 1, frequency: 1)
+  let _: KeyspaceCommand<Void> = .restore(
+    "a", ttl: 1, serializedValue: "a", replace: true, absttl: true, seconds: 1, frequency: 1)
   let _: KeyspaceCommand<[Bytes?]> = .sortRo(
     "a", byPattern: "b", limit: .init(offset: 1, count: 1), getPatterns: ["b"], order: .asc, sorting: true)
   let _: KeyspaceCommand<[Bytes]> = .keys(pattern: "a")

@@ -1,4 +1,5 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line here.
+// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
+// here.
 
 import Tern
 

@@ -1,4 +1,5 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line here.
+// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
+// here.
 
 import Tern
 
@@ -55,11 +56,13 @@ func readSortedSets(_ db: borrowing Reader) throws {
   let _: SortedSetMembers = try db.zrange(
     "a", start: "a", stop: "a", sortby: .byscore, rev: true, limit: .init(offset: 1, count: 1), withscores: true)
   let _: [Bytes] = try db.zrangebylex("a", min: "a", max: "a", limit: .init(offset: 1, count: 1))
-  let _: SortedSetMembers = try db.zrangebyscore("a", min: 1.5, max: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
+  let _: SortedSetMembers = try db.zrangebyscore(
+    "a", min: 1.5, max: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
   let _: MemberRank? = try db.zrank("a", member: "a", withscore: true)
   let _: SortedSetMembers = try db.zrevrange("a", start: 1, stop: 1, withscores: true)
   let _: [Bytes] = try db.zrevrangebylex("a", max: "a", min: "a", limit: .init(offset: 1, count: 1))
-  let _: SortedSetMembers = try db.zrevrangebyscore("a", max: 1.5, min: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
+  let _: SortedSetMembers = try db.zrevrangebyscore(
+    "a", max: 1.5, min: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
   let _: MemberRank? = try db.zrevrank("a", member: "a", withscore: true)
   let _:
     ScanPage<
@@ -81,11 +84,13 @@ func writeSortedSets(_ db: borrowing Writer) throws {
   let _: SortedSetMembers = try db.zrange(
     "a", start: "a", stop: "a", sortby: .byscore, rev: true, limit: .init(offset: 1, count: 1), withscores: true)
   let _: [Bytes] = try db.zrangebylex("a", min: "a", max: "a", limit: .init(offset: 1, count: 1))
-  let _: SortedSetMembers = try db.zrangebyscore("a", min: 1.5, max: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
+  let _: SortedSetMembers = try db.zrangebyscore(
+    "a", min: 1.5, max: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
   let _: MemberRank? = try db.zrank("a", member: "a", withscore: true)
   let _: SortedSetMembers = try db.zrevrange("a", start: 1, stop: 1, withscores: true)
   let _: [Bytes] = try db.zrevrangebylex("a", max: "a", min: "a", limit: .init(offset: 1, count: 1))
-  let _: SortedSetMembers = try db.zrevrangebyscore("a", max: 1.5, min: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
+  let _: SortedSetMembers = try db.zrevrangebyscore(
+    "a", max: 1.5, min: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
   let _: MemberRank? = try db.zrevrank("a", member: "a", withscore: true)
   let _:
     ScanPage<
@@ -104,7 +109,8 @@ func writeSortedSets(_ db: borrowing Writer) throws {
     >? = try db.zmpop(keys: ["a"], where: .min, count: 1)
   let _: [KeyspaceContent.Scored] = try db.zpopmax("a", count: 1)
   let _: [KeyspaceContent.Scored] = try db.zpopmin("a", count: 1)
-  let _: Int = try db.zrangestore(dst: "a", src: "a", min: "a", max: "a", sortby: .byscore, rev: true, limit: .init(offset: 1, count: 1))
+  let _: Int = try db.zrangestore(
+    dst: "a", src: "a", min: "a", max: "a", sortby: .byscore, rev: true, limit: .init(offset: 1, count: 1))
   let _: Int = try db.zrem("a", members: ["a"])
   let _: Int = try db.zremrangebylex("a", min: "a", max: "a")
   let _: Int = try db.zremrangebyrank("a", start: 1, stop: 1)
@@ -150,7 +156,8 @@ func leadSortedSets(_ leader: Leader) async throws {
   let _: Int = try await leader.zremrangebyscore("a", min: 1.5, max: 1.5)
   let _: SortedSetMembers = try await leader.zrevrange("a", start: 1, stop: 1, withscores: true)
   let _: [Bytes] = try await leader.zrevrangebylex("a", max: "a", min: "a")
-  let _: SortedSetMembers = try await leader.zrevrangebyscore("a", max: 1.5, min: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
+  let _: SortedSetMembers = try await leader.zrevrangebyscore(
+    "a", max: 1.5, min: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
   let _: MemberRank? = try await leader.zrevrank("a", member: "a")
   let _:
     ScanPage<
@@ -197,12 +204,14 @@ func declareSortedSets() {
   let _: KeyspaceCommand<SortedSetMembers> = .zrandmember("a", options: .init(count: 1, withscores: true))
   let _: KeyspaceCommand<SortedSetMembers> = .zrange(
     "a", start: "a", stop: "a", sortby: .byscore, rev: true, limit: .init(offset: 1, count: 1), withscores: true)
-  let _: KeyspaceCommand<SortedSetMembers> = .zrangebyscore("a", min: 1.5, max: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
+  let _: KeyspaceCommand<SortedSetMembers> = .zrangebyscore(
+    "a", min: 1.5, max: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
   let _:
     KeyspaceCommand<
       SortedSetMembers
     > = .zrevrange("a", start: 1, stop: 1, withscores: true)
-  let _: KeyspaceCommand<SortedSetMembers> = .zrevrangebyscore("a", max: 1.5, min: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
+  let _: KeyspaceCommand<SortedSetMembers> = .zrevrangebyscore(
+    "a", max: 1.5, min: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
   let _: KeyspaceCommand<SortedSetMembers> = .zunion(keys: ["a"], weights: [1], aggregate: .sum, withscores: true)
   let _: KeyspaceCommand<[Bytes]> = .zrangebylex("a", min: "a", max: "a", limit: .init(offset: 1, count: 1))
   let _: KeyspaceCommand<[Bytes]> = .zrevrangebylex("a", max: "a", min: "a", limit: .init(offset: 1, count: 1))

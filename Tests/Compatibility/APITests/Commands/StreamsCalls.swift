@@ -1,4 +1,5 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line here.
+// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
+// here.
 
 import Foundation
 import Tern
@@ -34,7 +35,8 @@ func readStreams(_ db: borrowing Reader) throws {
   let _: [StreamGroupInfo] = try db.xinfoGroups("a")
   let _: StreamInfo = try db.xinfoStream("a", fullBlock: .init(count: 1))
   let _: Int = try db.xlen("a")
-  let _: StreamPending = try db.xpending("a", group: "a", filters: .init(minIdleTime: 1, start: "a", end: "a", count: 1, consumer: "b"))
+  let _: StreamPending = try db.xpending(
+    "a", group: "a", filters: .init(minIdleTime: 1, start: "a", end: "a", count: 1, consumer: "b"))
   let _: [KeyspaceContent.Entry] = try db.xrange("a", start: "a", end: "a", count: 1)
   let _: [StreamEntries] = try db.xread(count: 1, streams: .init(keys: ["a"], ids: ["a"]))
   let _: [KeyspaceContent.Entry] = try db.xrevrange("a", end: "a", start: "a", count: 1)
@@ -45,17 +47,21 @@ func writeStreams(_ db: borrowing Writer) throws {
   let _: [StreamGroupInfo] = try db.xinfoGroups("a")
   let _: StreamInfo = try db.xinfoStream("a", fullBlock: .init(count: 1))
   let _: Int = try db.xlen("a")
-  let _: StreamPending = try db.xpending("a", group: "a", filters: .init(minIdleTime: 1, start: "a", end: "a", count: 1, consumer: "b"))
+  let _: StreamPending = try db.xpending(
+    "a", group: "a", filters: .init(minIdleTime: 1, start: "a", end: "a", count: 1, consumer: "b"))
   let _: [KeyspaceContent.Entry] = try db.xrange("a", start: "a", end: "a", count: 1)
   let _: [StreamEntries] = try db.xread(count: 1, streams: .init(keys: ["a"], ids: ["a"]))
   let _: [KeyspaceContent.Entry] = try db.xrevrange("a", end: "a", start: "a", count: 1)
   let _: Int = try db.xack("a", group: "a", ids: ["a"])
   let _: Bytes? = try db.xadd(
-    "a", nomkstream: true, trim: .init(strategy: .maxlen, operator: .equal, threshold: "a", count: 1), idSelector: .autoId,
+    "a", nomkstream: true, trim: .init(strategy: .maxlen, operator: .equal, threshold: "a", count: 1),
+    idSelector: .autoId,
     data: [.init(field: "a", value: "a")])
-  let _: AutoClaimed = try db.xautoclaim("a", group: "a", consumer: "a", minIdleTime: "a", start: "a", count: 1, justid: true)
+  let _: AutoClaimed = try db.xautoclaim(
+    "a", group: "a", consumer: "a", minIdleTime: "a", start: "a", count: 1, justid: true)
   let _: ClaimedEntries = try db.xclaim(
-    "a", group: "a", consumer: "a", minIdleTime: "a", ids: ["a"], ms: 1, unixTimeMilliseconds: date, count: 1, force: true, justid: true,
+    "a", group: "a", consumer: "a", minIdleTime: "a", ids: ["a"], ms: 1, unixTimeMilliseconds: date, count: 1,
+    force: true, justid: true,
     lastid: "b")
   let _: Int = try db.xdel("a", ids: ["a"])
   try db.xgroupCreate("a", group: "a", idSelector: .id("b"), mkstream: true, entriesread: 1)
@@ -72,13 +78,15 @@ func writeStreams(_ db: borrowing Writer) throws {
 func waitStreams(_ node: Node) async throws {
   let _: [StreamEntries] = try await node.xread(count: 1, milliseconds: 1, streams: .init(keys: ["a"], ids: ["a"]))
   let _: [StreamEntries] = try await node.xreadgroup(
-    groupBlock: .init(group: "a", consumer: "a"), count: 1, milliseconds: 1, noack: true, streams: .init(keys: ["a"], ids: ["a"]))
+    groupBlock: .init(group: "a", consumer: "a"), count: 1, milliseconds: 1, noack: true,
+    streams: .init(keys: ["a"], ids: ["a"]))
 }
 
 func leadStreams(_ leader: Leader) async throws {
   let _: Int = try await leader.xack("a", group: "a", ids: ["a"])
   let _: Bytes? = try await leader.xadd("a", idSelector: .autoId, data: [.init(field: "a", value: "a")])
-  let _: AutoClaimed = try await leader.xautoclaim("a", group: "a", consumer: "a", minIdleTime: "a", start: "a", count: 1, justid: true)
+  let _: AutoClaimed = try await leader.xautoclaim(
+    "a", group: "a", consumer: "a", minIdleTime: "a", start: "a", count: 1, justid: true)
   let _: ClaimedEntries = try await leader.xclaim("a", group: "a", consumer: "a", minIdleTime: "a", ids: ["a"])
   let _: Int = try await leader.xdel("a", ids: ["a"])
   try await leader.xgroupCreate("a", group: "a", idSelector: .id("b"))
@@ -102,12 +110,15 @@ func leadStreams(_ leader: Leader) async throws {
 }
 
 func declareStreams() {
-  let _: KeyspaceCommand<AutoClaimed> = .xautoclaim("a", group: "a", consumer: "a", minIdleTime: "a", start: "a", count: 1, justid: true)
+  let _: KeyspaceCommand<AutoClaimed> = .xautoclaim(
+    "a", group: "a", consumer: "a", minIdleTime: "a", start: "a", count: 1, justid: true)
   let _: KeyspaceCommand<Bytes?> = .xadd(
-    "a", nomkstream: true, trim: .init(strategy: .maxlen, operator: .equal, threshold: "a", count: 1), idSelector: .autoId,
+    "a", nomkstream: true, trim: .init(strategy: .maxlen, operator: .equal, threshold: "a", count: 1),
+    idSelector: .autoId,
     data: [.init(field: "a", value: "a")])
   let _: KeyspaceCommand<ClaimedEntries> = .xclaim(
-    "a", group: "a", consumer: "a", minIdleTime: "a", ids: ["a"], ms: 1, unixTimeMilliseconds: date, count: 1, force: true, justid: true,
+    "a", group: "a", consumer: "a", minIdleTime: "a", ids: ["a"], ms: 1, unixTimeMilliseconds: date, count: 1,
+    force: true, justid: true,
     lastid: "b")
   let _: KeyspaceCommand<Int> = .xack("a", group: "a", ids: ["a"])
   let _: KeyspaceCommand<Int> = .xdel("a", ids: ["a"])
@@ -137,7 +148,10 @@ func optionsStreams() {
   let _: [XADD.Strategy] = [.maxlen, .minid]
   let _: [XADD.Operator] = [.equal, .approximately]
   let xaddtrim = XADD.Trim(strategy: .maxlen, threshold: "a")
-  let _ = (xaddtrim.strategy as XADD.Strategy, xaddtrim.operator as XADD.Operator?, xaddtrim.threshold as Bytes, xaddtrim.count as Int?)
+  let _ = (
+    xaddtrim.strategy as XADD.Strategy, xaddtrim.operator as XADD.Operator?, xaddtrim.threshold as Bytes,
+    xaddtrim.count as Int?
+  )
   let _: [XADD.IdSelector] = [.autoId, .id("b")]
   let xadddata = XADD.Data(field: "a", value: "a")
   let _ = (xadddata.field as Bytes, xadddata.value as Bytes)
@@ -147,7 +161,8 @@ func optionsStreams() {
   let _ = (xinfostreamfullblock.count as Int?)
   let xpendingfilters = XPENDING.Filters(start: "a", end: "a", count: 1)
   let _ = (
-    xpendingfilters.minIdleTime as Int?, xpendingfilters.start as Bytes, xpendingfilters.end as Bytes, xpendingfilters.count as Int,
+    xpendingfilters.minIdleTime as Int?, xpendingfilters.start as Bytes, xpendingfilters.end as Bytes,
+    xpendingfilters.count as Int,
     xpendingfilters.consumer as Bytes?
   )
   let xreadstreams = XREAD.Streams(keys: ["a"], ids: ["a"])
@@ -160,6 +175,7 @@ func optionsStreams() {
   let _: [XTRIM.Operator] = [.equal, .approximately]
   let xtrimtrim = XTRIM.Trim(strategy: .maxlen, threshold: "a")
   let _ = (
-    xtrimtrim.strategy as XTRIM.Strategy, xtrimtrim.operator as XTRIM.Operator?, xtrimtrim.threshold as Bytes, xtrimtrim.count as Int?
+    xtrimtrim.strategy as XTRIM.Strategy, xtrimtrim.operator as XTRIM.Operator?, xtrimtrim.threshold as Bytes,
+    xtrimtrim.count as Int?
   )
 }

@@ -1,4 +1,5 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line here.
+// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
+// here.
 
 import Foundation
 import Tern
@@ -33,7 +34,8 @@ func runStrings(_ node: Node) throws {
 func readStrings(_ db: borrowing Reader) throws {
   let _: Bytes? = try db.get("a")
   let _: Bytes = try db.getrange("a", start: 1, end: 1)
-  let _: LongestCommonSubsequence = try db.lcs(key1: "a", key2: "a", len: true, idx: true, minMatchLen: 1, withmatchlen: true)
+  let _: LongestCommonSubsequence = try db.lcs(
+    key1: "a", key2: "a", len: true, idx: true, minMatchLen: 1, withmatchlen: true)
   let _: [Bytes?] = try db.mget(keys: ["a"])
   let _: Int = try db.strlen("a")
   let _: Bytes = try db.substr("a", start: 1, end: 1)
@@ -42,7 +44,8 @@ func readStrings(_ db: borrowing Reader) throws {
 func writeStrings(_ db: borrowing Writer) throws {
   let _: Bytes? = try db.get("a")
   let _: Bytes = try db.getrange("a", start: 1, end: 1)
-  let _: LongestCommonSubsequence = try db.lcs(key1: "a", key2: "a", len: true, idx: true, minMatchLen: 1, withmatchlen: true)
+  let _: LongestCommonSubsequence = try db.lcs(
+    key1: "a", key2: "a", len: true, idx: true, minMatchLen: 1, withmatchlen: true)
   let _: [Bytes?] = try db.mget(keys: ["a"])
   let _: Int = try db.strlen("a")
   let _: Bytes = try db.substr("a", start: 1, end: 1)
@@ -107,7 +110,8 @@ func declareStrings() {
   let _: KeyspaceCommand<Int> = .setnx("a", value: "a")
   let _: KeyspaceCommand<Int> = .setrange("a", offset: 1, value: "a")
   let _: KeyspaceCommand<Int> = .strlen("a")
-  let _: KeyspaceCommand<LongestCommonSubsequence> = .lcs(key1: "a", key2: "a", len: true, idx: true, minMatchLen: 1, withmatchlen: true)
+  let _: KeyspaceCommand<LongestCommonSubsequence> = .lcs(
+    key1: "a", key2: "a", len: true, idx: true, minMatchLen: 1, withmatchlen: true)
   let _: KeyspaceCommand<Void> = .mset(data: [.init(key: "a", value: "a")])
   let _: KeyspaceCommand<Void> = .psetex("a", milliseconds: 1, value: "a")
   let _: KeyspaceCommand<Void> = .setex("a", seconds: 1, value: "a")
@@ -115,11 +119,15 @@ func declareStrings() {
 }
 
 func optionsStrings() {
-  let _: [GETEX.Expiration] = [.seconds(1), .milliseconds(1), .unixTimeSeconds(date), .unixTimeMilliseconds(date), .persist]
+  let _: [GETEX.Expiration] = [
+    .seconds(1), .milliseconds(1), .unixTimeSeconds(date), .unixTimeMilliseconds(date), .persist,
+  ]
   let msetdata = MSET.Data(key: "a", value: "a")
   let _ = (msetdata.key as Bytes, msetdata.value as Bytes)
   let msetnxdata = MSETNX.Data(key: "a", value: "a")
   let _ = (msetnxdata.key as Bytes, msetnxdata.value as Bytes)
   let _: [SET.Condition] = [.nx, .xx]
-  let _: [SET.Expiration] = [.seconds(1), .milliseconds(1), .unixTimeSeconds(date), .unixTimeMilliseconds(date), .keepttl]
+  let _: [SET.Expiration] = [
+    .seconds(1), .milliseconds(1), .unixTimeSeconds(date), .unixTimeMilliseconds(date), .keepttl,
+  ]
 }

@@ -8,9 +8,9 @@ import FuzzTargets
   import Darwin
 #endif
 
-// tern-fuzz [INPUTS [SEED [FILE …]]]: tries that many inputs, made from the seed, optionally with the RDB files as further examples. Each
-// finding is printed with its seed; `tern-fuzz 1 SEED` repeats it. After a trap, the input is one of the thousand after the last printed
-// seed.
+// tern-fuzz [INPUTS [SEED [FILE …]]]: tries that many inputs, made from the seed, optionally with the RDB files as
+// further examples. Each finding is printed with its seed; `tern-fuzz 1 SEED` repeats it. After a trap, the input is
+// one of the thousand after the last printed seed.
 
 let arguments = CommandLine.arguments
 let count = arguments.count > 1 ? Int(arguments[1]) ?? 0 : 100_000
@@ -59,6 +59,6 @@ var usage = rusage()
   getrusage(RUSAGE_SELF, &usage)
 #endif
 say(
-  "\(count) inputs in \(Int(seconds() - started)) s, \(targets.accepted) taken as good, \(found) findings; the slowest took "
-    + "\(Int(slowest.seconds * 1000)) ms (seed \(slowest.seed)); at most \(usage.ru_maxrss / 1024) MB")
+  "\(count) inputs in \(Int(seconds() - started)) s, \(targets.accepted) taken as good, \(found) findings; the "
+    + "slowest took \(Int(slowest.seconds * 1000)) ms (seed \(slowest.seed)); at most \(usage.ru_maxrss / 1024) MB")
 exit(found == 0 ? 0 : 1)

@@ -9,7 +9,8 @@ package enum Corpus {
 
   private static func engine() -> Engine {
     Engine(
-      commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: 1), now: 1_700_000_000_000, monotonicNanoseconds: { 0 })
+      commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: 1), now: 1_700_000_000_000,
+      monotonicNanoseconds: { 0 })
   }
 
   package static func text(_ text: String) -> [UInt8] { Array(text.utf8) }
@@ -72,13 +73,15 @@ package enum Corpus {
     let time: [UInt8] = [0, 0x10, 0xA5, 0xD4, 0xE8, 0, 0, 0]
     var records: [[UInt8]] = [
       [1] + key + [2, 1, 97, 0xC0, 5], [2] + key + [2, 1, 97, 0xC0, 5], [4] + key + [1, 1, 97, 1, 98],
-      [3] + key + [3, 1, 97, 3, 49, 46, 53, 1, 98, 254, 1, 99, 255], [5] + key + [1, 1, 97, 0, 0, 0, 0, 0, 0, 0xF0, 0x3F],
+      [3] + key + [3, 1, 97, 3, 49, 46, 53, 1, 98, 254, 1, 99, 255],
+      [5] + key + [1, 1, 97, 0, 0, 0, 0, 0, 0, 0xF0, 0x3F],
       [9] + key + blob(zipmap), [10] + key + blob(zl), [11] + key + blob(intset), [13] + key + blob(zl),
       [14] + key + [2] + blob(zl) + blob(zl),
       [16] + key + blob(lp), [18] + key + [2, 2] + blob(lp) + [1] + blob(text("plain")), [20] + key + blob(lp),
       [12] + key + blob(ziplist([text("a"), text("1"), text("b"), text("2.5")])),
       [17] + key + blob(listpack([text("a"), text("1"), text("b"), text("2.5")])),
-      [25] + key + time + blob(listpack([text("f"), text("v"), text("1000000000000"), text("g"), text("w"), text("0")])),
+      [25] + key + time
+        + blob(listpack([text("f"), text("v"), text("1000000000000"), text("g"), text("w"), text("0")])),
       [24] + key + time + [2, 1, 1, 102, 1, 118, 0, 1, 103, 1, 119],
     ]
     let id: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 1]
@@ -110,7 +113,8 @@ package enum Corpus {
     for element in elements {
       var item = [0x80 | UInt8(element.count)] + element
       if let number = Int64(String(decoding: element, as: UTF8.self)) {
-        item = (0..<128).contains(number) ? [UInt8(number)] : [0xF4] + withUnsafeBytes(of: number.littleEndian) { Array($0) }
+        item =
+          (0..<128).contains(number) ? [UInt8(number)] : [0xF4] + withUnsafeBytes(of: number.littleEndian) { Array($0) }
       }
       body += item + [UInt8(item.count)]
     }
@@ -134,7 +138,8 @@ package enum Corpus {
       body += item
     }
     let total = UInt32(body.count + 11)
-    return withUnsafeBytes(of: total.littleEndian) { Array($0) } + withUnsafeBytes(of: UInt32(last).littleEndian) { Array($0) }
+    return withUnsafeBytes(of: total.littleEndian) { Array($0) }
+      + withUnsafeBytes(of: UInt32(last).littleEndian) { Array($0) }
       + [UInt8(elements.count), 0] + body + [0xFF]
   }
 
@@ -143,7 +148,8 @@ package enum Corpus {
 
   /// A file of these records, with an aux field, a database and a function library in front, and a right checksum.
   package static func file(_ records: [[UInt8]]) -> [UInt8] {
-    var bytes = joined(text("REDIS0011"), [0xFA, 3], text("abc"), [1, 120, 0xF5, 3], text("lib"), [0xFE, 0, 0xFB, 3, 1])
+    var bytes = joined(
+      text("REDIS0011"), [0xFA, 3], text("abc"), [1, 120, 0xF5, 3], text("lib"), [0xFE, 0, 0xFB, 3, 1])
     for record in records { bytes += record }
     return sealed(bytes + [0xFF])
   }
@@ -168,15 +174,19 @@ package enum Corpus {
     }
     let prefix = record.first == 252 ? 9 : 0
     guard record.count > prefix + 1 else { return record }
-    let encoded = record[prefix + 1] & 0xC0 == 0xC0 ? (record[prefix + 1] == 0xC0 ? 2 : record[prefix + 1] == 0xC1 ? 3 : 5) : 1 + name
+    let encoded =
+      record[prefix + 1] & 0xC0 == 0xC0
+      ? (record[prefix + 1] == 0xC0 ? 2 : record[prefix + 1] == 0xC1 ? 3 : 5) : 1 + name
     guard record.count > prefix + 1 + encoded else { return record }
     return sealed([record[prefix]] + record[(prefix + 1 + encoded)...] + [11, 0])
   }
 
   package static let log: [UInt8] =
-    RESPCommand.encode("SELECT", "0") + RESPCommand.encode("SET", "a", "b") + text("#TS:1700000000\r\n") + RESPCommand.encode("MULTI")
+    RESPCommand.encode("SELECT", "0") + RESPCommand.encode("SET", "a", "b") + text("#TS:1700000000\r\n")
+    + RESPCommand.encode("MULTI")
     + RESPCommand.encode("INCR", "n") + RESPCommand.encode("RPUSH", "l", "x", "y") + RESPCommand.encode("EXEC")
     + RESPCommand.encode("PEXPIREAT", "a", "1900000000000")
 
-  package static let manifest = text("file base.rdb seq 1 type b\nfile i1.aof seq 1 type i\nfile \"i2.aof\" seq 2 type i\n")
+  package static let manifest = text(
+    "file base.rdb seq 1 type b\nfile i1.aof seq 1 type i\nfile \"i2.aof\" seq 2 type i\n")
 }

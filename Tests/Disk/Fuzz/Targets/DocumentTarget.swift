@@ -4,9 +4,14 @@ import TernEngine
 /// The parsers of JSON, JSONPath and its regular expressions.
 package enum DocumentTarget {
   private static let document: [UInt8] = Array(
-    #"{"a":[1,-0,2.5e-7,0.30000000000000004,{"b":"k\u00e9\ud83d\udc26\n"}], "o":{"p":null,"p":true,"é":[[],{}]},"r":"(k|l)+.*"}"#.utf8)
+    #"""
+    {"a":[1,-0,2.5e-7,0.30000000000000004,{"b":"k\u00e9\ud83d\udc26\n"}], \#
+    "o":{"p":null,"p":true,"é":[[],{}]},"r":"(k|l)+.*"}
+    """#
+    .utf8)
   private static let paths: [[UInt8]] = [
-    "$..a[-1,0:4:2,::-1].*", #".o["\u00e9"][0]"#, "$..[?@.b && !(@.x<=$.a[0] || length(@.b)!=4e0)]", "$[?count(@..*)>1&&value(@.p)==true]",
+    "$..a[-1,0:4:2,::-1].*", #".o["\u00e9"][0]"#, "$..[?@.b && !(@.x<=$.a[0] || length(@.b)!=4e0)]",
+    "$[?count(@..*)>1&&value(@.p)==true]",
     #"$..[?@=~'(?i)^[^\\d-f]{1,3}(?:\p{L}|\b.)*?$']"#, "$..[?match(@,$.r)||search(@,'k')]",
   ].map { Array($0.utf8) }
 

@@ -2,8 +2,8 @@ import TernDataTypes
 import TernEngine
 import TernFormats
 
-/// The parsers to test. Each must refuse or accept an input without a trap, and without more memory than an input of that size justifies;
-/// two ways to read the same input must agree. A finding is text.
+/// The parsers to test. Each must refuse or accept an input without a trap, and without more memory than an input of
+/// that size justifies; two ways to read the same input must agree. A finding is text.
 package final class FuzzTargets {
   package enum Target: String, CaseIterable, Sendable { case payload, rdb, log, directory, json, search }
 
@@ -41,7 +41,8 @@ package final class FuzzTargets {
 
   private static func engine() -> Engine {
     Engine(
-      commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: 1), now: 1_700_000_000_000, monotonicNanoseconds: { 0 })
+      commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: 1), now: 1_700_000_000_000,
+      monotonicNanoseconds: { 0 })
   }
 
   /// LZF can expand 3 bytes to 264, and a table's segment may be allocated for one element.
@@ -75,7 +76,9 @@ package final class FuzzTargets {
         while engine.reclaim(steps: 1 << 20) {}
         return engine.usedBytes > before ? "a refused payload left \(engine.usedBytes - before) bytes behind" : nil
       }
-      if engine.usedBytes - before > Self.bytesMax(bytes.count) { return "\(engine.usedBytes - before) bytes for \(bytes.count)" }
+      if engine.usedBytes - before > Self.bytesMax(bytes.count) {
+        return "\(engine.usedBytes - before) bytes for \(bytes.count)"
+      }
       return roundTrip(engine)
     }
   }
@@ -132,7 +135,9 @@ package final class FuzzTargets {
     if (failure == nil) != (batchFailure == nil) {
       return "one way says \(failure ?? "yes"), the other \(batchFailure ?? "yes")"
     }
-    if plain.usedBytes - before > Self.bytesMax(bytes.count) { return "\(plain.usedBytes - before) bytes for \(bytes.count)" }
+    if plain.usedBytes - before > Self.bytesMax(bytes.count) {
+      return "\(plain.usedBytes - before) bytes for \(bytes.count)"
+    }
     guard failure == nil else { return nil }
     accepted += 1
     if plain.datasetDigest() != batched.datasetDigest() { return "the two ways read different values" }
@@ -229,13 +234,18 @@ package final class FuzzTargets {
     guard (try? FuzzTargets.write(bytes, to: "/a.aof", disk)) != nil else { return "the disk in memory failed" }
     var report: [String] = []
     func check(_ repair: AOFCheck.Repair) -> Bool {
-      AOFCheck(disk, repair: repair, modules: plain.table.modules, now: 0, confirm: { _ in true }) { report.append($0) }.check("/a.aof")
+      AOFCheck(disk, repair: repair, modules: plain.table.modules, now: 0, confirm: { _ in true }) { report.append($0) }
+        .check("/a.aof")
     }
     let isGood = check(.none)
-    if isGood != (end == .complete) { return "the check says \(isGood), the parser \(end.map { "\($0)" } ?? "malformed"): \(report)" }
+    if isGood != (end == .complete) {
+      return "the check says \(isGood), the parser \(end.map { "\($0)" } ?? "malformed"): \(report)"
+    }
     if end == .complete { accepted += 1 }
     guard !isGood, check(.fix) else { return nil }
-    guard let repaired = try? disk.contents(of: "/a.aof", byteCountMax: 1 << 24) else { return "a repaired file is gone" }
+    guard let repaired = try? disk.contents(of: "/a.aof", byteCountMax: 1 << 24) else {
+      return "a repaired file is gone"
+    }
     return parse(repaired).end == .complete ? nil : "a repaired log is not good"
   }
 
@@ -260,16 +270,21 @@ package final class FuzzTargets {
     do throws(FileSystemError) {
       try disk.createDirectory("/d")
       try disk.createDirectory("/d/appendonlydir")
-      for (name, bytes) in [("base.rdb", base), ("i1.aof", logs[0]), ("i2.aof", logs[1]), ("appendonly.aof.manifest", manifest)] {
+      for (name, bytes) in [
+        ("base.rdb", base), ("i1.aof", logs[0]), ("i2.aof", logs[1]), ("appendonly.aof.manifest", manifest),
+      ] {
         try FuzzTargets.write(bytes, to: "/d/appendonlydir/" + name, disk)
       }
     } catch {
       return "the disk in memory failed: \(error)"
     }
-    _ = AOFCheck(disk, repair: .none, now: 0, confirm: { _ in false }) { _ in }.check("/d/appendonlydir/appendonly.aof.manifest")
+    _ = AOFCheck(disk, repair: .none, now: 0, confirm: { _ in false }) { _ in }.check(
+      "/d/appendonlydir/appendonly.aof.manifest")
     let failure = replay(disk, nil)
     let batchFailure = replay(disk, RDBBatch(plain))
-    if (failure == nil) != (batchFailure == nil) { return "one way says \(failure ?? "yes"), the other \(batchFailure ?? "yes")" }
+    if (failure == nil) != (batchFailure == nil) {
+      return "one way says \(failure ?? "yes"), the other \(batchFailure ?? "yes")"
+    }
     if failure == nil { accepted += 1 }
     return nil
   }

@@ -9,14 +9,16 @@ import TestSupport
   import Glibc
 #endif
 
-/// A browser without a window, which a test controls by the DevTools protocol: JSON messages that end with a zero byte, through two named
-/// pipes.
+/// A browser without a window, which a test controls by the DevTools protocol: JSON messages that end with a zero byte,
+/// through two named pipes.
 final class Browser: Sendable {
   /// Chromium or Chrome; nil if neither is installed.
   static let program: String? = {
     let folders = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":")
     let names = ["chromium-headless-shell", "chromium", "google-chrome"]
-    return names.lazy.flatMap { name in folders.map { "\($0)/\(name)" } }.first { FileManager.default.isExecutableFile(atPath: $0) }
+    return names.lazy.flatMap { name in folders.map { "\($0)/\(name)" } }.first {
+      FileManager.default.isExecutableFile(atPath: $0)
+    }
   }()
 
   private struct Message: Decodable {
@@ -64,18 +66,23 @@ final class Browser: Sendable {
     guard let program = Self.program else { throw TestFailure("no browser is installed") }
     directory = try TemporaryDirectory()
     let (input, output) = (directory.file("input"), directory.file("output"))
-    guard mkfifo(input, 0o600) == 0, mkfifo(output, 0o600) == 0 else { throw TestFailure("no pipes: \(String(cString: strerror(errno)))") }
+    guard mkfifo(input, 0o600) == 0, mkfifo(output, 0o600) == 0 else {
+      throw TestFailure("no pipes: \(String(cString: strerror(errno)))")
+    }
     // Open for both directions, so that neither side waits for the other.
-    guard let requests = FileHandle(forUpdatingAtPath: input), let replies = FileHandle(forUpdatingAtPath: output) else {
+    guard let requests = FileHandle(forUpdatingAtPath: input), let replies = FileHandle(forUpdatingAtPath: output)
+    else {
       throw TestFailure("the pipes in \(directory.path) cannot be opened")
     }
     self.requests = requests
     let options = [
-      "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--remote-debugging-pipe",
+      "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run",
+      "--remote-debugging-pipe",
       "--user-data-dir=\(directory.file("profile"))", "--window-size=\(size.width),\(size.height)", "about:blank",
     ]
     process = try ChildProcess(
-      executable: "/bin/sh", arguments: ["-c", "exec \"$@\" 3<\"$0/input\" 4>\"$0/output\"", directory.path, program] + options,
+      executable: "/bin/sh",
+      arguments: ["-c", "exec \"$@\" 3<\"$0/input\" 4>\"$0/output\"", directory.path, program] + options,
       log: directory.file("log"))
     let process = self.process
     Task { [weak self] in
@@ -122,7 +129,9 @@ final class Browser: Sendable {
       if let id = message.id { state.waiting.removeValue(forKey: id)?.resume(returning: message) }
       guard message.id == nil else { return }
       if let exception = message.params?.exceptionDetails { state.complaints.append(exception.description) }
-      if let entry = message.params?.entry, entry.level == "error", entry.source != "network" { state.complaints.append(entry.text) }
+      if let entry = message.params?.entry, entry.level == "error", entry.source != "network" {
+        state.complaints.append(entry.text)
+      }
     }
   }
 
@@ -156,7 +165,8 @@ final class Browser: Sendable {
   @discardableResult
   func run(_ expression: String) async throws -> String {
     let reply = try await send(
-      "Runtime.evaluate", ["expression": "(async () => String(await (\(expression))))()", "returnByValue": true, "awaitPromise": true])
+      "Runtime.evaluate",
+      ["expression": "(async () => String(await (\(expression))))()", "returnByValue": true, "awaitPromise": true])
     if let exception = reply.exceptionDetails { throw TestFailure("\(expression): \(exception.description)") }
     return reply.result?.value ?? ""
   }
@@ -164,7 +174,9 @@ final class Browser: Sendable {
   /// Waits until an element has the text.
   func shows(_ text: String, in selector: String, within limit: Duration = .seconds(60)) async throws {
     let found = "[...document.querySelectorAll(\(Self.quote(selector)))].map((element) => element.textContent)"
-    try await waits("'\(text)' in '\(selector)'", for: "\(found).some((text) => text.includes(\(Self.quote(text))))", instead: found, limit)
+    try await waits(
+      "'\(text)' in '\(selector)'", for: "\(found).some((text) => text.includes(\(Self.quote(text))))", instead: found,
+      limit)
   }
 
   /// Waits until an element exists, and clicks on it.

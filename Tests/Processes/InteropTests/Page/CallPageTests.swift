@@ -20,7 +20,8 @@ extension PageTests {
       cluster.sentinelPort = first + 3 + $0
       return try Node(
         configuration: .init(
-          port: first + $0, directory: folders[$0].path, persistence: .appendOnly(.everySecond), password: "secret", cluster: cluster))
+          port: first + $0, directory: folders[$0].path, persistence: .appendOnly(.everySecond), password: "secret",
+          cluster: cluster))
     }
     defer { withExtendedLifetime(folders) { for node in nodes { node.stop() } } }
     let collections = nodes.map { $0.leader(within: .seconds(60)).collection(Errand.self) }
@@ -38,7 +39,8 @@ extension PageTests {
     try await browser.shows("on 3 instances", in: "h2")
     try await browser.shows(#"index(\.owner, \.day)"#, in: ".calls .index")
     try await browser.shows("errand on owner ordered by day: scans", in: ".calls .plan")
-    let cells: String = "[...document.querySelector('.plan').previousSibling.cells].slice(-4).map((cell) => cell.textContent)"
+    let cells: String =
+      "[...document.querySelector('.plan').previousSibling.cells].slice(-4).map((cell) => cell.textContent)"
     #expect(try await browser.run(cells) == "90,6,0,3")
     #expect(try await browser.run("document.querySelectorAll('.missing').length") == "0")
 

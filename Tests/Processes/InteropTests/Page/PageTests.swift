@@ -44,7 +44,11 @@ struct PageTests {
         var leaders: [Int] = []
         for i in indices {
           let info = try await servers[i].info()
-          if info["tern_state"] == "leader" { leaders.append(i) } else if info["master_link_status"] != "up" { return .missing(info.text) }
+          if info["tern_state"] == "leader" {
+            leaders.append(i)
+          } else if info["master_link_status"] != "up" {
+            return .missing(info.text)
+          }
         }
         return leaders.count == 1 ? .done(leaders[0]) : .missing("\(leaders)")
       }
@@ -112,7 +116,9 @@ struct PageTests {
     try await browser.click("[data-view=overview]")
     try await browser.shows("\(Trio.keys.count)", in: "#figure-keys .figure")
     let info = try await server.info("server")
-    for field in ["process_id", "tcp_port", "redis_version", "config_file"] { try await browser.shows(info[field], in: ".facts dd") }
+    for field in ["process_id", "tcp_port", "redis_version", "config_file"] {
+      try await browser.shows(info[field], in: ".facts dd")
+    }
 
     try await browser.click("[data-view=keys]")
     try await browser.shows("\(Trio.keys.count) keys", in: ".progress")
@@ -142,7 +148,8 @@ struct PageTests {
     try await browser.shows("127.0.0.1:\(trio.servers[(own + 1) % 3].port)", in: ".banner a")
     trio.servers[own] = try await server.restarted()
     _ = try await waitUntil("the page to connect again", within: .seconds(60)) { () -> Attempt<Bool> in
-      try await browser.run("document.querySelector('.banner') === null") == "true" ? .done(true) : .missing("the banner is there")
+      try await browser.run("document.querySelector('.banner') === null") == "true"
+        ? .done(true) : .missing("the banner is there")
     }
     #expect(browser.complaints == [])
     try await ServerProcess.kill(trio.servers)
@@ -177,9 +184,12 @@ struct PageTests {
       """)
   }
 
-  @Test func `the page changes data, splits words as the server does, and stays small with a million keys`() async throws {
+  @Test func `the page changes data, splits words as the server does, and stays small with a million keys`()
+    async throws
+  {
     let port = try FreePorts.consecutive(2)
-    let server = try await ServerProcess.start(.tern, configuration: ["tern-console \(port + 1)", "tern-console-writes yes"], port: port)
+    let server = try await ServerProcess.start(
+      .tern, configuration: ["tern-console \(port + 1)", "tern-console-writes yes"], port: port)
     let browser = try await Browser((390, 800))
     try await browser.open("http://127.0.0.1:\(port + 1)/#/keys/0/scounter")
     try await browser.shows("does not exist", in: ".value")
@@ -198,11 +208,14 @@ struct PageTests {
     #expect(try await server.ask("GET", "counter").text == "4")
 
     let lines = [
-      "get a", "  set \"a b\" 'c d'  ", "set \"\\x00\\xff\\n\" ''", "echo 'it\\'s' \"\\q\" é🐦", "echo \"a\"b", "echo 'a", "a\"b c\"", "",
+      "get a", "  set \"a b\" 'c d'  ", "set \"\\x00\\xff\\n\" ''", "echo 'it\\'s' \"\\q\" é🐦", "echo \"a\"b",
+      "echo 'a", "a\"b c\"", "",
       "\\x41 '\\n'",
     ]
     for line in lines {
-      let expected = QuotedArguments.split(line.utf8).map { $0.map { Data($0).base64EncodedString() }.joined(separator: " ") } ?? "an error"
+      let expected =
+        QuotedArguments.split(line.utf8).map { $0.map { Data($0).base64EncodedString() }.joined(separator: " ") }
+        ?? "an error"
       let script = """
         import("/assets/bytes.js").then(({ words, toBytes }) => {
           try {

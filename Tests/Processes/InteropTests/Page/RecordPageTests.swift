@@ -34,7 +34,8 @@ extension PageTests {
     let large: Int = 9_007_199_254_740_993
     try await teams.insert(Team(id: large, name: "Printers"))
     for id in 1...30 {
-      try await chores.upsert(Chore(id: id, owner: id == 7 ? "a&b =c" : "ada", title: "<b>x</b>", team: large), expiresIn: .seconds(3600))
+      try await chores.upsert(
+        Chore(id: id, owner: id == 7 ? "a&b =c" : "ada", title: "<b>x</b>", team: large), expiresIn: .seconds(3600))
     }
     var settings = ConsoleSite.Settings()
     settings.mayWrite = true
@@ -44,12 +45,15 @@ extension PageTests {
     func enter(_ expression: String, in selector: String) async throws {
       try await browser.shows("", in: selector)
       let element: String = "document.querySelector(\(Browser.quote(selector)))"
-      try await browser.run("\(element).value = ((old) => \(expression))(\(element).value), \(element).dispatchEvent(new Event('input'))")
+      try await browser.run(
+        "\(element).value = ((old) => \(expression))(\(element).value), \(element).dispatchEvent(new Event('input'))")
     }
 
     try await browser.open("http://127.0.0.1:\(try #require(server.port))/#/records")
     try await browser.shows("1 to 25 of 30", in: ".pager span")
-    #expect(try await browser.run("[...document.querySelectorAll('thead th')].map((th) => th.textContent)") == "Key,id,owner,title,team")
+    #expect(
+      try await browser.run("[...document.querySelectorAll('thead th')].map((th) => th.textContent)")
+        == "Key,id,owner,title,team")
     try await browser.shows("<b>x</b>", in: ".records td")
     #expect(try await browser.run("document.querySelectorAll('main b').length") == "0")
     try await browser.click(".pager .next")
@@ -78,7 +82,8 @@ extension PageTests {
     try await enter(Browser.quote(#"{"id": 99, "owner": "bob"}"#), in: ".editor textarea")
     try await browser.click(".editor .save:enabled")
     try await browser.shows("cannot be read as Chore: title", in: ".editor [role=alert]")
-    try await enter(Browser.quote(#"{"id": 99, "owner": "bob", "title": "", "team": \#(large)}"#), in: ".editor textarea")
+    try await enter(
+      Browser.quote(#"{"id": 99, "owner": "bob", "title": "", "team": \#(large)}"#), in: ".editor textarea")
     try await browser.click(".editor .save:enabled")
     try await browser.shows("0 problems", in: ".problems h2")
 
@@ -95,13 +100,17 @@ extension PageTests {
     try node.write { db in
       for id in 1...1100 {
         try db.insert(
-          Memo(id: id, title: "Memo \(id)", body: "Dear all,\nit jams.", written: Date(timeIntervalSince1970: 1e9), team: large))
+          Memo(
+            id: id, title: "Memo \(id)", body: "Dear all,\nit jams.", written: Date(timeIntervalSince1970: 1e9),
+            team: large))
       }
     }
     try await browser.click(".collections button:nth-child(2)")
     for text in ["Dear all,\nit jams.", "2001, 01:46:40 UTC"] { try await browser.shows(text, in: ".records td") }
     try await browser.click(".about .add")
-    try await enter(#"old.replace('""', '"Memo 1"').replace('""', '"New toner"').replace(': 0', ': \#(large)')"#, in: ".editor textarea")
+    try await enter(
+      #"old.replace('""', '"Memo 1"').replace('""', '"New toner"').replace(': 0', ': \#(large)')"#,
+      in: ".editor textarea")
     try await browser.click(".editor .save:enabled")
     try await browser.shows("DUPLICATE", in: ".editor [role=alert]")
     try await enter("old.replace('Memo 1', 'Supplies')", in: ".editor textarea")

@@ -31,7 +31,9 @@ private struct Ladder: Decodable {
     final class Probe: Decodable {
       weak var storage: AnyObject?
       init(from decoder: any Decoder) throws {
-        storage = Mirror(reflecting: try decoder.container(keyedBy: Keys<Probe>.self)).children.first.map { $0.value as AnyObject }
+        storage = Mirror(reflecting: try decoder.container(keyedBy: Keys<Probe>.self)).children.first.map {
+          $0.value as AnyObject
+        }
       }
     }
     struct Pair: Decodable {
@@ -44,7 +46,9 @@ private struct Ladder: Decodable {
     #expect(try read(Pair.self, json: "[{},{}]").isShared)
   }
 
-  @Test(arguments: [2, 63, 64, 65, 80]) func `kept containers read their own objects, however many types there are`(depth: Int) throws {
+  @Test(arguments: [2, 63, 64, 65, 80]) func `kept containers read their own objects, however many types there are`(
+    depth: Int
+  ) throws {
     let keepingNone = (0..<depth).map { 3 * $0 + 1 }
     var ladders: [Ladder] = []
     for numbers in [keepingNone, Array(0..<depth), keepingNone, Array(100..<100 + depth), keepingNone] {
@@ -57,7 +61,8 @@ private struct Ladder: Decodable {
   }
 
   @Test func `an element does not take the container that an earlier one has kept`() throws {
-    let ladders = try read([Ladder].self, json: "[" + (1...9).map { Ladder.text(of: [$0]) }.joined(separator: ",") + "]")
+    let ladders = try read(
+      [Ladder].self, json: "[" + (1...9).map { Ladder.text(of: [$0]) }.joined(separator: ",") + "]")
     #expect(try ladders.flatMap(\.kept).map { try $0() } == [3, 6, 9])
   }
 }

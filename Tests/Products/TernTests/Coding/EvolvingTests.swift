@@ -66,14 +66,18 @@ private struct UserV3: Versioned, Equatable {
 }
 
 @Suite struct EvolvingTests {
-  private func updated<Value: Codable>(_ type: Value.Type, _ old: String, _ change: (inout Value) -> Void) throws -> String {
+  private func updated<Value: Codable>(_ type: Value.Type, _ old: String, _ change: (inout Value) -> Void) throws
+    -> String
+  {
     var value: Value = try read(type, json: old)
     change(&value)
-    return String(decoding: try Array(old.utf8).withUnsafeBytes { try RecordJSON.encode(value, replacing: $0) }, as: UTF8.self)
+    return String(
+      decoding: try Array(old.utf8).withUnsafeBytes { try RecordJSON.encode(value, replacing: $0) }, as: UTF8.self)
   }
 
   @Test func `a missing field gets its own initial value`() throws {
-    let value: Tangled<Int> = try read(Tangled<Int>.self, json: #"{"children":[{"first":1,"options":{"size":3}}],"1st":2,"note":null}"#)
+    let value: Tangled<Int> = try read(
+      Tangled<Int>.self, json: #"{"children":[{"first":1,"options":{"size":3}}],"1st":2,"note":null}"#)
     let child: Tangled<Int> = Tangled(plain: nil, options: Options(size: 3), second: 1)
     #expect(value == Tangled(first: 2, plain: nil, note: nil, children: [child]))
     #expect(try read(Tangled<String>.self, json: "{}") == Tangled(plain: nil))
@@ -116,7 +120,10 @@ private struct UserV3: Versioned, Equatable {
 
   @Test func `unknown fields survive an update, and known ones can be removed`() throws {
     let old: String =
-      #"{"byName":{"a":{"count":1,"x":1},"b":{"count":1,"x":2}}, "main":{"count":1,"id":1,"x":[3]},"new":{"a":null},"note":"n"}"#
+      #"""
+      {"byName":{"a":{"count":1,"x":1},"b":{"count":1,"x":2}}, \#
+      "main":{"count":1,"id":1,"x":[3]},"new":{"a":null},"note":"n"}
+      """#
     let new: String = try updated(Order.self, old) { order in
       (order.note, order.total, order.main) = (nil, 5, Line(count: 2))
       order.byName?["a"] = nil
@@ -132,35 +139,48 @@ private struct UserV3: Versioned, Equatable {
     #expect(try updated([Line].self, plain) { $0 = [$0[1], Line(count: 9)] } == #"[{"count":2,"x":"b"},{"count":9}]"#)
     let identified: String = #"[{"count":1,"id":1,"x":"a"},{"count":1,"id":2,"x":"b"}]"#
     let changed: [Line] = [Line(id: 3, count: 1), Line(id: 1, count: 5)]
-    #expect(try updated([Line].self, identified) { $0 = changed } == #"[{"count":1,"id":3},{"count":5,"id":1,"x":"a"}]"#)
+    #expect(
+      try updated([Line].self, identified) { $0 = changed } == #"[{"count":1,"id":3},{"count":5,"id":1,"x":"a"}]"#)
   }
 
   @Test func `migrations run one after the other, and the next write stores the new version`() throws {
     #expect(try json(read([UserV3].self, json: #"[{"name":"a"}]"#)) == #"[{"age":0,"names":["a"],"tern:version":3}]"#)
     #expect(try read(UserV3.self, json: #"{"age":"7","names":[],"tern:version":2}"#).age == 7)
-    #expect(try updated(UserV3.self, #"{"age":"?","name":"a"}"#) { $0.age = nil } == #"{"names":["a"],"tern:version":3}"#)
-    #expect(try updated(UserV3.self, #"{"names":[],"tern:version":3,"x":1}"#) { _ in } == #"{"names":[],"tern:version":3,"x":1}"#)
+    #expect(
+      try updated(UserV3.self, #"{"age":"?","name":"a"}"#) { $0.age = nil } == #"{"names":["a"],"tern:version":3}"#)
+    #expect(
+      try updated(UserV3.self, #"{"names":[],"tern:version":3,"x":1}"#) { _ in }
+        == #"{"names":[],"tern:version":3,"x":1}"#)
     struct Late: Versioned {
       static let version = 4
       init(migrating old: UserV1) {}
     }
-    #expect(problem(Late.self, json: #"{"name":"a"}"#) == "it has version 1, and the migrations of Late begin at version 3")
+    #expect(
+      problem(Late.self, json: #"{"name":"a"}"#) == "it has version 1, and the migrations of Late begin at version 3")
     #expect(try read([String: Int].self, json: #"{"tern:version":9}"#) == ["tern:version": 9])
   }
 
   @Test func `a newer version is refused, even if the type catches the error`() throws {
     struct Lenient: Codable {
       var user: UserV1?
-      init(from decoder: any Decoder) throws { user = try? decoder.container(keyedBy: CodingKeys.self).decode(UserV1.self, forKey: .user) }
+      init(from decoder: any Decoder) throws {
+        user = try? decoder.container(keyedBy: CodingKeys.self).decode(UserV1.self, forKey: .user)
+      }
     }
     let newer: String = #"{"name":"a","names":[],"tern:version":3}"#
     #expect(code { _ = try read(UserV1.self, json: newer) } == .newerVersion)
     #expect(code { _ = try read(UserV2.self, json: newer) } == .newerVersion)
-    #expect(problem(Lenient.self, json: #"{"user":\#(newer)}"#) == "user has version 3, and this program knows only version 1 and older")
-    #expect(code { _ = try Array(newer.utf8).withUnsafeBytes { try RecordJSON.encode(UserV1(name: "b"), replacing: $0) } } == .newerVersion)
+    #expect(
+      problem(Lenient.self, json: #"{"user":\#(newer)}"#)
+        == "user has version 3, and this program knows only version 1 and older")
+    #expect(
+      code { _ = try Array(newer.utf8).withUnsafeBytes { try RecordJSON.encode(UserV1(name: "b"), replacing: $0) } }
+        == .newerVersion)
   }
 
-  @Test(arguments: [false, true]) func `updates of a key keep unknown fields and newer versions`(isPlain: Bool) async throws {
+  @Test(arguments: [false, true]) func `updates of a key keep unknown fields and newer versions`(isPlain: Bool)
+    async throws
+  {
     var configuration: Node.Configuration = Node.Configuration()
     if isPlain { configuration.coder = .plain }
     let node: Node = try started(configuration)

@@ -30,10 +30,13 @@ private struct Purchase: Codable {
 
   static func text(_ random: inout RandomJSON, depth: Int) -> String {
     let card: String = random.record(["number": random.string(), "fee": random.real()])
-    let current: String = random.record(["names": random.array { $0.string() }, "tern:version": random.pick(["2", "2", "2", "3"])])
+    let current: String = random.record([
+      "names": random.array { $0.string() }, "tern:version": random.pick(["2", "2", "2", "3"]),
+    ])
     return random.record([
       "id": random.digits(max: 19), "placed": "\"2025-03-\(10 + random.below(20))T12:00:00.\(random.below(999))Z\"",
-      "color": random.pick(["null", #""red""#, #""gr\u0065en""#]), "payment": random.pick([#"{"cash":{}}"#, #"{"card":\#(card)}"#]),
+      "color": random.pick(["null", #""red""#, #""gr\u0065en""#]),
+      "payment": random.pick([#"{"cash":{}}"#, #"{"card":\#(card)}"#]),
       "deliveryInstructions": random.string(), "buyer": random.pick(["null", #"{"name":"Ada"}"#, current]),
       "prices": random.object(random.list(max: 3) { ($0.pick(RandomJSON.names), $0.real()) }),
       "parts": depth > 0 ? random.array { text(&$0, depth: depth - 1) } : "[]",
@@ -87,7 +90,9 @@ private struct Parallel: Decodable {
 
 @Suite struct PooledDecoderTests {
   /// All that a caller or the type can observe.
-  private func answers<Value: Decodable>(_ type: Value.Type, _ bytes: [UInt8], seed: UInt64, isReference: Bool) -> [String] {
+  private func answers<Value: Decodable>(_ type: Value.Type, _ bytes: [UInt8], seed: UInt64, isReference: Bool)
+    -> [String]
+  {
     let script = DecodingScript(seed: ~seed)
     func decode(_ text: UnsafeRawBufferPointer) throws -> String {
       let value: Value
@@ -117,7 +122,8 @@ private struct Parallel: Decodable {
       let bytes: [UInt8] = random.bytes(of: text(&random))
       let expected: [String] = answers(type, bytes, seed: seed, isReference: true)
       try #require(
-        answers(type, bytes, seed: seed, isReference: false) == expected, "seed \(seed): \(String(decoding: bytes, as: UTF8.self))")
+        answers(type, bytes, seed: seed, isReference: false) == expected,
+        "seed \(seed): \(String(decoding: bytes, as: UTF8.self))")
       if expected.contains(where: { $0.hasPrefix("accepted") }) { accepted += 1 }
     }
     #expect((seeds / 4..<seeds).contains(accepted))
@@ -134,7 +140,9 @@ private struct Parallel: Decodable {
   }
 
   @Test(arguments: ["", #","\u00e9":0"#]) func `a plan tells keys with the same beginning apart`(extra: String) throws {
-    struct Similar: Decodable, Equatable { var a: Int, ab: Int, shipping: Int, shippingFee: Int, shippingTax: Int, shippingDay: Int? }
+    struct Similar: Decodable, Equatable {
+      var a: Int, ab: Int, shipping: Int, shippingFee: Int, shippingTax: Int, shippingDay: Int?
+    }
     let json = Array(#"{"shippingTax":5,"shippingFee":4,"shipping":3,"ab":2,"a":1,"":9\#(extra)}"#.utf8)
     for _ in 0..<2 {
       let found = try json.withUnsafeBytes { try RecordJSON.decode(Similar.self, from: $0) }
@@ -190,7 +198,8 @@ private struct Parallel: Decodable {
       for number in 0..<32 {
         let chains: [Chain] = ([250] + (0..<24).map { 1 + $0 % 12 }).map { Chain(from: number * 1000, length: $0) }
         let thread = Thread {
-          results.yield(chains.allSatisfy { chain in (try? json(read(Chain.self, json: json(chain))) == json(chain)) ?? false })
+          results.yield(
+            chains.allSatisfy { chain in (try? json(read(Chain.self, json: json(chain))) == json(chain)) ?? false })
         }
         thread.stackSize = 128 << 10
         thread.start()

@@ -2,14 +2,18 @@ import TernEngine
 
 /// Seeded JSON texts, with the spellings, orders and mistakes that Tern's own encoder never produces.
 struct RandomJSON {
-  /// Their lengths lie around 8 and 16, and many differ in one byte. The last two are equal as strings, and so are K and the Kelvin sign.
+  /// Their lengths lie around 8 and 16, and many differ in one byte. The last two are equal as strings, and so are K
+  /// and the Kelvin sign.
   static let names: [String] = [
-    "", "a", "b", "K", "id", "super", "abcdefg", "abcdefgh", "abcdefgi", "abcdefghi", "abcdefghj", "abcdefghijklmno", "abcdefghijklmnp",
+    "", "a", "b", "K", "id", "super", "abcdefg", "abcdefgh", "abcdefgi", "abcdefghi", "abcdefghj", "abcdefghijklmno",
+    "abcdefghijklmnp",
     "abcdefghijklmnop", "abcdefgh_jklmnop", "_bcdefghijklmnop", "tern:version", "a\0", "\u{212A}", "\u{E9}", "e\u{301}",
   ]
   private static let rareScalars: [String] = [
-    "null", "null", "true", "false", "0", "-0", "-0.0", "1", "2", "3", "3.0", "3e2", "1.5E-3", "1e999", "9223372036854775807",
-    "-9223372036854775808", "18446744073709551617", #""2024-02-29T01:02:03.5+01:30""#, #""2025-03-01T12:00:00\u005A""#, #""red""#,
+    "null", "null", "true", "false", "0", "-0", "-0.0", "1", "2", "3", "3.0", "3e2", "1.5E-3", "1e999",
+    "9223372036854775807",
+    "-9223372036854775808", "18446744073709551617", #""2024-02-29T01:02:03.5+01:30""#, #""2025-03-01T12:00:00\u005A""#,
+    #""red""#,
   ]
 
   private var generator: SplitMix64
@@ -22,12 +26,16 @@ struct RandomJSON {
     (0..<below(max + 1)).map { _ in element(&self) }
   }
 
-  mutating func digits(max: Int) -> String { pick(["", "-"]) + "\(1 + below(9))" + String(generator.next()).suffix(below(max)) }
+  mutating func digits(max: Int) -> String {
+    pick(["", "-"]) + "\(1 + below(9))" + String(generator.next()).suffix(below(max))
+  }
   mutating func real() -> String { digits(max: 9) + "." + String(generator.next()).suffix(1 + below(12)) }
 
   mutating func string() -> String {
     let rare: [String] = ["é", "谢", "😀", "\u{FFFD}", "\u{7F}", #"\""#, #"\\"#, #"\n"#, #"\u0000"#, #"\ud83d\ude00"#]
-    let parts: [String] = list(max: 2) { "The quick brown fox!".prefix($0.below(20)) + ($0.below(3) == 0 ? $0.pick(rare) : "") }
+    let parts: [String] = list(max: 2) {
+      "The quick brown fox!".prefix($0.below(20)) + ($0.below(3) == 0 ? $0.pick(rare) : "")
+    }
     return "\"\(parts.joined())\""
   }
 
@@ -58,7 +66,9 @@ struct RandomJSON {
     case 2: real()
     case 3: string()
     case 4, 7: array { $0.value(depth: depth - 1) }
-    default: object(list(max: 5) { (Self.names[$0.below(Self.names.count - $0.pick([0, 4, 4, 5]))], $0.value(depth: depth - 1)) })
+    default:
+      object(
+        list(max: 5) { (Self.names[$0.below(Self.names.count - $0.pick([0, 4, 4, 5]))], $0.value(depth: depth - 1)) })
     }
   }
 

@@ -88,7 +88,8 @@ final class DecodingScript: @unchecked Sendable {
     let present: [Key] = fields.allKeys
     answers += present.map(\.stringValue)
     for _ in 0...present.count + 1 where takeCall() {
-      let key: Key? = present.isEmpty || random.below(3) == 0 ? Key(stringValue: random.pick(RandomJSON.names)) : random.pick(present)
+      let key: Key? =
+        present.isEmpty || random.below(3) == 0 ? Key(stringValue: random.pick(RandomJSON.names)) : random.pick(present)
       guard let key else { continue }
       note {
         switch random.below(14) {
@@ -122,7 +123,8 @@ final class DecodingScript: @unchecked Sendable {
 
   private func anyType() -> any Decodable.Type {
     random.pick([
-      Bool.self, Int16.self, UInt64.self, Int128.self, Float.self, Date.self, Double?.self, [Int].self, [String].self, [RandomType?].self,
+      Bool.self, Int16.self, UInt64.self, Int128.self, Float.self, Date.self, Double?.self, [Int].self, [String].self,
+      [RandomType?].self,
     ])
   }
 
@@ -131,5 +133,7 @@ final class DecodingScript: @unchecked Sendable {
     return callsLeft >= 0
   }
 
-  private func postponeSometimes(_ call: @escaping () throws -> Void) { if random.below(25) == 0 { postponed.append(call) } }
+  private func postponeSometimes(_ call: @escaping () throws -> Void) {
+    if random.below(25) == 0 { postponed.append(call) }
+  }
 }

@@ -29,7 +29,10 @@ private struct Seeded: RandomNumberGenerator {
   }
   mutating func text() -> String {
     let rare: [Character] = Array("\"\\/\n\t\r\u{0}\u{8}\u{C}\u{1F}\u{7F} !#[]é€😀\u{2028}")
-    return String((0..<below(30)).map { _ in below(8) == 0 ? rare[below(rare.count)] : Character(Unicode.Scalar(UInt8(97 + below(26)))) })
+    return String(
+      (0..<below(30)).map { _ in
+        below(8) == 0 ? rare[below(rare.count)] : Character(Unicode.Scalar(UInt8(97 + below(26))))
+      })
   }
   mutating func list<Element>(max: Int = 3, _ element: (inout Seeded) -> Element) -> [Element] {
     (0..<below(max + 1)).map { _ in element(&self) }
@@ -50,13 +53,16 @@ private struct Sample: Codable, Equatable {
   var uint: UInt, uint8: UInt8, uint16: UInt16, uint32: UInt32, uint64: UInt64, uint128: UInt128?
   var double: Double, float: Float, flag: Bool, größe: String, optional: String?
   var date: Date, data: Data, url: URL?, decimal: Decimal, uuid: UUID, bytes: Bytes
-  var texts: [String], numbers: [Int], holes: [Int16?], dates: [String: Date?], byNumber: [Int: [Color]], shapes: [Shape]
+  var texts: [String], numbers: [Int], holes: [Int16?], dates: [String: Date?], byNumber: [Int: [Color]],
+    shapes: [Shape]
   var children: [Sample]
 
   init(_ random: inout Seeded, depth: Int = 0) {
     (int, int8, int16, int32) = (random.integer(), random.integer(), random.integer(), random.integer())
     (int64, int128, uint, uint8) = (random.integer(), random.integer(), random.integer(), random.integer())
-    (uint16, uint32, uint64, uint128) = (random.integer(), random.integer(), random.integer(), random.integer() as UInt128)
+    (uint16, uint32, uint64, uint128) = (
+      random.integer(), random.integer(), random.integer(), random.integer() as UInt128
+    )
     let any: Double = Double(bitPattern: random.next())
     double = any.isFinite && random.below(2) == 0 ? any : Double(int32) / 8
     float = Float(int32) / 7
@@ -70,8 +76,12 @@ private struct Sample: Codable, Equatable {
     bytes = Bytes(random.list { $0.integer() as UInt8 })
     (texts, numbers) = (random.list { $0.text() }, random.list { $0.integer() })
     holes = random.list { $0.below(2) == 0 ? nil : $0.integer() as Int16 }
-    dates = Dictionary(random.list { ("é\($0.below(99))", $0.below(2) == 0 ? nil : Date.distantPast) }) { first, _ in first }
-    byNumber = Dictionary(random.list(max: 40) { ($0.below(999) - 9, $0.list { Color.allCases[$0.below(2)] }) }) { first, _ in first }
+    dates = Dictionary(random.list { ("é\($0.below(99))", $0.below(2) == 0 ? nil : Date.distantPast) }) { first, _ in
+      first
+    }
+    byNumber = Dictionary(random.list(max: 40) { ($0.below(999) - 9, $0.list { Color.allCases[$0.below(2)] }) }) {
+      first, _ in first
+    }
     shapes = random.list { [.point, .circle(radius: 0.1), .pair($0.integer(), nil)][$0.below(3)] }
     children = depth > 0 ? [] : random.list(max: 1) { Sample(&$0, depth: 1) }
   }
@@ -113,7 +123,8 @@ private struct Manual: Codable, Equatable {
     values =
       try [
         list.decode(Int.self), inner.decode(Int.self, forKey: .list), element.decode(Int.self, forKey: .inner),
-        inner.decode(Int.self, forKey: .inner), fields.decode(Int.self, forKey: .twice), Int(from: fields.superDecoder()),
+        inner.decode(Int.self, forKey: .inner), fields.decode(Int.self, forKey: .twice),
+        Int(from: fields.superDecoder()),
       ] + [Int](from: fields.superDecoder(forKey: .parent))
   }
 }
@@ -197,18 +208,30 @@ private struct Nest: Codable { var inner: [Nest] }
       try #require(try read(Date.self, json: json(date)) == date, "\(time)")
       try #require(try abs(foundationValue(Date.self, json(date)).timeIntervalSince(date)) < 1e-4, "\(time)")
     }
-    for time in [1e12, 1e18, -1e11, -13_197_600_000, -13_197_600_001, Date.distantFuture.timeIntervalSinceReferenceDate] {
-      #expect(try json(Date(timeIntervalSinceReferenceDate: time)) == foundationJSON(Date(timeIntervalSinceReferenceDate: time)))
+    for time in [
+      1e12, 1e18, -1e11, -13_197_600_000, -13_197_600_001, Date.distantFuture.timeIntervalSinceReferenceDate,
+    ] {
+      #expect(
+        try json(Date(timeIntervalSinceReferenceDate: time))
+          == foundationJSON(Date(timeIntervalSinceReferenceDate: time)))
     }
-    for text in [#""2024-02-29T01:02:03+01:30""#, #""2024-02-29T01:02:03.5-0800""#, #""2024-02-29T01:02:03\u002B01:00""#] {
+    for text in [
+      #""2024-02-29T01:02:03+01:30""#, #""2024-02-29T01:02:03.5-0800""#, #""2024-02-29T01:02:03\u002B01:00""#,
+    ] {
       #expect(try read(Date.self, json: text) == foundationValue(Date.self, text))
     }
   }
 
   @Test func `the JSON of other programs is read`() throws {
-    #expect(try read([Int].self, json: "\u{FEFF} [ 1.0 ,\n\t2e2, -0, 9007199254740993.0, ]\r\n") == [1, 200, 0, 9_007_199_254_740_993])
+    #expect(
+      try read([Int].self, json: "\u{FEFF} [ 1.0 ,\n\t2e2, -0, 9007199254740993.0, ]\r\n") == [
+        1, 200, 0, 9_007_199_254_740_993,
+      ])
     #expect(try read([String: String].self, json: #"{"\u0061":"\ud83d\uDE00\/\u00e9"}"#) == ["a": "😀/é"])
-    for text in ["", " ", "[", "[,]", "[1 2]", "[01]", "[1.]", "[-]", "[1]]", "[1}", "[tru]", "[1.5]", "[1e30]", "[9223372036854775808]"] {
+    for text in [
+      "", " ", "[", "[,]", "[1 2]", "[01]", "[1.]", "[-]", "[1]]", "[1}", "[tru]", "[1.5]", "[1e30]",
+      "[9223372036854775808]",
+    ] {
       #expect(problem([Int].self, json: text) != nil, "\(text)")
     }
     for text in [#""\ud83d""#, #""\ude00""#, #""\x""#, #""\u12""#, "\"\n\"", #""a\"#] {
@@ -228,7 +251,9 @@ private struct Nest: Codable { var inner: [Nest] }
   }
 
   @Test func `errors name the field`() throws {
-    #expect(problem(Nest.self, json: #"{"inner":[{"inner":[]},{"inner":7}]}"#) == "inner[1].inner: expected an array, found a number")
+    #expect(
+      problem(Nest.self, json: #"{"inner":[{"inner":[]},{"inner":7}]}"#)
+        == "inner[1].inner: expected an array, found a number")
     #expect(problem([String: [Int8]].self, json: #"{"a":[1,300]}"#) == "a[1]: 300 is not a valid Int8")
     #expect(problem(Nest.self, json: #"{"inner" []}"#) == "it is not JSON: expected a colon at byte 9")
     let error: EncodingError? = #expect(throws: EncodingError.self) { try json(["a": [1, Double.nan, 2]]) }

@@ -4,7 +4,8 @@ import TernEngine
 import TestSupport
 import Testing
 
-private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0), _ body: (Node) async throws -> Value) async throws
+private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0), _ body: (Node) async throws -> Value)
+  async throws
   -> Value
 {
   let node = try Node(configuration: configuration)
@@ -44,7 +45,9 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
     }
   }
 
-  @Test func `within a transaction a command that throws undoes itself, or all if others have written before`() async throws {
+  @Test func `within a transaction a command that throws undoes itself, or all if others have written before`()
+    async throws
+  {
     try await withShop { node in
       let client = try TestClient(port: try #require(node.port))
       try node.set("stock:pen", 3)
@@ -80,7 +83,8 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
   @Test func `arguments and results of all kinds arrive as they were`() async throws {
     try await withShop { node in
       let calls = [
-        Echo(text: "ä \"b\"\r\n", day: Date(timeIntervalSince1970: 1_766_440_800.5)), Echo(text: "", note: "", tags: ["a", "b c"]),
+        Echo(text: "ä \"b\"\r\n", day: Date(timeIntervalSince1970: 1_766_440_800.5)),
+        Echo(text: "", note: "", tags: ["a", "b c"]),
         Echo(text: "x", number: 1, note: "\\n", ratio: -1e300, isOn: false, mode: .plain),
       ]
       for call in calls {
@@ -96,9 +100,11 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
   @Test func `wrong arguments are refused with a reason`() async throws {
     try await withShop { node in
       let client = try TestClient(port: try #require(node.port))
-      #expect(try client.command("SHOP.RELEASE", "a").text == "ERR wrong number of arguments for 'shop.release' command")
+      #expect(
+        try client.command("SHOP.RELEASE", "a").text == "ERR wrong number of arguments for 'shop.release' command")
       #expect(try client.command("SHOP.RELEASE", "a", "b").text == "ERR SHOP.RELEASE cannot read 'b' as token (Int)")
-      #expect(try client.command("TERNTESTS.ECHO", "a").text == "ERR wrong number of arguments for 'terntests.echo' command")
+      #expect(
+        try client.command("TERNTESTS.ECHO", "a").text == "ERR wrong number of arguments for 'terntests.echo' command")
       let words = ["a", "1", "", "", "x", "1", "1", "plain"]
       try client.send(RESPCommand.encode((["TERNTESTS.ECHO"] + words).map { Array($0.utf8) }))
       #expect(try client.receive().text?.hasPrefix("ERR TERNTESTS.ECHO cannot read 'x' as tags") == true)
@@ -119,8 +125,11 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
       #expect(await failure { try await node.leader.run(Take(item: "pen", count: 9), once: "order:3") } != nil)
       #expect(try await node.leader.run(Take(item: "pen", count: 3), once: "order:4") == 0)
       #expect(
-        try client.command("TERN.ONCE", "x", "1000", "INCR", "n").text?.hasPrefix("ERR 'INCR' is not a command that the program") == true)
-      #expect(try client.command("TERN.ONCE", "x", "0", "SHOP.TAKE", "pen", "0").text?.hasPrefix("ERR a reply cannot be kept") == true)
+        try client.command("TERN.ONCE", "x", "1000", "INCR", "n").text?.hasPrefix(
+          "ERR 'INCR' is not a command that the program") == true)
+      #expect(
+        try client.command("TERN.ONCE", "x", "0", "SHOP.TAKE", "pen", "0").text?.hasPrefix("ERR a reply cannot be kept")
+          == true)
       #expect(try node.get("stock:pen") == 0)
     }
   }
@@ -132,7 +141,9 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
     try await withShop { node in
       for failure in [await failure { try node.run(Other()) }, await failure { try await node.leader.run(Other()) }] {
         #expect(failure?.code == .unknownCommand)
-        #expect(failure?.message == "TERNTESTS.CUSTOMCOMMANDTESTS.OTHER is not registered: call register(Other.self) on every instance")
+        #expect(
+          failure?.message
+            == "TERNTESTS.CUSTOMCOMMANDTESTS.OTHER is not registered: call register(Other.self) on every instance")
       }
     }
   }
@@ -151,7 +162,8 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
       func run(_ db: borrowing Writer) -> Bool { true }
     }
     for (types, text) in [
-      ([Plain.self], "it needs a dot, as in SHOP.RELEASE"), ([Release.self, Twice.self], "two commands are called 'SHOP.RELEASE'"),
+      ([Plain.self], "it needs a dot, as in SHOP.RELEASE"),
+      ([Release.self, Twice.self], "two commands are called 'SHOP.RELEASE'"),
       ([Spaced.self], "use letters, digits and dots"),
     ] as [([any CustomCommand.Type], String)] {
       let node = try Node()

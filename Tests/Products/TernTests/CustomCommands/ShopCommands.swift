@@ -56,7 +56,8 @@ struct Echo: CustomCommand {
 
   func run(_ db: borrowing Writer) -> Answer {
     Answer(
-      text: mode == .loud ? text.uppercased() : text, number: number, payload: payload, note: note, tags: tags, ratio: ratio, isOn: isOn,
+      text: mode == .loud ? text.uppercased() : text, number: number, payload: payload, note: note, tags: tags,
+      ratio: ratio, isOn: isOn,
       day: day)
   }
 }

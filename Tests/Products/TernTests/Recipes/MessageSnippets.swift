@@ -4,7 +4,9 @@ import Tern
 enum MessageSnippets {
   struct Order: Codable, Sendable { var id: Int }
 
-  static func listen(_ store: TernKeyspace, ship: (Order) async throws -> Void, reload: () async throws -> Void) async throws {
+  static func listen(_ store: TernKeyspace, ship: (Order) async throws -> Void, reload: () async throws -> Void)
+    async throws
+  {
     let orders: MessageChannel<Order> = "orders"
     let subscription = try await store.subscribe(to: orders)
     try await store.publish(Order(id: 7), to: orders)
@@ -28,9 +30,12 @@ enum MessageSnippets {
     }
   }
 
-  static func events(_ store: TernKeyspace, _ name: String, bill: (KeyspaceContent.Entry) async throws -> Void) async throws {
+  static func events(_ store: TernKeyspace, _ name: String, bill: (KeyspaceContent.Entry) async throws -> Void)
+    async throws
+  {
     let streams = try await store.xreadgroup(
-      groupBlock: .init(group: "billing", consumer: name), count: 10, milliseconds: 5000, streams: .init(keys: ["events"], ids: [">"]))
+      groupBlock: .init(group: "billing", consumer: name), count: 10, milliseconds: 5000,
+      streams: .init(keys: ["events"], ids: [">"]))
     for entry in streams.flatMap(\.entries) {
       try await bill(entry)
       try await store.xack("events", group: "billing", ids: [entry.id])

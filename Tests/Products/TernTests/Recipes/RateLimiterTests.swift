@@ -12,7 +12,8 @@ struct RateLimiter<Store: KeyspaceTransacting>: Sendable {
   var window: Duration = .seconds(60)
   private let requests = Namespace("rate")
 
-  /// Returns whether the request is within the limit. Works on every instance. The window starts with the first request.
+  /// Returns whether the request is within the limit. Works on every instance. The window starts with the first
+  /// request.
   func allow(_ client: String) async throws -> Bool {
     try await store.transaction { db in
       let count = try db.increment(requests[client])

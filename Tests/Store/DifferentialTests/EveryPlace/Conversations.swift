@@ -289,11 +289,17 @@ enum Conversations {
   /// Requests and replies that are longer than a socket's buffer.
   private static let longValues = Script(
     [100, 20_000, 70_000, 400_000].flatMap { size in
-      [Step(1, "GET", "k"), Step(1, "SET", "k", String(repeating: "v", count: size)), Step(1, "STRLEN", "k"), Step(1, "APPEND", "k", "w")]
+      [
+        Step(1, "GET", "k"), Step(1, "SET", "k", String(repeating: "v", count: size)), Step(1, "STRLEN", "k"),
+        Step(1, "APPEND", "k", "w"),
+      ]
     } + (0..<200).map { Step(1, "GETRANGE", "k", "0", "\($0)") })
 
   /// The commands before the error are answered, and then the connection is closed.
   private static let protocolErrors = [Step(1, "GET", "k"), Step(1, "INCR", "k")].map { last in
-    Script([Step(1, "INCR", "k"), Step(1, "GET", "k"), last, Step(1, Transcript.rawBytes, "*1\r\n$x\r\n"), Step(2, "GET", "k")])
+    Script([
+      Step(1, "INCR", "k"), Step(1, "GET", "k"), last, Step(1, Transcript.rawBytes, "*1\r\n$x\r\n"),
+      Step(2, "GET", "k"),
+    ])
   }
 }

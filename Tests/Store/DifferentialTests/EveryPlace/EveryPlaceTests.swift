@@ -4,10 +4,12 @@ import TernNode
 import TestSupport
 import Testing
 
-/// A leader, a forwarding follower, and three members behind a load balancer give the replies and the keyspace events of a single node, which the
-/// other suites compare with redis-server. The manual lists the exceptions: see `MemberDifferences`.
+/// A leader, a forwarding follower, and three members behind a load balancer give the replies and the keyspace events
+/// of a single node, which the other suites compare with redis-server. The manual lists the exceptions: see
+/// `MemberDifferences`.
 ///
-/// `TERN_SEEDS=100-199` uses other seeds. `TERN_SCRIPT=file` runs a script that a failure printed. `TERN_WHOLE_REQUESTS=1` leaves out the cuts.
+/// `TERN_SEEDS=100-199` uses other seeds. `TERN_SCRIPT=file` runs a script that a failure printed.
+/// `TERN_WHOLE_REQUESTS=1` leaves out the cuts.
 @Suite(.serialized)
 struct EveryPlaceTests {
   private let members: Members
@@ -28,7 +30,9 @@ struct EveryPlaceTests {
 
   @Test(.long) func `random commands get the replies and make the events of one node`() throws {
     let payloads = ScriptWriter.payloads { node.value($0) }
-    let given = try ProcessInfo.processInfo.environment["TERN_SCRIPT"].map { Script(text: try String(contentsOfFile: $0, encoding: .utf8)) }
+    let given = try ProcessInfo.processInfo.environment["TERN_SCRIPT"].map {
+      Script(text: try String(contentsOfFile: $0, encoding: .utf8))
+    }
     try compare(
       testSeeds(1...12).map { seed in
         var writer = ScriptWriter(seed: seed, targets: targets, payloads: payloads)
@@ -55,9 +59,13 @@ struct EveryPlaceTests {
     }
     let clients = try (0..<3).map(members.connect)
     let cursors = try clients.map { client in
-      try #require(try client.command("FT.AGGREGATE", "i", "*", "LOAD", "*", "WITHCURSOR", "COUNT", "1").elements?.last?.integerValue)
+      try #require(
+        try client.command("FT.AGGREGATE", "i", "*", "LOAD", "*", "WITHCURSOR", "COUNT", "1").elements?.last?
+          .integerValue)
     }
-    for (client, cursor) in zip(clients, cursors) { #expect(try !client.command("FT.CURSOR", "READ", "i", "\(cursor)").isError) }
+    for (client, cursor) in zip(clients, cursors) {
+      #expect(try !client.command("FT.CURSOR", "READ", "i", "\(cursor)").isError)
+    }
     try members.handOver(to: 1)
     for (client, cursor) in zip(clients, cursors) {
       try client.send("FT.CURSOR", "READ", "i", "\(cursor)")
@@ -93,7 +101,9 @@ struct EveryPlaceTests {
   private static func determined(_ step: Step) -> [Step] {
     var step = step
     if ReplyRule.reasonToLeaveOut(step) != nil { return [] }
-    if step.name == "spop", step.words.count > 1 { return [step, Step(step.client, [Array("DEL".utf8), step.words[1]])] }
+    if step.name == "spop", step.words.count > 1 {
+      return [step, Step(step.client, [Array("DEL".utf8), step.words[1]])]
+    }
     // Only a leader caches the count of a single key in its string, where GET would show it.
     if step.name == "pfcount", step.words.count == 2 { step.words.append(step.words[1]) }
     if step.name == "xadd", let star = Runner.clockArgument(step) { step.words[star] = Array("50-*".utf8) }
@@ -123,7 +133,9 @@ struct EveryPlaceTests {
   private func play(_ script: Script, at place: Place, seed: UInt64) throws -> (what: String, script: Script)? {
     let transcript = try Transcript.of(script)
     let playback = Playback(transcript, on: members, at: place, seed: seed, except: differences)
-    func steps(_ count: Int) -> Script { Script(transcript.entries.prefix(count).map(\.step).prefix { $0.client != 0 }) }
+    func steps(_ count: Int) -> Script {
+      Script(transcript.entries.prefix(count).map(\.step).prefix { $0.client != 0 })
+    }
     do {
       try playback.run()
       return nil
@@ -137,7 +149,8 @@ struct EveryPlaceTests {
   private static func report(_ what: String, _ script: Script, _ place: Place, _ seed: UInt64) -> String {
     """
     seed \(seed), \(place): \(what)
-    To repeat it: TERN_SEEDS=\(seed)-\(seed) TERN_SCRIPT=file Tests/run.sh --filter 'EveryPlaceTests.*random', with this file:
+    To repeat it: TERN_SEEDS=\(seed)-\(seed) TERN_SCRIPT=file Tests/run.sh --filter 'EveryPlaceTests.*random', with \
+    this file:
     \(script.text)
     """
   }

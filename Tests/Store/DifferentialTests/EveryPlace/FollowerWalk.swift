@@ -24,8 +24,10 @@ struct FollowerWalk {
 
   /// They change the process, its peers or its users, end the replies of a connection, or take long.
   private static let leftOut: Set<String> = [
-    "acl|deluser", "acl|setuser", "bgrewriteaof", "bgsave", "client|kill", "client|pause", "client|reply", "command|docs", "config|set",
-    "config|rewrite", "debug", "failover", "migrate", "monitor", "pfdebug", "pfselftest", "psync", "quit", "replconf", "replicaof", "save",
+    "acl|deluser", "acl|setuser", "bgrewriteaof", "bgsave", "client|kill", "client|pause", "client|reply",
+    "command|docs", "config|set",
+    "config|rewrite", "debug", "failover", "migrate", "monitor", "pfdebug", "pfselftest", "psync", "quit", "replconf",
+    "replicaof", "save",
     "shutdown", "slaveof", "sync", "tern",
   ]
   /// Two replies of one server differ, too.
@@ -36,19 +38,24 @@ struct FollowerWalk {
   private static let calls: [String: String] = GateWalkTests.moduleCalls.merging([
     "eval": "EVAL return(2) 0", "evalsha": "EVALSHA \(sha1) 0", "evalsha_ro": "EVALSHA_RO \(sha1) 0",
     "script|load": "SCRIPT LOAD return(2)",
-    "script|exists": "SCRIPT EXISTS \(sha1)", "script|show": "SCRIPT SHOW \(sha1)", "pubsub|numsub": "PUBSUB NUMSUB news",
-    "pubsub|channels": "PUBSUB CHANNELS n*", "publish": "PUBLISH news a", "wait": "WAIT 0 0", "waitaof": "WAITAOF 0 0 0",
+    "script|exists": "SCRIPT EXISTS \(sha1)", "script|show": "SCRIPT SHOW \(sha1)",
+    "pubsub|numsub": "PUBSUB NUMSUB news",
+    "pubsub|channels": "PUBSUB CHANNELS n*", "publish": "PUBLISH news a", "wait": "WAIT 0 0",
+    "waitaof": "WAITAOF 0 0 0",
     "hello": "HELLO 3",
   ]) { $1 }
   private static let data = ["FLUSHALL", "SCRIPT LOAD return(1)", "HSET doc t x"]
   private static let moduleData = [
-    "FT.CREATE i SCHEMA t TAG", "FT.CREATE j ON JSON SCHEMA $.t AS t TAG", "FT.ALIASADD alias i", #"JSON.SET json $ {"t":"x","a":[1]}"#,
+    "FT.CREATE i SCHEMA t TAG", "FT.CREATE j ON JSON SCHEMA $.t AS t TAG", "FT.ALIASADD alias i",
+    #"JSON.SET json $ {"t":"x","a":[1]}"#,
   ]
 
   private let members: Members
   private let differences: MemberDifferences
 
-  init(_ members: Members, except differences: MemberDifferences) { (self.members, self.differences) = (members, differences) }
+  init(_ members: Members, except differences: MemberDifferences) {
+    (self.members, self.differences) = (members, differences)
+  }
 
   func mismatches() throws -> [String] {
     let node = try NodeUnderTest(seed: 1, commands: NodeCommands.all + JSONCommands.all + SearchCommands.make())
@@ -61,13 +68,18 @@ struct FollowerWalk {
     for record in node.core.engine.table.records where !record.hasSubcommands {
       let name = record.fullName
       guard Self.leftOut.isDisjoint(with: [name, String(name.prefix { $0 != "|" })]) else { continue }
-      let step = Step(1, Self.calls[name].map(Self.words) ?? writer.write(.init(spec: record.spec, name: name, group: record.spec.group)))
+      let step = Step(
+        1,
+        Self.calls[name].map(Self.words) ?? writer.write(.init(spec: record.spec, name: name, group: record.spec.group))
+      )
       // The conversations have the commands that wait.
       let mayWait = record.flags.contains(.blocking) && Self.calls[name] == nil
-      for route in Route.allCases where !(route == .alone && mayWait) && !(route == .writingTransaction && Self.inseparable.contains(name))
-      {
+      for route in Route.allCases
+      where !(route == .alone && mayWait) && !(route == .writingTransaction && Self.inseparable.contains(name)) {
         let replies = try clients.map { client in
-          if route == .alone || route.isQueued && !record.flags.contains(.readonly) { try restoreData(withModules: name.contains(".")) }
+          if route == .alone || route.isQueued && !record.flags.contains(.readonly) {
+            try restoreData(withModules: name.contains("."))
+          }
           return try self.replies(to: step, by: route, client)
         }
         guard !agree(replies[0], replies[1], step, route) else { continue }
@@ -86,9 +98,12 @@ struct FollowerWalk {
 
   private func replies(to step: Step, by route: Route, _ client: TestClient) throws -> [[UInt8]] {
     let after = (route.isQueued ? ["EXEC"] : []) + ["RESET", "ECHO walked"]
-    client.write((route.before.map(Self.words) + [step.words] + after.map(Self.words)).flatMap { RESPCommand.encode($0) })
+    client.write(
+      (route.before.map(Self.words) + [step.words] + after.map(Self.words)).flatMap { RESPCommand.encode($0) })
     var replies: [[UInt8]] = []
-    while case let reply = try client.reply(to: step.line), reply != Array("$6\r\nwalked\r\n".utf8) { replies.append(reply) }
+    while case let reply = try client.reply(to: step.line), reply != Array("$6\r\nwalked\r\n".utf8) {
+      replies.append(reply)
+    }
     return replies
   }
 

@@ -19,9 +19,11 @@ enum Place: CaseIterable {
   }
 }
 
-/// Sends the steps of a transcript to a cluster, in pipelines of random depths that are cut at random bytes, and compares the replies.
+/// Sends the steps of a transcript to a cluster, in pipelines of random depths that are cut at random bytes, and
+/// compares the replies.
 ///
-/// Only one client sends at a time, and its pipeline ends with a step that makes another client receive something. So each reply is determined.
+/// Only one client sends at a time, and its pipeline ends with a step that makes another client receive something. So
+/// each reply is determined.
 final class Playback {
   struct Difference: Error {
     let step: Int
@@ -41,7 +43,9 @@ final class Playback {
   private(set) var sent = 0
   private let cutsRequests = ProcessInfo.processInfo.environment["TERN_WHOLE_REQUESTS"] == nil
 
-  init(_ transcript: Transcript, on members: Members, at place: Place, seed: UInt64, except differences: MemberDifferences) {
+  init(
+    _ transcript: Transcript, on members: Members, at place: Place, seed: UInt64, except differences: MemberDifferences
+  ) {
     (entries, digest) = (transcript.entries, transcript.digest)
     (self.members, self.differences) = (members, differences)
     memberOfClient = { place.member(of: $0, seed: seed) }
@@ -60,7 +64,9 @@ final class Playback {
       if differences.configuresOneMember(last.step) { try members.configure(last.step) }
       try send(pipeline)
       // Events are read last, so that a missing one shows as a wrong one, and needs no timeout.
-      for client in due.keys.sorted() where client != Transcript.listener || client == last.step.client { try receive(client) }
+      for client in due.keys.sorted() where client != Transcript.listener || client == last.step.client {
+        try receive(client)
+      }
       if last.closesConnection, let extra = try connection(last.step.client).receiveOrEnd() {
         throw Difference(step: sent - 1, what: "the connection stays open, and gets \(extra)")
       }
@@ -78,7 +84,9 @@ final class Playback {
   private func handOver(_ waiting: [Int: String]) throws {
     let successor = 2 - entries[..<sent].count(where: \.isHandover) % 2
     try members.handOver(to: successor)
-    memberOfClient = { [before = memberOfClient] in before($0) == 0 ? successor : before($0) == successor ? 0 : before($0) }
+    memberOfClient = { [before = memberOfClient] in
+      before($0) == 0 ? successor : before($0) == successor ? 0 : before($0)
+    }
     try awaitWaiting(waiting)
   }
 
@@ -104,10 +112,12 @@ final class Playback {
     if step.name == Transcript.rawBytes { return step.words[1] }
     let isInline = chance(10) == 0 && step.words.joined().count < 2000
     return isInline
-      ? Array((step.words.map { QuotedArguments.quote($0) }.joined(separator: " ") + "\r\n").utf8) : RESPCommand.encode(step.words)
+      ? Array((step.words.map { QuotedArguments.quote($0) }.joined(separator: " ") + "\r\n").utf8)
+      : RESPCommand.encode(step.words)
   }
 
-  /// After a cut, the rest is held back until the complete commands are answered, or until the member has answered somebody else.
+  /// After a cut, the rest is held back until the complete commands are answered, or until the member has answered
+  /// somebody else.
   private func send(_ pipeline: Range<Int>) throws {
     let client = entries[pipeline.lowerBound].step.client
     let connection = try connection(client)
@@ -152,14 +162,18 @@ final class Playback {
       // Chance chooses the members, so only their number counts.
       return ReplyComparison.agree(step.name == "spop" ? .chosen(all: []) : rule, step, expected, reply)
     }
-    guard let steps = entry.transaction, let ours = Frame.elements(reply), let theirs = Frame.elements(expected), ours.count == theirs.count
+    guard let steps = entry.transaction, let ours = Frame.elements(reply), let theirs = Frame.elements(expected),
+      ours.count == theirs.count
     else { return agree(entry.step, expected, reply) }
     return zip(steps, zip(theirs, ours)).allSatisfy { agree($0, $1.0, $1.1) }
   }
 
-  /// A command without a reply must have begun to wait before the next client sends. A follower passes on all but XREAD to the leader.
+  /// A command without a reply must have begun to wait before the next client sends. A follower passes on all but XREAD
+  /// to the leader.
   private func awaitWaiting(_ waiting: [Int: String]) throws {
-    let expected = (0..<3).map { member in waiting.count { memberOfClient($0.key) == member || member == 0 && $0.value != "xread" } }
+    let expected = (0..<3).map { member in
+      waiting.count { memberOfClient($0.key) == member || member == 0 && $0.value != "xread" }
+    }
     try blockUntil("\(expected) waiting clients on the members") { try members.blockedClients() == expected }
     try members.catchUp()
   }

@@ -4,7 +4,8 @@ import TestSupport
 
 /// What a single node answers to a script, step by step.
 ///
-/// It tells in advance which replies must arrive and which clients must wait, so `Playback` never has to guess from silence.
+/// It tells in advance which replies must arrive and which clients must wait, so `Playback` never has to guess from
+/// silence.
 struct Transcript {
   struct Entry {
     let step: Step
@@ -33,7 +34,8 @@ struct Transcript {
   private var queues: [Int: [Step]] = [:]
   private var waiting: [Int: String] = [:]
   private var closed: Set<Int> = []
-  /// The commands that a waiting client has sent meanwhile. Only one client has any: those of two would race when both are served.
+  /// The commands that a waiting client has sent meanwhile. Only one client has any: those of two would race when both
+  /// are served.
   private var backlog: (client: Int, count: Int)?
 
   static func of(_ script: Script) throws -> Transcript {
@@ -77,9 +79,12 @@ struct Transcript {
 
   /// Returns false if the step has a timeout that might end in the middle of the script.
   private mutating func record(_ step: Step) -> Bool {
-    var replies = node.send(step.client, bytes: step.name == Self.rawBytes ? step.words[1] : RESPCommand.encode(step.words))
+    var replies = node.send(
+      step.client, bytes: step.name == Self.rawBytes ? step.words[1] : RESPCommand.encode(step.words))
     let session = node.session(step.client)
-    if case .keys(let wait)? = session?.blocked, let deadline = wait.deadline, deadline < NodeUnderTest.clock() + 3_600_000 {
+    if case .keys(let wait)? = session?.blocked, let deadline = wait.deadline,
+      deadline < NodeUnderTest.clock() + 3_600_000
+    {
       guard deadline < NodeUnderTest.clock() + 50 else { return false }
       while node.isBlocked(step.client) {
         usleep(1000)
@@ -94,7 +99,8 @@ struct Transcript {
     let transaction = step.name == "exec" ? queues[step.client] : nil
     if replies[step.client] == [Array("+QUEUED\r\n".utf8)] { queues[step.client, default: []].append(step) }
     if !node.isInTransaction(step.client) { queues[step.client] = nil }
-    entries.append(Entry(step: step, transaction: transaction, replies: replies, waiting: waiting, closesConnection: isClosed))
+    entries.append(
+      Entry(step: step, transaction: transaction, replies: replies, waiting: waiting, closesConnection: isClosed))
     return true
   }
 }

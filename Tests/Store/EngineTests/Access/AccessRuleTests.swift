@@ -9,7 +9,9 @@ struct AccessRuleTests {
   private func user(after rules: String) -> String {
     let client = server.connect()
     let reply = client.sendAll(
-      ([["ACL", "SETUSER", "u", "reset"]] + [rules.split(separator: " ").map(String.init)]).joined().map { Array($0.utf8) })
+      ([["ACL", "SETUSER", "u", "reset"]] + [rules.split(separator: " ").map(String.init)]).joined().map {
+        Array($0.utf8)
+      })
     guard reply == [okReply] else { return reply.first?.text ?? "" }
     let line = client.send("ACL", "LIST").elements?.compactMap(\.text).first { $0.hasPrefix("user u ") } ?? ""
     return String(line.dropFirst("user u off sanitize-payload ".count))
@@ -42,8 +44,10 @@ struct AccessRuleTests {
 
   @Test(arguments: [
     ("+nosuch", "Unknown command or category name in ACL"), ("+@nosuch", "Unknown command or category name in ACL"),
-    ("+object|nosuch", "Unknown command or category name in ACL"), ("-select|0", "Unknown command or category name in ACL"),
-    ("+select|", "Syntax error"), ("nosuch", "Syntax error"), ("%X~a", "Syntax error"), ("%~a", "Syntax error"), ("(on)", "Syntax error"),
+    ("+object|nosuch", "Unknown command or category name in ACL"),
+    ("-select|0", "Unknown command or category name in ACL"),
+    ("+select|", "Syntax error"), ("nosuch", "Syntax error"), ("%X~a", "Syntax error"), ("%~a", "Syntax error"),
+    ("(on)", "Syntax error"),
     ("(+nosuch)", "Unknown command or category name in ACL"),
     ("<none", "The password you are trying to remove from the user does not exist"),
     ("#short", "The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters"),
@@ -52,14 +56,17 @@ struct AccessRuleTests {
     let client = server.connect()
     client.send("ACL", "SETUSER", "u", "on", "+get")
     let before = client.send("ACL", "LIST")
-    #expect(client.text("ACL", "SETUSER", "u", "off", "+set", rule) == "ERR Error in ACL SETUSER modifier '\(rule)': \(reason)")
+    #expect(
+      client.text("ACL", "SETUSER", "u", "off", "+set", rule)
+        == "ERR Error in ACL SETUSER modifier '\(rule)': \(reason)")
     #expect(client.send("ACL", "LIST") == before)
   }
 
   @Test func `a selector may stand in several words, and must end`() {
     let client = server.connect()
     #expect(client.send("ACL", "SETUSER", "u", "(+set", "~b)") == okReply)
-    #expect(client.text("ACL", "SETUSER", "u", "(+set") == "ERR Unmatched parenthesis in acl selector starting at '(+set'.")
+    #expect(
+      client.text("ACL", "SETUSER", "u", "(+set") == "ERR Unmatched parenthesis in acl selector starting at '(+set'.")
   }
 
   @Test func `patterns match as one by one, however they are sorted`() {
@@ -67,14 +74,19 @@ struct AccessRuleTests {
     let letters = Array("aab*?".utf8)
     for _ in 0..<300 {
       let patterns = (0..<Int.random(in: 0...12, using: &random)).map { _ in
-        (0..<Int.random(in: 0...4, using: &random)).map { _ in letters[Int.random(in: 0..<letters.count, using: &random)] }
+        (0..<Int.random(in: 0...4, using: &random)).map { _ in
+          letters[Int.random(in: 0..<letters.count, using: &random)]
+        }
       }
       var set = PatternSet()
       for pattern in patterns { set.insert(pattern) }
       for _ in 0..<20 {
-        let text = (0..<Int.random(in: 0...5, using: &random)).map { _ in letters[Int.random(in: 0..<3, using: &random)] }
+        let text = (0..<Int.random(in: 0...5, using: &random)).map { _ in letters[Int.random(in: 0..<3, using: &random)]
+        }
         let expected = patterns.contains { Glob.matches($0, text) }
-        #expect(text.withUnsafeBytes { set.matches($0) } == expected, "\(patterns.map { String(decoding: $0, as: UTF8.self) }) \(text)")
+        #expect(
+          text.withUnsafeBytes { set.matches($0) } == expected,
+          "\(patterns.map { String(decoding: $0, as: UTF8.self) }) \(text)")
       }
     }
   }
@@ -91,8 +103,10 @@ struct AccessRuleTests {
     #expect {
       server.engine.adopt(try AccessFile(Array(("user b on\n" + text).utf8), name: "f", access))
     } throws: { error in
-      let expected = reason.replacing("f:2", with: "f:3").replacing("f:1", with: "f:2").replacing("line 2", with: "line 3")
-      return "\(error)" == expected + "WARNING: ACL errors detected, no change to the previously active ACL rules was performed"
+      let expected = reason.replacing("f:2", with: "f:3").replacing("f:1", with: "f:2").replacing(
+        "line 2", with: "line 3")
+      return "\(error)" == expected
+        + "WARNING: ACL errors detected, no change to the previously active ACL rules was performed"
     }
     #expect(access.fileText == before)
   }
@@ -104,7 +118,8 @@ struct AccessRuleTests {
     let text = server.engine.access.fileText
     let other = ServerTestEngine()
     // As some editors save it.
-    let saved: [UInt8] = [0xEF, 0xBB, 0xBF] + text.flatMap { (byte: UInt8) -> [UInt8] in byte == 10 ? [13, 10] : [byte] }
+    let saved: [UInt8] =
+      [0xEF, 0xBB, 0xBF] + text.flatMap { (byte: UInt8) -> [UInt8] in byte == 10 ? [13, 10] : [byte] }
     other.engine.adopt(try AccessFile(saved, name: "f", other.engine.access))
     #expect(other.engine.access.fileText == text)
   }

@@ -20,7 +20,9 @@ struct AccessTests {
 
   private let noKey = "NOPERM No permissions to access a key"
   private let noChannel = "NOPERM No permissions to access a channel"
-  private func noCommand(_ command: String) -> String { "NOPERM User ada has no permissions to run the '\(command)' command" }
+  private func noCommand(_ command: String) -> String {
+    "NOPERM User ada has no permissions to run the '\(command)' command"
+  }
 
   @Test func `a command, a subcommand or a first argument is allowed or not`() {
     let ada = client("+get ~* +client|id +select|0")
@@ -50,7 +52,8 @@ struct AccessTests {
   }
 
   @Test(arguments: [
-    "SORT l STORE get STORE secret", "GEORADIUS k 0 0 1 km STORE ok STORE secret", "GEORADIUSBYMEMBER k m 1 km STORE ok STOREDIST secret",
+    "SORT l STORE get STORE secret", "GEORADIUS k 0 0 1 km STORE ok STORE secret",
+    "GEORADIUSBYMEMBER k m 1 km STORE ok STOREDIST secret",
     "XREADGROUP COUNT 1 GROUP STREAMS k STREAMS secret >", "XREAD COUNT 1 STREAMS secret 0",
     "PFMERGE secret",
   ])
@@ -99,7 +102,9 @@ struct AccessTests {
     #expect(
       ada.text("EVAL", "return redis.pcall('SET', 'a', 'v')", "0")
         == "ERR ACL failure in script: User ada has no permissions to run the 'set' command")
-    #expect(ada.text("EVAL", "return redis.pcall('GET', 'b')", "0") == "ERR ACL failure in script: No permissions to access a key")
+    #expect(
+      ada.text("EVAL", "return redis.pcall('GET', 'b')", "0")
+        == "ERR ACL failure in script: No permissions to access a key")
     #expect(ada.send("EVAL", "return redis.acl_check_cmd('GET', 'a')", "0") == .integer(1))
     #expect(ada.send("EVAL", "return redis.acl_check_cmd('GET', 'b')", "0") == .null)
   }
@@ -176,6 +181,8 @@ struct AccessTests {
     _ = client("+get +mget +publish ~a* &news")
     #expect(admin.send("ACL", "DRYRUN", "ada", "GET", "a") == okReply)
     #expect(admin.text("ACL", "DRYRUN", "ada", "MGET", "a", "b") == "User ada has no permissions to access the 'b' key")
-    #expect(admin.text("ACL", "DRYRUN", "ada", "PUBLISH", "chat", "x") == "User ada has no permissions to access the 'chat' channel")
+    #expect(
+      admin.text("ACL", "DRYRUN", "ada", "PUBLISH", "chat", "x")
+        == "User ada has no permissions to access the 'chat' channel")
   }
 }

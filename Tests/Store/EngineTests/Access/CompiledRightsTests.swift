@@ -5,13 +5,16 @@ import Testing
 /// Compares the short way through dispatch, which most commands of restricted users take, with all of their rules.
 struct CompiledRightsTests {
   private static let rules = [
-    "~app:* +@all", "~app:* ~cart:* -@all +get +set", "%R~app:* %W~cart:* +@all", "~* +@read", "~app:?? +@all", "~name +get",
+    "~app:* +@all", "~app:* ~cart:* -@all +get +set", "%R~app:* %W~cart:* +@all", "~* +@read", "~app:?? +@all",
+    "~name +get",
     "resetkeys +@all",
-    "~a* ~b* ~c* ~d* ~e* ~f* +@all", "~app:* +@all resetchannels &news", "~app:* +get (~cart:* +set)", "allkeys +@all -get",
+    "~a* ~b* ~c* ~d* ~e* ~f* +@all", "~app:* +@all resetchannels &news", "~app:* +get (~cart:* +set)",
+    "allkeys +@all -get",
     "~an:application:whose:prefix:is:longer:than:most* +@all",
   ]
   private static let keys = [
-    "", "app:", "app:1", "app:12", "cart:7", "name", "names", "f1", "news", "an:application:whose:prefix:is:longer:than:most:1",
+    "", "app:", "app:1", "app:12", "cart:7", "name", "names", "f1", "news",
+    "an:application:whose:prefix:is:longer:than:most:1",
   ]
   private static let commands: [(words: [String], isKeyed: Bool)] = [
     (["GET", "K"], true), (["DEL", "K"], true), (["DEL", "K", "app:1"], false),
@@ -43,7 +46,8 @@ struct CompiledRightsTests {
   }
 
   private func withCall(
-    _ engine: Engine, _ session: Session, _ record: UnsafeMutablePointer<CommandRecord>, _ words: [[UInt8]], _ body: (Call) -> Void
+    _ engine: Engine, _ session: Session, _ record: UnsafeMutablePointer<CommandRecord>, _ words: [[UInt8]],
+    _ body: (Call) -> Void
   ) {
     Array(words.joined()).withUnsafeBytes { bytes in
       var next = bytes.baseAddress ?? emptyBytes
@@ -54,7 +58,9 @@ struct CompiledRightsTests {
       views.withUnsafeBufferPointer { views in
         guard let first = views.baseAddress else { return }
         body(
-          Call(engine: engine, session: session, command: record, arguments: first, count: views.count, firstHash: 0, reply: session.reply))
+          Call(
+            engine: engine, session: session, command: record, arguments: first, count: views.count, firstHash: 0,
+            reply: session.reply))
       }
     }
   }

@@ -1,11 +1,13 @@
 internal import TernEngine
 internal import TernQuorum
 
-/// Finds the outcome of forwarded commands whose leader has not answered, so that workers outlive it. `Deferral.claimReceipt` chooses them.
+/// Finds the outcome of forwarded commands whose leader has not answered, so that workers outlive it.
+/// `Deferral.claimReceipt` chooses them.
 ///
-/// The leader logs the reply together with the effects (`WriteSignature`). When the reply is lost, the follower catches up with a leader, as
-/// for a read. By then the command is either in its committed log, or will never be: a new leader has fenced the old one, and the same leader
-/// has superseded the old link (rule 14). So the client gets the reply from the receipt, and without a receipt the command is sent again.
+/// The leader logs the reply together with the effects (`WriteSignature`). When the reply is lost, the follower catches
+/// up with a leader, as for a read. By then the command is either in its committed log, or will never be: a new leader
+/// has fenced the old one, and the same leader has superseded the old link (rule 14). So the client gets the reply from
+/// the receipt, and without a receipt the command is sent again.
 ///
 /// If no leader is found in time, or the log does not tell, the client gets UNCERTAIN.
 final class LostReplies: NodePart {
@@ -38,7 +40,9 @@ final class LostReplies: NodePart {
   var isEmpty: Bool { doubts.isEmpty }
   private var timeout: Int64 { follower.member.quorum?.timeout(at: steadyTime) ?? 0 }
 
-  func noteCapable(_ link: RelayLink) { capableLinks = follower.links.filter { $0 === link || isCapable($0) }.map(\.id) }
+  func noteCapable(_ link: RelayLink) {
+    capableLinks = follower.links.filter { $0 === link || isCapable($0) }.map(\.id)
+  }
   func isCapable(_ link: RelayLink) -> Bool { capableLinks.contains(link.id) }
 
   // MARK: evidence
@@ -46,8 +50,10 @@ final class LostReplies: NodePart {
   /// A message on `WriteSignature.receiptChannel`.
   func noteReceipt(_ message: UnsafeRawBufferPointer) {
     guard message.starts(with: follower.member.runID.utf8) else { return }
-    let fields: [[UInt8]] = message.split(separator: UInt8(ascii: " "), maxSplits: 4, omittingEmptySubsequences: false).map { Array($0) }
-    guard fields.count == 5, let client: Int64 = Decimal.parse(fields[1]), let database: Int64 = Decimal.parse(fields[3]),
+    let fields: [[UInt8]] = message.split(separator: UInt8(ascii: " "), maxSplits: 4, omittingEmptySubsequences: false)
+      .map { Array($0) }
+    guard fields.count == 5, let client: Int64 = Decimal.parse(fields[1]),
+      let database: Int64 = Decimal.parse(fields[3]),
       let run: RelayLink.Run = doubts[client]?.run ?? follower.links.compactMap({ $0.runs[client] }).first,
       let receipt: ExpectedReceipt = run.receipt, receipt.ticket == fields[2], case .absent = receipt.evidence
     else { return }
@@ -57,7 +63,9 @@ final class LostReplies: NodePart {
 
   /// A full sync may have skipped receipts, and a cut may have undone some.
   func logWasReplaced() {
-    for run in doubts.values.map(\.run) + follower.links.flatMap(\.runs.values) { run.receipt?.evidence = .inconclusive }
+    for run in doubts.values.map(\.run) + follower.links.flatMap(\.runs.values) {
+      run.receipt?.evidence = .inconclusive
+    }
   }
 
   // MARK: doubts
@@ -76,7 +84,9 @@ final class LostReplies: NodePart {
   /// Likewise, if the output only says that the leader was deposed before the commit.
   func adopt(_ client: Int64, from link: RelayLink, output: [UInt8]) -> Bool {
     if output.starts(with: Self.deposedPrefix), adopt(client, from: link) { return true }
-    if output.starts(with: "-UNCERTAIN".utf8), let session: Session = link.runs[client]?.session { follower.noteFailure(of: session) }
+    if output.starts(with: "-UNCERTAIN".utf8), let session: Session = link.runs[client]?.session {
+      follower.noteFailure(of: session)
+    }
     return false
   }
 
@@ -99,10 +109,12 @@ final class LostReplies: NodePart {
       asksAt = hasCaughtUp ? .min : steadyTime + Self.pauseMilliseconds
     }
     if follower.member.leads {
-      // Until this member has committed something, another one can still be elected with the rest of the old leader's log.
+      // Until this member has committed something, another one can still be elected with the rest of the old leader's
+      // log.
       follower.member.confirmPosition { _, isCommitted in completion(isCommitted) }
     } else {
-      follower.begin(ProgramCall(.catchUp(behind: 0), withinMilliseconds: timeout) { completion((try? $0.get()) != nil) })
+      follower.begin(
+        ProgramCall(.catchUp(behind: 0), withinMilliseconds: timeout) { completion((try? $0.get()) != nil) })
     }
   }
 

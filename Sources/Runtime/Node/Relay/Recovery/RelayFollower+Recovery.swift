@@ -4,10 +4,14 @@ internal import TernEngine
 extension RelayFollower {
   /// The link has ended.
   func recover(_ client: Int64, on link: RelayLink) {
-    if !closesHungUp(client, on: link), member.relay?.lostReplies.adopt(client, from: link) != true { lose(client, on: link) }
+    if !closesHungUp(client, on: link), member.relay?.lostReplies.adopt(client, from: link) != true {
+      lose(client, on: link)
+    }
   }
 
-  func closesHungUp(_ client: Int64, on link: RelayLink) -> Bool { member.relay?.hangUps.closes(client, on: link) == true }
+  func closesHungUp(_ client: Int64, on link: RelayLink) -> Bool {
+    member.relay?.hangUps.closes(client, on: link) == true
+  }
 
   /// The leader has not executed the client's commands, and never will.
   func retry(_ client: Int64, on link: RelayLink) {
@@ -19,5 +23,7 @@ extension RelayFollower {
   }
 
   /// The session's deferred command ends with NOLEADER or UNCERTAIN.
-  func noteFailure(of session: Session) { if session.gates.contains(.inMulti) { member.holding.failedTransactions.note(session) } }
+  func noteFailure(of session: Session) {
+    if session.gates.contains(.inMulti) { member.holding.failedTransactions.note(session) }
+  }
 }

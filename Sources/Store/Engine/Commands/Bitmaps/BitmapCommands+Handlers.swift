@@ -3,7 +3,8 @@ extension BitmapCommands {
   private static let badOffset = CommandError("ERR bit offset is not an integer or out of range")
   private static let badBit = CommandError("ERR bit is not an integer or out of range")
 
-  /// The number of a bit, limited by the maximum length of a string. With `bits`, the form `#n` counts integers of that width.
+  /// The number of a bit, limited by the maximum length of a string. With `bits`, the form `#n` counts integers of that
+  /// width.
   private static func offset(_ call: Call, _ index: Int, bits: Int? = nil) throws(CommandError) -> Int {
     var text = call[index]
     var unit: Int64 = 1
@@ -30,10 +31,12 @@ extension BitmapCommands {
     call.reply.integer(try call.database.setBit(call.key(1), at: offset, to: value == 1) ? 1 : 0)
   }
 
-  /// BITCOUNT key [start end [BYTE | BIT]]. As in Redis 7.0, a missing key gives 0 even if the other arguments are invalid.
+  /// BITCOUNT key [start end [BYTE | BIT]]. As in Redis 7.0, a missing key gives 0 even if the other arguments are
+  /// invalid.
   static func count(_ call: Call) throws(CommandError) {
     if call.count == 2 {
-      return call.reply.integer(try call.database.stringEntry(call.key(1))?.withStringBytes { BitString.count($0) } ?? 0)
+      return call.reply.integer(
+        try call.database.stringEntry(call.key(1))?.withStringBytes { BitString.count($0) } ?? 0)
     }
     guard call.count == 4 || call.count == 5 else { throw .syntax }
     let start = try call.integer(2)
@@ -42,7 +45,9 @@ extension BitmapCommands {
     guard let entry = try call.database.stringEntry(call.key(1)), start >= 0 || end >= 0 || start <= end else {
       return call.reply.integer(0)
     }
-    guard let range = range(start, end, total: entry.stringCount << (inBits ? 3 : 0)) else { return call.reply.integer(0) }
+    guard let range = range(start, end, total: entry.stringCount << (inBits ? 3 : 0)) else {
+      return call.reply.integer(0)
+    }
     let bits = inBits ? range : range.lowerBound << 3...(range.upperBound << 3 | 7)
     call.reply.integer(
       entry.withStringBytes { bytes in
@@ -79,16 +84,22 @@ extension BitmapCommands {
     let inBits = call.count == 6 ? try isBits(call, 5) : false
     let end = call.count > 4 ? try call.integer(4) : -1
     guard let entry = try call.database.stringEntry(call.key(1)) else { return call.reply.integer(bit == 1 ? -1 : 0) }
-    guard let range = range(start, end, total: entry.stringCount << (inBits ? 3 : 0)) else { return call.reply.integer(-1) }
+    guard let range = range(start, end, total: entry.stringCount << (inBits ? 3 : 0)) else {
+      return call.reply.integer(-1)
+    }
     let bits = inBits ? range : range.lowerBound << 3...(range.upperBound << 3 | 7)
-    let found = entry.withStringBytes { BitString.firstPosition(of: bit == 1, in: $0, from: bits.lowerBound, to: bits.upperBound + 1) }
+    let found = entry.withStringBytes {
+      BitString.firstPosition(of: bit == 1, in: $0, from: bits.lowerBound, to: bits.upperBound + 1)
+    }
     // Without a given end, zeros follow the string without limit.
     call.reply.integer(found ?? (bit == 0 && call.count < 5 ? bits.upperBound + 1 : -1))
   }
 
   static func combine(_ call: Call) throws(CommandError) {
     guard let combination = BitCombination.allCases.first(where: { call.is(1, $0.name) }) else { throw .syntax }
-    if combination == .not, call.count != 4 { throw CommandError("ERR BITOP NOT must be called with a single source key.") }
+    if combination == .not, call.count != 4 {
+      throw CommandError("ERR BITOP NOT must be called with a single source key.")
+    }
     if combination.comparesFirst, call.count < 5 {
       throw CommandError("ERR BITOP \(combination.name) must be called with at least two source keys.")
     }
@@ -159,7 +170,8 @@ extension BitmapCommands {
     guard isSigned || sign == UInt8(ascii: "u"), let bits = Decimal.parse(text.bytes + 1, text.count - 1), bits >= 1,
       bits <= (isSigned ? 64 : 63)
     else {
-      throw CommandError("ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.")
+      throw CommandError(
+        "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.")
     }
     return (isSigned, Int(bits))
   }

@@ -20,7 +20,9 @@ extension ConnectionCommands {
 
   static func reset(_ call: Call) throws(CommandError) {
     let session = call.session
-    guard session.gates.isDisjoint(with: [.replica, .primaryLink]) else { throw CommandError("ERR can only reset normal connections") }
+    guard session.gates.isDisjoint(with: [.replica, .primaryLink]) else {
+      throw CommandError("ERR can only reset normal connections")
+    }
     call.engine.reset(session)
     call.reply.simple("RESET")
   }
@@ -31,7 +33,11 @@ extension ConnectionCommands {
     guard call.count <= 3 else { throw .syntax }
     if call.count == 2, call.engine.access.defaultUser.rights.needsNoPassword {
       throw CommandError(
-        "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?")
+        """
+        ERR AUTH <password> called without any password configured for the default user. Are you sure your \
+        configuration is correct?
+        """
+      )
     }
     let user = call.count == 3 ? call.bytes(1) : AccessControl.defaultName
     try call.engine.logIn(call, user: user, password: call.bytes(call.count - 1))
@@ -60,11 +66,14 @@ extension ConnectionCommands {
         throw CommandError("ERR Syntax error in HELLO option '\(call.text(i))'")
       }
     }
-    if let credentials { try call.engine.logIn(call, user: call.bytes(credentials.user), password: call.bytes(credentials.password)) }
+    if let credentials {
+      try call.engine.logIn(call, user: call.bytes(credentials.user), password: call.bytes(credentials.password))
+    }
     guard !session.gates.contains(.unauthenticated) else {
       throw CommandError(
-        "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> option can "
-          + "be used to authenticate the client and select the RESP protocol version at the same time")
+        "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> "
+          + "<pass> option can be used to authenticate the client and select the RESP protocol version at the same "
+          + "time")
     }
     if let name { session.name = name }
     if let version {

@@ -2,7 +2,8 @@
 package enum ConnectionCommands {
   package static let all: [CommandSpec] = [
     CommandSpec(
-      "AUTH", arity: -2, flags: [.noScript, .loading, .stale, .fast, .noAuth, .allowBusy, .sentinel], categories: [.connection],
+      "AUTH", arity: -2, flags: [.noScript, .loading, .stale, .fast, .noAuth, .allowBusy, .sentinel],
+      categories: [.connection],
       group: .connection, since: "1.0.0", summary: "Proves with a password who the client is.",
       complexity: "O(N) in the user's passwords",
       history: [.init("6.0.0", "A user's name may come before the password.")],
@@ -20,8 +21,10 @@ package enum ConnectionCommands {
       ],
       handler: echo),
     CommandSpec(
-      "HELLO", arity: -1, flags: [.noScript, .loading, .stale, .fast, .noAuth, .allowBusy, .sentinel], categories: [.connection],
-      group: .connection, since: "6.0.0", summary: "Chooses the protocol, and logs in and names the connection on the way.",
+      "HELLO", arity: -1, flags: [.noScript, .loading, .stale, .fast, .noAuth, .allowBusy, .sentinel],
+      categories: [.connection],
+      group: .connection, since: "6.0.0",
+      summary: "Chooses the protocol, and logs in and names the connection on the way.",
       complexity: "O(1)",
       history: [.init("6.2.0", "The protocol may be left out: the reply then describes the connection as it is.")],
       arguments: [
@@ -30,7 +33,8 @@ package enum ConnectionCommands {
           .block([
             CommandArgument("protover", .integer),
             CommandArgument(
-              "auth", .block([CommandArgument("username", .string), CommandArgument("password", .string)]), token: "AUTH",
+              "auth", .block([CommandArgument("username", .string), CommandArgument("password", .string)]),
+              token: "AUTH",
               optional: true), CommandArgument("clientname", .string, token: "SETNAME", optional: true),
           ]), optional: true)
       ],
@@ -45,12 +49,14 @@ package enum ConnectionCommands {
       ],
       handler: ping),
     CommandSpec(
-      "QUIT", arity: -1, flags: [.noScript, .loading, .stale, .fast, .noAuth, .allowBusy, .notQueued], categories: [.connection],
+      "QUIT", arity: -1, flags: [.noScript, .loading, .stale, .fast, .noAuth, .allowBusy, .notQueued],
+      categories: [.connection],
       group: .connection, since: "1.0.0", summary: "Ends the connection, after a last reply.",
       complexity: "O(1)",
       handler: quit),
     CommandSpec(
-      "RESET", arity: 1, flags: [.noScript, .loading, .stale, .fast, .noAuth, .allowBusy, .notQueued], categories: [.connection],
+      "RESET", arity: 1, flags: [.noScript, .loading, .stale, .fast, .noAuth, .allowBusy, .notQueued],
+      categories: [.connection],
       group: .connection, since: "6.2.0", summary: "Takes the connection back to the state of a new one.",
       complexity: "O(1)",
       handler: reset),

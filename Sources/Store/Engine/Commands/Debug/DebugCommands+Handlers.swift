@@ -1,5 +1,7 @@
 extension DebugCommands {
-  private static let showsKeys: [StaticString] = ["OBJECT", "DIGEST-VALUE", "LISTPACK", "QUICKLIST", "SDSLEN", "HTSTATS", "HTSTATS-KEY"]
+  private static let showsKeys: [StaticString] = [
+    "OBJECT", "DIGEST-VALUE", "LISTPACK", "QUICKLIST", "SDSLEN", "HTSTATS", "HTSTATS-KEY",
+  ]
 
   static func debug(_ call: Call) throws(CommandError) {
     if call.is(1, "HELP"), call.count == 2 { return help(call) }
@@ -28,7 +30,9 @@ extension DebugCommands {
       call.reply.simple(describe(entry, clock: call.engine.hot.pointee.lruClock))
     } else if call.is(1, "LISTPACK"), call.count == 3 {
       guard let entry = call.database.peek(call.key(2)) else { throw .noSuchKey }
-      guard "\(KeyCommands.encoding(entry))" == "listpack" else { throw CommandError("ERR Not a listpack encoded object.") }
+      guard "\(KeyCommands.encoding(entry))" == "listpack" else {
+        throw CommandError("ERR Not a listpack encoded object.")
+      }
       call.reply.simple("Listpack structure printed on stdout")
     } else if call.is(1, "STRINGMATCH-LEN"), call.count == 4 {
       let length = try call.integer(2, in: 0...(1 << 24), or: .notInteger)
@@ -36,7 +40,9 @@ extension DebugCommands {
       call.reply.integer(Glob.matches(call.bytes(3), text) ? 1 : 0)
     } else if call.is(1, "STRINGMATCH-TEST"), call.count == 2 {
       let text = (0..<32).map { _ in UInt8.random(in: 0..<128, using: &call.engine.random) }
-      for _ in 0..<1000 { _ = Glob.matches((0..<32).map { _ in UInt8.random(in: 0..<128, using: &call.engine.random) }, text) }
+      for _ in 0..<1000 {
+        _ = Glob.matches((0..<32).map { _ in UInt8.random(in: 0..<128, using: &call.engine.random) }, text)
+      }
       call.reply.simple("Apparently Redis did not crash: test passed")
     } else if call.is(1, "ERROR"), call.count == 3 {
       throw CommandError(call.text(2))
@@ -108,7 +114,9 @@ extension DebugCommands {
     let microseconds = Int64(max(0, min(seconds.isNaN ? 0 : seconds, 1e9)) * 1e6)
     if microseconds > 0 {
       if call.engine.isInTransaction { try checkSleepWithinTransaction(call.engine, microseconds) }
-      guard let debugSleep = call.engine.settings.debugSleep else { throw CommandError("ERR DEBUG SLEEP is not available here") }
+      guard let debugSleep = call.engine.settings.debugSleep else {
+        throw CommandError("ERR DEBUG SLEEP is not available here")
+      }
       debugSleep(call.engine, call.session, microseconds)
     }
     if !call.session.gates.contains(.blocked) { call.reply.ok() }
@@ -116,7 +124,9 @@ extension DebugCommands {
 
   /// A transaction may contain many sleeps, so their sum is limited.
   private static func checkSleepWithinTransaction(_ engine: Engine, _ microseconds: Int64) throws(CommandError) {
-    guard engine.settings.sleepStandsStill else { throw CommandError("ERR DEBUG SLEEP isn't allowed for DENY BLOCKING client") }
+    guard engine.settings.sleepStandsStill else {
+      throw CommandError("ERR DEBUG SLEEP isn't allowed for DENY BLOCKING client")
+    }
     guard engine.stoodStillNanoseconds / 1000 + microseconds <= 10_000_000 else {
       throw CommandError("ERR DEBUG SLEEP may take 10 seconds in all within MULTI")
     }
@@ -139,7 +149,9 @@ extension DebugCommands {
     for i in 0..<count {
       let key = prefix + Array(":\(i)".utf8)
       var value = Array("value:\(i)".utf8)
-      if size > 0 { value = Array(value.prefix(Int(size))) + [UInt8](repeating: 0, count: max(0, Int(size) - value.count)) }
+      if size > 0 {
+        value = Array(value.prefix(Int(size))) + [UInt8](repeating: 0, count: max(0, Int(size) - value.count))
+      }
       key.withUnsafeBytes { bytes in
         let view = database.key(bytes)
         guard database.peek(view) == nil else { return }
@@ -167,7 +179,8 @@ extension DebugCommands {
     }
     let address = String(UInt(bitPattern: entry.block), radix: 16)
     let idle = Int((clock &- entry.access) & 0x00ff_ffff)
-    return "Value at:0x\(address) refcount:\(references) encoding:\(encoding) serializedlength:\(serializedCount(entry))"
+    return
+      "Value at:0x\(address) refcount:\(references) encoding:\(encoding) serializedlength:\(serializedCount(entry))"
       + " lru:\(entry.access) lru_seconds_idle:\(idle)"
   }
 
@@ -201,7 +214,10 @@ extension DebugCommands {
         ("OBJECT <key>", ["How the key's value is held."]),
         ("PANIC", ["Ends the process as a bug of the server would."]),
         ("PAUSE-CRON <0|1>", ["Stops the periodic work, or lets it go on."]),
-        ("POPULATE <count> [<prefix>] [<size>]", ["Makes <count> string keys that are not there yet; replicas do not hear of it."]),
+        (
+          "POPULATE <count> [<prefix>] [<size>]",
+          ["Makes <count> string keys that are not there yet; replicas do not hear of it."]
+        ),
         (
           "PROTOCOL <type>",
           [

@@ -1,4 +1,5 @@
-/// The subcommands of DEBUG about the representation of data. The first lines are redis-server's, since test suites parse them.
+/// The subcommands of DEBUG about the representation of data. The first lines are redis-server's, since test suites
+/// parse them.
 extension DebugCommands {
   /// Returns false for other subcommands.
   static func inspectTables(_ call: Call) throws(CommandError) -> Bool {
@@ -8,7 +9,11 @@ extension DebugCommands {
       let table = call.engine.database(Int(index)).table
       // Expiry times are part of the entries, so there is no second table.
       call.reply.verbatim(
-        "[Dictionary HT]\n\(statistics(slots: slots(table), count: table.count))[Expires HT]\n number of elements: \(table.expiryCount)\n")
+        """
+        [Dictionary HT]\n\(statistics(slots: slots(table), count: table.count))[Expires HT]\n number of elements: \
+        \(table.expiryCount)\n
+        """
+      )
     } else if call.is(1, "HTSTATS-KEY"), call.count == 3 || call.count == 4 {
       guard let entry = call.database.peek(call.key(2)) else { throw .noSuchKey }
       guard ["hashtable", "skiplist"].contains("\(KeyCommands.encoding(entry))") else {
@@ -22,11 +27,13 @@ extension DebugCommands {
       // The key and a small value are in the same block as the entry.
       let bytes = call.database.memoryUsage(of: entry, samples: 0)
       call.reply.simple(
-        "key_sds_len:\(entry.keyCount), key_sds_avail:0, key_zmalloc: \(entry.keyCount), val_sds_len:\(value.count), val_sds_avail:0, "
-          + "val_zmalloc: \(bytes - entry.keyCount)")
+        "key_sds_len:\(entry.keyCount), key_sds_avail:0, key_zmalloc: \(entry.keyCount), val_sds_len:\(value.count), "
+          + "val_sds_avail:0, val_zmalloc: \(bytes - entry.keyCount)")
     } else if call.is(1, "QUICKLIST"), call.count == 3 || call.count == 4 {
       guard let entry = call.database.peek(call.key(2)) else { throw .noSuchKey }
-      guard "\(KeyCommands.encoding(entry))" == "quicklist" else { throw CommandError("ERR Not a quicklist encoded object.") }
+      guard "\(KeyCommands.encoding(entry))" == "quicklist" else {
+        throw CommandError("ERR Not a quicklist encoded object.")
+      }
       call.reply.simple("Quicklist structure printed on stdout")
     } else {
       return false
@@ -36,7 +43,8 @@ extension DebugCommands {
 
   private static func table(of entry: Entry) -> KeyTable? {
     switch (entry.type, entry.layout) {
-    case (.set, .tree), (.hash, .tree), (.hash, HashView.timedTree), (.sortedSet, .tree): FieldTable(entry.valueBlock).table
+    case (.set, .tree), (.hash, .tree), (.hash, HashView.timedTree), (.sortedSet, .tree):
+      FieldTable(entry.valueBlock).table
     default: nil
     }
   }

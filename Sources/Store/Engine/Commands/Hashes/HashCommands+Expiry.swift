@@ -22,12 +22,16 @@ extension HashCommands {
   }
 
   /// The position of the first field, after FIELDS and the number of fields, which must be correct.
-  static func firstField(_ call: Call, at index: Int, end: Int? = nil, _ notPositive: StaticString) throws(CommandError) -> Int {
+  static func firstField(_ call: Call, at index: Int, end: Int? = nil, _ notPositive: StaticString) throws(CommandError)
+    -> Int
+  {
     guard index + 1 < call.count, call.is(index, "FIELDS") else {
       throw CommandError("ERR Mandatory argument FIELDS is missing or not at the right position")
     }
     let count = call[index + 1]
-    guard let number = Decimal.parse(count.bytes, count.count), number >= 1 else { throw CommandError("\(notPositive)") }
+    guard let number = Decimal.parse(count.bytes, count.count), number >= 1 else {
+      throw CommandError("\(notPositive)")
+    }
     guard number == Int64((end ?? call.count) - index - 2) else {
       throw CommandError("ERR The `numfields` parameter must match the number of arguments")
     }
@@ -36,7 +40,8 @@ extension HashCommands {
 
   /// The position after the list that FIELDS begins at `index`; nil if there is no such list, or it is incomplete.
   static func listEnd(_ call: Call, at index: Int, wordsEach: Int) -> Int? {
-    guard index + 1 < call.count, call.is(index, "FIELDS"), let number = Decimal.parse(call[index + 1].bytes, call[index + 1].count),
+    guard index + 1 < call.count, call.is(index, "FIELDS"),
+      let number = Decimal.parse(call[index + 1].bytes, call[index + 1].count),
       number >= 1, number <= (call.count - index - 2) / wordsEach
     else { return nil }
     return index + 2 + Int(number) * wordsEach
@@ -77,8 +82,12 @@ extension HashCommands {
 
   static func ttl(_ call: Call) throws(CommandError) { try replyExpiry(call, inSeconds: true, isRelative: true) }
   static func pttl(_ call: Call) throws(CommandError) { try replyExpiry(call, inSeconds: false, isRelative: true) }
-  static func expireTime(_ call: Call) throws(CommandError) { try replyExpiry(call, inSeconds: true, isRelative: false) }
-  static func pexpireTime(_ call: Call) throws(CommandError) { try replyExpiry(call, inSeconds: false, isRelative: false) }
+  static func expireTime(_ call: Call) throws(CommandError) {
+    try replyExpiry(call, inSeconds: true, isRelative: false)
+  }
+  static func pexpireTime(_ call: Call) throws(CommandError) {
+    try replyExpiry(call, inSeconds: false, isRelative: false)
+  }
 
   /// -2 if the field does not exist, and -1 if it does not expire. Seconds are rounded up.
   private static func replyExpiry(_ call: Call, inSeconds: Bool, isRelative: Bool) throws(CommandError) {
@@ -86,7 +95,8 @@ extension HashCommands {
     let first = try firstField(call, at: 2, "ERR Number of fields must be a positive integer")
     call.reply.array(call.count - first)
     for i in first..<call.count {
-      guard let hash, let field = hash.view.field(call[i].buffer), field.expiry.map({ $0 > hash.horizon }) ?? true else {
+      guard let hash, let field = hash.view.field(call[i].buffer), field.expiry.map({ $0 > hash.horizon }) ?? true
+      else {
         call.reply.integer(-2)
         continue
       }

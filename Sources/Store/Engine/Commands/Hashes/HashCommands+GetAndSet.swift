@@ -36,7 +36,8 @@ extension HashCommands {
     arguments: [
       .key,
       CommandArgument(
-        "key-condition", .oneOf([CommandArgument("nx", .pureToken, token: "NX"), CommandArgument("xx", .pureToken, token: "XX")]),
+        "key-condition",
+        .oneOf([CommandArgument("nx", .pureToken, token: "NX"), CommandArgument("xx", .pureToken, token: "XX")]),
         optional: true),
       CommandArgument(
         "condition",
@@ -97,7 +98,8 @@ extension HashCommands {
     var time: Int64?
     if let form { time = try Self.time(call, option + 1, form) }
     let end: Int = option == 2 ? call.count : call.count - optionWords
-    let first = try firstField(call, at: option == 2 ? 2 + optionWords : 2, end: end, "ERR Number of fields must be a positive integer")
+    let first = try firstField(
+      call, at: option == 2 ? 2 + optionWords : 2, end: end, "ERR Number of fields must be a positive integer")
     let count = end - first
     reply(call, try call.database.hashForWrite(key, count) { call[first + $0].buffer }, first..<first + count)
     if let time {
@@ -119,7 +121,8 @@ extension HashCommands {
     while i < call.count {
       if call.is(i, "FIELDS"), pairs == nil {
         guard i + 3 < call.count else { throw .wrongArity("hsetex") }
-        guard let number = Decimal.parse(call[i + 1].bytes, call[i + 1].count), number >= 1, number <= Int64(Int32.max) else {
+        guard let number = Decimal.parse(call[i + 1].bytes, call[i + 1].count), number >= 1, number <= Int64(Int32.max)
+        else {
           throw CommandError("ERR invalid number of fields")
         }
         guard let end = listEnd(call, at: i, wordsEach: 2) else { throw .wrongArity("hsetex") }
@@ -132,7 +135,9 @@ extension HashCommands {
         if requiresFields != nil { throw CommandError("ERR Only one of FXX or FNX arguments can be specified") }
         requiresFields = call.is(i, "FXX")
       } else if call.is(i, "KEEPTTL") || form(call, i) != nil {
-        if keepsExpiry || time != nil { throw CommandError("ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified") }
+        if keepsExpiry || time != nil {
+          throw CommandError("ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified")
+        }
         if let form = form(call, i) {
           guard i + 1 < call.count else { throw CommandError("ERR missing expire time") }
           i += 1
@@ -154,9 +159,13 @@ extension HashCommands {
     if let requiresKey, requiresKey != (position != nil) { return call.reply.integer(0) }
     if let requiresFields {
       let view = position.map { HashView($0.entry) }
-      for j in 0..<count where (view?.field(call[first + j * 2].buffer) != nil) != requiresFields { return call.reply.integer(0) }
+      for j in 0..<count where (view?.field(call[first + j * 2].buffer) != nil) != requiresFields {
+        return call.reply.integer(0)
+      }
     }
-    _ = try database.setFields(key, count, keepsExpiry: keepsExpiry) { (call[first + $0 * 2].buffer, call[first + 1 + $0 * 2].buffer) }
+    _ = try database.setFields(key, count, keepsExpiry: keepsExpiry) {
+      (call[first + $0 * 2].buffer, call[first + 1 + $0 * 2].buffer)
+    }
     if let time {
       try database.setFieldExpiry(key, at: time, if: [], count, { call[first + $0 * 2].buffer }) { _ in }
     }

@@ -3,7 +3,9 @@ extension HashCommands {
   @inline(__always)
   private static func setFields(_ call: Call) throws(CommandError) -> Int {
     guard call.count % 2 == 0 else { throw .wrongArity(call.name) }
-    return try call.database.setFields(call.key(1), call.count / 2 - 1) { (call[2 + $0 * 2].buffer, call[3 + $0 * 2].buffer) }
+    return try call.database.setFields(call.key(1), call.count / 2 - 1) {
+      (call[2 + $0 * 2].buffer, call[3 + $0 * 2].buffer)
+    }
   }
 
   static func set(_ call: Call) throws(CommandError) {
@@ -26,7 +28,9 @@ extension HashCommands {
   }
 
   static func get(_ call: Call) throws(CommandError) {
-    guard let (view, horizon) = try call.database.hashView(call.key(1)), let value = view.value(call[2].buffer, horizon: horizon) else {
+    guard let (view, horizon) = try call.database.hashView(call.key(1)),
+      let value = view.value(call[2].buffer, horizon: horizon)
+    else {
       return call.reply.null()
     }
     call.reply.bulk(value)

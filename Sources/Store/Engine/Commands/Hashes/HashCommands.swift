@@ -1,8 +1,10 @@
 /// The declarations of the hash commands, as COMMAND and COMMAND DOCS show them.
 package enum HashCommands {
   package static let all: [CommandSpec] = [
-    hsetSpec, hsetnxSpec, hmsetSpec, hgetSpec, hmgetSpec, hgetallSpec, hkeysSpec, hvalsSpec, hlenSpec, hstrlenSpec, hexistsSpec, hdelSpec,
-    hincrbySpec, hincrbyfloatSpec, hrandfieldSpec, hscanSpec, hexpireSpec, hpexpireSpec, hexpireatSpec, hpexpireatSpec, hpersistSpec,
+    hsetSpec, hsetnxSpec, hmsetSpec, hgetSpec, hmgetSpec, hgetallSpec, hkeysSpec, hvalsSpec, hlenSpec, hstrlenSpec,
+    hexistsSpec, hdelSpec,
+    hincrbySpec, hincrbyfloatSpec, hrandfieldSpec, hscanSpec, hexpireSpec, hpexpireSpec, hexpireatSpec, hpexpireatSpec,
+    hpersistSpec,
     httlSpec, hpttlSpec, hexpiretimeSpec, hpexpiretimeSpec, hgetdelSpec, hgetexSpec, hsetexSpec,
   ]
 

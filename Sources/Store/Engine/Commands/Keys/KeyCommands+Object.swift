@@ -41,8 +41,8 @@ extension KeyCommands {
     guard let entry = call.database.examine(call.key(2), notifyingMiss: false) else { return call.reply.null() }
     guard call.engine.settings.memory.policy.order != .frequency else {
       throw CommandError(
-        "ERR An LFU maxmemory policy is selected, idle time not tracked. Please note that when switching between policies at runtime "
-          + "LRU and LFU data will take some time to adjust.")
+        "ERR An LFU maxmemory policy is selected, idle time not tracked. Please note that when switching between "
+          + "policies at runtime LRU and LFU data will take some time to adjust.")
     }
     call.reply.integer(call.engine.hot.pointee.idleSeconds(entry))
   }
@@ -53,8 +53,8 @@ extension KeyCommands {
       return call.reply.integer(Int64(call.engine.hot.pointee.frequency(of: entry)))
     }
     throw CommandError(
-      "ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching between policies at "
-        + "runtime LRU and LFU data will take some time to adjust.")
+      "ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching "
+        + "between policies at runtime LRU and LFU data will take some time to adjust.")
   }
 
   static func objectHelp(_ call: Call) throws(CommandError) {

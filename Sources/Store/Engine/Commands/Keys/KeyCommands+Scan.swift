@@ -5,7 +5,8 @@ extension KeyCommands {
 
   static func matchingKeys(_ call: Call) throws(CommandError) {
     if call.database.count > keysSearchedMax {
-      let isDeferred: Bool = call.readOnSnapshot { [pattern = call.bytes(1), database = call.database.index] snapshot, reply, _ in
+      let isDeferred: Bool = call.readOnSnapshot {
+        [pattern = call.bytes(1), database = call.database.index] snapshot, reply, _ in
         snapshot.writeKeys(matching: pattern, in: database, to: reply)
         return .done
       }
@@ -51,6 +52,8 @@ extension KeyCommands {
 
   private static func isNamed(_ type: StaticString, _ name: UnsafeRawBufferPointer) -> Bool {
     name.count == type.utf8CodeUnitCount
-      && zip(name, UnsafeBufferPointer(start: type.utf8Start, count: name.count)).allSatisfy { uppercased($0) == uppercased($1) }
+      && zip(name, UnsafeBufferPointer(start: type.utf8Start, count: name.count)).allSatisfy {
+        uppercased($0) == uppercased($1)
+      }
   }
 }

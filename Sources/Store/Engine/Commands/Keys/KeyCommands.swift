@@ -1,8 +1,10 @@
 /// The declarations of commands for keys of any type and for whole databases.
 package enum KeyCommands {
   package static let all: [CommandSpec] = [
-    delSpec, unlinkSpec, existsSpec, typeSpec, touchSpec, keysSpec, scanSpec, randomkeySpec, renameSpec, renamenxSpec, copySpec, moveSpec,
-    objectSpec, expireSpec, pexpireSpec, expireatSpec, pexpireatSpec, ttlSpec, pttlSpec, expiretimeSpec, pexpiretimeSpec, persistSpec,
+    delSpec, unlinkSpec, existsSpec, typeSpec, touchSpec, keysSpec, scanSpec, randomkeySpec, renameSpec, renamenxSpec,
+    copySpec, moveSpec,
+    objectSpec, expireSpec, pexpireSpec, expireatSpec, pexpireatSpec, ttlSpec, pttlSpec, expiretimeSpec,
+    pexpiretimeSpec, persistSpec,
     dbsizeSpec, flushdbSpec, flushallSpec, swapdbSpec, selectSpec,
   ]
 
@@ -46,7 +48,8 @@ package enum KeyCommands {
     "TOUCH", arity: -2, flags: [.readonly, .fast],
     keys: [.rest([.readOnly])],
     categories: [.keyspace], group: .generic, since: "3.2.1",
-    summary: "Counts how many of the given keys exist, and marks them as used.", complexity: "O(N) in the number of keys",
+    summary: "Counts how many of the given keys exist, and marks them as used.",
+    complexity: "O(N) in the number of keys",
     tips: ["request_policy:multi_shard", "response_policy:agg_sum"],
     arguments: [.keys],
     handler: touch)

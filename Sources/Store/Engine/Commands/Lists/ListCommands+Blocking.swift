@@ -8,7 +8,8 @@ extension ListCommands {
     let deadline = try call.deadline(seconds: last)
     for i in 1..<last { if try popOne(call, call.key(i), end) { return } }
     guard call.mayBlock else { return call.reply.nullArray() }
-    call.block(on: (1..<last).map { call.key($0) }, for: .list, deadline: deadline) { (call, ready) throws(CommandError) in
+    call.block(on: (1..<last).map { call.key($0) }, for: .list, deadline: deadline) {
+      (call, ready) throws(CommandError) in
       try popOne(call, ready, end)
     }
   }
@@ -29,7 +30,8 @@ extension ListCommands {
     let deadline = try call.deadline(seconds: 1)
     for i in request.keys { if try request.pop(call, call.key(i)) { return } }
     guard call.mayBlock else { return call.reply.nullArray() }
-    call.block(on: request.keys.map { call.key($0) }, for: .list, deadline: deadline) { (call, ready) throws(CommandError) in
+    call.block(on: request.keys.map { call.key($0) }, for: .list, deadline: deadline) {
+      (call, ready) throws(CommandError) in
       try request.pop(call, ready)
     }
   }

@@ -4,7 +4,8 @@ extension ListCommands {
     "BLPOP", arity: -3, flags: [.write, .blocking],
     keys: [.rest([.readWrite, .access, .delete], last: -2)],
     categories: [.list], group: .list, since: "2.0.0",
-    summary: "Takes the first element of the first list that has any, and waits if none has.", complexity: "O(N) in the keys",
+    summary: "Takes the first element of the first list that has any, and waits if none has.",
+    complexity: "O(N) in the keys",
     history: [.init("6.0.0", "Fractions of a second in the timeout.")],
     arguments: [
       .keys,
@@ -16,7 +17,8 @@ extension ListCommands {
     "BRPOP", arity: -3, flags: [.write, .blocking],
     keys: [.rest([.readWrite, .access, .delete], last: -2)],
     categories: [.list], group: .list, since: "2.0.0",
-    summary: "Takes the last element of the first list that has any, and waits if none has.", complexity: "O(N) in the keys",
+    summary: "Takes the last element of the first list that has any, and waits if none has.",
+    complexity: "O(N) in the keys",
     history: [.init("6.0.0", "Fractions of a second in the timeout.")],
     arguments: [
       .keys,
@@ -52,7 +54,8 @@ extension ListCommands {
     "BRPOPLPUSH", arity: 4, flags: [.write, .denyOOM, .blocking],
     keys: [.one([.readWrite, .access, .delete]), .one([.readWrite, .insert], at: 2)],
     categories: [.list], group: .list, since: "2.2.0",
-    summary: "Moves the last element of a list to the head of another, and waits for one if there is none.", complexity: "O(1)",
+    summary: "Moves the last element of a list to the head of another, and waits for one if there is none.",
+    complexity: "O(1)",
     deprecated: .init(since: "6.2.0", replacedBy: "`BLMOVE` from `RIGHT` to `LEFT`"),
     history: [.init("6.0.0", "Fractions of a second in the timeout.")],
     arguments: [

@@ -11,7 +11,9 @@ extension ListCommands {
   private static func push(_ call: Call, _ end: ListEnd, onlyIfExists: Bool) throws(CommandError) {
     let arguments = call.arguments
     call.reply.integer(
-      try call.database.push(call.key(1), at: end, onlyIfExists: onlyIfExists, count: call.count &- 2) { arguments[$0 &+ 2].buffer })
+      try call.database.push(call.key(1), at: end, onlyIfExists: onlyIfExists, count: call.count &- 2) {
+        arguments[$0 &+ 2].buffer
+      })
   }
 
   static func popLeft(_ call: Call) throws(CommandError) { try pop(call, .left) }
@@ -27,7 +29,9 @@ extension ListCommands {
     }
     guard call.count == 3 else { throw .wrongArity(call.name) }
     let count = try positive(call, 2)
-    let found = try call.database.pop(call.key(1), from: end, count: count, isPlain: false, { reply.array($0) }) { reply.bulk($0) }
+    let found = try call.database.pop(call.key(1), from: end, count: count, isPlain: false, { reply.array($0) }) {
+      reply.bulk($0)
+    }
     if !found { reply.nullArray() }
   }
 
@@ -37,7 +41,9 @@ extension ListCommands {
   }
 
   /// An integer of at least `least`. All errors have the text `error`.
-  static func integer(_ call: Call, _ index: Int, from least: Int64, _ error: CommandError) throws(CommandError) -> Int64 {
+  static func integer(_ call: Call, _ index: Int, from least: Int64, _ error: CommandError) throws(CommandError)
+    -> Int64
+  {
     let value = try call.integer(index, or: error)
     guard value >= least else { throw error }
     return value
@@ -61,7 +67,9 @@ extension ListCommands {
 
   static func move(_ call: Call, _ from: ListEnd, _ to: ListEnd, isPopPush: Bool) throws(CommandError) -> Bool {
     let reply = call.reply
-    return try call.database.move(call.key(1), from: from, to: call.key(2), at: to, isPopPush: isPopPush) { reply.bulk($0) }
+    return try call.database.move(call.key(1), from: from, to: call.key(2), at: to, isPopPush: isPopPush) {
+      reply.bulk($0)
+    }
   }
 
   /// `numkeys key … LEFT|RIGHT [COUNT n]`, from argument `first` on.
@@ -71,7 +79,8 @@ extension ListCommands {
     let count: Int
 
     init(_ call: Call, _ first: Int) throws(CommandError) {
-      let keyCount = try ListCommands.integer(call, first, from: 1, CommandError("ERR numkeys should be greater than 0"))
+      let keyCount = try ListCommands.integer(
+        call, first, from: 1, CommandError("ERR numkeys should be greater than 0"))
       guard keyCount < Int64(call.count - first - 1) else { throw .syntax }
       keys = first + 1..<first + 1 + Int(keyCount)
       end = try ListCommands.end(call, keys.upperBound)
@@ -123,7 +132,9 @@ extension ListCommands {
 
   static func index(_ call: Call) throws(CommandError) {
     guard let list = try call.database.list(call.key(1)) else { return call.reply.null() }
-    guard let at = Database.listIndex(try call.integer(2), list.count), let element = list.element(at: at) else { return call.reply.null() }
+    guard let at = Database.listIndex(try call.integer(2), list.count), let element = list.element(at: at) else {
+      return call.reply.null()
+    }
     call.reply.bulk(element)
   }
 
@@ -142,7 +153,10 @@ extension ListCommands {
         }
         guard rank != 0 else {
           throw CommandError(
-            "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list"
+            """
+            ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to \
+            start from the end of the list
+            """
           )
         }
       } else if call.is(i, "COUNT") {
@@ -181,7 +195,8 @@ extension ListCommands {
   static func insert(_ call: Call) throws(CommandError) {
     let before = call.is(2, "BEFORE")
     guard before || call.is(2, "AFTER") else { throw .syntax }
-    call.reply.integer(try call.database.insertListElement(call.key(1), call[4].buffer, before: before, pivot: call[3].buffer))
+    call.reply.integer(
+      try call.database.insertListElement(call.key(1), call[4].buffer, before: before, pivot: call[3].buffer))
   }
 
   static func remove(_ call: Call) throws(CommandError) {

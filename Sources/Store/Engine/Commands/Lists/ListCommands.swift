@@ -1,8 +1,10 @@
 /// The declarations of the list commands, as COMMAND and COMMAND DOCS show them.
 package enum ListCommands {
   package static let all: [CommandSpec] = [
-    lpushSpec, rpushSpec, lpushxSpec, rpushxSpec, lpopSpec, rpopSpec, llenSpec, lrangeSpec, lindexSpec, lsetSpec, linsertSpec, lremSpec,
-    ltrimSpec, lposSpec, lmoveSpec, rpoplpushSpec, lmpopSpec, blpopSpec, brpopSpec, blmoveSpec, brpoplpushSpec, blmpopSpec,
+    lpushSpec, rpushSpec, lpushxSpec, rpushxSpec, lpopSpec, rpopSpec, llenSpec, lrangeSpec, lindexSpec, lsetSpec,
+    linsertSpec, lremSpec,
+    ltrimSpec, lposSpec, lmoveSpec, rpoplpushSpec, lmpopSpec, blpopSpec, brpopSpec, blmoveSpec, brpoplpushSpec,
+    blmpopSpec,
   ]
 
   static let lpushSpec = CommandSpec(

@@ -53,7 +53,8 @@ extension PubSubCommands {
       // A client with a pattern such as `*` does not get these on the leader either.
       return call.reply.integer(0)
     }
-    // A replica delivers a client's message to its own subscribers only. One that a follower's program has sent is meant for all nodes.
+    // A replica delivers a client's message to its own subscribers only. One that a follower's program has sent is
+    // meant for all nodes.
     if engine.effects.isFollowing, call.session.name.elementsEqual("tern-forward".utf8) {
       throw CommandError("READONLY This node no longer leads, so the message would not reach the other nodes.")
     }
@@ -68,7 +69,9 @@ extension PubSubCommands {
   // MARK: PUBSUB
 
   static func pubsubChannels(_ call: Call) throws(CommandError) { try list(call, call.engine.pubsub.channelNames) }
-  static func pubsubShardchannels(_ call: Call) throws(CommandError) { try list(call, call.engine.pubsub.shardChannelNames) }
+  static func pubsubShardchannels(_ call: Call) throws(CommandError) {
+    try list(call, call.engine.pubsub.shardChannelNames)
+  }
 
   private static func list(_ call: Call, _ names: [[UInt8]]) throws(CommandError) {
     guard call.count <= 3 else { throw .subcommandSyntax(call) }
@@ -82,7 +85,9 @@ extension PubSubCommands {
   }
 
   static func pubsubNumsub(_ call: Call) throws(CommandError) { count(call) { call.engine.pubsub.subscriberCount($0) } }
-  static func pubsubShardnumsub(_ call: Call) throws(CommandError) { count(call) { call.engine.pubsub.shardSubscriberCount($0) } }
+  static func pubsubShardnumsub(_ call: Call) throws(CommandError) {
+    count(call) { call.engine.pubsub.shardSubscriberCount($0) }
+  }
 
   private static func count(_ call: Call, _ subscribers: ([UInt8]) -> Int) {
     call.reply.array((call.count - 2) * 2)

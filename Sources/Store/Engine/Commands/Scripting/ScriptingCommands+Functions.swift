@@ -1,4 +1,5 @@
-/// Encodes and decodes payloads with function libraries. The engine's delegate implements it, since it knows the file formats.
+/// Encodes and decodes payloads with function libraries. The engine's delegate implements it, since it knows the file
+/// formats.
 package protocol LibraryCoder: AnyObject {
   func dump(libraries: [[UInt8]]) -> [UInt8]
   func libraries(ofDump payload: [UInt8]) throws(CommandError) -> [[UInt8]]
@@ -9,7 +10,9 @@ extension ScriptingCommands {
   static func callFunction(_ call: Call) throws(CommandError) {
     showToMonitors(call)
     let scripting = call.engine.scripting
-    guard scripting.hasLibraries, case let scripts = try scripting.open(call.engine), let function = scripts.function(call[1].buffer) else {
+    guard scripting.hasLibraries, case let scripts = try scripting.open(call.engine),
+      let function = scripts.function(call[1].buffer)
+    else {
       throw CommandError("ERR Function not found")
     }
     _ = try call.integer(2, or: CommandError("ERR Bad number of keys provided"))
@@ -18,7 +21,9 @@ extension ScriptingCommands {
   }
 
   static func functionLoad(_ call: Call) throws(CommandError) {
-    for i in 2..<call.count - 1 where !call.is(i, "REPLACE") { throw ScriptHeader.error("ERR Unknown option given: ", call.bytes(i)) }
+    for i in 2..<call.count - 1 where !call.is(i, "REPLACE") {
+      throw ScriptHeader.error("ERR Unknown option given: ", call.bytes(i))
+    }
     let scripts = try call.engine.scripting.open(call.engine)
     let name = try scripts.load(call.bytes(call.count - 1), replaces: call.count > 3)
     noteChange(call)
@@ -102,7 +107,9 @@ extension ScriptingCommands {
     }
     let scripting = call.engine.scripting
     let all = scripting.hasLibraries ? try scripting.open(call.engine).libraries.inOrder : []
-    let shown = all.filter { library in pattern.map { pattern in library.name.withUnsafeBytes { Glob.matches(pattern, $0) } } ?? true }
+    let shown = all.filter { library in
+      pattern.map { pattern in library.name.withUnsafeBytes { Glob.matches(pattern, $0) } } ?? true
+    }
     call.reply.array(shown.count)
     for library in shown { describe(library, hasCode: hasCode, to: call.reply) }
   }
@@ -135,7 +142,8 @@ extension ScriptingCommands {
     let scripting = call.engine.scripting
     let run = scripting.scripts?.run
     if let run, !run.isFunction { throw scripting.busyError }
-    let libraries: LoadedLibraries = scripting.hasLibraries ? try scripting.open(call.engine).libraries : LoadedLibraries()
+    let libraries: LoadedLibraries =
+      scripting.hasLibraries ? try scripting.open(call.engine).libraries : LoadedLibraries()
     let reply = call.reply
     reply.map(2)
     reply.bulk("running_script")

@@ -4,7 +4,11 @@ extension ScriptingCommands {
   @inline(__always)
   static func keyCount(_ call: Call) throws(CommandError) -> Int {
     let word: ArgumentView = call[2]
-    if word.count == 1, case let digit = Int(word.bytes.load(as: UInt8.self) &- 48), digit < 10, digit <= call.count &- 3 { return digit }
+    if word.count == 1, case let digit = Int(word.bytes.load(as: UInt8.self) &- 48), digit < 10,
+      digit <= call.count &- 3
+    {
+      return digit
+    }
     return try otherKeyCount(call)
   }
 
@@ -31,7 +35,9 @@ extension ScriptingCommands {
 
   static func evaluateStored(_ call: Call) throws(CommandError) {
     // The engine outlives the call, and reference counting would take longer than many scripts.
-    if let error = Unmanaged.passUnretained(call.engine)._withUnsafeGuaranteedRef({ evaluateStored(call, $0) }) { throw error }
+    if let error = Unmanaged.passUnretained(call.engine)._withUnsafeGuaranteedRef({ evaluateStored(call, $0) }) {
+      throw error
+    }
   }
 
   private static func evaluateStored(_ call: Call, _ engine: Engine) -> CommandError? {
@@ -56,7 +62,9 @@ extension ScriptingCommands {
 
   static func scriptExists(_ call: Call) throws(CommandError) {
     call.reply.array(call.count - 2)
-    for i in 2..<call.count { call.reply.integer((try? call.engine.scripting.script(sha1: call[i].buffer, call.engine)) == nil ? 0 : 1) }
+    for i in 2..<call.count {
+      call.reply.integer((try? call.engine.scripting.script(sha1: call[i].buffer, call.engine)) == nil ? 0 : 1)
+    }
   }
 
   /// SCRIPT SHOW of Valkey returns the text of a script.
@@ -81,8 +89,8 @@ extension ScriptingCommands {
     call.reply.ok()
   }
 
-  /// There is no debugger, so it can only be switched off. `redis-cli --ldb` hides the refusal, and then sends a script whose writes it
-  /// expects to be discarded.
+  /// There is no debugger, so it can only be switched off. `redis-cli --ldb` hides the refusal, and then sends a script
+  /// whose writes it expects to be discarded.
   static func scriptDebug(_ call: Call) throws(CommandError) {
     if call.is(2, "NO") {
       call.session.gates.remove(.expectsDebugger)
@@ -98,9 +106,11 @@ extension ScriptingCommands {
       "SCRIPT",
       [
         ("DEBUG (YES|SYNC|NO)", ["There is no debugger: only NO is accepted."]),
-        ("EXISTS <sha1> [<sha1> ...]", ["Which of these scripts the server has."]), ("FLUSH [ASYNC|SYNC]", ["Forgets all scripts."]),
+        ("EXISTS <sha1> [<sha1> ...]", ["Which of these scripts the server has."]),
+        ("FLUSH [ASYNC|SYNC]", ["Forgets all scripts."]),
         ("KILL", ["Ends the script that runs, and undoes what it has written."]),
-        ("LOAD <script>", ["Keeps a script for EVALSHA, until SCRIPT FLUSH."]), ("SHOW <sha1>", ["The text of a script."]),
+        ("LOAD <script>", ["Keeps a script for EVALSHA, until SCRIPT FLUSH."]),
+        ("SHOW <sha1>", ["The text of a script."]),
       ])
   }
 }

@@ -4,7 +4,9 @@ package enum ScriptingCommands {
     call("EVAL", "Runs a script.", "2.6.0", "script", isReadOnly: false),
     call("EVALSHA", "Runs a script that the server has, by its SHA1.", "2.6.0", "sha1", isReadOnly: false),
     call("EVAL_RO", "Runs a script that only reads.", "7.0.0", "script", isReadOnly: true),
-    call("EVALSHA_RO", "Runs a script that the server has and that only reads, by its SHA1.", "7.0.0", "sha1", isReadOnly: true),
+    call(
+      "EVALSHA_RO", "Runs a script that the server has and that only reads, by its SHA1.", "7.0.0", "sha1",
+      isReadOnly: true),
     call("FCALL", "Calls a function.", "7.0.0", "function", isReadOnly: false),
     call("FCALL_RO", "Calls a function that only reads.", "7.0.0", "function", isReadOnly: true),
     scripts, functions,
@@ -20,13 +22,18 @@ package enum ScriptingCommands {
       : "We cannot tell how the keys will be used so we assume the worst, RW and UPDATE"
     return CommandSpec(
       name, arity: -3,
-      flags: [.noScript, .stale, .skipMonitor, .noMandatoryKeys, .movableKeys, .runsScript, isReadOnly ? .readonly : .mayReplicate],
+      flags: [
+        .noScript, .stale, .skipMonitor, .noMandatoryKeys, .movableKeys, .runsScript,
+        isReadOnly ? .readonly : .mayReplicate,
+      ],
       keys: [
         KeySpec(
-          isReadOnly ? [.readOnly, .access] : [.readWrite, .access, .update], begin: .index(2), find: .keyCount(at: 0, first: 1, step: 1),
+          isReadOnly ? [.readOnly, .access] : [.readWrite, .access, .update], begin: .index(2),
+          find: .keyCount(at: 0, first: 1, step: 1),
           notes: isBySHA1 ? nil : notes)
       ],
-      categories: [.scripting], group: .scripting, since: since, summary: summary, complexity: "Depends on what it runs",
+      categories: [.scripting], group: .scripting, since: since, summary: summary,
+      complexity: "Depends on what it runs",
       arguments: [
         CommandArgument(what, .string), CommandArgument("numkeys", .integer),
         CommandArgument("key", .key, keySpec: 0, optional: true, multiple: true),
@@ -70,8 +77,10 @@ package enum ScriptingCommands {
         arguments: [CommandArgument("sha1", .string, multiple: true)], handler: scriptExists),
       CommandSpec(
         "FLUSH", arity: -2, flags: [.noScript], categories: [.scripting], group: .scripting, since: "2.6.0",
-        summary: "Forgets all scripts.", complexity: "O(N) in the scripts", history: [.init("6.2.0", "Modes `ASYNC` and `SYNC`.")],
-        tips: ["request_policy:all_nodes", "response_policy:all_succeeded"], arguments: [flushMode], handler: scriptFlush),
+        summary: "Forgets all scripts.", complexity: "O(N) in the scripts",
+        history: [.init("6.2.0", "Modes `ASYNC` and `SYNC`.")],
+        tips: ["request_policy:all_nodes", "response_policy:all_succeeded"], arguments: [flushMode],
+        handler: scriptFlush),
       CommandSpec(
         "HELP", arity: 2, flags: [.loading, .stale], categories: [.scripting], group: .scripting, since: "5.0.0",
         summary: "Lists the subcommands.", complexity: "O(1)", handler: scriptHelp),
@@ -82,7 +91,8 @@ package enum ScriptingCommands {
       CommandSpec(
         "LOAD", arity: 3, flags: [.noScript, .stale], categories: [.scripting], group: .scripting, since: "2.6.0",
         summary: "Keeps a script under its SHA1.", complexity: "O(N) in the bytes of the script",
-        tips: ["request_policy:all_nodes", "response_policy:all_succeeded"], arguments: [CommandArgument("script", .string)],
+        tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
+        arguments: [CommandArgument("script", .string)],
         handler: scriptLoad),
       CommandSpec(
         "SHOW", arity: 3, flags: [.noScript], categories: [.scripting], group: .scripting, since: "8.0.0",
@@ -114,10 +124,12 @@ package enum ScriptingCommands {
         arguments: [CommandArgument("library-name", .string)], handler: functionDelete),
       CommandSpec(
         "DUMP", arity: 2, flags: [.noScript, .showsData], categories: [.scripting], group: .scripting, since: "7.0.0",
-        summary: "All libraries as bytes for `FUNCTION RESTORE`.", complexity: "O(N) in the functions", handler: functionDump),
+        summary: "All libraries as bytes for `FUNCTION RESTORE`.", complexity: "O(N) in the functions",
+        handler: functionDump),
       CommandSpec(
         "FLUSH", arity: -2, flags: [.write, .noScript], categories: [.scripting], group: .scripting, since: "7.0.0",
-        summary: "Removes all libraries.", complexity: "O(N) in the functions", tips: everywhere, arguments: [functionFlushMode],
+        summary: "Removes all libraries.", complexity: "O(N) in the functions", tips: everywhere,
+        arguments: [functionFlushMode],
         handler: functionFlush),
       CommandSpec(
         "HELP", arity: 2, flags: [.loading, .stale], categories: [.scripting], group: .scripting, since: "7.0.0",
@@ -134,26 +146,32 @@ package enum ScriptingCommands {
           CommandArgument("withcode", .pureToken, token: "WITHCODE", optional: true),
         ], handler: functionList),
       CommandSpec(
-        "LOAD", arity: -3, flags: [.write, .denyOOM, .noScript], categories: [.scripting], group: .scripting, since: "7.0.0",
+        "LOAD", arity: -3, flags: [.write, .denyOOM, .noScript], categories: [.scripting], group: .scripting,
+        since: "7.0.0",
         summary: "Adds a library.", complexity: "O(1), and what compiling takes", tips: everywhere,
         arguments: [
-          CommandArgument("replace", .pureToken, token: "REPLACE", optional: true), CommandArgument("function-code", .string),
+          CommandArgument("replace", .pureToken, token: "REPLACE", optional: true),
+          CommandArgument("function-code", .string),
         ], handler: functionLoad),
       CommandSpec(
-        "RESTORE", arity: -3, flags: [.write, .denyOOM, .noScript], categories: [.scripting], group: .scripting, since: "7.0.0",
+        "RESTORE", arity: -3, flags: [.write, .denyOOM, .noScript], categories: [.scripting], group: .scripting,
+        since: "7.0.0",
         summary: "Adds the libraries of a dump.", complexity: "O(N) in the functions", tips: everywhere,
         arguments: [
           CommandArgument("serialized-value", .string),
           CommandArgument(
             "policy",
             .oneOf([
-              CommandArgument("flush", .pureToken, token: "FLUSH"), CommandArgument("append", .pureToken, token: "APPEND"),
+              CommandArgument("flush", .pureToken, token: "FLUSH"),
+              CommandArgument("append", .pureToken, token: "APPEND"),
               CommandArgument("replace", .pureToken, token: "REPLACE"),
             ]), optional: true),
         ], handler: functionRestore),
       CommandSpec(
-        "STATS", arity: 2, flags: [.noScript, .allowBusy, .showsData], categories: [.scripting], group: .scripting, since: "7.0.0",
+        "STATS", arity: 2, flags: [.noScript, .allowBusy, .showsData], categories: [.scripting], group: .scripting,
+        since: "7.0.0",
         summary: "What runs, and how many functions there are.", complexity: "O(1)",
-        tips: ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"], handler: functionStats),
+        tips: ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
+        handler: functionStats),
     ])
 }

@@ -1,8 +1,8 @@
 extension ServerCommands {
   static func time(_ call: Call) throws(CommandError) {
     let now = call.engine.dataTime
-    // The clock of the batch has milliseconds. The monotonic clock adds digits, so that two calls rarely return the same time. Within a
-    // script, the time does not change.
+    // The clock of the batch has milliseconds. The monotonic clock adds digits, so that two calls rarely return the
+    // same time. Within a script, the time does not change.
     let moment = call.engine.scripting.momentOfScript(call.engine) ?? call.engine.monotonicNanoseconds()
     let microseconds = (now % 1000) * 1000 + (moment / 1000) % 1000
     call.reply.array(2)

@@ -21,7 +21,8 @@ extension SetCommands {
     try reply(call) { body throws(CommandError) in try call.database.subtractSets(keys.count, keys.at, body) }
   }
 
-  /// The members come from a temporary set, and their number is known only at the end. So they are written to a separate buffer first.
+  /// The members come from a temporary set, and their number is known only at the end. So they are written to a
+  /// separate buffer first.
   private static func reply(
     _ call: Call, _ members: ((ListpackElement) -> Void) throws(CommandError) -> Void
   ) throws(CommandError) {
@@ -40,7 +41,9 @@ extension SetCommands {
     let numkeys = "ERR numkeys should be greater than 0"
     let number = try call.integer(1, or: CommandError(numkeys))
     guard number > 0 else { throw CommandError(numkeys) }
-    guard number <= call.count - 2 else { throw CommandError("ERR Number of keys can't be greater than number of args") }
+    guard number <= call.count - 2 else {
+      throw CommandError("ERR Number of keys can't be greater than number of args")
+    }
     let count = Int(number)
     var limit = 0
     var i = 2 + count

@@ -63,7 +63,9 @@ extension SetCommands {
     guard call.count <= 3 else { throw .syntax }
     let engine = call.engine
     if call.count == 2 {
-      guard let entry = try call.database.collection(call.key(1), .set), let member = SetView(entry).random(using: &engine.random) else {
+      guard let entry = try call.database.collection(call.key(1), .set),
+        let member = SetView(entry).random(using: &engine.random)
+      else {
         return call.reply.null()
       }
       return call.reply.bulk(member)

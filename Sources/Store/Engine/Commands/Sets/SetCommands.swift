@@ -1,7 +1,8 @@
 /// The declarations of the set commands, as COMMAND and COMMAND DOCS show them.
 package enum SetCommands {
   package static let all: [CommandSpec] = [
-    saddSpec, scardSpec, sdiffSpec, sdiffstoreSpec, sinterSpec, sintercardSpec, sinterstoreSpec, sismemberSpec, smembersSpec,
+    saddSpec, scardSpec, sdiffSpec, sdiffstoreSpec, sinterSpec, sintercardSpec, sinterstoreSpec, sismemberSpec,
+    smembersSpec,
     smismemberSpec, smoveSpec, spopSpec, srandmemberSpec, sremSpec, sscanSpec, sunionSpec, sunionstoreSpec,
   ]
 

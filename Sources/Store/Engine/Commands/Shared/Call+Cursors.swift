@@ -1,10 +1,12 @@
 /// The cursors of SCAN, HSCAN, SSCAN and ZSCAN.
 ///
-/// A cursor is a position in the order of a hash function, and each process has a secret function of its own. So on a member of a cluster,
-/// cursors carry a tag of that function. The leader begins again when it gets another one: a scan may return a key twice, but must not miss
-/// one. A follower refuses it, since a scan that began again on every member would never end.
+/// A cursor is a position in the order of a hash function, and each process has a secret function of its own. So on a
+/// member of a cluster, cursors carry a tag of that function. The leader begins again when it gets another one: a scan
+/// may return a key twice, but must not miss one. A follower refuses it, since a scan that began again on every member
+/// would never end.
 extension Call {
-  /// Bits of the hash prefix that only a table of more than 2^28 segments would use. They survive in a client's floating-point number.
+  /// Bits of the hash prefix that only a table of more than 2^28 segments would use. They survive in a client's
+  /// floating-point number.
   private static let cursorTagBits: UInt64 = 0xf_ffff << 11
 
   private var cursorTag: UInt64 { max(engine.hash(emptyBytes, 0) & Self.cursorTagBits, 1 << 11) }
@@ -14,7 +16,8 @@ extension Call {
     guard engine.settings.offersQuorum, cursor != 0 else { return cursor }
     if cursor & Self.cursorTagBits == cursorTag { return cursor & ~Self.cursorTagBits }
     guard engine.gates.contains(.readOnlyReplica) else { return 0 }
-    throw CommandError("ERR invalid cursor: it is from another member, or from before a restart; begin again with cursor 0")
+    throw CommandError(
+      "ERR invalid cursor: it is from another member, or from before a restart; begin again with cursor 0")
   }
 
   func writeCursor(_ cursor: UInt64) {

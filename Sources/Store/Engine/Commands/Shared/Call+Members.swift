@@ -18,11 +18,12 @@ extension Call {
     return Int(value)
   }
 
-  /// The maximum size of a reply with repeated elements. The client chooses their number, which could exceed the memory.
+  /// The maximum size of a reply with repeated elements. The client chooses their number, which could exceed the
+  /// memory.
   static let repeatedReplyBytesMax = 256 << 20
 
-  /// Throws if this number of elements cannot fit, as each one takes at least six bytes (`$0`, an empty one). This check comes first, since
-  /// a muted reply does not grow, and the loop might never end.
+  /// Throws if this number of elements cannot fit, as each one takes at least six bytes (`$0`, an empty one). This
+  /// check comes first, since a muted reply does not grow, and the loop might never end.
   func checkRepeatedCount(_ count: Int) throws(CommandError) {
     guard count <= Call.repeatedReplyBytesMax / 6 else { throw tooLarge(from: reply.count) }
   }

@@ -72,7 +72,9 @@ extension SortCommands {
     var elements = SortedElements(request)
     if let entry { elements.load(entry) }
     // Pages of a result must fit together, whichever members of a cluster answer.
-    if call.engine.settings.offersQuorum, let entry, entry.type == .set, entry.layout != .flat, entry.layout != .integers {
+    if call.engine.settings.offersQuorum, let entry, entry.type == .set, entry.layout != .flat,
+      entry.layout != .integers
+    {
       elements.forgetTableOrder()
     }
     try elements.sort(in: database)
@@ -104,7 +106,9 @@ extension Database {
         return count += 1
       }
       for pattern in request.patterns {
-        if !withValue(of: pattern, for: element, { builder.append($0) }) { builder.append(UnsafeRawBufferPointer(start: nil, count: 0)) }
+        if !withValue(of: pattern, for: element, { builder.append($0) }) {
+          builder.append(UnsafeRawBufferPointer(start: nil, count: 0))
+        }
         count += 1
       }
     }
@@ -144,7 +148,9 @@ extension Database {
   private static let elementsOfEffectMax = 4096
 
   /// Calls `body` with the value that `pattern` selects for the element. Returns false without a call if there is none.
-  func withValue(of pattern: SortPattern, for element: UnsafeRawBufferPointer, _ body: (UnsafeRawBufferPointer) -> Void) -> Bool {
+  func withValue(of pattern: SortPattern, for element: UnsafeRawBufferPointer, _ body: (UnsafeRawBufferPointer) -> Void)
+    -> Bool
+  {
     if pattern.isElement {
       body(element)
       return true

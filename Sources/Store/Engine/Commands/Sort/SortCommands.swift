@@ -8,8 +8,12 @@ package enum SortCommands {
     "SORT", arity: -2, flags: [.write, .denyOOM, .movableKeys],
     keys: [
       .one([.readOnly, .access]),
-      KeySpec([.readOnly, .access], begin: .unknown, find: .unknown, notes: "the keys of `BY` and `GET` follow from the elements"),
-      KeySpec([.overwrite, .update], begin: .unknown, find: .unknown, notes: "the key behind `STORE`, which may stand anywhere"),
+      KeySpec(
+        [.readOnly, .access], begin: .unknown, find: .unknown,
+        notes: "the keys of `BY` and `GET` follow from the elements"),
+      KeySpec(
+        [.overwrite, .update], begin: .unknown, find: .unknown,
+        notes: "the key behind `STORE`, which may stand anywhere"),
     ],
     categories: [.set, .sortedSet, .list, .dangerous], group: .generic, since: "1.0.0",
     summary: "Sorts the elements of a list, set or sorted set, and may keep the result.",
@@ -19,7 +23,8 @@ package enum SortCommands {
       CommandArgument("by-pattern", .pattern, token: "BY", keySpec: 1, display: "pattern", optional: true),
       .limit,
       CommandArgument(
-        "get-pattern", .pattern, token: "GET", keySpec: 1, display: "pattern", optional: true, multiple: true, tokenRepeated: true),
+        "get-pattern", .pattern, token: "GET", keySpec: 1, display: "pattern", optional: true, multiple: true,
+        tokenRepeated: true),
       .order,
       CommandArgument("sorting", .pureToken, token: "ALPHA", optional: true),
       CommandArgument("destination", .key, token: "STORE", keySpec: 2, optional: true),
@@ -30,7 +35,9 @@ package enum SortCommands {
     "SORT_RO", arity: -2, flags: [.readonly, .movableKeys],
     keys: [
       .one([.readOnly, .access]),
-      KeySpec([.readOnly, .access], begin: .unknown, find: .unknown, notes: "the keys of `BY` and `GET` follow from the elements"),
+      KeySpec(
+        [.readOnly, .access], begin: .unknown, find: .unknown,
+        notes: "the keys of `BY` and `GET` follow from the elements"),
     ],
     categories: [.set, .sortedSet, .list, .dangerous], group: .generic, since: "7.0.0",
     summary: "Sorts the elements of a list, set or sorted set.",
@@ -40,7 +47,8 @@ package enum SortCommands {
       CommandArgument("by-pattern", .pattern, token: "BY", keySpec: 1, display: "pattern", optional: true),
       .limit,
       CommandArgument(
-        "get-pattern", .pattern, token: "GET", keySpec: 1, display: "pattern", optional: true, multiple: true, tokenRepeated: true),
+        "get-pattern", .pattern, token: "GET", keySpec: 1, display: "pattern", optional: true, multiple: true,
+        tokenRepeated: true),
       .order,
       CommandArgument("sorting", .pureToken, token: "ALPHA", optional: true),
     ],

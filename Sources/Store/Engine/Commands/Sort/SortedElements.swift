@@ -50,7 +50,9 @@ struct SortedElements {
   private mutating func loadList(_ entry: Entry, _ limited: Range<Int>) {
     let list = ListReader(entry)
     if request.isDescending {
-      list.forEachBackward(from: list.count - 1 - limited.lowerBound, count: limited.count) { element in element.withBytes { add($0) } }
+      list.forEachBackward(from: list.count - 1 - limited.lowerBound, count: limited.count) { element in
+        element.withBytes { add($0) }
+      }
     } else {
       list.forEach(from: limited.lowerBound, count: limited.count) { element in element.withBytes { add($0) } }
     }
@@ -137,12 +139,16 @@ struct SortedElements {
   }
 
   private static func score(_ text: UnsafeRawBufferPointer, _ score: inout Double) -> Bool {
-    guard let integer: Int64 = Decimal.parse(text) else { return text.withCString { tern_parse_sort_score($0, &score) == 0 } }
+    guard let integer: Int64 = Decimal.parse(text) else {
+      return text.withCString { tern_parse_sort_score($0, &score) == 0 }
+    }
     score = Double(integer)
     return true
   }
 
-  private static func compare(_ a: Item, _ b: Item, _ bytes: UnsafeRawBufferPointer, _ request: SortCommands.Request) -> Int {
+  private static func compare(_ a: Item, _ b: Item, _ bytes: UnsafeRawBufferPointer, _ request: SortCommands.Request)
+    -> Int
+  {
     if !request.isAlphabetic {
       if a.score != b.score { return a.score < b.score ? -1 : 1 }
       return binary(slice(bytes, a.start, a.count), slice(bytes, b.start, b.count))
@@ -152,7 +158,8 @@ struct SortedElements {
     }
     // Elements without a value come first.
     if a.byStart < 0 || b.byStart < 0 { return a.byStart < 0 ? (b.byStart < 0 ? 0 : -1) : 1 }
-    return text(slice(bytes, a.byStart, a.byCount), slice(bytes, b.byStart, b.byCount), isStored: request.destination != nil)
+    return text(
+      slice(bytes, a.byStart, a.byCount), slice(bytes, b.byStart, b.byCount), isStored: request.destination != nil)
   }
 
   private static func slice(_ bytes: UnsafeRawBufferPointer, _ start: Int, _ count: Int) -> UnsafeRawBufferPointer {

@@ -16,7 +16,9 @@ extension SortedSetCommands {
   }
 
   /// The number of keys is at `index`. As in Redis, the keys are checked before the options are parsed.
-  private static func request(_ call: Call, _ index: Int, _ operation: Operation, _ purpose: Purpose) throws(CommandError) -> Request {
+  private static func request(_ call: Call, _ index: Int, _ operation: Operation, _ purpose: Purpose)
+    throws(CommandError) -> Request
+  {
     let number = try call.integer(index)
     guard number >= 1 else { throw CommandError("ERR at least 1 input key is needed for '\(call.name)' command") }
     guard number <= Int64(call.count - index - 1) else { throw .syntax }

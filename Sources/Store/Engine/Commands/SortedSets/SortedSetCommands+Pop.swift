@@ -8,7 +8,8 @@ extension SortedSetCommands {
     let count = call.count == 3 ? try call.positiveCount(2) : 1
     // With a count, the members are pairs in RESP3.
     let isNested = call.count == 3 && call.reply.isRESP3
-    let taken = try call.database.popScored(call.key(1), fromEnd: fromEnd, count: count, isPlain: call.count == 2) { count in
+    let taken = try call.database.popScored(call.key(1), fromEnd: fromEnd, count: count, isPlain: call.count == 2) {
+      count in
       call.reply.array(isNested ? count : count * 2)
     } _: { member, score in
       if isNested { call.reply.array(2) }
@@ -75,7 +76,8 @@ extension SortedSetCommands {
     let deadline = try call.deadline(seconds: 1)
     if try popFromFirst(call, request) { return }
     guard call.mayBlock else { return call.reply.nullArray() }
-    call.block(on: (0..<request.keyCount).map { call.key(request.firstKey + $0) }, for: .sortedSet, deadline: deadline) {
+    call.block(on: (0..<request.keyCount).map { call.key(request.firstKey + $0) }, for: .sortedSet, deadline: deadline)
+    {
       (call: Call, ready: KeyView) throws(CommandError) -> Bool in try pop(call, request, ready)
     }
   }

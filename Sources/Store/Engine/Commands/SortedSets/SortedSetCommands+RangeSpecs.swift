@@ -4,7 +4,8 @@ extension SortedSetCommands {
     "ZRANGE", arity: -4, flags: [.readonly],
     keys: [.one([.readOnly, .access])],
     categories: [.sortedSet], group: .sortedSet, since: "1.2.0",
-    summary: "Returns the members in a range of ranks, scores or names.", complexity: "O(log N + M): N members in the set, M returned",
+    summary: "Returns the members in a range of ranks, scores or names.",
+    complexity: "O(log N + M): N members in the set, M returned",
     history: [.init("6.2.0", "Options `REV`, `BYSCORE`, `BYLEX`, `LIMIT`.")],
     arguments: [
       .key,
@@ -31,7 +32,8 @@ extension SortedSetCommands {
     "ZRANGESTORE", arity: -5, flags: [.write, .denyOOM],
     keys: [.one([.overwrite, .update]), .one([.readOnly, .access], at: 2)],
     categories: [.sortedSet], group: .sortedSet, since: "6.2.0",
-    summary: "Keeps the members in a range of ranks, scores or names.", complexity: "O(log N + M): N members in the set, M kept",
+    summary: "Keeps the members in a range of ranks, scores or names.",
+    complexity: "O(log N + M): N members in the set, M kept",
     arguments: [
       CommandArgument("dst", .key, keySpec: 0),
       CommandArgument("src", .key, keySpec: 1),
@@ -52,7 +54,8 @@ extension SortedSetCommands {
     "ZRANGEBYSCORE", arity: -4, flags: [.readonly],
     keys: [.one([.readOnly, .access])],
     categories: [.sortedSet], group: .sortedSet, since: "1.0.5",
-    summary: "Returns the members with a score in a range.", complexity: "O(log N + M): N members in the set, M returned",
+    summary: "Returns the members with a score in a range.",
+    complexity: "O(log N + M): N members in the set, M returned",
     deprecated: .init(since: "6.2.0", replacedBy: "`ZRANGE` with `BYSCORE`"),
     history: [.init("2.0.0", "Option `WITHSCORES`.")],
     arguments: [
@@ -114,7 +117,8 @@ extension SortedSetCommands {
     "ZREVRANGEBYLEX", arity: -4, flags: [.readonly],
     keys: [.one([.readOnly, .access])],
     categories: [.sortedSet], group: .sortedSet, since: "2.8.9",
-    summary: "Returns the members in a range of names, backwards.", complexity: "O(log N + M): N members in the set, M returned",
+    summary: "Returns the members in a range of names, backwards.",
+    complexity: "O(log N + M): N members in the set, M returned",
     deprecated: .init(since: "6.2.0", replacedBy: "`ZRANGE` with `REV` and `BYLEX`"),
     arguments: [
       .key,
@@ -140,7 +144,8 @@ extension SortedSetCommands {
     "ZREMRANGEBYSCORE", arity: 4, flags: [.write],
     keys: [.one([.readWrite, .delete])],
     categories: [.sortedSet], group: .sortedSet, since: "1.2.0",
-    summary: "Removes the members with a score in a range.", complexity: "O(log N + M): N members in the set, M removed",
+    summary: "Removes the members with a score in a range.",
+    complexity: "O(log N + M): N members in the set, M removed",
     arguments: [
       .key,
       CommandArgument("min", .double),

@@ -12,7 +12,8 @@ extension SortedSetCommands {
 
   private static func border(_ text: UnsafeRawBufferPointer) -> (value: Double, isExclusive: Bool)? {
     let isExclusive = text.first == UInt8(ascii: "(")
-    guard let value = ScoreText.parseBorder(isExclusive ? UnsafeRawBufferPointer(rebasing: text.dropFirst()) : text) else { return nil }
+    guard let value = ScoreText.parseBorder(isExclusive ? UnsafeRawBufferPointer(rebasing: text.dropFirst()) : text)
+    else { return nil }
     return (value, isExclusive)
   }
 
@@ -70,8 +71,8 @@ extension SortedSetCommands {
     }
   }
 
-  /// The range of a command with its limits from `first` on. `kind` and `isReversed` follow from the command's name and are not options
-  /// then.
+  /// The range of a command with its limits from `first` on. `kind` and `isReversed` follow from the command's name and
+  /// are not options then.
   private static func request(
     _ call: Call, _ first: Int, kind given: Kind? = nil, isReversed direction: Bool? = nil, stores: Bool = false
   ) throws(CommandError) -> Request {
@@ -101,7 +102,9 @@ extension SortedSetCommands {
     if kind == nil || kind == .rank, let limit, limit.count != -1 {
       throw CommandError("ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX")
     }
-    if withScores, kind == .lex { throw CommandError("ERR syntax error, WITHSCORES not supported in combination with BYLEX") }
+    if withScores, kind == .lex {
+      throw CommandError("ERR syntax error, WITHSCORES not supported in combination with BYLEX")
+    }
     let isReversed = direction ?? false
     let (min, max) = isReversed ? (first + 1, first) : (first, first + 1)
     let bounds: Request.Bounds =
@@ -110,7 +113,9 @@ extension SortedSetCommands {
       case .score: .score(try scoreRange(call, min, max))
       case .lex: .lex(try lexRange(call, min, max))
       }
-    return Request(bounds: bounds, isReversed: isReversed, offset: limit?.offset ?? 0, limit: limit?.count ?? -1, withScores: withScores)
+    return Request(
+      bounds: bounds, isReversed: isReversed, offset: limit?.offset ?? 0, limit: limit?.count ?? -1,
+      withScores: withScores)
   }
 
   private static func reply(_ call: Call, _ request: Request) throws(CommandError) {
@@ -138,12 +143,18 @@ extension SortedSetCommands {
   // MARK: commands
 
   static func range(_ call: Call) throws(CommandError) { try reply(call, try request(call, 2)) }
-  static func reverseRange(_ call: Call) throws(CommandError) { try reply(call, try request(call, 2, kind: .rank, isReversed: true)) }
-  static func rangeByScore(_ call: Call) throws(CommandError) { try reply(call, try request(call, 2, kind: .score, isReversed: false)) }
+  static func reverseRange(_ call: Call) throws(CommandError) {
+    try reply(call, try request(call, 2, kind: .rank, isReversed: true))
+  }
+  static func rangeByScore(_ call: Call) throws(CommandError) {
+    try reply(call, try request(call, 2, kind: .score, isReversed: false))
+  }
   static func reverseRangeByScore(_ call: Call) throws(CommandError) {
     try reply(call, try request(call, 2, kind: .score, isReversed: true))
   }
-  static func rangeByLex(_ call: Call) throws(CommandError) { try reply(call, try request(call, 2, kind: .lex, isReversed: false)) }
+  static func rangeByLex(_ call: Call) throws(CommandError) {
+    try reply(call, try request(call, 2, kind: .lex, isReversed: false))
+  }
   static func reverseRangeByLex(_ call: Call) throws(CommandError) {
     try reply(call, try request(call, 2, kind: .lex, isReversed: true))
   }

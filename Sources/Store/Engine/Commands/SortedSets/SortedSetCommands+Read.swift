@@ -84,7 +84,9 @@ extension SortedSetCommands {
     set.forEach(rank..<rank + 1, withScores: false) { member, _ in call.reply.bulk(member) }
   }
 
-  private static func repeatedRandomMembers(_ call: Call, _ set: SortedSetView, _ count: Int, _ withScores: Bool) throws(CommandError) {
+  private static func repeatedRandomMembers(_ call: Call, _ set: SortedSetView, _ count: Int, _ withScores: Bool)
+    throws(CommandError)
+  {
     try call.checkRepeatedCount(count)
     // A muted reply needs no random members.
     if call.reply.isMuted { return }
@@ -103,7 +105,8 @@ extension SortedSetCommands {
     beginPairs(call, count, withScores)
     let total = set.count
     if count * 4 >= total {
-      // Selection sampling (Knuth, TAOCP 2, 3.4.2 S): a single pass, in which each member is taken with the probability wanted / remaining.
+      // Selection sampling (Knuth, TAOCP 2, 3.4.2 S): a single pass, in which each member is taken with the probability
+      // wanted / remaining.
       var wanted = count
       var left = total
       set.forEach(0..<total, withScores: withScores) { member, score in

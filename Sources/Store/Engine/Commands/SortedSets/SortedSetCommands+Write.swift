@@ -8,7 +8,9 @@ extension SortedSetCommands {
 
   static func add(_ call: Call) throws(CommandError) {
     if call.count == 4, let score = ScoreText.parse(call[2].buffer) {
-      let (added, _) = try call.database.addScored(call.key(1), Database.ScoreCondition(), 1) { _ in (call[3].buffer, score) }
+      let (added, _) = try call.database.addScored(call.key(1), Database.ScoreCondition(), 1) { _ in
+        (call[3].buffer, score)
+      }
       return call.reply.integer(added)
     }
     try addWithOptions(call)
@@ -93,6 +95,7 @@ extension SortedSetCommands {
 
   static func removeRangeByLex(_ call: Call) throws(CommandError) {
     let range = try lexRange(call, 2, 3)
-    call.reply.integer(try call.database.removeScored(call.key(1), event: "zremrangebylex") { $0.view.ranks(range, fromEnd: false) })
+    call.reply.integer(
+      try call.database.removeScored(call.key(1), event: "zremrangebylex") { $0.view.ranks(range, fromEnd: false) })
   }
 }

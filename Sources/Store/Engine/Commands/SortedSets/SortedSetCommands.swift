@@ -1,10 +1,13 @@
 /// The declarations of the sorted set commands, as COMMAND and COMMAND DOCS show them.
 package enum SortedSetCommands {
   package static let all: [CommandSpec] = [
-    zaddSpec, zincrbySpec, zcardSpec, zscoreSpec, zmscoreSpec, zrankSpec, zrevrankSpec, zcountSpec, zlexcountSpec, zremSpec,
-    zrandmemberSpec, zscanSpec, zpopminSpec, zpopmaxSpec, zmpopSpec, bzpopminSpec, bzpopmaxSpec, bzmpopSpec, zrangeSpec, zrangestoreSpec,
+    zaddSpec, zincrbySpec, zcardSpec, zscoreSpec, zmscoreSpec, zrankSpec, zrevrankSpec, zcountSpec, zlexcountSpec,
+    zremSpec,
+    zrandmemberSpec, zscanSpec, zpopminSpec, zpopmaxSpec, zmpopSpec, bzpopminSpec, bzpopmaxSpec, bzmpopSpec, zrangeSpec,
+    zrangestoreSpec,
     zrangebyscoreSpec, zrangebylexSpec, zrevrangeSpec, zrevrangebyscoreSpec, zrevrangebylexSpec, zremrangebyrankSpec,
-    zremrangebyscoreSpec, zremrangebylexSpec, zunionSpec, zunionstoreSpec, zinterSpec, zinterstoreSpec, zintercardSpec, zdiffSpec,
+    zremrangebyscoreSpec, zremrangebylexSpec, zunionSpec, zunionstoreSpec, zinterSpec, zinterstoreSpec, zintercardSpec,
+    zdiffSpec,
     zdiffstoreSpec,
   ]
 

@@ -49,7 +49,9 @@ extension StreamCommands {
         options.references = references
       } else if isAddition {
         guard let producer = try Producer(call, i) else { break loop }
-        guard options.producer == nil else { throw CommandError("ERR syntax error, IDMP/IDMPAUTO specified multiple times") }
+        guard options.producer == nil else {
+          throw CommandError("ERR syntax error, IDMP/IDMPAUTO specified multiple times")
+        }
         options.producer = producer
         i = producer.message ?? producer.name
       } else {
@@ -59,13 +61,16 @@ extension StreamCommands {
     }
     options.end = i
     // As in Redis, an invalid id is reported before options that contradict each other.
-    if isAddition, i < call.count, !isAutomatic(call, i), StreamID.parse(call[i].buffer, .addition) == nil { throw .streamID }
+    if isAddition, i < call.count, !isAutomatic(call, i), StreamID.parse(call[i].buffer, .addition) == nil {
+      throw .streamID
+    }
     try finish(&options, call, isAddition: isAddition)
     return options
   }
 
   static func references(_ call: Call, _ index: Int) -> StreamReferences? {
-    call.is(index, "KEEPREF") ? .keep : call.is(index, "DELREF") ? .delete : call.is(index, "ACKED") ? .onlyAcknowledged : nil
+    call.is(index, "KEEPREF")
+      ? .keep : call.is(index, "DELREF") ? .delete : call.is(index, "ACKED") ? .onlyAcknowledged : nil
   }
 
   @inline(__always)
@@ -75,7 +80,9 @@ extension StreamCommands {
     if let limit = options.limit, limit > 0, options.trim == nil {
       throw CommandError("ERR syntax error, LIMIT cannot be used without specifying a trimming strategy")
     }
-    if !isAddition, options.trim == nil { throw CommandError("ERR syntax error, XTRIM must be called with a trimming strategy") }
+    if !isAddition, options.trim == nil {
+      throw CommandError("ERR syntax error, XTRIM must be called with a trimming strategy")
+    }
     // Commands from the primary or a file have the exact threshold of the trim there, so no limit applies.
     guard call.session.gates.isDisjoint(with: [.primaryLink, .loader]) else { return }
     if let limit = options.limit {
@@ -86,7 +93,8 @@ extension StreamCommands {
     } else if options.trim?.isApproximate == true {
       // A hundred nodes. A single trim must not take long.
       let entries = Int64(clamping: call.engine.limits.streamNodeEntries).multipliedReportingOverflow(by: 100)
-      options.trim?.limit = entries.overflow || entries.partialValue <= 0 ? 10_000 : min(entries.partialValue, 1_000_000)
+      options.trim?.limit =
+        entries.overflow || entries.partialValue <= 0 ? 10_000 : min(entries.partialValue, 1_000_000)
     }
   }
 
@@ -108,7 +116,9 @@ extension StreamCommands {
     }
     let id: StreamID?
     if let producer = options.producer {
-      id = try add(call, from: producer, first: first, choice: choice) { () throws(CommandError) in try addApart(call, options, choice) }
+      id = try add(call, from: producer, first: first, choice: choice) { () throws(CommandError) in
+        try addApart(call, options, choice)
+      }
     } else {
       id = try addEntry(call, options, choice)
     }
@@ -116,16 +126,21 @@ extension StreamCommands {
   }
 
   @inline(never)
-  private static func addApart(_ call: Call, _ options: TrimOptions, _ choice: StreamIDChoice) throws(CommandError) -> StreamID? {
+  private static func addApart(_ call: Call, _ options: TrimOptions, _ choice: StreamIDChoice) throws(CommandError)
+    -> StreamID?
+  {
     try addEntry(call, options, choice)
   }
 
   @inline(__always)
-  private static func addEntry(_ call: Call, _ options: TrimOptions, _ choice: StreamIDChoice) throws(CommandError) -> StreamID? {
+  private static func addEntry(_ call: Call, _ options: TrimOptions, _ choice: StreamIDChoice) throws(CommandError)
+    -> StreamID?
+  {
     let first = options.end + 1
     let trimsLater = options.references.map { $0 != .keep } ?? false
     let id = try call.database.addToStream(
-      call.key(1), choice, makesStream: options.makesStream, trim: trimsLater ? nil : options.trim, pairs: (call.count - first) / 2
+      call.key(1), choice, makesStream: options.makesStream, trim: trimsLater ? nil : options.trim,
+      pairs: (call.count - first) / 2
     ) { call[first + $0].buffer }
     if trimsLater, id != nil, let trim = options.trim, let references = options.references {
       _ = try call.database.trimStream(call.key(1), trim, references: references)
@@ -136,7 +151,8 @@ extension StreamCommands {
   static func trim(_ call: Call) throws(CommandError) {
     let options = try trimOptions(call, isAddition: false)
     guard let trim = options.trim else { return call.reply.integer(0) }
-    call.reply.integer(Int64(clamping: try call.database.trimStream(call.key(1), trim, references: options.references ?? .keep)))
+    call.reply.integer(
+      Int64(clamping: try call.database.trimStream(call.key(1), trim, references: options.references ?? .keep)))
   }
 
   // MARK: other changes
@@ -194,7 +210,8 @@ extension StreamCommands {
     }
     guard let stream = try call.database.stream(call.key(1)) else { return call.reply.array(0) }
     if count == 0 { return call.reply.nullArray() }
-    call.reply.streamEntries(stream, from: start, to: end, isReverse: isReverse, most: count < 0 ? 0 : Int(clamping: count))
+    call.reply.streamEntries(
+      stream, from: start, to: end, isReverse: isReverse, most: count < 0 ? 0 : Int(clamping: count))
   }
 
   // MARK: arguments
@@ -211,7 +228,9 @@ extension StreamCommands {
   }
 
   /// An end of a range, which `(` excludes.
-  private static func border(_ call: Call, _ index: Int, sequence: UInt64) throws(CommandError) -> (id: StreamID, isExcluded: Bool) {
+  private static func border(_ call: Call, _ index: Int, sequence: UInt64) throws(CommandError) -> (
+    id: StreamID, isExcluded: Bool
+  ) {
     let bytes = call[index].buffer
     let isExcluded = bytes.count > 1 && bytes[0] == UInt8(ascii: "(")
     let text = isExcluded ? UnsafeRawBufferPointer(rebasing: bytes[1...]) : bytes
@@ -226,7 +245,9 @@ extension StreamCommands {
     return next
   }
 
-  static func interval(_ call: Call, _ startIndex: Int, _ endIndex: Int) throws(CommandError) -> (start: StreamID, end: StreamID) {
+  static func interval(_ call: Call, _ startIndex: Int, _ endIndex: Int) throws(CommandError) -> (
+    start: StreamID, end: StreamID
+  ) {
     let start = try start(call, startIndex)
     let (id, isExcluded) = try border(call, endIndex, sequence: .max)
     guard isExcluded else { return (start, id) }
@@ -253,8 +274,11 @@ extension ReplyBuffer {
     }
   }
 
-  /// Writes the entries from `start` to `end`, at most `most` (0: all). They are counted first, so that the reply is written only once.
-  func streamEntries(_ stream: StreamView, from start: StreamID, to end: StreamID = .max, isReverse: Bool = false, most: Int) {
+  /// Writes the entries from `start` to `end`, at most `most` (0: all). They are counted first, so that the reply is
+  /// written only once.
+  func streamEntries(
+    _ stream: StreamView, from start: StreamID, to end: StreamID = .max, isReverse: Bool = false, most: Int
+  ) {
     guard start <= end else { return array(0) }
     var left = stream.entryCount(from: start, to: end, most: most)
     array(left)

@@ -83,7 +83,10 @@ extension StreamCommands {
 
   static let xreadgroupSpec = CommandSpec(
     "XREADGROUP", arity: -7, flags: [.write, .blocking, .movableKeys],
-    keys: [KeySpec([.readOnly, .access], begin: .keyword("STREAMS", startFrom: 4), find: .range(last: -1, step: 1, limit: 2))],
+    keys: [
+      KeySpec(
+        [.readOnly, .access], begin: .keyword("STREAMS", startFrom: 4), find: .range(last: -1, step: 1, limit: 2))
+    ],
     categories: [.stream], group: .stream, since: "5.0.0",
     summary: "Returns messages of streams to a group's consumer, and may wait for some.",
     complexity: "O(N) in the entries returned; with `CLAIM` also in what is pending in the group",
@@ -168,7 +171,8 @@ extension StreamCommands {
     "XAUTOCLAIM", arity: -6, flags: [.write, .fast],
     keys: [.one([.readWrite, .delete])],
     categories: [.stream], group: .stream, since: "6.2.0",
-    summary: "Gives a consumer the messages that others have left pending for long.", complexity: "O(1) for a small `COUNT`",
+    summary: "Gives a consumer the messages that others have left pending for long.",
+    complexity: "O(1) for a small `COUNT`",
     history: [.init("7.0.0", "The reply also names the messages whose entries are gone.")],
     tips: ["nondeterministic_output"],
     arguments: [

@@ -79,7 +79,8 @@ extension StreamCommands {
       call,
       [
         "XGROUP <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
-        "CREATE <key> <groupname> <id|$> [option]", "    Make a consumer group that begins behind an entry. Options:", "    * MKSTREAM",
+        "CREATE <key> <groupname> <id|$> [option]", "    Make a consumer group that begins behind an entry. Options:",
+        "    * MKSTREAM",
         "      Make the stream too, if there is none.", "    * ENTRIESREAD entries_read",
         "      Say how many entries the group has read so far (for replication).",
         "CREATECONSUMER <key> <groupname> <consumer>", "    Add a consumer to a group.",
@@ -100,7 +101,9 @@ extension StreamCommands {
   static func acknowledge(_ call: Call) throws(CommandError) {
     // Without a group, the ids are not checked.
     let key = call.key(1)
-    guard let stream = try call.database.stream(key), stream.group(call[2].buffer) != nil else { return call.reply.integer(0) }
+    guard let stream = try call.database.stream(key), stream.group(call[2].buffer) != nil else {
+      return call.reply.integer(0)
+    }
     let ids = try ids(call, from: 3)
     call.reply.integer(try call.database.acknowledgeStream(key, call[2].buffer, ids.count) { ids[$0] })
   }
@@ -119,8 +122,11 @@ extension StreamCommands {
     }
     let count = Int(clamping: max(0, try call.integer(first + 2)))
     let (start, end) = try interval(call, first, first + 1)
-    guard let group = try call.database.stream(call.key(1))?.group(call[2].buffer) else { throw .noGroup(call.key(1), call[2].buffer) }
-    var walk = PendingWalk(group: group, start: start, end: end, count: count, minIdleTime: minIdleTime, now: call.engine.dataTime)
+    guard let group = try call.database.stream(call.key(1))?.group(call[2].buffer) else {
+      throw .noGroup(call.key(1), call[2].buffer)
+    }
+    var walk = PendingWalk(
+      group: group, start: start, end: end, count: count, minIdleTime: minIdleTime, now: call.engine.dataTime)
     if first + 3 < call.count {
       guard let consumer = group.consumer(call[first + 3].buffer) else { return call.reply.array(0) }
       walk.consumer = consumer.view
@@ -140,7 +146,9 @@ extension StreamCommands {
   }
 
   private static func pendingSummary(_ call: Call) throws(CommandError) {
-    guard let group = try call.database.stream(call.key(1))?.group(call[2].buffer) else { throw .noGroup(call.key(1), call[2].buffer) }
+    guard let group = try call.database.stream(call.key(1))?.group(call[2].buffer) else {
+      throw .noGroup(call.key(1), call[2].buffer)
+    }
     let reply = call.reply
     reply.array(4)
     reply.integer(group.pendingCount)
@@ -162,7 +170,8 @@ extension StreamCommands {
     }
   }
 
-  /// Iterates over the pending entries of a group or a consumer that are in a range of ids and have been idle long enough.
+  /// Iterates over the pending entries of a group or a consumer that are in a range of ids and have been idle long
+  /// enough.
   private struct PendingWalk {
     let group: StreamGroupView
     var consumer: StreamConsumerView?
@@ -198,7 +207,9 @@ extension StreamCommands {
 
   static func claim(_ call: Call) throws(CommandError) {
     let key = call.key(1)
-    guard let stream = try call.database.stream(key), stream.group(call[2].buffer) != nil else { throw .noGroup(key, call[2].buffer) }
+    guard let stream = try call.database.stream(key), stream.group(call[2].buffer) != nil else {
+      throw .noGroup(key, call[2].buffer)
+    }
     var claim = Database.StreamClaim()
     claim.minIdleTime = max(0, try call.integer(4, or: CommandError("ERR Invalid min-idle-time argument for XCLAIM")))
     var ids: [StreamID] = []
@@ -215,7 +226,8 @@ extension StreamCommands {
         claim.isSilent = true
       } else if hasMore, call.is(i, "IDLE") {
         i += 1
-        claim.deliveryTime = call.engine.dataTime &- (try call.integer(i, or: CommandError("ERR Invalid IDLE option argument for XCLAIM")))
+        claim.deliveryTime =
+          call.engine.dataTime &- (try call.integer(i, or: CommandError("ERR Invalid IDLE option argument for XCLAIM")))
       } else if hasMore, call.is(i, "TIME") {
         i += 1
         claim.deliveryTime = try call.integer(i, or: CommandError("ERR Invalid TIME option argument for XCLAIM"))
@@ -283,7 +295,8 @@ extension StreamCommands {
     defer { claimed.destroy() }
     var claimedCount = 0
     let (next, forgotten) = try call.database.autoClaimFromStream(
-      key, call[2].buffer, by: call[3].buffer, minIdleTime: minIdleTime, from: start, count: Int(count), isSilent: isSilent
+      key, call[2].buffer, by: call[3].buffer, minIdleTime: minIdleTime, from: start, count: Int(count),
+      isSilent: isSilent
     ) { entry in
       claimedCount += 1
       if isSilent { claimed.streamID(entry.id) } else { claimed.streamEntry(entry) }

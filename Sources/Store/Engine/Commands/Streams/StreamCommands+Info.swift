@@ -74,7 +74,9 @@ extension StreamCommands {
     group.forEachShownConsumer { fullConsumer(reply, group, $0, most: most) }
   }
 
-  private static func fullConsumer(_ reply: ReplyBuffer, _ group: StreamGroupView, _ consumer: StreamConsumerView, most: Int) {
+  private static func fullConsumer(
+    _ reply: ReplyBuffer, _ group: StreamGroupView, _ consumer: StreamConsumerView, most: Int
+  ) {
     reply.map(5)
     reply.bulk("name")
     reply.bulk(consumer.name)

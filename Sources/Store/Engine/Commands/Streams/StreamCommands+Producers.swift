@@ -4,22 +4,29 @@ extension StreamCommands {
     "idmp",
     .oneOf([
       CommandArgument("pid", .string, token: "IDMPAUTO"),
-      CommandArgument("idmp-with-ids", .block([CommandArgument("pid", .string), CommandArgument("iid", .string)]), token: "IDMP"),
+      CommandArgument(
+        "idmp-with-ids", .block([CommandArgument("pid", .string), CommandArgument("iid", .string)]), token: "IDMP"),
     ]), since: "8.6.0", optional: true)
 
   static let xcfgsetSpec: CommandSpec = CommandSpec(
-    "XCFGSET", arity: -2, flags: [.write, .fast], keys: [.one([.readWrite, .update])], categories: [.stream], group: .stream,
-    since: "8.6.0", summary: "Sets how long a stream remembers the messages of a producer, and how many.", complexity: "O(1)",
+    "XCFGSET", arity: -2, flags: [.write, .fast], keys: [.one([.readWrite, .update])], categories: [.stream],
+    group: .stream,
+    since: "8.6.0", summary: "Sets how long a stream remembers the messages of a producer, and how many.",
+    complexity: "O(1)",
     arguments: [
       .key, CommandArgument("idmp-duration", .integer, token: "IDMP-DURATION", optional: true),
       CommandArgument("idmp-maxsize", .integer, token: "IDMP-MAXSIZE", optional: true),
     ], handler: configure)
 
   static let xidmprecordSpec: CommandSpec = CommandSpec(
-    "XIDMPRECORD", arity: 5, flags: [.write, .denyOOM, .fast, .systemCommand], keys: [.one([.readWrite, .update])], categories: [.stream],
-    group: .stream, since: "8.6.2", summary: "Notes that an entry is a producer's message. Redis writes it to its append-only file.",
+    "XIDMPRECORD", arity: 5, flags: [.write, .denyOOM, .fast, .systemCommand], keys: [.one([.readWrite, .update])],
+    categories: [.stream],
+    group: .stream, since: "8.6.2",
+    summary: "Notes that an entry is a producer's message. Redis writes it to its append-only file.",
     complexity: "O(N) in the messages of the producer",
-    arguments: [.key, CommandArgument("pid", .string), CommandArgument("iid", .string), CommandArgument("stream-id", .string)],
+    arguments: [
+      .key, CommandArgument("pid", .string), CommandArgument("iid", .string), CommandArgument("stream-id", .string),
+    ],
     handler: recordMessage)
 
   /// The positions of the arguments of IDMP or IDMPAUTO.
@@ -37,10 +44,13 @@ extension StreamCommands {
       guard call[name].count > 0 else {
         throw CommandError("ERR syntax error, \(isAutomatic ? "IDMPAUTO" : "IDMP") requires a non-empty producer ID")
       }
-      if let message, call[message].count == 0 { throw CommandError("ERR syntax error, IDMP requires a non-empty idempotent ID") }
+      if let message, call[message].count == 0 {
+        throw CommandError("ERR syntax error, IDMP requires a non-empty idempotent ID")
+      }
     }
 
-    /// - Parameter first: the position of the first field. IDMPAUTO takes a digest of the pairs, whatever their order is.
+    /// - Parameter first: the position of the first field. IDMPAUTO takes a digest of the pairs, whatever their order
+    ///   is.
     func messageID(_ call: Call, first: Int) -> [UInt8] {
       if let message { return call.bytes(message) }
       let pairs: [[UInt8]] = stride(from: first, to: call.count - 1, by: 2).map { i in
@@ -54,14 +64,17 @@ extension StreamCommands {
   ///   - first: the position of the first field
   ///   - add: adds the entry
   static func add(
-    _ call: Call, from producer: Producer, first: Int, choice: StreamIDChoice, _ add: () throws(CommandError) -> StreamID?
+    _ call: Call, from producer: Producer, first: Int, choice: StreamIDChoice,
+    _ add: () throws(CommandError) -> StreamID?
   ) throws(CommandError) -> StreamID? {
     let message: [UInt8] = producer.messageID(call, first: first)
     let isReplayed: Bool = !call.session.gates.isDisjoint(with: [.primaryLink, .loader])
     if case .automatic = choice {
       // Redis has made the decision: it sends a new message with its id, and a repetition as it was received.
       if isReplayed { return nil }
-      if let id = try call.database.sentEntry(call.key(1), producer: call[producer.name].buffer, message: message) { return id }
+      if let id = try call.database.sentEntry(call.key(1), producer: call[producer.name].buffer, message: message) {
+        return id
+      }
     } else if !isReplayed {
       throw CommandError("ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs")
     }
@@ -85,7 +98,8 @@ extension StreamCommands {
       let (name, most, unit): (String, Int64, String) =
         isDuration ? ("IDMP-DURATION", 86_400, "seconds") : ("IDMP-MAXSIZE", 10_000, "entries")
       guard given.insert(name).inserted else { throw CommandError("ERR \(name) specified multiple times") }
-      let value: Int = Int(try call.integer(i + 1, in: 1...most, or: CommandError("ERR \(name) must be between 1 and \(most) \(unit)")))
+      let value: Int = Int(
+        try call.integer(i + 1, in: 1...most, or: CommandError("ERR \(name) must be between 1 and \(most) \(unit)")))
       if isDuration { settings.seconds = value } else { settings.messagesMax = value }
     }
     try call.database.setIdempotence(call.key(1), settings)
@@ -98,8 +112,12 @@ extension StreamCommands {
     guard call[3].count > 0 else { throw CommandError("ERR idempotent ID must be non-empty") }
     guard try existingStream(call).entry(id) != nil else { throw CommandError("ERR No such message in stream") }
     let known: StreamID? = try call.database.sentEntry(call.key(1), producer: call[2].buffer, message: call.bytes(3))
-    guard known ?? id == id else { throw CommandError("ERR IID already exists for this producer with a different stream ID") }
-    if known == nil { try call.database.noteSent(call.key(1), producer: call[2].buffer, message: call.bytes(3), id: id) }
+    guard known ?? id == id else {
+      throw CommandError("ERR IID already exists for this producer with a different stream ID")
+    }
+    if known == nil {
+      try call.database.noteSent(call.key(1), producer: call[2].buffer, message: call.bytes(3), id: id)
+    }
     call.reply.ok()
   }
 }

@@ -37,17 +37,23 @@ extension StreamCommands {
         }
         options.keyCount = more / 2
       } else if more >= 2, call.is(i, "GROUP") {
-        guard isGroup else { throw CommandError("ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.") }
+        guard isGroup else {
+          throw CommandError("ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.")
+        }
         options.group = i + 1
         i += 2
       } else if more >= 1, call.is(i, "CLAIM") {
-        guard isGroup else { throw CommandError("ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.") }
+        guard isGroup else {
+          throw CommandError("ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.")
+        }
         i += 1
         let time = try call.integer(i, or: CommandError("ERR min-idle-time is not an integer"))
         guard time >= 0 else { throw CommandError("ERR min-idle-time must be a positive integer") }
         options.minIdleTime = time
       } else if call.is(i, "NOACK") {
-        guard isGroup else { throw CommandError("ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.") }
+        guard isGroup else {
+          throw CommandError("ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.")
+        }
         options.isAcknowledged = true
       } else {
         throw .syntax
@@ -92,7 +98,8 @@ extension StreamCommands {
       } else if isWord(call, index, UInt8(ascii: "+")) {
         ids.append(stream?.lastEntry?.id.previous ?? .zero)
       } else if isWord(call, index, UInt8(ascii: ">")) {
-        throw CommandError("ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.")
+        throw CommandError(
+          "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.")
       } else {
         ids.append(try id(call, index))
       }
@@ -105,7 +112,9 @@ extension StreamCommands {
         continue
       }
       database.hot.pointee.hits &+= 1
-      if stream.hasEntries(behind: ids[i]), let start = ids[i].next { ready.append((call.key(options.keys + i), stream, start)) }
+      if stream.hasEntries(behind: ids[i]), let start = ids[i].next {
+        ready.append((call.key(options.keys + i), stream, start))
+      }
     }
     guard ready.isEmpty else {
       replyCount(call.reply, ready.count)
@@ -125,12 +134,15 @@ extension StreamCommands {
     call.block(on: keys, for: .stream, deadline: deadline) {
       [places]
       (call: Call, ready: KeyView) throws(CommandError) -> Bool in
-      guard let place = places[ready.hash]?.first(where: { call.key(first + $0).hasSameBytes(as: ready) }) else { return false }
+      guard let place = places[ready.hash]?.first(where: { call.key(first + $0).hasSameBytes(as: ready) }) else {
+        return false
+      }
       var found: [(key: KeyView, stream: StreamView, start: StreamID)] = []
       // A transaction may have added to several streams.
       for i in call.engine.hasSeveralReadyKeys ? 0..<keyCount : place..<place + 1 {
         let key = i == place ? ready : call.key(first + i)
-        guard let stream = try call.database.stream(key), stream.hasEntries(behind: ids[i]), let start = ids[i].next else { continue }
+        guard let stream = try call.database.stream(key), stream.hasEntries(behind: ids[i]), let start = ids[i].next
+        else { continue }
         found.append((key, stream, start))
       }
       guard !found.isEmpty else { return false }
@@ -164,8 +176,9 @@ extension StreamCommands {
       idle.append([])
       if isWord(call, index, UInt8(ascii: "$")) {
         throw CommandError(
-          "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, "
-            + "or use the > ID to get new messages. The $ ID would just return an empty result set.")
+          "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer "
+            + "by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty "
+            + "result set.")
       }
       if isWord(call, index, UInt8(ascii: ">")) {
         history.append(nil)
@@ -204,7 +217,8 @@ extension StreamCommands {
     guard let deadline = options.deadline, call.mayBlock else { return call.reply.nullArray() }
     let most = options.count > 0 ? options.count : blockedCount
     call.block(
-      on: (0..<options.keyCount).map { call.key(options.keys + $0) }, for: .stream, wakesOnRemoval: true, deadline: deadline,
+      on: (0..<options.keyCount).map { call.key(options.keys + $0) }, for: .stream, wakesOnRemoval: true,
+      deadline: deadline,
       nextTry: options.minIdleTime.map { time in { nextIdleTime(of: $0, options, time) } }
     ) { (call: Call, ready: KeyView) throws(CommandError) -> Bool in
       let group = call[options.group].buffer
@@ -221,9 +235,11 @@ extension StreamCommands {
     }
   }
 
-  /// Handles streams that occur several times in a command. Entries delivered for one occurrence are not available for the next, which is
-  /// omitted if nothing is left.
-  private static func leaveOutRepeated(_ call: Call, _ options: ReadOptions, _ history: [StreamID?], _ served: inout [Bool]) {
+  /// Handles streams that occur several times in a command. Entries delivered for one occurrence are not available for
+  /// the next, which is omitted if nothing is left.
+  private static func leaveOutRepeated(
+    _ call: Call, _ options: ReadOptions, _ history: [StreamID?], _ served: inout [Bool]
+  ) {
     /// A stream, and how many entries are left for its next occurrence; nil after the first one.
     typealias Share = (key: KeyView, left: Int?)
     var shares: [UInt64: [Share]] = [:]
@@ -249,21 +265,26 @@ extension StreamCommands {
     return max(0, stream.entryCount(from: start, most: overflow ? 0 : most) - options.count)
   }
 
-  private static func deliver(_ call: Call, _ key: KeyView, _ options: ReadOptions, most: Int) throws(CommandError) -> Bool {
+  private static func deliver(_ call: Call, _ key: KeyView, _ options: ReadOptions, most: Int) throws(CommandError)
+    -> Bool
+  {
     try call.database.deliverFromStream(
-      key, call[options.group].buffer, to: call[options.group + 1].buffer, count: most, isAcknowledged: options.isAcknowledged,
+      key, call[options.group].buffer, to: call[options.group + 1].buffer, count: most,
+      isAcknowledged: options.isAcknowledged,
       total: { call.reply.array($0) }, { call.reply.streamEntry($0) })
   }
 
-  /// With CLAIM: delivers idle pending entries first, the longest ones before others, then new entries. Each comes with its idle time and
-  /// its number of deliveries.
+  /// With CLAIM: delivers idle pending entries first, the longest ones before others, then new entries. Each comes with
+  /// its idle time and its number of deliveries.
   private static func deliver(
     _ call: Call, _ key: KeyView, _ options: ReadOptions, idle: [StreamGroupView.Pending], most: Int
   ) throws(CommandError) {
     let group = call[options.group].buffer
     let left = max(0, most - idle.count)
     var new = 0
-    if most == 0 || left > 0, let stream = call.database.peek(key)?.streamView, let start = stream.group(group)?.lastID.next {
+    if most == 0 || left > 0, let stream = call.database.peek(key)?.streamView,
+      let start = stream.group(group)?.lastID.next
+    {
       new = stream.entryCount(from: start, most: left)
     }
     call.reply.array(idle.count + new)
@@ -278,7 +299,8 @@ extension StreamCommands {
     }
     guard new > 0 else { return }
     _ = try call.database.deliverFromStream(
-      key, group, to: call[options.group + 1].buffer, count: left, isAcknowledged: options.isAcknowledged, total: { _ in },
+      key, group, to: call[options.group + 1].buffer, count: left, isAcknowledged: options.isAcknowledged,
+      total: { _ in },
       { reply($0, 0, 0) })
   }
 
@@ -301,7 +323,9 @@ extension StreamCommands {
     return call.engine.steadyTime + min(delay, .max / 2)
   }
 
-  private static func redeliver(_ call: Call, _ key: KeyView, _ options: ReadOptions, behind id: StreamID) throws(CommandError) {
+  private static func redeliver(_ call: Call, _ key: KeyView, _ options: ReadOptions, behind id: StreamID)
+    throws(CommandError)
+  {
     try call.database.redeliverFromStream(
       key, call[options.group].buffer, to: call[options.group + 1].buffer, behind: id, count: options.count,
       total: { call.reply.array($0) },

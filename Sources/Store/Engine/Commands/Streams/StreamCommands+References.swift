@@ -41,7 +41,8 @@ extension StreamCommands {
 
   static func acknowledgeAndDelete(_ call: Call) throws(CommandError) {
     let (references, ids) = try removal(call, from: 3)
-    reply(call, try call.database.acknowledgeAndRemoveFromStream(call.key(1), call[2].buffer, ids, references: references))
+    reply(
+      call, try call.database.acknowledgeAndRemoveFromStream(call.key(1), call[2].buffer, ids, references: references))
   }
 
   private static func reply(_ call: Call, _ removals: [Database.StreamRemoval]) {
@@ -49,7 +50,8 @@ extension StreamCommands {
     for removal in removals { call.reply.integer(removal.rawValue) }
   }
 
-  /// `[KEEPREF | DELREF | ACKED] IDS numids id …`, in either order. As in Redis, the ids are parsed only if there is a stream.
+  /// `[KEEPREF | DELREF | ACKED] IDS numids id …`, in either order. As in Redis, the ids are parsed only if there is a
+  /// stream.
   private static func removal(_ call: Call, from first: Int) throws(CommandError) -> (StreamReferences, [StreamID]) {
     var references: StreamReferences?
     var places: Range<Int> = 0..<0

@@ -1,8 +1,10 @@
 /// The declarations of the stream commands, as COMMAND and COMMAND DOCS show them.
 package enum StreamCommands {
   package static let all: [CommandSpec] = [
-    xaddSpec, xlenSpec, xrangeSpec, xrevrangeSpec, xdelSpec, xtrimSpec, xsetidSpec, xreadSpec, xinfoSpec, xgroupSpec, xreadgroupSpec,
-    xackSpec, xpendingSpec, xclaimSpec, xautoclaimSpec, xdelexSpec, xackdelSpec, xnackSpec, xcfgsetSpec, xidmprecordSpec,
+    xaddSpec, xlenSpec, xrangeSpec, xrevrangeSpec, xdelSpec, xtrimSpec, xsetidSpec, xreadSpec, xinfoSpec, xgroupSpec,
+    xreadgroupSpec,
+    xackSpec, xpendingSpec, xclaimSpec, xautoclaimSpec, xdelexSpec, xackdelSpec, xnackSpec, xcfgsetSpec,
+    xidmprecordSpec,
   ]
 
   static let xaddSpec = CommandSpec(
@@ -11,7 +13,8 @@ package enum StreamCommands {
     categories: [.stream], group: .stream, since: "5.0.0",
     summary: "Appends an entry to a stream.", complexity: "O(1); O(N) in the entries trimmed",
     history: [
-      .init("6.2.0", "Options `NOMKSTREAM`, `MINID`, `LIMIT`."), .init("7.0.0", "Ids with only the time given: `<ms>-*`."),
+      .init("6.2.0", "Options `NOMKSTREAM`, `MINID`, `LIMIT`."),
+      .init("7.0.0", "Ids with only the time given: `<ms>-*`."),
       .init("8.2.0", "Options `KEEPREF`, `DELREF`, `ACKED`."),
     ],
     tips: ["nondeterministic_output"],
@@ -147,9 +150,13 @@ package enum StreamCommands {
 
   static let xreadSpec = CommandSpec(
     "XREAD", arity: -4, flags: [.readonly, .blocking, .movableKeys],
-    keys: [KeySpec([.readOnly, .access], begin: .keyword("STREAMS", startFrom: 1), find: .range(last: -1, step: 1, limit: 2))],
+    keys: [
+      KeySpec(
+        [.readOnly, .access], begin: .keyword("STREAMS", startFrom: 1), find: .range(last: -1, step: 1, limit: 2))
+    ],
     categories: [.stream], group: .stream, since: "5.0.0",
-    summary: "Returns stream entries after the given ids, optionally waiting for them.", complexity: "O(N) in the entries returned",
+    summary: "Returns stream entries after the given ids, optionally waiting for them.",
+    complexity: "O(N) in the entries returned",
     arguments: [
       CommandArgument("count", .integer, token: "COUNT", optional: true),
       CommandArgument("milliseconds", .integer, token: "BLOCK", optional: true),
@@ -199,7 +206,13 @@ package enum StreamCommands {
         summary: "Describes a stream.", complexity: "O(1); with `FULL` O(N) in the entries and groups returned",
         history: [
           .init("6.0.0", "Option `FULL`."),
-          .init("7.0.0", "Fields `max-deleted-entry-id`, `entries-added`, `recorded-first-entry-id`; for groups `entries-read` and `lag`."),
+          .init(
+            "7.0.0",
+            """
+            Fields `max-deleted-entry-id`, `entries-added`, `recorded-first-entry-id`; for groups `entries-read` \
+            and `lag`.
+            """
+          ),
           .init("7.2.0", "Field `active-time` of consumers."),
         ],
         arguments: [

@@ -26,16 +26,22 @@ extension LcsCommands {
       }
       i += 1
     }
-    if wantsLength, wantsMatches { throw CommandError("ERR If you want both the length and indexes, please just use IDX.") }
+    if wantsLength, wantsMatches {
+      throw CommandError("ERR If you want both the length and indexes, please just use IDX.")
+    }
 
     let empty = UnsafeRawBufferPointer(start: nil, count: 0)
-    func withBytes(_ entry: Entry?, _ body: (UnsafeRawBufferPointer) throws(CommandError) -> Void) throws(CommandError) {
+    func withBytes(_ entry: Entry?, _ body: (UnsafeRawBufferPointer) throws(CommandError) -> Void) throws(CommandError)
+    {
       if let entry { try entry.withStringBytes(body) } else { try body(empty) }
     }
     try withBytes(entries[0]) { a throws(CommandError) in
       try withBytes(entries[1]) { b throws(CommandError) in
-        guard a.count < UInt32.max - 1, b.count < UInt32.max - 1 else { throw CommandError("ERR String too long for LCS") }
-        guard let bytes = CommonSubsequence.tableBytes(a.count, b.count), bytes <= call.engine.settings.bulkBytesMax else {
+        guard a.count < UInt32.max - 1, b.count < UInt32.max - 1 else {
+          throw CommandError("ERR String too long for LCS")
+        }
+        guard let bytes = CommonSubsequence.tableBytes(a.count, b.count), bytes <= call.engine.settings.bulkBytesMax
+        else {
           throw CommandError("ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len")
         }
         let common = CommonSubsequence(a, b)
@@ -48,7 +54,9 @@ extension LcsCommands {
     }
   }
 
-  private static func replyMatches(_ call: Call, _ common: borrowing CommonSubsequence, _ lengthMin: Int64, showsLength: Bool) {
+  private static func replyMatches(
+    _ call: Call, _ common: borrowing CommonSubsequence, _ lengthMin: Int64, showsLength: Bool
+  ) {
     var matches: [CommonSubsequence.Match] = []
     common.walk(byte: { _, _ in }, match: { if lengthMin == 0 || $0.first.count >= lengthMin { matches.append($0) } })
     let reply = call.reply

@@ -32,7 +32,8 @@ extension StringCommands {
     "DIGEST", arity: 2, flags: [.readonly, .fast],
     keys: [.one([.readOnly, .access])],
     categories: [.string], group: .string, since: "8.4.0",
-    summary: "Returns a hash of the string at a key, for `IFDEQ` and `IFDNE`.", complexity: "O(N) in the string's bytes",
+    summary: "Returns a hash of the string at a key, for `IFDEQ` and `IFDNE`.",
+    complexity: "O(N) in the string's bytes",
     arguments: [.key],
     handler: digest)
 

@@ -91,11 +91,14 @@ extension StringCommands {
     let options = try incrementOptions(call)
     var change = Database.BoundedIncrement()
     if let index = options.float {
-      change.amount = .float(call.bytes(index), lower: options.lower.map(call.bytes), upper: options.upper.map(call.bytes))
+      change.amount = .float(
+        call.bytes(index), lower: options.lower.map(call.bytes), upper: options.upper.map(call.bytes))
     } else {
       let notInteger = "is not an integer or out of range"
       var (amount, lower, upper): (Int64, Int64, Int64) = (1, .min, .max)
-      if let index = options.integer { amount = try call.integer(index, or: CommandError("ERR Increment \(notInteger)")) }
+      if let index = options.integer {
+        amount = try call.integer(index, or: CommandError("ERR Increment \(notInteger)"))
+      }
       if let index = options.lower { lower = try call.integer(index, or: CommandError("ERR LBOUND \(notInteger)")) }
       if let index = options.upper { upper = try call.integer(index, or: CommandError("ERR UBOUND \(notInteger)")) }
       guard lower <= upper else { throw CommandError("ERR LBOUND can't be greater than UBOUND") }

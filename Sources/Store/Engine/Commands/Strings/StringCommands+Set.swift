@@ -88,7 +88,9 @@ extension StringCommands {
     let database = call.database
     var isMet = true
     // Checked before the reply is written, as it may be an error.
-    if case .ifValue(let condition) = options.condition { isMet = try database.meets(key, condition) ?? condition.holdsForNone }
+    if case .ifValue(let condition) = options.condition {
+      isMet = try database.meets(key, condition) ?? condition.holdsForNone
+    }
     if options.returnsOld { try get(call) }
     switch options.condition {
     case .ifAbsent: isMet = database.locateForWrite(key) == nil

@@ -1,8 +1,10 @@
 /// The declarations of the string commands, as COMMAND and COMMAND DOCS show them.
 package enum StringCommands {
   package static let all: [CommandSpec] = [
-    getSpec, setSpec, setnxSpec, setexSpec, psetexSpec, getsetSpec, getdelSpec, getexSpec, delifeqSpec, delexSpec, digestSpec, mgetSpec,
-    msetSpec, msetnxSpec, msetexSpec, incrSpec, decrSpec, incrbySpec, decrbySpec, incrbyfloatSpec, increxSpec, appendSpec, strlenSpec,
+    getSpec, setSpec, setnxSpec, setexSpec, psetexSpec, getsetSpec, getdelSpec, getexSpec, delifeqSpec, delexSpec,
+    digestSpec, mgetSpec,
+    msetSpec, msetnxSpec, msetexSpec, incrSpec, decrSpec, incrbySpec, decrbySpec, incrbyfloatSpec, increxSpec,
+    appendSpec, strlenSpec,
     getrangeSpec, substrSpec, setrangeSpec,
   ]
 
@@ -16,7 +18,11 @@ package enum StringCommands {
 
   static let setSpec = CommandSpec(
     "SET", arity: -3, flags: [.write, .denyOOM, .direct],
-    keys: [.one([.readWrite, .access, .update, .variableFlags], notes: "reads only with the option `GET` or a condition on the value")],
+    keys: [
+      .one(
+        [.readWrite, .access, .update, .variableFlags],
+        notes: "reads only with the option `GET` or a condition on the value")
+    ],
     categories: [.string], group: .string, since: "1.0.0",
     summary: "Sets a key to a string, whatever it held.", complexity: "O(1)",
     history: [

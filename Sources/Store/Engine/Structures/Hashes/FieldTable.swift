@@ -1,5 +1,5 @@
-/// A key table inside a value: the fields of a large hash, the members of a large set or sorted set. The table's state (root, counts) is in
-/// a block of the `sized` kind, so that it is copied on write like everything else:
+/// A key table inside a value: the fields of a large hash, the members of a large set or sorted set. The table's state
+/// (root, counts) is in a block of the `sized` kind, so that it is copied on write like everything else:
 ///
 /// ```
 /// 0 birth UInt32 │ 4 size UInt32 │ 8 extra word of the type (the sorted set's tree, say) │ 24 KeyTable.State

@@ -1,6 +1,7 @@
 /// A hash that is being changed, with its current layout and block. The caller stores both in the entry afterwards.
 ///
-/// A few fields form a listpack, anything else a table; a table never turns back. The first expiry of a field changes to a timed layout.
+/// A few fields form a listpack, anything else a table; a table never turns back. The first expiry of a field changes
+/// to a timed layout.
 struct HashEditor {
   /// How setting a field's value affects its expiry.
   enum Expiry {
@@ -51,7 +52,8 @@ struct HashEditor {
 
   /// Returns whether the field is new.
   @inline(__always)
-  mutating func set(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Expiry = .clear) -> Bool {
+  mutating func set(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Expiry = .clear) -> Bool
+  {
     if layout == .flat, case .clear = expiry { return setFlat(field, value) }
     if layout == .tree, case .clear = expiry { return setInTable(field, value, nil) }
     return setInAnyLayout(field, value, expiry)
@@ -59,7 +61,9 @@ struct HashEditor {
 
   /// - Parameter mayExist: false saves the search for a field that is known to be new
   @inline(__always)
-  fileprivate mutating func setFlat(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, mayExist: Bool = true) -> Bool {
+  fileprivate mutating func setFlat(
+    _ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, mayExist: Bool = true
+  ) -> Bool {
     guard areShort(field, value) else { return setInAnyLayout(field, value, .clear) }
     let isNew: Bool = setInPack(field, value, mayExist: mayExist)
     if isNew, pack.listpack.count / 2 > entriesMax { makeTable() }
@@ -67,7 +71,9 @@ struct HashEditor {
   }
 
   @inline(__always)
-  private mutating func setInPack(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, mayExist: Bool) -> Bool {
+  private mutating func setInPack(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, mayExist: Bool)
+    -> Bool
+  {
     let listpack = pack.listpack
     if mayExist, let offset = listpack.find(field.baseAddress ?? emptyBytes, field.count, skip: 1) {
       block = pack.replacing(heap, at: listpack.behind(offset), ListpackValue(value)).block
@@ -78,7 +84,9 @@ struct HashEditor {
   }
 
   @inline(__always)
-  private mutating func setInTable(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Int64?) -> Bool {
+  private mutating func setInTable(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Int64?)
+    -> Bool
+  {
     let base = field.baseAddress ?? emptyBytes
     let key = KeyView(bytes: base, count: field.count, hash: hash(base, field.count))
     let root = FieldTable(block).writable(heap)
@@ -89,7 +97,9 @@ struct HashEditor {
   }
 
   @inline(never)
-  private mutating func setInAnyLayout(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Expiry) -> Bool {
+  private mutating func setInAnyLayout(
+    _ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Expiry
+  ) -> Bool {
     let time: Int64? =
       switch expiry {
       case .clear: nil
@@ -111,7 +121,9 @@ struct HashEditor {
     } else {
       isNew = setInPack(field, value, mayExist: true)
     }
-    if count > entriesMax || view.isLargePack && !ListpackBlock.suitsLongElements(count: count, bytes: pack.listpack.byteCount) {
+    if count > entriesMax
+      || view.isLargePack && !ListpackBlock.suitsLongElements(count: count, bytes: pack.listpack.byteCount)
+    {
       makeTable()
     }
     return isNew
@@ -154,8 +166,8 @@ struct HashEditor {
     if let time { noteExpiry(time) }
   }
 
-  /// Removes up to about `limit` fields whose time is `horizon` or earlier, after calling `body` for each. In a table it visits up to
-  /// `segments` segments, and the next call continues there. Returns whether more may be due.
+  /// Removes up to about `limit` fields whose time is `horizon` or earlier, after calling `body` for each. In a table
+  /// it visits up to `segments` segments, and the next call continues there. Returns whether more may be due.
   mutating func removeDue(horizon: Int64, limit: Int, segments: Int, _ body: (UnsafeRawBufferPointer) -> Void) -> Bool {
     guard let next = view.nextExpiry, next <= horizon else { return false }
     if view.isTree { return walkTable(horizon: horizon, limit: limit, segments: segments, removes: true, body) }
@@ -170,8 +182,9 @@ struct HashEditor {
   }
 
   // MARK: a timed table
-  // Extra words: a lower bound of all expiry times; how far a walk for due fields has come (a position in the tree); the least time that
-  // this walk has left behind it. When a walk comes to the end that becomes the bound, so that an expiry taken away stops being looked for.
+  // Extra words: a lower bound of all expiry times; how far a walk for due fields has come (a position in the tree);
+  // the least time that this walk has left behind it. When a walk comes to the end that becomes the bound, so that an
+  // expiry taken away stops being looked for.
 
   private mutating func noteExpiry(_ time: Int64) {
     let extra = FieldTable(block).extra
@@ -179,8 +192,8 @@ struct HashEditor {
     extra.storeBytes(of: min(time, extra.load(fromByteOffset: 16, as: Int64.self)), toByteOffset: 16, as: Int64.self)
   }
 
-  /// For replicas, which do not remove expired fields themselves: recalculates the bound, a few segments at a time. With a bound that is
-  /// too low, every read of the hash would search for expired fields.
+  /// For replicas, which do not remove expired fields themselves: recalculates the bound, a few segments at a time.
+  /// With a bound that is too low, every read of the hash would search for expired fields.
   mutating func settleBound(horizon: Int64, segments: Int) {
     guard layout == HashView.timedTree, let next = view.nextExpiry, next <= horizon else { return }
     _ = walkTable(horizon: horizon, limit: .max, segments: segments, removes: false) { _ in }
@@ -254,14 +267,16 @@ struct HashEditor {
     }
     let parts = (ListpackValue(field), ListpackValue(value), ListpackValue(time ?? 0))
     let (new, gap) = pack.splice(
-      heap, at: place, removing: 0, inserting: parts.0.elementBytes + parts.1.elementBytes + parts.2.elementBytes, countChange: 3)
+      heap, at: place, removing: 0, inserting: parts.0.elementBytes + parts.1.elementBytes + parts.2.elementBytes,
+      countChange: 3)
     parts.2.write(to: parts.1.write(to: parts.0.write(to: gap)))
     block = new.block
   }
 
   // MARK: layouts
 
-  /// Replaces this editor. After the last expiry is gone the layout is plain again, so that files and replicas need no newer format.
+  /// Replaces this editor. After the last expiry is gone the layout is plain again, so that files and replicas need no
+  /// newer format.
   var withoutUnusedTimes: HashEditor {
     @inline(never) get {
       guard view.isTimed, view.nextExpiry == nil else { return self }
@@ -303,7 +318,9 @@ struct HashEditor {
 
   /// Before a long field or value is added to a listpack.
   private mutating func makeLarge(for bytes: Int) {
-    guard ListpackBlock.suitsLongElements(count: count, bytes: max(bytes, pack.listpack.byteCount)) else { return makeTable() }
+    guard ListpackBlock.suitsLongElements(count: count, bytes: max(bytes, pack.listpack.byteCount)) else {
+      return makeTable()
+    }
     layout = view.isTimed ? HashView.timedFlatLarge : .flatLarge
   }
 
@@ -335,7 +352,8 @@ struct HashEditor {
   func discard() { heap.discardCollection(.hash, layout, block) }
 }
 
-/// Builds a hash outside the keyspace, for loading and RESTORE. A later value of the same field replaces the earlier one.
+/// Builds a hash outside the keyspace, for loading and RESTORE. A later value of the same field replaces the earlier
+/// one.
 package struct HashBuilder {
   private var editor: HashEditor
   private var isEmpty = true
@@ -351,9 +369,13 @@ package struct HashBuilder {
 
   /// `expiry` in ms since 1970. Returns whether the field is new; otherwise it has this value now.
   @discardableResult
-  package mutating func append(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Int64? = nil) -> Bool {
+  package mutating func append(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Int64? = nil)
+    -> Bool
+  {
     isEmpty = false
-    guard editor.layout == .flat, expiry == nil else { return editor.set(field, value, expiry.map { .at($0) } ?? .clear) }
+    guard editor.layout == .flat, expiry == nil else {
+      return editor.set(field, value, expiry.map { .at($0) } ?? .clear)
+    }
     let hash: UInt64 = editor.hash(field.baseAddress ?? emptyBytes, field.count)
     let (word, bit): (Int, UInt64) = (Int(hash >> 60), 1 &<< hash)
     defer { seen[word] |= bit }

@@ -147,7 +147,8 @@ package struct HashView {
     return live
   }
 
-  /// Counts a table's due fields. Only segments that can hold any are visited, under the lock, as their bounds are the writer's.
+  /// Counts a table's due fields. Only segments that can hold any are visited, under the lock, as their bounds are the
+  /// writer's.
   private func dueCount(horizon: Int64) -> Int {
     let tree = table.tree
     var due = 0
@@ -164,7 +165,9 @@ package struct HashView {
   // MARK: random elements
 
   /// Some field; nil if none is left.
-  func random(horizon: Int64, using random: inout some RandomNumberGenerator) -> (field: ListpackElement, value: ListpackElement)? {
+  func random(horizon: Int64, using random: inout some RandomNumberGenerator) -> (
+    field: ListpackElement, value: ListpackElement
+  )? {
     if let next = nextExpiry, next <= horizon {
       // In a table that is mostly live, a draw or two is enough; every live field has the same chance.
       for _ in 0..<(isTree ? 64 : 0) {
@@ -219,7 +222,9 @@ package struct HashView {
   }
 
   /// One step of HSCAN; returns the next cursor. A small hash is returned as a whole.
-  func scan(from cursor: UInt64, count: Int, horizon: Int64, _ body: (ListpackElement, ListpackElement) -> Void) -> UInt64 {
+  func scan(from cursor: UInt64, count: Int, horizon: Int64, _ body: (ListpackElement, ListpackElement) -> Void)
+    -> UInt64
+  {
     guard isTree else {
       forEach(horizon: horizon, body)
       return 0
@@ -241,7 +246,9 @@ extension HashView {
 
 extension Entry {
   /// Each field of a hash, in no order, expired ones too; `expiry` in ms since 1970.
-  package func forEachField(_ body: (_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Int64?) -> Void) {
+  package func forEachField(
+    _ body: (_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Int64?) -> Void
+  ) {
     HashView(self).forEachWhile { field, value, expiry in
       field.withBytes { field in value.withBytes { value in body(field, value, expiry) } }
       return true

@@ -1,10 +1,10 @@
 internal import CTern
 
-/// Free blocks. AddressSanitizer knows only malloc, so with `TERN_POISON_HEAP` the heap tells it which bytes are not in use. In any other
-/// build these calls are empty. Tests/Scripts/sanitizers.sh sets the option.
+/// Free blocks. AddressSanitizer knows only malloc, so with `TERN_POISON_HEAP` the heap tells it which bytes are not in
+/// use. In any other build these calls are empty. Tests/Scripts/sanitizers.sh sets the option.
 ///
-/// The sanitizer tracks groups of 8 bytes, and blocks are aligned to 4. So it may miss an access to the first or last 4 bytes of a free block.
-/// It also misses one that comes after the block was allocated again.
+/// The sanitizer tracks groups of 8 bytes, and blocks are aligned to 4. So it may miss an access to the first or last 4
+/// bytes of a free block. It also misses one that comes after the block was allocated again.
 extension Block {
   /// The link of a block on a free list. It follows the birth, which a renewal overwrites.
   @inline(__always)

@@ -42,7 +42,8 @@ extension Heap {
   ///   - thaws: also copies a block that a snapshot holds, so that the result is writable
   ///   - willMove: gets the copy while the original is still intact
   @inline(__always)
-  func compacted(_ block: Block, _ kind: BlockKind, thaws: Bool = false, willMove: (Block) -> Void = { _ in }) -> Block {
+  func compacted(_ block: Block, _ kind: BlockKind, thaws: Bool = false, willMove: (Block) -> Void = { _ in }) -> Block
+  {
     guard thaws && isFrozen(block) || isInSparseSlab(block, kind) else { return block }
     let size: Int = byteCount(block, kind)
     let copy: Block = allocate(size)

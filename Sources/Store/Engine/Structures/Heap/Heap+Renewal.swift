@@ -1,8 +1,8 @@
 internal import CTern
 
-/// Epochs have 32 bits, and each snapshot uses one. A busy member publishes thousands of snapshots a second, and would use them up in days.
-/// After an overflow, blocks of a snapshot would look younger than the snapshot, and be changed while it is read. So epochs restart before
-/// that, in short steps:
+/// Epochs have 32 bits, and each snapshot uses one. A busy member publishes thousands of snapshots a second, and would
+/// use them up in days. After an overflow, blocks of a snapshot would look younger than the snapshot, and be changed
+/// while it is read. So epochs restart before that, in short steps:
 ///
 /// 1. The present epoch becomes the *floor*, and the epoch of all live snapshots.
 /// 2. A walk over the heap's memory raises all lower births to the floor. Writes and snapshots go on meanwhile.
@@ -15,8 +15,8 @@ internal import CTern
 /// after      1 … 61      1, 1         61
 /// ```
 ///
-/// A block that a snapshot only seems to reach costs a copy at its next change, and memory until that snapshot is gone. The heap cannot be
-/// rewound to such a snapshot.
+/// A block that a snapshot only seems to reach costs a copy at its next change, and memory until that snapshot is gone.
+/// The heap cannot be rewound to such a snapshot.
 extension Heap {
   struct Renewal {
     /// The epoch at which it begins. Tests lower it.
@@ -46,7 +46,9 @@ extension Heap {
     }
     while left > 0, let block: Block = state.pointee.large.continueWalk() { raise(block) }
     while left > 0 {
-      guard state.pointee.slabs.visitSlab(state.pointee.renewal.nextSlab, raise) else { return lowerEpochs(by: floor - 1) }
+      guard state.pointee.slabs.visitSlab(state.pointee.renewal.nextSlab, raise) else {
+        return lowerEpochs(by: floor - 1)
+      }
       state.pointee.renewal.nextSlab += 1
       left -= 1
     }
@@ -72,7 +74,9 @@ extension Heap {
   }
 
   private func renumberSnapshots(_ newEpoch: (UInt32) -> UInt32) {
-    for i in state.pointee.snapshots.indices { state.pointee.snapshots[i].epoch = newEpoch(state.pointee.snapshots[i].epoch) }
+    for i in state.pointee.snapshots.indices {
+      state.pointee.snapshots[i].epoch = newEpoch(state.pointee.snapshots[i].epoch)
+    }
     state.pointee.frozen = state.pointee.snapshots.last?.epoch ?? 0
   }
 }

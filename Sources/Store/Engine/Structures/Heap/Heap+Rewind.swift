@@ -1,7 +1,8 @@
-/// Returns to the content of a live snapshot. Unlike a savepoint, this costs nothing in advance, and other snapshots may come and go.
+/// Returns to the content of a live snapshot. Unlike a savepoint, this costs nothing in advance, and other snapshots
+/// may come and go.
 ///
-/// The caller restores the snapshot's roots at once, and discards the abandoned content in steps. Each block that has been discarded since
-/// the snapshot, before or after the rewind, is then sorted by its birth:
+/// The caller restores the snapshot's roots at once, and discards the abandoned content in steps. Each block that has
+/// been discarded since the snapshot, before or after the rewind, is then sorted by its birth:
 ///
 /// ```
 /// born before the snapshot    belongs to the restored content, and is kept
@@ -20,15 +21,18 @@ extension Heap {
     mutating func destroy() { for i in unsorted.indices { unsorted[i].deallocate() } }
   }
 
-  /// False if a renewal or another rewind has begun since the snapshot, because births then no longer tell which blocks it has.
+  /// False if a renewal or another rewind has begun since the snapshot, because births then no longer tell which blocks
+  /// it has.
   func canRewind(to number: UInt64) -> Bool { number >= state.pointee.renewal.firstExactSnapshot }
 
   /// O(snapshots). There must be no open savepoint.
   ///
   /// - Parameter deferredFrees: as of the snapshot. The rewind also restores the blocks that they have discarded since.
   func beginRewind(to number: UInt64, deferredFrees: [DeferredFree]) -> Rewind? {
-    guard canRewind(to: number), let first: Int = state.pointee.snapshots.firstIndex(where: { $0.number == number }) else { return nil }
-    var rewind: Rewind = Rewind(epoch: state.pointee.snapshots[first].epoch, holder: takeSnapshot(), deferredFrees: deferredFrees)
+    guard canRewind(to: number), let first: Int = state.pointee.snapshots.firstIndex(where: { $0.number == number })
+    else { return nil }
+    var rewind: Rewind = Rewind(
+      epoch: state.pointee.snapshots[first].epoch, holder: takeSnapshot(), deferredFrees: deferredFrees)
     swap(&rewind.deferredFrees, &state.pointee.deferredFrees)
     for i in first..<snapshotCount {
       rewind.unsorted.append(state.pointee.snapshots[i].dead)
@@ -60,11 +64,15 @@ extension Heap {
 
   /// Within `abandoning`: the block and all below it live on, so they need not be visited.
   @inline(__always)
-  func isRestored(_ block: Block) -> Bool { state.pointee.savepoint.restoredEpoch.map { birth(of: block) <= $0 } ?? false }
+  func isRestored(_ block: Block) -> Bool {
+    state.pointee.savepoint.restoredEpoch.map { birth(of: block) <= $0 } ?? false
+  }
 
   /// Sorts up to `steps` discarded blocks. Returns whether there are more.
   func sortDiscarded(_ rewind: inout Rewind, steps: Int) -> Bool {
-    guard let holder: Int = state.pointee.snapshots.firstIndex(where: { $0.number == rewind.holder }) else { return false }
+    guard let holder: Int = state.pointee.snapshots.firstIndex(where: { $0.number == rewind.holder }) else {
+      return false
+    }
     for _ in 0..<steps {
       guard let last: Int = rewind.unsorted.indices.last else { break }
       guard let tagged: UInt = rewind.unsorted[last].popLast(), let (block, kind) = Heap.retired(tagged) else {

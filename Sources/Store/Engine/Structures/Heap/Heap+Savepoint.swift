@@ -1,9 +1,9 @@
 /// Savepoints: everything that happened to the heap since one was opened can be undone.
 ///
-/// A savepoint is a snapshot without readers: existing blocks are immutable until it is closed, so undoing means returning to the old
-/// roots. New blocks are listed. For that, the allocator's inline path is disabled (an empty table of free lists), so that
-/// each allocation takes the slow path, which lists it, and other code needs no check. If a listed block is discarded, it is only marked
-/// (birth 0), since the list still refers to it.
+/// A savepoint is a snapshot without readers: existing blocks are immutable until it is closed, so undoing means
+/// returning to the old roots. New blocks are listed. For that, the allocator's inline path is disabled (an empty table
+/// of free lists), so that each allocation takes the slow path, which lists it, and other code needs no check. If a
+/// listed block is discarded, it is only marked (birth 0), since the list still refers to it.
 ///
 /// ```
 ///            born since            living before, discarded since     living before, untouched
@@ -12,8 +12,8 @@
 /// roll back  freed                 lives again                        -
 /// ```
 ///
-/// Committing reuses the savepoint's epoch. Otherwise a program with a million transactions per second would use up the 32 bits within
-/// hours.
+/// Committing reuses the savepoint's epoch. Otherwise a program with a million transactions per second would use up the
+/// 32 bits within hours.
 extension Heap {
   struct Savepoint {
     /// The free lists for the other state of `isTracking`; empty while there is no savepoint.
@@ -40,7 +40,8 @@ extension Heap {
   /// The number of blocks that a commit processes itself; `reclaim` processes the rest of a longer dead list.
   private static let promptReclaimSteps = 65_536
 
-  /// Opens a savepoint; one at a time. No snapshot may be taken, dropped or reclaimed until it is closed. The caller keeps the roots.
+  /// Opens a savepoint; one at a time. No snapshot may be taken, dropped or reclaimed until it is closed. The caller
+  /// keeps the roots.
   func openSavepoint() {
     assert(!state.pointee.isTracking)
     if state.pointee.savepoint.otherFree == nil { state.pointee.savepoint.otherFree = Heap.newFreeLists() }
@@ -74,7 +75,8 @@ extension Heap {
       if let block = Block(bitPattern: word) { free(block, Int(size)) }
     }
     state.pointee.retiredBytes = state.pointee.savepoint.retiredBytes
-    state.pointee.deferredFrees.removeLast(state.pointee.deferredFrees.count - state.pointee.savepoint.deferredFreeCount)
+    state.pointee.deferredFrees.removeLast(
+      state.pointee.deferredFrees.count - state.pointee.savepoint.deferredFreeCount)
   }
 
   private func exchange() {
@@ -92,7 +94,8 @@ extension Heap {
     return closed.dead
   }
 
-  /// Frees the blocks that died since the savepoint, or adds them to the dead list of the newest snapshot that can reach them.
+  /// Frees the blocks that died since the savepoint, or adds them to the dead list of the newest snapshot that can
+  /// reach them.
   private func settle(_ dead: inout DeadList) {
     let newest = state.pointee.snapshots.count - 1
     let frozen = state.pointee.frozen

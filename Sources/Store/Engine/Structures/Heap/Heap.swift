@@ -2,30 +2,34 @@ internal import CTern
 
 typealias Block = UnsafeMutableRawPointer
 
-/// The kind of a block on a dead list, which tells how to read its size from its header. Stored in the pointer's low bits (blocks are
-/// aligned to 4 bytes).
+/// The kind of a block on a dead list, which tells how to read its size from its header. Stored in the pointer's low
+/// bits (blocks are aligned to 4 bytes).
 enum BlockKind: Int {
   case entry = 0
   case segment = 1
-  /// Header: birth (UInt32), size in units of 8 bytes (UInt32). Directories, long strings, every node of a later structure.
+  /// Header: birth (UInt32), size in units of 8 bytes (UInt32). Directories, long strings, every node of a later
+  /// structure.
   case sized = 2
 }
 
 /// The memory of one keyspace: free lists in front of `Slabs` and `LargeBlocks`, birth epochs, dead lists.
 ///
-/// Every block begins with the epoch of its birth (UInt32). Taking a snapshot is `frozen = epoch; epoch += 1`.
-/// A block with `birth <= frozen` is immutable: a writer copies it, and puts the old block on the newest snapshot's dead list. When a
-/// snapshot is dropped, `reclaim(steps:)` walks its dead list in small steps: a block that an older live snapshot can still reach
-/// moves to that snapshot's list, any other is freed. (The scheme of ZFS's dead lists: Bonwick and Moore, 2007.)
+/// Every block begins with the epoch of its birth (UInt32). Taking a snapshot is `frozen = epoch; epoch += 1`. A block
+/// with `birth <= frozen` is immutable: a writer copies it, and puts the old block on the newest snapshot's dead list.
+/// When a snapshot is dropped, `reclaim(steps:)` walks its dead list in small steps: a block that an older live
+/// snapshot can still reach moves to that snapshot's list, any other is freed. (The scheme of ZFS's dead lists: Bonwick
+/// and Moore, 2007.)
 ///
 /// ```
 /// epoch     1 2 3 | 4 5 | 6 7        snapshots at 3 and at 5
 /// block      b----------- d          born at 2, dead at 7: on the list of snapshot 5; reached by 3 as well
 /// ```
 ///
-/// Not reference counts: they cost an atomic increment an entry for each copied segment (2.3 × the p99 during a walk, measured).
+/// Not reference counts: they cost an atomic increment an entry for each copied segment (2.3 × the p99 during a walk,
+/// measured).
 ///
-/// A handle; copies share the memory. All calls are made under the node's lock; frozen blocks may be read from any thread.
+/// A handle; copies share the memory. All calls are made under the node's lock; frozen blocks may be read from any
+/// thread.
 struct Heap {
   /// 31 fill a slab, so each is aligned to a cache line.
   static let segmentBytes = 64 + 32 * 64
@@ -45,7 +49,8 @@ struct Heap {
     var renewal: Renewal = Renewal()
     /// Dead lists of dropped snapshots, not yet walked to the end.
     var reclaiming: [(number: UInt64, dead: DeadList)] = []
-    /// The total number of dismantling steps that were done at once. A caller that removes many values can measure its cost with it.
+    /// The total number of dismantling steps that were done at once. A caller that removes many values can measure its
+    /// cost with it.
     var promptSteps = 0
     /// Large collections that were removed and are not yet dismantled.
     var deferredFrees: [DeferredFree] = []
@@ -99,7 +104,9 @@ struct Heap {
 
   /// A word of a dead list, taken apart.
   static func retired(_ tagged: UInt) -> (block: Block, kind: BlockKind)? {
-    guard let block = Block(bitPattern: tagged & ~3), let kind = BlockKind(rawValue: Int(tagged & 3)) else { return nil }
+    guard let block = Block(bitPattern: tagged & ~3), let kind = BlockKind(rawValue: Int(tagged & 3)) else {
+      return nil
+    }
     return (block, kind)
   }
 
@@ -123,7 +130,8 @@ struct Heap {
   @inline(__always)
   static func rounded(_ bytes: Int) -> Int { (bytes &+ 7) & ~7 }
 
-  /// `size` is a multiple of 4, and at least 12. The block is aligned to 8 if its size is a multiple of that. It is not zeroed.
+  /// `size` is a multiple of 4, and at least 12. The block is aligned to 8 if its size is a multiple of that. It is not
+  /// zeroed.
   @inline(__always)
   func allocate(_ size: Int) -> Block {
     state.pointee.usedBytes &+= size
@@ -173,8 +181,8 @@ struct Heap {
 
   // MARK: freeing
 
-  /// Releases `block`, which the present content no longer uses: frees it if no snapshot can reach it, or puts it on the newest snapshot's
-  /// dead list.
+  /// Releases `block`, which the present content no longer uses: frees it if no snapshot can reach it, or puts it on
+  /// the newest snapshot's dead list.
   @inline(__always)
   func discard(_ block: Block, _ kind: BlockKind) {
     if isFrozen(block) { retire(block, kind) } else { release(block, kind) }
@@ -183,7 +191,8 @@ struct Heap {
   @inline(never)
   private func retire(_ block: Block, _ kind: BlockKind) {
     state.pointee.retiredBytes &+= byteCount(block, kind)
-    state.pointee.snapshots[state.pointee.snapshots.count - 1].dead.append(UInt(bitPattern: block) | UInt(kind.rawValue))
+    state.pointee.snapshots[state.pointee.snapshots.count - 1].dead.append(
+      UInt(bitPattern: block) | UInt(kind.rawValue))
   }
 
   @inline(__always)
@@ -199,7 +208,8 @@ struct Heap {
 
   // MARK: snapshots
 
-  /// O(1). The caller keeps the roots; everything reachable from them stays as it is until `dropSnapshot` of the number that is returned.
+  /// O(1). The caller keeps the roots; everything reachable from them stays as it is until `dropSnapshot` of the number
+  /// that is returned.
   func takeSnapshot() -> UInt64 {
     let taken = state.pointee.epoch
     let number: UInt64 = nextSnapshotNumber
@@ -212,10 +222,15 @@ struct Heap {
   /// O(1). `reclaim` frees the memory.
   func dropSnapshot(_ number: UInt64) {
     guard let i = state.pointee.snapshots.firstIndex(where: { $0.number == number }) else { return }
-    var dropped: Held = i == snapshotCount - 1 ? state.pointee.snapshots.removeLast() : state.pointee.snapshots.remove(at: i)
+    var dropped: Held =
+      i == snapshotCount - 1 ? state.pointee.snapshots.removeLast() : state.pointee.snapshots.remove(at: i)
     state.pointee.frozen = state.pointee.snapshots.last?.epoch ?? 0
     // Nothing has changed during its lifetime, so there is nothing to free.
-    if dropped.dead.isEmpty { dropped.dead.deallocate() } else { state.pointee.reclaiming.append((dropped.number, dropped.dead)) }
+    if dropped.dead.isEmpty {
+      dropped.dead.deallocate()
+    } else {
+      state.pointee.reclaiming.append((dropped.number, dropped.dead))
+    }
   }
 
   var hasGarbage: Bool { !state.pointee.reclaiming.isEmpty || hasDeferredFrees }
@@ -223,7 +238,8 @@ struct Heap {
 
   /// Whether all blocks are free that were retired before a snapshot with this number could be taken.
   func hasReclaimed(before number: UInt64) -> Bool {
-    state.pointee.snapshots.first?.number ?? .max >= number && state.pointee.reclaiming.allSatisfy { $0.number >= number }
+    state.pointee.snapshots.first?.number ?? .max >= number
+      && state.pointee.reclaiming.allSatisfy { $0.number >= number }
   }
 
   /// Processes up to `steps` blocks of dropped snapshots' dead lists. Returns whether there are more.
@@ -233,10 +249,12 @@ struct Heap {
     // The last one first: in which order they go does not matter, and taking the first out would move all others.
     while left > 0, let last = state.pointee.reclaiming.indices.last {
       let dropped = state.pointee.reclaiming[last].number
-      // The block died when `dropped` was the newest snapshot: only older live ones can reach it, the newest of them first.
+      // The block died when `dropped` was the newest snapshot: only older live ones can reach it, the newest of them
+      // first.
       let older = state.pointee.snapshots.lastIndex { $0.number < dropped }
       let olderEpoch = older.map { state.pointee.snapshots[$0].epoch } ?? 0
-      // From the lists, a pass would fill sparse slabs again. And draining them later would fetch each block into the cache twice.
+      // From the lists, a pass would fill sparse slabs again. And draining them later would fetch each block into the
+      // cache twice.
       let skipsLists: Bool = state.pointee.slabs.isCompacting || hasLongLists
       while left > 0, let tagged = state.pointee.reclaiming[last].dead.popLast() {
         left -= 1

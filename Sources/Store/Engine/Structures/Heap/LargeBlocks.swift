@@ -2,8 +2,8 @@ internal import CTern
 
 /// Blocks that are too large for a slab. They come from malloc, with a header before them.
 ///
-/// malloc rarely gives pages in the middle of its heap back to the system. So a freed block waits here: an allocation hands it to malloc for
-/// reuse, and otherwise it is purged.
+/// malloc rarely gives pages in the middle of its heap back to the system. So a freed block waits here: an allocation
+/// hands it to malloc for reuse, and otherwise it is purged.
 struct LargeBlocks {
   private struct Header {
     var previous: Block?
@@ -27,7 +27,9 @@ struct LargeBlocks {
   var hasIdle: Bool { idleBytes > 0 }
 
   @inline(__always)
-  private static func header(_ block: Block) -> UnsafeMutablePointer<Header> { block.assumingMemoryBound(to: Header.self) - 1 }
+  private static func header(_ block: Block) -> UnsafeMutablePointer<Header> {
+    block.assumingMemoryBound(to: Header.self) - 1
+  }
 
   /// A word for the block's owner.
   @inline(__always) static func note(of block: Block) -> Int { header(block).pointee.note }
@@ -54,7 +56,11 @@ struct LargeBlocks {
   mutating func free(_ block: Block) {
     let header: Header = Self.header(block).pointee
     if cursor == block { cursor = header.next }
-    if let previous: Block = header.previous { Self.header(previous).pointee.next = header.next } else { live = header.next }
+    if let previous: Block = header.previous {
+      Self.header(previous).pointee.next = header.next
+    } else {
+      live = header.next
+    }
     if let next: Block = header.next { Self.header(next).pointee.previous = header.previous }
     Self.header(block).pointee.next = freed
     freed = block

@@ -10,7 +10,8 @@ internal import CTern
 ///   └── purge ── empty
 /// ```
 ///
-/// `Heap` keeps free lists in front of this, so most allocations never touch a descriptor. A block on such a list counts as taken.
+/// `Heap` keeps free lists in front of this, so most allocations never touch a descriptor. A block on such a list
+/// counts as taken.
 struct Slabs {
   static var slabBytes: Int { 64 << 10 }
   static var blockBytesMax: Int { 4096 }
@@ -59,8 +60,11 @@ struct Slabs {
     }
   }
 
-  /// Large sizes of which a slab holds equally many share a class. A multiple of 8 stays one, and so does the size of a segment.
-  private static func stride(for size: Int) -> Int { size <= 512 ? size : (slabBytes / (slabBytes / Heap.rounded(size))) & ~7 }
+  /// Large sizes of which a slab holds equally many share a class. A multiple of 8 stays one, and so does the size of a
+  /// segment.
+  private static func stride(for size: Int) -> Int {
+    size <= 512 ? size : (slabBytes / (slabBytes / Heap.rounded(size))) & ~7
+  }
 
   @inline(__always)
   private static func slab(of block: Block) -> Slab {
@@ -81,7 +85,8 @@ struct Slabs {
     let stride: Int = Self.stride(for: size)
     let slab: Slab = rings[stride / 4] ?? newSlab(stride: stride)
     let first: Block = slab.pointee.free ?? Self.start(of: slab) + Int(slab.pointee.touched) * stride
-    let available: UInt16 = (slab.pointee.free == nil ? slab.pointee.capacity : slab.pointee.touched) - slab.pointee.taken
+    let available: UInt16 =
+      (slab.pointee.free == nil ? slab.pointee.capacity : slab.pointee.touched) - slab.pointee.taken
     let count: Int = min(Int(available), Self.blockBytesMax / stride)
     var last: Block = first
     if slab.pointee.free == nil {
@@ -118,15 +123,18 @@ struct Slabs {
     empty.append(Self.start(of: slab))
   }
 
-  /// Whether compaction should move the block. Slabs are filled one by one, so after a pass over all blocks the remaining ones are empty.
+  /// Whether compaction should move the block. Slabs are filled one by one, so after a pass over all blocks the
+  /// remaining ones are empty.
   func isInSparseSlab(_ block: Block) -> Bool {
     let slab: Slab = Self.slab(of: block)
-    return slab.pointee.capacity - slab.pointee.taken >= slab.pointee.capacity / 16 && rings[Int(slab.pointee.stride) / 4] != slab
+    return slab.pointee.capacity - slab.pointee.taken >= slab.pointee.capacity / 16
+      && rings[Int(slab.pointee.stride) / 4] != slab
   }
 
   /// Visits the blocks of a slab, also free ones. Slabs are numbered from 0. Returns false if there is no such slab.
   func visitSlab(_ number: Int, _ body: (Block) -> Void) -> Bool {
-    let place: (quotient: Int, remainder: Int) = number.quotientAndRemainder(dividingBy: Self.regionBytes / Self.slabBytes)
+    let place: (quotient: Int, remainder: Int) = number.quotientAndRemainder(
+      dividingBy: Self.regionBytes / Self.slabBytes)
     guard place.quotient < regions.count else { return false }
     let start: Block = regions[place.quotient] + place.remainder * Self.slabBytes
     let slab: Slab = Self.slab(of: start)
@@ -142,7 +150,8 @@ struct Slabs {
     if empty.isEmpty, unused.isEmpty { mapRegion() }
     let slab: Slab = Self.slab(of: empty.popLast() ?? unused.removeLast())
     (unneededCount, idleCount) = (min(unneededCount, empty.count), min(idleCount, empty.count))
-    slab.initialize(to: Descriptor(next: slab, previous: slab, stride: UInt16(stride), capacity: UInt16(Self.slabBytes / stride)))
+    slab.initialize(
+      to: Descriptor(next: slab, previous: slab, stride: UInt16(stride), capacity: UInt16(Self.slabBytes / stride)))
     Self.start(of: slab).poison(Self.slabBytes)
     link(slab)
     return slab
@@ -150,13 +159,15 @@ struct Slabs {
 
   private mutating func mapRegion() {
     // No caller could handle this; the standard library's allocation traps as well.
-    guard let region: Block = tern_pages_map_aligned(Self.regionBytes) else { preconditionFailure("out of memory: cannot map a region") }
+    guard let region: Block = tern_pages_map_aligned(Self.regionBytes) else {
+      preconditionFailure("out of memory: cannot map a region")
+    }
     regions.append(region)
     unused += (1..<Self.regionBytes / Self.slabBytes).reversed().lazy.map { region + $0 * Self.slabBytes }
   }
 
-  /// Makes the slab the last of its ring. During a pass it becomes the second, so that the gaps which writes leave in full slabs are
-  /// filled first. Otherwise the pass would use up every slab, and empty none.
+  /// Makes the slab the last of its ring. During a pass it becomes the second, so that the gaps which writes leave in
+  /// full slabs are filled first. Otherwise the pass would use up every slab, and empty none.
   private mutating func link(_ slab: Slab) {
     let ring: Int = Int(slab.pointee.stride) / 4
     let next: Slab = (isCompacting ? rings[ring]?.pointee.next : rings[ring]) ?? slab
@@ -167,7 +178,9 @@ struct Slabs {
   }
 
   private mutating func unlink(_ slab: Slab) {
-    let (ring, next, previous): (Int, Slab, Slab) = (Int(slab.pointee.stride) / 4, slab.pointee.next, slab.pointee.previous)
+    let (ring, next, previous): (Int, Slab, Slab) = (
+      Int(slab.pointee.stride) / 4, slab.pointee.next, slab.pointee.previous
+    )
     (previous.pointee.next, next.pointee.previous) = (next, previous)
     if rings[ring] == slab { rings[ring] = next == slab ? nil : next }
   }

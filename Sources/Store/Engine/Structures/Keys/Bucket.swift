@@ -45,7 +45,9 @@ struct Bucket {
   /// A bit for each slot with this tag.
   @inline(__always) func matches(_ tag: UInt8) -> UInt32 { tern_equal_bytes(line, tag) & 0x1ff }
 
-  @inline(__always) func entry(at index: Int) -> Entry? { line.load(fromByteOffset: index, as: UInt8.self) == 0 ? nil : self[index].entry }
+  @inline(__always) func entry(at index: Int) -> Entry? {
+    line.load(fromByteOffset: index, as: UInt8.self) == 0 ? nil : self[index].entry
+  }
 
   /// Returns false if the bucket is full.
   @inline(__always)

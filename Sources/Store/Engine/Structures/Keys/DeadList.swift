@@ -1,5 +1,5 @@
-/// A stack of words in linked chunks. Appending never copies earlier words, as the doubling of an array causes stalls of milliseconds. The
-/// first chunk is kept until `deallocate`.
+/// A stack of words in linked chunks. Appending never copies earlier words, as the doubling of an array causes stalls
+/// of milliseconds. The first chunk is kept until `deallocate`.
 struct DeadList {
   /// Each snapshot of a busy member needs a chunk, and allocators have their fast path up to a kilobyte.
   private static let chunkWords = 120

@@ -28,14 +28,16 @@ package enum ValueLayout: UInt8, Sendable {
   case inline = 0
   /// An Int64 after the key.
   case integer = 1
-  /// Bytes after the key that were once edited in place; `raw` in OBJECT ENCODING. For a hash: a pointer to a `ListpackBlock` of fields
-  /// with their times (`HashView`).
+  /// Bytes after the key that were once edited in place; `raw` in OBJECT ENCODING. For a hash: a pointer to a
+  /// `ListpackBlock` of fields with their times (`HashView`).
   case inlineRaw = 2
-  /// For a string: a pointer to a block of the `sized` kind. For a hash: a pointer to a `FieldTable` whose fields may expire.
+  /// For a string: a pointer to a block of the `sized` kind. For a hash: a pointer to a `FieldTable` whose fields may
+  /// expire.
   case block = 3
   /// A pointer to a `ListpackBlock`; OBJECT ENCODING says `listpack`.
   case flat = 4
-  /// A pointer to a `ListpackBlock` that has had a long element. Commands and files show the large form, which Redis would have taken.
+  /// A pointer to a `ListpackBlock` that has had a long element. Commands and files show the large form, which Redis
+  /// would have taken.
   case flatLarge = 5
   /// A pointer to an `IntsetBlock`. For a hash: as `flatLarge`, with the times of its fields.
   case integers = 6
@@ -67,7 +69,10 @@ package struct Entry {
   ///
   /// - Parameter access: nil for a member of a collection
   @inline(__always)
-  init(_ heap: Heap, _ key: KeyView, _ type: ValueType, _ layout: ValueLayout, valueArea: Int, expiry: Int64?, access: UInt32?) {
+  init(
+    _ heap: Heap, _ key: KeyView, _ type: ValueType, _ layout: ValueLayout, valueArea: Int, expiry: Int64?,
+    access: UInt32?
+  ) {
     let header: Int = expiry != nil ? 20 : access != nil ? 12 : 9
     block = heap.allocate(Self.rounded(header &+ key.count &+ valueArea))
     block.storeBytes(of: heap.birthStamp, as: UInt32.self)
@@ -104,10 +109,14 @@ package struct Entry {
   @inline(__always) var holdsTimedFields: Bool { tag & 0x2f == ValueType.hash.rawValue | 0x20 && layout != .tree }
 
   /// A hash, set or sorted set in a listpack, which Redis would keep in a table.
-  @inline(__always) package var isLargePack: Bool { layout == .flatLarge || type == .hash && layout == HashView.timedFlatLarge }
+  @inline(__always) package var isLargePack: Bool {
+    layout == .flatLarge || type == .hash && layout == HashView.timedFlatLarge
+  }
 
   /// The value area has the address of a `sized` block.
-  @inline(__always) var hasValueBlock: Bool { layout.rawValue >= ValueLayout.block.rawValue || (layout == .inlineRaw && type != .string) }
+  @inline(__always) var hasValueBlock: Bool {
+    layout.rawValue >= ValueLayout.block.rawValue || (layout == .inlineRaw && type != .string)
+  }
 
   /// A large hash, set or sorted set, whose members are in a `FieldTable`.
   @inline(__always) var holdsFieldTable: Bool {
@@ -146,14 +155,17 @@ package struct Entry {
   /// Returns false, and changes nothing, if the block would need another size.
   @inline(__always) func resizeValueArea(to count: Int) -> Bool {
     if count == valueAreaCount { return true }
-    guard count <= KeyTable.inlineBytesMax, Self.rounded(headerBytes &+ keyCount &+ count) == byteCount else { return false }
+    guard count <= KeyTable.inlineBytesMax, Self.rounded(headerBytes &+ keyCount &+ count) == byteCount else {
+      return false
+    }
     block.storeBytes(of: UInt16(truncatingIfNeeded: headerBytes &<< 11 | count), toByteOffset: 6, as: UInt16.self)
     return true
   }
 
   /// A new entry with the same value area and access time.
   func copy(_ heap: Heap, key: KeyView, expiry: Int64?) -> Entry {
-    let new: Entry = Entry(heap, key, type, layout, valueArea: valueAreaCount, expiry: expiry, access: headerBytes > 9 ? access : nil)
+    let new: Entry = Entry(
+      heap, key, type, layout, valueArea: valueAreaCount, expiry: expiry, access: headerBytes > 9 ? access : nil)
     new.valueArea.copyMemory(from: valueArea, byteCount: valueAreaCount)
     return new
   }
@@ -174,5 +186,7 @@ struct StringBlock {
   @inline(__always) var count: Int { Int(block.load(fromByteOffset: 8, as: UInt64.self)) }
   @inline(__always) var bytes: Block { block + StringBlock.headerBytes }
   @inline(__always) var capacity: Int { Heap.sizedBytes(block) - StringBlock.headerBytes }
-  @inline(__always) func setCount(_ count: Int) { block.storeBytes(of: UInt64(count), toByteOffset: 8, as: UInt64.self) }
+  @inline(__always) func setCount(_ count: Int) {
+    block.storeBytes(of: UInt64(count), toByteOffset: 8, as: UInt64.self)
+  }
 }

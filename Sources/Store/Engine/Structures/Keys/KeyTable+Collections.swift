@@ -13,8 +13,8 @@ extension KeyTable {
     return entry
   }
 
-  /// Sets the block and layout of the collection at `position`. Does not discard the old block: the editing function has done that, or it
-  /// is the same one. The expiry stays. The position may be invalid afterwards.
+  /// Sets the block and layout of the collection at `position`. Does not discard the old block: the editing function
+  /// has done that, or it is the same one. The expiry stays. The position may be invalid afterwards.
   @inline(__always)
   func setCollection(_ key: KeyView, at position: Position, _ layout: ValueLayout, _ block: Block, access: UInt32) {
     let entry = position.entry

@@ -1,22 +1,28 @@
 internal import CTern
 
-/// Moves the blocks of tables and trees out of sparse slabs. Like any write, this copies the path to a block that a snapshot holds.
+/// Moves the blocks of tables and trees out of sparse slabs. Like any write, this copies the path to a block that a
+/// snapshot holds.
 extension KeyTable {
-  /// Compacts the segment at a position of `KeyTree`, its entries, and the first block of each value. Returns the next position.
+  /// Compacts the segment at a position of `KeyTree`, its entries, and the first block of each value. Returns the next
+  /// position.
   ///
   /// - Parameters:
   ///   - willMove: gets the copy of an entry while the original is still intact
   ///   - visit: gets each entry beforehand
-  func compact(at position: UInt64, willMove: (Entry) -> Void = { _ in }, visit: (Entry) -> Void = { _ in }) -> UInt64? {
+  func compact(at position: UInt64, willMove: (Entry) -> Void = { _ in }, visit: (Entry) -> Void = { _ in }) -> UInt64?
+  {
     guard let (found, next) = tree.segment(at: position) else { return nil }
     Self.forEachEntry(in: found) { tern_prefetch($0.block) }
     var hasWork: Bool =
-      heap.isInSparseSlab(found, .segment) || directory(for: position).map { heap.isInSparseSlab($0.directory, .sized) } == true
+      heap.isInSparseSlab(found, .segment)
+      || directory(for: position).map { heap.isInSparseSlab($0.directory, .sized) } == true
     Self.forEachEntry(in: found) { entry in
       visit(entry)
       hasWork = hasWork || heap.isInSparseSlab(entry.block, .entry) || hasSparseValue(entry)
     }
-    guard hasWork, case let old = writableSegment(position), let (directory, skip) = directory(for: position) else { return next }
+    guard hasWork, case let old = writableSegment(position), let (directory, skip) = directory(for: position) else {
+      return next
+    }
     install(heap.compacted(directory, .sized), position, skip: skip)
     let segment: Block = heap.compacted(old, .segment) { setSlots(of: old, position, to: $0) }
     for index in 0..<Self.buckets {
@@ -30,13 +36,16 @@ extension KeyTable {
     return next
   }
 
-  private func hasSparseValue(_ entry: Entry) -> Bool { entry.hasValueBlock && heap.isInSparseSlab(entry.valueBlock, .sized) }
+  private func hasSparseValue(_ entry: Entry) -> Bool {
+    entry.hasValueBlock && heap.isInSparseSlab(entry.valueBlock, .sized)
+  }
 
   /// The same for one segment of the members of a large collection. Returns nil if the key no longer has one.
   func compactMembers(of name: UnsafeRawBufferPointer, at position: UInt64) -> UInt64? {
     let bytes: UnsafeRawPointer = name.baseAddress ?? emptyBytes
     let key = KeyView(bytes: bytes, count: name.count, hash: hash(bytes, name.count))
-    guard let place: Position = locate(key.hash, bytes, key.count), case let entry = place.entry, entry.holdsFieldTable else { return nil }
+    guard let place: Position = locate(key.hash, bytes, key.count), case let entry = place.entry, entry.holdsFieldTable
+    else { return nil }
     let isSorted: Bool = entry.type == .sortedSet
     let members: FieldTable = FieldTable(entry.valueBlock).writable(heap)
     setCollection(key, at: place, entry.layout, members.root, access: entry.access)

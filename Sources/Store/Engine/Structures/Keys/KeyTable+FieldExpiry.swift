@@ -1,7 +1,10 @@
-/// How a table finds hashes with fields that expire: each segment has a lower bound of their times, and so has the table. There is no index
-/// that renames, copies and loads would have to update, and a search that finds nothing reads one word per segment.
+/// How a table finds hashes with fields that expire: each segment has a lower bound of their times, and so has the
+/// table. There is no index that renames, copies and loads would have to update, and a search that finds nothing reads
+/// one word per segment.
 extension KeyTable {
-  @inline(__always) static func earliestFieldExpiry(_ segment: Block) -> Int64 { segment.load(fromByteOffset: 24, as: Int64.self) }
+  @inline(__always) static func earliestFieldExpiry(_ segment: Block) -> Int64 {
+    segment.load(fromByteOffset: 24, as: Int64.self)
+  }
   @inline(__always) static func setEarliestFieldExpiry(_ segment: Block, _ time: Int64) {
     segment.storeBytes(of: time, toByteOffset: 24, as: Int64.self)
   }

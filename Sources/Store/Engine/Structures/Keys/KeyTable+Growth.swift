@@ -28,7 +28,8 @@ extension KeyTable {
     return (root, 0)
   }
 
-  /// The segment for `hash`, after copying the blocks on the path to it that a snapshot holds. The table must have a root.
+  /// The segment for `hash`, after copying the blocks on the path to it that a snapshot holds. The table must have a
+  /// root.
   @inline(never)
   func writableSegment(_ hash: UInt64) -> Block {
     guard var root = state.pointee.root else { preconditionFailure("a write into a table without a root") }
@@ -75,7 +76,8 @@ extension KeyTable {
     if depth - skip == Self.directoryDepth(directory) {
       if skip == 0, depth == Self.rootDepthMax {
         let below = newDirectory(depth: 1, slots: UInt(bitPattern: segment))
-        Self.slot(directory, Self.index(hash, skip: 0, depth: depth)).storeBytes(of: UInt(bitPattern: below) | 1, as: UInt.self)
+        Self.slot(directory, Self.index(hash, skip: 0, depth: depth)).storeBytes(
+          of: UInt(bitPattern: below) | 1, as: UInt.self)
       } else {
         double(directory, hash, skip: skip)
       }
@@ -104,10 +106,12 @@ extension KeyTable {
     return depth
   }
 
-  /// One step of reserving room: splits until the segment of `hash` has at least this depth. Splitting an empty segment is quick; the keys
-  /// of a full one are hashed again.
+  /// One step of reserving room: splits until the segment of `hash` has at least this depth. Splitting an empty segment
+  /// is quick; the keys of a full one are hashed again.
   func deepen(_ hash: UInt64, to depth: Int) {
-    if state.pointee.root == nil { state.pointee.root = newDirectory(depth: 0, slots: UInt(bitPattern: newSegment(depth: 0))) }
+    if state.pointee.root == nil {
+      state.pointee.root = newDirectory(depth: 0, slots: UInt(bitPattern: newSegment(depth: 0)))
+    }
     while Self.depth(writableSegment(hash)) < min(depth, Self.depthMax) { split(hash) }
   }
 
@@ -142,7 +146,8 @@ extension KeyTable {
     if entry.holdsTimedFields { noteFieldExpiry(segment, entry) }
   }
 
-  /// Joins the thin segment of `hash` with its buddy if that is thin too, and halves the directory when no segment needs its depth.
+  /// Joins the thin segment of `hash` with its buddy if that is thin too, and halves the directory when no segment
+  /// needs its depth.
   @inline(never)
   func mergeIfThin(_ hash: UInt64) {
     if state.pointee.count == 0 { return removeAll() }
@@ -151,14 +156,17 @@ extension KeyTable {
     let depth = Self.depth(segment)
     guard depth > skip else { return }
     let buddyHash = hash ^ (UInt64(1) << UInt64(64 - depth))
-    let buddyWord = Self.slot(directory, Self.index(buddyHash, skip: skip, depth: Self.directoryDepth(directory))).load(as: UInt.self)
+    let buddyWord = Self.slot(directory, Self.index(buddyHash, skip: skip, depth: Self.directoryDepth(directory))).load(
+      as: UInt.self)
     guard buddyWord & 1 == 0, let buddy = Block(bitPattern: buddyWord), Self.depth(buddy) == depth,
       Self.entryCount(segment) + Self.entryCount(buddy) <= Self.mergedSegmentEntriesMax
     else { return }
     // Both leave; writing the first copies the path, and the second is only read.
     let mine = writableSegment(hash)
     let merged = newSegment(depth: depth - 1)
-    for old in [mine, buddy] { Self.forEachEntry(in: old) { self.move($0, self.hash($0.key, $0.keyCount), to: merged) } }
+    for old in [mine, buddy] {
+      Self.forEachEntry(in: old) { self.move($0, self.hash($0.key, $0.keyCount), to: merged) }
+    }
     guard let (target, above) = self.directory(for: hash) else { return }
     let (base, span) = range(of: merged, hash, in: target, skip: above)
     for i in base..<base + span { Self.slot(target, i).storeBytes(of: merged, as: Block.self) }
@@ -176,7 +184,8 @@ extension KeyTable {
     if skip > 0, depth == 1, let root = state.pointee.root {
       // One segment is left below the slot: it hangs on the root again.
       let segment = Self.slot(directory, 0).load(as: UInt.self)
-      Self.slot(root, Self.index(hash, skip: 0, depth: Self.directoryDepth(root))).storeBytes(of: segment, as: UInt.self)
+      Self.slot(root, Self.index(hash, skip: 0, depth: Self.directoryDepth(root))).storeBytes(
+        of: segment, as: UInt.self)
     } else {
       let smaller = newDirectory(depth: depth - 1, slots: 0)
       for i in 0..<1 << (depth - 1) {

@@ -1,10 +1,11 @@
 /// SCAN, RANDOMKEY and the search for expired keys.
 extension KeyTable {
-  /// A position between two home buckets. All keys with a lower hash prefix, and those of the segment at `prefix` whose home bucket is
-  /// below `bucket`, have been visited. As a number: prefix (48 bits), bucket (5), depth of the segment (6); 0 is the start and the end.
+  /// A position between two home buckets. All keys with a lower hash prefix, and those of the segment at `prefix` whose
+  /// home bucket is below `bucket`, have been visited. As a number: prefix (48 bits), bucket (5), depth of the segment
+  /// (6); 0 is the start and the end.
   ///
-  /// If a segment splits during a scan, some keys are returned twice (its upper half starts again), but none is missed. After a merge,
-  /// which `depth` reveals, the scan returns to bucket 0 of the merged segment and skips lower prefixes.
+  /// If a segment splits during a scan, some keys are returned twice (its upper half starts again), but none is missed.
+  /// After a merge, which `depth` reveals, the scan returns to bucket 0 of the merged segment and skips lower prefixes.
   struct ScanCursor {
     var prefix: UInt64
     var bucket: Int
@@ -76,9 +77,9 @@ extension KeyTable {
     var draws = Draws(state: seed)
     let tree = self.tree
     guard let root = tree.root else { return nil }
-    // A place in hash order falls into a segment as often as that is wide, so that a segment must be passed over the more often the fewer
-    // entries it has on its width. They are scattered as a Poisson process is: hardly any segment has more than four and a half deviations
-    // above the mean, and is then taken every time.
+    // A place in hash order falls into a segment as often as that is wide, so that a segment must be passed over the
+    // more often the fewer entries it has on its width. They are scattered as a Poisson process is: hardly any segment
+    // has more than four and a half deviations above the mean, and is then taken every time.
     for _ in 0..<1024 {
       let position = draws.next()
       let segment = Self.segment(in: root, for: position)
@@ -126,10 +127,10 @@ extension KeyTable {
     mutating func fraction() -> Double { Double(next() >> 11) * 0x1p-53 }
   }
 
-  /// Visits up to `count` neighbouring entries from `position` on, optionally only those with an expiry. Visits up to `segments` segments.
-  /// Returns the position to continue from if there were fewer entries; nil if all were found. Keys are placed by their hash, so neighbours
-  /// are as random as single draws. `seed` chooses where to begin in a segment: with one slot (1 of 9) of each bucket, so that every entry
-  /// has the same chance.
+  /// Visits up to `count` neighbouring entries from `position` on, optionally only those with an expiry. Visits up to
+  /// `segments` segments. Returns the position to continue from if there were fewer entries; nil if all were found.
+  /// Keys are placed by their hash, so neighbours are as random as single draws. `seed` chooses where to begin in a
+  /// segment: with one slot (1 of 9) of each bucket, so that every entry has the same chance.
   func sample(
     _ count: Int, expiringOnly: Bool, from position: UInt64, seed: UInt64, segments: Int, _ body: (Entry) -> Void
   ) -> UInt64? {
@@ -144,7 +145,8 @@ extension KeyTable {
         for slotStep in 0..<Bucket.slots {
           let slot = (firstSlot + slotStep) % Bucket.slots
           for bucketStep in 0..<Self.buckets {
-            guard let entry: Entry = Bucket(segment, (firstBucket + bucketStep) & (Self.buckets - 1)).entry(at: slot) else { continue }
+            guard let entry: Entry = Bucket(segment, (firstBucket + bucketStep) & (Self.buckets - 1)).entry(at: slot)
+            else { continue }
             if expiringOnly, !entry.hasExpiry { continue }
             body(entry)
             left -= 1
@@ -157,8 +159,8 @@ extension KeyTable {
     return at
   }
 
-  /// Searches up to `segments` segments from `position` on for one that may contain expired keys, or hashes with expired fields, and visits
-  /// those. Returns the position to continue from; 0 after the last segment.
+  /// Searches up to `segments` segments from `position` on for one that may contain expired keys, or hashes with
+  /// expired fields, and visits those. Returns the position to continue from; 0 after the last segment.
   func visitExpired(from position: UInt64, now: Int64, segments: Int, _ body: (Entry) -> Void) -> UInt64 {
     guard hasExpiring(before: now) else { return 0 }
     let tree = self.tree
@@ -166,7 +168,9 @@ extension KeyTable {
     if position == 0 { state.pointee.walkedFieldExpiry = .max }
     for _ in 0..<segments {
       guard let (segment, next) = tree.segment(at: position) else { return 0 }
-      if (Self.expiryCount(segment) > 0 && Self.earliestExpiry(segment) <= now) || Self.earliestFieldExpiry(segment) <= now {
+      if (Self.expiryCount(segment) > 0 && Self.earliestExpiry(segment) <= now)
+        || Self.earliestFieldExpiry(segment) <= now
+      {
         var earliest = Int64.max
         var earliestField = Int64.max
         Self.forEachEntry(in: segment) { entry in
@@ -177,13 +181,16 @@ extension KeyTable {
           guard entry.holdsTimedFields, let time = HashView(entry).nextExpiry else { return }
           if time <= now { body(entry) } else { earliestField = min(earliestField, time) }
         }
-        // Only the lock's holder reads these words, so they may change in a frozen segment too. Visited entries remain due.
+        // Only the lock's holder reads these words, so they may change in a frozen segment too. Visited entries remain
+        // due.
         Self.setEarliestExpiry(segment, earliest)
         Self.setEarliestFieldExpiry(segment, earliestField)
       }
       state.pointee.walkedFieldExpiry = min(state.pointee.walkedFieldExpiry, Self.earliestFieldExpiry(segment))
       guard let next else {
-        if state.pointee.walkedFieldExpiry != .min { state.pointee.earliestFieldExpiry = state.pointee.walkedFieldExpiry }
+        if state.pointee.walkedFieldExpiry != .min {
+          state.pointee.earliestFieldExpiry = state.pointee.walkedFieldExpiry
+        }
         state.pointee.walkedFieldExpiry = .min
         return 0
       }

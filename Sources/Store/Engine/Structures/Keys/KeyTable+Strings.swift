@@ -34,7 +34,9 @@ extension KeyTable {
   }
 
   @inline(never)
-  private func newStringEntry(_ key: KeyView, _ value: UnsafeRawBufferPointer, raw: Bool, expiry: Int64?, access: UInt32?) -> Entry {
+  private func newStringEntry(
+    _ key: KeyView, _ value: UnsafeRawBufferPointer, raw: Bool, expiry: Int64?, access: UInt32?
+  ) -> Entry {
     guard value.count <= Self.inlineBytesMax else {
       let block = newStringBlock(count: value.count, capacity: value.count)
       if let base = value.baseAddress { block.bytes.copyMemory(from: base, byteCount: value.count) }
@@ -42,7 +44,8 @@ extension KeyTable {
       entry.valueArea.storeBytes(of: block.block, as: Block.self)
       return entry
     }
-    let entry = Entry(heap, key, .string, raw ? .inlineRaw : .inline, valueArea: value.count, expiry: expiry, access: access)
+    let entry = Entry(
+      heap, key, .string, raw ? .inlineRaw : .inline, valueArea: value.count, expiry: expiry, access: access)
     if let base = value.baseAddress { entry.valueArea.copyMemory(from: base, byteCount: value.count) }
     return entry
   }
@@ -71,21 +74,26 @@ extension KeyTable {
 
   // MARK: whole values
 
-  /// Sets `key` to a string, or to an integer if the bytes are its canonical form. `position` is the key's present position, nil for a new
-  /// key. `access` must be nil for the field of a hash, and only then.
+  /// Sets `key` to a string, or to an integer if the bytes are its canonical form. `position` is the key's present
+  /// position, nil for a new key. `access` must be nil for the field of a hash, and only then.
   @_transparent
-  func setString(_ key: KeyView, at position: Position?, _ value: UnsafeRawBufferPointer, expiry: Int64?, access: UInt32?) {
+  func setString(
+    _ key: KeyView, at position: Position?, _ value: UnsafeRawBufferPointer, expiry: Int64?, access: UInt32?
+  ) {
     if value.count <= 20, let base = value.baseAddress, let integer = Decimal.parse(base, value.count) {
       return setInteger(key, at: position, integer, expiry: expiry, access: access)
     }
-    if expiry == nil, let entry: Entry = position?.entry, overwrite(entry, keyCount: key.count, value, access: access) { return }
+    if expiry == nil, let entry: Entry = position?.entry, overwrite(entry, keyCount: key.count, value, access: access) {
+      return
+    }
     put(newStringEntry(key, value, raw: false, expiry: expiry, access: access), key, at: position)
   }
 
   /// Replaces a string without an expiry in place, if the block fits. The value must not be an integer.
   @inline(__always)
   private func overwrite(_ entry: Entry, keyCount: Int, _ value: UnsafeRawBufferPointer, access: UInt32?) -> Bool {
-    guard entry.isPlainInline, !entry.hasExpiry, !heap.isFrozen(entry.block), entry.resizeValueArea(to: value.count) else { return false }
+    guard entry.isPlainInline, !entry.hasExpiry, !heap.isFrozen(entry.block), entry.resizeValueArea(to: value.count)
+    else { return false }
     if let access { entry.access = access }
     if let base = value.baseAddress { (entry.key + keyCount).copyMemory(from: base, byteCount: value.count) }
     return true
@@ -104,7 +112,9 @@ extension KeyTable {
 
   @inline(__always)
   func setInteger(_ key: KeyView, at position: Position?, _ value: Int64, expiry: Int64?, access: UInt32?) {
-    if let entry = position?.entry, isCounter(entry), entry.expiry == expiry { return count(entry, value, access: access) }
+    if let entry = position?.entry, isCounter(entry), entry.expiry == expiry {
+      return count(entry, value, access: access)
+    }
     put(newIntegerEntry(key, value, expiry: expiry, access: access), key, at: position)
   }
 
@@ -124,10 +134,13 @@ extension KeyTable {
 
   // MARK: editing
 
-  /// Returns the string's bytes for writing, `count` long, after extending it with zeros or converting it; the value at `position` must be
-  /// a string. Small blocks double and large ones grow by a megabyte, so that APPEND in a loop copies little. An empty string gets exactly
-  /// the room that it needs: SETRANGE and SETBIT create keys like this, and most of them do not grow.
-  func editableString(_ key: KeyView, at position: Position, count: Int, access: UInt32) -> UnsafeMutableRawBufferPointer {
+  /// Returns the string's bytes for writing, `count` long, after extending it with zeros or converting it; the value at
+  /// `position` must be a string. Small blocks double and large ones grow by a megabyte, so that APPEND in a loop
+  /// copies little. An empty string gets exactly the room that it needs: SETRANGE and SETBIT create keys like this, and
+  /// most of them do not grow.
+  func editableString(_ key: KeyView, at position: Position, count: Int, access: UInt32)
+    -> UnsafeMutableRawBufferPointer
+  {
     let entry = position.entry
     if entry.layout == .block {
       let block = StringBlock(entry.valueBlock)
@@ -146,7 +159,9 @@ extension KeyTable {
     return convertedString(key, at: position, count: count, access: access)
   }
 
-  private func convertedString(_ key: KeyView, at position: Position, count: Int, access: UInt32) -> UnsafeMutableRawBufferPointer {
+  private func convertedString(_ key: KeyView, at position: Position, count: Int, access: UInt32)
+    -> UnsafeMutableRawBufferPointer
+  {
     let old = position.entry
     let new: Entry
     let bytes: UnsafeMutableRawPointer
@@ -193,8 +208,8 @@ extension KeyTable {
     replace(position, key.hash, with: old.copy(heap, key: key, expiry: expiry))
   }
 
-  /// Moves the value at `source` (the position of `key` in `other`) to `destination`, with its expiry, and removes the source's key.
-  /// `destination` must not exist in this table.
+  /// Moves the value at `source` (the position of `key` in `other`) to `destination`, with its expiry, and removes the
+  /// source's key. `destination` must not exist in this table.
   func adopt(_ destination: KeyView, from source: Position, _ sourceHash: UInt64, of other: KeyTable) {
     let old = source.entry
     let new: Entry = old.copy(heap, key: destination, expiry: old.expiry)
@@ -210,12 +225,14 @@ extension KeyTable {
     let copy: Entry
     switch Self.string(entry) {
     case .integer(let value): copy = newIntegerEntry(destination, value, expiry: entry.expiry, access: access)
-    case .bytes(let bytes): copy = newStringEntry(destination, bytes, raw: entry.layout == .inlineRaw, expiry: entry.expiry, access: access)
+    case .bytes(let bytes):
+      copy = newStringEntry(destination, bytes, raw: entry.layout == .inlineRaw, expiry: entry.expiry, access: access)
     }
     insert(copy, destination.hash)
   }
 
-  /// Frees one segment, with its entries, of a tree that was taken away; at the end (`position` becomes nil) the directories.
+  /// Frees one segment, with its entries, of a tree that was taken away; at the end (`position` becomes nil) the
+  /// directories.
   func dismantle(_ tree: KeyTree, from position: inout UInt64?) {
     guard let at = position, let (segment, next) = tree.segment(at: at) else {
       position = nil

@@ -8,10 +8,10 @@ internal import CTern
 ///   slot ─► directory ─► segments that share the slot's top 10 bits    (only in large tables)
 /// ```
 ///
-/// A key's home bucket is its hash's low 5 bits, its tag the next 8. The key is in the first bucket from there on that had room. Each full
-/// bucket on the way counts it (as in F14), so a miss usually reads one cache line. A segment without room splits in two by the next
-/// hash bit, and two thin ones merge; the whole table is never rehashed. A lookup costs one cache miss for the bucket and one for the
-/// entry.
+/// A key's home bucket is its hash's low 5 bits, its tag the next 8. The key is in the first bucket from there on that
+/// had room. Each full bucket on the way counts it (as in F14), so a miss usually reads one cache line. A segment
+/// without room splits in two by the next hash bit, and two thin ones merge; the whole table is never rehashed. A
+/// lookup costs one cache miss for the bucket and one for the entry.
 ///
 /// An empty table owns no memory. A handle; calls are made under the node's lock.
 struct KeyTable {
@@ -32,8 +32,8 @@ struct KeyTable {
     /// Hashes in a layout for fields that expire.
     var timedHashCount = 0
     var segmentCount = 0
-    /// A lower bound of the expiry times of hash fields, and the lowest time that the current search has passed (`.min`: there is no
-    /// search, so its end sets no bound).
+    /// A lower bound of the expiry times of hash fields, and the lowest time that the current search has passed
+    /// (`.min`: there is no search, so its end sets no bound).
     var earliestFieldExpiry = Int64.max
     var walkedFieldExpiry = Int64.min
   }
@@ -69,9 +69,12 @@ struct KeyTable {
   func hash(_ key: UnsafeRawPointer, _ count: Int) -> UInt64 { state.pointee.hash(key, count) }
 
   // MARK: directories
-  // 0 birth, 4 size (the heap's sized header), 8 depth UInt32, 12 unused, 16 slots. A root slot with bit 0 set leads to a directory.
+  // 0 birth, 4 size (the heap's sized header), 8 depth UInt32, 12 unused, 16 slots. A root slot with bit 0 set leads to
+  // a directory.
 
-  @inline(__always) static func directoryDepth(_ directory: Block) -> Int { Int(directory.load(fromByteOffset: 8, as: UInt32.self)) }
+  @inline(__always) static func directoryDepth(_ directory: Block) -> Int {
+    Int(directory.load(fromByteOffset: 8, as: UInt32.self))
+  }
   @inline(__always) static func slot(_ directory: Block, _ index: Int) -> Block { directory + (16 &+ index &* 8) }
 
   /// The `depth` top bits of `hash` after the first `skip` ones.
@@ -89,13 +92,19 @@ struct KeyTable {
   }
 
   // MARK: segments
-  // 0 birth UInt32, 4 depth UInt8, 6 entries UInt16, 8 entries with an expiry UInt16, 16 a lower bound of their expiry times Int64,
-  // 24 a lower bound of the expiry times of fields of its hashes Int64.
+  // 0 birth UInt32, 4 depth UInt8, 6 entries UInt16, 8 entries with an expiry UInt16, 16 a lower bound of their expiry
+  // times Int64, 24 a lower bound of the expiry times of fields of its hashes Int64.
 
   @inline(__always) static func depth(_ segment: Block) -> Int { Int(segment.load(fromByteOffset: 4, as: UInt8.self)) }
-  @inline(__always) static func entryCount(_ segment: Block) -> Int { Int(segment.load(fromByteOffset: 6, as: UInt16.self)) }
-  @inline(__always) static func expiryCount(_ segment: Block) -> Int { Int(segment.load(fromByteOffset: 8, as: UInt16.self)) }
-  @inline(__always) static func earliestExpiry(_ segment: Block) -> Int64 { segment.load(fromByteOffset: 16, as: Int64.self) }
+  @inline(__always) static func entryCount(_ segment: Block) -> Int {
+    Int(segment.load(fromByteOffset: 6, as: UInt16.self))
+  }
+  @inline(__always) static func expiryCount(_ segment: Block) -> Int {
+    Int(segment.load(fromByteOffset: 8, as: UInt16.self))
+  }
+  @inline(__always) static func earliestExpiry(_ segment: Block) -> Int64 {
+    segment.load(fromByteOffset: 16, as: Int64.self)
+  }
   @inline(__always) static func setEarliestExpiry(_ segment: Block, _ time: Int64) {
     segment.storeBytes(of: time, toByteOffset: 16, as: Int64.self)
   }
@@ -118,7 +127,8 @@ struct KeyTable {
   @inline(__always)
   private static func addCounts(_ segment: Block, entries: Int, expiries: Int) {
     segment.storeBytes(of: UInt16(truncatingIfNeeded: entryCount(segment) &+ entries), toByteOffset: 6, as: UInt16.self)
-    segment.storeBytes(of: UInt16(truncatingIfNeeded: expiryCount(segment) &+ expiries), toByteOffset: 8, as: UInt16.self)
+    segment.storeBytes(
+      of: UInt16(truncatingIfNeeded: expiryCount(segment) &+ expiries), toByteOffset: 8, as: UInt16.self)
   }
 
   // MARK: lookup
@@ -148,7 +158,9 @@ struct KeyTable {
       while matches != 0 {
         let slot: Bucket.Slot = bucket[matches.trailingZeroBitCount]
         let entry = slot.entry
-        if entry.keyCount == count && bytesEqual(entry.key, key, count) { return Position(segment: segment, slot: slot) }
+        if entry.keyCount == count && bytesEqual(entry.key, key, count) {
+          return Position(segment: segment, slot: slot)
+        }
         matches &= matches &- 1
       }
       if bucket.overflowCount == 0 { return nil }
@@ -168,7 +180,8 @@ struct KeyTable {
     tern_prefetch(directory + 64)
   }
 
-  /// The second step. Returns the bucket, which is the key's until the table is next changed; nil if the table is empty.
+  /// The second step. Returns the bucket, which is the key's until the table is next changed; nil if the table is
+  /// empty.
   @inline(__always)
   @discardableResult
   func prefetchBucket(_ hash: UInt64) -> Block? {
@@ -206,7 +219,8 @@ struct KeyTable {
     return Position(segment: segment, slot: position.slot.moved(from: position.segment, to: segment))
   }
 
-  /// Replaces the entry at `position` by `new`. Discards the old entry's block, but not a value block that it pointed to.
+  /// Replaces the entry at `position` by `new`. Discards the old entry's block, but not a value block that it pointed
+  /// to.
   @inline(__always)
   func replace(_ position: Position, _ hash: UInt64, with new: Entry) {
     let position = writable(position, hash)
@@ -237,7 +251,9 @@ struct KeyTable {
   func insert(_ entry: Entry, _ hash: UInt64) {
     if let root = state.pointee.root {
       let segment = Self.segment(in: root, for: hash)
-      if !heap.isFrozen(segment), Self.put(segment, hash, entry, probes: Self.probesBeforeSplit) { return added(segment, entry) }
+      if !heap.isFrozen(segment), Self.put(segment, hash, entry, probes: Self.probesBeforeSplit) {
+        return added(segment, entry)
+      }
     }
     insertSlow(entry, hash)
   }
@@ -252,7 +268,9 @@ struct KeyTable {
 
   @inline(never)
   private func insertSlow(_ entry: Entry, _ hash: UInt64) {
-    if state.pointee.root == nil { state.pointee.root = newDirectory(depth: 0, slots: UInt(bitPattern: newSegment(depth: 0))) }
+    if state.pointee.root == nil {
+      state.pointee.root = newDirectory(depth: 0, slots: UInt(bitPattern: newSegment(depth: 0)))
+    }
     while true {
       let segment = writableSegment(hash)
       let probes = Self.depth(segment) < Self.depthMax ? Self.probesBeforeSplit : Self.buckets

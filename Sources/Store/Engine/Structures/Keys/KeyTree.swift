@@ -1,7 +1,7 @@
 /// A table's tree of segments at one moment: what a snapshot keeps of a database, and what FLUSHALL removes as a whole.
 ///
-/// Positions walk the tree in hash order: a position is the least hash that has not been visited. A segment covers one aligned range
-/// of hashes, so positions stay meaningful while segments split and merge between two calls.
+/// Positions walk the tree in hash order: a position is the least hash that has not been visited. A segment covers one
+/// aligned range of hashes, so positions stay meaningful while segments split and merge between two calls.
 package struct KeyTree: @unchecked Sendable {
   let root: Block?
   package let count: Int
@@ -53,7 +53,9 @@ package struct KeyTree: @unchecked Sendable {
 }
 
 extension KeyTable {
-  var tree: KeyTree { KeyTree(root: state.pointee.root, count: count, expiryCount: expiryCount, timedHashCount: timedHashCount) }
+  var tree: KeyTree {
+    KeyTree(root: state.pointee.root, count: count, expiryCount: expiryCount, timedHashCount: timedHashCount)
+  }
 
   /// Takes the whole content away, O(1). The tree is the caller's, to be dismantled.
   func takeTree() -> KeyTree {

@@ -1,9 +1,9 @@
-/// Keys on their way from the thread that decodes a file to the one that inserts them. Names and values are in one buffer, which is reused
-/// for the next batch. So a key needs no allocation before its entry.
+/// Keys on their way from the thread that decodes a file to the one that inserts them. Names and values are in one
+/// buffer, which is reused for the next batch. So a key needs no allocation before its entry.
 ///
-/// The decoder appends a name and a value (`reserve`, `advance`), and then describes them with `add`, or removes them. A batch belongs to
-/// one thread at a time. (Its properties are exempt from exclusivity checks, which took a sixth of the decoding time; nothing here calls
-/// back.)
+/// The decoder appends a name and a value (`reserve`, `advance`), and then describes them with `add`, or removes them.
+/// A batch belongs to one thread at a time. (Its properties are exempt from exclusivity checks, which took a sixth of
+/// the decoding time; nothing here calls back.)
 package final class LoadBatch: @unchecked Sendable {
   /// The size of a batch: large enough that passing it on costs nothing, small enough for the cache.
   package static let recordsMax = 1024
@@ -134,7 +134,8 @@ package final class LoadBatch: @unchecked Sendable {
     records.append(
       Record(
         form: form, hash: hash(storage + start, nameCount), nameStart: start, nameCount: nameCount,
-        valueCount: byteCount - start - nameCount, database: place.database, expiry: place.expiry ?? .max, access: place.access,
+        valueCount: byteCount - start - nameCount, database: place.database, expiry: place.expiry ?? .max,
+        access: place.access,
         offset: place.offset))
   }
 
@@ -142,7 +143,8 @@ package final class LoadBatch: @unchecked Sendable {
   package func addOther(_ number: Int, offset: Int) {
     records.append(
       Record(
-        form: .other(number), hash: 0, nameStart: byteCount, nameCount: 0, valueCount: 0, database: 0, expiry: .max, access: .new,
+        form: .other(number), hash: 0, nameStart: byteCount, nameCount: 0, valueCount: 0, database: 0, expiry: .max,
+        access: .new,
         offset: offset))
   }
 

@@ -1,7 +1,7 @@
 internal import CTern
 
-/// A few blocks that are found by their names, in the order of the names: a stream's groups, a group's consumers. A block keeps its slot
-/// as long as it is there, so that others can refer to it by a number.
+/// A few blocks that are found by their names, in the order of the names: a stream's groups, a group's consumers. A
+/// block keeps its slot as long as it is there, so that others can refer to it by a number.
 ///
 /// ```
 /// 0 birth UInt32 │ 4 size UInt32 │ 8 names UInt32 │ 12 room UInt32 │ 16 slots ever used UInt32 │ 20 first free slot + 1 UInt32
@@ -111,7 +111,8 @@ struct NameTable {
   /// The slot that the next `insert` will use.
   var nextSlot: Int { word(20) > 0 ? word(20) - 1 : slotsUsed }
 
-  /// Puts a block with a new name at its place in the order. Returns the table to use from now on. The table must be writable.
+  /// Puts a block with a new name at its place in the order. Returns the table to use from now on. The table must be
+  /// writable.
   func insert(_ heap: Heap, _ new: Block, at index: Int) -> NameTable {
     let count = self.count
     if count == room { return copied(heap, room: room * 2).insert(heap, new, at: index) }
@@ -134,8 +135,8 @@ struct NameTable {
   /// Compares the last name with this one: negative if this one comes after it, or the table is empty.
   func orderOfLast(to name: UnsafeRawBufferPointer) -> Int { lastName.map { Self.compare($0, name) } ?? -1 }
 
-  /// Sorts the names after they were appended in any order. Inserting a million names in order would move the rest half a million times.
-  /// Returns false if two are equal. The table must be writable.
+  /// Sorts the names after they were appended in any order. Inserting a million names in order would move the rest half
+  /// a million times. Returns false if two are equal. The table must be writable.
   func sort() -> Bool {
     var slots = (0..<count).map { slot(at: $0) }
     func name(_ slot: Int) -> UnsafeRawBufferPointer { Self.name(block(at: slot), nameOffset) }

@@ -16,7 +16,8 @@ package enum ListpackElement {
     }
   }
 
-  /// Whether the element equals these bytes as text. `integer` is their value as a canonical integer, which the caller has parsed once.
+  /// Whether the element equals these bytes as text. `integer` is their value as a canonical integer, which the caller
+  /// has parsed once.
   @inline(__always)
   package func equals(_ bytes: UnsafeRawPointer, _ count: Int, integer: Int64?) -> Bool {
     switch self {
@@ -38,8 +39,8 @@ package enum ListpackElement {
 /// element: encoding and data │ length of the two, readable from behind (1 to 5 bytes)
 /// ```
 ///
-/// All offsets are from the start of the listpack. The bytes must be valid: bytes from outside go through `isValid` first.
-/// Source: https://github.com/antirez/listpack (the specification).
+/// All offsets are from the start of the listpack. The bytes must be valid: bytes from outside go through `isValid`
+/// first. Source: https://github.com/antirez/listpack (the specification).
 package struct Listpack {
   package static let headerBytes = 6
   package let start: UnsafeRawPointer
@@ -164,7 +165,9 @@ package struct Listpack {
   package func element(at offset: Int) -> ListpackElement {
     let byte = byte(offset)
     if byte & 0x80 == 0 { return .integer(Int64(byte)) }
-    if byte & 0xc0 == 0x80 { return .bytes(UnsafeRawBufferPointer(start: start + (offset &+ 1), count: Int(byte & 0x3f))) }
+    if byte & 0xc0 == 0x80 {
+      return .bytes(UnsafeRawBufferPointer(start: start + (offset &+ 1), count: Int(byte & 0x3f)))
+    }
     return longElement(at: offset)
   }
 
@@ -189,9 +192,12 @@ package struct Listpack {
     }
   }
 
-  /// The first element that equals the bytes, looking from `offset` at each element with `skip` unlooked-at ones between. O(n).
+  /// The first element that equals the bytes, looking from `offset` at each element with `skip` unlooked-at ones
+  /// between. O(n).
   @inline(__always)
-  package func find(_ bytes: UnsafeRawPointer, _ count: Int, from offset: Int = Listpack.headerBytes, skip: Int = 0) -> Int? {
+  package func find(_ bytes: UnsafeRawPointer, _ count: Int, from offset: Int = Listpack.headerBytes, skip: Int = 0)
+    -> Int?
+  {
     let integer = count <= 20 ? Decimal.parse(bytes, count) : nil
     var offset = offset
     while byte(offset) != 0xff {
@@ -216,7 +222,8 @@ package struct Listpack {
 
   // MARK: validating external bytes
 
-  /// Whether the bytes can be read without leaving them: the header alone, or with `deep` every element too. O(n) when deep.
+  /// Whether the bytes can be read without leaving them: the header alone, or with `deep` every element too. O(n) when
+  /// deep.
   package static func isValid(_ bytes: UnsafeRawBufferPointer, deep: Bool = true) -> Bool {
     guard let base = bytes.baseAddress, bytes.count >= headerBytes + 1 else { return false }
     let pack = Listpack(base)

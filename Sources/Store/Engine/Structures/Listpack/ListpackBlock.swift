@@ -1,5 +1,5 @@
-/// A listpack in a block of the `sized` kind, after its header of 8 bytes. Editing functions return the block to use afterwards: the same
-/// one if it is writable and has room, or a new one, and then the old one is discarded.
+/// A listpack in a block of the `sized` kind, after its header of 8 bytes. Editing functions return the block to use
+/// afterwards: the same one if it is writable and has room, or a new one, and then the old one is discarded.
 ///
 /// Values to insert must not be part of the block itself.
 package struct ListpackBlock {
@@ -17,7 +17,8 @@ package struct ListpackBlock {
   /// Whether `bytes` more stay below `bytesMax`.
   @inline(__always) func hasRoom(_ bytes: Int) -> Bool { listpack.byteCount &+ bytes <= ListpackBlock.bytesMax }
 
-  /// Whether a hash, set or sorted set with a long element stays packed, as `ValueLayout.flatLarge`. A table takes 2 KB more.
+  /// Whether a hash, set or sorted set with a long element stays packed, as `ValueLayout.flatLarge`. A table takes 2 KB
+  /// more.
   static func suitsLongElements(count: Int, bytes: Int) -> Bool { count <= 128 && bytes <= 16 << 10 }
 
   /// An empty one, with room for `capacity` bytes of elements.
@@ -47,9 +48,10 @@ package struct ListpackBlock {
 
   // MARK: editing
 
-  /// Replaces `removed` bytes at `offset` by a gap of `inserted` bytes, and changes the count by `countChange`. The caller must fill the
-  /// gap at once. A block of up to 512 bytes grows to the exact size (there are many, and copying one costs less than a cache miss); a
-  /// larger one gets a sixteenth more if that holds another such insertion, so that appending does not copy it each time.
+  /// Replaces `removed` bytes at `offset` by a gap of `inserted` bytes, and changes the count by `countChange`. The
+  /// caller must fill the gap at once. A block of up to 512 bytes grows to the exact size (there are many, and copying
+  /// one costs less than a cache miss); a larger one gets a sixteenth more if that holds another such insertion, so
+  /// that appending does not copy it each time.
   @inline(__always)
   func splice(_ heap: Heap, at offset: Int, removing removed: Int, inserting inserted: Int, countChange: Int)
     -> (block: ListpackBlock, gap: UnsafeMutableRawPointer)
@@ -66,11 +68,14 @@ package struct ListpackBlock {
       if stored == 0xffff { recount(countChange) } else { setCount(stored &+ countChange) }
       return (self, start + offset)
     }
-    return spliceIntoNew(heap, at: offset, removing: removed, newBytes: newBytes, inserted: inserted, countChange: countChange)
+    return spliceIntoNew(
+      heap, at: offset, removing: removed, newBytes: newBytes, inserted: inserted, countChange: countChange)
   }
 
   @inline(__always)
-  private func moveTail(from: Int, to: Int, _ bytes: Int) { (start + to).copyMemory(from: start + from, byteCount: bytes) }
+  private func moveTail(from: Int, to: Int, _ bytes: Int) {
+    (start + to).copyMemory(from: start + from, byteCount: bytes)
+  }
 
   @inline(__always)
   private func setCount(_ count: Int) {
@@ -82,7 +87,9 @@ package struct ListpackBlock {
   private func recount(_ countChange: Int) { setCount(0xffff) }
 
   @inline(never)
-  private func spliceIntoNew(_ heap: Heap, at offset: Int, removing removed: Int, newBytes: Int, inserted: Int, countChange: Int)
+  private func spliceIntoNew(
+    _ heap: Heap, at offset: Int, removing removed: Int, newBytes: Int, inserted: Int, countChange: Int
+  )
     -> (block: ListpackBlock, gap: UnsafeMutableRawPointer)
   {
     let old = listpack

@@ -101,7 +101,8 @@ package struct ListpackValue {
     }
   }
 
-  /// The length after an element: groups of seven bits, most significant first, all but the first byte with the top bit set.
+  /// The length after an element: groups of seven bits, most significant first, all but the first byte with the top bit
+  /// set.
   @inline(__always)
   static func writeLength(_ payload: Int, to out: UnsafeMutableRawPointer) -> UnsafeMutableRawPointer {
     let bytes = Listpack.lengthBytes(payload)

@@ -1,14 +1,14 @@
-/// Decides which bytes of a file can be used in memory as they are, and packs small sets and hashes whose elements arrive one at a time. It
-/// needs no heap, so a decoding thread can run it while another inserts values.
+/// Decides which bytes of a file can be used in memory as they are, and packs small sets and hashes whose elements
+/// arrive one at a time. It needs no heap, so a decoding thread can run it while another inserts values.
 ///
-/// It accepts exactly what the editors would have produced: valid data, every element in its shortest form, no duplicates, a sorted set in
-/// order, within the limits of the small encodings. A refusal has no reason: the slow path finds out whether the value is malformed or just
-/// needs another form.
+/// It accepts exactly what the editors would have produced: valid data, every element in its shortest form, no
+/// duplicates, a sorted set in order, within the limits of the small encodings. A refusal has no reason: the slow path
+/// finds out whether the value is malformed or just needs another form.
 package struct PackedValues: Sendable {
   private let hash: ByteHash
   private let limits: EncodingLimits
-  /// The hashes of the elements so far, open addressing, 0 for a free place. Two elements that agree in 64 secret bits are refused, not
-  /// confused.
+  /// The hashes of the elements so far, open addressing, 0 for a free place. Two elements that agree in 64 secret bits
+  /// are refused, not confused.
   private var seen = [UInt64](repeating: 0, count: 64)
   private var seenMask = 63
 
@@ -112,7 +112,9 @@ package struct PackedValues: Sendable {
 
   /// Begins a set or a hash with `count` members or fields. Returns false if it will be a large one.
   package mutating func begin(_ type: ValueType, count: Int) -> Bool {
-    guard count > 0, count <= (type == .set ? max(limits.setEntries, limits.setIntegers) : limits.hashEntries) else { return false }
+    guard count > 0, count <= (type == .set ? max(limits.setEntries, limits.setIntegers) : limits.hashEntries) else {
+      return false
+    }
     forget(count)
     byteCount = 0
     integers.removeAll(keepingCapacity: true)
@@ -185,7 +187,9 @@ package struct PackedValues: Sendable {
     output.removeAll(keepingCapacity: true)
     withUnsafeBytes(of: UInt32(width).littleEndian) { output.append(contentsOf: $0) }
     withUnsafeBytes(of: UInt32(integers.count).littleEndian) { output.append(contentsOf: $0) }
-    for integer in integers { withUnsafeBytes(of: integer.littleEndian) { output.append(contentsOf: $0.prefix(width)) } }
+    for integer in integers {
+      withUnsafeBytes(of: integer.littleEndian) { output.append(contentsOf: $0.prefix(width)) }
+    }
   }
 
   // MARK: state
@@ -216,7 +220,9 @@ package struct PackedValues: Sendable {
     }
   }
 
-  private mutating func isNew(_ bytes: UnsafeRawBufferPointer) -> Bool { isNew(hash(bytes.baseAddress ?? emptyBytes, bytes.count)) }
+  private mutating func isNew(_ bytes: UnsafeRawBufferPointer) -> Bool {
+    isNew(hash(bytes.baseAddress ?? emptyBytes, bytes.count))
+  }
 
   private mutating func isNew(_ integer: Int64) -> Bool {
     isNew(ByteHash.fold(UInt64(bitPattern: integer) ^ hash.secret0, hash.secret1 ^ hash.seed))

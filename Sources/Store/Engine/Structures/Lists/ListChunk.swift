@@ -4,8 +4,8 @@
 /// 0 birth UInt32 │ 4 size UInt32 │ 8 start UInt32 │ 12 unused │ 16 front room │ start: listpack │ back room
 /// ```
 ///
-/// Editing functions return the chunk to use from then on, as those of `ListpackBlock` do. The number of elements stays below 65535 (a
-/// chunk has at most 64 KB, or one element), so that the listpack's own count is exact.
+/// Editing functions return the chunk to use from then on, as those of `ListpackBlock` do. The number of elements stays
+/// below 65535 (a chunk has at most 64 KB, or one element), so that the listpack's own count is exact.
 struct ListChunk {
   static let headerBytes = 16
   static let emptyBytes = Listpack.headerBytes + 1
@@ -34,7 +34,8 @@ struct ListChunk {
   /// An empty chunk, with its room on the side where it will grow.
   static func create(_ heap: Heap, capacity: Int, growing end: ListEnd) -> ListChunk {
     let new = ListChunk(heap.allocateSized(headerBytes + max(capacity, emptyBytes)))
-    new.setHeader(start: end == .right ? headerBytes : headerBytes + new.capacity - emptyBytes, byteCount: emptyBytes, count: 0)
+    new.setHeader(
+      start: end == .right ? headerBytes : headerBytes + new.capacity - emptyBytes, byteCount: emptyBytes, count: 0)
     (new.block + (new.start + Listpack.headerBytes)).storeBytes(of: 0xff, as: UInt8.self)
     return new
   }
@@ -65,8 +66,9 @@ struct ListChunk {
 
   // MARK: the ends
 
-  /// With another element at an end; nil if the chunk is full. Chunks grow by an eighth up to `limits.bytesMax`; one that has its room
-  /// on the other side is moved within its block if that room is worth it. So a push moves few bytes, averaged over many.
+  /// With another element at an end; nil if the chunk is full. Chunks grow by an eighth up to `limits.bytesMax`; one
+  /// that has its room on the other side is moved within its block if that room is worth it. So a push moves few bytes,
+  /// averaged over many.
   @inline(__always)
   func pushing(_ heap: Heap, _ value: ListpackValue, at end: ListEnd, _ limits: ListLimits) -> ListChunk? {
     let size = value.elementBytes
@@ -108,7 +110,8 @@ struct ListChunk {
       guard limits.bytesMax - needed >= needed / 32 || size >= needed / 32 else { return nil }
     }
     let room: Int = max(0, min(limits.bytesMax - needed, needed / 8 + 32)) / size * size
-    // Keeps some of the room on the other side, so that alternating pushes at both ends do not move the content back and forth.
+    // Keeps some of the room on the other side, so that alternating pushes at both ends do not move the content back
+    // and forth.
     let front = end == .left ? room : min(frontRoom, needed / 16)
     let back = end == .right ? room : min(backRoom, needed / 16)
     let (chunk, gap) = copied(heap, at: offset, removing: 0, inserting: size, countChange: 1, front: front, back: back)
@@ -130,7 +133,10 @@ struct ListChunk {
     let count = pack.storedCount
     if heap.isFrozen(block) {
       return end == .left
-        ? copied(heap, at: Listpack.headerBytes, removing: offset &- Listpack.headerBytes, inserting: 0, countChange: 0 &- removed).chunk
+        ? copied(
+          heap, at: Listpack.headerBytes, removing: offset &- Listpack.headerBytes, inserting: 0,
+          countChange: 0 &- removed
+        ).chunk
         : copied(heap, at: offset, removing: bytes &- 1 &- offset, inserting: 0, countChange: 0 &- removed).chunk
     }
     if end == .left {
@@ -155,8 +161,8 @@ struct ListChunk {
 
   // MARK: the middle
 
-  /// Makes a gap of `inserted` bytes at `offset` in place of `removed` bytes; it must be filled with elements at once. Moves the shorter
-  /// side, if there is room.
+  /// Makes a gap of `inserted` bytes at `offset` in place of `removed` bytes; it must be filled with elements at once.
+  /// Moves the shorter side, if there is room.
   func splice(_ heap: Heap, at offset: Int, removing removed: Int, inserting inserted: Int, countChange: Int)
     -> (chunk: ListChunk, gap: UnsafeMutableRawPointer)
   {
@@ -165,9 +171,12 @@ struct ListChunk {
     let before = offset
     let behind = bytes - offset - removed
     let start = self.start
-    guard !heap.isFrozen(block), growth <= max(frontRoom, backRoom), growth >= 0 || capacity <= (bytes + growth) * 2 + 64 else {
+    guard !heap.isFrozen(block), growth <= max(frontRoom, backRoom),
+      growth >= 0 || capacity <= (bytes + growth) * 2 + 64
+    else {
       return copied(
-        heap, at: offset, removing: removed, inserting: inserted, countChange: countChange, front: 0, back: growth > 0 ? bytes / 8 : 0)
+        heap, at: offset, removing: removed, inserting: inserted, countChange: countChange, front: 0,
+        back: growth > 0 ? bytes / 8 : 0)
     }
     let count = self.count
     let movesFront = growth <= frontRoom && (before < behind || growth > backRoom)
@@ -185,7 +194,8 @@ struct ListChunk {
 
   /// Like `splice`, but into a new block with additional room; discards this one.
   private func copied(
-    _ heap: Heap, at offset: Int, removing removed: Int, inserting inserted: Int, countChange: Int, front: Int = 0, back: Int = 0
+    _ heap: Heap, at offset: Int, removing removed: Int, inserting inserted: Int, countChange: Int, front: Int = 0,
+    back: Int = 0
   ) -> (chunk: ListChunk, gap: UnsafeMutableRawPointer) {
     let bytes = byteCount
     let newBytes = bytes - removed + inserted
@@ -200,7 +210,8 @@ struct ListChunk {
     return (new, new.block + (start + offset))
   }
 
-  /// Without the elements at these offsets (ascending), of these sizes; nil if none is left. In a new block of its size, in one pass.
+  /// Without the elements at these offsets (ascending), of these sizes; nil if none is left. In a new block of its
+  /// size, in one pass.
   func without(_ heap: Heap, _ removed: [(offset: Int, size: Int)]) -> ListChunk? {
     let pack = listpack
     defer { heap.discard(block, .sized) }

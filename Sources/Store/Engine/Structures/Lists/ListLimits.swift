@@ -9,7 +9,8 @@ struct ListLimits {
   let bytesMax: Int
   let countMax: Int
 
-  /// - Parameter size: elements of a chunk if positive (0 counts as 1; also bounded by 8 KB), else -1 … -5 for 4 … 64 KB.
+  /// - Parameter size: elements of a chunk if positive (0 counts as 1; also bounded by 8 KB), else -1 … -5 for 4 … 64
+  ///   KB.
   @inline(__always)
   init(size: Int) {
     if size >= 0 {
@@ -21,7 +22,8 @@ struct ListLimits {
     }
   }
 
-  /// A list up to this size is a single `ListpackBlock`. A push at its head moves the content, which costs nothing at this size.
+  /// A list up to this size is a single `ListpackBlock`. A push at its head moves the content, which costs nothing at
+  /// this size.
   static let flatBytesMax = 1024
 
   /// Redis's test whether a list of this size counts as small (new elements by the length of their text).

@@ -1,4 +1,5 @@
-/// A read-only view of a list. It only follows pointers in the list's blocks, so any thread can read the list of a snapshot.
+/// A read-only view of a list. It only follows pointers in the list's blocks, so any thread can read the list of a
+/// snapshot.
 package struct ListReader {
   let layout: ValueLayout
   let block: Block
@@ -47,7 +48,8 @@ package struct ListReader {
 
   // MARK: walks
 
-  /// The chunks' listpacks in order, from the one that holds `index` on, with the index of its first element, until `body` returns false.
+  /// The chunks' listpacks in order, from the one that holds `index` on, with the index of its first element, until
+  /// `body` returns false.
   @inline(__always)
   func forEachPack(from index: Int, _ body: (_ pack: Listpack, _ first: Int) -> Bool) {
     if isFlat { return _ = body(flat, 0) }
@@ -142,7 +144,9 @@ package struct ListReader {
       if first != total { wrong = wrong ?? "a chunk begins at \(first), not \(total)" }
       if !Listpack.isValid(pack.bytes) { wrong = wrong ?? "a chunk that is no listpack" }
       if pack.isEmpty { wrong = wrong ?? "an empty chunk" }
-      if !isFlat, !isSmall, pack.byteCount > limits.bytesMax, pack.count > 1 { wrong = wrong ?? "a chunk of \(pack.byteCount) bytes" }
+      if !isFlat, !isSmall, pack.byteCount > limits.bytesMax, pack.count > 1 {
+        wrong = wrong ?? "a chunk of \(pack.byteCount) bytes"
+      }
       total += pack.count
       return true
     }

@@ -15,13 +15,17 @@ extension ListValue {
     let root = self.root()
     root.count &+= 1
     if end == .right {
-      guard let chunk = root.tail.pushing(heap, value, at: .right, limits) else { return pushChunk(value, at: .right, root) }
+      guard let chunk = root.tail.pushing(heap, value, at: .right, limits) else {
+        return pushChunk(value, at: .right, root)
+      }
       root.tail = chunk
     } else if let head = root.head {
       guard let chunk = head.pushing(heap, value, at: .left, limits) else { return pushChunk(value, at: .left, root) }
       root.head = chunk
     } else {
-      guard let chunk = root.tail.pushing(heap, value, at: .left, limits) else { return pushChunk(value, at: .left, root) }
+      guard let chunk = root.tail.pushing(heap, value, at: .left, limits) else {
+        return pushChunk(value, at: .left, root)
+      }
       root.tail = chunk
     }
   }
@@ -55,7 +59,8 @@ extension ListValue {
     }
   }
 
-  /// Takes `count` elements from an end, in order from that end, and calls `body` with each before it goes. Some must be left.
+  /// Takes `count` elements from an end, in order from that end, and calls `body` with each before it goes. Some must
+  /// be left.
   @inline(__always)
   mutating func pop(_ count: Int, from end: ListEnd, _ body: (ListpackElement) -> Void) {
     if isFlat {
@@ -68,11 +73,13 @@ extension ListValue {
         }
         block =
           flat.splice(
-            heap, at: Listpack.headerBytes, removing: offset &- Listpack.headerBytes, inserting: 0, countChange: 0 &- count
+            heap, at: Listpack.headerBytes, removing: offset &- Listpack.headerBytes, inserting: 0,
+            countChange: 0 &- count
           ).block.block
       } else {
         let offset = Self.walkBack(pack, count, body)
-        block = flat.splice(heap, at: offset, removing: pack.end &- offset, inserting: 0, countChange: 0 &- count).block.block
+        block =
+          flat.splice(heap, at: offset, removing: pack.end &- offset, inserting: 0, countChange: 0 &- count).block.block
       }
       return
     }
@@ -122,8 +129,8 @@ extension ListValue {
     }
   }
 
-  /// Discards the chunk at an end, and puts the next one there. Of the only chunk, only the elements go: the list is empty then, and
-  /// about to be taken out.
+  /// Discards the chunk at an end, and puts the next one there. Of the only chunk, only the elements go: the list is
+  /// empty then, and about to be taken out.
   @inline(never)
   func dropChunk(at end: ListEnd, _ root: ListRoot) {
     guard let head = root.head else {

@@ -55,7 +55,8 @@ extension ListValue {
     let newBytes = chunk.byteCount - removed + value.elementBytes
     let newCount = chunk.count + change
     if newCount == 1 || (newBytes <= limits.bytesMax && newCount <= limits.countMax) {
-      let (edited, gap) = chunk.splice(heap, at: offset, removing: removed, inserting: value.elementBytes, countChange: change)
+      let (edited, gap) = chunk.splice(
+        heap, at: offset, removing: removed, inserting: value.elementBytes, countChange: change)
       value.write(to: gap)
       put([edited], at: place, root)
     } else {
@@ -75,22 +76,26 @@ extension ListValue {
     if index > 0 {
       pieces.append(.create(heap, copying: pack, from: Listpack.headerBytes, to: offset, count: index))
     }
-    var right = rightCount > 0 ? ListChunk.create(heap, copying: pack, from: behind, to: pack.end, count: rightCount) : nil
+    var right =
+      rightCount > 0 ? ListChunk.create(heap, copying: pack, from: behind, to: pack.end, count: rightCount) : nil
     func hasRoom(_ piece: ListChunk?) -> Bool {
       guard let piece else { return false }
       return piece.byteCount + value.elementBytes <= limits.bytesMax && piece.count < limits.countMax
     }
     if hasRoom(pieces.last), let left = pieces.popLast() {
-      let (filled, gap) = left.splice(heap, at: left.listpack.end, removing: 0, inserting: value.elementBytes, countChange: 1)
+      let (filled, gap) = left.splice(
+        heap, at: left.listpack.end, removing: 0, inserting: value.elementBytes, countChange: 1)
       value.write(to: gap)
       pieces.append(filled)
     } else if hasRoom(right), let piece = right {
-      let (filled, gap) = piece.splice(heap, at: Listpack.headerBytes, removing: 0, inserting: value.elementBytes, countChange: 1)
+      let (filled, gap) = piece.splice(
+        heap, at: Listpack.headerBytes, removing: 0, inserting: value.elementBytes, countChange: 1)
       value.write(to: gap)
       right = filled
     } else {
       let own = ListChunk.create(heap, capacity: ListChunk.emptyBytes + value.elementBytes, growing: .right)
-      let (filled, gap) = own.splice(heap, at: Listpack.headerBytes, removing: 0, inserting: value.elementBytes, countChange: 1)
+      let (filled, gap) = own.splice(
+        heap, at: Listpack.headerBytes, removing: 0, inserting: value.elementBytes, countChange: 1)
       value.write(to: gap)
       pieces.append(filled)
     }
@@ -105,7 +110,9 @@ extension ListValue {
     switch place {
     case .head:
       root.head = first
-      for piece in pieces.dropFirst().reversed() { root.withTree(heap) { $0.insert(ListItem(piece), at: $0.first ?? .empty) } }
+      for piece in pieces.dropFirst().reversed() {
+        root.withTree(heap) { $0.insert(ListItem(piece), at: $0.first ?? .empty) }
+      }
     case .tail:
       root.tail = last
       guard pieces.count > 1 else { return }
@@ -139,8 +146,8 @@ extension ListValue {
 
   // MARK: many elements
 
-  /// Removes up to `limit` elements that equal the bytes, the first or (`fromTail`) the last ones. Returns their number; the list may be
-  /// empty afterwards. Visits the chunks once.
+  /// Removes up to `limit` elements that equal the bytes, the first or (`fromTail`) the last ones. Returns their
+  /// number; the list may be empty afterwards. Visits the chunks once.
   mutating func removeEqual(_ bytes: UnsafeRawBufferPointer, limit: Int, fromTail: Bool) -> Int {
     let base = bytes.baseAddress ?? UnsafeRawPointer(block)
     let integer = bytes.count <= 20 ? Decimal.parse(base, bytes.count) : nil
@@ -191,12 +198,14 @@ extension ListValue {
     return found
   }
 
-  /// A thin chunk of the tree, beginning at `index`, joins the one before it: many thin ones would cost more than their elements.
+  /// A thin chunk of the tree, beginning at `index`, joins the one before it: many thin ones would cost more than their
+  /// elements.
   private func joinWithPrevious(_ index: Int, _ root: ListRoot) {
     guard let head = root.head else { return }
     let rank = index - head.count
     let view = root.view
-    guard rank > 0, let position = view.position(atRank: rank), let item = view.item(at: position), let before = view.previous(position),
+    guard rank > 0, let position = view.position(atRank: rank), let item = view.item(at: position),
+      let before = view.previous(position),
       let other = view.item(at: before)
     else { return }
     let (a, b) = (ListChunk(other.chunk), ListChunk(item.chunk))
@@ -215,8 +224,8 @@ extension ListValue {
     drop(behind - cut(behind, from: .right), from: .right)
   }
 
-  /// Cuts off the tree's chunks that are completely among the `count` elements at an end. Returns how many elements that removed; the
-  /// others are in the end's own chunk, or in part of a chunk.
+  /// Cuts off the tree's chunks that are completely among the `count` elements at an end. Returns how many elements
+  /// that removed; the others are in the end's own chunk, or in part of a chunk.
   private mutating func cut(_ count: Int, from end: ListEnd) -> Int {
     guard !isFlat, ListRoot(block).treeCount > Self.chunksCutMin, let head = ListRoot(block).head else { return 0 }
     let root = self.root()

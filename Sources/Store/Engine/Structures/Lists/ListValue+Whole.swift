@@ -18,8 +18,12 @@ package struct ListBuilder {
     let pack = Listpack(base)
     let limits: ListLimits = value.limits
     // Its first chunk is filled element by element, which decides whether the list counts as small.
-    let isLarge: Bool = !value.isFlat && (!ListRoot(value.block).isSmall || ListRoot(value.block).tail.byteCount > limits.bytesMax * 3 / 4)
-    guard isLarge, pack.byteCount > limits.bytesMax / 2, limits.isSmall(bytes: pack.byteCount, count: pack.count), pack.isShortest else {
+    let isLarge: Bool =
+      !value.isFlat
+      && (!ListRoot(value.block).isSmall || ListRoot(value.block).tail.byteCount > limits.bytesMax * 3 / 4)
+    guard isLarge, pack.byteCount > limits.bytesMax / 2, limits.isSmall(bytes: pack.byteCount, count: pack.count),
+      pack.isShortest
+    else {
       pack.forEach { element in element.withBytes { append($0) } }
       return true
     }

@@ -9,15 +9,16 @@ struct ListItem: TreeItem {
   }
 }
 
-/// The root block of a large list. The first and last chunk are outside the tree, so that pushes and pops at the ends do not touch it:
+/// The root block of a large list. The first and last chunk are outside the tree, so that pushes and pops at the ends
+/// do not touch it:
 ///
 /// ```
 /// 0 birth UInt32 │ 4 size UInt32 │ 8 elements Int │ 16 head Block? │ 24 tail Block
 /// 32 tree: root Block? │ 40 weight Int │ 48 chunks Int │ 56 flags UInt64, bit 0: Redis would call it a listpack
 /// ```
 ///
-/// With one chunk, that is the tail, and there is no head or tree. Otherwise there are a head and a tail, with the other chunks in the
-/// tree.
+/// With one chunk, that is the tail, and there is no head or tree. Otherwise there are a head and a tail, with the
+/// other chunks in the tree.
 struct ListRoot {
   static let bytes = 64
   let block: Block
@@ -74,8 +75,8 @@ struct ListRoot {
 
 /// A list that is being edited: the caller stores `layout` and `block` in the entry afterwards.
 ///
-/// Two layouts: `flat`, a `ListpackBlock` of up to 1 KB, and `tree`, a `ListRoot` over chunks. A list is never empty: removing the last
-/// element removes the key.
+/// Two layouts: `flat`, a `ListpackBlock` of up to 1 KB, and `tree`, a `ListRoot` over chunks. A list is never empty:
+/// removing the last element removes the key.
 struct ListValue {
   let heap: Heap
   let limits: ListLimits
@@ -117,12 +118,15 @@ struct ListValue {
 
   // MARK: small and large
 
-  /// Call this before adding elements of this size (as text): it changes the encoding when Redis would no longer use a listpack.
+  /// Call this before adding elements of this size (as text): it changes the encoding when Redis would no longer use a
+  /// listpack.
   @inline(__always)
   mutating func willGrow(bytes: Int, count added: Int) {
     if isFlat {
       let pack = flat.listpack
-      if !limits.isSmall(bytes: pack.byteCount &+ bytes, count: pack.storedCount &+ added) { becomeTree(isSmall: false) }
+      if !limits.isSmall(bytes: pack.byteCount &+ bytes, count: pack.storedCount &+ added) {
+        becomeTree(isSmall: false)
+      }
     } else if ListRoot(block).isSmall {
       checkSmall(adding: bytes, added)
     }
@@ -144,8 +148,8 @@ struct ListValue {
     layout = .tree
   }
 
-  /// Call this after removing elements: a list that has become small gets the layout and encoding of a small one. Redis calls it a listpack
-  /// again when all elements are in one node that is at most half full.
+  /// Call this after removing elements: a list that has become small gets the layout and encoding of a small one. Redis
+  /// calls it a listpack again when all elements are in one node that is at most half full.
   @inline(__always)
   mutating func didShrink() {
     if isFlat { return }
@@ -156,7 +160,8 @@ struct ListValue {
   @inline(never)
   private mutating func shrinkSlow() {
     let root = self.root()
-    if let head = root.head, head.byteCount + root.tail.byteCount <= limits.bytesMax / 4, root.count <= limits.countMax {
+    if let head = root.head, head.byteCount + root.tail.byteCount <= limits.bytesMax / 4, root.count <= limits.countMax
+    {
       root.tail = ListChunk.joining(heap, head, root.tail)
       root.head = nil
     }

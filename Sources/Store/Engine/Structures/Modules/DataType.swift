@@ -7,12 +7,12 @@ package protocol HeapValue: Sendable {
   static func free(_ root: ValueBlock, in heap: ValueHeap, from cursor: inout UInt64?, steps: Int) -> Int
 }
 
-/// A type of value that the engine does not know. With these functions, snapshots, rollback, expiry, eviction, COPY, DUMP, files,
-/// replication, the mirror and the console work for it.
+/// A type of value that the engine does not know. With these functions, snapshots, rollback, expiry, eviction, COPY,
+/// DUMP, files, replication, the mirror and the console work for it.
 ///
-/// A value is a tree of blocks from a `ValueHeap`, with one root. Blocks refer only to blocks of the same value, and contain no Swift
-/// references. A command copies a shared block before it changes it (`ValueHeap.editable`), so the functions that only read are called on
-/// any thread, while a snapshot holds the value.
+/// A value is a tree of blocks from a `ValueHeap`, with one root. Blocks refer only to blocks of the same value, and
+/// contain no Swift references. A command copies a shared block before it changes it (`ValueHeap.editable`), so the
+/// functions that only read are called on any thread, while a snapshot holds the value.
 package protocol DataType: HeapValue {
   /// The reply of TYPE, and the name in files: nine of the characters `A-Z a-z 0-9 - _`.
   static var name: StaticString { get }
@@ -28,7 +28,8 @@ package protocol DataType: HeapValue {
   /// The value as files have it. Digests are made of these, too, so equal values must give equal items.
   static func items(_ root: ValueBlock) -> any IteratorProtocol<ValueItem>
   static func loader(in heap: ValueHeap) -> any ValueLoader
-  /// The commands that create the value at a key that does not exist, each without the key, which follows the command's name.
+  /// The commands that create the value at a key that does not exist, each without the key, which follows the command's
+  /// name.
   static func commands(_ root: ValueBlock, _ body: (_ name: StaticString, _ arguments: [[UInt8]]) -> Void)
 }
 

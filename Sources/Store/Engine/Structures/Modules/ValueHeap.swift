@@ -50,7 +50,9 @@ package struct ValueHeap {
   }
 
   /// The size of a block, with its header.
-  @inlinable package static func byteCount(_ block: ValueBlock) -> Int { Int(block.load(fromByteOffset: 4, as: UInt32.self)) &<< 3 }
+  @inlinable package static func byteCount(_ block: ValueBlock) -> Int {
+    Int(block.load(fromByteOffset: 4, as: UInt32.self)) &<< 3
+  }
 
   /// A new block with the same bytes.
   package func copy(_ block: ValueBlock) -> ValueBlock {
@@ -60,10 +62,12 @@ package struct ValueHeap {
     return copy
   }
 
-  /// The block itself, or a copy that replaces it if a snapshot can reach it. The caller stores the result where it had the block, so it
-  /// makes the root editable first.
+  /// The block itself, or a copy that replaces it if a snapshot can reach it. The caller stores the result where it had
+  /// the block, so it makes the root editable first.
   @inlinable
-  package func editable(_ block: ValueBlock) -> ValueBlock { block.load(as: UInt32.self) &- birthBase > frozen ? block : replaced(block) }
+  package func editable(_ block: ValueBlock) -> ValueBlock {
+    block.load(as: UInt32.self) &- birthBase > frozen ? block : replaced(block)
+  }
 
   @usableFromInline
   func replaced(_ block: ValueBlock) -> ValueBlock {

@@ -1,5 +1,5 @@
-/// A read view of a sorted array of integers, in exactly the bytes that Redis keeps and dumps: the width of an element in bytes (UInt32:
-/// 2, 4 or 8), their number (UInt32), then the elements in order, little endian.
+/// A read view of a sorted array of integers, in exactly the bytes that Redis keeps and dumps: the width of an element
+/// in bytes (UInt32: 2, 4 or 8), their number (UInt32), then the elements in order, little endian.
 package struct Intset {
   package static let headerBytes = 8
   package let start: UnsafeRawPointer
@@ -48,17 +48,21 @@ package struct Intset {
     return value >= Int64(Int32.min) && value <= Int64(Int32.max) ? 4 : 8
   }
 
-  /// Whether bytes from outside are an intset; with `deep` also whether it is in order without duplicates. O(n) when deep.
+  /// Whether bytes from outside are an intset; with `deep` also whether it is in order without duplicates. O(n) when
+  /// deep.
   package static func isValid(_ bytes: UnsafeRawBufferPointer, deep: Bool = true) -> Bool {
     guard let base = bytes.baseAddress, bytes.count >= headerBytes else { return false }
     let set = Intset(base)
-    guard set.width == 2 || set.width == 4 || set.width == 8, set.count > 0, set.byteCount == bytes.count else { return false }
+    guard set.width == 2 || set.width == 4 || set.width == 8, set.count > 0, set.byteCount == bytes.count else {
+      return false
+    }
     guard deep, set.count > 1 else { return true }
     return (1..<set.count).allSatisfy { set.value(at: $0 - 1) < set.value(at: $0) }
   }
 }
 
-/// An intset in a block of the `sized` kind, after its header of 8 bytes. Editing functions return the block to use afterwards.
+/// An intset in a block of the `sized` kind, after its header of 8 bytes. Editing functions return the block to use
+/// afterwards.
 package struct IntsetBlock {
   static let headerBytes = 8
   let block: Block

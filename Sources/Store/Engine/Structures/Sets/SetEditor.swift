@@ -1,7 +1,7 @@
 /// A set that is being changed, with its current layout and block. The caller stores both in the entry afterwards.
 ///
-/// Which form a set has follows Redis 7.2: integers alone are an intset, few members a listpack, everything else a table; none goes back
-/// to a smaller form.
+/// Which form a set has follows Redis 7.2: integers alone are an intset, few members a listpack, everything else a
+/// table; none goes back to a smaller form.
 struct SetEditor {
   /// The limits for sets, as an editor is created for each command.
   private struct Limits {
@@ -32,7 +32,9 @@ struct SetEditor {
 
   /// A new one, in the form that suits its first member when about `count` are to come.
   init(_ heap: Heap, _ hash: ByteHash, _ limits: EncodingLimits, count: Int, first: UnsafeRawBufferPointer) {
-    self.init(heap, hash, limits, count: count, areIntegers: first.baseAddress.flatMap { Decimal.parse($0, first.count) } != nil)
+    self.init(
+      heap, hash, limits, count: count, areIntegers: first.baseAddress.flatMap { Decimal.parse($0, first.count) } != nil
+    )
   }
 
   init(_ heap: Heap, _ hash: ByteHash, _ limits: EncodingLimits, count: Int, areIntegers: Bool) {
@@ -101,7 +103,9 @@ struct SetEditor {
     guard pack.listpack.find(base, member.count) == nil else { return false }
     if member.count > limits.setValueBytes { layout = .flatLarge }
     guard pack.listpack.count < limits.setEntries, pack.hasRoom(member.count &+ 32),
-      layout == .flat || ListpackBlock.suitsLongElements(count: pack.listpack.count + 1, bytes: pack.listpack.byteCount + member.count)
+      layout == .flat
+        || ListpackBlock.suitsLongElements(
+          count: pack.listpack.count + 1, bytes: pack.listpack.byteCount + member.count)
     else {
       makeTable()
       return addToTable(base, member.count)
@@ -157,7 +161,9 @@ struct SetEditor {
       removeFromTable(position, hash)
       return true
     case .integers:
-      guard let value = Decimal.parse(base, member.count), let new = IntsetBlock(block).removing(heap, value) else { return false }
+      guard let value = Decimal.parse(base, member.count), let new = IntsetBlock(block).removing(heap, value) else {
+        return false
+      }
       block = new.block
       return true
     default:

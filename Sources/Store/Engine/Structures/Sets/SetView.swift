@@ -1,5 +1,5 @@
-/// A read-only view of a set: an intset, a listpack of members, or a `FieldTable` of entries without values. It reads only blocks that
-/// belong to the set, so a frozen one may be read on any thread.
+/// A read-only view of a set: an intset, a listpack of members, or a `FieldTable` of entries without values. It reads
+/// only blocks that belong to the set, so a frozen one may be read on any thread.
 package struct SetView {
   let layout: ValueLayout
   let block: Block
@@ -95,7 +95,9 @@ package struct SetView {
   }
 
   /// Calls `body` with `count` different members, all of them if there are not more. Every choice is equally likely.
-  func forEachDistinctRandom(_ count: Int, using random: inout some RandomNumberGenerator, _ body: (ListpackElement) -> Void) {
+  func forEachDistinctRandom(
+    _ count: Int, using random: inout some RandomNumberGenerator, _ body: (ListpackElement) -> Void
+  ) {
     let total = self.count
     if layout == .tree, count < total / 3 {
       // To choose few of many members, draw until they differ. The memory is proportional to the result.

@@ -1,6 +1,6 @@
-/// Cuts a tree in two in O(log n). The part that is cut off consists of at most one tree per level, made of whole subtrees, to be
-/// dismantled in steps. The nodes along the cut may be thin afterwards, with as little as one child; later removals merge them with their
-/// neighbours.
+/// Cuts a tree in two in O(log n). The part that is cut off consists of at most one tree per level, made of whole
+/// subtrees, to be dismantled in steps. The nodes along the cut may be thin afterwards, with as little as one child;
+/// later removals merge them with their neighbours.
 extension CountedTree {
   /// Takes out everything before the item at `position`. `body` gets each tree that was cut off.
   mutating func cutFront(before position: TreePosition, _ body: (Self) -> Void) {

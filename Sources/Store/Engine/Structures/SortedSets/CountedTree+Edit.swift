@@ -93,12 +93,15 @@ extension CountedTree {
   }
 
   /// `isLast` and `isFirst`: whether the node is at that end of the tree.
-  private func insert(_ item: Item, _ path: UInt64, _ slot: UnsafeMutableRawPointer, isLast: Bool, isFirst: Bool) -> Split? {
+  private func insert(_ item: Item, _ path: UInt64, _ slot: UnsafeMutableRawPointer, isLast: Bool, isFirst: Bool)
+    -> Split?
+  {
     let node = writable(slot)
     if node.isLeaf { return insert(item, Int(path & 0x7f), into: node, slot, isLast: isLast, isFirst: isFirst) }
     let level = node.level
     let index = TreePosition.index(path, level)
-    let split = insert(item, path, node.slot(index), isLast: isLast && index == node.count &- 1, isFirst: isFirst && index == 0)
+    let split = insert(
+      item, path, node.slot(index), isLast: isLast && index == node.count &- 1, isFirst: isFirst && index == 0)
     node.setWeight(index, node.weight(index) &+ item.weight &- (split?.weight ?? 0))
     if TreePosition.isFirst(path, below: level) { node.setFirst(index, item) }
     guard let split else { return nil }
@@ -233,7 +236,8 @@ extension CountedTree {
     node.count &-= 1
   }
 
-  /// Joins a thin child with a neighbour, where both together leave a quarter free (so that the next insertion does not split them).
+  /// Joins a thin child with a neighbour, where both together leave a quarter free (so that the next insertion does not
+  /// split them).
   @inline(never)
   private func mergeChild(of node: Node, _ index: Int, _ most: Int) {
     let left = index &+ 1 < node.count ? index : index &- 1
@@ -243,7 +247,9 @@ extension CountedTree {
     guard node.child(left).count &+ added <= most &* 3 / 4 else { return }
     var target = writable(node.slot(left))
     let count = target.count
-    if target.isLeaf, target.capacity < count &+ added { target = resized(target, node.slot(left), room: count &+ added) }
+    if target.isLeaf, target.capacity < count &+ added {
+      target = resized(target, node.slot(left), room: count &+ added)
+    }
     target.forEachArray { target.copy($0, $1, at: count, from: source, 0, added) }
     target.count = count &+ added
     node.setWeight(left, node.weight(left) &+ node.weight(left &+ 1))

@@ -80,7 +80,8 @@ struct CountedTreeView<Item: TreeItem> {
   private func previousLeaf(_ path: UInt64, rank: Int) -> TreePosition? {
     guard let (node, above) = turn(path, { index, _ in index > 0 }) else { return nil }
     let index = TreePosition.index(path, node.level) &- 1
-    var position = edge(of: node.child(index), path: above | TreePosition.with(index, at: node.level), rank: 0, atEnd: true)
+    var position = edge(
+      of: node.child(index), path: above | TreePosition.with(index, at: node.level), rank: 0, atEnd: true)
     position.rank = rank &- (item(at: position)?.weight ?? 0)
     return position
   }
@@ -108,7 +109,8 @@ struct CountedTreeView<Item: TreeItem> {
       path |= TreePosition.with(index, at: node.level)
       node = node.child(index)
     }
-    return TreePosition(path: path | UInt64(truncatingIfNeeded: atEnd ? node.count &- 1 : 0), leaf: node.block, rank: rank)
+    return TreePosition(
+      path: path | UInt64(truncatingIfNeeded: atEnd ? node.count &- 1 : 0), leaf: node.block, rank: rank)
   }
 
   // MARK: search
@@ -146,8 +148,8 @@ struct CountedTreeView<Item: TreeItem> {
     return (item, rank &- position.rank)
   }
 
-  /// The place of the first item that is not less. `isLess` tells whether an item precedes the key, and must be true for a prefix of the
-  /// items. Use it for insertions and for functions that take places.
+  /// The place of the first item that is not less. `isLess` tells whether an item precedes the key, and must be true
+  /// for a prefix of the items. Use it for insertions and for functions that take places.
   @inline(__always)
   func lowerBound(_ isLess: (Item) -> Bool) -> TreePosition {
     guard var node = rootNode else { return .empty }

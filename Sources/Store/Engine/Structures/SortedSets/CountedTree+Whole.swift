@@ -1,7 +1,8 @@
 /// Operations on whole trees: dismantling, copying and checking invariants.
 extension CountedTree {
-  /// Releases a tree in steps of one leaf. Start with `path` 0; nil means that the tree is gone. Calls `body` with the items, to release
-  /// the memory that they point to. Writes nothing, so that it also works on a tree that a snapshot holds.
+  /// Releases a tree in steps of one leaf. Start with `path` 0; nil means that the tree is gone. Calls `body` with the
+  /// items, to release the memory that they point to. Writes nothing, so that it also works on a tree that a snapshot
+  /// holds.
   static func dismantle(_ root: Block, from path: inout UInt64?, heap: Heap, _ body: (Item) -> Void) {
     guard let at = path else { return }
     // The lowest level on which the path can continue; everything below it has been visited.
@@ -59,7 +60,9 @@ extension CountedTree {
       for i in 0..<node.count {
         let child = node.child(i)
         if child.level != node.level - 1 { return (0, "a child of level \(child.level) below level \(node.level)") }
-        let same = withUnsafeBytes(of: node.first(i)) { a in withUnsafeBytes(of: child.firstItem) { b in a.elementsEqual(b) } }
+        let same = withUnsafeBytes(of: node.first(i)) { a in
+          withUnsafeBytes(of: child.firstItem) { b in a.elementsEqual(b) }
+        }
         if !same { return (0, "child \(i)'s first item differs from the one in its parent") }
         let (weight, violation) = check(child, isRoot: false)
         if let violation { return (0, violation) }

@@ -1,5 +1,5 @@
-/// An item of a `CountedTree`: plain bits (the owner manages the memory that they point to) and the number of ranks that it covers: 1 in a
-/// sorted set, the number of elements of a chunk in a list.
+/// An item of a `CountedTree`: plain bits (the owner manages the memory that they point to) and the number of ranks
+/// that it covers: 1 in a sorted set, the number of elements of a chunk in a list.
 protocol TreeItem: BitwiseCopyable, SendableMetatype {
   var weight: Int { get }
 }
@@ -12,11 +12,12 @@ protocol TreeItem: BitwiseCopyable, SendableMetatype {
 /// inner  16 children 32 × Block │ 272 weights 32 × Int │ 528 first items of the children 32 × Item
 /// ```
 ///
-/// A parent stores the first item of each child, and always the current one, so that the memory that it points to can be read. A leaf that
-/// fills up at an end of the tree stays full, so ascending and descending insertions waste no room.
+/// A parent stores the first item of each child, and always the current one, so that the memory that it points to can
+/// be read. A leaf that fills up at an end of the tree stays full, so ascending and descending insertions waste no
+/// room.
 ///
-/// A value of four words. The owner keeps `root`, `weight` and `count` in its own block, and copies that block before it stores changes if
-/// a snapshot may hold it.
+/// A value of four words. The owner keeps `root`, `weight` and `count` in its own block, and copies that block before
+/// it stores changes if a snapshot may hold it.
 struct CountedTree<Item: TreeItem> {
   static var leafItemsMax: Int { 64 }
   static var childrenMax: Int { 32 }
@@ -40,8 +41,8 @@ struct CountedTree<Item: TreeItem> {
   @inline(__always) var view: CountedTreeView<Item> { CountedTreeView(root: root, weight: weight) }
 }
 
-/// A place in a tree: that of an item, or the end. Where two leaves meet, the place after the last item of one is that of the first item of
-/// the other. Valid until the tree changes.
+/// A place in a tree: that of an item, or the end. Where two leaves meet, the place after the last item of one is that
+/// of the first item of the other. Valid until the tree changes.
 struct TreePosition {
   /// The child's index of every level: 7 bits for the leaf, 6 for each level above.
   var path: UInt64
@@ -60,13 +61,19 @@ struct TreePosition {
   static var empty: TreePosition { TreePosition(path: 0, leaf: nil, rank: 0) }
 
   @inline(__always) var indexInLeaf: Int { Int(path & 0x7f) }
-  @inline(__always) static func shift(_ level: Int) -> UInt64 { level == 0 ? 0 : UInt64(truncatingIfNeeded: 1 &+ 6 &* level) }
+  @inline(__always) static func shift(_ level: Int) -> UInt64 {
+    level == 0 ? 0 : UInt64(truncatingIfNeeded: 1 &+ 6 &* level)
+  }
   @inline(__always) static func index(_ path: UInt64, _ level: Int) -> Int {
     level == 0 ? Int(path & 0x7f) : Int((path &>> shift(level)) & 0x3f)
   }
-  @inline(__always) static func with(_ index: Int, at level: Int) -> UInt64 { UInt64(truncatingIfNeeded: index) &<< shift(level) }
+  @inline(__always) static func with(_ index: Int, at level: Int) -> UInt64 {
+    UInt64(truncatingIfNeeded: index) &<< shift(level)
+  }
   /// Whether the path is at index 0 on all levels below `level`: the place is the first of that child.
-  @inline(__always) static func isFirst(_ path: UInt64, below level: Int) -> Bool { path & ((1 &<< shift(level)) &- 1) == 0 }
+  @inline(__always) static func isFirst(_ path: UInt64, below level: Int) -> Bool {
+    path & ((1 &<< shift(level)) &- 1) == 0
+  }
 }
 
 /// One node's block. Indexes are below `count` unless said otherwise.
@@ -91,9 +98,13 @@ struct TreeNode<Item: TreeItem> {
   // MARK: leaves
 
   /// How many items the leaf has room for.
-  @inline(__always) var capacity: Int { min(CountedTree<Item>.leafItemsMax, (Heap.sizedBytes(block) &- 16) / Self.stride) }
+  @inline(__always) var capacity: Int {
+    min(CountedTree<Item>.leafItemsMax, (Heap.sizedBytes(block) &- 16) / Self.stride)
+  }
 
-  @inline(__always) func item(_ index: Int) -> Item { block.load(fromByteOffset: 16 &+ index &* Self.stride, as: Item.self) }
+  @inline(__always) func item(_ index: Int) -> Item {
+    block.load(fromByteOffset: 16 &+ index &* Self.stride, as: Item.self)
+  }
   @inline(__always) func setItem(_ index: Int, _ item: Item) {
     block.storeBytes(of: item, toByteOffset: 16 &+ index &* Self.stride, as: Item.self)
   }
@@ -103,7 +114,9 @@ struct TreeNode<Item: TreeItem> {
   /// The place of the pointer to a child.
   @inline(__always) func slot(_ index: Int) -> UnsafeMutableRawPointer { block + (Self.childrenOffset &+ index &* 8) }
   @inline(__always) func child(_ index: Int) -> TreeNode { TreeNode(slot(index).load(as: Block.self)) }
-  @inline(__always) func weight(_ index: Int) -> Int { block.load(fromByteOffset: Self.weightsOffset &+ index &* 8, as: Int.self) }
+  @inline(__always) func weight(_ index: Int) -> Int {
+    block.load(fromByteOffset: Self.weightsOffset &+ index &* 8, as: Int.self)
+  }
   @inline(__always) func setWeight(_ index: Int, _ weight: Int) {
     block.storeBytes(of: weight, toByteOffset: Self.weightsOffset &+ index &* 8, as: Int.self)
   }
@@ -140,7 +153,8 @@ struct TreeNode<Item: TreeItem> {
   /// Copies `length` elements of one array from another node.
   @inline(__always)
   func copy(_ offset: Int, _ stride: Int, at index: Int, from other: TreeNode, _ start: Int, _ length: Int) {
-    (block + (offset &+ index &* stride)).copyMemory(from: other.block + (offset &+ start &* stride), byteCount: length &* stride)
+    (block + (offset &+ index &* stride)).copyMemory(
+      from: other.block + (offset &+ start &* stride), byteCount: length &* stride)
   }
 
   /// `body` gets the offset and the stride of every array that the node has.

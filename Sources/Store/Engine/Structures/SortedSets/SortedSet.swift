@@ -1,7 +1,7 @@
 internal import CTern
 
-/// A member of a large sorted set in its tree: the score, and the entry in the field table, which has the member and the score again.
-/// Ordered by score, then by the member's bytes.
+/// A member of a large sorted set in its tree: the score, and the entry in the field table, which has the member and
+/// the score again. Ordered by score, then by the member's bytes.
 struct ScoredItem: TreeItem {
   let score: Double
   let entry: Block
@@ -39,11 +39,13 @@ enum ScoreText {
   @inline(__always)
   static func with<R>(_ score: Double, _ body: (UnsafeRawBufferPointer) -> R) -> R { DoubleText.with(score, body) }
 
-  /// `body` gets the score as a listpack keeps it. As in Redis, whole numbers up to 2^62 are integers there, and `-0` is 0 in the small
-  /// form.
+  /// `body` gets the score as a listpack keeps it. As in Redis, whole numbers up to 2^62 are integers there, and `-0`
+  /// is 0 in the small form.
   @inline(__always)
   static func withValue<R>(_ score: Double, in layout: ValueLayout, _ body: (ListpackValue) -> R) -> R {
-    if let integer = Int64(exactly: score), integer.magnitude <= 1 << 62, integer != 0 || layout == .flat || score.sign == .plus {
+    if let integer = Int64(exactly: score), integer.magnitude <= 1 << 62,
+      integer != 0 || layout == .flat || score.sign == .plus
+    {
       return body(ListpackValue(integer))
     }
     return with(score) { body(ListpackValue($0)) }
@@ -58,14 +60,15 @@ enum ScoreText {
     }
   }
 
-  /// Parses all bytes as a number, including `inf` and `-inf`, as ZADD reads scores. Returns nil for other text, and for NaN.
+  /// Parses all bytes as a number, including `inf` and `-inf`, as ZADD reads scores. Returns nil for other text, and
+  /// for NaN.
   @inline(__always)
   static func parse(_ text: UnsafeRawBufferPointer) -> Double? {
     parseShort(text) ?? parseSlowly(text)
   }
 
-  /// Parses digits and a point if they are few enough that the digits and the power of ten are exact in a double: then one division rounds
-  /// like strtod (Clinger, 1990). Returns nil for text that needs strtod.
+  /// Parses digits and a point if they are few enough that the digits and the power of ten are exact in a double: then
+  /// one division rounds like strtod (Clinger, 1990). Returns nil for text that needs strtod.
   @inline(__always)
   private static func parseShort(_ text: UnsafeRawBufferPointer) -> Double? {
     guard text.count <= 18, text.count > 0 else { return nil }
@@ -104,8 +107,8 @@ enum ScoreText {
     }
   }
 
-  /// Parses a bound of a range like strtod: blanks may precede the number, an empty text is 0, and a NUL ends it. Returns nil if it is not
-  /// a number.
+  /// Parses a bound of a range like strtod: blanks may precede the number, an empty text is 0, and a NUL ends it.
+  /// Returns nil if it is not a number.
   static func parseBorder(_ text: UnsafeRawBufferPointer) -> Double? {
     if let value = parseShort(text) { return value }
     guard text.count < 5120 else { return nil }
@@ -173,7 +176,8 @@ struct LexRange {
     case (.highest, _), (_, .lowest): return true
     case (.lowest, _), (_, .highest): return false
     case (.inclusive(let a), .inclusive(let b)): return compareBytes(a, b) > 0
-    case (.inclusive(let a), .exclusive(let b)), (.exclusive(let a), .inclusive(let b)), (.exclusive(let a), .exclusive(let b)):
+    case (.inclusive(let a), .exclusive(let b)), (.exclusive(let a), .inclusive(let b)),
+      (.exclusive(let a), .exclusive(let b)):
       return compareBytes(a, b) >= 0
     }
   }

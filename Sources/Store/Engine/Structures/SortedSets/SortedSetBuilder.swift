@@ -1,5 +1,5 @@
-/// Builds a sorted set outside the keyspace. Members arrive in any order; a duplicate replaces the earlier one or is combined with it. They
-/// are kept in an array, or in a table if there are many, until the final layout is known.
+/// Builds a sorted set outside the keyspace. Members arrive in any order; a duplicate replaces the earlier one or is
+/// combined with it. They are kept in an array, or in a table if there are many, until the final layout is known.
 package struct SortedSetBuilder {
   private let heap: Heap
   private let hash: ByteHash
@@ -35,8 +35,8 @@ package struct SortedSetBuilder {
     join(member, score) { _, new in new }
   }
 
-  /// Adds a member of a stored set, and returns false for a duplicate. A large set is put in order on the way, so that `finish` takes no
-  /// time. Do not combine this with `append` or `join`.
+  /// Adds a member of a stored set, and returns false for a duplicate. A large set is put in order on the way, so that
+  /// `finish` takes no time. Do not combine this with `append` or `join`.
   package mutating func load(_ member: UnsafeRawBufferPointer, _ score: Double) -> Bool {
     guard let large else { return append(member, score) }
     let key: KeyView = large.key(member)
@@ -57,7 +57,8 @@ package struct SortedSetBuilder {
         return false
       }
       if small.count < min(limits.sortedSetEntries, 256),
-        longest <= limits.sortedSetValueBytes || ListpackBlock.suitsLongElements(count: small.count + 1, bytes: bytes.count + member.count)
+        longest <= limits.sortedSetValueBytes
+          || ListpackBlock.suitsLongElements(count: small.count + 1, bytes: bytes.count + member.count)
       {
         small.append(Small(score: score, start: bytes.count, count: member.count, hash: hash))
         bytes.append(contentsOf: member)
@@ -115,7 +116,8 @@ package struct SortedSetBuilder {
     return items
   }
 
-  /// Returns the set in the layout that Redis's limits require; nil if it is empty. The builder cannot be used afterwards.
+  /// Returns the set in the layout that Redis's limits require; nil if it is empty. The builder cannot be used
+  /// afterwards.
   package mutating func finish() -> CollectionValue? {
     let count = self.count
     guard count > 0 else {
@@ -128,11 +130,16 @@ package struct SortedSetBuilder {
     }
     // The size comes first, so that the block need not grow with each member.
     var size: Int = 0
-    forEach { member, score in size += ListpackValue(member).elementBytes + ScoreText.withValue(score, in: layout) { $0.elementBytes } }
+    forEach { member, score in
+      size += ListpackValue(member).elementBytes + ScoreText.withValue(score, in: layout) { $0.elementBytes }
+    }
     let empty: ListpackBlock = .create(heap, capacity: size)
-    let (flat, start) = empty.splice(heap, at: Listpack.headerBytes, removing: 0, inserting: size, countChange: 2 * count)
+    let (flat, start) = empty.splice(
+      heap, at: Listpack.headerBytes, removing: 0, inserting: size, countChange: 2 * count)
     var gap: UnsafeMutableRawPointer = start
-    forEach { member, score in gap = ScoreText.withValue(score, in: layout) { $0.write(to: ListpackValue(member).write(to: gap)) } }
+    forEach { member, score in
+      gap = ScoreText.withValue(score, in: layout) { $0.write(to: ListpackValue(member).write(to: gap)) }
+    }
     discard()
     return CollectionValue(.sortedSet, layout, flat.block)
   }
@@ -160,8 +167,8 @@ package struct SortedSetBuilder {
     bytes = []
   }
 
-  /// Adds the pairs of an external listpack, which must be valid. Returns false if they do not form a sorted set: an odd number of
-  /// elements, a score that is not a number, descending scores, or a duplicate member.
+  /// Adds the pairs of an external listpack, which must be valid. Returns false if they do not form a sorted set: an
+  /// odd number of elements, a score that is not a number, descending scores, or a duplicate member.
   package mutating func append(listpack: Listpack) -> Bool {
     var previous = -Double.infinity
     var offset = Listpack.headerBytes

@@ -1,5 +1,5 @@
-/// A sorted set that is being changed: its layout and block, and the settings for new ones. The caller stores `layout` and `block` in the
-/// key's entry afterwards.
+/// A sorted set that is being changed: its layout and block, and the settings for new ones. The caller stores `layout`
+/// and `block` in the key's entry afterwards.
 struct SortedSetEditor {
   let heap: Heap
   let hash: ByteHash
@@ -35,15 +35,19 @@ struct SortedSetEditor {
 
   // MARK: one member
 
-  /// Calls `change` with the member's present score (nil: not in the set); it returns the new one, or nil to leave it. Returns the present
-  /// score, and whether anything changed.
+  /// Calls `change` with the member's present score (nil: not in the set); it returns the new one, or nil to leave it.
+  /// Returns the present score, and whether anything changed.
   @inline(__always)
-  mutating func update(_ member: UnsafeRawBufferPointer, _ change: (Double?) -> Double?) -> (old: Double?, hasChanged: Bool) {
+  mutating func update(_ member: UnsafeRawBufferPointer, _ change: (Double?) -> Double?) -> (
+    old: Double?, hasChanged: Bool
+  ) {
     layout == .tree ? updateLarge(member, change) : updateFlat(member, change)
   }
 
   @inline(__always)
-  private mutating func updateLarge(_ member: UnsafeRawBufferPointer, _ change: (Double?) -> Double?) -> (old: Double?, hasChanged: Bool) {
+  private mutating func updateLarge(_ member: UnsafeRawBufferPointer, _ change: (Double?) -> Double?) -> (
+    old: Double?, hasChanged: Bool
+  ) {
     let set = LargeSortedSet(block)
     let key = set.key(member)
     guard let position = set.table.locate(key.hash, key.bytes, key.count) else {
@@ -81,7 +85,9 @@ struct SortedSetEditor {
     let item = ScoredItem(score: score, entry: entry.block)
     let before = tree.previous(place).flatMap(tree.item(at:))
     let behind = tree.next(place).flatMap(tree.item(at:))
-    if before.map({ $0.isLess(than: score, key.buffer) }) ?? true, behind.map({ !$0.isLess(than: score, key.buffer) }) ?? true {
+    if before.map({ $0.isLess(than: score, key.buffer) }) ?? true,
+      behind.map({ !$0.isLess(than: score, key.buffer) }) ?? true
+    {
       tree.replace(at: place, with: item)
     } else {
       tree.remove(at: place)
@@ -91,7 +97,9 @@ struct SortedSetEditor {
   }
 
   @inline(__always)
-  private mutating func updateFlat(_ member: UnsafeRawBufferPointer, _ change: (Double?) -> Double?) -> (old: Double?, hasChanged: Bool) {
+  private mutating func updateFlat(_ member: UnsafeRawBufferPointer, _ change: (Double?) -> Double?) -> (
+    old: Double?, hasChanged: Bool
+  ) {
     let set = FlatSortedSet(block)
     guard let offset = set.find(member) else {
       guard let score = change(nil) else { return (nil, false) }
@@ -117,7 +125,9 @@ struct SortedSetEditor {
 
   private mutating func insertFlat(_ member: UnsafeRawBufferPointer, _ score: Double) {
     let offset = FlatSortedSet(block).place(score, member)
-    block = ScoreText.withValue(score, in: layout) { ListpackBlock(block).inserting(heap, at: offset, ListpackValue(member), $0).block }
+    block = ScoreText.withValue(score, in: layout) {
+      ListpackBlock(block).inserting(heap, at: offset, ListpackValue(member), $0).block
+    }
   }
 
   private mutating func convertToLarge() {

@@ -8,7 +8,9 @@ struct FlatSortedSet {
 
   /// The offset of a member.
   @inline(__always)
-  func find(_ member: UnsafeRawBufferPointer) -> Int? { pack.find(member.baseAddress ?? emptyBytes, member.count, skip: 1) }
+  func find(_ member: UnsafeRawBufferPointer) -> Int? {
+    pack.find(member.baseAddress ?? emptyBytes, member.count, skip: 1)
+  }
 
   /// The score of the member at `offset`.
   @inline(__always) func score(at offset: Int) -> Double { ScoreText.score(pack.element(at: pack.behind(offset))) }
@@ -31,7 +33,9 @@ struct FlatSortedSet {
   /// The place for a member with this score.
   func place(_ score: Double, _ member: UnsafeRawBufferPointer) -> Int {
     // Scores are often times, so a new member is often the last. In a short set, looking there first would not pay.
-    if pack.byteCount > 512, let last = pack.last.flatMap(pack.previous), place(score, member, from: last) == pack.end { return pack.end }
+    if pack.byteCount > 512, let last = pack.last.flatMap(pack.previous), place(score, member, from: last) == pack.end {
+      return pack.end
+    }
     return place(score, member, from: Listpack.headerBytes)
   }
 
@@ -107,7 +111,8 @@ struct FlatSortedSet {
   // MARK: walks
 
   @inline(__always)
-  func forEach(_ ranks: Range<Int>, reversed: Bool, withScores: Bool, _ body: (UnsafeRawBufferPointer, Double) -> Void) {
+  func forEach(_ ranks: Range<Int>, reversed: Bool, withScores: Bool, _ body: (UnsafeRawBufferPointer, Double) -> Void)
+  {
     guard var offset = pack.seek((reversed ? ranks.upperBound &- 1 : ranks.lowerBound) &* 2) else { return }
     var left = ranks.count
     while true {

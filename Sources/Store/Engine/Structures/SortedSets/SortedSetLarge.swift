@@ -1,5 +1,6 @@
-/// A large sorted set: a field table from members to scores, and a tree of (score, the member's entry) for order and rank. The tree's
-/// root is the first extra word of the field table's root block; there are as many items in it as entries in the table.
+/// A large sorted set: a field table from members to scores, and a tree of (score, the member's entry) for order and
+/// rank. The tree's root is the first extra word of the field table's root block; there are as many items in it as
+/// entries in the table.
 struct LargeSortedSet {
   let fields: FieldTable
 
@@ -23,7 +24,9 @@ struct LargeSortedSet {
     return CountedTree(heap: heap, root: treeRoot, weight: count, count: count)
   }
 
-  @inline(__always) static func score(_ entry: Entry) -> Double { Double(bitPattern: UInt64(bitPattern: entry.integer)) }
+  @inline(__always) static func score(_ entry: Entry) -> Double {
+    Double(bitPattern: UInt64(bitPattern: entry.integer))
+  }
   @inline(__always) static func setScore(_ entry: Entry, _ score: Double) {
     entry.setInteger(Int64(bitPattern: score.bitPattern))
   }
@@ -86,14 +89,17 @@ struct LargeSortedSet {
 
   // MARK: whole sets
 
-  static func create(_ heap: Heap, _ hash: ByteHash) -> LargeSortedSet { LargeSortedSet(FieldTable.create(heap, hash).root) }
+  static func create(_ heap: Heap, _ hash: ByteHash) -> LargeSortedSet {
+    LargeSortedSet(FieldTable.create(heap, hash).root)
+  }
 
   /// Adds a new member. The root must be writable.
   @inline(__always)
   func insert(_ key: KeyView, _ score: Double, _ heap: Heap) {
     var tree = editableTree(heap)
     let entry = newEntry(key, score)
-    tree.insert(ScoredItem(score: score, entry: entry.block), at: tree.lowerBound { $0.isLess(than: score, key.buffer) })
+    tree.insert(
+      ScoredItem(score: score, entry: entry.block), at: tree.lowerBound { $0.isLess(than: score, key.buffer) })
     treeRoot = tree.root
     table.insert(entry, key.hash)
   }

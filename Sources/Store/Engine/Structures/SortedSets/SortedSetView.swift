@@ -1,5 +1,5 @@
-/// A read-only view of a sorted set, small or large. It only follows pointers in its blocks, so any thread can read the set of a snapshot.
-/// Ranks begin with 0 for the lowest score.
+/// A read-only view of a sorted set, small or large. It only follows pointers in its blocks, so any thread can read the
+/// set of a snapshot. Ranks begin with 0 for the lowest score.
 package struct SortedSetView {
   private enum Form {
     case flat(FlatSortedSet)
@@ -48,8 +48,8 @@ package struct SortedSetView {
     }
   }
 
-  /// The ranks of the members in a range. Where scores differ the answer is Redis's for a small set, which depends on the end that the
-  /// search begins at.
+  /// The ranks of the members in a range. Where scores differ the answer is Redis's for a small set, which depends on
+  /// the end that the search begins at.
   func ranks(_ range: LexRange, fromEnd: Bool) -> Range<Int> {
     if range.isEmpty { return 0..<0 }
     switch form {
@@ -58,10 +58,12 @@ package struct SortedSetView {
     }
   }
 
-  /// The members of these ranks (which must exist), in order or backwards. `withScores`: false saves reading them, and gives zeros.
+  /// The members of these ranks (which must exist), in order or backwards. `withScores`: false saves reading them, and
+  /// gives zeros.
   @inline(__always)
   package func forEach(
-    _ ranks: Range<Int>, reversed: Bool = false, withScores: Bool = true, _ body: (UnsafeRawBufferPointer, Double) -> Void
+    _ ranks: Range<Int>, reversed: Bool = false, withScores: Bool = true,
+    _ body: (UnsafeRawBufferPointer, Double) -> Void
   ) {
     if ranks.isEmpty { return }
     switch form {
@@ -77,8 +79,9 @@ package struct SortedSetView {
     }
   }
 
-  /// One step of ZSCAN: about `count` members from `cursor` on, with their scores as text. Returns the next cursor, 0 at the end. A small
-  /// set is returned as a whole, with its scores as they are stored. Those of a large one have 17 digits, as in Redis.
+  /// One step of ZSCAN: about `count` members from `cursor` on, with their scores as text. Returns the next cursor, 0
+  /// at the end. A small set is returned as a whole, with its scores as they are stored. Those of a large one have 17
+  /// digits, as in Redis.
   func scan(
     from cursor: UInt64, count: Int, _ body: (_ member: UnsafeRawBufferPointer, _ score: UnsafeRawBufferPointer) -> Void
   ) -> UInt64 {
@@ -104,7 +107,9 @@ package struct SortedSetView {
 
 extension Entry {
   /// A sorted set's members with their scores, ascending.
-  package func forEachScored(_ body: (_ member: UnsafeRawBufferPointer, _ score: Double) -> Void) { SortedSetView(self).forEach(body) }
+  package func forEachScored(_ body: (_ member: UnsafeRawBufferPointer, _ score: Double) -> Void) {
+    SortedSetView(self).forEach(body)
+  }
 
   package var sortedSetCount: Int { SortedSetView(self).count }
 

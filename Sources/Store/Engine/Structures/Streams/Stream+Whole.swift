@@ -23,7 +23,8 @@ extension Heap {
     func setNumber(_ offset: Int, _ value: Int) { block.storeBytes(of: value, toByteOffset: offset, as: Int.self) }
   }
 
-  /// Takes up to about `steps` steps (one is a leaf of a tree). `next` is 0 at the beginning, then where the husk is, and nil at the end.
+  /// Takes up to about `steps` steps (one is a leaf of a tree). `next` is 0 at the beginning, then where the husk is,
+  /// and nil at the end.
   func dismantleStream(_ root: Block, _ next: inout UInt64?, steps: Int) -> Int {
     let husk: Husk
     if let at = next, at != 0, let block = Block(bitPattern: UInt(at)) {
@@ -112,7 +113,9 @@ extension Heap {
     return copy.root
   }
 
-  private func copiedNode(_ block: Block) -> Block { ListpackBlock.create(self, copying: ListpackBlock(block).listpack.bytes).block }
+  private func copiedNode(_ block: Block) -> Block {
+    ListpackBlock.create(self, copying: ListpackBlock(block).listpack.bytes).block
+  }
 
   private func copiedBlock(_ block: Block) -> Block {
     let bytes = Heap.sizedBytes(block)
@@ -160,7 +163,9 @@ extension StreamView {
   private var isTrimmedPartDeleted: Bool {
     guard let node = firstNode else { return trimmedBytes == 0 }
     var bytes: Int = 0
-    while bytes < trimmedBytes, let entry = node.first(skipping: bytes), entry.isDeleted { bytes += entry.end - entry.offset }
+    while bytes < trimmedBytes, let entry = node.first(skipping: bytes), entry.isDeleted {
+      bytes += entry.end - entry.offset
+    }
     return bytes == trimmedBytes
   }
 
@@ -171,7 +176,9 @@ extension StreamView {
     var problem: String?
     forEachNode { master, bytes in
       let pack = bytes.baseAddress.map { Listpack($0) }
-      guard Listpack.isValid(bytes), let pack, StreamNode.validated(pack) != nil else { return problem = "node \(master) is broken" }
+      guard Listpack.isValid(bytes), let pack, StreamNode.validated(pack) != nil else {
+        return problem = "node \(master) is broken"
+      }
       var offset: Int? = Listpack.headerBytes
       offset = pack.next(offset ?? 0)
       if let last, last >= master { problem = "node \(master) behind \(last)" }
@@ -199,7 +206,9 @@ extension StreamView {
           if group.pending(id)?.item.owner != UInt32(slot) { problem = "\(id) is pending for somebody else" }
         }
       }
-      if owned != group.pendingCount { problem = "\(owned) entries pending for consumers, \(group.pendingCount) in the group" }
+      if owned != group.pendingCount {
+        problem = "\(owned) entries pending for consumers, \(group.pendingCount) in the group"
+      }
     }
     return problem
   }

@@ -1,5 +1,5 @@
-/// A stream that is written to: `view` with the heap. Its root block must be writable (`writable` copies it if a snapshot holds it) and
-/// is the entry's affair; all below is copied here as needed.
+/// A stream that is written to: `view` with the heap. Its root block must be writable (`writable` copies it if a
+/// snapshot holds it) and is the entry's affair; all below is copied here as needed.
 struct Stream {
   /// Longer entries are refused, and no node gets longer: Redis's limit.
   static let entryBytesMax = 1 << 30
@@ -42,10 +42,12 @@ struct Stream {
 
   // MARK: additions
 
-  /// Adds an entry of `pairs` fields and values; `argument` gives them in turn, `bytes` is the sum of their lengths. `id` must be greater
-  /// than the last one.
+  /// Adds an entry of `pairs` fields and values; `argument` gives them in turn, `bytes` is the sum of their lengths.
+  /// `id` must be greater than the last one.
   @inline(__always)
-  func append(_ id: StreamID, pairs: Int, bytes: Int, _ limits: EncodingLimits, _ argument: (Int) -> UnsafeRawBufferPointer) {
+  func append(
+    _ id: StreamID, pairs: Int, bytes: Int, _ limits: EncodingLimits, _ argument: (Int) -> UnsafeRawBufferPointer
+  ) {
     if let newest = view.newest, !StreamNode(master: newest.master, block: newest.block).isFull(for: bytes, limits) {
       let block = StreamNode.append(heap, newest.block, master: newest.master, id: id, pairs: pairs, argument)
       if block != newest.block { view.newest = StreamView.NodeItem(master: newest.master, block: block) }
@@ -79,7 +81,9 @@ struct Stream {
     guard let newest = view.newest else { return nil }
     if id >= newest.master { return (newest, nil) }
     let tree = view.older
-    guard let position = tree.previous(tree.lowerBound { $0.master <= id }), let item = tree.item(at: position) else { return nil }
+    guard let position = tree.previous(tree.lowerBound { $0.master <= id }), let item = tree.item(at: position) else {
+      return nil
+    }
     return (item, position)
   }
 
@@ -119,7 +123,8 @@ struct Stream {
 
   // MARK: removal
 
-  /// Marks the entry as deleted; returns false if it does not exist. The caller updates the stream's counters with `noteRemoval`.
+  /// Marks the entry as deleted; returns false if it does not exist. The caller updates the stream's counters with
+  /// `noteRemoval`.
   func delete(_ id: StreamID) -> Bool {
     guard let found = node(for: id) else { return false }
     let node = StreamNode(master: found.item.master, block: found.item.block)
@@ -144,9 +149,12 @@ struct Stream {
     case id(StreamID)
   }
 
-  /// Removes entries at the beginning, and returns how many. `isApproximate`: whole nodes only, and at most `limit` entries (0: any).
+  /// Removes entries at the beginning, and returns how many. `isApproximate`: whole nodes only, and at most `limit`
+  /// entries (0: any).
   func trim(to threshold: Threshold, isApproximate: Bool, limit: Int64) -> UInt64 {
-    if case .count(0) = threshold, limit == 0, let newest = view.newest, StreamNode(master: newest.master, block: newest.block).live > 0 {
+    if case .count(0) = threshold, limit == 0, let newest = view.newest,
+      StreamNode(master: newest.master, block: newest.block).live > 0
+    {
       return removeAll()
     }
     var removed: UInt64 = 0

@@ -1,5 +1,5 @@
-/// Builds a stream from a file or from DUMP: first the nodes, then the counters, then the groups. A function returns false if its input is
-/// invalid; then discard the builder.
+/// Builds a stream from a file or from DUMP: first the nodes, then the counters, then the groups. A function returns
+/// false if its input is invalid; then discard the builder.
 package struct StreamBuilder {
   private let heap: Heap
   private let stream: Stream
@@ -17,7 +17,8 @@ package struct StreamBuilder {
 
   /// A node: its master id and its listpack's bytes. Nodes come in ascending order.
   package mutating func appendNode(_ master: StreamID, _ listpack: UnsafeRawBufferPointer) -> Bool {
-    guard Listpack.isValid(listpack), let base = listpack.baseAddress, let live = StreamNode.validated(Listpack(base)) else { return false }
+    guard Listpack.isValid(listpack), let base = listpack.baseAddress, let live = StreamNode.validated(Listpack(base))
+    else { return false }
     if let newest = stream.view.newest, newest.master >= master { return false }
     stream.view.radixNodes &+= stream.view.radixNodes(of: master)
     if let newest = stream.view.newest {
@@ -30,10 +31,11 @@ package struct StreamBuilder {
     return true
   }
 
-  /// The counters. A file of Redis before 7.0 has the first two only: nil for the others finds them as Redis does. Called once, when all
-  /// nodes are there, before the first group.
+  /// The counters. A file of Redis before 7.0 has the first two only: nil for the others finds them as Redis does.
+  /// Called once, when all nodes are there, before the first group.
   package mutating func setCounters(
-    count: UInt64, lastID: StreamID, firstID: StreamID? = nil, maxDeletedID: StreamID? = nil, entriesAdded: UInt64? = nil
+    count: UInt64, lastID: StreamID, firstID: StreamID? = nil, maxDeletedID: StreamID? = nil,
+    entriesAdded: UInt64? = nil
   ) -> Bool {
     guard stream.view.count == count, stream.view.lastEntry.map({ $0.id <= lastID }) ?? true else { return false }
     stream.view.lastID = lastID
@@ -43,8 +45,8 @@ package struct StreamBuilder {
     return true
   }
 
-  /// Begins a group. `finish` reports a duplicate name at the latest. `entriesRead`: -1 if unknown; nil in a file of Redis before 7.0,
-  /// which does not store it.
+  /// Begins a group. `finish` reports a duplicate name at the latest. `entriesRead`: -1 if unknown; nil in a file of
+  /// Redis before 7.0, which does not store it.
   package mutating func beginGroup(_ name: UnsafeRawBufferPointer, lastID: StreamID, entriesRead: Int64?) -> Bool {
     guard sortConsumers() else { return false }
     consumer = nil
@@ -56,7 +58,8 @@ package struct StreamBuilder {
     return true
   }
 
-  /// Puts the consumers of the group in the order of their names, in which files of Redis have them. False: two have the same name.
+  /// Puts the consumers of the group in the order of their names, in which files of Redis have them. False: two have
+  /// the same name.
   private mutating func sortConsumers() -> Bool {
     guard consumersAreUnsorted else { return true }
     consumersAreUnsorted = false
@@ -79,8 +82,8 @@ package struct StreamBuilder {
     return true
   }
 
-  /// Begins a consumer of the group. `finish` reports a duplicate name at the latest. `activeTime`: -1 if it has received nothing yet; nil
-  /// in a file of Redis before 7.2, which does not store it.
+  /// Begins a consumer of the group. `finish` reports a duplicate name at the latest. `activeTime`: -1 if it has
+  /// received nothing yet; nil in a file of Redis before 7.2, which does not store it.
   package mutating func beginConsumer(_ name: UnsafeRawBufferPointer, seenTime: Int64, activeTime: Int64?) -> Bool {
     guard let group else { return false }
     let order = group.view.consumers?.orderOfLast(to: name) ?? -1
@@ -97,8 +100,8 @@ package struct StreamBuilder {
     return true
   }
 
-  /// Returns the stream; nil, after discarding the builder, if a pending entry has no consumer, or a name is duplicated. The stream may be
-  /// empty.
+  /// Returns the stream; nil, after discarding the builder, if a pending entry has no consumer, or a name is
+  /// duplicated. The stream may be empty.
   package mutating func finish() -> CollectionValue? {
     var isWhole = sortConsumers()
     if groupsAreUnsorted, stream.view.groups?.sort() == false { isWhole = false }

@@ -11,8 +11,10 @@ struct StreamGroup {
     }
   }
 
-  static func create(_ heap: Heap, _ name: UnsafeRawBufferPointer, lastID: StreamID, entriesRead: Int64) -> StreamGroup {
-    let group = StreamGroup(heap: heap, view: StreamGroupView(newNamedBlock(heap, name, nameOffset: StreamGroupView.nameOffset)))
+  static func create(_ heap: Heap, _ name: UnsafeRawBufferPointer, lastID: StreamID, entriesRead: Int64) -> StreamGroup
+  {
+    let group = StreamGroup(
+      heap: heap, view: StreamGroupView(newNamedBlock(heap, name, nameOffset: StreamGroupView.nameOffset)))
     group.view.lastID = lastID
     group.view.entriesRead = entriesRead
     return group
@@ -121,7 +123,9 @@ struct StreamGroup {
     // An entry that is still being loaded has no owner.
     guard slot != .max, let consumer = writableConsumer(Int(slot)) else { return }
     var tree = consumerPending(consumer)
-    if let position = tree.settled(tree.lowerBound { $0.id < id }), tree.item(at: position)?.id == id { tree.remove(at: position) }
+    if let position = tree.settled(tree.lowerBound { $0.id < id }), tree.item(at: position)?.id == id {
+      tree.remove(at: position)
+    }
     setConsumerPending(consumer, tree)
   }
 
@@ -150,7 +154,8 @@ struct StreamGroup {
   /// Removes a pending entry. Returns false if it does not exist.
   func removePending(_ id: StreamID) -> Bool {
     var tree = pending
-    guard let position = tree.settled(tree.lowerBound { $0.id < id }), let item = tree.item(at: position), item.id == id else {
+    guard let position = tree.settled(tree.lowerBound { $0.id < id }), let item = tree.item(at: position), item.id == id
+    else {
       return false
     }
     tree.remove(at: position)

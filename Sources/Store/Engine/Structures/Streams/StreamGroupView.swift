@@ -52,7 +52,9 @@ package struct StreamGroupView {
   func walkPending(of consumer: StreamConsumerView? = nil, from start: StreamID = .zero, _ body: (Pending) -> Bool) {
     if let tree: CountedTreeView<StreamConsumerView.PendingID> = consumer?.pending {
       var place: TreePosition? = tree.settled(tree.lowerBound { $0.id < start })
-      while let at = place, let id = tree.item(at: at)?.id, pending(id).map({ body($0.item) }) ?? true { place = tree.next(at) }
+      while let at = place, let id = tree.item(at: at)?.id, pending(id).map({ body($0.item) }) ?? true {
+        place = tree.next(at)
+      }
     } else {
       let tree: CountedTreeView<Pending> = pending
       var place: TreePosition? = tree.settled(tree.lowerBound { $0.id < start })
@@ -63,13 +65,15 @@ package struct StreamGroupView {
   /// The first and the last pending entry; nil if there is none.
   var pendingBounds: (first: Pending, last: Pending)? {
     let tree: CountedTreeView<Pending> = pending
-    guard let first = tree.first.flatMap({ tree.item(at: $0) }), let last = tree.last.flatMap({ tree.item(at: $0) }) else { return nil }
+    guard let first = tree.first.flatMap({ tree.item(at: $0) }), let last = tree.last.flatMap({ tree.item(at: $0) })
+    else { return nil }
     return (first, last)
   }
 
   func pending(_ id: StreamID) -> (position: TreePosition, item: Pending)? {
     let tree = pending
-    guard let position = tree.settled(tree.lowerBound { $0.id < id }), let item = tree.item(at: position), item.id == id else { return nil }
+    guard let position = tree.settled(tree.lowerBound { $0.id < id }), let item = tree.item(at: position), item.id == id
+    else { return nil }
     return (position, item)
   }
 
@@ -98,7 +102,9 @@ package struct StreamGroupView {
     return (slot, StreamConsumerView(consumers.block(at: slot)))
   }
 
-  func consumer(at slot: UInt32) -> StreamConsumerView? { consumers.map { StreamConsumerView($0.block(at: Int(slot))) } }
+  func consumer(at slot: UInt32) -> StreamConsumerView? {
+    consumers.map { StreamConsumerView($0.block(at: Int(slot))) }
+  }
 
   /// The entries that are pending for a consumer of this group, by id.
   package func forEachPending(

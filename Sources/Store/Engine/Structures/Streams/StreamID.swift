@@ -71,8 +71,8 @@ package struct StreamID: Hashable, Comparable, Sendable, BitwiseCopyable {
     case addition
   }
 
-  /// `sequence`: used for an id without one. Returns nil if the bytes are not an id. Like Redis, reads numbers as C's strtoull does: spaces
-  /// and a sign may precede them, and a NUL ends the text.
+  /// `sequence`: used for an id without one. Returns nil if the bytes are not an id. Like Redis, reads numbers as C's
+  /// strtoull does: spaces and a sign may precede them, and a NUL ends the text.
   package static func parse(_ bytes: UnsafeRawBufferPointer, _ form: Form = .plain, sequence: UInt64 = 0)
     -> (id: StreamID, isSequenceOpen: Bool)?
   {

@@ -48,15 +48,18 @@ extension StreamNode {
   /// Whether an entry with `bytes` bytes of fields and values starts a new node, by Redis's rule.
   @inline(__always)
   func isFull(for bytes: Int, _ limits: EncodingLimits) -> Bool {
-    let most = limits.streamNodeBytes > 0 && limits.streamNodeBytes < Stream.entryBytesMax ? limits.streamNodeBytes : Stream.entryBytesMax
+    let most =
+      limits.streamNodeBytes > 0 && limits.streamNodeBytes < Stream.entryBytesMax
+      ? limits.streamNodeBytes : Stream.entryBytesMax
     if pack.byteCount &+ bytes >= most { return true }
     return limits.streamNodeEntries > 0 && live &+ deleted >= Int64(limits.streamNodeEntries)
   }
 
-  /// Appends an entry. A growing node gets half as much room again, so that the newest node of a stream is not copied for each entry.
-  /// `sealed` returns the unused room.
+  /// Appends an entry. A growing node gets half as much room again, so that the newest node of a stream is not copied
+  /// for each entry. `sealed` returns the unused room.
   static func append(
-    _ heap: Heap, _ block: Block, master: StreamID, id: StreamID, pairs: Int, _ argument: (Int) -> UnsafeRawBufferPointer
+    _ heap: Heap, _ block: Block, master: StreamID, id: StreamID, pairs: Int,
+    _ argument: (Int) -> UnsafeRawBufferPointer
   ) -> Block {
     withValues(pairs * 2, argument) { values in
       let node = StreamNode(master: master, block: block)
@@ -87,7 +90,8 @@ extension StreamNode {
       elementCount.write(to: out)
       let stored = pack.storedCount
       setHeader(
-        block, byteCount: pack.byteCount &+ bytes, count: stored == 0xffff ? 0xffff : stored &+ (isSame ? pairs &+ 4 : 2 &* pairs &+ 5))
+        block, byteCount: pack.byteCount &+ bytes,
+        count: stored == 0xffff ? 0xffff : stored &+ (isSame ? pairs &+ 4 : 2 &* pairs &+ 5))
       return setInteger(heap, block, at: liveOffset, integer(pack, liveOffset) &+ 1)
     }
   }
@@ -99,7 +103,10 @@ extension StreamNode {
     var offset = start
     for i in 0..<pairs {
       let value = values[2 &* i]
-      guard pack.element(at: offset).equals(value.bytes.baseAddress ?? pack.start, value.bytes.count, integer: value.integer) else {
+      guard
+        pack.element(at: offset).equals(
+          value.bytes.baseAddress ?? pack.start, value.bytes.count, integer: value.integer)
+      else {
         return false
       }
       offset = pack.behind(offset)
@@ -154,11 +161,12 @@ extension StreamNode {
 
   // MARK: validating external bytes
 
-  /// Whether a valid listpack is a node of a stream: the master entry, then as many entries as it says, and nothing else. Returns how many
-  /// entries are not deleted, by their flags.
+  /// Whether a valid listpack is a node of a stream: the master entry, then as many entries as it says, and nothing
+  /// else. Returns how many entries are not deleted, by their flags.
   static func validated(_ pack: Listpack) -> UInt64? {
     var reader = Reader(pack: pack, offset: Listpack.headerBytes)
-    guard let stated = reader.integer(), let deleted = reader.integer(), let fields = reader.integer(), stated >= 0, deleted >= 0,
+    guard let stated = reader.integer(), let deleted = reader.integer(), let fields = reader.integer(), stated >= 0,
+      deleted >= 0,
       reader.skip(fields), reader.integer() == 0
     else { return nil }
     let (entries, overflow) = stated.addingReportingOverflow(deleted)
@@ -168,7 +176,8 @@ extension StreamNode {
     while left > 0 {
       guard let flags = reader.integer(), reader.integer() != nil, reader.integer() != nil else { return nil }
       if flags & sameFieldsFlag == 0 {
-        guard let own = reader.integer(), own >= 0, own < 1 << 30, reader.skip(own * 2), reader.integer() == own * 2 + 4 else {
+        guard let own = reader.integer(), own >= 0, own < 1 << 30, reader.skip(own * 2), reader.integer() == own * 2 + 4
+        else {
           return nil
         }
       } else {

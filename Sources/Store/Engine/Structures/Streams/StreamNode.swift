@@ -57,14 +57,17 @@ struct StreamNode {
     let milliseconds = pack.behind(offset)
     let sequence = pack.behind(milliseconds)
     let id = StreamID(
-      master.milliseconds &+ UInt64(bitPattern: integer(milliseconds)), master.sequence &+ UInt64(bitPattern: integer(sequence)))
+      master.milliseconds &+ UInt64(bitPattern: integer(milliseconds)),
+      master.sequence &+ UInt64(bitPattern: integer(sequence)))
     let next = pack.behind(sequence)
     let (count, start) = fields
     if flags & Self.sameFieldsFlag != 0 {
-      return StreamEntry(id: id, fieldCount: count, pack: pack, offset: offset, flags: flags, fieldsStart: start, start: next)
+      return StreamEntry(
+        id: id, fieldCount: count, pack: pack, offset: offset, flags: flags, fieldsStart: start, start: next)
     }
     return StreamEntry(
-      id: id, fieldCount: Int(truncatingIfNeeded: integer(next)), pack: pack, offset: offset, flags: flags, fieldsStart: 0,
+      id: id, fieldCount: Int(truncatingIfNeeded: integer(next)), pack: pack, offset: offset, flags: flags,
+      fieldsStart: 0,
       start: pack.behind(next))
   }
 

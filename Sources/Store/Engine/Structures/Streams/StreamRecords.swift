@@ -1,9 +1,11 @@
-/// State of Redis 8.6 and 8.8 that a stream keeps in a reserved consumer and a reserved group. So snapshots, rollbacks, DUMP and the log
-/// need no new format, and Redis 7.0 and earlier versions of Tern can still follow and load it. Replies leave both out.
+/// State of Redis 8.6 and 8.8 that a stream keeps in a reserved consumer and a reserved group. So snapshots, rollbacks,
+/// DUMP and the log need no new format, and Redis 7.0 and earlier versions of Tern can still follow and load it.
+/// Replies leave both out.
 package enum StreamRecords {
   /// Has the entries that XNACK has given back, with a delivery time of 0.
   package static let releasedConsumer: [UInt8] = Array("__tern:released".utf8)
-  /// Its last id is the greatest one, so it never receives an entry. The names of its consumers are the records of `XADD … IDMP`:
+  /// Its last id is the greatest one, so it never receives an entry. The names of its consumers are the records of
+  /// `XADD … IDMP`:
   ///
   /// ```
   /// "m" │ length of the producer UInt32 │ producer │ length of the message's id UInt32 │ that id │ entry's id, 16 bytes
@@ -22,7 +24,8 @@ package enum StreamRecords {
     prefix(producer: producer) + counted(message)
   }
 
-  package static func record(producer: some Collection<UInt8>, message: some Collection<UInt8>, id: StreamID) -> [UInt8] {
+  package static func record(producer: some Collection<UInt8>, message: some Collection<UInt8>, id: StreamID) -> [UInt8]
+  {
     prefix(producer: producer, message: message) + bytes(id.milliseconds) + bytes(id.sequence)
   }
 
@@ -30,22 +33,33 @@ package enum StreamRecords {
     [settingsMark] + bytes(UInt32(clamping: settings.seconds)) + bytes(UInt32(clamping: settings.messagesMax))
   }
 
-  /// The producer's prefix and the entry's id. Clients can write any name, so the result is nil for one that is not a message's record.
+  /// The producer's prefix and the entry's id. Clients can write any name, so the result is nil for one that is not a
+  /// message's record.
   static func parse(_ record: UnsafeRawBufferPointer) -> (producerBytes: Int, id: StreamID)? {
     guard record.count >= 9 + idBytes, record[0] == UInt8(ascii: "m") else { return nil }
     let producerBytes: Int = 5 + Int(number(UInt32.self, record, 1))
     guard producerBytes <= record.count - idBytes else { return nil }
-    return (producerBytes, StreamID(number(UInt64.self, record, record.count - idBytes), number(UInt64.self, record, record.count - 8)))
+    return (
+      producerBytes,
+      StreamID(number(UInt64.self, record, record.count - idBytes), number(UInt64.self, record, record.count - 8))
+    )
   }
 
   static func settings(in record: UnsafeRawBufferPointer) -> StreamIdempotence? {
     guard record.count == 9, record[0] == settingsMark else { return nil }
-    return StreamIdempotence(seconds: Int(number(UInt32.self, record, 1)), messagesMax: Int(number(UInt32.self, record, 5)))
+    return StreamIdempotence(
+      seconds: Int(number(UInt32.self, record, 1)), messagesMax: Int(number(UInt32.self, record, 5)))
   }
 
-  private static func counted(_ text: some Collection<UInt8>) -> [UInt8] { bytes(UInt32(truncatingIfNeeded: text.count)) + text }
-  private static func bytes(_ value: some FixedWidthInteger) -> [UInt8] { withUnsafeBytes(of: value.bigEndian) { Array($0) } }
-  private static func number<T: FixedWidthInteger & BitwiseCopyable>(_: T.Type, _ bytes: UnsafeRawBufferPointer, _ offset: Int) -> T {
+  private static func counted(_ text: some Collection<UInt8>) -> [UInt8] {
+    bytes(UInt32(truncatingIfNeeded: text.count)) + text
+  }
+  private static func bytes(_ value: some FixedWidthInteger) -> [UInt8] {
+    withUnsafeBytes(of: value.bigEndian) { Array($0) }
+  }
+  private static func number<T: FixedWidthInteger & BitwiseCopyable>(
+    _: T.Type, _ bytes: UnsafeRawBufferPointer, _ offset: Int
+  ) -> T {
     T(bigEndian: bytes.loadUnaligned(fromByteOffset: offset, as: T.self))
   }
 }
@@ -89,7 +103,9 @@ extension StreamView {
 
 extension StreamGroupView {
   /// The slot of the reserved consumer.
-  var releasedSlot: UInt32? { StreamRecords.releasedConsumer.withUnsafeBytes { consumer($0) }.map { UInt32(truncatingIfNeeded: $0.slot) } }
+  var releasedSlot: UInt32? {
+    StreamRecords.releasedConsumer.withUnsafeBytes { consumer($0) }.map { UInt32(truncatingIfNeeded: $0.slot) }
+  }
 
   /// Without the reserved consumer.
   var shownConsumerCount: Int { consumerCount - (releasedSlot == nil ? 0 : 1) }
@@ -99,7 +115,9 @@ extension StreamGroupView {
 
   /// The consumer of a pending entry; nil if the entry was given back.
   func ownerName(of item: Pending) -> UnsafeRawBufferPointer? {
-    guard let name = consumer(at: item.owner)?.name, !name.elementsEqual(StreamRecords.releasedConsumer) else { return nil }
+    guard let name = consumer(at: item.owner)?.name, !name.elementsEqual(StreamRecords.releasedConsumer) else {
+      return nil
+    }
     return name
   }
 }

@@ -23,7 +23,8 @@ extension StreamView {
     if entriesAdded == 0 || count == 0 { return 0 }
     // A trim has passed the group, so all remaining entries wait for it, whatever it has counted.
     if group.lastID < firstID, maxDeletedID < firstID { return Int64(clamping: count) }
-    let read: Int64? = group.entriesRead != -1 && !mayHaveGaps(from: group.lastID) ? group.entriesRead : distance(to: group.lastID)
+    let read: Int64? =
+      group.entriesRead != -1 && !mayHaveGaps(from: group.lastID) ? group.entriesRead : distance(to: group.lastID)
     // ENTRIESREAD accepts any number.
     return read.map { max(0, Int64(bitPattern: entriesAdded) &- $0) }
   }

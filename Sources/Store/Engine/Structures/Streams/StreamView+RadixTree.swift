@@ -1,6 +1,6 @@
-/// The number of nodes that Redis's radix tree over the master ids would have. The keys are 16 bytes, big-endian. There is a node for each
-/// key, for each place where keys diverge, and for each run of bytes before such a place. XINFO STREAM reports the number. It is updated as
-/// nodes come and go, since counting them all would stall on a long stream.
+/// The number of nodes that Redis's radix tree over the master ids would have. The keys are 16 bytes, big-endian. There
+/// is a node for each key, for each place where keys diverge, and for each run of bytes before such a place. XINFO
+/// STREAM reports the number. It is updated as nodes come and go, since counting them all would stall on a long stream.
 extension StreamView {
   package var radixTreeNodeCount: Int { newest == nil ? 1 : radixNodes }
 
@@ -14,7 +14,8 @@ extension StreamView {
     let own = Self.nodes(at: 16, below: depth)
     // At a place where three ways part there is a place without this key too.
     guard depth >= 0, left != right else { return own }
-    /// The other branch at that place: whether keys diverge there without this one, its own depth, and that of the place above.
+    /// The other branch at that place: whether keys diverge there without this one, its own depth, and that of the
+    /// place above.
     let other: (first: StreamID, last: StreamID)
     let above: Int
     if left > right, let before {
@@ -32,7 +33,8 @@ extension StreamView {
     }
     let below = other.first == other.last ? 16 : other.first.sharedBytes(with: other.last)
     // The way to the others is divided by the new place.
-    return own + Self.nodes(at: depth, below: above) + Self.nodes(at: below, below: depth) - Self.nodes(at: below, below: above)
+    return own + Self.nodes(at: depth, below: above) + Self.nodes(at: below, below: depth)
+      - Self.nodes(at: below, below: above)
   }
 
   /// A place's own node, and one for the run of bytes between it and the place above, if there is any.
@@ -40,7 +42,9 @@ extension StreamView {
 
   private func firstMaster(behind isBefore: (StreamID) -> Bool) -> StreamID? {
     let tree = older
-    if let position = tree.settled(tree.lowerBound { isBefore($0.master) }), let item = tree.item(at: position) { return item.master }
+    if let position = tree.settled(tree.lowerBound { isBefore($0.master) }), let item = tree.item(at: position) {
+      return item.master
+    }
     guard let newest, !isBefore(newest.master) else { return nil }
     return newest.master
   }

@@ -15,7 +15,8 @@
 /// 124 bytes of deleted entries at the beginning of the first node, as far as known, UInt32
 /// ```
 ///
-/// The newest node is not in the tree: adding an entry changes this block and that node, and the tree once in a hundred times.
+/// The newest node is not in the tree: adding an entry changes this block and that node, and the tree once in a hundred
+/// times.
 package struct StreamView {
   static let bytes = 128
   let root: Block
@@ -76,13 +77,16 @@ package struct StreamView {
     nonmutating set { root.storeBytes(of: UInt32(truncatingIfNeeded: newValue), toByteOffset: 120, as: UInt32.self) }
   }
 
-  /// Each XADD with an exact MAXLEN marks one more entry of the first node as deleted. With this it need not walk over the earlier ones.
+  /// Each XADD with an exact MAXLEN marks one more entry of the first node as deleted. With this it need not walk over
+  /// the earlier ones.
   @inline(__always) var trimmedBytes: Int {
     get { Int(root.load(fromByteOffset: 124, as: UInt32.self)) }
     nonmutating set { root.storeBytes(of: UInt32(truncatingIfNeeded: newValue), toByteOffset: 124, as: UInt32.self) }
   }
 
-  var firstNode: StreamNode? { (older.first.flatMap(older.item) ?? newest).map { StreamNode(master: $0.master, block: $0.block) } }
+  var firstNode: StreamNode? {
+    (older.first.flatMap(older.item) ?? newest).map { StreamNode(master: $0.master, block: $0.block) }
+  }
 
   package var nodeCount: Int { olderCount + (newest == nil ? 0 : 1) }
 
@@ -166,7 +170,8 @@ package struct StreamCursor {
     self.end = end
     self.isReverse = isReverse
     guard start <= end, let newest = view.newest else { return }
-    // The last node that begins at or before the border; without one, the first (there is nothing to find then when walking back).
+    // The last node that begins at or before the border; without one, the first (there is nothing to find then when
+    // walking back).
     let border = isReverse ? end : start
     if border >= newest.master || view.olderRoot == nil {
       enter(newest, nil)

@@ -20,7 +20,8 @@ enum BitString {
         let found = position &+ word.leadingZeroBitCount
         return found < end ? found : nil
       }
-      let rest = (base.load(fromByteOffset: byte, as: UInt8.self) ^ UInt8(truncatingIfNeeded: inverted)) &<< UInt8(position & 7)
+      let rest =
+        (base.load(fromByteOffset: byte, as: UInt8.self) ^ UInt8(truncatingIfNeeded: inverted)) &<< UInt8(position & 7)
       if rest != 0 {
         let found = position &+ rest.leadingZeroBitCount
         return found < end ? found : nil
@@ -75,7 +76,9 @@ enum BitString {
   enum Combination: Sendable { case copy, and, or, xor, not, clear }
 
   /// Joins `part` into `result`, as long as the longest string; a part that is shorter counts as followed by zeros.
-  static func combine(_ combination: Combination, _ part: UnsafeRawBufferPointer, into result: UnsafeMutableRawBufferPointer) {
+  static func combine(
+    _ combination: Combination, _ part: UnsafeRawBufferPointer, into result: UnsafeMutableRawBufferPointer
+  ) {
     guard let target = result.baseAddress else { return }
     let count = min(part.count, result.count)
     if let source = part.baseAddress {
@@ -89,7 +92,9 @@ enum BitString {
       }
     }
     guard count < result.count else { return }
-    if combination == .and { (target + count).initializeMemory(as: UInt8.self, repeating: 0, count: result.count - count) }
+    if combination == .and {
+      (target + count).initializeMemory(as: UInt8.self, repeating: 0, count: result.count - count)
+    }
   }
 
   /// Inlined, so that the compiler turns each operation into a loop of vector instructions.
@@ -98,7 +103,8 @@ enum BitString {
     _ source: UnsafeRawPointer, into target: UnsafeMutableRawPointer, _ count: Int, _ joined: (UInt8, UInt8) -> UInt8
   ) {
     for i in 0..<count {
-      let byte: UInt8 = joined(target.load(fromByteOffset: i, as: UInt8.self), source.load(fromByteOffset: i, as: UInt8.self))
+      let byte: UInt8 = joined(
+        target.load(fromByteOffset: i, as: UInt8.self), source.load(fromByteOffset: i, as: UInt8.self))
       target.storeBytes(of: byte, toByteOffset: i, as: UInt8.self)
     }
   }

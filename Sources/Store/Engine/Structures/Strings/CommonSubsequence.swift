@@ -1,5 +1,5 @@
-/// The longest common subsequence of two byte strings, by the usual table of lengths (Wagner and Fischer, 1974), walked from its end as
-/// Redis walks it: where several are equally long, both choose the same one.
+/// The longest common subsequence of two byte strings, by the usual table of lengths (Wagner and Fischer, 1974), walked
+/// from its end as Redis walks it: where several are equally long, both choose the same one.
 struct CommonSubsequence: ~Copyable {
   /// A run of bytes that occurs in both strings: the indices of its first and last byte in each.
   struct Match: Sendable {
@@ -44,7 +44,8 @@ struct CommonSubsequence: ~Copyable {
 
   var count: Int { Int(length(a.count, b.count)) }
 
-  /// Calls `byte` with each byte of the subsequence from the last on, with its place in it, and `match` with each run, from the last on.
+  /// Calls `byte` with each byte of the subsequence from the last on, with its place in it, and `match` with each run,
+  /// from the last on.
   func walk(byte: (Int, UInt8) -> Void, match: (Match) -> Void) {
     var i = a.count
     var j = b.count

@@ -1,5 +1,5 @@
-/// A long string whose bytes arrive in parts. They go directly to their final place, so loading needs no second copy. Memory is reserved
-/// for the whole string at once, but the system provides a page only when bytes arrive for it.
+/// A long string whose bytes arrive in parts. They go directly to their final place, so loading needs no second copy.
+/// Memory is reserved for the whole string at once, but the system provides a page only when bytes arrive for it.
 struct LongStringBuilder {
   private let heap: Heap
   let block: StringBlock
@@ -25,7 +25,9 @@ struct LongStringBuilder {
 }
 
 extension KeyTable {
-  func putLongString(_ key: KeyView, at position: Position?, _ string: LongStringBuilder, expiry: Int64?, access: UInt32) {
+  func putLongString(
+    _ key: KeyView, at position: Position?, _ string: LongStringBuilder, expiry: Int64?, access: UInt32
+  ) {
     guard string.block.count > Self.inlineBytesMax else {
       let bytes = UnsafeRawBufferPointer(start: string.block.bytes, count: string.block.count)
       setString(key, at: position, bytes, expiry: expiry, access: access)

@@ -2,7 +2,8 @@ import Foundation
 
 @testable import Tern
 
-/// Converts tokens to values. Each `unsafeBitCast` follows a check that both types are the same; `as!` would cost a dynamic cast.
+/// Converts tokens to values. Each `unsafeBitCast` follows a check that both types are the same; `as!` would cost a
+/// dynamic cast.
 extension ReferenceDocument {
   func value<Value: Decodable>(_ type: Value.Type, at index: Int) throws -> Value {
     if type == String.self { return unsafeBitCast(try string(at: index), to: type) }
@@ -14,7 +15,8 @@ extension ReferenceDocument {
 
   private func other<Value: Decodable>(_ type: Value.Type, at index: Int) throws -> Value {
     switch CodingKind(of: type) {
-    case .custom, .defaulted, .set, .dictionary: return try Value(from: ReferenceReader(document: self, index: index, owner: type))
+    case .custom, .defaulted, .set, .dictionary:
+      return try Value(from: ReferenceReader(document: self, index: index, owner: type))
     case .versioned: return try versioned(type, at: index)
     case .date: return try date(at: index, as: type)
     case .strings: return unsafeBitCast(try array(at: index) { try string(at: $0) }, to: type)
@@ -39,7 +41,9 @@ extension ReferenceDocument {
   private func string(at index: Int) throws -> String {
     guard tokens[index].kind == .string else { throw mismatch(String.self, at: index) }
     guard tokens[index].isComplex else { return String(decoding: text(at: index, inset: 1), as: UTF8.self) }
-    guard String(validating: text(at: index), as: UTF8.self) != nil, let string = JSONText.unescaped(text(at: index, inset: 1)) else {
+    guard String(validating: text(at: index), as: UTF8.self) != nil,
+      let string = JSONText.unescaped(text(at: index, inset: 1))
+    else {
       throw corrupted(at: index, "the string has an invalid escape, or is not UTF-8")
     }
     return string
@@ -66,14 +70,18 @@ extension ReferenceDocument {
     // Other programs write whole numbers as `3.0` or `3e2`.
     let fraction: Substring = text.drop { $0 != "." }
     if fraction.dropFirst().allSatisfy({ $0 == "0" }), let value = Value(text.dropLast(fraction.count)) { return value }
-    guard let real = Double(text), real.magnitude < 0x1p53, let value = Value(exactly: real) else { throw unfit(type, at: index) }
+    guard let real = Double(text), real.magnitude < 0x1p53, let value = Value(exactly: real) else {
+      throw unfit(type, at: index)
+    }
     return value
   }
 
   private func double(at index: Int) throws -> Double {
     // Zero may have a sign.
     if let short = shortInteger(at: index), short != 0 { return Double(short) }
-    guard let value = Double(try number(Double.self, at: index)), value.isFinite else { throw unfit(Double.self, at: index) }
+    guard let value = Double(try number(Double.self, at: index)), value.isFinite else {
+      throw unfit(Double.self, at: index)
+    }
     return value
   }
 

@@ -13,20 +13,25 @@ final class ReferenceDocument {
   let dates: JSONDate.Format
   let mayHaveVersions: Bool
   private let memory: UnsafeMutableRawPointer
-  /// Kept here, since a type may catch the error, and would then be written back without the part that it could not read.
+  /// Kept here, since a type may catch the error, and would then be written back without the part that it could not
+  /// read.
   var newerVersion: TernError?
 
   init(_ text: UnsafeRawBufferPointer, dates: JSONDate.Format = .iso8601) throws {
-    guard text.count < Int32.max - 2 else { throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "it exceeds 2 GB")) }
+    guard text.count < Int32.max - 2 else {
+      throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "it exceeds 2 GB"))
+    }
     // For a small record, this stays below 1 KB, which allocators serve from a thread's cache.
     let capacity: Int = min(max(22, text.count / 16), 1024)
     let tokenBytes: Int = capacity * MemoryLayout<ReferenceToken>.stride
-    let memory: UnsafeMutableRawPointer = .allocate(byteCount: tokenBytes + text.count + ReferenceScanner.padding, alignment: 8)
+    let memory: UnsafeMutableRawPointer = .allocate(
+      byteCount: tokenBytes + text.count + ReferenceScanner.padding, alignment: 8)
     if let source = text.baseAddress { (memory + tokenBytes).copyMemory(from: source, byteCount: text.count) }
     (memory + tokenBytes + text.count).initializeMemory(as: UInt8.self, repeating: 0, count: ReferenceScanner.padding)
     let bytes: UnsafePointer<UInt8> = UnsafePointer((memory + tokenBytes).assumingMemoryBound(to: UInt8.self))
     var scanner = ReferenceScanner(
-      bytes, length: text.count, tokens: memory.bindMemory(to: ReferenceToken.self, capacity: capacity), capacity: capacity)
+      bytes, length: text.count, tokens: memory.bindMemory(to: ReferenceToken.self, capacity: capacity),
+      capacity: capacity)
     do { try scanner.scan() } catch {
       if scanner.hasGrown { scanner.tokens.deallocate() }
       memory.deallocate()
@@ -112,7 +117,9 @@ final class ReferenceDocument {
     var child: Int = index
     while tokens[child].parent >= 0 {
       let parent: Int = Int(tokens[child].parent)
-      path.append(tokens[parent].kind == .object ? JSONKey(stringValue: name(of: child)) : JSONKey(intValue: Int(tokens[child].position)))
+      path.append(
+        tokens[parent].kind == .object
+          ? JSONKey(stringValue: name(of: child)) : JSONKey(intValue: Int(tokens[child].position)))
       child = parent
     }
     return path.reversed()
@@ -132,14 +139,17 @@ final class ReferenceDocument {
       case .array: "an array"
       case .object: "an object"
       }
-    let context = DecodingError.Context(codingPath: path(to: index), debugDescription: "expected \(expected ?? "\(type)"), found \(found)")
+    let context = DecodingError.Context(
+      codingPath: path(to: index), debugDescription: "expected \(expected ?? "\(type)"), found \(found)")
     return tokens[index].kind == .null ? .valueNotFound(type, context) : .typeMismatch(type, context)
   }
 }
 
 extension ReferenceDocument {
   func version(at index: Int) throws -> Int {
-    guard mayHaveVersions, tokens[index].kind == .object, let member = member(VersionField.key, of: index) else { return 1 }
+    guard mayHaveVersions, tokens[index].kind == .object, let member = member(VersionField.key, of: index) else {
+      return 1
+    }
     return try value(Int.self, at: member)
   }
 
@@ -153,7 +163,8 @@ extension ReferenceDocument {
 
   func versioned<Value: Decodable>(_ type: Value.Type, at index: Int) throws -> Value {
     let stored: Int = try version(at: index)
-    guard let type = type as? any Versioned.Type, let value = try migrated(type, from: stored, at: index) as? Value else {
+    guard let type = type as? any Versioned.Type, let value = try migrated(type, from: stored, at: index) as? Value
+    else {
       throw mismatch(type, at: index)
     }
     return value
@@ -164,16 +175,20 @@ extension ReferenceDocument {
     tokens[index].isVersionChecked = true
     if stored == Value.version { return try Value(from: ReferenceReader(document: self, index: index, owner: type)) }
     if let previous = Value.Previous.self as? any Versioned.Type {
-      guard previous.version < Value.version else { throw corrupted(at: index, "\(type) must have a higher version than \(previous)") }
+      guard previous.version < Value.version else {
+        throw corrupted(at: index, "\(type) must have a higher version than \(previous)")
+      }
     } else if stored != Value.version - 1 {
-      throw corrupted(at: index, "it has version \(stored), and the migrations of \(type) begin at version \(Value.version - 1)")
+      throw corrupted(
+        at: index, "it has version \(stored), and the migrations of \(type) begin at version \(Value.version - 1)")
     }
     return try Value(migrating: value(Value.Previous.self, at: index))
   }
 
   private func refuse(_ stored: Int, at index: Int, known: Int) -> TernError {
     let subject: String = index == 0 ? "it" : JSONKey.text(of: path(to: index))
-    let error = TernError(.newerVersion, "\(subject) has version \(stored), and this program knows only version \(known) and older")
+    let error = TernError(
+      .newerVersion, "\(subject) has version \(stored), and this program knows only version \(known) and older")
     newerVersion = error
     return error
   }

@@ -1,6 +1,7 @@
 @testable import Tern
 
-/// The `Decoder` of one value. It has three words, as has the container of an array, so that existentials hold them without an allocation.
+/// The `Decoder` of one value. It has three words, as has the container of an array, so that existentials hold them
+/// without an allocation.
 struct ReferenceReader: Decoder, SingleValueDecodingContainer {
   let document: ReferenceDocument
   let index: Int
@@ -11,13 +12,17 @@ struct ReferenceReader: Decoder, SingleValueDecodingContainer {
   var userInfo: [CodingUserInfoKey: Any] { [:] }
 
   func container<Key: CodingKey>(keyedBy type: Key.Type) throws -> KeyedDecodingContainer<Key> {
-    guard document.tokens[index].kind == .object else { throw document.mismatch([String: Any].self, at: index, expected: "an object") }
+    guard document.tokens[index].kind == .object else {
+      throw document.mismatch([String: Any].self, at: index, expected: "an object")
+    }
     if document.mayHaveVersions { try document.checkVersion(at: index, for: owner) }
     return KeyedDecodingContainer(ObjectReader<Key>(reader: self))
   }
 
   func unkeyedContainer() throws -> any UnkeyedDecodingContainer {
-    guard document.tokens[index].kind == .array else { throw document.mismatch([Any].self, at: index, expected: "an array") }
+    guard document.tokens[index].kind == .array else {
+      throw document.mismatch([Any].self, at: index, expected: "an array")
+    }
     return ArrayReader(document: document, array: Int32(index), next: Int32(index + 1))
   }
 
@@ -28,7 +33,9 @@ struct ReferenceReader: Decoder, SingleValueDecodingContainer {
   func decode(_ type: UInt128.Type) throws -> UInt128 { try document.value(type, at: index) }
 
   /// For a part of a type that is written by hand, or a case of an `enum`.
-  fileprivate init(_ document: ReferenceDocument, part index: Int) { self.init(document: document, index: index, owner: Void.self) }
+  fileprivate init(_ document: ReferenceDocument, part index: Int) {
+    self.init(document: document, index: index, owner: Void.self)
+  }
 
   init(document: ReferenceDocument, index: Int, owner: Any.Type) {
     self.document = document
@@ -76,24 +83,36 @@ private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
     guard let member = reader.member(key) else { return try reader.missing(type, key) }
     return try reader.document.value(type, at: member)
   }
-  func decode(_ type: Int128.Type, forKey key: Key) throws -> Int128 { try reader.document.value(type, at: reader.required(key)) }
-  func decode(_ type: UInt128.Type, forKey key: Key) throws -> UInt128 { try reader.document.value(type, at: reader.required(key)) }
+  func decode(_ type: Int128.Type, forKey key: Key) throws -> Int128 {
+    try reader.document.value(type, at: reader.required(key))
+  }
+  func decode(_ type: UInt128.Type, forKey key: Key) throws -> UInt128 {
+    try reader.document.value(type, at: reader.required(key))
+  }
 
   // The default implementations search for the key three times.
-  func decodeIfPresent<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value? { try reader.optional(type, key) }
+  func decodeIfPresent<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value? {
+    try reader.optional(type, key)
+  }
   func decodeIfPresent(_ type: String.Type, forKey key: Key) throws -> String? { try reader.optional(type, key) }
   func decodeIfPresent(_ type: Int.Type, forKey key: Key) throws -> Int? { try reader.optional(type, key) }
   func decodeIfPresent(_ type: Double.Type, forKey key: Key) throws -> Double? { try reader.optional(type, key) }
   func decodeIfPresent(_ type: Bool.Type, forKey key: Key) throws -> Bool? { try reader.optional(type, key) }
 
-  func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<Other> {
+  func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<
+    Other
+  > {
     try ReferenceReader(reader.document, part: reader.required(key)).container(keyedBy: type)
   }
   func nestedUnkeyedContainer(forKey key: Key) throws -> any UnkeyedDecodingContainer {
     try ReferenceReader(reader.document, part: reader.required(key)).unkeyedContainer()
   }
-  func superDecoder() -> any Decoder { ReferenceReader(reader.document, part: reader.member(JSONKey.superclass) ?? reader.document.absent) }
-  func superDecoder(forKey key: Key) -> any Decoder { ReferenceReader(reader.document, part: reader.member(key) ?? reader.document.absent) }
+  func superDecoder() -> any Decoder {
+    ReferenceReader(reader.document, part: reader.member(JSONKey.superclass) ?? reader.document.absent)
+  }
+  func superDecoder(forKey key: Key) -> any Decoder {
+    ReferenceReader(reader.document, part: reader.member(key) ?? reader.document.absent)
+  }
 }
 
 private struct ArrayReader: UnkeyedDecodingContainer {
@@ -109,7 +128,8 @@ private struct ArrayReader: UnkeyedDecodingContainer {
   /// Advances only if `read` succeeds, so that the caller can try another type.
   private mutating func take<Value>(_ read: (ReferenceDocument, Int) throws -> Value) throws -> Value {
     guard !isAtEnd else {
-      throw DecodingError.valueNotFound(Value.self, .init(codingPath: codingPath, debugDescription: "the array has too few elements"))
+      throw DecodingError.valueNotFound(
+        Value.self, .init(codingPath: codingPath, debugDescription: "the array has too few elements"))
     }
     let value: Value = try read(document, Int(next))
     next = document.tokens[Int(next)].next
@@ -117,7 +137,9 @@ private struct ArrayReader: UnkeyedDecodingContainer {
     return value
   }
 
-  mutating func decodeNil() throws -> Bool { isAtEnd || document.tokens[Int(next)].kind == .null ? try take { _, _ in true } : false }
+  mutating func decodeNil() throws -> Bool {
+    isAtEnd || document.tokens[Int(next)].kind == .null ? try take { _, _ in true } : false
+  }
   mutating func decode<Value: Decodable>(_ type: Value.Type) throws -> Value { try take { try $0.value(type, at: $1) } }
   mutating func decode(_ type: Int128.Type) throws -> Int128 { try take { try $0.value(type, at: $1) } }
   mutating func decode(_ type: UInt128.Type) throws -> UInt128 { try take { try $0.value(type, at: $1) } }

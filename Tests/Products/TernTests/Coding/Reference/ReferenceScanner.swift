@@ -22,7 +22,8 @@ struct ReferenceToken {
   var position: Int32
   /// For a container: its number of values.
   var count: Int32 = 0
-  /// For an object: the key at which the next search begins. Dictionaries ask for their keys in order, and so take linear time.
+  /// For an object: the key at which the next search begins. Dictionaries ask for their keys in order, and so take
+  /// linear time.
   var cursor: Int32 = 0
 }
 
@@ -84,7 +85,9 @@ struct ReferenceScanner {
     add(.null, from: offset, in: -1)
   }
 
-  private func closer(of container: Int) -> UInt8 { tokens[container].kind == .object ? UInt8(ascii: "}") : UInt8(ascii: "]") }
+  private func closer(of container: Int) -> UInt8 {
+    tokens[container].kind == .object ? UInt8(ascii: "}") : UInt8(ascii: "]")
+  }
 
   private mutating func skipSpace() -> UInt8 {
     while true {
@@ -99,10 +102,14 @@ struct ReferenceScanner {
     let start: Int = offset
     guard bytes[start] == UInt8(ascii: "\"") else { throw failure("a key") }
     try string(in: parent)
-    if tokens[count &- 1].isComplex, JSONText.unescaped(UnsafeBufferPointer(start: bytes + start + 1, count: offset - start - 2)) == nil {
+    if tokens[count &- 1].isComplex,
+      JSONText.unescaped(UnsafeBufferPointer(start: bytes + start + 1, count: offset - start - 2)) == nil
+    {
       throw Self.failure("a key with valid escapes and UTF-8", at: start)
     }
-    if offset &- start == VersionField.name.utf8CodeUnitCount &+ 2, bytes[start &+ 5] == UInt8(ascii: ":") { mayHaveVersions = true }
+    if offset &- start == VersionField.name.utf8CodeUnitCount &+ 2, bytes[start &+ 5] == UInt8(ascii: ":") {
+      mayHaveVersions = true
+    }
     guard skipSpace() == UInt8(ascii: ":") else { throw failure("a colon") }
     offset &+= 1
     return skipSpace()
@@ -125,7 +132,9 @@ struct ReferenceScanner {
   }
 
   private mutating func literal(_ text: StaticString, _ kind: ReferenceToken.Kind) throws -> ReferenceToken.Kind {
-    for index in 0..<text.utf8CodeUnitCount where bytes[offset &+ index] != text.utf8Start[index] { throw failure("a value") }
+    for index in 0..<text.utf8CodeUnitCount where bytes[offset &+ index] != text.utf8Start[index] {
+      throw failure("a value")
+    }
     offset &+= text.utf8CodeUnitCount
     return kind
   }
@@ -195,9 +204,11 @@ struct ReferenceScanner {
     count &+= 1
   }
 
-  private static func doubled(_ tokens: UnsafeMutablePointer<ReferenceToken>, count: Int, isOwn: Bool) -> UnsafeMutablePointer<
-    ReferenceToken
-  > {
+  private static func doubled(_ tokens: UnsafeMutablePointer<ReferenceToken>, count: Int, isOwn: Bool)
+    -> UnsafeMutablePointer<
+      ReferenceToken
+    >
+  {
     let larger: UnsafeMutablePointer<ReferenceToken> = .allocate(capacity: count * 2)
     larger.initialize(from: tokens, count: count)
     if isOwn { tokens.deallocate() }
@@ -205,7 +216,8 @@ struct ReferenceScanner {
   }
 
   private static func failure(_ expected: String, at offset: Int) -> any Error {
-    DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "it is not JSON: expected \(expected) at byte \(offset)"))
+    DecodingError.dataCorrupted(
+      .init(codingPath: [], debugDescription: "it is not JSON: expected \(expected) at byte \(offset)"))
   }
 
   private func failure(_ expected: String) -> any Error { Self.failure(expected, at: offset) }
