@@ -17,8 +17,10 @@ let typed: String = "Commands/Typed/"
 /// Empty if the file is missing.
 func contents(_ path: String) -> String { (try? String(contentsOfFile: module + path, encoding: .utf8)) ?? "" }
 
-let pages: [String] = try FileManager.default.contentsOfDirectory(atPath: module + "Tern.docc").filter { $0.hasSuffix(".md") }
-  .map { String($0.dropLast(3)) }.sorted()
+let pages: [String] = try FileManager.default.contentsOfDirectory(atPath: module + "Tern.docc").filter {
+  $0.hasSuffix(".md")
+}
+.map { String($0.dropLast(3)) }.sorted()
 
 func article(_ name: String) -> (path: String, text: String) {
   let path: String = "Tern.docc/\(name).md"
@@ -26,7 +28,8 @@ func article(_ name: String) -> (path: String, text: String) {
     switch name {
     case "Directives": DirectiveDocument.text
     // The list of commands is the last section of a hand-written page.
-    case "MovingFromRedis": contents(path).components(separatedBy: "\n" + CommandDocument.heading)[0] + "\n" + CommandDocument.text
+    case "MovingFromRedis":
+      contents(path).components(separatedBy: "\n" + CommandDocument.heading)[0] + "\n" + CommandDocument.text
     default: contents(path)
     }
   return (path, LinkDefinitions.update(text, pages: pages))
@@ -36,15 +39,22 @@ let files: [(path: String, text: String)] =
   TypedCommandWriter.files.map { (typed + $0.name, $0.text) } + ModuleCommands.files + pages.map(article)
 
 var problems: [String] =
-  TypedCommandWriter.problems(article: contents("Tern.docc/TypedCommands.md")) + CommandDocument.problems + DirectiveDocument.problems
-for name in try FileManager.default.contentsOfDirectory(atPath: module + typed) where !files.contains(where: { $0.path == typed + name }) {
+  TypedCommandWriter.problems(article: contents("Tern.docc/TypedCommands.md")) + CommandDocument.problems
+  + DirectiveDocument.problems
+for name in try FileManager.default.contentsOfDirectory(atPath: module + typed)
+where !files.contains(where: { $0.path == typed + name }) {
   problems.append("\(typed + name) is not generated; remove it")
 }
 
-for (path, text) in files {
+func essence(ofSwift text: String) -> String {
+  text.replacing("///", with: "").filter { !$0.isWhitespace }.replacing(",]", with: "]")
+}
+
+for (path, unwrapped) in files {
   let isSwift: Bool = path.hasSuffix(".swift")
-  // The formatter only changes white space.
-  let versions: [[UInt8]] = [contents(path), text].map { $0.utf8.filter { !isSwift || $0 > 0x20 } }
+  let text: String = isSwift ? CommentWrapper.wrapped(unwrapped) : unwrapped
+  // The formatter only changes white space, and the commas that end lists.
+  let versions: [String] = [contents(path), text].map { isSwift ? essence(ofSwift: $0) : $0 }
   guard versions[0] != versions[1] else { continue }
   guard !isCheck else {
     problems.append("\(path) is out of date; run `swift run tern-generate`")
@@ -53,7 +63,8 @@ for (path, text) in files {
   try text.write(toFile: module + path, atomically: true, encoding: .utf8)
   print("wrote \(path)")
   guard isSwift else { continue }
-  let formatter: Process = try Process.run(URL(filePath: "/usr/bin/env"), arguments: ["swift", "format", "-i", module + path])
+  let formatter: Process = try Process.run(
+    URL(filePath: "/usr/bin/env"), arguments: ["swift", "format", "-i", module + path])
   formatter.waitUntilExit()
   if formatter.terminationStatus != 0 { problems.append("\(path) could not be formatted") }
 }

@@ -1,10 +1,11 @@
-/// Files stay small enough to be read in one go.
+/// Lines stay short enough to be read beside another file. The formatter wraps code, but neither comments nor texts.
 enum SizeRules {
-  static let linesMax = 500
+  static let columnsMax = 120
 
   static func violations(_ source: SourceText) -> [Violation] {
-    guard source.lines.count > linesMax + 1 else { return [] }
-    return [Violation(path: source.path, line: linesMax, reason: "more than \(linesMax) lines: look for a second subject")]
+    source.lines.filter { $0.text.utf8.count > columnsMax && $0.text.count > columnsMax }.map { line in
+      Violation(path: source.path, line: line.number, reason: "more than \(columnsMax) columns")
+    }
   }
 
   static func declaresStoredProperty(_ code: String) -> Bool {
@@ -15,7 +16,10 @@ enum SizeRules {
 
   private static func isModifier(_ word: Substring) -> Bool {
     word.hasPrefix("@") || word.hasSuffix("(set)")
-      || ["public", "package", "internal", "fileprivate", "private", "final", "static", "nonisolated", "weak", "unowned", "lazy"].contains(
+      || [
+        "public", "package", "internal", "fileprivate", "private", "final", "static", "nonisolated", "weak", "unowned",
+        "lazy",
+      ].contains(
         word)
   }
 
