@@ -22,6 +22,12 @@ import Testing
     try #"{"id":7,"customer":"ada","cents":100,"issued":"2026-03-01T13:00:00+01:00"}"#.write(
       toFile: path, atomically: false, encoding: .utf8)
     defer { try? FileManager.default.removeItem(atPath: path) }
+    func update(_ users: TernRecords<Invoice>) async throws {
+      var options = ImportOptions()
+      options.existing = .update
+      options.ignoredColumns = ["_id"]
+      try await users.importJSONLines(fromFile: path, options: options)
+    }
     for _ in 0..<2 {
       try await invoices.importJSONLines(fromFile: path, migration: "import-invoices") { progress in
         print(progress.completed, "imported")
