@@ -1,4 +1,4 @@
-/// How ``RecordCollection/importJSONLines(fromFile:options:migration:progress:fileID:line:)`` reads its lines.
+/// How ``TernRecords/importJSONLines(fromFile:options:migration:progress:fileID:line:)`` reads its lines.
 /// These are the options of `tern-server --import`: see <doc:ImportAndExport>.
 ///
 /// ```swift

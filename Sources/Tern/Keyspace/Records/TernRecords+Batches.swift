@@ -54,19 +54,20 @@ extension TernRecords {
   /// - Throws: ``TernError/Code/notConvertible`` with the number of a line that does not fit; as an insert.
   @discardableResult
   public nonisolated(nonsending) func importJSONLines<Lines: AsyncSequence>(
-    _ lines: Lines, migration: String? = nil, progress: RecordProgress.Handler = { _ in },
-    fileID: StaticString = #fileID, line: UInt = #line
+    _ lines: Lines, options: ImportOptions = ImportOptions(), migration: String? = nil,
+    progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int where Lines.Element: StringProtocol {
-    try await collection.importJSONLines(lines, migration: migration, progress: progress, fileID: fileID, line: line)
+    try await collection.importJSONLines(
+      lines, options: options, migration: migration, progress: progress, fileID: fileID, line: line)
   }
 
   /// Imports a file of JSON lines, which it reads in small pieces on the caller's thread.
   @discardableResult
   public nonisolated(nonsending) func importJSONLines(
-    fromFile path: String, migration: String? = nil, progress: RecordProgress.Handler = { _ in },
-    fileID: StaticString = #fileID, line: UInt = #line
+    fromFile path: String, options: ImportOptions = ImportOptions(), migration: String? = nil,
+    progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int {
     try await collection.importJSONLines(
-      fromFile: path, migration: migration, progress: progress, fileID: fileID, line: line)
+      fromFile: path, options: options, migration: migration, progress: progress, fileID: fileID, line: line)
   }
 }
