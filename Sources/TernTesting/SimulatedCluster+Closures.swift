@@ -358,7 +358,10 @@ extension SimulatedCluster {
         return .done(outcome)
       }
       core.awaitDurability { [unowned core] result in
-        guard waitsForDisk, result == .durable else { return ending.outcome = result }
+        guard waitsForDisk, result == .durable else {
+          ending.outcome = result
+          return
+        }
         core.awaitDisk(until: limit) { ending.outcome = $0 }
       }
       return .done(outcome)

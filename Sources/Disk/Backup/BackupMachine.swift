@@ -131,7 +131,8 @@ package final class BackupMachine {
     guard let turn else {
       seeking = nil
       takeovers = Attempts(pauseMax: 10_000)
-      return hasStopped = isStopping
+      hasStopped = isStopping
+      return
     }
     if seeking?.rules != turn.rules { takeovers.hurry() }
     seeking = (turn.number, seeking?.since ?? calls.steady, turn.rules)
@@ -140,7 +141,10 @@ package final class BackupMachine {
     isAsking = true
     place.survey { [self] answer in
       isAsking = false
-      guard let turn = node.turn(), turn.hasLease else { return hasStopped = isStopping }
+      guard let turn = node.turn(), turn.hasLease else {
+        hasStopped = isStopping
+        return
+      }
       do throws(BackupError) {
         let catalog: BackupCatalog = try answer.get()
         if exchange(&place.hasHadSnapshot, with: catalog.hasSnapshot), !catalog.hasSnapshot { loss = .replacedPlace }

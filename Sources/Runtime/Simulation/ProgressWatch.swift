@@ -21,14 +21,16 @@ struct ProgressWatch {
   mutating func look(at world: World) {
     defer { (faults, committed) = (world.faultLog.count, world.ledger.committedEnd) }
     guard world.ledger.committedEnd == committed, world.faultLog.count == faults, world.hasTalkingMajority else {
-      return since = nil
+      since = nil
+      return
     }
     if let leader = world.presentLeader?.node, let machine = leader.core?.quorum?.machine,
       machine.committed == machine.logEnd,
       machine.holdsLease(now: leader.steadyTime)
     {
       // There is nothing to commit.
-      return since = nil
+      since = nil
+      return
     }
     let stalled: Int64 = world.now - (since ?? world.now)
     since = since ?? world.now

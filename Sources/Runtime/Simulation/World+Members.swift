@@ -56,7 +56,8 @@ extension World {
     spare.take(["TERN", "FENCE", "\(epoch)"], asSentinel: true)
     after(Int64.random(in: 20...300, using: &random)) { world in
       guard world.faults.memberOrderPeriod > 0, spare.isUp, world.asleep[spare.host] == nil else {
-        return world.isChangingMembers = false
+        world.isChangingMembers = false
+        return
       }
       spare.take(["TERN", "FOLLOW", "\(epoch)", leader.address, "\(leader.port)"], asSentinel: true)
       world.after(Int64.random(in: 100...1_500, using: &world.random)) { world in

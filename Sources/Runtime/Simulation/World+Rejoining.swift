@@ -20,7 +20,8 @@ extension World {
     let log: Log = core.engine.log
     let fullSyncs: Int = core.syncs.latest?.number ?? 0
     guard ledger.disasters == 0, !core.isReceivingSync, fullSyncs == node.logWatch.fullSyncs else {
-      return node.logWatch = LogWatch(fullSyncs: fullSyncs)
+      node.logWatch = LogWatch(fullSyncs: fullSyncs)
+      return
     }
     if log.endOffset < node.logWatch.matched {
       ledger.note(

@@ -146,7 +146,10 @@ package struct JSONView {
 
   /// Appends what JSON.GET prints.
   package func appendText(to text: inout [UInt8]) {
-    guard large != nil else { return text += bytes }
+    guard large != nil else {
+      text += bytes
+      return
+    }
     var pieces: TextPieces = TextPieces(self)
     pieces.append(to: &text, until: .max)
   }

@@ -34,7 +34,8 @@ struct UnknownFields {
 
   private mutating func write(_ value: Int, keeping partner: Int?) {
     guard let partner, old.tokens[partner].kind == new.tokens[value].kind, old.hasUnknownFields(in: partner) else {
-      return output += new.text(at: value)
+      output += new.text(at: value)
+      return
     }
     // Fields have other meanings after a migration.
     if old.tokens[partner].isVersionChecked, let before = try? old.version(at: partner),
@@ -42,7 +43,8 @@ struct UnknownFields {
       before != after
     {
       if after < before { revertsUnknownFields = true }
-      return output += new.text(at: value)
+      output += new.text(at: value)
+      return
     }
     let brackets: UnsafeBufferPointer<UInt8> = new.text(at: value)
     output += brackets.prefix(1)

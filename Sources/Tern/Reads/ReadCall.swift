@@ -270,7 +270,8 @@ package struct ReadCall {
   package mutating func take(_ sight: LeaderSight) {
     context.leaderSight.withLock { known in if known?.askedAt ?? .min <= sight.askedAt { known = sight } }
     guard case .confirming = phase, let position: HistoryPosition = doubts?.position else {
-      return phase = .reaching(sight)
+      phase = .reaching(sight)
+      return
     }
     guard sight.position.replid == position.replid, sight.position.offset >= position.offset else {
       return restart(because: Self.undone)
@@ -290,7 +291,8 @@ package struct ReadCall {
       core.resumePublishing()
       // A single node needs no second lookup, before which another write could pause it again.
       guard !core.offersQuorum, core.leaderPlace == .here, core.program.snapshots.isPublishing else {
-        return phase = .lookup(hasResumed: true)
+        phase = .lookup(hasResumed: true)
+        return
       }
       phase = .catchingUp
     }
@@ -310,9 +312,14 @@ package struct ReadCall {
     let leads: Bool = core.leaderPlace == .here
     var age: Int64 = 0
     switch consistency {
-    case .local: return phase = .caughtUp
+    case .local:
+      phase = .caughtUp
+      return
     case .after(let token):
-      if core.includes(token.position) { return phase = .caughtUp }
+      if core.includes(token.position) {
+        phase = .caughtUp
+        return
+      }
       guard core.offersQuorum, leads || core.engine.log.endOffset >= token.position.offset else {
         guard leads else { return awaitMovement(of: core) }
         throw TernError(
@@ -339,7 +346,10 @@ package struct ReadCall {
 
   /// The target stays the same, or the node would never catch up with a busy leader.
   private mutating func reach(_ sight: LeaderSight, _ core: NodeCore) {
-    if core.includes(sight.position) { return phase = .caughtUp }
+    if core.includes(sight.position) {
+      phase = .caughtUp
+      return
+    }
     awaitMovement(of: core)
     guard core.position.replid != sight.position.replid else { return }
     // The sight may belong to an abandoned history.
@@ -349,7 +359,10 @@ package struct ReadCall {
 
   /// The node is up to date.
   private mutating func proceed(_ core: NodeCore, now: Int64) throws {
-    if let doubts, try !hasRevivedKeys(doubts, core, now: now) { return phase = .confirming }
+    if let doubts, try !hasRevivedKeys(doubts, core, now: now) {
+      phase = .confirming
+      return
+    }
     if !isLinearizable || core.leaderPlace == .here || doubts?.expired.count == QueryNotes.expiredMax {
       expiryChecksLeft = 0
     } else if doubts != nil, expiryChecksLeft > 0 {
@@ -378,7 +391,10 @@ package struct ReadCall {
   }
 
   private mutating func confirm(_ core: NodeCore) {
-    guard let position: HistoryPosition = doubts?.position else { return phase = .done }
+    guard let position: HistoryPosition = doubts?.position else {
+      phase = .done
+      return
+    }
     invariant(isLinearizable, "only a linearizable read waits for a commit")
     guard core.offersQuorum, let isCommitted: Bool = core.hasCommitted(position) else {
       return restart(because: Self.undone, pauses: false)

@@ -38,7 +38,10 @@ private struct Model {
   }
 
   mutating func merge(_ patch: Model) {
-    guard patch.head == "{" else { return self = patch }
+    guard patch.head == "{" else {
+      self = patch
+      return
+    }
     if head != "{" { self = Model(head: "{") }
     for (name, value) in patch.children {
       if !children.contains(where: { $0.name == name }) { children.append((name, Model(head: "null"))) }
@@ -141,7 +144,10 @@ struct EditModelTests {
           #expect(!test.send(command).hasPrefix("E"))
         }
       }
-      guard test.ask("JSON.GET d") == model.text() else { return _ = Issue.record("the texts differ") }
+      guard test.ask("JSON.GET d") == model.text() else {
+        _ = Issue.record("the texts differ")
+        return
+      }
       guard let snapshot else { continue }
       let items: [ValueItem] = DocumentEngine.items(in: snapshot)
       #expect(items.first == .string(count: saved.utf8.count) && text(of: items) == saved)

@@ -106,7 +106,8 @@ final class BackupJudge {
     }
     checkPresent(store, owner, own)
     guard let restored, restored.log.contains(Restored.poison), let snapshot = restored.outcome?.plan.snapshot else {
-      return poisoned = nil
+      poisoned = nil
+      return
     }
     if poisoned?.snapshot != snapshot { poisoned = (snapshot, []) }
     if let verifiedAt = owner.record.status.verifiedAt { poisoned?.verifications.insert(verifiedAt) }

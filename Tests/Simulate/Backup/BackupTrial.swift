@@ -108,7 +108,10 @@ package final class BackupTrial {
     let (start, wall, epoch) = (node.logEnd, node.now, node.epoch)
     node.data.log += bytes
     node.mark()
-    guard epoch > 0 else { return node.committed = node.logEnd }
+    guard epoch > 0 else {
+      node.committed = node.logEnd
+      return
+    }
     world.after(world.number(1...50)) { [self] in
       guard node.isLeading, node.epoch == epoch else { return }
       node.committed = node.logEnd

@@ -109,7 +109,10 @@ package final class Restored: RestoreSink, @unchecked Sendable {
   package func begin() { (snapshot, log) = ([], []) }
 
   package func take(_ bytes: ArraySlice<UInt8>, of object: BackupObject) throws(BackupError) {
-    guard object.isLog else { return snapshot += bytes }
+    guard object.isLog else {
+      snapshot += bytes
+      return
+    }
     if refusesPoison, bytes.contains(Self.poison) { throw BackupError("a command cannot be run") }
     log += bytes
   }

@@ -274,7 +274,8 @@ package final class MirrorTrial: @unchecked Sendable {
         }
         // A record hides something else that the source had under its name.
         if isReturn, cluster.isRedisCluster, key.starts(with: "plain:".utf8) {
-          return _ = hidden.insert("\(printable(key)) in 0")
+          _ = hidden.insert("\(printable(key)) in 0")
+          return
         }
         let place: String = "\(printable(name)) in \(database)"
         if let other: String = there[place], name.starts(with: "owned:".utf8) {

@@ -112,7 +112,8 @@ final class ModelCluster {
     if [from, to].allSatisfy({ !$0.call([words("EVAL return 0")]).isEmpty }) {
       guard let key = from.keys(in: slot).first else {
         time.note("slot \(slot) has moved")
-        return (owners[slot], migration) = (index, nil)
+        (owners[slot], migration) = (index, nil)
+        return
       }
       let found: [RESPValue] = from.call(["PEXPIRETIME", "DUMP", "DEL"].map { [Array($0.utf8), key] })
       if let payload = found[1].bytes {

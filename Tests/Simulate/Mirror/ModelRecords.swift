@@ -77,9 +77,10 @@ extension ModelCluster {
     let bucket: Int? = placement.buckets.first { holder(of: placement.tag($0) + key).has(placement.tag($0) + key) }
     let record: PlacedRecord? = value?.withUnsafeBytes { placement.place(key, $0) }
     guard let record, record.error == nil, bucket ?? record.bucket == record.bucket else {
-      return _ = bucket.map {
+      _ = bucket.map {
         run(SlotCommit(records: [RecordWrite(PlacedRecord(key, in: $0, placement), .delete)]).call)
       }
+      return
     }
     _ = run(
       SlotCommit(records: [

@@ -90,7 +90,10 @@ final class SwitchAttempt: @unchecked Sendable {
         servers.dataLoss == nil,
         ledger.refusedCount == 0, ledger.uncertainCount < Self.restKeysMax, forwarder.continueAudit().path.isComplete,
         now - since < Self.restNanoseconds
-      else { return stage = .approaching(context.withCore { $0.engine.log.endOffset }, since: now) }
+      else {
+        stage = .approaching(context.withCore { $0.engine.log.endOffset }, since: now)
+        return
+      }
       pausedAt = now
       context.withCore { core in
         core.pauseWrites(now: context.wallMilliseconds)

@@ -59,7 +59,10 @@ extension Coordinator {
   /// Begins a campaign if enough voters are orphaned to win it. A member that is merely cut off raises no epoch.
   mutating func considerCampaign() {
     let membership: QuorumMembership = newestMembership
-    guard own.isOrphaned else { return candidacy.dueSince = nil }
+    guard own.isOrphaned else {
+      candidacy.dueSince = nil
+      return
+    }
     let voters: [PeerStatus] = membership.names.compactMap { status(of: $0) }.filter {
       $0.isOrphaned && !$0.state.isStopping
     }

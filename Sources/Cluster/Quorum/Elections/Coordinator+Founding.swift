@@ -91,15 +91,19 @@ extension Coordinator {
   }
 
   mutating func considerFounding() {
-    if let objection = foundingObjection { return wait = table.isSettled || now > timeout ? objection : nil }
+    if let objection = foundingObjection {
+      wait = table.isSettled || now > timeout ? objection : nil
+      return
+    }
     let dissenters: [Peer] = present.filter { $0.status.instance.votes && $0.status.view != own.view }
     guard own.view != 0, dissenters.isEmpty else {
       guard now - founding.since > 3 * Self.settlingMilliseconds else { return }
-      return wait =
+      wait =
         """
         \(dissenters.map { "\($0.address)" }.joined(separator: ", ")) cannot found the cluster yet, or sees other \
         instances
         """
+      return
     }
     let names: [MemberName] = Array(eligible.map(\.state.name).sorted().prefix(MemberNames.countMax))
     guard names.first == state.name, isTurn(0) else { return }

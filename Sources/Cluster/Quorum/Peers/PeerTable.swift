@@ -143,7 +143,10 @@ struct PeerTable: Sendable {
   }
 
   mutating func name(_ address: ServerAddress, now: Int64) {
-    if let at = links.firstIndex(where: { $0.address == address }) { return links[at].namedAt = now }
+    if let at = links.firstIndex(where: { $0.address == address }) {
+      links[at].namedAt = now
+      return
+    }
     if links.count < Self.linksMax { links.append(PeerLink(address: address, namedAt: now)) }
   }
 

@@ -14,7 +14,10 @@ struct CatchUp: Sendable {
   /// Moves on to `latest` once the own log, which ends at `offset`, has reached the present target.
   mutating func advance(to offset: Int64, latest: (offset: Int64, at: Int64)) {
     for next in [target ?? latest, latest] {
-      guard offset >= next.offset else { return target = next }
+      guard offset >= next.offset else {
+        target = next
+        return
+      }
       levelAt = next.at
     }
     target = nil

@@ -41,7 +41,10 @@ extension Coordinator {
 
   mutating func reviewVacancy() {
     if state.isLeaving, let name: MemberName = voterToRestore { return change(.recordMembers(restoring: name)) }
-    guard isDwindling, let name: MemberName = plan.vacancy else { return upkeep.dwindlingSince = nil }
+    guard isDwindling, let name: MemberName = plan.vacancy else {
+      upkeep.dwindlingSince = nil
+      return
+    }
     let since: Int64 = upkeep.dwindlingSince ?? now
     upkeep.dwindlingSince = since
     guard now - since >= Self.vacancyDelayMilliseconds else { return }

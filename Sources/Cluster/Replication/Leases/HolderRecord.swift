@@ -29,7 +29,10 @@ struct HolderRecord {
   }
 
   mutating func suspend(because reason: LeaseStanding, now: Int64) {
-    guard now >= pauseEnd else { return pauseEnd = max(pauseEnd, now + Self.pauses.lowerBound) }
+    guard now >= pauseEnd else {
+      pauseEnd = max(pauseEnd, now + Self.pauses.lowerBound)
+      return
+    }
     pause = now > pauseEnd + Self.pauses.upperBound ? Self.pauses.lowerBound : min(2 * pause, Self.pauses.upperBound)
     (pauseEnd, cause) = (now + pause, reason)
   }

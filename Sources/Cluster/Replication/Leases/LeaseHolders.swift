@@ -101,7 +101,10 @@ package struct LeaseHolders {
 
   mutating func takeBack(from link: Int) {
     guard let place: Int = index(of: link) else { return }
-    guard holders[place].isRecalled else { return _ = holders.remove(at: place) }
+    guard holders[place].isRecalled else {
+      _ = holders.remove(at: place)
+      return
+    }
     holders[place].endLease()
     holders[place].request = nil
   }

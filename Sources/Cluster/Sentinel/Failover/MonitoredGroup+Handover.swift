@@ -103,7 +103,10 @@ extension MonitoredGroup {
 
   /// Asks both instances for INFO at short intervals, as clients are waiting for the new address.
   mutating func watchHandover(_ handover: Handover, _ failover: Failover, _ context: inout SentinelContext) {
-    guard let r = replicas.firstIndex(where: { $0.id == handover.promoted }) else { return self.failover = nil }
+    guard let r = replicas.firstIndex(where: { $0.id == handover.promoted }) else {
+      self.failover = nil
+      return
+    }
     let now = context.now
     let isLate = now - failover.phaseSince > settings.failoverTimeout
     // A primary that has handed over and stopped also looks down. The replica will soon report its new role.

@@ -50,7 +50,10 @@ extension MonitoredGroup {
   // MARK: the order
 
   mutating func orderPromotion(of promoted: InstanceID, _ failover: Failover, _ context: inout SentinelContext) {
-    guard case .replica(let r)? = promotedRef else { return self.failover = nil }
+    guard case .replica(let r)? = promotedRef else {
+      self.failover = nil
+      return
+    }
     guard sendSlaveof(nil, to: .replica(r), &context) else {
       if context.now - failover.phaseSince > settings.failoverTimeout {
         abortFailover("-failover-abort-slave-timeout", because: "the selected replica is disconnected", &context)

@@ -62,7 +62,10 @@ package final class ServerSubscriptions: @unchecked Sendable {
   }
 
   private func tick() {
-    guard !isClosed, !interests.isEmpty else { return isTicking = false }
+    guard !isClosed, !interests.isEmpty else {
+      isTicking = false
+      return
+    }
     pool.network.schedule(inMilliseconds: 100) { [self] in tick() }
     let now: Int64 = pool.network.monotonicNanoseconds
     for (_, link) in links.byAddress { link.checkTime(now) }

@@ -64,12 +64,18 @@ final class Shipper {
   /// wait.
   func drain(upTo end: Int64) {
     guard !isBusy else { return }
-    guard attempts.error == nil || !hasDrained else { return session.isOver = true }
+    guard attempts.error == nil || !hasDrained else {
+      session.isOver = true
+      return
+    }
     hasDrained = true
     if ship(upTo: end, includesIdle: true) { return }
     // Confirms the moments of a rest, in case no successor continues the timeline.
     if session.turn.epoch > 0, idleUntil > session.lastTime { return beat(at: idleUntil) }
-    guard session.turn.epoch == 0, session.hasSnapshot, !session.isOver else { return session.isOver = true }
+    guard session.turn.epoch == 0, session.hasSnapshot, !session.isOver else {
+      session.isOver = true
+      return
+    }
     beat(at: session.turn.now, part: session.isLeading ? BackupObject.released : BackupObject.demoted)
   }
 

@@ -228,10 +228,16 @@ package final class AOFLogIndex: Sendable {
         let middle = (low + high) / 2
         if runs[middle].logStart <= offset { low = middle + 1 } else { high = middle }
       }
-      guard low > 0 else { return isKnown = false }
+      guard low > 0 else {
+        isKnown = false
+        return
+      }
       let run = runs[low - 1]
       let skip = Int(offset - run.logStart)
-      guard skip < run.count else { return isKnown = false }
+      guard skip < run.count else {
+        isKnown = false
+        return
+      }
       if state.increments[i].file == nil {
         do throws(FileSystemError) {
           state.increments[i].file = try fileSystem.open(state.increments[i].path, for: .read)

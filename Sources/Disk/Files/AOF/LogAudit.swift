@@ -85,7 +85,8 @@ package struct LogAudit: Sendable {
     _ pace: @escaping (Int) -> Bool
   ) throws(FileSystemError) {
     guard try fileSystem.status(of: path)?.isDirectory == false else {
-      return damage = Damage(.missing, file: file.name, "is missing")
+      damage = Damage(.missing, file: file.name, "is missing")
+      return
     }
     let walk: LogFileWalk
     do throws(FileSystemError) {
@@ -95,7 +96,8 @@ package struct LogAudit: Sendable {
     } catch {
       // EIO
       guard error.operation == .read, error.code == 5 else { throw error }
-      return damage = Damage(.changed, file: file.name, "cannot be read: \(error.reason)")
+      damage = Damage(.changed, file: file.name, "cannot be read: \(error.reason)")
+      return
     }
     digests[file.name] = walk.digest
     let isForeign: Bool = record.map { walk.intactByteCount > 0 && walk.digest.head != $0.head } ?? false

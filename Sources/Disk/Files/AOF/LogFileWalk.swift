@@ -62,7 +62,10 @@ package struct LogFileWalk {
     let start: Int = digest.byteCount
     guard let line = try line(at: start), line.last == 13, let block = LogBlock(line: line.dropLast()) else {
       if try endsAtFiller(in: start..<start + LogBlock.lineBytesMax) { return }
-      guard let next = try endOfItem(at: start) else { return end = .malformed(at: start) }
+      guard let next = try endOfItem(at: start) else {
+        end = .malformed(at: start)
+        return
+      }
       return try addLoose(upTo: min(next, byteCount))
     }
     let first: Int = start + line.count + 1

@@ -186,12 +186,18 @@ package struct RDBEntryWriter {
   private mutating func step(_ writer: inout RDBWriter) {
     switch stage {
     case .list(var walk):
-      guard let listpack = walk.next() else { return stage = .end }
+      guard let listpack = walk.next() else {
+        stage = .end
+        return
+      }
       stage = .list(walk)
       writer.write(atMost: 1) { $0.length(RDBWriter.packedNode) }
       put(listpack, &writer)
     case .packed(let pack, let offset, let step):
-      guard offset < pack.end else { return stage = .end }
+      guard offset < pack.end else {
+        stage = .end
+        return
+      }
       var next = pack.behind(offset)
       put(pack.element(at: offset), &writer)
       if step == 3 {
@@ -221,20 +227,27 @@ package struct RDBEntryWriter {
       put(entry.fieldValue, &writer)
       if isValkeyHash { put(bits: RDBWriter.valkeyExpiry(entry.expiry), &writer) }
     case .sortedSet(var walk):
-      guard let (member, score) = walk.next() else { return stage = .end }
+      guard let (member, score) = walk.next() else {
+        stage = .end
+        return
+      }
       stage = .sortedSet(walk)
       put(member, &writer)
       put(score: score, &writer)
     case .nodes(var walk, let stream):
       guard let (master, listpack) = walk.next() else {
         writer.streamState(stream)
-        return stage = .groups(StreamGroupWalk(stream))
+        stage = .groups(StreamGroupWalk(stream))
+        return
       }
       stage = .nodes(walk, stream)
       writer.rawID(master, isString: true)
       put(listpack, &writer)
     case .groups(var walk):
-      guard let group = walk.next() else { return stage = .end }
+      guard let group = walk.next() else {
+        stage = .end
+        return
+      }
       stage = .pending(PendingWalk(group), group, walk)
       put(group.name, &writer)
       drainItems(&writer)
@@ -242,18 +255,25 @@ package struct RDBEntryWriter {
     case .pending(var walk, let group, let groups):
       guard let (id, time, count) = walk.next() else {
         writer.length(group.consumerCount)
-        return stage = .consumers(ConsumerWalk(group), groups)
+        stage = .consumers(ConsumerWalk(group), groups)
+        return
       }
       stage = .pending(walk, group, groups)
       writer.pendingEntry(id, time, count)
     case .consumers(var walk, let groups):
-      guard let consumer = walk.next() else { return stage = .groups(groups) }
+      guard let consumer = walk.next() else {
+        stage = .groups(groups)
+        return
+      }
       stage = .owned(ConsumerPendingWalk(consumer), walk, groups)
       put(consumer.name, &writer)
       drainItems(&writer)
       writer.consumerState(consumer)
     case .owned(var walk, let consumers, let groups):
-      guard let id = walk.next() else { return stage = .consumers(consumers, groups) }
+      guard let id = walk.next() else {
+        stage = .consumers(consumers, groups)
+        return
+      }
       stage = .owned(walk, consumers, groups)
       writer.rawID(id, isString: false)
     case .module(var items):

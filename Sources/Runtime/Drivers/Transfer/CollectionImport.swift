@@ -112,7 +112,10 @@ package struct CollectionImport {
   /// With a misspelt `--ignore`, a column that must stay out would be imported.
   private mutating func checkRenames(against table: CSVTable?) throws(Malformed) {
     let named: [String] = options.renames.map(\.column)
-    guard let table else { return absentColumns = named }
+    guard let table else {
+      absentColumns = named
+      return
+    }
     guard let absent: String = named.first(where: { !table.columns.contains($0) }) else { return }
     throw Malformed(
       "the header in line \(table.headerLine) has no column '\(absent)', only \(table.columns.joined(separator: ", "))")

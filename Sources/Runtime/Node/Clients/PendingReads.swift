@@ -70,7 +70,8 @@ package final class PendingRead: @unchecked Sendable {
     node.setTime(now)
     // A full sync may have removed the data since the command arrived.
     guard !node.engine.gates.contains(.loading) else {
-      return outcome = .failure(CommandError("LOADING Redis is loading the dataset in memory"))
+      outcome = .failure(CommandError("LOADING Redis is loading the dataset in memory"))
+      return
     }
     snapshot = node.engine.takeSnapshot().withTime(atMost: expiryTime)
   }

@@ -159,7 +159,10 @@ enum DataState<Sync> {
   }
 
   mutating func abandonSync(plants: QuorumPlants) {
-    if plants.has(.forgetsFreedData) { return self = .complete(files) }
+    if plants.has(.forgetsFreedData) {
+      self = .complete(files)
+      return
+    }
     switch self {
     case .receiving: enter(.complete(files), by: .abandonSync)
     case .unloaded(.some, let progress): enter(.unloaded(nil, progress), by: .abandonSync)

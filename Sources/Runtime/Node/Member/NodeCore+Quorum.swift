@@ -207,7 +207,10 @@ extension NodeCore {
   /// enough for all reads.
   func askForBarrier(_ clock: Int64) {
     guard let quorum else { return }
-    guard clock > quorum.leadership.barrierAt else { return quorum.leadership.needsBarrier = true }
+    guard clock > quorum.leadership.barrierAt else {
+      quorum.leadership.needsBarrier = true
+      return
+    }
     quorum.leadership.barrierAt = clock
     appendBeat()
   }

@@ -108,7 +108,10 @@ extension NodeCore {
   package func restore(_ key: [UInt8], in database: Int = 0, _ payload: [UInt8]?, expiry: Int64, now: Int64)
     throws(CommandError)
   {
-    guard let payload else { return _ = try execute(forMirror: [Array("DEL".utf8), key], in: database, now: now) }
+    guard let payload else {
+      _ = try execute(forMirror: [Array("DEL".utf8), key], in: database, now: now)
+      return
+    }
     let options = ["REPLACE", "ABSTTL"].map { Array($0.utf8) }
     try execute(
       forMirror: [Array("RESTORE".utf8), key, Array(String(expiry).utf8), payload] + options, in: database, now: now)

@@ -96,7 +96,10 @@ package struct RDBEncoder {
     }
     guard walk != nil else { return beginDatabase() }
     while writer.pendingByteCount < bytes {
-      guard let entry = walk?.next() else { return walk = nil }
+      guard let entry = walk?.next() else {
+        walk = nil
+        return
+      }
       if databaseIndex == 0, job.omittedKeys.contains(where: { $0.elementsEqual(entry.keyBytes) }) { continue }
       keys += 1
       if entry.type == .module, let type = entry.moduleValue?.type, !types.contains(ObjectIdentifier(type)) {

@@ -61,7 +61,10 @@ extension RelayFollower {
   ///   - leaderTime: when the leader took that position; nil from the leader of an earlier release
   func takePosition(epoch: UInt64, dataEnd: Int64, logEnd: Int64, leaderTime: Int64?, on link: RelayLink) {
     guard let question = link.questions.position.take() else { return }
-    guard follows(epoch: epoch, link) else { return waiting += question.readers }
+    guard follows(epoch: epoch, link) else {
+      waiting += question.readers
+      return
+    }
     confirm(upTo: logEnd)
     guard !question.readers.isEmpty else { return }
     link.catchingUp.append((dataEnd, question.readers, question.at, .position(leaderTime: leaderTime)))

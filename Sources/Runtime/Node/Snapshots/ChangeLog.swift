@@ -54,7 +54,10 @@ package final class ChangeLog: Sendable {
     guard first.keys < last.keys || first.entries < last.entries else { return found }
     state.withLock { state in
       let start: Mark = state.start
-      guard first.keys >= start.keys, first.entries >= start.entries else { return found.isUnbounded = true }
+      guard first.keys >= start.keys, first.entries >= start.entries else {
+        found.isUnbounded = true
+        return
+      }
       found.keys += state.changes.keys[first.keys - start.keys..<last.keys - start.keys]
       found.entries += state.changes.entries[first.entries - start.entries..<last.entries - start.entries]
     }

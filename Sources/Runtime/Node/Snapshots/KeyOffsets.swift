@@ -15,7 +15,10 @@ struct KeyOffsets {
   subscript(hash: UInt64) -> Int64 { max(start, slots[Self.slot(of: hash)]) }
 
   mutating func note(_ changes: ChangeSet, before offset: Int64) {
-    guard !changes.isUnbounded else { return start = offset }
+    guard !changes.isUnbounded else {
+      start = offset
+      return
+    }
     for hash in changes.keys { slots[Self.slot(of: hash)] = offset }
   }
 

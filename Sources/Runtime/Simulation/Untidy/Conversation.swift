@@ -54,7 +54,10 @@ final class Conversation {
   }
 
   func connected(failure: String?) {
-    guard failure == nil else { return state = .closed }
+    guard failure == nil else {
+      state = .closed
+      return
+    }
     state = .open
     transmit(exchanges.map(\.request))
   }

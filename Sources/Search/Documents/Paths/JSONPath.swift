@@ -133,7 +133,10 @@ package struct JSONPath: Sendable {
         guard let member: JSONView = value.member(name)?.value else { return }
         (value, next) = (member, name.end)
       }
-      guard next < names.end else { return _ = body(value) }
+      guard next < names.end else {
+        _ = body(value)
+        return
+      }
       var children: Children = Children(value)
       while let child: JSONView = children.next(), body(child) {}
     }

@@ -91,7 +91,10 @@ struct TextPieces {
   }
 
   private mutating func begin(_ value: JSONView, _ text: inout [UInt8]) {
-    guard let large: LargeValue = value.large else { return text += value.bytes }
+    guard let large: LargeValue = value.large else {
+      text += value.bytes
+      return
+    }
     text.append(large.fields.opener)
     open.append((Children(large), large.fields.opener))
   }

@@ -12,7 +12,10 @@ struct ItemTree {
   func replace(_ root: inout ItemNode?, at position: Int, count: Int, with slot: [UInt8] = []) {
     var left: Int = count
     repeat {
-      guard let node: ItemNode = root else { return root = build(slot) }
+      guard let node: ItemNode = root else {
+        root = build(slot)
+        return
+      }
       root = self.root(of: edit(node, at: position, removing: &left, slot))
     } while left > 0
   }

@@ -60,7 +60,10 @@ struct Highlighter: Sendable {
       text.withUnsafeBytes { bytes in
         tokenizer.forEachWord(in: bytes) { found, range in
           let word: [UInt8] = Array(found)
-          guard words.contains(word) else { return last = nil }
+          guard words.contains(word) else {
+            last = nil
+            return
+          }
           if let last, runs.contains([last.word, word]) {
             places += places.last == last.range ? [range] : [last.range, range]
           } else if !Ideographs.isLetter(found) || runs.contains([word]) {

@@ -76,7 +76,10 @@ struct SlotSet {
 
   /// The slot must not be in the set.
   mutating func insert(_ slot: UInt32, _ heap: ValueHeap) {
-    guard word != 0 else { return word = UInt(slot) &<< 1 | 1 }
+    guard word != 0 else {
+      word = UInt(slot) &<< 1 | 1
+      return
+    }
     var top: Part =
       root?.editable(heap) ?? Part(bytes: 8, isSparse: true, heap).adding(UInt32(truncatingIfNeeded: word &>> 1), heap)
     // Chunks pay off when each gets several slots.
@@ -104,9 +107,13 @@ struct SlotSet {
   mutating func remove(_ slot: UInt32, _ heap: ValueHeap) {
     guard count > 1, let top: Part = root?.editable(heap) else {
       _ = discard(heap)
-      return word = 0
+      word = 0
+      return
     }
-    guard !top.isSparse else { return word = UInt(bitPattern: top.removing(slot, heap).block) }
+    guard !top.isSparse else {
+      word = UInt(bitPattern: top.removing(slot, heap).block)
+      return
+    }
     word = UInt(bitPattern: top.block)
     top.count -= 1
     let place: UnsafeMutablePointer<Part?> = top.elements(Part?.self) + Int(slot &>> Self.chunkBits)

@@ -196,7 +196,8 @@ package struct Aggregation: Sendable {
       guard case .arrange(var sort) = steps[i] else { continue }
       if sort.hasLimit { break }
       if !isFiltered {
-        return steps[i] = .arrange(Arrangement(keys: sort.keys, offset: offset, count: count, hasLimit: true))
+        steps[i] = .arrange(Arrangement(keys: sort.keys, offset: offset, count: count, hasLimit: true))
+        return
       }
       sort.count = sort.count ?? .max
       steps[i] = .arrange(sort)
@@ -215,7 +216,8 @@ package struct Aggregation: Sendable {
         options.idleMilliseconds = min(
           try reader.integer(for: "MAXIDLE", in: 1...Int.max), CursorOptions.idleMillisecondsMax)
       } else {
-        return cursor = options
+        cursor = options
+        return
       }
     }
   }

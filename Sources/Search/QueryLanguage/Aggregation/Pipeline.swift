@@ -76,7 +76,10 @@ struct Pipeline {
 
   @inline(never)
   private mutating func define(_ name: [UInt8], _ slot: Slot) {
-    if let position: Int = positions[name] { return properties[position].slot = slot }
+    if let position: Int = positions[name] {
+      properties[position].slot = slot
+      return
+    }
     positions[name] = properties.count
     properties.append((name, slot))
   }

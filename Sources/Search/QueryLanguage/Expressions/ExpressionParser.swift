@@ -149,7 +149,10 @@ struct ExpressionParser {
   @inline(never)
   private mutating func advance() {
     while text.byte(at: position).isSpace { position += 1 }
-    guard position < text.count else { return token = .end }
+    guard position < text.count else {
+      token = .end
+      return
+    }
     offset = position
     let first: Unicode.Scalar = text[offset].character
     var end: Int = text.endOfNumber(at: offset, allowsLeadingPoint: true)

@@ -303,7 +303,10 @@ private struct Children {
   @inline(never)
   mutating func append(_ node: consuming QueryNode?) {
     guard let node else { return }
-    guard let first else { return self.first = node }
+    guard let first else {
+      self.first = node
+      return
+    }
     if all.isEmpty {
       all.reserveCapacity(4)
       all.append(first)

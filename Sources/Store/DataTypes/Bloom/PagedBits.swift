@@ -115,7 +115,8 @@ struct PagedBits {
     bytes.reserveCapacity(min(limit, byteCount - offset))
     Self.forEachPart(of: offset..<min(byteCount, offset + limit)) { part in
       guard let start: UnsafeMutablePointer<UInt8> = find(part.lowerBound) else {
-        return bytes += repeatElement(0, count: part.count)
+        bytes += repeatElement(0, count: part.count)
+        return
       }
       bytes += UnsafeBufferPointer(start: start, count: part.count)
     }

@@ -183,7 +183,10 @@ final class Eviction {
       for index in tables.indices where policy.onlyExpiring ? tables[index].expiryCount > 0 : tables[index].count > 0 {
         isAnything = true
         let isInTime = sample(index, settings.samples, deadline: deadline) { entry in
-          guard !isKept(entry.keyBytes, in: index) else { return kept += 1 }
+          guard !isKept(entry.keyBytes, in: index) else {
+            kept += 1
+            return
+          }
           evictable += 1
           add(score(entry), index, entry.keyBytes)
         }

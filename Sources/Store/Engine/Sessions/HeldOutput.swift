@@ -51,7 +51,10 @@ package final class HeldOutput {
   /// fails.
   package func follow(_ bytes: UnsafeRawBufferPointer) {
     guard isWaiting || awaitsFile else { return ready.append(contentsOf: bytes) }
-    guard isWaiting, let last = parts.last, last.isFinal else { return _ = add(bytes, offset: .min, isPush: false) }
+    guard isWaiting, let last = parts.last, last.isFinal else {
+      _ = add(bytes, offset: .min, isPush: false)
+      return
+    }
     last.bytes.append(contentsOf: bytes)
     waitingBytes += bytes.count
   }

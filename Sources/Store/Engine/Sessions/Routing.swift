@@ -80,7 +80,10 @@ package struct Routing {
   private static func add(_ record: UnsafeMutablePointer<CommandRecord>, to deferral: Deferral) {
     let flags: CommandFlags = record.pointee.flags
     deferral.flags.formUnion(flags)
-    guard flags.isDisjoint(with: [.write, .mayReplicate, .admin]) else { return deferral.writes = true }
+    guard flags.isDisjoint(with: [.write, .mayReplicate, .admin]) else {
+      deferral.writes = true
+      return
+    }
     guard flags.contains(.prefersLeader) || !flags.contains(.readonly) else { return }
     let name: String = record.pointee.fullName
     if name == "ft.cursor|read" || name == "script|flush" { deferral.writes = true }

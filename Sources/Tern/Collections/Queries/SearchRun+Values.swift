@@ -51,7 +51,10 @@ extension SearchRun {
     var counts: [Int] = []
     let isIndexed: Bool = try forEachEncoding(of: column.field) { value, count, candidate in
       let group: (number: Int, isNew: Bool) = table.add(value)
-      guard group.isNew else { return counts[group.number] += count }
+      guard group.isNew else {
+        counts[group.number] += count
+        return
+      }
       elements.append(element(value, of: column, candidate))
       counts.append(count)
     }

@@ -126,7 +126,10 @@ struct CellReader {
     mongoValue index: Int, of document: JSONDocument, as kind: CellKind, to json: inout [UInt8]
   ) throws {
     let members: [Int] = Array(document.children(of: index).prefix(2))
-    guard members.count == 1, let member: Int = members.first else { return json += document.text(at: index) }
+    guard members.count == 1, let member: Int = members.first else {
+      json += document.text(at: index)
+      return
+    }
     let name: String = document.name(of: member)
     if case .date = kind, name == "$date" {
       var inner: CellReader = self

@@ -30,7 +30,10 @@ final class NestedNames {
     let members: [(index: Int, name: String)] = document.children(of: index).map { ($0, document.name(of: $0)) }
     var names: Set<String> = Set(members.map(\.name))
     // The names of an older version are not those of the present type.
-    guard !columns.isEmpty, !names.contains(VersionField.key) else { return json += document.text(at: index) }
+    guard !columns.isEmpty, !names.contains(VersionField.key) else {
+      json += document.text(at: index)
+      return
+    }
     let declared: [String] = columns.map(\.name)
     json.append(UInt8(ascii: "{"))
     for member in members {

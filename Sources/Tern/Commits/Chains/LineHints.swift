@@ -38,7 +38,8 @@ struct LineHints {
     let place = Place(site)
     guard var hint: Hint = hints[place] ?? call.line.map({ Hint(key: $0) }) else { return }
     guard call.chains, call.reads?.keys.contains(hint.key) == true, hints.count <= Self.placesMax else {
-      return hints[place] = nil
+      hints[place] = nil
+      return
     }
     hint.streak += 1
     if hasCompeted, call.line == hint.key { hint.end = now + Self.milliseconds }

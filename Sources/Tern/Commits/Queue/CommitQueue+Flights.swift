@@ -188,7 +188,9 @@ extension CommitQueue {
     case (.failed(let error), let doubt?) where !error.mayPass:
       let failure: TernError = .uncertain("\(doubt), and its receipt cannot be read: \(error.after(write: true))")
       for call in flight.waitingCalls { fail(call, failure) }
-    case (_, _?): return flight.inquiryTime = now + Self.inquiryDelay
+    case (_, _?):
+      flight.inquiryTime = now + Self.inquiryDelay
+      return
     case (.lost(let reason), nil) where flight.hasEffects && !TransactionPlants.has(.repeatsLostBatches):
       if lose(flight, reason) { return }
     case (.lost(let reason), nil), (.notTaken(let reason), nil): repeatAll(of: flight, after: reason)

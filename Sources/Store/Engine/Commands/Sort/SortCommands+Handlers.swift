@@ -103,7 +103,8 @@ extension Database {
     elements.forEach { element in
       guard !request.patterns.isEmpty else {
         builder.append(element)
-        return count += 1
+        count += 1
+        return
       }
       for pattern in request.patterns {
         if !withValue(of: pattern, for: element, { builder.append($0) }) {

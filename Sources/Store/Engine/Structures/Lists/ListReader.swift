@@ -52,7 +52,10 @@ package struct ListReader {
   /// `body` returns false.
   @inline(__always)
   func forEachPack(from index: Int, _ body: (_ pack: Listpack, _ first: Int) -> Bool) {
-    if isFlat { return _ = body(flat, 0) }
+    if isFlat {
+      _ = body(flat, 0)
+      return
+    }
     let root = self.root
     var first = 0
     if let head = root.head {
@@ -72,9 +75,15 @@ package struct ListReader {
   /// As `forEachPack`, towards the head.
   @inline(__always)
   func forEachPackBackward(from index: Int, _ body: (_ pack: Listpack, _ first: Int) -> Bool) {
-    if isFlat { return _ = body(flat, 0) }
+    if isFlat {
+      _ = body(flat, 0)
+      return
+    }
     let root = self.root
-    guard let head = root.head else { return _ = body(root.tail.listpack, 0) }
+    guard let head = root.head else {
+      _ = body(root.tail.listpack, 0)
+      return
+    }
     let tailFirst = head.count &+ root.treeWeight
     if index >= tailFirst, !body(root.tail.listpack, tailFirst) { return }
     let view = root.view

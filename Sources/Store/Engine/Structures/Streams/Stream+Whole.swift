@@ -177,7 +177,8 @@ extension StreamView {
     forEachNode { master, bytes in
       let pack = bytes.baseAddress.map { Listpack($0) }
       guard Listpack.isValid(bytes), let pack, StreamNode.validated(pack) != nil else {
-        return problem = "node \(master) is broken"
+        problem = "node \(master) is broken"
+        return
       }
       var offset: Int? = Listpack.headerBytes
       offset = pack.next(offset ?? 0)
